@@ -139,12 +139,12 @@ export const FOUNDATIONS = {
     'cluster',
     'shards',
     'endpoint',
-    'interception',
     'sentinel',
     'descriptions',
     'node-commands',
     'catalog',
     'requests',
+    'interception',
     'connections',
   ],
 };

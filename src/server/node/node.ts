@@ -82,7 +82,7 @@ export class ClusterNode {
   private readonly transport: PeerTransport;
   private readonly clusterVersion: ClusterVersion;
   private readonly faults: NodeFaults;
-  private readonly clientFaults: ClientFaults = new ClientFaults(() => this.parts?.clients.faultsChanged());
+  private readonly clientFaults = new ClientFaults();
   private readonly commandFaults: CommandFaults;
   private readonly redisFaults: RedisFaults;
   private readonly loop = new EventLoop();
@@ -201,7 +201,7 @@ export class ClusterNode {
   }
 
   private updateRecording(): void {
-    this.parts?.clients.recorder.update(join(this.folder, '..', RECORDING_FOLDER));
+    this.parts?.clients.updateRecording(join(this.folder, '..', RECORDING_FOLDER));
   }
 
   private get versionInForce(): number {
@@ -261,6 +261,7 @@ export class ClusterNode {
     this.clientFaults.set(faults.filter((fault) => fault.of === 'clients'));
     this.commandFaults.set(faults.filter((fault) => fault.of === 'commands'));
     this.redisFaults.set(faults);
+    this.parts?.clients.faultsChanged();
     this.parts?.replica.checkDisk();
   }
 

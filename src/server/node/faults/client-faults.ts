@@ -18,9 +18,6 @@ export class ClientFaults {
   /** Replies are never lost. Their number and size are limited like those of other unread replies. */
   private readonly late = new LateMessages(Number.POSITIVE_INFINITY, () => {});
 
-  /** `changed` is called when the faults have changed. */
-  constructor(private readonly changed: () => void) {}
-
   /** Replaces all faults. If the delay becomes shorter, delayed replies are sent at once. */
   set(faults: readonly ClientFault[]): void {
     this.faults = faults;
@@ -31,10 +28,8 @@ export class ClientFaults {
       if (rule.type === 'half-open') this.halfOpenSinceMs = Math.max(this.halfOpenSinceMs, sinceMs);
     }
     this.late.deliverHealed();
-    this.changed();
   }
 
-  /** Without faults, this is the only check for each request and each reply. */
   get isActive(): boolean {
     return this.faults.length > 0;
   }
@@ -54,12 +49,9 @@ export class ClientFaults {
     return this.has('refuse');
   }
 
-  /**
-   * Whether replies wait until the faults change, on a connection that was opened at `connectedMs`, in milliseconds since
-   * the epoch.
-   */
-  withholdsReplies(connectedMs: number): boolean {
-    return this.isCut || connectedMs <= this.halfOpenSinceMs;
+  /** Whether a connection gets no replies. `openedAtMs` is in milliseconds since the epoch. */
+  isHalfOpen(openedAtMs: number): boolean {
+    return openedAtMs <= this.halfOpenSinceMs;
   }
 
   /** Calls `send` when a reply that is ready now may leave. */

@@ -21,7 +21,6 @@ export class CommandFaults {
 
   constructor(private readonly options: CommandFaultsOptions) {}
 
-  /** Without faults, this is the only check for each request. */
   get isActive(): boolean {
     return this.inForce.length > 0;
   }

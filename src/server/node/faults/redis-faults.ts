@@ -15,7 +15,6 @@ export interface ServerLoss {
 }
 
 export class RedisFaults {
-  /** Without faults, this is the only check for each request. */
   isActive = false;
   /** In milliseconds since the epoch; null unless clients get LOADING. */
   loading: { readonly sinceMs: number; readonly untilMs: number } | null = null;

@@ -121,7 +121,7 @@ export async function startHost(options: HostOptions = {}): Promise<Host> {
   const lines: string[] = [];
   const log = pino({ level: 'warn' }, { write: (line: string) => void lines.push(line) });
   let started: ClientServer | null = null;
-  const clientFaults = new ClientFaults(() => started?.faultsChanged());
+  const clientFaults = new ClientFaults();
   const faultsFolder = options.faultsFolder ?? join(temporaryFolder(), FAULTS_FOLDER);
   const journals = { journalsFolder: join(faultsFolder, '..', JOURNALS_FOLDER), log, maySeal: () => true };
   const commandFaults = new CommandFaults({ node: options.id ?? 'n1', ...journals });
@@ -134,6 +134,7 @@ export async function startHost(options: HostOptions = {}): Promise<Host> {
       clientFaults.set(parts.filter((part) => part.of === 'clients'));
       commandFaults.set(parts.filter((part) => part.of === 'commands'));
       redisFaults.set(parts);
+      started?.faultsChanged();
     },
     changed: (names) => events.record({ type: 'faultsChanged', term: null, faults: names }),
   });

@@ -15,7 +15,7 @@ import {
   withGuard,
   withHelp,
 } from '../context/node-command.js';
-import { endpointCommand } from '../endpoint/endpoint-command.js';
+import { endpointCommand } from '../endpoint/identity.js';
 import { authenticate } from '../node-commands/auth.js';
 import { backup } from '../node-commands/backup.js';
 import { clientCommand } from '../node-commands/client.js';
@@ -33,13 +33,12 @@ import { fence, lock } from '../node-commands/lock.js';
 import { memoryStatistics } from '../node-commands/memory.js';
 import { monitor } from '../node-commands/monitor.js';
 import { paxos } from '../node-commands/paxos.js';
-import { pubsub } from '../node-commands/pubsub.js';
 import { raft } from '../node-commands/raft.js';
 import { role } from '../node-commands/role.js';
 import { save, shutdown } from '../node-commands/save.js';
 import { shardCommand } from '../node-commands/shard.js';
 import { snapshot } from '../node-commands/snapshot.js';
-import { subscribe, unsubscribe } from '../node-commands/subscribe.js';
+import { pubsub, subscribe, unsubscribe } from '../node-commands/subscribe.js';
 import { time } from '../node-commands/time.js';
 import { wait } from '../node-commands/wait.js';
 import { sentinel } from '../sentinel/sentinel.js';

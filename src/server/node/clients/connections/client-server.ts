@@ -14,6 +14,7 @@ import { CommandStatistics } from '../context/command-statistics.js';
 import { KeyLookups } from '../context/key-lookups.js';
 import type { ClientServerOptions, ServerContext } from '../context/server-context.js';
 import { ServerStatistics } from '../context/server-statistics.js';
+import { Interceptor } from '../interception/interceptor.js';
 import { TrafficRecorder } from '../interception/traffic-recorder.js';
 import { ClientMemory } from '../limits/client-memory.js';
 import { ClientPause } from '../limits/client-pause.js';
@@ -58,13 +59,13 @@ export class ClientServer {
   private readonly context: ServerContext;
   private sweepTimer: NodeJS.Timeout | null = null;
   private accepted = 0;
-  readonly recorder: TrafficRecorder;
+  private readonly recorder: TrafficRecorder;
 
   constructor(options: ClientServerOptions) {
     const subscriptions = new Subscriptions(options.log);
     const notes = new SharedNotes(options);
     this.recorder = new TrafficRecorder(options.log, (keepsClients) => {
-      if (keepsClients) for (const session of this.sessions) session.failures.regainMaster();
+      if (keepsClients) for (const session of this.sessions) session.interceptor?.failures.regainMaster();
       else this.forgetApplications();
     });
     this.context = {
@@ -88,7 +89,6 @@ export class ClientServer {
       sentinelClients: new SentinelClients(notes, subscriptions),
       monitors: new Set(),
       commandStatistics: new CommandStatistics(),
-      recorder: this.recorder,
       connectionCount: () => this.sessions.size,
       lookups: new KeyLookups(options.engine),
       clients: () => [...this.sessions].filter(({ isProbe }) => !isProbe),
@@ -149,14 +149,27 @@ export class ClientServer {
 
   /** Call this when an imitated failure of Redis strikes. */
   loseServer(loss: ServerLoss): void {
-    for (const session of this.sessions) session.failures.loseServer(loss);
+    for (const session of this.sessions) this.intercept(session)?.failures.loseServer(loss);
   }
 
   /** Call this when the injected faults of clients have changed. */
   faultsChanged(): void {
     if (this.context.clientFaults.refuses) this.port?.close();
     else this.port?.reopen();
-    for (const session of this.sessions) session.faultsChanged();
+    for (const session of this.sessions) this.intercept(session)?.faultsChanged();
+    for (const session of this.sessions) session.resume();
+  }
+
+  /** Begins the recording that a tool has ordered in `folder`, if there is a new one. */
+  updateRecording(folder: string): void {
+    this.recorder.update(folder);
+    for (const session of this.sessions) this.intercept(session);
+  }
+
+  private intercept(session: Session): Interceptor | null {
+    if (Interceptor.isNeeded(session, this.recorder))
+      session.interceptor ??= new Interceptor(session, session.interpreter, this.recorder);
+    return session.interceptor;
   }
 
   private accept(socket: Socket): void {
@@ -176,8 +189,10 @@ export class ClientServer {
     const id = clientId(this.accepted, this.context.information.address.clientPort);
     const session: Session = new Session(id, this.context, socket, () => {
       this.sessions.delete(session);
+      this.recorder.closed(session);
     });
     this.sessions.add(session);
+    this.intercept(session);
   }
 
   /** Incomplete requests and unread replies hold memory and connections that others may need. */

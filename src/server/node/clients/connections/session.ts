@@ -8,19 +8,18 @@ import { ProtocolError } from '../../../../base/resp/protocol-error.js';
 import { type BinaryString, ErrorReply, PushReply, type Reply } from '../../../../base/resp/reply.js';
 import type { ProtocolVersion } from '../../../../base/resp/reply-writer.js';
 import { RequestDecoder } from '../../../../base/resp/request-decoder.js';
-import { isForApplications, isToolCommand } from '../../../../contracts/faults/tool-commands.js';
 import { requestFailed } from '../../../store/request-bugs.js';
 import { ClientCache } from '../context/client-cache.js';
 import { FollowedFeeds } from '../context/followed-feeds.js';
 import { isQuick, type Request } from '../context/request.js';
 import type { Client, ServerContext } from '../context/server-context.js';
-import { RedisFailures } from '../interception/redis-failures.js';
+import type { Interceptor } from '../interception/interceptor.js';
 import type { MemoryHolder } from '../limits/client-memory.js';
 import { endCopy } from '../node-commands/backup.js';
 import { ClientOutput } from '../replies/client-output.js';
 import type { ReplyMode } from '../replies/reply-mode.js';
 import { RequestInterpreter } from '../requests/request-interpreter.js';
-import { nameIn, RequestRunner } from '../requests/request-runner.js';
+import { RequestRunner } from '../requests/request-runner.js';
 
 /** If a request has to wait and more than this many bytes follow it, reading stops. */
 const WAITING_BYTES_PAUSE = 64 * 1024;
@@ -54,15 +53,16 @@ export class Session implements Client, MemoryHolder {
   readonly address: string;
   readonly localAddress: string;
   readonly connectedMs = performance.now();
+  readonly openedAtMs = Date.now();
   lastCommand: BinaryString = 'NULL';
   lastTally: Client['lastTally'] = null;
 
   readonly input: ClientInput;
-  private readonly interpreter: RequestInterpreter;
+  readonly interpreter: RequestInterpreter;
   readonly output: ClientOutput;
   readonly feeds: FollowedFeeds;
   readonly cache: ClientCache = new ClientCache(this);
-  readonly failures: RedisFailures = new RedisFailures(this);
+  interceptor: Interceptor | null = null;
   heldCopy: Client['heldCopy'] = null;
   /** Interpreted, but waiting for the running requests. */
   private held: Request | null = null;
@@ -93,7 +93,7 @@ export class Session implements Client, MemoryHolder {
       server,
       () => this.afterFlush(),
       (reason) => this.drop(reason),
-      () => this.mayLoseBatch,
+      () => this.holdsReplies,
     );
     this.runner = new RequestRunner(this, this.output, () => this.note());
     this.feeds = new FollowedFeeds((items) => {
@@ -105,7 +105,7 @@ export class Session implements Client, MemoryHolder {
     socket.on('data', (chunk: Buffer) => this.receive(chunk));
     socket.on('end', () => {
       this.inputEnded = true;
-      if (server.clientFaults.isCut && this.isHolding) {
+      if (this.interceptor?.isCut && this.isHolding) {
         // The client has given up, so its request must not run once the fault ends.
         this.destroy();
         return;
@@ -156,13 +156,6 @@ export class Session implements Client, MemoryHolder {
     this.pump();
     // If the input has ended with requests that get no reply, or with none, nothing else would end the connection.
     if (this.inputEnded) this.output.flushSoon();
-  }
-
-  /** Call this when the injected faults of clients have changed. */
-  faultsChanged(): void {
-    if (this.server.clientFaults.resets && !isToolCommand(nameIn(this.lastCommand))) this.reset();
-    this.runner.faultsChanged();
-    this.resume();
   }
 
   get unfinishedBytes(): number {
@@ -223,11 +216,6 @@ export class Session implements Client, MemoryHolder {
     this.output.flushSoon();
   }
 
-  loseBatch(closes: boolean): void {
-    this.output.isLost = true;
-    this.inputEnded ||= closes;
-  }
-
   destroy(): void {
     this.socket.destroy();
   }
@@ -280,18 +268,15 @@ export class Session implements Client, MemoryHolder {
     }
     this.isPumping = false;
     if (!this.isClosing) this.regulateInput();
-    if (this.output.isHeld && !this.mayLoseBatch) this.output.flushSoon();
+    if (this.output.isHeld && !this.holdsReplies) this.output.flushSoon();
   }
 
-  /**
-   * Whether a fault may still strike one of the requests that have arrived, and take the earlier replies with it. As in Redis, those do
-   * not wait for a command that is blocked or paused.
-   */
-  private get mayLoseBatch(): boolean {
-    if (!this.server.commandFaults.mayLoseBatch || this.isTool || this.isClosing) return false;
+  /** Whether replies wait for the other requests that have arrived. As in Redis, they never wait for a blocked or paused command. */
+  private get holdsReplies(): boolean {
+    if (!this.interceptor?.holdsBatch || this.isClosing) return false;
     if (this.blocked !== null || this.input.isPostponed || this.isFull) return false;
     const hasMore = !this.input.needsMore && this.input.pendingBytes > 0;
-    return this.runner.isIntercepting || this.held !== null || hasMore;
+    return this.interceptor.awaitsReply || this.held !== null || hasMore;
   }
 
   /**
@@ -300,7 +285,7 @@ export class Session implements Client, MemoryHolder {
    */
   private regulateInput(): void {
     const isBusy = this.isHolding || this.awaitsTurn || this.isFull || this.runner.isBlocked;
-    const isBlocked = isBusy && !this.server.clientFaults.isCut && !this.interpreter.blocking.isWaiting;
+    const isBlocked = isBusy && !this.interceptor?.isCut && !this.interpreter.blocking.isWaiting;
     if (isBlocked && (this.input.pendingBytes > WAITING_BYTES_PAUSE || this.output.isUnread))
       this.socket.pause();
     else if (this.socket.isPaused()) this.socket.resume();
@@ -322,19 +307,14 @@ export class Session implements Client, MemoryHolder {
     try {
       const commandArguments = this.input.next();
       if (commandArguments === null) return null;
-      const { clientFaults, pause } = this.server;
-      const isDisturbed = clientFaults.isActive && isForApplications(commandArguments[0] ?? '');
-      if (isDisturbed && clientFaults.resets) {
-        this.reset();
-        return null;
-      }
-      const isPaused = pause.isActive && this.interpreter.isPaused(commandArguments);
-      if (isPaused || (isDisturbed && clientFaults.isCut)) {
-        this.input.postpone(commandArguments);
+      if (this.interceptor?.isFinished) this.interceptor = null;
+      const isPaused = this.server.pause.isActive && this.interpreter.isPaused(commandArguments);
+      if (this.interceptor?.stops(commandArguments[0] ?? '') || isPaused) {
+        if (!this.isClosed) this.input.postpone(commandArguments);
         return null;
       }
       this.lastCommand = shortName(commandArguments[0] ?? '');
-      return this.interpreter.interpret(commandArguments, this.input.refusalOfGiven);
+      return (this.interceptor ?? this.interpreter).interpret(commandArguments, this.input.refusalOfGiven);
     } catch (error) {
       // After a bug, the place in the input and the state of a transaction are in doubt, so the connection ends, too.
       this.endWith(
@@ -368,8 +348,7 @@ export class Session implements Client, MemoryHolder {
     this.reset();
   }
 
-  /** Replies that are already on their way are dropped too. */
-  private reset(): void {
+  reset(): void {
     this.socket.resetAndDestroy();
     this.cleanUp();
   }
@@ -381,7 +360,6 @@ export class Session implements Client, MemoryHolder {
     this.held = null;
     this.interpreter.blocking.leave();
     this.blocked?.('TIMEOUT');
-    this.runner.close();
     this.input.close();
     this.discardTransaction();
     this.note();
@@ -390,7 +368,6 @@ export class Session implements Client, MemoryHolder {
     this.cache.stop();
     this.server.subscriptions.removeAll(this);
     this.server.monitors.delete(this);
-    this.server.recorder.closed(this);
     endCopy(this);
     this.ended();
   }

@@ -7,7 +7,7 @@ import type { Tracker } from '../../../replica/tracking/tracker.js';
 import type { Tracking } from '../../../replica/tracking/tracking.js';
 import { isAboutDatabases } from '../../../store/fetched-keys.js';
 import type { Receiver, Subscriptions } from '../pubsub/subscriptions.js';
-import type { Request } from './request.js';
+import { isBlocking, type Request } from './request.js';
 
 const CHANNEL = '__redis__:invalidate';
 
@@ -87,8 +87,7 @@ export class ClientCache {
       const mode = this.options?.mode;
       return mode === 'optin' ? isExcepted || isExceptedInside : mode === 'all' || !isExcepted;
     };
-    const isBlocking = request.type === 'alone' && request.isBlocking === true;
-    const followed = tracking.follow(tracker, { command, isBlocking, isCached }, answer);
+    const followed = tracking.follow(tracker, { command, isBlocking: isBlocking(request), isCached }, answer);
     return isTransaction ? this.followRestart(command, followed) : followed;
   }
 

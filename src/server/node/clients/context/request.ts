@@ -37,19 +37,12 @@ export interface LoneTask {
   runWith?(write: TransactionWrite, answer: Answer): void;
 }
 
-/**
- * Lets an injected fault see the reply, and returns the one to send. Later requests do not start before that. `hold` keeps the
- * reply back, and with it all later ones, until the function that it returns is called.
- */
-export type Interception = (reply: Reply, hold: () => () => void) => Reply;
-
 /** Reads run in parallel with other reads, and writes with other writes. */
-export type Request =
-  | AnsweredRequest
-  | ((ReadRequest | WriteRequest | FreeTask | LoneTask) & {
-      readonly intercept?: Interception /** Gets the reply before any fault does. */;
-      readonly observe?: Answer;
-    });
+export type Request = AnsweredRequest | ReadRequest | WriteRequest | FreeTask | LoneTask;
+
+export function isBlocking(request: Request): request is LoneTask & { readonly isBlocking: true } {
+  return request.type === 'alone' && request.isBlocking === true;
+}
 
 /** Whether the engine does only a small, fixed amount of work for it at once. Such requests share readings of the clock. */
 export function isQuick(request: Request, requestBytes: number): boolean {

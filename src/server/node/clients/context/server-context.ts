@@ -8,7 +8,7 @@ import type { ProcessReport } from '../../../../contracts/report/process-report.
 import type { ShardScope } from '../../../../contracts/shards/slots.js';
 import type { MemberAddress } from '../../../../protocols/consensus/types.js';
 import type { BlockedClients } from '../../../replica/blocking/blocked-clients.js';
-import type { Answer, Engine, Shard } from '../../../replica/engine.js';
+import type { Engine, Shard } from '../../../replica/engine.js';
 import type { KeyCopy } from '../../../replica/key-copy.js';
 import type { StepFeed } from '../../../replica/step-feed.js';
 import type { Tracking } from '../../../replica/tracking/tracking.js';
@@ -32,11 +32,14 @@ import type { KeyspaceNotifications } from '../pubsub/keyspace-notifications.js'
 import type { SentinelClients } from '../pubsub/sentinel-clients.js';
 import type { SharedNotes } from '../pubsub/shared-notes.js';
 import type { Subscriptions } from '../pubsub/subscriptions.js';
+import type { ClientOutput, PushOrder } from '../replies/client-output.js';
 import type { ReplyMode } from '../replies/reply-mode.js';
+import type { ReplySlot } from '../replies/reply-queue.js';
 import type { CachingClient, ClientCache } from './client-cache.js';
 import type { CommandStatistics, Tally } from './command-statistics.js';
 import type { FollowedFeeds } from './followed-feeds.js';
 import type { KeyLookups } from './key-lookups.js';
+import type { Request } from './request.js';
 import type { ServerStatistics } from './server-statistics.js';
 
 export interface NodeInformation {
@@ -62,17 +65,6 @@ export interface NodeInformation {
   clockAheadMs(): number;
   /** See `LoopPauses`. */
   longestPauseMs(): number;
-}
-
-/** See `interception/traffic-recorder.ts`. */
-export interface Recorder {
-  /** Without a recording, this is the only check for each request. */
-  readonly isActive: boolean;
-  /** Call it for each command of an application, also one that is invalid or only queued. */
-  count(client: Client): void;
-  /** `queued`: for EXEC, what it will run. Returns what to call with the reply; null if the request is not noted. */
-  note(client: Client, command: SentCommand, queued: readonly SentCommand[]): Answer | null;
-  closed(client: Client): void;
 }
 
 /** The commands that a server supports. */
@@ -120,7 +112,6 @@ export interface ServerContext extends ClientServerOptions {
   readonly monitors: Set<Client>;
   readonly commandStatistics: CommandStatistics;
   readonly lookups: KeyLookups;
-  readonly recorder: Recorder;
   /** Without probes. */
   clients(): Iterable<Client>;
   /** With probes, which also count against `maxclients`. */
@@ -129,20 +120,31 @@ export interface ServerContext extends ClientServerOptions {
 
 /** What the imitated failures of Redis do to one connection. */
 export interface ShownFailures {
-  /** Without faults, this is the only check for each request. */
-  readonly isActive: boolean;
   /** Whether a failover has left the connection with a replica. That lasts as long as the connection. */
   readonly isOnReplica: boolean;
   /** Null unless the client is to see a server that loads its data. */
   readonly loading: RedisFaults['loading'];
   /** Call it when a command has begun to block. */
   blocked(): void;
-  /** Call it for each valid request. `commands`: the one that was called, and for EXEC also those that it would run. */
-  refusalOf(commands: readonly CommandSpecification[]): ErrorReply | null;
+  /** Call it for each request. For EXEC, `queued` has the commands that it would run. */
+  refusalOf(called: CommandSpecification, queued: readonly SentCommand[]): ErrorReply | null;
   /** The command that the engine gets. Only those about scripts differ. */
   forEngine(command: SingleCommand): SingleCommand;
   /** What the client gets in place of the error of a request that ran. It may close the connection. */
   shown(error: ErrorReply): Reply;
+}
+
+/** What running requests see of `interception/interceptor.ts`. */
+export interface ClientInterceptor {
+  readonly failures: ShownFailures;
+  /** No further request may start until the running one is answered. */
+  readonly awaitsReply: boolean;
+  /** Call it when a request starts. If it returns true, pass the reply through `replyTo`, which returns the one to send. */
+  follows(request: Request): boolean;
+  replyTo(request: Request, slot: ReplySlot, reply: Reply): Reply;
+  /** Call it before a slot is filled with the reply to `command`. It may hold the reply back. */
+  withhold(slot: ReplySlot, command: BinaryString): void;
+  push(order: PushOrder, reply: Reply): void;
 }
 
 /** One connected client, as commands see it. */
@@ -152,6 +154,8 @@ export interface Client extends CachingClient {
   readonly address: string;
   readonly localAddress: string;
   readonly connectedMs: number;
+  /** This is the same moment in milliseconds since the epoch. */
+  readonly openedAtMs: number;
   readonly lastRequestMs: number;
   /** Name of the last command that was taken, and of its subcommand. */
   lastCommand: BinaryString;
@@ -164,7 +168,7 @@ export interface Client extends CachingClient {
   /** Bytes of replies that are not sent yet. */
   readonly outputBytes: number;
   readonly input: { upcoming(): Iterable<readonly BinaryString[]> };
-  readonly output: { readonly isUnread: boolean; readonly isLost: boolean };
+  readonly output: ClientOutput;
   /** Bytes of the commands that MULTI has queued. */
   readonly queuedBytes: number;
   /** How many commands MULTI has queued; -1 outside MULTI. */
@@ -175,10 +179,12 @@ export interface Client extends CachingClient {
   heldCopy: KeyCopy | null;
   readonly replyMode: ReplyMode;
   readonly cache: ClientCache;
-  readonly failures: ShownFailures;
+  /** It is null unless a fault or a recording concerns the connection. */
+  readonly interceptor: ClientInterceptor | null;
+  readonly isClosing: boolean;
   readonly isClosed: boolean;
   /** The client has closed its side and may be gone, so nothing may wait for it without a time limit. */
-  readonly inputEnded: boolean;
+  inputEnded: boolean;
   /** EXEC is running its commands: none of them may wait for others. */
   isExecuting: boolean;
   /** Ends the command that is blocking; null if nothing is blocking. */
@@ -217,12 +223,7 @@ export interface Client extends CachingClient {
   discardTransaction(): void;
   /** Ends the connection once everything received so far is answered. */
   closeWhenAnswered(): void;
-  /** Carries out the requests that have arrived, takes no further ones, and sends nothing more. `closes`: it then ends the connection. */
-  loseBatch(closes: boolean): void;
+  /** Ends the connection, and also drops the replies that are already on their way. */
+  reset(): void;
   destroy(): void;
 }
-
-/** For a part that needs only some members of a client and of its server. */
-export type ClientWith<Own extends keyof Client, OfServer extends keyof ServerContext> = Pick<Client, Own> & {
-  readonly server: Pick<ServerContext, OfServer>;
-};

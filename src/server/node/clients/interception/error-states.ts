@@ -6,19 +6,14 @@ import { Refusal } from '../../../store/refusal.js';
 import type { CommandFault } from '../../faults/command-faults.js';
 import { runsScript, type SentCommand, shaOf } from '../../faults/command-match.js';
 import type { Client } from '../context/server-context.js';
+import type { Transaction } from '../requests/transaction.js';
 
 /** In these states, Redis accepts a script that declares no flags, and refuses it only when it runs. */
 export const SCRIPT_STATES: readonly string[] = ['OOM', 'READONLY', 'NOREPLICAS', 'MASTERDOWN'];
 
-export interface OpenTransaction {
-  readonly isAborted: boolean;
-  /** Makes EXEC answer a queued command with the error, and still run the others. */
-  failAtExec(command: SentCommand, error: ErrorReply): void;
-}
-
 /** By the words of a command, the faults that counted it when it was queued. They do not count it again at EXEC. */
 const queuedUnder = new WeakMap<readonly BinaryString[], readonly CommandFault[]>();
-const abortedBy = new WeakMap<OpenTransaction, CommandFault>();
+const abortedBy = new WeakMap<Transaction, CommandFault>();
 
 export function redisError(name: RedisErrorName): ErrorReply {
   return new ErrorReply(REDIS_ERRORS[name], 'received');
@@ -33,9 +28,9 @@ export function stateOf({ rule: { effect, match } }: CommandFault): RedisErrorNa
 }
 
 /** The error for a command that MULTI is about to queue, if one strikes it. */
-export function strikeQueued(
+export function errorOfQueued(
   client: Client,
-  transaction: OpenTransaction,
+  transaction: Transaction,
   command: SentCommand,
 ): ErrorReply | null {
   const { inForce } = client.server.commandFaults;
@@ -58,7 +53,7 @@ export function strikesWithError(
   fault: CommandFault,
   command: SentCommand,
   queued: readonly SentCommand[],
-  transaction: OpenTransaction | null,
+  transaction: Transaction | null,
 ): boolean {
   const { effect } = fault.rule;
   const earlier = rejectedAtExec(client, fault, queued);
@@ -72,7 +67,7 @@ export function strikesWithError(
 /** The error that EXEC names in place of "previous errors", if the fault that has aborted its transaction lasts. It is no further strike. */
 export function errorOfAborted(
   client: Client,
-  transaction: OpenTransaction,
+  transaction: Transaction,
   queued: readonly SentCommand[],
 ): ErrorReply | null {
   const fault = abortedBy.get(transaction);

@@ -70,7 +70,7 @@ export class LosableWrite {
         else setTimeout(look, POLL_MS).unref();
       };
       client.blocked = unblock;
-      client.failures.blocked();
+      client.interceptor?.failures.blocked();
       void look();
     });
   }

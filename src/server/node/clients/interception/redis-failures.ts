@@ -9,6 +9,7 @@ import { UNBLOCKED } from '../../../replica/blocking/waiting-room.js';
 import { sha1Of } from '../../../scripting/libraries/redis.js';
 import type { SingleCommand } from '../../../store/command.js';
 import { READ_ONLY_REPLICA } from '../../../store/errors.js';
+import type { SentCommand } from '../../faults/command-match.js';
 import type { ServerLoss } from '../../faults/redis-faults.js';
 import { NO_REPLY } from '../context/request.js';
 import type { Client, ShownFailures } from '../context/server-context.js';
@@ -21,8 +22,6 @@ const DEMOTED = new ErrorReply(
 const UNKNOWN_SHA = '0'.repeat(40);
 
 export class RedisFailures implements ShownFailures {
-  /** Milliseconds since the epoch. */
-  private readonly openedMs = Date.now();
   private hadFailover = false;
   /** Its last request was taken before the failover, so it must not stay blocked. */
   private mustUnblock = false;
@@ -42,7 +41,7 @@ export class RedisFailures implements ShownFailures {
   }
 
   loseServer({ atMs, closes }: ServerLoss): void {
-    if (this.openedMs > atMs || this.isSpared) return;
+    if (this.client.openedAtMs > atMs || this.isSpared) return;
     if (closes || !this.mayStayWithReplica) {
       // The request that has caused the failover is still being taken, and must not write.
       this.hadFailover = true;
@@ -64,10 +63,11 @@ export class RedisFailures implements ShownFailures {
     if (this.mustUnblock) setImmediate(() => this.unblock());
   }
 
-  refusalOf(commands: readonly CommandSpecification[]): ErrorReply | null {
+  refusalOf(called: CommandSpecification, queued: readonly SentCommand[]): ErrorReply | null {
+    if (!this.isActive) return null;
     this.client.server.redisFaults.catchUp();
     this.mustUnblock = false;
-    const served = commands.filter(
+    const served = [called, ...queued.map(({ specification }) => specification)].filter(
       ({ description: { name } }) => !isToolCommand(name) && name !== 'SENTINEL',
     );
     const isRefused = ({ description, flags }: CommandSpecification): boolean =>
@@ -77,6 +77,7 @@ export class RedisFailures implements ShownFailures {
   }
 
   forEngine(command: SingleCommand): SingleCommand {
+    if (!this.isActive) return command;
     const words = command.arguments;
     const [name = '', first = '', text = ''] = words;
     if (this.isOnReplica) return name.startsWith('EVAL') ? { ...command, isOnReplica: true } : command;

@@ -57,7 +57,8 @@ export function cachingScript(client: Client, command: SentCommand, rejection: R
     return rejection;
   if (!/^EVAL(_RO)?$/.test(command.specification.name) || declaredFlags(client, command) !== null)
     return rejection;
-  const script = client.failures.forEngine(singleCommand(command.words, client.database));
+  const plain = singleCommand(command.words, client.database);
+  const script = client.interceptor?.failures.forEngine(plain) ?? plain;
   return {
     type: 'alone',
     run: (answer) => client.server.engine.write(readOnly(script), () => answer(error)),

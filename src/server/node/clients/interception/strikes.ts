@@ -3,14 +3,15 @@
  * strikes a request keeps it from the others.
  */
 
-import type { CommandSpecification } from '../../../../base/resp/catalog/specification.js';
-import { type BinaryString, ErrorReply, type Reply } from '../../../../base/resp/reply.js';
+import { ErrorReply, type Reply } from '../../../../base/resp/reply.js';
 import { losesBatch, strikesReply } from '../../../../contracts/faults/command-rule.js';
 import type { CommandFault } from '../../faults/command-faults.js';
-import { runsScript, type SentCommand, sentCommand } from '../../faults/command-match.js';
-import { answered, type Interception, NO_REPLY, type Request } from '../context/request.js';
+import { runsScript, type SentCommand } from '../../faults/command-match.js';
+import { answered, NO_REPLY, type Request } from '../context/request.js';
 import type { Client } from '../context/server-context.js';
-import { errorOfAborted, type OpenTransaction, redisError, strikesWithError } from './error-states.js';
+import type { ReplySlot } from '../replies/reply-queue.js';
+import type { Transaction } from '../requests/transaction.js';
+import { errorOfAborted, errorOfQueued, redisError, strikesWithError } from './error-states.js';
 import { LosableWrite } from './losable-write.js';
 import { cachingScript, unlessRefused } from './refused-script.js';
 import { writeOf } from './rehearsal.js';
@@ -22,22 +23,38 @@ export interface Target {
   readonly command: SentCommand;
   /** For EXEC, the commands that it would run; otherwise none. */
   readonly queued: readonly SentCommand[];
-  readonly transaction: OpenTransaction | null;
-  /** Whether `failsOverBefore` has counted it. */
-  readonly isForeseen: boolean;
+  readonly transaction: Transaction | null;
   /** The request as it is without faults. Call it at most once. */
   proceed(): Request;
   /** Rejects it as Redis rejects a command: EXEC gets EXECABORT. */
   refuse(error: ErrorReply): Request;
 }
 
+export type FollowedRequest = Request & {
+  /** Gets the reply before any fault does. */
+  readonly observe?: (reply: Reply) => void;
+  /** Returns the reply to send. Later requests do not start before that. */
+  readonly intercept?: (reply: Reply, slot: ReplySlot) => Reply;
+};
+
 /** A script that ends with any other error has run, and may have written. */
 const NOT_RUN =
   /^(NOSCRIPT|CLUSTERDOWN|TRYAGAIN|MOVED|CROSSSLOT|NOTSUPPORTED|MISCONF|NOREPLICAS|OOM|READONLY|UNKNOWNOUTCOME) /;
 
-/** The request that runs in place of the target. */
-export function strikeRequest(target: Target): Request {
+/** Queues the target, unless a fault rejects it. */
+export function strikeQueued(target: Target, transaction: Transaction): Request {
+  const error = errorOfQueued(target.client, transaction, target.command);
+  // Redis looks for a script only when EXEC runs it, and still runs the other commands.
+  if (error !== null && error.code !== 'NOSCRIPT') return target.refuse(error);
+  const request = target.proceed();
+  if (error !== null) transaction.failAtExec(target.command, error);
+  return request;
+}
+
+/** Returns the request that runs in place of the target. If `isForeseen`, the faults that cause a failover have counted it already. */
+export function strikeRequest(target: Target, isForeseen: boolean): FollowedRequest {
   const { client, command, queued, transaction } = target;
+  if (transaction === null && command.specification.name === 'EXEC') return target.proceed();
   if (transaction?.isAborted && command.specification.name === 'EXEC') {
     const error = errorOfAborted(client, transaction, queued);
     return error === null ? target.proceed() : withError(target, error);
@@ -48,7 +65,7 @@ export function strikeRequest(target: Target): Request {
   );
   for (const fault of faults) {
     if (strikesReply(fault.rule.effect) || losesWrite(fault)) continue;
-    if (target.isForeseen && causesFailover(fault)) continue;
+    if (isForeseen && causesFailover(fault)) continue;
     const isStruck =
       fault.rule.effect.type === 'error'
         ? strikesWithError(client, fault, command, queued, transaction)
@@ -69,42 +86,25 @@ export function strikeRequest(target: Target): Request {
     request = losable.decide(request, hasRun, () => losing.some((each) => each.strikes(commands)));
   request = faults.reduceRight((next, fault) => unlessRefused(client, fault, commands, next), request);
   if (waiting.length === 0 && losable === null) return request;
-  const intercept: Interception = (reply, hold) => {
+  const intercept = (reply: Reply, slot: ReplySlot): Reply => {
     const lostReply = losable?.finish();
-    return lostReply === undefined ? strikeReply(target, reply, hold, watched) : lostReply;
+    return lostReply === undefined ? strikeReply(client, command, queued, reply, slot, watched) : lostReply;
   };
   if (request.type !== 'answered') return { ...request, intercept };
   const { reply } = request;
   return { type: 'free', run: (answer) => answer(reply), intercept };
 }
 
-/** Lets a fault that begins while the command is blocked strike its reply. */
-export function strikeWhenServed(
-  client: Client,
-  request: Request,
-  sent: { readonly specification: CommandSpecification; readonly arguments: readonly BinaryString[] },
-): Request {
-  if (request.type !== 'alone' || !request.isBlocking || request.intercept !== undefined) return request;
-  const intercept: Interception = (reply, hold) =>
-    client.server.commandFaults.isActive
-      ? strikeReply(
-          { client, command: sentCommand(sent.specification, sent.arguments), queued: [] },
-          reply,
-          hold,
-          WatchedWrite.served(client, request, reply),
-        )
-      : reply;
-  return { ...request, intercept };
-}
-
 /**
  * Returns the reply to send. It asks the faults that are in force now, which a blocked command may not have met when it began. They
  * count only a command that was carried out, so that a refusal does not use up a strike.
  */
-function strikeReply(
-  { client, command, queued }: Pick<Target, 'client' | 'command' | 'queued'>,
+export function strikeReply(
+  client: Client,
+  command: SentCommand,
+  queued: readonly SentCommand[],
   reply: Reply,
-  hold: Parameters<Interception>[1],
+  slot: ReplySlot,
   watched: WatchedWrite | null,
 ): Reply {
   if (client.output.isLost || !wasCarriedOut(command, reply)) return reply;
@@ -115,21 +115,19 @@ function strikeReply(
   if (fault === undefined) return reply;
   watched?.struckBy(fault);
   const { effect } = fault.rule;
-  if (effect.type === 'delay') commandFaults.delay(fault, effect.delayMs, hold());
-  else if (losesBatch(effect)) client.loseBatch(effect.type === 'lose-reply');
-  else return hangUp(client);
+  if (effect.type === 'delay') {
+    slot.isDelayed = true;
+    commandFaults.delay(fault, effect.delayMs, () => {
+      slot.isDelayed = false;
+      client.output.flushSoon();
+    });
+  } else if (losesBatch(effect)) {
+    // The requests that have arrived still run. Once the input counts as ended, the connection closes after them.
+    client.output.isLost = true;
+    client.inputEnded ||= effect.type === 'lose-reply';
+  } else return hangUp(client);
   if (effect.type === 'silence') fault.closeInTheEnd(client);
   return reply;
-}
-
-/**
- * Counts a transaction that has arrived as a whole for the faults that cause a failover, and returns whether one strikes. Redis
- * takes such a transaction in one go, so a failover comes before its MULTI, and each write gets READONLY in place of QUEUED.
- */
-export function failsOverBefore(client: Client, commands: readonly SentCommand[]): boolean {
-  return client.server.commandFaults.inForce.some(
-    (fault) => causesFailover(fault) && fault.strikes(commands),
-  );
 }
 
 export function causesFailover(fault: CommandFault): boolean {
@@ -147,10 +145,12 @@ function struck(fault: CommandFault, target: Target): Request {
     case 'lose-request':
       return { type: 'free', run: (answer) => answer(hangUp(target.client)) };
     case 'failover': {
-      const commands = [target.command, ...target.queued].map(({ specification }) => specification);
       // This also reads the strike, which is the failover.
-      const refusal = target.client.failures.refusalOf(commands);
-      return refusal === null ? target.proceed() : target.refuse(refusal);
+      const refusal = target.client.interceptor?.failures.refusalOf(
+        target.command.specification,
+        target.queued,
+      );
+      return refusal ? target.refuse(refusal) : target.proceed();
     }
     case 'error':
       return cachingScript(target.client, target.command, withError(target, redisError(effect.name)));

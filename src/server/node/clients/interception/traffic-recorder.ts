@@ -19,7 +19,7 @@ import { sha1Of } from '../../../scripting/libraries/redis.js';
 import { runsScript, type SentCommand, shaOf } from '../../faults/command-match.js';
 import type { NodeLog } from '../../node-log.js';
 import { NO_REPLY } from '../context/request.js';
-import type { Client, Recorder } from '../context/server-context.js';
+import type { Client } from '../context/server-context.js';
 import { RecordingFile } from './recording-file.js';
 import { wasCarriedOut } from './strikes.js';
 
@@ -34,7 +34,7 @@ const TITLE_BYTES_MAX = 100;
 /** They take something out, and find nothing if it is not there. */
 const POPS = /POP|^B?LMOVE$|^XREAD/;
 
-export class TrafficRecorder implements Recorder {
+export class TrafficRecorder {
   private order: RecordingOrder | null = null;
   private file: RecordingFile | null = null;
   private commands = 0;
@@ -73,6 +73,11 @@ export class TrafficRecorder implements Recorder {
     });
   }
 
+  follows(connection: Client): boolean {
+    return this.isActive && !connection.isTool && !connection.isProbe;
+  }
+
+  /** Call it for each command of an application, also one that is invalid or only queued. */
   count(connection: Client): void {
     this.commands += 1;
     this.connections.add(connection);
@@ -83,13 +88,15 @@ export class TrafficRecorder implements Recorder {
     if (this.connections.delete(connection)) this.saveCounts();
   }
 
+  /** Returns what to call with the reply, or null if the request is not noted. `wasWaiting` says that it is older than the recording. */
   note(
     connection: Client,
     command: SentCommand,
     queued: readonly SentCommand[],
+    { wasWaiting = false } = {},
   ): ((reply: Reply) => void) | null {
     const { file } = this;
-    if (file === null || !this.order?.notesRequests) return null;
+    if (file === null || !this.order?.notesRequests || (wasWaiting && connection.isClosed)) return null;
     const isTransaction = command.specification.name === 'EXEC';
     const all = isTransaction ? queued : [command];
     for (const one of all) this.learnTitle(one);
@@ -100,7 +107,7 @@ export class TrafficRecorder implements Recorder {
     const request = { connection: `${process.pid}:${id}`, batch, database, commands, isTransaction, isWrite };
     const addTo = (target: RecordingFile): number | null => {
       for (const { name } of commands) this.noteTitle(target, name);
-      return target.add({ ...request, atMs: nowMs(), wasWaiting: target !== file }, () =>
+      return target.add({ ...request, atMs: nowMs(), wasWaiting: wasWaiting || target !== file }, () =>
         digestOf(database, all),
       );
     };

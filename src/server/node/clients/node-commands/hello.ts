@@ -61,7 +61,7 @@ function describe(client: Client): Reply {
     ['proto', client.protocol],
     ['id', client.id],
     ['mode', modeOf(client)],
-    ['role', isMaster(client) && !client.failures.isOnReplica ? 'master' : 'replica'],
+    ['role', isMaster(client) && !client.interceptor?.failures.isOnReplica ? 'master' : 'replica'],
     ['modules', []],
   ]);
 }

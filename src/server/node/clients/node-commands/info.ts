@@ -134,7 +134,8 @@ function clientFields(asking: Client): readonly Field[] {
 }
 
 /** ioredis waits for `loading_eta_seconds` before it asks again. */
-function loadingFields({ failures: { loading } }: Client): readonly Field[] {
+function loadingFields(client: Client): readonly Field[] {
+  const loading = client.interceptor?.failures.loading ?? null;
   if (loading === null) return [['loading', 0]];
   const { sinceMs, untilMs } = loading;
   const leftMs = Math.max(0, untilMs - Date.now());
@@ -211,7 +212,7 @@ function formerMasterFields(client: Client): readonly Field[] {
 }
 
 function replicationFields(client: Client): readonly Field[] {
-  if (client.failures.isOnReplica) return formerMasterFields(client);
+  if (client.interceptor?.failures.isOnReplica) return formerMasterFields(client);
   if (isStandalone(client)) return standaloneReplicationFields(client);
   const { engine, information } = client.server;
   const status = engine.status();

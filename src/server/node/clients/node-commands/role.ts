@@ -17,7 +17,8 @@ export const role: NodeBehaviour = { inTransaction: true, run: immediately(roleO
 function roleOf(client: Client): Reply {
   const { engine, information } = client.server;
   // The new master has the same address.
-  if (client.failures.isOnReplica) return ['slave', information.address.host, portOf(client), 'connected', 0];
+  if (client.interceptor?.failures.isOnReplica)
+    return ['slave', information.address.host, portOf(client), 'connected', 0];
   const status = engine.status();
   if (status.engine === 'paxos' || isSoleMaster(client)) return ['master', 0, []];
   const members = information.members();

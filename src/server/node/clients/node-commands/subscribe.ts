@@ -4,6 +4,7 @@
  * withhold them from one that leaves. In a transaction, EXEC has done the waiting (`subscribing-transaction.ts`).
  */
 
+import { compileGlob } from '../../../../base/resp/glob.js';
 import {
   type BinaryString,
   ErrorReply,
@@ -11,7 +12,9 @@ import {
   PushReply,
   type Reply,
 } from '../../../../base/resp/reply.js';
-import type { NodeBehaviour } from '../context/node-command.js';
+import { upperCase } from '../../../../base/resp/upper-case.js';
+import { subcommandSyntaxError } from '../../../store/commands/arity.js';
+import { immediately, type NodeBehaviour } from '../context/node-command.js';
 import { NO_REPLY } from '../context/request.js';
 import type { Client } from '../context/server-context.js';
 import { isMaster } from '../endpoint/identity.js';
@@ -108,3 +111,19 @@ function confirmation(
   const count = kind === 'sharded' ? countOf(kind) : countOf('channel') + countOf('pattern');
   return new PushReply([command.toLowerCase(), name, count]);
 }
+
+/** PUBSUB. As in Redis Cluster, it counts the subscribers of this node only. */
+export const pubsub: NodeBehaviour = {
+  inTransaction: true,
+  run: immediately(({ server: { subscriptions } }, [, subcommand = '', ...rest]) => {
+    const name = upperCase(subcommand);
+    if (name === 'NUMPAT') return subscriptions.byName('pattern').size;
+    const channels = subscriptions.byName(name.startsWith('SHARD') ? 'sharded' : 'channel');
+    if (name.endsWith('NUMSUB'))
+      return rest.flatMap((channel) => [channel, channels.get(channel)?.size ?? 0]);
+    if (rest.length > 1) return subcommandSyntaxError('PUBSUB', subcommand);
+    const [pattern] = rest;
+    const names = [...channels.keys()];
+    return pattern === undefined ? names : names.filter(compileGlob(pattern));
+  }),
+};

@@ -23,7 +23,7 @@ export const wait: NodeBehaviour = {
     const wanted = parseInteger(replicas);
     const timeoutMs = timeoutOf(timeout);
     const { engine } = client.server;
-    if (client.failures.isOnReplica) answer(ON_REPLICA);
+    if (client.interceptor?.failures.isOnReplica) answer(ON_REPLICA);
     else if (wanted === null) answer(NOT_AN_INTEGER);
     else if (timeoutMs instanceof ErrorReply) answer(timeoutMs);
     else if (engine.replicaCounts === null) answer(otherVoters(engine.configuration));

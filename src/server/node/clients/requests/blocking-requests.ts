@@ -8,12 +8,7 @@ import type { ReadRequest } from '../../../replica/dispatch.js';
 import type { Answer } from '../../../replica/engine.js';
 import { WITHDRAWN } from '../../../replica/error-replies.js';
 import { NO_REPLY, type Request } from '../context/request.js';
-import type { ClientWith } from '../context/server-context.js';
-
-type BlockingClient = ClientWith<
-  'blocked' | 'closeWhenAnswered' | 'database' | 'failures' | 'resume',
-  'blockedClients' | 'engine'
->;
+import type { Client } from '../context/server-context.js';
 
 const PUSHED_KEYS_MAX = 16;
 
@@ -24,7 +19,7 @@ export class BlockingRequests {
   /** Keys with blocked clients that the connection has written since its last read. */
   private pushed: (readonly [database: number, key: BinaryString])[] = [];
 
-  constructor(private readonly client: BlockingClient) {}
+  constructor(private readonly client: Client) {}
 
   /** Whether a blocking command has found nothing and waits. */
   get isWaiting(): boolean {
@@ -88,7 +83,7 @@ export class BlockingRequests {
     const end = client.server.blockedClients.add(wait, {
       blocked: () => {
         client.blocked = end;
-        client.failures.blocked();
+        client.interceptor?.failures.blocked();
         client.resume();
       },
       answer: (reply) => {

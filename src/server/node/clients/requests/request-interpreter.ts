@@ -10,11 +10,7 @@ import {
   type Reply,
 } from '../../../../base/resp/reply.js';
 import { upperCase } from '../../../../base/resp/upper-case.js';
-import {
-  isForApplications,
-  isOwnRequest,
-  isToolRequest,
-} from '../../../../contracts/faults/tool-commands.js';
+import { isOwnRequest } from '../../../../contracts/faults/tool-commands.js';
 import { Dispatcher, type Route } from '../../../replica/dispatch.js';
 import type { Answer } from '../../../replica/engine.js';
 import type { WatchedKey } from '../../../store/command.js';
@@ -22,18 +18,14 @@ import { checkArity, unknownCommand } from '../../../store/commands/arity.js';
 import { checkSizes, checkVersion } from '../../../store/commands/command-checks.js';
 import { EXACT_VERSION, VERSION_READ } from '../../../store/commands/internal-reads.js';
 import { NO_MESSAGES } from '../../../store/commands/publish.js';
-import { READ_ONLY_REPLICA } from '../../../store/errors.js';
-import { type SentCommand, sentCommand } from '../../faults/command-match.js';
 import { knownCommand } from '../catalog/command-catalog.js';
 import { nodeSubcommand } from '../catalog/node-commands.js';
-import { CONTROL_COMMANDS, transactionCommands } from '../catalog/transaction-commands.js';
+import { transactionCommands } from '../catalog/transaction-commands.js';
 import { Tally } from '../context/command-statistics.js';
 import type { NodeCommand } from '../context/node-command.js';
 import { answered, type Request, type TransactionWrite } from '../context/request.js';
 import type { Client } from '../context/server-context.js';
 import { isStandalone } from '../endpoint/identity.js';
-import { strikeQueued } from '../interception/error-states.js';
-import { causesFailover, failsOverBefore, strikeRequest, strikeWhenServed } from '../interception/strikes.js';
 import { NO_AUTHENTICATION } from '../node-commands/auth.js';
 import { showToMonitors } from '../node-commands/monitor.js';
 import { isPublishing } from '../pubsub/publishing.js';
@@ -68,11 +60,9 @@ export class RequestInterpreter {
   private readonly hasTransactions: boolean;
   /** Null in a cluster without shards. */
   private readonly sharded: ShardRequests | null;
-  private transaction: Transaction | null = null;
+  transaction: Transaction | null = null;
   private watched: WatchedKey[] = [];
   private watchedBytes = 0;
-  /** See `Target.isForeseen`. */
-  private isForeseen = false;
 
   constructor(private readonly client: Client) {
     this.blocking = new BlockingRequests(client);
@@ -112,24 +102,24 @@ export class RequestInterpreter {
     this.transaction = null;
     this.watched = [];
     this.watchedBytes = 0;
-    this.isForeseen = false;
   }
 
   /**
    * `raw` is as the client sent it, never empty. `unfit`: the error if the decoder did not keep all of it.
    */
   interpret(raw: readonly BinaryString[], unfit: ErrorReply | null): Request {
+    const valid = this.check(raw, unfit);
+    return valid instanceof ErrorReply ? this.refuse(upperCase(raw[0] ?? ''), valid) : this.accept(valid);
+  }
+
+  /** Returns the valid command, which goes to `accept`, or the error that goes to `refuse`. */
+  check(raw: readonly BinaryString[], unfit: ErrorReply | null): QueuedCommand | ErrorReply {
     const { client } = this;
     const known = knownCommand(raw[0] ?? '', isStandalone(client));
     const name = known?.specification.name ?? upperCase(raw[0] ?? '');
     client.lastTally = null;
     client.isUnobserved = client.isProbe || (!known?.route && isOwnRequest(name, raw, client.isTool));
-    const isRecorded =
-      client.server.recorder.isActive && !client.isTool && !client.isProbe && isForApplications(name);
-    if (isRecorded) client.server.recorder.count(client);
-    if (known === undefined) {
-      return answered(this.refuse(name, client.authenticated ? unknownCommand(raw) : NO_AUTHENTICATION));
-    }
+    if (known === undefined) return client.authenticated ? unknownCommand(raw) : NO_AUTHENTICATION;
     const { route, specification } = known;
     const command = known.command ?? nodeSubcommand(specification, raw);
     if (specification.subcommands !== null) client.lastCommand = calledIn(specification, raw).name;
@@ -140,102 +130,21 @@ export class RequestInterpreter {
     const refusal =
       this.refusalOf(specification, raw, command) ??
       unfit ??
-      (client.failures.isActive ? this.failureOf(calledIn(specification, raw)) : null) ??
       this.sharded?.refusalOf(route, commandArguments, this.transaction !== null) ??
       null;
     if (refusal !== null) {
       tally.rejected += 1;
-      if (isRecorded && refusal === READ_ONLY_REPLICA)
-        this.record(specification, commandArguments)?.(refusal);
-      return answered(this.refuse(name, refusal));
+      return refusal;
     }
     this.blocking.note(specification, commandArguments);
-    const valid = { specification, command, route, arguments: commandArguments, raw, tally };
-    const mayBeStruck =
-      client.server.commandFaults.isActive && !client.isTool && !isToolRequest(commandArguments);
-    const { transaction } = this;
-    if (transaction !== null && !CONTROL_COMMANDS.has(name))
-      return answered(
-        mayBeStruck ? this.enqueueUnlessStruck(transaction, valid) : transaction.enqueue(valid),
-      );
-    const observe = isRecorded ? this.record(specification, commandArguments) : null;
-    let request = mayBeStruck ? this.requestUnlessStruck(name, valid) : this.requestFor(name, valid);
-    if (request.type === 'alone' && !client.isTool) request = strikeWhenServed(client, request, valid);
-    if (request.type === 'answered') observe?.(request.reply);
-    return observe === null || request.type === 'answered' ? request : { ...request, observe };
+    return { specification, command, route, arguments: commandArguments, raw, tally };
   }
 
-  private record(specification: CommandSpecification, words: readonly BinaryString[]): Answer | null {
+  accept(valid: QueuedCommand): Request {
     const { client, transaction } = this;
-    if (transaction?.isAborted) return null;
-    return client.server.recorder.note(
-      client,
-      sentCommand(specification, words),
-      transaction?.commands ?? [],
-    );
-  }
-
-  /** Call it at MULTI. Returns whether the whole transaction has arrived, and was counted by `failsOverBefore`. */
-  private foreseeFailover(): boolean {
-    const { client } = this;
-    if (client.failures.isOnReplica || !client.server.commandFaults.inForce.some(causesFailover))
-      return false;
-    const queued: SentCommand[] = [];
-    for (const raw of client.input.upcoming()) {
-      const specification = knownCommand(raw[0] ?? '', isStandalone(client))?.specification;
-      if (specification === undefined || checkArity(specification, raw) !== null) return false;
-      const sent = sentCommand(specification, raw.with(0, specification.name));
-      if (specification.name === 'EXEC') {
-        if (failsOverBefore(client, [...queued, { ...sent, keys: queued.flatMap(({ keys }) => keys) }]))
-          client.server.recorder.note(client, sent, queued)?.(READ_ONLY_REPLICA);
-        return true;
-      }
-      if (CONTROL_COMMANDS.has(specification.name)) return false;
-      queued.push(sent);
-    }
-    return false;
-  }
-
-  private enqueueUnlessStruck(transaction: Transaction, valid: QueuedCommand): Reply {
-    const { specification } = valid;
-    const sent = sentCommand(specification, valid.arguments);
-    const error = strikeQueued(this.client, transaction, sent);
-    if (error === null) return transaction.enqueue(valid);
-    if (error.code !== 'NOSCRIPT') {
-      valid.tally.rejected += 1;
-      return this.refuse(specification.name, error);
-    }
-    // Redis looks for a script only when EXEC runs it, and still runs the other commands.
-    const reply = transaction.enqueue(valid);
-    transaction.failAtExec(sent, error);
-    return reply;
-  }
-
-  private requestUnlessStruck(name: string, valid: QueuedCommand): Request {
-    const { client, transaction } = this;
-    if (name === 'EXEC' && transaction === null) return this.requestFor(name, valid);
-    if (name === 'MULTI' && transaction === null) this.isForeseen = this.foreseeFailover();
-    const queued = name === 'EXEC' ? (transaction?.commands ?? []) : [];
-    const sent = sentCommand(valid.specification, valid.arguments);
-    return strikeRequest({
-      client,
-      command: name === 'EXEC' ? { ...sent, keys: queued.flatMap(({ keys }) => keys) } : sent,
-      queued,
-      transaction,
-      isForeseen: name === 'EXEC' && this.isForeseen,
-      proceed: () => this.requestFor(name, valid),
-      refuse: (error) => {
-        valid.tally.rejected += 1;
-        return answered(this.refuse(name, error));
-      },
-    });
-  }
-
-  private requestFor(
-    name: string,
-    { arguments: commandArguments, command, raw, route, tally }: QueuedCommand,
-  ): Request {
-    const { client } = this;
+    const { arguments: commandArguments, command, raw, route, tally } = valid;
+    const { name } = valid.specification;
+    if (transaction?.queues(name)) return answered(transaction.enqueue(valid));
     if (!client.isUnobserved) {
       client.lastTally = tally;
       if (name !== 'EXEC') showToMonitors(client, raw);
@@ -250,13 +159,13 @@ export class RequestInterpreter {
    * If a command is rejected while MULTI queues, EXEC will fail. If EXEC itself is rejected, the transaction
    * ends at once.
    */
-  private refuse(name: string, refusal: ErrorReply): ErrorReply {
+  refuse(name: string, refusal: ErrorReply): Request {
     if (name === 'EXEC' && this.hasTransactions) {
       this.discardTransaction();
-      return discarded(refusal);
+      return answered(discarded(refusal));
     }
     if (this.transaction !== null) this.transaction.isAborted = true;
-    return refusal;
+    return answered(refusal);
   }
 
   private refusalOf(
@@ -278,11 +187,6 @@ export class RequestInterpreter {
     );
   }
 
-  private failureOf(called: CommandSpecification): ErrorReply | null {
-    const queued = called.name === 'EXEC' ? (this.transaction?.commands ?? []) : [];
-    return this.client.failures.refusalOf([called, ...queued.map(({ specification }) => specification)]);
-  }
-
   private nodeRequest(command: NodeCommand, commandArguments: readonly BinaryString[]): Request {
     const { isIndependent = false } = command;
     const isFree = typeof isIndependent === 'boolean' ? isIndependent : isIndependent(commandArguments);
@@ -293,9 +197,9 @@ export class RequestInterpreter {
   }
 
   private machineRequest(route: Route, commandArguments: readonly BinaryString[]): Request {
-    const { cache, database, failures, stale } = this.client;
+    const { cache, database, interceptor, stale } = this.client;
     const plain = this.dispatcher.commandOf(database, commandArguments);
-    const command = failures.isActive ? failures.forEngine(plain) : plain;
+    const command = interceptor?.failures.forEngine(plain) ?? plain;
     const scoped = this.sharded?.scopedRequest(route, command) ?? null;
     if (scoped !== null) return scoped;
     // The change that a stale read misses may have been reported already, so the client would cache the old value for good.

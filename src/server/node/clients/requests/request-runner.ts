@@ -1,15 +1,13 @@
 /** Runs the requests of one client, and puts their replies into its output in the order of the requests. */
 
 import { type BinaryString, ErrorReply, type Reply } from '../../../../base/resp/reply.js';
-import { isForApplications } from '../../../../contracts/faults/tool-commands.js';
 import type { Term } from '../../../../protocols/consensus/types.js';
 import type { ReadRequest } from '../../../replica/dispatch.js';
 import type { Answer, Engine } from '../../../replica/engine.js';
 import type { SingleCommand } from '../../../store/command.js';
-import type { ClientFaults } from '../../faults/client-faults.js';
 import type { ClientCache } from '../context/client-cache.js';
-import { type Interception, isQuick, NO_REPLY, type Request } from '../context/request.js';
-import type { ClientWith } from '../context/server-context.js';
+import { isBlocking, isQuick, NO_REPLY, type Request } from '../context/request.js';
+import type { Client } from '../context/server-context.js';
 import { isPublishing, withReceivers } from '../pubsub/publishing.js';
 import type { ClientOutput, PushOrder } from '../replies/client-output.js';
 import { ReplyMode } from '../replies/reply-mode.js';
@@ -17,26 +15,6 @@ import type { ReplySlot } from '../replies/reply-queue.js';
 
 /** Requests that are not answered at once. */
 type RunningRequest = Exclude<Request, { readonly type: 'answered' }>;
-
-type RunnerClient = ClientWith<
-  | 'address'
-  | 'cache'
-  | 'failures'
-  | 'hasNewWrites'
-  | 'isClosing'
-  | 'isUnobserved'
-  | 'lastCommand'
-  | 'lastTally'
-  | 'protocol',
-  | 'clientFaults'
-  | 'commandStatistics'
-  | 'engine'
-  | 'lookups'
-  | 'statistics'
-  | 'steps'
-  | 'subscriptions'
-  | 'tracking'
->;
 
 /** The work of a command grows with its arguments. A pipeline with more would wait longer than the request timeout. */
 const RUNNING_ARGUMENTS_MAX = 32_768;
@@ -49,28 +27,22 @@ export class RequestRunner {
   runningBytes = 0;
   private runningArguments = 0;
   private readonly running: RunningRequests;
-  private readonly withheld: WithheldReplies;
-  private isClosed = false;
-  isIntercepting = false;
   /** When the last reply was timed; 0 once it has left. */
   private answeredMs = 0;
-  /** SUBSCRIBE answers with messages, so they wait for the decision about its reply. */
-  private undecidedPushes: (readonly [PushOrder, Reply])[] | null = null;
 
-  /** `answeredLate` is called for each request that is answered after `close`. */
+  /** `answeredLate` is called for each request that is answered after the connection has closed. */
   constructor(
-    private readonly client: RunnerClient,
+    private readonly client: Client,
     private readonly output: ClientOutput,
     private readonly answeredLate: () => void,
   ) {
-    const { clientFaults, engine } = client.server;
-    this.running = new RunningRequests(engine, client.cache);
-    this.withheld = new WithheldReplies(clientFaults, Date.now(), () => output.flushSoon());
+    this.running = new RunningRequests(client.server.engine, client.cache);
   }
 
   /** Nothing may start until a running request is answered. */
   get isBlocked(): boolean {
-    return this.running.isAlone || this.isIntercepting || this.runningArguments >= RUNNING_ARGUMENTS_MAX;
+    if (this.client.interceptor?.awaitsReply) return true;
+    return this.running.isAlone || this.runningArguments >= RUNNING_ARGUMENTS_MAX;
   }
 
   mayStart(request: Request): boolean {
@@ -98,8 +70,9 @@ export class RequestRunner {
     const argumentCount = Math.max(least, 'command' in request ? request.command.arguments.length : 1);
     this.runningArguments += argumentCount;
     let answer = this.answerTo(request, requestBytes, argumentCount, slot, startedMs);
-    if (request.intercept !== undefined) answer = this.intercepted(request.intercept, slot, answer);
-    if (request.observe !== undefined) answer = observed(request.observe, answer);
+    // The connection may get an interceptor while a command is blocked.
+    if (this.client.interceptor?.follows(request) || isBlocking(request))
+      answer = this.intercepted(request, slot, answer);
     // A transaction, which runs alone, may turn tracking on.
     if (server.tracking.isActive || request.type === 'alone')
       answer = this.client.cache.follow(request, answer);
@@ -113,31 +86,16 @@ export class RequestRunner {
     if (!this.replyMode.isSilent) this.fill(this.output.replies.reserve(), error, '');
   }
 
-  /** Sends a message. Injected faults hold it back like a reply, but CLIENT REPLY does not silence it. */
+  /** Sends a message. CLIENT REPLY does not silence it. */
   push(order: PushOrder, reply: Reply): void {
-    if (this.isClosed) return;
-    if (this.undecidedPushes !== null) {
-      this.undecidedPushes.push([order, reply]);
-      return;
-    }
-    const { protocol, server } = this.client;
-    const withhold = server.clientFaults.isActive ? (slot: ReplySlot) => this.withheld.add(slot) : null;
-    this.output.push(order, reply, protocol, withhold);
+    const { interceptor, isClosed, protocol } = this.client;
+    if (interceptor !== null) interceptor.push(order, reply);
+    else if (!isClosed) this.output.push(order, reply, protocol, null);
   }
 
   /** Call this when the replies that were ready have left. */
   flushed(): void {
     this.answeredMs = 0;
-  }
-
-  /** Call this when the injected faults of clients have changed. */
-  faultsChanged(): void {
-    this.withheld.update();
-  }
-
-  /** The client is gone: requests still run, but their replies are dropped. */
-  close(): void {
-    this.isClosed = true;
   }
 
   /**
@@ -159,18 +117,21 @@ export class RequestRunner {
     const sharesClock = isQuick(request, requestBytes);
     return (reply) => {
       // Quick replies that leave together are timed together.
-      if (!sharesClock || this.answeredMs <= startedMs || this.isClosed) this.answeredMs = performance.now();
+      if (!sharesClock || this.answeredMs <= startedMs || this.client.isClosed)
+        this.answeredMs = performance.now();
       if (read && reader && read.kind === 'single') this.client.server.lookups.count(reader, read, reply);
       if (!isUnobserved)
         this.client.server.commandStatistics.answered(lastTally, reply, this.answeredMs - startedMs);
       this.running.end(type);
       this.runningBytes -= requestBytes;
       this.runningArguments -= argumentCount;
-      if (this.isClosed) {
+      if (this.client.isClosed) {
         this.answeredLate();
         return;
       }
-      const shown = reply instanceof ErrorReply ? this.client.failures.shown(reply) : reply;
+      const { interceptor } = this.client;
+      const shown =
+        interceptor !== null && reply instanceof ErrorReply ? interceptor.failures.shown(reply) : reply;
       if (shown === NO_REPLY || (slot.isSilent ?? this.replyMode.isSilent))
         this.output.replies.leaveOut(slot);
       else this.fill(slot, shown, lastCommand, type === 'read');
@@ -178,24 +139,9 @@ export class RequestRunner {
     };
   }
 
-  private intercepted(intercept: Interception, slot: ReplySlot, answer: Answer): Answer {
-    this.isIntercepting = true;
-    if (/subscribe$/i.test(this.client.lastCommand)) this.undecidedPushes = [];
-    const hold = (): (() => void) => {
-      slot.isDelayed = true;
-      return () => {
-        slot.isDelayed = false;
-        this.output.flushSoon();
-      };
-    };
-    return (reply) => {
-      this.isIntercepting = false;
-      const pushes = this.undecidedPushes ?? [];
-      this.undecidedPushes = null;
-      const sent = this.isClosed ? reply : intercept(reply, hold);
-      if (!this.client.isClosing) for (const [order, message] of pushes) this.push(order, message);
-      answer(sent);
-    };
+  private intercepted(request: Request, slot: ReplySlot, answer: Answer): Answer {
+    const { client } = this;
+    return (reply) => answer(client.interceptor ? client.interceptor.replyTo(request, slot, reply) : reply);
   }
 
   /** Answers a request that does not need to run. */
@@ -206,12 +152,10 @@ export class RequestRunner {
     this.output.flushSoon();
   }
 
-  /** Injected faults may hold the reply back. `command`: the name of the command that it answers, if any. */
+  /** `command` is the name of the command that it answers, if any. */
   private fill(slot: ReplySlot, reply: Reply, command: BinaryString, mayRefuse = false): void {
-    const { protocol, server } = this.client;
-    const isDisturbed = server.clientFaults.isActive && isForApplications(nameIn(command));
-    if (isDisturbed) this.withheld.add(slot);
-    this.output.replies.fill(slot, reply, protocol, mayRefuse);
+    this.client.interceptor?.withhold(slot, command);
+    this.output.replies.fill(slot, reply, this.client.protocol, mayRefuse);
   }
 
   private carryOutTraced(request: RunningRequest, answer: Answer, followsWrites: boolean): void {
@@ -241,13 +185,6 @@ export class RequestRunner {
   private get tracedName(): readonly BinaryString[] {
     return [nameIn(this.client.lastCommand)];
   }
-}
-
-function observed(observe: Answer, answer: Answer): Answer {
-  return (reply) => {
-    observe(reply);
-    answer(reply);
-  };
 }
 
 /** The name of a command without its subcommand. */
@@ -340,35 +277,5 @@ class RunningRequests {
   private noteOrder(): void {
     if (this.count === 0) this.orderedTerm = this.engine.orderedTerm;
     else if (this.orderedTerm !== this.engine.orderedTerm) this.orderedTerm = null;
-  }
-}
-
-/** The replies of one connection that injected faults hold back. */
-class WithheldReplies {
-  /** They wait until the faults change. */
-  private readonly waiting: ReplySlot[] = [];
-
-  /** `connectedMs`: when the connection was opened, in milliseconds since the epoch. `released`: some replies may leave. */
-  constructor(
-    private readonly faults: ClientFaults,
-    private readonly connectedMs: number,
-    private readonly released: () => void,
-  ) {}
-
-  /** Call this when a reply is known, before its slot is filled. */
-  add(slot: ReplySlot): void {
-    slot.isWithheld = true;
-    if (this.faults.withholdsReplies(this.connectedMs)) this.waiting.push(slot);
-    else {
-      this.faults.delay(() => {
-        slot.isWithheld = false;
-        this.released();
-      });
-    }
-  }
-
-  /** Call this when the faults have changed. */
-  update(): void {
-    for (const slot of this.waiting.splice(0)) this.add(slot);
   }
 }

@@ -10,6 +10,7 @@ import { parseLockRequest } from '../../../replica/locks/lock-request.js';
 import { singleCommand, type TransactionCommand, type WatchedKey } from '../../../store/command.js';
 import { REPLY_TOO_LONG } from '../../../store/errors.js';
 import { type SentCommand, sentCommand } from '../../faults/command-match.js';
+import { CONTROL_COMMANDS } from '../catalog/transaction-commands.js';
 import type { Tally } from '../context/command-statistics.js';
 import type { NodeCommand } from '../context/node-command.js';
 import type { Client } from '../context/server-context.js';
@@ -74,6 +75,10 @@ export class Transaction {
     return this.queued.some(({ arguments: [name = ''] }) => matches(name));
   }
 
+  queues(name: string): boolean {
+    return !CONTROL_COMMANDS.has(name);
+  }
+
   /** Queues a command. If the command is rejected, the whole transaction is. */
   enqueue(queued: QueuedCommand): Reply {
     const refusal = this.refusalOf(queued.command, queued.arguments);
@@ -100,7 +105,7 @@ export class Transaction {
   /** What the replicated machine runs. */
   toCommand(
     dispatcher: Dispatcher,
-    { database, failures }: Pick<Client, 'database' | 'failures'>,
+    { database, interceptor }: Client,
     watched: readonly WatchedKey[],
   ): TransactionCommand {
     const queued = this.queued
@@ -109,8 +114,8 @@ export class Transaction {
       )
       .map((each) => each.arguments);
     const plain = dispatcher.transactionOf(database, queued, watched);
-    if (!failures.isActive) return plain;
-    return { ...plain, commands: plain.commands.map((each) => failures.forEngine(each)) };
+    if (interceptor === null) return plain;
+    return { ...plain, commands: plain.commands.map((each) => interceptor.failures.forEngine(each)) };
   }
 
   /**

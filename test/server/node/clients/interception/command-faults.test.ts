@@ -1,11 +1,18 @@
 /** Faults for single commands, as a client sees them. */
 
 import { createHash } from 'node:crypto';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { NULL_ARRAY } from '../../../../../src/base/resp/reply.js';
 import { faultWordsOf } from '../../../../../src/contracts/faults/fault-words.js';
 import { planFault } from '../../../../../src/contracts/faults/plan-fault.js';
+import {
+  decodeRecording,
+  ORDER_FILE,
+  recordingFileName,
+} from '../../../../../src/contracts/recording/recording.js';
+import { eventually } from '../../../../eventually.js';
 import { temporaryFolder } from '../../../../temporary-folder.js';
 import { type Host, startHost, type TestClient, turns, until } from '../harness.js';
 
@@ -227,4 +234,26 @@ it('a silent connection carries out nothing more, and closes when its fault ends
   host.faults.end(() => true);
   await until(() => client.ended);
   expect([client.received, await stored(host, 'k')]).toEqual(['', '1']);
+});
+
+it('a command that blocked before the fault and the recording began is struck and recorded', async () => {
+  const [host, waiter] = await hostWith();
+  const pusher = await host.connect();
+  const received = untilClosed(waiter, 'BLPOP q 0');
+  await eventually(async () => expect(await pusher.call('INFO clients')).toContain('blocked_clients:1'));
+  const folder = temporaryFolder();
+  writeFileSync(
+    join(folder, ORDER_FILE),
+    JSON.stringify({ run: 1, notesRequests: true, keepsClients: true }),
+  );
+  host.server.updateRecording(folder);
+  await begin(host, 'BLPOP lose-reply');
+  expect(await pusher.ask('RPUSH q a', 'LLEN q')).toEqual([1, 0]);
+  expect(await received).toBe('');
+  const { requests } = decodeRecording([
+    readFileSync(join(folder, recordingFileName(1, process.pid)), 'utf8'),
+  ]);
+  expect(requests.filter(({ wasWaiting }) => wasWaiting)).toMatchObject([
+    { commands: [{ name: 'BLPOP', keys: ['q'] }] },
+  ]);
 });
