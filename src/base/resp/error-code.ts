@@ -1,7 +1,7 @@
 /**
  * The codes with which the errors of a node begin. Programs rely on the code; the text after it may change.
  * Every code except `UNKNOWNOUTCOME` guarantees that nothing was done and nothing will be. The texts are
- * where the errors are created: those of a cluster that cannot serve are in `server/replica/error-replies.ts`.
+ * where the errors are created: those of a cluster that cannot serve are in `server/replica/contract/error-replies.ts`.
  */
 export type ErrorCode =
   /** The command itself cannot be run. Redis uses this code for errors without a code of their own. */

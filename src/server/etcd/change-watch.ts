@@ -11,7 +11,7 @@ import {
   type WatchAnswer,
   type WatchEvent,
 } from '../../contracts/etcd/messages.js';
-import type { Host } from '../replica/host.js';
+import type { Host } from '../replica/contract/host.js';
 import type { Change, ChangeFeed, ChangeListener } from '../store/changes/change.js';
 import { ChangeListeners } from '../store/changes/change-listeners.js';
 import { isDue } from '../store/keyspace/key-record.js';

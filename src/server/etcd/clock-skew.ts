@@ -1,5 +1,5 @@
 /** Compares the wall clock with that of etcd. Gateways do not know each other, but if two disagree, one disagrees with etcd. */
-import type { Host } from '../replica/host.js';
+import type { Host } from '../replica/contract/host.js';
 import { readTimeMs } from './member-metrics.js';
 import type { Certificates } from './settings.js';
 

@@ -2,8 +2,14 @@
 import type { WatchScope } from '../../base/resp/changes.js';
 import { ErrorReply } from '../../base/resp/reply.js';
 import { METHODS, type RangeAnswer } from '../../contracts/etcd/messages.js';
-import type { Host } from '../replica/host.js';
-import type { ChangeHistory, HistoryReader, Present, Reading, ScopeCopy } from '../replica/watch/history.js';
+import type {
+  ChangeHistory,
+  HistoryReader,
+  Present,
+  Reading,
+  ScopeCopy,
+} from '../replica/contract/history.js';
+import type { Host } from '../replica/contract/host.js';
 import { type Change, stringIn, type WatchedChange } from '../store/changes/change.js';
 import { ChangeWatch } from './change-watch.js';
 import type { EtcdClient } from './client/etcd-client.js';

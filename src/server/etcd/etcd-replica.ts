@@ -1,5 +1,5 @@
-import type { Host } from '../replica/host.js';
-import { type NodeReplica, waitUntil } from '../replica/node-replica.js';
+import type { Host } from '../replica/contract/host.js';
+import { type NodeReplica, waitUntil } from '../replica/contract/node-replica.js';
 import { EtcdEngine } from './etcd-engine.js';
 import type { EtcdSettings } from './settings.js';
 

@@ -2,7 +2,7 @@
  * Notices that the leader of etcd has ended. Until the other members notice, they forward writes to it that never arrive, and
  * whose outcome would stay unknown. So writes wait for the next leader instead.
  */
-import type { Host } from '../replica/host.js';
+import type { Host } from '../replica/contract/host.js';
 import type { EtcdClient } from './client/etcd-client.js';
 import { leaderAmong } from './describe-gateway.js';
 import type { Members } from './members.js';

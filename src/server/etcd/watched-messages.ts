@@ -1,7 +1,7 @@
 /** Receives the messages of all gateways from the feed of changes, for as long as this one has subscribers. */
 import type { ErrorReply } from '../../base/resp/reply.js';
-import type { MessageSource } from '../replica/engine.js';
-import type { Host } from '../replica/host.js';
+import type { MessageSource } from '../replica/contract/engine.js';
+import type { Host } from '../replica/contract/host.js';
 import type { Commit } from '../store/changes/change.js';
 import type { Audience } from '../store/publication.js';
 import type { ChangeWatch } from './change-watch.js';

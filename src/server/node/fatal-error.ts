@@ -3,7 +3,7 @@
 import { errorMessage } from '../../base/errors/user-error.js';
 import { NewerFormatError } from '../../contracts/versions/newer-format.js';
 import { UnknownEntryError } from '../../contracts/versions/unknown-entry.js';
-import { WrongEngineError } from '../replica/data-folder.js';
+import { WrongEngineError } from '../replica/shared/data-folder.js';
 import { isAllocationFailure } from '../store/request-bugs.js';
 import {
   DamagedLogError,

@@ -1,9 +1,9 @@
-import { BlockedClients } from '../../server/replica/blocking/blocked-clients.js';
-import type { BlockingSettings } from '../../server/replica/blocking/waiting-room.js';
-import { Dispatcher, routeOf, runLockCommand } from '../../server/replica/dispatch.js';
-import type { Answer, Engine } from '../../server/replica/engine.js';
-import type { Host } from '../../server/replica/host.js';
-import type { Locks } from '../../server/replica/locks/lock-request.js';
+import type { Answer, Engine } from '../../server/replica/contract/engine.js';
+import type { Host } from '../../server/replica/contract/host.js';
+import type { Locks } from '../../server/replica/contract/lock-request.js';
+import { BlockedClients } from '../../server/replica/services/blocking/blocked-clients.js';
+import type { BlockingSettings } from '../../server/replica/services/blocking/waiting-room.js';
+import { Dispatcher, routeOf, runLockCommand } from '../../server/replica/services/dispatch.js';
 import type { HistoryCommand } from '../check/history.js';
 
 const SUBSCRIBE_AGAIN_MS = 100;

@@ -2,7 +2,7 @@
 
 import { ErrorReply } from '../../base/resp/reply.js';
 import type { NodeId } from '../../protocols/consensus/types.js';
-import type { Host } from '../../server/replica/host.js';
+import type { Host } from '../../server/replica/contract/host.js';
 import { ConnectionOrderChecker } from '../check/connection-order.js';
 import { plainReply } from '../workload/plain-reply.js';
 import type { ClientObserver } from './clients.js';

@@ -2,8 +2,8 @@
 
 import { FORMATS } from '../../contracts/versions/formats.js';
 import type { NodeId } from '../../protocols/consensus/types.js';
-import type { Host } from '../../server/replica/host.js';
-import { StepFeed } from '../../server/replica/step-feed.js';
+import type { Host } from '../../server/replica/contract/host.js';
+import { StepFeed } from '../../server/replica/contract/step-feed.js';
 import type { Interpreter } from '../../server/store/commands/scripts/interpreter.js';
 import type { NodeClock } from './clock.js';
 import type { RandomStreams } from './random-streams.js';

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { newConfiguration } from '../../../src/protocols/consensus/configuration.js';
 import type { PaxosMessage, Rejected } from '../../../src/protocols/paxos/messages.js';
 import { DurableState } from '../../../src/protocols/paxos/records.js';
-import { RegisterTable } from '../../../src/server/replica/paxos/register-table.js';
+import { RegisterTable } from '../../../src/server/replica/engines/paxos/register-table.js';
 import { Network, read, set } from './network.js';
 import { DEFAULTS, TestNode } from './test-node.js';
 

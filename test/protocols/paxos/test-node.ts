@@ -7,7 +7,7 @@ import type { PaxosMessage } from '../../../src/protocols/paxos/messages.js';
 import type { PaxosOptions } from '../../../src/protocols/paxos/options.js';
 import { DurableState, type PaxosRecord } from '../../../src/protocols/paxos/records.js';
 import type { RegisterBallot } from '../../../src/protocols/paxos/register.js';
-import { RegisterTable } from '../../../src/server/replica/paxos/register-table.js';
+import { RegisterTable } from '../../../src/server/replica/engines/paxos/register-table.js';
 
 export type MakeCore = (options: PaxosOptions, recovered: DurableState) => PaxosCore<string>;
 

@@ -1,7 +1,7 @@
 /** What the parts of a gateway need from their host when they run in the process of a test. */
 
 import { Random } from '../../../src/base/random/random.js';
-import type { Host } from '../../../src/server/replica/host.js';
+import type { Host } from '../../../src/server/replica/contract/host.js';
 import { TEST_SEED } from '../../seed.js';
 
 export const REAL_TIME = {

@@ -2,7 +2,7 @@
 import { expect, it, onTestFinished } from 'vitest';
 import { newConfiguration } from '../../../src/protocols/consensus/configuration.js';
 import { EtcdEngine } from '../../../src/server/etcd/etcd-engine.js';
-import { WITHDRAWN } from '../../../src/server/replica/error-replies.js';
+import { WITHDRAWN } from '../../../src/server/replica/contract/error-replies.js';
 import { single } from '../replica/virtual-cluster.js';
 import { startServer } from './client/grpc-server.js';
 import { REAL_TIME } from './real-time.js';

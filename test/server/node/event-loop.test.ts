@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { EventLoop, type RequestTaker } from '../../../src/server/node/event-loop.js';
-import type { Answer } from '../../../src/server/replica/engine.js';
+import type { Answer } from '../../../src/server/replica/contract/engine.js';
 import type { WriteCommand } from '../../../src/server/store/command.js';
 import { startHost } from './clients/harness.js';
 import { LocalEngine } from './clients/local-engine.js';

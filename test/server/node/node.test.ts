@@ -8,7 +8,7 @@ import { ClusterNode } from '../../../src/server/node/node.js';
 import { raftSettings } from '../../../src/server/node/open-replica.js';
 import { takeHandshakeMessage } from '../../../src/server/node/peers/handshake/handshake.js';
 import { decodeHello } from '../../../src/server/node/peers/handshake/hello.js';
-import { recoverMachine } from '../../../src/server/replica/raft/recover-machine.js';
+import { recoverMachine } from '../../../src/server/replica/engines/raft/recover-machine.js';
 import { freePort } from '../../cluster/local/free-ports.js';
 import { PaxosCluster } from '../replica/paxos-cluster.js';
 import { configurationOf } from './node-configuration.js';

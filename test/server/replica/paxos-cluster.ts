@@ -9,10 +9,10 @@ import type { ReplicaEvent } from '../../../src/contracts/trace/events.js';
 import { FORMATS } from '../../../src/contracts/versions/formats.js';
 import { newConfiguration } from '../../../src/protocols/consensus/configuration.js';
 import type { NodeId } from '../../../src/protocols/consensus/types.js';
-import type { Host } from '../../../src/server/replica/host.js';
-import { PaxosReplica } from '../../../src/server/replica/paxos/paxos-replica.js';
-import type { PaxosReplicaSettings } from '../../../src/server/replica/paxos/paxos-settings.js';
-import { StepFeed } from '../../../src/server/replica/step-feed.js';
+import type { Host } from '../../../src/server/replica/contract/host.js';
+import { StepFeed } from '../../../src/server/replica/contract/step-feed.js';
+import { PaxosReplica } from '../../../src/server/replica/engines/paxos/paxos-replica.js';
+import type { PaxosReplicaSettings } from '../../../src/server/replica/engines/paxos/paxos-settings.js';
 import { nodeFileSystem } from '../../../src/server/wal/files/node-file-system.js';
 import { TEST_SEED } from '../../seed.js';
 

@@ -1,11 +1,11 @@
 /** The scripted cluster as tests need it: three nodes whose timers run, and whose messages arrive by themselves. */
 
 import type { Reply } from '../../../src/base/resp/reply.js';
-import type { Engine } from '../../../src/server/replica/engine.js';
-import type { Host } from '../../../src/server/replica/host.js';
-import { PaxosReplica } from '../../../src/server/replica/paxos/paxos-replica.js';
-import { RaftReplica } from '../../../src/server/replica/raft/raft-replica.js';
-import type { ReplicaMessage } from '../../../src/server/replica/replica-message.js';
+import type { Engine } from '../../../src/server/replica/contract/engine.js';
+import type { Host } from '../../../src/server/replica/contract/host.js';
+import type { ReplicaMessage } from '../../../src/server/replica/contract/messages/replica-message.js';
+import { PaxosReplica } from '../../../src/server/replica/engines/paxos/paxos-replica.js';
+import { RaftReplica } from '../../../src/server/replica/engines/raft/raft-replica.js';
 import type { SingleCommand } from '../../../src/server/store/command.js';
 import { commandTable } from '../../../src/server/store/commands/command-table.js';
 import type { Interpreter } from '../../../src/server/store/commands/scripts/interpreter.js';

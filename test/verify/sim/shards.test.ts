@@ -1,7 +1,7 @@
 /** Runs with shards; `shards.long.test.ts` has random ones. */
 import { expect, it } from 'vitest';
 import { OK } from '../../../src/base/resp/reply.js';
-import { ShardedReplica } from '../../../src/server/replica/shards/sharded-replica.js';
+import { ShardedReplica } from '../../../src/server/replica/engines/shards/sharded-replica.js';
 import { flagWords, parsePlanFlags, planOf } from '../../../src/ui/cli/sim/plan-flags.js';
 import { simulate } from '../../../src/verify/sim/campaigns/simulate.js';
 import { stepToJson } from '../../../src/verify/sim/campaigns/step-json.js';

@@ -1,6 +1,6 @@
 /** The simulator's check of expiry after wrong clocks. */
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { LogClock } from '../../../src/server/replica/raft/log-clock.js';
+import { LogClock } from '../../../src/server/replica/engines/raft/log-clock.js';
 import { simulate } from '../../../src/verify/sim/campaigns/simulate.js';
 import { drawPlan } from '../../../src/verify/sim/draw-plan.js';
 

@@ -25,7 +25,7 @@ const CLOSE_MS_MAX = 5000;
 
 /**
  * How long an orderly stop may take. A node finishes its pending writes and hands over leadership, for up to
- * one election timeout each (`server/replica/raft/hand-over.ts`), and then closes its connections and files.
+ * one election timeout each (`server/replica/engines/raft/hand-over.ts`), and then closes its connections and files.
  */
 export function stopGraceMs({ electionTimeoutMs }: ClusterRecord): number {
   return 2 * electionTimeoutMs + CLOSE_MS_MAX;

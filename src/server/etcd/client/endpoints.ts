@@ -2,7 +2,7 @@
  * Which endpoints may be used. An address proves nothing: behind a tunnel or a port mapping, it may lead to an unrelated etcd. So
  * each new connection has to show the pinned cluster id first.
  */
-import type { Host } from '../../replica/host.js';
+import type { Host } from '../../replica/contract/host.js';
 import type { ClusterPin, EtcdAccess } from '../settings.js';
 import { type CallFailure, isAboutUser, misattached } from './call-failure.js';
 import type { Identity } from './identify.js';

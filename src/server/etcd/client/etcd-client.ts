@@ -10,7 +10,7 @@ import {
   type Method,
   OPERATIONS_MAX,
 } from '../../../contracts/etcd/messages.js';
-import type { Host } from '../../replica/host.js';
+import type { Host } from '../../replica/contract/host.js';
 import type { ClusterPin, EtcdAccess } from '../settings.js';
 import { type CallError, type CallFailure, failureOf, isAboutUser } from './call-failure.js';
 import { DatabaseGrowth } from './database-growth.js';

@@ -4,7 +4,7 @@
  */
 
 import { LEASE, METHODS, MOD_REVISION } from '../../../contracts/etcd/messages.js';
-import type { Host } from '../../replica/host.js';
+import type { Host } from '../../replica/contract/host.js';
 import { isDue } from '../../store/keyspace/key-record.js';
 import type { EtcdClient } from '../client/etcd-client.js';
 import { expiringAt, type HeldKey } from './held-key.js';

@@ -5,7 +5,7 @@
 
 import type { ErrorReply } from '../../../base/resp/reply.js';
 import { METHODS } from '../../../contracts/etcd/messages.js';
-import type { Host } from '../../replica/host.js';
+import type { Host } from '../../replica/contract/host.js';
 import type { EtcdClient } from '../client/etcd-client.js';
 import { expiryOf, privateLease, sharedLease } from './lease-ids.js';
 

@@ -1,9 +1,9 @@
 /** LOCK and FENCE on a gateway. The queues are in etcd, and the feed of changes tells waiting calls when theirs has moved. */
 import { LOCKS_LISTED_MAX } from '../../../base/resp/lock-limits.js';
 import type { BinaryString, Reply } from '../../../base/resp/reply.js';
-import type { Answer } from '../../replica/engine.js';
-import type { LockRequest, Locks } from '../../replica/locks/lock-request.js';
-import { ReplicatedLocks } from '../../replica/locks/replicated-locks.js';
+import type { Answer } from '../../replica/contract/engine.js';
+import type { LockRequest, Locks } from '../../replica/contract/lock-request.js';
+import { ReplicatedLocks } from '../../replica/shared/locks/replicated-locks.js';
 import type { ChangeFeed, Commit } from '../../store/changes/change.js';
 import { LockCommand } from '../../store/locks/handlers.js';
 import { encodeLock, FREE, type Lock } from '../../store/locks/lock.js';

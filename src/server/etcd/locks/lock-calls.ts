@@ -5,7 +5,7 @@ import {
   type SentTransaction,
   type TransactionAnswer,
 } from '../../../contracts/etcd/messages.js';
-import type { Host } from '../../replica/host.js';
+import type { Host } from '../../replica/contract/host.js';
 import { Refusal, refuse } from '../../store/refusal.js';
 import type { CallFailure } from '../client/call-failure.js';
 import type { EtcdClient } from '../client/etcd-client.js';

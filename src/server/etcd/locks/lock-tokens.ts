@@ -7,7 +7,7 @@ import {
   type SentOperation,
   VALUE,
 } from '../../../contracts/etcd/messages.js';
-import type { Host } from '../../replica/host.js';
+import type { Host } from '../../replica/contract/host.js';
 import { nextToken } from '../../store/locks/rules.js';
 import { encodeToken, tokenIn } from './claim.js';
 import type { LockCalls } from './lock-calls.js';

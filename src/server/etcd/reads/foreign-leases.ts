@@ -4,7 +4,7 @@
  */
 
 import { METHODS } from '../../../contracts/etcd/messages.js';
-import type { Host } from '../../replica/host.js';
+import type { Host } from '../../replica/contract/host.js';
 import type { CallFailure } from '../client/call-failure.js';
 import type { EtcdClient } from '../client/etcd-client.js';
 import { expiringAt, type HeldKey, type States } from '../keys/held-key.js';

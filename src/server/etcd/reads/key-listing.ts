@@ -5,9 +5,9 @@
 
 import { ErrorReply, type Reply } from '../../../base/resp/reply.js';
 import type { Consistency } from '../../../contracts/report/engines.js';
-import type { Answer } from '../../replica/engine.js';
-import type { Host } from '../../replica/host.js';
-import { LongTasks } from '../../replica/long-tasks.js';
+import type { Answer } from '../../replica/contract/engine.js';
+import type { Host } from '../../replica/contract/host.js';
+import { LongTasks } from '../../replica/shared/long-tasks.js';
 import type { ReadCommand } from '../../store/command.js';
 import { commandTable } from '../../store/commands/command-table.js';
 import { Execution } from '../../store/commands/execution.js';

@@ -10,7 +10,7 @@ import {
   type RangeAnswer,
   type TransactionAnswer,
 } from '../../../contracts/etcd/messages.js';
-import type { Host } from '../../replica/host.js';
+import type { Host } from '../../replica/contract/host.js';
 import { type CallFailure, isTooLong } from '../client/call-failure.js';
 import type { EtcdClient } from '../client/etcd-client.js';
 import { replyTo } from '../error-replies.js';

@@ -8,7 +8,7 @@
 import { compileNameGlob } from '../../../base/resp/glob.js';
 import type { ErrorReply, Reply } from '../../../base/resp/reply.js';
 import type { Consistency } from '../../../contracts/report/engines.js';
-import type { Host } from '../../replica/host.js';
+import type { Host } from '../../replica/contract/host.js';
 import type { parseScan } from '../../store/commands/scan.js';
 import { HASH_LIMIT } from '../../store/keyspace/key-hash.js';
 import { REVISION_GONE } from '../error-replies.js';

@@ -3,7 +3,7 @@
 import { ErrorReply } from '../../../base/resp/reply.js';
 import { type KeyValue, LEASE, METHODS, type RangeAnswer } from '../../../contracts/etcd/messages.js';
 import type { Consistency } from '../../../contracts/report/engines.js';
-import type { Host } from '../../replica/host.js';
+import type { Host } from '../../replica/contract/host.js';
 import type { CallFailure } from '../client/call-failure.js';
 import type { EtcdClient } from '../client/etcd-client.js';
 import { noMajority, REVISION_GONE, replyTo } from '../error-replies.js';

@@ -5,7 +5,7 @@
  */
 
 import { METHODS } from '../../../contracts/etcd/messages.js';
-import type { Host } from '../../replica/host.js';
+import type { Host } from '../../replica/contract/host.js';
 import { isDue } from '../../store/keyspace/key-record.js';
 import type { EtcdClient } from '../client/etcd-client.js';
 import type { NameRange } from '../keys/key-names.js';

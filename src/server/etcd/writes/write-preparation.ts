@@ -1,7 +1,7 @@
 /** What a write may need before it can be sent: the keys that it depends on, and leases for those that expire. */
 
 import type { ErrorReply } from '../../../base/resp/reply.js';
-import type { Host } from '../../replica/host.js';
+import type { Host } from '../../replica/contract/host.js';
 import type { LocalScripts } from '../../store/commands/scripts/local-scripts.js';
 import { noMajority, writtenByOthers } from '../error-replies.js';
 import type { ExpiryClock } from '../keys/expiry-clock.js';

@@ -8,8 +8,8 @@
 
 import { type ErrorReply, OK } from '../../../base/resp/reply.js';
 import { METHODS, OPERATIONS_MAX } from '../../../contracts/etcd/messages.js';
-import { tooManyWaiting, WITHDRAWN } from '../../replica/error-replies.js';
-import type { Host } from '../../replica/host.js';
+import { tooManyWaiting, WITHDRAWN } from '../../replica/contract/error-replies.js';
+import type { Host } from '../../replica/contract/host.js';
 import { type CallFailure, isPermissionDenied, isTooLong } from '../client/call-failure.js';
 import type { EtcdClient } from '../client/etcd-client.js';
 import { noMajority, outcomeUnknown, tooBusy, tooManyKeys, writtenByOthers } from '../error-replies.js';

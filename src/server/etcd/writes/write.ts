@@ -1,5 +1,5 @@
 /** A write of a client on its way to etcd. */
-import type { Answer } from '../../replica/engine.js';
+import type { Answer } from '../../replica/contract/engine.js';
 import type { HeldKey } from '../keys/held-key.js';
 import type { NameRange } from '../keys/key-names.js';
 import type { KeyCommand } from '../keys/trial.js';

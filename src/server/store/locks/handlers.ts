@@ -1,6 +1,6 @@
 /**
  * The internal commands of locks, whose arguments a node has checked. None of them compares times: a lease ends by a
- * command, when a node has measured that it is over (`server/replica/locks/lease-timers.ts`).
+ * command, when a node has measured that it is over (`server/replica/shared/locks/lease-timers.ts`).
  */
 import { LOCK_WAITERS_MAX, LOCKS_LISTED_MAX } from '../../../base/resp/lock-limits.js';
 import { type BinaryString, OK, type Reply } from '../../../base/resp/reply.js';

@@ -5,9 +5,9 @@
 
 import { ErrorReply, type Reply } from '../../../base/resp/reply.js';
 import type { NodeId } from '../../../protocols/consensus/types.js';
-import type { Engine } from '../../../server/replica/engine.js';
-import type { Host } from '../../../server/replica/host.js';
-import { Tracking } from '../../../server/replica/tracking/tracking.js';
+import type { Engine } from '../../../server/replica/contract/engine.js';
+import type { Host } from '../../../server/replica/contract/host.js';
+import { Tracking } from '../../../server/replica/services/tracking/tracking.js';
 import type { Sabotage } from '../engines/open-replica.js';
 import type { Plan } from '../plan.js';
 import type { RandomStreams } from '../random-streams.js';

@@ -1,14 +1,14 @@
 /** Opens the replica of a simulated node for any engine, with the parts that a planted bug replaces. */
 
-import type { RaftNodeEngine } from '../../../server/replica/engine.js';
-import type { Host } from '../../../server/replica/host.js';
-import type { Locks } from '../../../server/replica/locks/lock-request.js';
-import type { MakePaxosCore, PaxosReplica } from '../../../server/replica/paxos/paxos-replica.js';
-import type { MakeRaftCore, RaftReplica } from '../../../server/replica/raft/raft-replica.js';
-import type { ReplicaMessage } from '../../../server/replica/replica-message.js';
-import type { ShardedReplica, ShardedRules } from '../../../server/replica/shards/sharded-replica.js';
-import type { TrackedEngine } from '../../../server/replica/tracking/key-feeds.js';
-import type { ChangeHistory } from '../../../server/replica/watch/history.js';
+import type { RaftNodeEngine } from '../../../server/replica/contract/engine.js';
+import type { ChangeHistory } from '../../../server/replica/contract/history.js';
+import type { Host } from '../../../server/replica/contract/host.js';
+import type { Locks } from '../../../server/replica/contract/lock-request.js';
+import type { ReplicaMessage } from '../../../server/replica/contract/messages/replica-message.js';
+import type { MakePaxosCore, PaxosReplica } from '../../../server/replica/engines/paxos/paxos-replica.js';
+import type { MakeRaftCore, RaftReplica } from '../../../server/replica/engines/raft/raft-replica.js';
+import type { ShardedReplica, ShardedRules } from '../../../server/replica/engines/shards/sharded-replica.js';
+import type { TrackedEngine } from '../../../server/replica/services/tracking/key-feeds.js';
 import type { FileSystem } from '../../../server/wal/files/file-system.js';
 import type { NodeClock } from '../clock.js';
 

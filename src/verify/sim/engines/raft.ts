@@ -3,9 +3,9 @@ import { newConfiguration } from '../../../protocols/consensus/configuration.js'
 import { isJoint } from '../../../protocols/consensus/member-change.js';
 import { membersOf } from '../../../protocols/consensus/quorum.js';
 import type { NodeId } from '../../../protocols/consensus/types.js';
-import { RaftReplica } from '../../../server/replica/raft/raft-replica.js';
-import type { RaftReplicaSettings } from '../../../server/replica/raft/raft-settings.js';
-import type { ReplicaMessage } from '../../../server/replica/replica-message.js';
+import type { ReplicaMessage } from '../../../server/replica/contract/messages/replica-message.js';
+import { RaftReplica } from '../../../server/replica/engines/raft/raft-replica.js';
+import type { RaftReplicaSettings } from '../../../server/replica/engines/raft/raft-settings.js';
 import { InvariantChecker } from '../invariants/invariants.js';
 import { NodeObserver } from '../observation.js';
 import { foundersOf, type Plan } from '../plan.js';

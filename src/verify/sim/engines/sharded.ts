@@ -4,7 +4,7 @@ import { holdersOf, placeShards } from '../../../contracts/shards/placement.js';
 import type { ShardId } from '../../../contracts/shards/slots.js';
 import { membersOf } from '../../../protocols/consensus/quorum.js';
 import type { NodeId } from '../../../protocols/consensus/types.js';
-import { ShardedReplica } from '../../../server/replica/shards/sharded-replica.js';
+import { ShardedReplica } from '../../../server/replica/engines/shards/sharded-replica.js';
 import { foundersOf, type PlannedSharding } from '../plan.js';
 import { replicaOf } from '../shards/replicas.js';
 import { ShardChecker } from '../shards/shard-checker.js';

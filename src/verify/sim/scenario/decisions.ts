@@ -9,7 +9,7 @@ import type { LogIndex, NodeId, Term } from '../../../protocols/consensus/types.
 import { type Ballot, ballotText, isBefore } from '../../../protocols/paxos/ballot.js';
 import type { PaxosCore } from '../../../protocols/paxos/core.js';
 import type { RaftCore } from '../../../protocols/raft/core.js';
-import { registerOf } from '../../../server/replica/paxos/register-table.js';
+import { registerOf } from '../../../server/replica/engines/paxos/register-table.js';
 import { shownContent } from '../../../server/store/single-key.js';
 import { committedIsKept } from '../invariants/committed-is-kept.js';
 import { ViolationError } from '../violation.js';

@@ -2,7 +2,7 @@
 import { type BinaryString, ErrorReply, type Reply, SimpleString } from '../../../base/resp/reply.js';
 import { toPrintable, toReadable } from '../../../base/text/printable.js';
 import type { NodeId } from '../../../protocols/consensus/types.js';
-import type { Answer } from '../../../server/replica/engine.js';
+import type { Answer } from '../../../server/replica/contract/engine.js';
 import { checkHistory } from '../../check/check-history.js';
 import type { CommandWords, Operation } from '../../check/history.js';
 import { plainReply } from '../../workload/plain-reply.js';

@@ -4,9 +4,9 @@
  */
 import type { OwnEngineName } from '../../../contracts/report/engines.js';
 import type { Configuration, NodeId } from '../../../protocols/consensus/types.js';
-import type { Host } from '../../../server/replica/host.js';
-import { type MakePaxosCore, PaxosReplica } from '../../../server/replica/paxos/paxos-replica.js';
-import { type MakeRaftCore, RaftReplica } from '../../../server/replica/raft/raft-replica.js';
+import type { Host } from '../../../server/replica/contract/host.js';
+import { type MakePaxosCore, PaxosReplica } from '../../../server/replica/engines/paxos/paxos-replica.js';
+import { type MakeRaftCore, RaftReplica } from '../../../server/replica/engines/raft/raft-replica.js';
 import { SEGMENT_BYTES, type SimulatedReplica } from '../engines/open-replica.js';
 
 const NEVER = 2 ** 40;

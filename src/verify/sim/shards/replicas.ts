@@ -2,8 +2,8 @@
 import { type ShardId, shardIds } from '../../../contracts/shards/slots.js';
 import type { Configuration } from '../../../protocols/consensus/types.js';
 import type { RaftCore } from '../../../protocols/raft/core.js';
-import { RaftReplica } from '../../../server/replica/raft/raft-replica.js';
-import { ShardedReplica } from '../../../server/replica/shards/sharded-replica.js';
+import { RaftReplica } from '../../../server/replica/engines/raft/raft-replica.js';
+import { ShardedReplica } from '../../../server/replica/engines/shards/sharded-replica.js';
 import type { SimulatedReplica } from '../engines/open-replica.js';
 
 export function groupsOf(shards: number): readonly (ShardId | null)[] {

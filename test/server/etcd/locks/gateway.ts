@@ -5,8 +5,8 @@ import { METHODS, type SentTransaction } from '../../../../src/contracts/etcd/me
 import { newConfiguration } from '../../../../src/protocols/consensus/configuration.js';
 import type { EtcdClient } from '../../../../src/server/etcd/client/etcd-client.js';
 import { EtcdEngine } from '../../../../src/server/etcd/etcd-engine.js';
-import type { Host } from '../../../../src/server/replica/host.js';
-import { parseLockRequest } from '../../../../src/server/replica/locks/lock-request.js';
+import type { Host } from '../../../../src/server/replica/contract/host.js';
+import { parseLockRequest } from '../../../../src/server/replica/contract/lock-request.js';
 import { eventually } from '../../../eventually.js';
 import { single } from '../../replica/virtual-cluster.js';
 import type { EtcdNode } from '../etcd-cluster.js';

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { ErrorReply } from '../../../../src/base/resp/reply.js';
 import type { Consistency } from '../../../../src/contracts/report/engines.js';
-import type { Answer } from '../../../../src/server/replica/engine.js';
+import type { Answer } from '../../../../src/server/replica/contract/engine.js';
 import type { ReadCommand } from '../../../../src/server/store/command.js';
 import { memberOf, startHost } from './harness.js';
 import { LocalEngine } from './local-engine.js';

@@ -31,8 +31,8 @@ import { CommandFaults } from '../../../../src/server/node/faults/command-faults
 import { NodeFaults } from '../../../../src/server/node/faults/node-faults.js';
 import { RedisFaults } from '../../../../src/server/node/faults/redis-faults.js';
 import { MessageFeed } from '../../../../src/server/node/message-feed.js';
-import type { Engine } from '../../../../src/server/replica/engine.js';
-import { StepFeed } from '../../../../src/server/replica/step-feed.js';
+import type { Engine } from '../../../../src/server/replica/contract/engine.js';
+import { StepFeed } from '../../../../src/server/replica/contract/step-feed.js';
 import { createInterpreter } from '../../../../src/server/scripting/interpreter.js';
 import { freePort } from '../../../cluster/local/free-ports.js';
 import { temporaryFolder } from '../../../temporary-folder.js';

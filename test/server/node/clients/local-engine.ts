@@ -20,10 +20,10 @@ import type {
   MessageSource,
   RaftNodeEngine,
   ReplicaCount,
-} from '../../../../src/server/replica/engine.js';
-import type { KeyCopy } from '../../../../src/server/replica/key-copy.js';
-import { ReplicatedLocks, recordsIn } from '../../../../src/server/replica/locks/replicated-locks.js';
-import { CATCH_UP_READ } from '../../../../src/server/replica/raft/applied-history.js';
+} from '../../../../src/server/replica/contract/engine.js';
+import type { KeyCopy } from '../../../../src/server/replica/contract/key-copy.js';
+import { CATCH_UP_READ } from '../../../../src/server/replica/engines/raft/applied-history.js';
+import { ReplicatedLocks, recordsIn } from '../../../../src/server/replica/shared/locks/replicated-locks.js';
 import type { ChangeFeed } from '../../../../src/server/store/changes/change.js';
 import { encodeCommand } from '../../../../src/server/store/codec/command-codec.js';
 import type { ReadCommand, WriteCommand } from '../../../../src/server/store/command.js';

@@ -7,7 +7,7 @@ import type { Client } from '../../../../src/server/node/clients/context/server-
 import { info } from '../../../../src/server/node/clients/node-commands/info.js';
 import { paxos } from '../../../../src/server/node/clients/node-commands/paxos.js';
 import { raft } from '../../../../src/server/node/clients/node-commands/raft.js';
-import type { Engine } from '../../../../src/server/replica/engine.js';
+import type { Engine } from '../../../../src/server/replica/contract/engine.js';
 
 const RAFT: RaftStatus = {
   engine: 'raft',

@@ -1,7 +1,7 @@
 /** Client-side caching on connections: what is tracked, and the order of replies and invalidations. */
 import { describe, expect, it } from 'vitest';
 import type { Consistency } from '../../../../src/contracts/report/engines.js';
-import type { Answer } from '../../../../src/server/replica/engine.js';
+import type { Answer } from '../../../../src/server/replica/contract/engine.js';
 import type { ChangeFeed, Commit } from '../../../../src/server/store/changes/change.js';
 import { ChangeListeners } from '../../../../src/server/store/changes/change-listeners.js';
 import type { ReadCommand } from '../../../../src/server/store/command.js';

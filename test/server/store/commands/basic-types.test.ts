@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 import { Random } from '../../../../src/base/random/random.js';
 import type { SetReply } from '../../../../src/base/resp/reply.js';
 import type { LogEntry } from '../../../../src/protocols/consensus/types.js';
-import { SharedMachine } from '../../../../src/server/replica/raft/shared-machine.js';
+import { SharedMachine } from '../../../../src/server/replica/engines/raft/shared-machine.js';
 import { encodeCommand } from '../../../../src/server/store/codec/command-codec.js';
 import { REPLY_TOO_LONG } from '../../../../src/server/store/errors.js';
 import { estimateGrowth } from '../../../../src/server/store/growth.js';

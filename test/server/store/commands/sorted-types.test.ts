@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { Random } from '../../../../src/base/random/random.js';
 import type { Reply } from '../../../../src/base/resp/reply.js';
 import type { LogEntry } from '../../../../src/protocols/consensus/types.js';
-import { SharedMachine } from '../../../../src/server/replica/raft/shared-machine.js';
+import { SharedMachine } from '../../../../src/server/replica/engines/raft/shared-machine.js';
 import { encodeCommand } from '../../../../src/server/store/codec/command-codec.js';
 import type { SingleCommand, WriteCommand } from '../../../../src/server/store/command.js';
 import { REPLY_TOO_LONG } from '../../../../src/server/store/errors.js';

@@ -5,10 +5,10 @@
 
 import type { NodeConfiguration } from '../../../../src/contracts/configuration/configuration.js';
 import { paxosSettings, raftSettings } from '../../../../src/server/node/open-replica.js';
-import type { Host } from '../../../../src/server/replica/host.js';
-import type { NodeReplica } from '../../../../src/server/replica/node-replica.js';
-import { PaxosReplica } from '../../../../src/server/replica/paxos/paxos-replica.js';
-import { RaftReplica } from '../../../../src/server/replica/raft/raft-replica.js';
+import type { Host } from '../../../../src/server/replica/contract/host.js';
+import type { NodeReplica } from '../../../../src/server/replica/contract/node-replica.js';
+import { PaxosReplica } from '../../../../src/server/replica/engines/paxos/paxos-replica.js';
+import { RaftReplica } from '../../../../src/server/replica/engines/raft/raft-replica.js';
 import { sabotageOf } from '../../../../src/verify/sim/bugs/bugs.js';
 import { NodeClock } from '../../../../src/verify/sim/clock.js';
 import { losingPageCache } from './lost-page-cache.js';

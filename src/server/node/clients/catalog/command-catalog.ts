@@ -2,7 +2,7 @@
 import type { CommandSpecification } from '../../../../base/resp/catalog/specification.js';
 import type { BinaryString } from '../../../../base/resp/reply.js';
 import { upperCase } from '../../../../base/resp/upper-case.js';
-import { type Route, routeOf } from '../../../replica/dispatch.js';
+import { type Route, routeOf } from '../../../replica/services/dispatch.js';
 import { commandTable } from '../../../store/commands/command-table.js';
 import type { NodeCommand } from '../context/node-command.js';
 import type { CommandCatalog } from '../context/server-context.js';

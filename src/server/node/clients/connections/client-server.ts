@@ -3,10 +3,10 @@
 import type { Socket } from 'node:net';
 import { TOO_MANY_CLIENTS } from '../../../../base/resp/error-code.js';
 import { ErrorReply } from '../../../../base/resp/reply.js';
-import { BlockedClients } from '../../../replica/blocking/blocked-clients.js';
-import { DEFAULT_KEYS_MAX } from '../../../replica/tracking/tracked-keys.js';
-import { Tracking } from '../../../replica/tracking/tracking.js';
-import { openWatchers } from '../../../replica/watch/open-watchers.js';
+import { BlockedClients } from '../../../replica/services/blocking/blocked-clients.js';
+import { DEFAULT_KEYS_MAX } from '../../../replica/services/tracking/tracked-keys.js';
+import { Tracking } from '../../../replica/services/tracking/tracking.js';
+import { openWatchers } from '../../../replica/services/watch/open-watchers.js';
 import type { ServerLoss } from '../../faults/redis-faults.js';
 import { commandCatalog } from '../catalog/command-catalog.js';
 import { clientId } from '../context/client-ids.js';

@@ -2,9 +2,10 @@
  * A node that does not lead answers a write before it has applied it. So a command that looks at the node's own data, or changes what
  * applying does, first waits for the writes that were acknowledged.
  */
-import { askEach } from '../../../replica/ask-all.js';
-import type { Engine } from '../../../replica/engine.js';
-import { CATCH_UP_READ } from '../../../replica/raft/applied-history.js';
+
+import type { Engine } from '../../../replica/contract/engine.js';
+import { CATCH_UP_READ } from '../../../replica/engines/raft/applied-history.js';
+import { askEach } from '../../../replica/shared/ask-all.js';
 import type { Client } from './server-context.js';
 
 /** An engine, or one shard. */

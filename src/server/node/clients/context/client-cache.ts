@@ -1,10 +1,10 @@
 /** Client-side caching on one connection: its options, which of its reads are tracked, and where its invalidations go. */
 import { type BinaryString, PushReply, type Reply } from '../../../../base/resp/reply.js';
 import type { ProtocolVersion } from '../../../../base/resp/reply-writer.js';
-import type { Answer } from '../../../replica/engine.js';
-import { type ClientCommand, keyUseOf } from '../../../replica/tracking/key-use.js';
-import type { Tracker } from '../../../replica/tracking/tracker.js';
-import type { Tracking } from '../../../replica/tracking/tracking.js';
+import type { Answer } from '../../../replica/contract/engine.js';
+import { type ClientCommand, keyUseOf } from '../../../replica/services/tracking/key-use.js';
+import type { Tracker } from '../../../replica/services/tracking/tracker.js';
+import type { Tracking } from '../../../replica/services/tracking/tracking.js';
 import { isAboutDatabases } from '../../../store/fetched-keys.js';
 import type { Receiver, Subscriptions } from '../pubsub/subscriptions.js';
 import { isBlocking, type Request } from './request.js';

@@ -2,7 +2,7 @@
 
 import type { Reply } from '../../../../base/resp/reply.js';
 import { toBinary } from '../../../../base/text/binary-text.js';
-import type { Watcher } from '../../../replica/watch/watcher.js';
+import type { Watcher } from '../../../replica/shared/watch/watcher.js';
 
 export class FollowedFeeds {
   watcher: Pick<Watcher, 'end' | 'isEnded'> | null = null;

@@ -13,7 +13,7 @@ import {
   SetReply,
   SimpleString,
 } from '../../../../base/resp/reply.js';
-import type { Engine } from '../../../replica/engine.js';
+import type { Engine } from '../../../replica/contract/engine.js';
 import { type SingleCommand, singleCommand } from '../../../store/command.js';
 
 /** They answer null exactly if their key is missing. */

@@ -4,7 +4,7 @@ import { changesNothing } from '../../../../base/resp/catalog/read-commands.js';
 import { type CommandSpecification, specifySubcommand } from '../../../../base/resp/catalog/specification.js';
 import { type BinaryString, type Reply, SimpleString } from '../../../../base/resp/reply.js';
 import { upperCase } from '../../../../base/resp/upper-case.js';
-import type { Answer } from '../../../replica/engine.js';
+import type { Answer } from '../../../replica/contract/engine.js';
 import { requestFailed } from '../../../store/request-bugs.js';
 import type { Client } from './server-context.js';
 

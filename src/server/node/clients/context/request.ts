@@ -1,8 +1,8 @@
 /** The kinds of requests. The kind determines what may run at the same time on one connection. */
 
 import { type Reply, SimpleString } from '../../../../base/resp/reply.js';
-import type { ReadRequest, WriteRequest } from '../../../replica/dispatch.js';
-import type { Answer } from '../../../replica/engine.js';
+import type { Answer } from '../../../replica/contract/engine.js';
+import type { ReadRequest, WriteRequest } from '../../../replica/services/dispatch.js';
 import type { SingleCommand, TransactionCommand } from '../../../store/command.js';
 
 /** The answer to a request that has sent all it has to say as out-of-band data. */

@@ -7,12 +7,12 @@ import type { NodeConfiguration } from '../../../../contracts/configuration/conf
 import type { ProcessReport } from '../../../../contracts/report/process-report.js';
 import type { ShardScope } from '../../../../contracts/shards/slots.js';
 import type { MemberAddress } from '../../../../protocols/consensus/types.js';
-import type { BlockedClients } from '../../../replica/blocking/blocked-clients.js';
-import type { Engine, Shard } from '../../../replica/engine.js';
-import type { KeyCopy } from '../../../replica/key-copy.js';
-import type { StepFeed } from '../../../replica/step-feed.js';
-import type { Tracking } from '../../../replica/tracking/tracking.js';
-import type { NodeWatchers } from '../../../replica/watch/open-watchers.js';
+import type { Engine, Shard } from '../../../replica/contract/engine.js';
+import type { KeyCopy } from '../../../replica/contract/key-copy.js';
+import type { StepFeed } from '../../../replica/contract/step-feed.js';
+import type { BlockedClients } from '../../../replica/services/blocking/blocked-clients.js';
+import type { Tracking } from '../../../replica/services/tracking/tracking.js';
+import type { NodeWatchers } from '../../../replica/services/watch/open-watchers.js';
 import type { SingleCommand } from '../../../store/command.js';
 import type { Interpreter } from '../../../store/commands/scripts/interpreter.js';
 import type { SyncCount } from '../../../wal/files/counted-syncs.js';

@@ -1,10 +1,10 @@
 /** The effect `lose-write`: the client gets the reply of a dry run, and its connection closes. */
 import { NULL_ARRAY, type Reply } from '../../../../base/resp/reply.js';
-import { waitOf } from '../../../replica/blocking/parse-wait.js';
-import { isNothing } from '../../../replica/blocking/wait.js';
-import { UNBLOCKED } from '../../../replica/blocking/waiting-room.js';
-import type { KeyWrite } from '../../../replica/dry-runs/dry-run.js';
-import type { Answer } from '../../../replica/engine.js';
+import type { Answer } from '../../../replica/contract/engine.js';
+import { waitOf } from '../../../replica/services/blocking/parse-wait.js';
+import { isNothing } from '../../../replica/services/blocking/wait.js';
+import { UNBLOCKED } from '../../../replica/services/blocking/waiting-room.js';
+import type { KeyWrite } from '../../../replica/services/dry-runs/dry-run.js';
 import type { Request } from '../context/request.js';
 import type { Client } from '../context/server-context.js';
 import { answerWith, asLoneTask, rehearse } from './rehearsal.js';

@@ -5,7 +5,7 @@ import { type BinaryString, ErrorReply, type Reply } from '../../../../base/resp
 import { upperCase } from '../../../../base/resp/upper-case.js';
 import { REDIS_ERRORS } from '../../../../contracts/faults/command-rule.js';
 import { isToolCommand } from '../../../../contracts/faults/tool-commands.js';
-import { UNBLOCKED } from '../../../replica/blocking/waiting-room.js';
+import { UNBLOCKED } from '../../../replica/services/blocking/waiting-room.js';
 import { sha1Of } from '../../../scripting/libraries/redis.js';
 import type { SingleCommand } from '../../../store/command.js';
 import { READ_ONLY_REPLICA } from '../../../store/errors.js';

@@ -1,11 +1,16 @@
-/** Dry runs (`server/replica/dry-runs/`) of the requests of a client, with the replies that the client would get. */
+/** Dry runs (`server/replica/services/dry-runs/`) of the requests of a client, with the replies that the client would get. */
 
 import type { Reply } from '../../../../base/resp/reply.js';
 import { shardOfSlot } from '../../../../contracts/shards/slots.js';
-import { type DryRun, dryRun, type KeyWrite, withoutChange } from '../../../replica/dry-runs/dry-run.js';
-import type { Answer } from '../../../replica/engine.js';
-import { nearestOf } from '../../../replica/shards/command-router.js';
-import { slotOfCommand } from '../../../replica/shards/command-shard.js';
+import type { Answer } from '../../../replica/contract/engine.js';
+import { nearestOf } from '../../../replica/engines/shards/command-router.js';
+import {
+  type DryRun,
+  dryRun,
+  type KeyWrite,
+  withoutChange,
+} from '../../../replica/services/dry-runs/dry-run.js';
+import { slotOfCommand } from '../../../replica/shared/command-shard.js';
 import { commandTable } from '../../../store/commands/command-table.js';
 import type { Interpreter } from '../../../store/commands/scripts/interpreter.js';
 import type { ScriptShard } from '../../../store/commands/scripts/script-slots.js';

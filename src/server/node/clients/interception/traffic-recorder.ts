@@ -14,7 +14,7 @@ import {
   SCRIPT_PREFIX,
 } from '../../../../contracts/recording/recording.js';
 import { millisecondsOf } from '../../../../contracts/trace/steps.js';
-import { isNothing } from '../../../replica/blocking/wait.js';
+import { isNothing } from '../../../replica/services/blocking/wait.js';
 import { sha1Of } from '../../../scripting/libraries/redis.js';
 import { runsScript, type SentCommand, shaOf } from '../../faults/command-match.js';
 import type { NodeLog } from '../../node-log.js';

@@ -2,8 +2,8 @@
 import { createHash } from 'node:crypto';
 import { type BinaryString, ErrorReply, type Reply } from '../../../../base/resp/reply.js';
 import type { Sending } from '../../../../contracts/faults/repeats.js';
-import { isNothing } from '../../../replica/blocking/wait.js';
-import type { DryRun, KeyWrite } from '../../../replica/dry-runs/dry-run.js';
+import { isNothing } from '../../../replica/services/blocking/wait.js';
+import type { DryRun, KeyWrite } from '../../../replica/services/dry-runs/dry-run.js';
 import { sha1Of } from '../../../scripting/libraries/redis.js';
 import { hasScripts } from '../../../store/commands/scripts/script-entries.js';
 import type { CommandFault } from '../../faults/command-faults.js';

@@ -8,7 +8,7 @@ import { BytesReply, ErrorReply, OK } from '../../../../base/resp/reply.js';
 import { upperCase } from '../../../../base/resp/upper-case.js';
 import { BACKUP_FIELDS } from '../../../../contracts/report/backup-report.js';
 import { writeFields } from '../../../../contracts/report/fields.js';
-import type { Answer, Engine } from '../../../replica/engine.js';
+import type { Answer, Engine } from '../../../replica/contract/engine.js';
 import type { NodeBehaviour } from '../context/node-command.js';
 import type { Client } from '../context/server-context.js';
 import { scopedEngine } from '../shards/shard-scope.js';

@@ -8,7 +8,7 @@ import {
   SetReply,
 } from '../../../../base/resp/reply.js';
 import { upperCase } from '../../../../base/resp/upper-case.js';
-import type { Answer } from '../../../replica/engine.js';
+import type { Answer } from '../../../replica/contract/engine.js';
 import { parseInteger } from '../../../store/commands/integers.js';
 import { NOT_AN_INTEGER, SYNTAX_ERROR, upToZero } from '../../../store/errors.js';
 import type { CacheOptions } from '../context/client-cache.js';

@@ -10,7 +10,7 @@ import {
   type Reply,
 } from '../../../../base/resp/reply.js';
 import { upperCase } from '../../../../base/resp/upper-case.js';
-import type { Answer } from '../../../replica/engine.js';
+import type { Answer } from '../../../replica/contract/engine.js';
 import { singleCommand } from '../../../store/command.js';
 import { parseInteger } from '../../../store/commands/integers.js';
 import { COUNT_KEYS_IN_SLOT_READ } from '../../../store/commands/long-handlers.js';

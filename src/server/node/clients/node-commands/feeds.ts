@@ -4,7 +4,7 @@ import { ErrorReply, OK, type Reply } from '../../../../base/resp/reply.js';
 import { upperCase } from '../../../../base/resp/upper-case.js';
 import { toBinary } from '../../../../base/text/binary-text.js';
 import { concernsShard } from '../../../../contracts/trace/events.js';
-import { parseWatchRequest } from '../../../replica/watch/watch-request.js';
+import { parseWatchRequest } from '../../../replica/contract/watch-request.js';
 import { NOT_AN_INTEGER } from '../../../store/errors.js';
 import { immediately, type NodeBehaviour } from '../context/node-command.js';
 import type { Client } from '../context/server-context.js';

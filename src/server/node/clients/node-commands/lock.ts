@@ -1,6 +1,6 @@
 /** LOCK and FENCE. The node checks their arguments, and the engine does the rest. */
 import { OK } from '../../../../base/resp/reply.js';
-import { runLockCommand } from '../../../replica/dispatch.js';
+import { runLockCommand } from '../../../replica/services/dispatch.js';
 import type { NodeBehaviour } from '../context/node-command.js';
 
 export const lock: NodeBehaviour = {

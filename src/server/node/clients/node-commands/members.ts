@@ -15,7 +15,7 @@ import { reasonAgainstWeight } from '../../../../contracts/shards/placement.js';
 import { type MemberChange, memberRole, NO_CHANGE } from '../../../../protocols/consensus/member-change.js';
 import { membersOf } from '../../../../protocols/consensus/quorum.js';
 import type { Configuration, MemberAddress } from '../../../../protocols/consensus/types.js';
-import type { Answer, Engine } from '../../../replica/engine.js';
+import type { Answer, Engine } from '../../../replica/contract/engine.js';
 import { SYNTAX_ERROR } from '../../../store/errors.js';
 
 const GATEWAYS = new ErrorReply(

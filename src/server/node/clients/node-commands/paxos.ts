@@ -6,7 +6,7 @@ import { writeFields } from '../../../../contracts/report/fields.js';
 import { PAXOS_FIELDS, REGISTER_FIELDS } from '../../../../contracts/report/paxos-report.js';
 import { ballotText } from '../../../../protocols/paxos/ballot.js';
 import type { Acceptance } from '../../../../protocols/paxos/register.js';
-import type { InspectedAcceptor } from '../../../replica/engine.js';
+import type { InspectedAcceptor } from '../../../replica/contract/engine.js';
 import { shownContent } from '../../../store/single-key.js';
 import type { NodeBehaviour } from '../context/node-command.js';
 import { answerAboutMembers, MEMBER_HELP } from './members.js';

@@ -11,7 +11,7 @@ import { upperCase } from '../../../../base/resp/upper-case.js';
 import { writeFields } from '../../../../contracts/report/fields.js';
 import { RAFT_FIELDS, type RaftStatus } from '../../../../contracts/report/raft-report.js';
 import { EntryKind, type LogEntry } from '../../../../protocols/consensus/types.js';
-import type { Answer, RaftNodeEngine } from '../../../replica/engine.js';
+import type { Answer, RaftNodeEngine } from '../../../replica/contract/engine.js';
 import { commandBeginning, commandTime } from '../../../store/codec/command-codec.js';
 import type { NodeBehaviour } from '../context/node-command.js';
 import type { Client } from '../context/server-context.js';

@@ -6,7 +6,7 @@ import { type BinaryString, ErrorReply, MapReply, OK, type Reply } from '../../.
 import { upperCase } from '../../../../base/resp/upper-case.js';
 import { slotsOf } from '../../../../contracts/shards/slots.js';
 import { votersOf } from '../../../../protocols/consensus/quorum.js';
-import type { Shard } from '../../../replica/engine.js';
+import type { Shard } from '../../../replica/contract/engine.js';
 import { epochOf } from '../cluster/masters.js';
 import { immediately, type NodeBehaviour } from '../context/node-command.js';
 import type { Client } from '../context/server-context.js';

@@ -3,9 +3,9 @@
 import { ErrorReply } from '../../../../base/resp/reply.js';
 import { majorityOf } from '../../../../protocols/consensus/quorum.js';
 import type { Configuration } from '../../../../protocols/consensus/types.js';
-import { UNBLOCKED } from '../../../replica/blocking/waiting-room.js';
-import type { Answer, ReplicaCount, ReplicaCounter } from '../../../replica/engine.js';
-import { leastCounts } from '../../../replica/shards/keyless/least-counts.js';
+import type { Answer, ReplicaCount, ReplicaCounter } from '../../../replica/contract/engine.js';
+import { leastCounts } from '../../../replica/engines/shards/keyless/least-counts.js';
+import { UNBLOCKED } from '../../../replica/services/blocking/waiting-room.js';
 import { type Integer, parseInteger } from '../../../store/commands/integers.js';
 import { NOT_AN_INTEGER } from '../../../store/errors.js';
 import type { NodeBehaviour } from '../context/node-command.js';

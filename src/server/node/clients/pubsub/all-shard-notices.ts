@@ -4,9 +4,9 @@
  * while someone listens.
  */
 import type { Reply } from '../../../../base/resp/reply.js';
-import type { Shard, Shards } from '../../../replica/engine.js';
-import { NOTICES_REQUEST } from '../../../replica/shards/streams/sources.js';
-import type { Stream } from '../../../replica/shards/streams/stream.js';
+import type { Shard, Shards } from '../../../replica/contract/engine.js';
+import type { Stream } from '../../../replica/contract/stream.js';
+import { NOTICES_REQUEST } from '../../../replica/engines/shards/streams/sources.js';
 import type { KeyNotice } from '../../../store/changes/key-events.js';
 import type { Receiver, Subscriptions } from './subscriptions.js';
 

@@ -5,7 +5,7 @@
  */
 import { CHANNEL_BYTES_MAX } from '../../../../base/resp/limits.js';
 import type { BinaryString } from '../../../../base/resp/reply.js';
-import type { Engine } from '../../../replica/engine.js';
+import type { Engine } from '../../../replica/contract/engine.js';
 import { type KeyNotice, noticesOf } from '../../../store/changes/key-events.js';
 import { AllShardNotices } from './all-shard-notices.js';
 import type { SharedNotes } from './shared-notes.js';

@@ -4,7 +4,7 @@
  * pattern matches, so a node of an earlier release ignores them.
  */
 
-import type { Engine } from '../../../replica/engine.js';
+import type { Engine } from '../../../replica/contract/engine.js';
 import { checkVersion } from '../../../store/commands/command-checks.js';
 import { commandTable } from '../../../store/commands/command-table.js';
 import type { Audience } from '../../../store/publication.js';

@@ -6,7 +6,7 @@
 import { BytesReply, ErrorReply, type Reply } from '../../../../base/resp/reply.js';
 import { replyBytes, replyBytesMax } from '../../../../base/resp/reply-size.js';
 import { type Piece, type ProtocolVersion, ReplyWriter } from '../../../../base/resp/reply-writer.js';
-import { Queue } from '../../../replica/queue.js';
+import { Queue } from '../../../replica/shared/queue.js';
 import { type BugLog, encodingFailed } from '../../../store/request-bugs.js';
 
 const TOO_MUCH_WAITS = new ErrorReply(

@@ -2,11 +2,11 @@
 import { keysOf } from '../../../../base/resp/catalog/command-keys.js';
 import type { CommandSpecification } from '../../../../base/resp/catalog/specification.js';
 import type { BinaryString } from '../../../../base/resp/reply.js';
-import { isNothing, type Wait } from '../../../replica/blocking/wait.js';
-import type { EndWait } from '../../../replica/blocking/waiting-room.js';
-import type { ReadRequest } from '../../../replica/dispatch.js';
-import type { Answer } from '../../../replica/engine.js';
-import { WITHDRAWN } from '../../../replica/error-replies.js';
+import type { Answer } from '../../../replica/contract/engine.js';
+import { WITHDRAWN } from '../../../replica/contract/error-replies.js';
+import { isNothing, type Wait } from '../../../replica/services/blocking/wait.js';
+import type { EndWait } from '../../../replica/services/blocking/waiting-room.js';
+import type { ReadRequest } from '../../../replica/services/dispatch.js';
 import { NO_REPLY, type Request } from '../context/request.js';
 import type { Client } from '../context/server-context.js';
 

@@ -11,8 +11,8 @@ import {
 } from '../../../../base/resp/reply.js';
 import { upperCase } from '../../../../base/resp/upper-case.js';
 import { isOwnRequest } from '../../../../contracts/faults/tool-commands.js';
-import { Dispatcher, type Route } from '../../../replica/dispatch.js';
-import type { Answer } from '../../../replica/engine.js';
+import type { Answer } from '../../../replica/contract/engine.js';
+import { Dispatcher, type Route } from '../../../replica/services/dispatch.js';
 import type { WatchedKey } from '../../../store/command.js';
 import { checkArity, unknownCommand } from '../../../store/commands/arity.js';
 import { checkSizes, checkVersion } from '../../../store/commands/command-checks.js';

@@ -2,8 +2,8 @@
 
 import { type BinaryString, ErrorReply, type Reply } from '../../../../base/resp/reply.js';
 import type { Term } from '../../../../protocols/consensus/types.js';
-import type { ReadRequest } from '../../../replica/dispatch.js';
-import type { Answer, Engine } from '../../../replica/engine.js';
+import type { Answer, Engine } from '../../../replica/contract/engine.js';
+import type { ReadRequest } from '../../../replica/services/dispatch.js';
 import type { SingleCommand } from '../../../store/command.js';
 import type { ClientCache } from '../context/client-cache.js';
 import { isBlocking, isQuick, NO_REPLY, type Request } from '../context/request.js';

@@ -4,7 +4,7 @@
  * none overtakes the confirmation.
  */
 import { type BinaryString, PushReply, type Reply } from '../../../../base/resp/reply.js';
-import type { Answer } from '../../../replica/engine.js';
+import type { Answer } from '../../../replica/contract/engine.js';
 import type { Client } from '../context/server-context.js';
 import { isPublishing } from '../pubsub/publishing.js';
 import type { Delivery } from '../pubsub/subscriptions.js';

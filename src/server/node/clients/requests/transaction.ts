@@ -4,9 +4,9 @@ import type { CommandSpecification } from '../../../../base/resp/catalog/specifi
 import { REPLY_BYTES_MAX, TRANSACTION_COMMANDS_MAX } from '../../../../base/resp/limits.js';
 import { type BinaryString, ErrorReply, QUEUED, type Reply } from '../../../../base/resp/reply.js';
 import { replyBytesMax } from '../../../../base/resp/reply-size.js';
-import type { Dispatcher, Route } from '../../../replica/dispatch.js';
-import type { Answer } from '../../../replica/engine.js';
-import { parseLockRequest } from '../../../replica/locks/lock-request.js';
+import type { Answer } from '../../../replica/contract/engine.js';
+import { parseLockRequest } from '../../../replica/contract/lock-request.js';
+import type { Dispatcher, Route } from '../../../replica/services/dispatch.js';
 import { singleCommand, type TransactionCommand, type WatchedKey } from '../../../store/command.js';
 import { REPLY_TOO_LONG } from '../../../store/errors.js';
 import { type SentCommand, sentCommand } from '../../faults/command-match.js';

@@ -2,9 +2,9 @@
 
 import { type BinaryString, ErrorReply } from '../../../../base/resp/reply.js';
 import { shardOfSlot } from '../../../../contracts/shards/slots.js';
-import type { Route } from '../../../replica/dispatch.js';
-import type { Answer, Shard, Shards } from '../../../replica/engine.js';
-import { refusalInTransaction, slotOfCommand, slotOfKeys } from '../../../replica/shards/command-shard.js';
+import type { Answer, Shard, Shards } from '../../../replica/contract/engine.js';
+import type { Route } from '../../../replica/services/dispatch.js';
+import { refusalInTransaction, slotOfCommand, slotOfKeys } from '../../../replica/shared/command-shard.js';
 import type { SingleCommand, TransactionCommand, WriteCommand } from '../../../store/command.js';
 import { checkPatternSlots } from '../../../store/commands/sort/patterns.js';
 import { isAboutDatabases } from '../../../store/fetched-keys.js';

@@ -2,7 +2,7 @@
 
 import { ErrorReply } from '../../../../base/resp/reply.js';
 import type { ShardId } from '../../../../contracts/shards/slots.js';
-import type { Engine, Shard } from '../../../replica/engine.js';
+import type { Engine, Shard } from '../../../replica/contract/engine.js';
 import type { Client } from '../context/server-context.js';
 import { Topology } from './topology.js';
 

@@ -6,7 +6,7 @@
 import { slotsOf } from '../../../../contracts/shards/slots.js';
 import { majorityOf } from '../../../../protocols/consensus/quorum.js';
 import type { MemberAddress, NodeId } from '../../../../protocols/consensus/types.js';
-import type { Shard, Shards } from '../../../replica/engine.js';
+import type { Shard, Shards } from '../../../replica/contract/engine.js';
 import type { SlotGroup } from '../cluster/masters.js';
 import type { ServerContext } from '../context/server-context.js';
 

@@ -2,7 +2,7 @@
  * Signs of life as bytes: see `life-signs.ts`. They travel against the direction of the frames, where nothing else is sent. So they
  * never wait behind a long frame, and can leave while one is being encoded. Each byte stands alone.
  */
-import type { GroupRole } from '../../../replica/node-replica.js';
+import type { GroupRole } from '../../../replica/contract/node-replica.js';
 
 /** Earlier versions of the peer protocol close a connection on which anything comes back. */
 export const LIFE_SIGNS_PROTOCOL = 5;

@@ -1,6 +1,6 @@
 /**
  * A frame that a throttled link carries piece by piece. As on a real slow link, the peer sees that it is arriving, and
- * does not take this node for dead (see `noteActivity` in `server/replica/node-replica.ts`).
+ * does not take this node for dead (see `noteActivity` in `server/replica/contract/node-replica.ts`).
  */
 export class PartialFrame {
   private sentBytes = 0;

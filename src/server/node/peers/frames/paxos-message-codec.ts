@@ -35,7 +35,7 @@ import {
   writeBallot,
   writeMembership,
   writeValue,
-} from '../../../replica/paxos/register-codec.js';
+} from '../../../replica/engines/paxos/register-codec.js';
 import { MalformedFrameError } from './malformed-frame-error.js';
 
 /** The numbers are on the wire: never renumber. */

@@ -6,7 +6,11 @@ import type { OutputBuffer } from '../../../../base/bytes/output-buffer.js';
 import { PayloadReader } from '../../../../base/bytes/payload-reader.js';
 import type { NodeId } from '../../../../protocols/consensus/types.js';
 import type { RaftMessage } from '../../../../protocols/raft/messages.js';
-import { type RoutingUpdate, STREAM_STEPS, type StreamMessage } from '../../../replica/replica-message.js';
+import {
+  type RoutingUpdate,
+  STREAM_STEPS,
+  type StreamMessage,
+} from '../../../replica/contract/messages/replica-message.js';
 import { MalformedFrameError } from './malformed-frame-error.js';
 import {
   decodeMessage,

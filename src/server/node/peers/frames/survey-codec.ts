@@ -11,14 +11,14 @@ import {
 import type { OutputBuffer } from '../../../../base/bytes/output-buffer.js';
 import type { PayloadReader } from '../../../../base/bytes/payload-reader.js';
 import { compareBallots } from '../../../../protocols/paxos/ballot.js';
-import type { InspectedRegister } from '../../../replica/engine.js';
+import type { InspectedRegister } from '../../../replica/contract/engine.js';
+import type { ListedKey, SurveyMessage } from '../../../replica/contract/messages/survey-messages.js';
 import {
   readAcceptance,
   readBallot,
   writeAcceptance,
   writeBallot,
-} from '../../../replica/paxos/register-codec.js';
-import type { ListedKey, SurveyMessage } from '../../../replica/paxos/survey-messages.js';
+} from '../../../replica/engines/paxos/register-codec.js';
 import { HASH_LIMIT } from '../../../store/keyspace/key-hash.js';
 import { INTERNAL_DATABASE } from '../../../store/keyspace/keyspace.js';
 import { MalformedFrameError } from './malformed-frame-error.js';

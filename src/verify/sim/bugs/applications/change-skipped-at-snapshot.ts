@@ -1,6 +1,6 @@
 /** Ignores that a snapshot has the keys, but not the changes that led to them. */
 import { ErrorReply } from '../../../../base/resp/reply.js';
-import type { ChangeHistory } from '../../../../server/replica/watch/history.js';
+import type { ChangeHistory } from '../../../../server/replica/contract/history.js';
 import type { PlantedBug } from '../planted-bug.js';
 
 export const changeSkippedAtSnapshot: PlantedBug = {

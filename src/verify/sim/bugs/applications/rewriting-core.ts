@@ -3,7 +3,7 @@ import type { Effects } from '../../../../protocols/consensus/effects.js';
 import { EntryKind, LogEntry } from '../../../../protocols/consensus/types.js';
 import { RaftCore } from '../../../../protocols/raft/core.js';
 import type { RaftMessage } from '../../../../protocols/raft/messages.js';
-import type { MakeRaftCore } from '../../../../server/replica/raft/raft-replica.js';
+import type { MakeRaftCore } from '../../../../server/replica/engines/raft/raft-replica.js';
 import { commandTime, decodeCommand, encodeCommand } from '../../../../server/store/codec/command-codec.js';
 import type { WriteCommand } from '../../../../server/store/command.js';
 

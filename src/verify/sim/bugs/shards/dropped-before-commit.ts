@@ -1,5 +1,5 @@
 /** Deletes a replica in the middle of its move, while the old voters still decide. */
-import { hasLeft } from '../../../../server/replica/shards/moving/held-replicas.js';
+import { hasLeft } from '../../../../server/replica/engines/shards/moving/held-replicas.js';
 import type { PlantedBug } from '../planted-bug.js';
 
 export const droppedBeforeCommit: PlantedBug = {

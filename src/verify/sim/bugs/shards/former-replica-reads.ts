@@ -1,6 +1,6 @@
 /** Lets a replica that a move has left out answer reads from its own data, for a while before it is deleted. */
 import { RaftCore } from '../../../../protocols/raft/core.js';
-import { hasLeft } from '../../../../server/replica/shards/moving/held-replicas.js';
+import { hasLeft } from '../../../../server/replica/engines/shards/moving/held-replicas.js';
 import type { PlantedBug } from '../planted-bug.js';
 
 const LINGERING_TICKS = 30;

@@ -1,5 +1,5 @@
 /** Lets the leader of a shard act on its node's placement, even if the shard has acted on a newer one. */
-import { nextChange } from '../../../../server/replica/shards/moving/next-step.js';
+import { nextChange } from '../../../../server/replica/engines/shards/moving/next-step.js';
 import type { PlantedBug } from '../planted-bug.js';
 
 export const oldPlacementFollowed: PlantedBug = {

@@ -3,7 +3,7 @@ import type { NodeId } from '../../../../protocols/consensus/types.js';
 import type { Ballot } from '../../../../protocols/paxos/ballot.js';
 import type { PaxosMessage } from '../../../../protocols/paxos/messages.js';
 import type { RegisterValue } from '../../../../protocols/paxos/register.js';
-import type { PaxosReplica } from '../../../../server/replica/paxos/paxos-replica.js';
+import type { PaxosReplica } from '../../../../server/replica/engines/paxos/paxos-replica.js';
 
 export type Core = PaxosReplica['core'];
 

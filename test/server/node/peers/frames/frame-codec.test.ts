@@ -24,14 +24,14 @@ import {
 } from '../../../../../src/server/node/peers/frames/frame-codec.js';
 import { FrameReader } from '../../../../../src/server/node/peers/frames/frame-reader.js';
 import { MalformedFrameError } from '../../../../../src/server/node/peers/frames/malformed-frame-error.js';
-import type { SurveyMessage } from '../../../../../src/server/replica/paxos/survey-messages.js';
 import {
   type ForwardReply,
   outcomesIn,
   type ReplicaMessage,
   STREAM_STEPS,
   unbatched,
-} from '../../../../../src/server/replica/replica-message.js';
+} from '../../../../../src/server/replica/contract/messages/replica-message.js';
+import type { SurveyMessage } from '../../../../../src/server/replica/contract/messages/survey-messages.js';
 
 /** Entries are equal if their content is, wherever they are stored. */
 expect.addEqualityTesters([

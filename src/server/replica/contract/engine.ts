@@ -1,0 +1,204 @@
+/**
+ * The interface between the client server and the replication engines. Every engine has every member of `ReplicatedMachine`, and
+ * what it cannot do is null or false. `kind` only selects the commands and the report that belong to one engine.
+ */
+
+import type { BinaryString, ErrorReply, Reply } from '../../../base/resp/reply.js';
+import type { Consistency } from '../../../contracts/report/engines.js';
+import type { EtcdStatus } from '../../../contracts/report/etcd-report.js';
+import type { PaxosStatus } from '../../../contracts/report/paxos-report.js';
+import type { RaftStatus } from '../../../contracts/report/raft-report.js';
+import type { SnapshotReport } from '../../../contracts/report/snapshot-report.js';
+import type { ShardId, Sharding } from '../../../contracts/shards/slots.js';
+import type { MemberChange } from '../../../protocols/consensus/member-change.js';
+import type { Configuration, LogEntry, LogIndex, NodeId, Term } from '../../../protocols/consensus/types.js';
+import type { Ballot } from '../../../protocols/paxos/ballot.js';
+import type { Acceptance } from '../../../protocols/paxos/register.js';
+import type { ChangeFeed } from '../../store/changes/change.js';
+import type { ReadCommand, SingleCommand, TransactionCommand, WriteCommand } from '../../store/command.js';
+import type { Audience } from '../../store/publication.js';
+import type { ChangeHistory } from './history.js';
+import type { KeyCopy } from './key-copy.js';
+import type { Locks } from './lock-request.js';
+import type { Stream, StreamReader } from './stream.js';
+
+/** Called exactly once, in the turn in which the reply is known. */
+export type Answer = (reply: Reply) => void;
+
+/** Gets a fingerprint of the machine, and the status at that moment. */
+export type DigestAnswer = (digest: string, status: RaftStatus) => void;
+
+/** The memory that the keys and values of a node take, and how much they may. */
+export interface DataMemory {
+  readonly dataBytes: number;
+  readonly dataBytesMax: number;
+}
+
+/** The messages of publish/subscribe, as they reach this node. */
+export interface MessageSource {
+  /** Call this once. */
+  listen(audience: Audience): void;
+  /** Calls `done` once the audience has every message whose PUBLISH was answered before, on any node. */
+  catchUp(done: (failure: ErrorReply | null) => void): void;
+}
+
+/** What every engine does for clients: it provides one replicated machine. */
+interface ReplicatedMachine {
+  /** Whether a write may have several keys, as with MULTI. */
+  readonly hasTransactions: boolean;
+  /** Whether a log orders the writes of different keys, and this node applies its commands to keys of its own. */
+  readonly hasOwnLog: boolean;
+  /**
+   * Replicates a command and answers with the machine's reply, or with `CLUSTERDOWN`, `TRYAGAIN`,
+   * `UNKNOWNOUTCOME` or `NOTSUPPORTED`. A write that has had to wait, as for a leader, is dropped if `isWanted` returns false.
+   */
+  write(command: WriteCommand, answer: Answer, isWanted?: () => boolean): void;
+  read(command: ReadCommand, consistency: Consistency, answer: Answer): void;
+  /**
+   * While this term lasts, writes take effect in the order in which they were submitted. Null if there is no such order, as when
+   * this node is not the leader or has writes waiting to be sent.
+   */
+  readonly orderedTerm: Term | null;
+  /**
+   * A read that takes effect after all writes of its keys that were submitted before it, and before those that follow.
+   * Under Raft, it goes through the log (dissertation, section 6.4). Only for commands that every machine answers alike,
+   * and only while `orderedTerm` is the term in which all these writes were submitted. If that term ends too early, the
+   * answer is an error.
+   */
+  readonly readInOrder: ((command: ReadCommand, answer: Answer) => void) | null;
+  /** With shards, commands without a key cover all of them; the status and the log are those of the metadata group. */
+  readonly shards: Shards | null;
+  /** The error for a kind of write that the engine does not support, or null. Null itself if it supports all. */
+  readonly refusalOf: ((command: SingleCommand | TransactionCommand) => ErrorReply | null) | null;
+  /**
+   * The committed changes of all keys, through whichever node; with shards, those that this node has appended as a leader.
+   * Null under Paxos, where no node learns of every change.
+   */
+  readonly changes: ChangeFeed | null;
+  /** The index of the entry whose write is being answered, right after `changes` has reported it; null at any other time. */
+  readonly answeringIndex: LogIndex | null;
+  /** The changes by revision, for watchers. Null without a feed of changes, and with shards, which each have their own. */
+  readonly history: ChangeHistory | null;
+  /** Null for an engine without data of its own. */
+  readonly memory: DataMemory | null;
+  /** How many keys this node has seen expire since its start. */
+  readonly expiredKeys: number;
+  /** Null for an engine that cannot order messages. */
+  readonly messages: MessageSource | null;
+  readonly locks: Locks;
+  /** The members in force. The event `configurationChanged` reports new ones. */
+  readonly configuration: Configuration;
+  /**
+   * Changes the members, and answers `OK` once the change is complete. Otherwise the error says why nothing changed, or
+   * `UNKNOWNOUTCOME`.
+   */
+  readonly changeMembers: ((change: MemberChange, answer: Answer) => void) | null;
+  /** Transfers leadership to `target`, then answers `OK` or an error. Null for an engine without a leader. */
+  readonly transferLeadership: ((target: NodeId, answer: Answer) => void) | null;
+  readonly replicaCounts: ReplicaCounter | null;
+  /** Opens a copy of all keys, for a backup. It contains every write that was answered before. Each shard has its own. */
+  readonly copyKeys: ((answer: (copy: KeyCopy | ErrorReply) => void) => void) | null;
+  /** Writes a snapshot of this node's data now, and deletes the log that it covers. */
+  readonly takeSnapshot: ((answer: (taken: SnapshotReport | ErrorReply) => void) => void) | null;
+  /** Accepts no new work; requests in progress are still answered. */
+  stopTakingWork(): void;
+  /** Number of client writes that this node has yet to answer. */
+  readonly unansweredWrites: number;
+}
+
+export interface RaftNodeEngine extends ReplicatedMachine {
+  readonly kind: 'raft';
+  readonly changeMembers: NonNullable<ReplicatedMachine['changeMembers']>;
+  status(): RaftStatus;
+  /**
+   * Answers with a fingerprint of the machine and the status at that moment. All replicas have the same
+   * fingerprint at the same `lastApplied`.
+   */
+  digest(answer: DigestAnswer): void;
+  /** At most `count` entries from `from` on, for display. Entries covered by a snapshot are left out. */
+  log(from: LogIndex, count: number): readonly LogEntry[];
+  transferLeadership(target: NodeId, answer: Answer): void;
+  readonly replicaCounts: ReplicaCounter;
+}
+
+/** How many of the leader's followers have every write that was answered here. */
+export interface ReplicaCounter {
+  /** As far as this node knows now. */
+  known(): number;
+  /** Starts counting for the writes answered so far. */
+  follow(): ReplicaCount;
+}
+
+/** One shard, whether or not this node has a replica of it. Its errors name it and its nodes. */
+export interface Shard {
+  readonly id: ShardId;
+  /** The newest leader that this node has heard of, which may have failed since; null if it knows of none. */
+  readonly leader: NodeId | null;
+  readonly term: Term;
+  /** The voters, as far as this node knows. */
+  readonly replicas: readonly NodeId[];
+  /** This node's replica while it is a voter and not recovering; otherwise null. Do not keep it: replicas move. */
+  readonly local: RaftNodeEngine | null;
+  readonly replicaCounts: ReplicaCounter;
+  /** Opens a stream from a replica, on whichever node. */
+  follow(reader: StreamReader): Stream;
+  /** Like those of an engine. The writes of this node reach the shard's log in the order of the calls. */
+  write(command: WriteCommand, answer: Answer, isWanted?: () => boolean): void;
+  read(command: ReadCommand, consistency: Consistency, answer: Answer): void;
+}
+
+/** The shards of a cluster, as the commands of one node see them. */
+export interface Shards {
+  readonly sharding: Sharding;
+  /** By id. */
+  readonly all: readonly Shard[];
+  /** This node's replica in any state, also while it catches up or is about to be dropped; null if it has none. */
+  replicaOf(shard: ShardId): RaftNodeEngine | null;
+  /** Like those of the engine, but a command without a key covers only these shards. A write needs at least one. */
+  write(command: WriteCommand, covered: readonly Shard[], answer: Answer): void;
+  read(command: ReadCommand, consistency: Consistency, covered: readonly Shard[], answer: Answer): void;
+}
+
+/** A count that grows as followers catch up; no more requests are sent for it after it is ended. */
+export interface ReplicaCount {
+  now(): number;
+  /** False while `now` is only what a majority implies, because the leader has not answered. */
+  isFromLeader(): boolean;
+  end(): void;
+}
+
+export interface PaxosNodeEngine extends ReplicatedMachine {
+  readonly kind: 'paxos';
+  status(): PaxosStatus;
+  /** Asks every node for its acceptor's state of a key; answers once all have replied or time is up. */
+  inspect(
+    database: number,
+    key: BinaryString,
+    answer: (acceptors: readonly InspectedAcceptor[]) => void,
+  ): void;
+}
+
+/** One acceptor's state of one key. */
+export interface InspectedAcceptor {
+  readonly node: NodeId;
+  /** Null if it did not answer. */
+  readonly said: { readonly register: InspectedRegister | null } | null;
+}
+
+export interface InspectedRegister {
+  readonly promised: Ballot;
+  readonly accepted: Acceptance | null;
+  /** The acceptor knows that the value it accepted is chosen. */
+  readonly isChosen: boolean;
+}
+
+export interface EtcdNodeEngine extends ReplicatedMachine {
+  readonly kind: 'etcd';
+  /** As the members reported it last, at most a second or so ago. */
+  status(): EtcdStatus;
+  /** Asks every member first. Those that do not answer soon are reported as not reachable. */
+  probe(answer: (status: EtcdStatus) => void): void;
+  transferLeadership(target: NodeId, answer: Answer): void;
+}
+
+export type Engine = RaftNodeEngine | PaxosNodeEngine | EtcdNodeEngine;

@@ -1,0 +1,65 @@
+/**
+ * Everything that a replica needs from its environment. All sources of nondeterminism are injected here, so
+ * the simulator runs the same replica as a real node, and the same seed gives the same run.
+ */
+
+import type { ReplicaEvent } from '../../../contracts/trace/events.js';
+import type { NodeId } from '../../../protocols/consensus/types.js';
+import type { Interpreter } from '../../store/commands/scripts/interpreter.js';
+import type { FileSystem } from '../../wal/files/file-system.js';
+import type { ReplicaMessage } from './messages/replica-message.js';
+import type { StepFeed } from './step-feed.js';
+
+/** Same order as in pino: fields first, then the message. */
+interface ReplicaLog {
+  info(fields: object, message: string): void;
+  warn(fields: object, message: string): void;
+  error(fields: object, message: string): void;
+}
+
+export interface Host {
+  readonly fileSystem: FileSystem;
+  readonly log: ReplicaLog;
+  /** Without one, scripts are refused. */
+  readonly interpreter?: Interpreter;
+  /** Monotonic milliseconds. */
+  nowMs(): number;
+  /** Milliseconds since the epoch; may jump. */
+  wallMs(): number;
+  /**
+   * A kind of entry, register state or message may be created only once this has reached the version that introduced it. It
+   * never falls. Nodes learn of it at different moments, so it must not affect how an entry is applied.
+   */
+  clusterVersion(): number;
+  /** Uniform in [0, 1). The simulator has a stream for each purpose, so that one more draw does not shift the others. */
+  random(purpose?: string): number;
+  randomBytes(count: number): Uint8Array;
+  /** Runs `action` once, soon, after processing what has already arrived. */
+  defer(action: () => void): void;
+  /** Like `defer`, but an idle node runs `action` as soon as it has handled the present input. Left out: the same as `defer`. */
+  readonly soon?: ((action: () => void) => void) | undefined;
+  /** Runs `action` repeatedly until the returned function is called. Does not catch up after a stall. */
+  every(intervalMs: number, action: () => void): () => void;
+  /** Runs `action` once after the delay. The returned function cancels it. */
+  after(delayMs: number, action: () => void): () => void;
+  /** False if the message was not sent and never will be. True does not guarantee delivery. */
+  send(to: NodeId, message: ReplicaMessage): boolean;
+  /** The messages that were sent since the last call may go out. */
+  flush(): void;
+  record(event: ReplicaEvent): void;
+  /** Records the steps of commands while there are subscribers. */
+  readonly steps: StepFeed;
+  /** Work that runs in slices has used up one, and continues in the next turn. */
+  workContinues?(): void;
+  /** How much longer than usual requests may wait at present, because this node or a peer makes progress with long work. With `peer`, other peers do not count. */
+  graceMs?(peer?: NodeId): number;
+  /** Many keys were given up, so their memory can go back to the system. */
+  freeMemory?(): void;
+  /** The replica cannot continue; its process must end. */
+  failed(error: unknown): void;
+}
+
+/** The time by which the timeouts of requests are judged. */
+export function timeoutClockMs(host: Pick<Host, 'graceMs' | 'nowMs'>, peer?: NodeId): number {
+  return host.nowMs() - (host.graceMs?.(peer) ?? 0);
+}

@@ -1,0 +1,188 @@
+/** All messages between replicas. */
+
+import { itemsOf } from '../../../../base/bytes/runs.js';
+import type { Reply } from '../../../../base/resp/reply.js';
+import type { ShardId } from '../../../../contracts/shards/slots.js';
+import type { Configuration, LogIndex, Term } from '../../../../protocols/consensus/types.js';
+import type { PaxosMessage } from '../../../../protocols/paxos/messages.js';
+import type { RaftMessage } from '../../../../protocols/raft/messages.js';
+import type { SurveyMessage } from './survey-messages.js';
+
+/** Writes that a follower forwards to the leader. */
+export interface Forward {
+  readonly type: 'forward';
+  /** Chosen by the follower; the answer repeats it. Further writes have the following numbers. */
+  readonly requestId: number;
+  /**
+   * The term in which the follower considers the receiver the leader: the writes are proposed in that term or
+   * not at all.
+   */
+  readonly term: Term;
+  /** Encoded by `encodeCommand`. With `count`, it is a run of that many commands. */
+  readonly payload: Uint8Array;
+  readonly count?: number;
+  /** Nodes before version 5 of the peer protocol neither send nor get it. */
+  readonly order?: ForwardOrder;
+}
+
+/** What the leader needs to restore the order of forwarded writes: see `engines/raft/writes/reorder-buffer.ts`. */
+export interface ForwardOrder {
+  /** Differs for each start of the sender. */
+  readonly incarnation: number;
+  /** The sender waits for no write with a lower number. */
+  readonly firstOpen: number;
+}
+
+/** The leader lacks `count` forwarded writes from `requestId` on, and has a later one. */
+export interface ForwardGap {
+  readonly type: 'forwardGap';
+  readonly requestId: number;
+  readonly count: number;
+}
+
+export interface ForwardReply {
+  readonly type: 'forwardReply';
+  readonly requestId: number;
+  readonly reply: ForwardOutcome;
+  /** The outcomes of the writes with the following numbers. */
+  readonly following?: readonly ForwardOutcome[];
+}
+
+/** The answer to a forwarded write; null if the receiver is not the leader and did nothing. */
+export type ForwardOutcome = { readonly value: Reply } | null;
+
+/** Asks the leader of `term` for its followers' progress. Any other node does not answer. */
+interface ProgressQuestion {
+  readonly type: 'progressQuestion';
+  /** Chosen by the requesting node; the answer repeats it. */
+  readonly requestId: number;
+  readonly term: Term;
+}
+
+export interface ProgressAnswer extends FollowersProgress {
+  readonly type: 'progressAnswer';
+  readonly requestId: number;
+  readonly term: Term;
+}
+
+/** The progress of a leader's followers. */
+export interface FollowersProgress {
+  /**
+   * Includes every write answered before the leader received the request, because it is committed in the
+   * leader's term.
+   */
+  readonly commitIndex: LogIndex;
+  /** Up to where each follower's log is known to be durable and equal to the leader's. */
+  readonly matchIndexes: readonly LogIndex[];
+}
+
+/** A read that a node without a replica of the shard passes to one with a replica. */
+export interface RelayedRead {
+  readonly type: 'read';
+  /** Chosen by the requesting node; the answer repeats it. */
+  readonly requestId: number;
+  readonly isStale: boolean;
+  /** Encoded by `encodeCommand`. */
+  readonly payload: Uint8Array;
+}
+
+export interface ReadReply {
+  readonly type: 'readReply';
+  readonly requestId: number;
+  /** Null if the receiver has no replica that could answer. */
+  readonly reply: ForwardOutcome;
+}
+
+/** The numbers are on the wire: never reorder. The reader sends the first three, and the source the others. */
+export const STREAM_STEPS = ['open', 'confirm', 'close', 'items', 'lost'] as const;
+
+/** Between the ends of a stream: see `contract/stream.ts`. */
+export interface StreamMessage {
+  readonly type: 'stream';
+  readonly step: (typeof STREAM_STEPS)[number];
+  /** Chosen by the reader, anew for each opening. */
+  readonly streamId: number;
+  /** Counts the messages with items, from 1. */
+  readonly sequence: number;
+  /** The size of all items so far, or of those that the reader has passed on. */
+  readonly bytes: number;
+  /** The request, if the step is `open`. */
+  readonly items: readonly Reply[];
+}
+
+/** A message about one shard. Those of Raft name their group themselves. */
+interface ShardMessage {
+  readonly type: 'shard';
+  readonly shard: ShardId;
+  readonly message: GroupMessage;
+}
+
+/** The heartbeats of all groups, or the answers to them, that one turn has for a peer. */
+interface Heartbeats {
+  readonly type: 'heartbeats';
+  readonly messages: readonly RaftMessage[];
+}
+
+/** What the leader of a shard tells all nodes, once it has committed an entry of its term. */
+export interface RoutingUpdate {
+  readonly shard: ShardId;
+  readonly term: Term;
+  readonly commitIndex: LogIndex;
+  /** At `commitIndex`. */
+  readonly configuration: Configuration;
+}
+
+/** About the shards that the sender leads. */
+interface News {
+  readonly type: 'news';
+  readonly shards: readonly RoutingUpdate[];
+}
+
+export type GroupMessage =
+  | Forward
+  | ForwardGap
+  | ForwardReply
+  | ProgressQuestion
+  | ProgressAnswer
+  | RelayedRead
+  | StreamMessage
+  | ReadReply;
+export type ReplicaMessage =
+  | { readonly type: 'raft'; readonly message: RaftMessage }
+  | { readonly type: 'paxos'; readonly message: PaxosMessage }
+  | { readonly type: 'survey'; readonly message: SurveyMessage }
+  | GroupMessage
+  | ShardMessage
+  | Heartbeats
+  | News;
+
+/**
+ * Whether a faulty link may deliver the message twice. Only protocol messages can be repeated: the transport
+ * is a connection, so a client's write arrives once or never.
+ */
+export function mayRepeat({ type }: ReplicaMessage): boolean {
+  return type === 'raft' || type === 'paxos' || type === 'heartbeats' || type === 'news';
+}
+
+/** A message for each write of a forwarded batch or of its answer; any other message stays as it is. */
+export function unbatched(message: ReplicaMessage): readonly ReplicaMessage[] {
+  if (message.type === 'shard')
+    return unbatched(message.message).map((each) => ({ ...message, message: each as GroupMessage }));
+  if (message.type === 'forward' && message.count !== undefined) {
+    const { order, requestId, term, type } = message;
+    return itemsOf(message.payload).map((payload, at) => ({
+      type,
+      requestId: requestId + at,
+      term,
+      payload,
+      ...(order && { order }),
+    }));
+  }
+  if (message.type !== 'forwardReply') return [message];
+  const { requestId, type } = message;
+  return outcomesIn(message).map((reply, at) => ({ type, requestId: requestId + at, reply }));
+}
+
+export function outcomesIn({ following = [], reply }: ForwardReply): readonly ForwardOutcome[] {
+  return [reply, ...following];
+}

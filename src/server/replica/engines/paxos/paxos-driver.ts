@@ -1,0 +1,105 @@
+/**
+ * Drives this node's Paxos core: passes input to it and carries out its effects once per turn (`batcher.ts`).
+ */
+
+import type { Reply } from '../../../../base/resp/reply.js';
+import { carryOutShared, type SharedPorts } from '../../../../protocols/consensus/drive.js';
+import type { PaxosEvent } from '../../../../protocols/consensus/events.js';
+import type { NodeId } from '../../../../protocols/consensus/types.js';
+import type { PaxosCore } from '../../../../protocols/paxos/core.js';
+import type { PersistRecords } from '../../../../protocols/paxos/effects.js';
+import type { PaxosMessage } from '../../../../protocols/paxos/messages.js';
+import type { Host } from '../../contract/host.js';
+import type { PaxosEngine } from './paxos-engine.js';
+import type { PaxosParts } from './paxos-parts.js';
+import type { RegisterLog } from './register-log.js';
+
+export class PaxosDriver {
+  private readonly core: PaxosCore<Reply>;
+  private readonly host: Host;
+  private announcedChosen = 0;
+  private cancelTick: (() => void) | null = null;
+
+  constructor(
+    private readonly parts: PaxosParts,
+    private readonly log: RegisterLog,
+    private readonly engine: PaxosEngine,
+    private readonly tickMs: number,
+  ) {
+    this.core = parts.core;
+    this.host = parts.host;
+  }
+
+  turn(): void {
+    const { core } = this;
+    do {
+      while (core.hasEffects()) this.carryOut();
+      this.engine.startDue();
+    } while (core.hasEffects());
+    this.log.takeRequested(core.durable);
+  }
+
+  /** Ticks do not catch up after a stall: a late tick must not look like many. */
+  start(): void {
+    this.cancelTick = this.host.every(this.tickMs, () => this.tick());
+    this.parts.turns.wake();
+  }
+
+  stop(): void {
+    this.parts.turns.stop();
+    this.cancelTick?.();
+  }
+
+  step(message: PaxosMessage): void {
+    this.core.step(message);
+    this.parts.turns.wake();
+  }
+
+  connected(peer: NodeId): void {
+    this.core.connected(peer);
+    if (this.core.hasEffects()) this.parts.turns.wake();
+  }
+
+  private tick(): void {
+    this.core.tick();
+    this.engine.tick();
+    this.announceChosen();
+    if (this.core.hasEffects() || this.log.isSnapshotRequested) this.parts.turns.wake();
+  }
+
+  private carryOut(): void {
+    const effects = this.core.takeEffects();
+    // Recorded before any of the messages leave.
+    this.host.steps.chosen(effects.chosen);
+    carryOutShared(effects, this.effectPorts, () => {
+      for (const answer of effects.answers) this.engine.answered(answer);
+      for (const answer of effects.membersAnswers) this.engine.membersChanged(answer);
+    });
+  }
+
+  /** There are thousands of operations; one sample per tick is enough. */
+  private announceChosen(): void {
+    const { chosen, conflicts, rounds } = this.core.statistics();
+    if (chosen === this.announcedChosen) return;
+    this.announcedChosen = chosen;
+    this.host.record({ type: 'operationsChosen', chosen, rounds, conflicts });
+  }
+
+  private readonly effectPorts: SharedPorts<PaxosMessage, PersistRecords, PaxosEvent> = {
+    send: (message) => {
+      this.host.steps.roundSent(message, this.core);
+      this.host.send(message.to, { type: 'paxos', message });
+    },
+    persist: (write) => {
+      // The other acceptors write to their disks while this one writes to its own.
+      this.host.flush();
+      this.log.append(write, this.core.durable, () => {
+        if (this.parts.turns.isStopped) return;
+        this.host.steps.registersDurable(write.records);
+        this.core.persisted(write.sequence);
+        this.parts.turns.wake();
+      });
+    },
+    record: (event) => this.host.record(event),
+  };
+}

@@ -1,0 +1,345 @@
+/**
+ * Replicates each key separately by Paxos. There is no leader: any node accepts any command and completes it.
+ * A command changes the register of its key, at the time on this node's wall clock.
+ *
+ * Multi-key commands and transactions are deliberately not supported, because registers are independent.
+ */
+
+import type { ErrorReply, Reply } from '../../../../base/resp/reply.js';
+import type { Consistency } from '../../../../contracts/report/engines.js';
+import type { PaxosStatus } from '../../../../contracts/report/paxos-report.js';
+import type { SnapshotReport } from '../../../../contracts/report/snapshot-report.js';
+import { UnknownEntryError } from '../../../../contracts/versions/unknown-entry.js';
+import type { MemberChange } from '../../../../protocols/consensus/member-change.js';
+import type { Configuration } from '../../../../protocols/consensus/types.js';
+import type { PaxosCore } from '../../../../protocols/paxos/core.js';
+import type { Answer as CoreAnswer, MembersAnswer, Outcome } from '../../../../protocols/paxos/effects.js';
+import type { ReadCommand, SingleCommand, WriteCommand } from '../../../store/command.js';
+import { KEYSPACE_READ } from '../../../store/commands/internal-reads.js';
+import { LocalScripts } from '../../../store/commands/scripts/local-scripts.js';
+import { FIND_SCRIPT, shareKeyOf } from '../../../store/commands/scripts/script-cache.js';
+import { hasScripts } from '../../../store/commands/scripts/script-entries.js';
+import { DATABASE_OUT_OF_RANGE, OUT_OF_MEMORY } from '../../../store/errors.js';
+import { mayGrow } from '../../../store/growth.js';
+import { DATABASE_COUNT, INTERNAL_DATABASE } from '../../../store/keyspace/keyspace.js';
+import { requestFailed } from '../../../store/request-bugs.js';
+import {
+  expiryOf,
+  isWithoutKeys,
+  SingleKeyMachine,
+  type SingleKeyResult,
+  singleKeyOf,
+} from '../../../store/single-key.js';
+import type { WriteAheadLog } from '../../../wal/log/write-ahead-log.js';
+import type { Answer, DataMemory, InspectedAcceptor, PaxosNodeEngine } from '../../contract/engine.js';
+import {
+  diskIsFull,
+  notSupported,
+  refusalOf,
+  replyToChange,
+  stopping,
+  unknownOf,
+} from '../../contract/error-replies.js';
+import type { KeyCopy } from '../../contract/key-copy.js';
+import type { Locks } from '../../contract/lock-request.js';
+import { RequestBatcher } from '../../shared/batcher.js';
+import { SharedScripts } from '../../shared/shared-scripts.js';
+import { scanByType } from '../../shared/typed-scan.js';
+import { ExpirySweep } from './expiry-sweep.js';
+import { KeySurvey } from './key-survey.js';
+import { PaxosLocks } from './paxos-locks.js';
+import type { PaxosParts } from './paxos-parts.js';
+import { RegisterCopy } from './register-copy.js';
+import type { RegisterLog } from './register-log.js';
+import type { RegisterSurveys } from './register-surveys.js';
+import { registerOf } from './register-table.js';
+
+/** What the engine needs in addition to the shared parts. */
+export interface PaxosEngineParts extends PaxosParts {
+  /** Infinity if the data may take any amount of memory. */
+  readonly dataBytesMax: number;
+  readonly surveys: RegisterSurveys;
+  readonly log: Pick<RegisterLog, 'lastIndex' | 'requestSnapshot'>;
+  /** While the disk is short of room, new writes are rejected; accepted ones still fit. */
+  readonly wal: Pick<WriteAheadLog, 'isShortOfRoom'>;
+  /** What this node may have forgotten from before it started; null if nothing. */
+  readonly lossReason: string | null;
+}
+
+interface PendingChange {
+  readonly answer: Answer;
+  readonly startedMs: number;
+}
+
+interface PendingRequest extends PendingChange {
+  /** Whether a client waits for the answer. */
+  readonly isBatched: boolean;
+}
+
+export class PaxosEngine implements PaxosNodeEngine {
+  readonly kind = 'paxos';
+  readonly hasTransactions = false;
+  readonly hasOwnLog = false;
+  readonly answeringIndex = null;
+  readonly replicaCounts = null;
+  readonly transferLeadership = null;
+  readonly orderedTerm = null;
+  readonly readInOrder = null;
+  readonly shards = null;
+  readonly changes = null;
+  readonly history = null;
+  readonly messages = null;
+  readonly locks: Locks;
+  private readonly lockRegisters: PaxosLocks;
+  private readonly core: PaxosCore<Reply>;
+  private readonly machine: SingleKeyMachine;
+  private readonly scripts: SharedScripts;
+  private readonly sweep: ExpirySweep;
+  private readonly batcher: RequestBatcher;
+  private readonly pending = new Map<number, PendingRequest>();
+  private readonly memberChanges = new Map<number, PendingChange>();
+  private requests = 0;
+  private isStopping = false;
+
+  constructor(private readonly parts: PaxosEngineParts) {
+    this.core = parts.core;
+    parts.registers.wallMs = () => parts.host.wallMs();
+    this.machine = new SingleKeyMachine(
+      parts.host.random,
+      new LocalScripts(parts.host, () => this.isOutOfMemory),
+    );
+    this.scripts = new SharedScripts(parts.host, {
+      share: (key, command, answer) => this.decide(registerOf(INTERNAL_DATABASE, key), command, answer),
+      run: (command, answer) =>
+        command.kind === 'single' ? this.request(command, answer) : answer(notSupported('MULTI')),
+    });
+    this.sweep = new ExpirySweep(parts.registers, parts.core, parts.host.random);
+    this.batcher = new RequestBatcher(parts.host, parts.turns.wake);
+    this.lockRegisters = new PaxosLocks(parts, {
+      read: (register, change, answer) => this.propose(register, change, answer),
+      write: (register, change, answer) => {
+        const refusal = this.refusalOfWrites();
+        if (refusal === null) this.propose(register, change, answer);
+        else answer(refusal);
+      },
+    });
+    this.locks = this.lockRegisters.locks;
+  }
+
+  /** Executes a command and answers with its reply, or `TRYAGAIN`, `CLUSTERDOWN` or `UNKNOWNOUTCOME`. */
+  write(command: WriteCommand, answer: Answer): void {
+    const refusal = this.refusalOfWrites();
+    if (refusal !== null) answer(refusal);
+    else if (this.lacksMemoryFor(command)) answer(OUT_OF_MEMORY);
+    else if (command.kind !== 'single') answer(notSupported('MULTI'));
+    else if (hasScripts(command)) this.scripts.write(command, answer);
+    else this.request(command, answer);
+  }
+
+  refusalOf(command: WriteCommand): ErrorReply | null {
+    if (command.kind !== 'single') return notSupported('MULTI');
+    const words = command.arguments;
+    if (isWithoutKeys(words) || singleKeyOf(words) !== null) return null;
+    // A script reaches its register as EVAL.
+    return notSupported(words[0]?.replace('EVALSHA', 'EVAL') ?? '');
+  }
+
+  /**
+   * A stale read is answered by this node alone, if it has lost nothing and knows that its value is chosen.
+   */
+  read(command: ReadCommand, consistency: Consistency, answer: Answer): void {
+    const [name = '', script = ''] = command.arguments;
+    if (name === FIND_SCRIPT) this.decide(registerOf(INTERNAL_DATABASE, shareKeyOf(script)), command, answer);
+    else if (KeySurvey.answers(name)) {
+      if (name !== KEYSPACE_READ) this.sweep.takeAll();
+      if (!scanByType(command, (part, done) => this.read(part, consistency, done), answer))
+        this.parts.surveys.keys.read(command, consistency, answer);
+    } else if (consistency === 'linearizable' || !this.answerStale(command, answer))
+      this.request(command, answer);
+  }
+
+  /** Starts the requests that are due in this turn. */
+  startDue(): void {
+    this.lockRegisters.lookAtAccepted();
+    this.batcher.startDue();
+  }
+
+  /** Called with the outcome of a request. */
+  answered({ request, outcome }: CoreAnswer<Reply>): void {
+    const pending = this.pending.get(request);
+    if (pending === undefined) return;
+    this.pending.delete(request);
+    if (pending.isBatched) this.batcher.answered();
+    pending.answer(this.replyOf(outcome, this.parts.host.nowMs() - pending.startedMs));
+  }
+
+  status(): PaxosStatus {
+    const { core, log, lossReason, registers, surveys } = this.parts;
+    return {
+      engine: 'paxos',
+      id: core.id,
+      leader: null,
+      nodes: core.members,
+      voters: core.configuration.voters,
+      votersOutgoing: core.configuration.votersOutgoing,
+      configurationVersion: core.configurationVersion,
+      scanned: core.scanProgress?.scanned ?? 0,
+      toScan: core.scanProgress?.total ?? 0,
+      recovering: core.isRecovering ? lossReason : null,
+      ballotCounter: core.counter,
+      age: core.age,
+      registers: registers.size,
+      keys: surveys.keys.keyCount,
+      tombstones: core.tombstoneCount,
+      requests: core.requestCount,
+      prepared: core.preparedCount,
+      lastLogIndex: log.lastIndex,
+      ...core.statistics(),
+    };
+  }
+
+  get expiredKeys(): number {
+    return this.parts.registers.expiredKeys;
+  }
+
+  get memory(): DataMemory {
+    return { dataBytes: this.parts.registers.dataBytes, dataBytesMax: this.parts.dataBytesMax };
+  }
+
+  get configuration(): Configuration {
+    return this.parts.core.configuration;
+  }
+
+  changeMembers(change: MemberChange, answer: Answer): void {
+    if (this.isStopping) {
+      answer(stopping());
+      return;
+    }
+    this.requests += 1;
+    this.memberChanges.set(this.requests, { answer, startedMs: this.parts.host.nowMs() });
+    this.core.changeMembers(this.requests, change);
+    this.parts.turns.wake();
+  }
+
+  /** Called with the outcome of a change of the members. */
+  membersChanged({ request, outcome }: MembersAnswer): void {
+    const change = this.memberChanges.get(request);
+    this.memberChanges.delete(request);
+    change?.answer(replyToChange(outcome, this.parts.host.nowMs() - change.startedMs));
+  }
+
+  copyKeys(answer: (copy: KeyCopy) => void): void {
+    answer(new RegisterCopy(this, this.core, this.parts.surveys.keys));
+  }
+
+  takeSnapshot(answer: (taken: SnapshotReport | ErrorReply) => void): void {
+    this.parts.log.requestSnapshot(answer);
+    this.parts.turns.wake();
+  }
+
+  inspect(database: number, key: string, answer: (acceptors: readonly InspectedAcceptor[]) => void): void {
+    this.parts.surveys.inspect(registerOf(database, key), answer);
+  }
+
+  tick(): void {
+    this.parts.surveys.tick();
+    this.lockRegisters.tick();
+    const nowMs = this.parts.host.wallMs();
+    if (!this.isStopping) for (const register of this.sweep.due(nowMs)) this.expire(register);
+  }
+
+  /** Accepts no new work; requests in progress are still answered. */
+  stopTakingWork(): void {
+    this.isStopping = true;
+  }
+
+  /** Number of unanswered commands. */
+  get unansweredWrites(): number {
+    return this.pending.size;
+  }
+
+  private refusalOfWrites(): ErrorReply | null {
+    if (this.isStopping) return stopping();
+    return this.parts.wal.isShortOfRoom ? diskIsFull(this.core.id) : null;
+  }
+
+  private request(command: SingleCommand, answer: Answer): void {
+    const key = singleKeyOf(command.arguments);
+    if (isWithoutKeys(command.arguments)) answer(this.change(null, command).reply);
+    else if (key === null) answer(notSupported(command.arguments[0] ?? ''));
+    else if (command.database >= DATABASE_COUNT) answer(DATABASE_OUT_OF_RANGE);
+    else this.decide(registerOf(command.database, key), command, answer);
+  }
+
+  private decide(register: string, command: SingleCommand, answer: Answer): void {
+    this.propose(register, (state) => this.change(state, command), answer);
+  }
+
+  private propose(register: string, change: (state: string | null) => SingleKeyResult, answer: Answer): void {
+    this.requests += 1;
+    this.pending.set(this.requests, { answer, startedMs: this.parts.host.nowMs(), isBatched: true });
+    const { steps } = this.parts.host;
+    steps.requestStarted(steps.origin, register, this.requests);
+    const request = this.requests;
+    this.batcher.add(() => {
+      this.core.request(request, register, change);
+    });
+    this.parts.turns.wake();
+  }
+
+  /** Memory and time are those of this moment: both may have changed while the request waited. */
+  private change(state: string | null, command: SingleCommand): SingleKeyResult {
+    if (this.lacksMemoryFor(command)) return { state, reply: OUT_OF_MEMORY };
+    const { host } = this.parts;
+    try {
+      return this.machine.run(state, command, host.wallMs());
+    } catch (error) {
+      if (error instanceof UnknownEntryError) throw error;
+      // Only its result is replicated, so a command that throws has done nothing.
+      return { state, reply: requestFailed(host.log, command.arguments[0] ?? '', error) };
+    }
+  }
+
+  private lacksMemoryFor(command: WriteCommand): boolean {
+    return this.isOutOfMemory && mayGrow(command);
+  }
+
+  private get isOutOfMemory(): boolean {
+    return this.parts.registers.dataBytes > this.parts.dataBytesMax;
+  }
+
+  private answerStale(command: ReadCommand, answer: Answer): boolean {
+    const key = singleKeyOf(command.arguments);
+    if (key === null || !this.core.isEstablished) return false;
+    if (command.database >= DATABASE_COUNT) return false;
+    const register = this.core.register(registerOf(command.database, key));
+    if (register !== null && !register.isChosen) return false;
+    const state = register?.accepted?.value.state ?? null;
+    const result = this.change(state, command);
+    if (result.state !== state) this.sweep.takeAll();
+    answer(result.reply);
+    return true;
+  }
+
+  /**
+   * Deletes an expired key by a regular change, so later reads do not find it, even on nodes with slower
+   * clocks.
+   */
+  private expire(register: string): void {
+    this.requests += 1;
+    const answer = (): void => this.sweep.ended(register);
+    this.pending.set(this.requests, { answer, startedMs: this.parts.host.nowMs(), isBatched: false });
+    this.core.request(this.requests, register, (state) => ({
+      state: state !== null && expiryOf(state) <= this.parts.host.wallMs() ? null : state,
+      reply: null,
+    }));
+    this.parts.turns.wake();
+  }
+
+  private replyOf(outcome: Outcome<Reply>, waitedMs: number): Reply {
+    if (outcome.type === 'chosen') return outcome.reply;
+    return outcome.type === 'unknown'
+      ? unknownOf(outcome.reason, waitedMs)
+      : refusalOf(outcome.reason, waitedMs);
+  }
+}

@@ -1,0 +1,111 @@
+/**
+ * Locks under Paxos. A node watches what its own acceptor accepts. That may be outdated, or never be chosen, so it only
+ * starts the timers of leases and tells waiting clients when to read. Every node ends the leases that it finds to be over.
+ */
+
+import type { BinaryString } from '../../../../base/resp/reply.js';
+import { singleCommand } from '../../../store/command.js';
+import { INTERNAL_DATABASE } from '../../../store/keyspace/keyspace.js';
+import { GroupCommand } from '../../../store/locks/handlers.js';
+import { decodeLock, FREE, type Lock } from '../../../store/locks/lock.js';
+import { GROUP_KEYS, groupKeyOf } from '../../../store/locks/lock-group.js';
+import { SingleKeyMachine, type SingleKeyResult } from '../../../store/single-key.js';
+import type { Answer } from '../../contract/engine.js';
+import { LeaseTimers } from '../../shared/locks/lease-timers.js';
+import { ReplicatedLocks } from '../../shared/locks/replicated-locks.js';
+import type { PaxosParts } from './paxos-parts.js';
+import { registerOf } from './register-table.js';
+
+/** An acceptor may miss a change, so the locks that clients wait for are also read this often. */
+const POLL_MS = 500;
+
+/** Changes a register by a round of Paxos. */
+type Decide = (register: string, change: (state: string | null) => SingleKeyResult, answer: Answer) => void;
+
+export interface LockDecisions {
+  readonly read: Decide;
+  /** It may refuse. */
+  readonly write: Decide;
+}
+
+export class PaxosLocks {
+  readonly locks: ReplicatedLocks;
+  private readonly machine = new SingleKeyMachine();
+  private readonly timers: LeaseTimers;
+  /** The text of each lock that the acceptor had last, by group and name. */
+  private readonly seen = new Map<BinaryString, ReadonlyMap<BinaryString, BinaryString>>();
+  /** The groups that the acceptor has accepted since. */
+  private readonly accepted = new Set<BinaryString>();
+  /** The locks whose leases are being shortened. Without a majority, further requests would pile up. */
+  private readonly shortening = new Set<BinaryString>();
+  private polledMs = 0;
+
+  constructor(
+    private readonly parts: Pick<PaxosParts, 'host' | 'registers'>,
+    private readonly decisions: LockDecisions,
+  ) {
+    const { host, registers } = parts;
+    this.timers = new LeaseTimers(host);
+    this.locks = new ReplicatedLocks(
+      {
+        read: (words, answer) => this.decide(decisions.read, words, answer),
+        write: (words, answer) => this.decide(decisions.write, words, answer),
+      },
+      host,
+    );
+    registers.onInternalSet((key) => {
+      if (GROUP_KEYS.includes(key)) this.accepted.add(key);
+    });
+    if (registers.database(INTERNAL_DATABASE) !== null) for (const key of GROUP_KEYS) this.look(key, true);
+  }
+
+  /** Call it in every turn. */
+  lookAtAccepted(): void {
+    if (this.accepted.size === 0) return;
+    const keys = [...this.accepted];
+    this.accepted.clear();
+    for (const key of keys) this.look(key, false);
+  }
+
+  tick(): void {
+    for (const words of this.timers.takeDue()) {
+      const [, name = ''] = words;
+      if (this.shortening.has(name)) continue;
+      this.shortening.add(name);
+      this.decide(this.decisions.write, words, () => void this.shortening.delete(name));
+    }
+    const nowMs = this.parts.host.nowMs();
+    if (nowMs - this.polledMs < POLL_MS) return;
+    this.polledMs = nowMs;
+    this.locks.waits.missed();
+  }
+
+  /** Leases that are over end in the same change, so none of them is granted or renewed. */
+  private decide(decide: Decide, words: readonly BinaryString[], answer: Answer): void {
+    const [command, name = ''] = words;
+    const isAboutGroup = command === GroupCommand.List || command === GroupCommand.Floor;
+    const change = (state: string | null): SingleKeyResult => {
+      const ending = isAboutGroup ? null : this.timers.ending(name);
+      return this.run(ending === null ? state : this.run(state, ending).state, words);
+    };
+    decide(registerOf(INTERNAL_DATABASE, isAboutGroup ? name : groupKeyOf(name)), change, answer);
+  }
+
+  private look(key: BinaryString, isInherited: boolean): void {
+    const register = this.parts.registers.get(registerOf(INTERNAL_DATABASE, key));
+    const { reply } = this.run(register?.accepted?.value.state ?? null, [GroupCommand.List, key]);
+    const texts = new Map(reply as [BinaryString, BinaryString][]);
+    const before = this.seen.get(key);
+    this.seen.set(key, texts);
+    const changed = (name: BinaryString, lock: Lock): void => {
+      this.timers.see(name, lock, isInherited);
+      this.locks.waits.changed(name, lock, false);
+    };
+    for (const [name, text] of texts) if (text !== before?.get(name)) changed(name, decodeLock(text));
+    for (const name of before?.keys() ?? []) if (!texts.has(name)) changed(name, FREE);
+  }
+
+  private run(state: string | null, words: readonly BinaryString[]): SingleKeyResult {
+    return this.machine.run(state, singleCommand(words), this.parts.host.wallMs());
+  }
+}

@@ -1,0 +1,150 @@
+/**
+ * Reads that must see every write answered before they started (dissertation, section 6.4). All reads of one
+ * turn share one confirmation by a majority.
+ */
+
+import { invariant } from '../../../../protocols/consensus/invariant.js';
+import type { LogIndex } from '../../../../protocols/consensus/types.js';
+import type { ReadCommand } from '../../../store/command.js';
+import type { Answer } from '../../contract/engine.js';
+import { readBehindLog, readUnconfirmed } from '../../contract/error-replies.js';
+import type { Host } from '../../contract/host.js';
+
+export interface Read {
+  readonly command: ReadCommand;
+  readonly answer: Answer;
+  /** The read's name in the trace; null if there were no subscribers when it arrived. */
+  readonly origin: string | null;
+}
+
+interface ReadBatch {
+  readonly reads: Read[];
+  readonly startedMs: number;
+  /** When confirmation was last requested; lost requests are repeated. */
+  askedMs: number;
+  /** Of all its requests: on a slow network, answers arrive after the next request. */
+  readonly contexts: number[];
+  /** The machine must have applied this index before the reads are answered. */
+  index: LogIndex;
+}
+
+/** What the reads need from the engine. */
+export interface ReadPorts {
+  /** Requests a confirmation. `ready` or `refused` is called with `context` later, or never. */
+  requestRead(context: number, reads: readonly Read[]): void;
+  /** Expires keys that are due. Returns the index that must be applied for this, or 0. */
+  expireDueKeys(): LogIndex;
+  appliedIndex(): LogIndex;
+  answer(reads: readonly Read[]): void;
+}
+
+export class LinearizableReads {
+  private gathering: Read[] = [];
+  private readonly unconfirmed = new Set<ReadBatch>();
+  /** By context. */
+  private readonly asked = new Map<number, ReadBatch>();
+  private confirmed: ReadBatch[] = [];
+  private lastContext = 0;
+
+  constructor(
+    private readonly host: Pick<Host, 'nowMs'>,
+    private readonly ports: ReadPorts,
+    private readonly timeoutMs: number,
+    private readonly askAgainMs: number,
+  ) {}
+
+  add(command: ReadCommand, answer: Answer, origin: string | null = null): void {
+    this.gathering.push({ command, answer, origin });
+  }
+
+  /** Requests a confirmation for the reads of this turn. */
+  requestConfirmation(): void {
+    if (this.gathering.length === 0) return;
+    const nowMs = this.host.nowMs();
+    const index = this.ports.expireDueKeys();
+    const batch: ReadBatch = { reads: this.gathering, startedMs: nowMs, askedMs: nowMs, contexts: [], index };
+    this.gathering = [];
+    this.unconfirmed.add(batch);
+    this.ask(batch);
+  }
+
+  ready(context: number, index: LogIndex): void {
+    const batch = this.asked.get(context);
+    if (batch === undefined) return;
+    this.forget(batch);
+    batch.index = Math.max(batch.index, index);
+    if (batch.index <= this.ports.appliedIndex()) this.answerAll(batch);
+    else this.confirmed.push(batch);
+  }
+
+  /** No node could confirm the read. It is repeated at the next tick, until it times out. */
+  refused(context: number): void {
+    const batch = this.asked.get(context);
+    if (batch === undefined) return;
+    this.asked.delete(context);
+    batch.askedMs = Number.NEGATIVE_INFINITY;
+  }
+
+  /** The machine has applied entries up to `index`. */
+  applied(index: LogIndex): void {
+    if (this.confirmed.length === 0) return;
+    const ripe = this.confirmed.filter((batch) => batch.index <= index);
+    if (ripe.length === 0) return;
+    this.confirmed = this.confirmed.filter((batch) => batch.index > index);
+    for (const batch of ripe) this.answerAll(batch);
+  }
+
+  /** Removes and returns all reads that are not answered. */
+  takeAll(): readonly Read[] {
+    const reads = [...this.confirmed, ...this.unconfirmed]
+      .flatMap((batch) => batch.reads)
+      .concat(this.gathering);
+    this.gathering = [];
+    this.confirmed = [];
+    this.unconfirmed.clear();
+    this.asked.clear();
+    return reads;
+  }
+
+  /** Answers reads that have timed out by `clockMs`, and repeats refused or lost requests. */
+  tick(clockMs: number = this.host.nowMs()): void {
+    const nowMs = this.host.nowMs();
+    for (const batch of this.unconfirmed) {
+      if (this.gaveUp(batch, clockMs)) this.forget(batch);
+      else if (nowMs - batch.askedMs >= this.askAgainMs) {
+        batch.askedMs = nowMs;
+        this.ask(batch);
+      }
+    }
+    this.confirmed = this.confirmed.filter((batch) => !this.gaveUp(batch, clockMs));
+  }
+
+  /** Contexts are never reused, so a late confirmation cannot serve a newer read. */
+  private ask(batch: ReadBatch): void {
+    this.lastContext += 1;
+    this.asked.set(this.lastContext, batch);
+    batch.contexts.push(this.lastContext);
+    this.ports.requestRead(this.lastContext, batch.reads);
+  }
+
+  private forget(batch: ReadBatch): void {
+    this.unconfirmed.delete(batch);
+    for (const context of batch.contexts) this.asked.delete(context);
+  }
+
+  private answerAll(batch: ReadBatch): void {
+    invariant(!this.unconfirmed.has(batch), 'a read is answered without a confirmation');
+    invariant(batch.index <= this.ports.appliedIndex(), 'a read is answered before its index is applied');
+    this.ports.answer(batch.reads);
+  }
+
+  private gaveUp(batch: ReadBatch, nowMs: number): boolean {
+    const waitedMs = nowMs - batch.startedMs;
+    if (waitedMs < this.timeoutMs) return false;
+    const error = this.unconfirmed.has(batch)
+      ? readUnconfirmed(waitedMs)
+      : readBehindLog({ applied: this.ports.appliedIndex(), committed: batch.index }, waitedMs);
+    for (const read of batch.reads) read.answer(error);
+    return true;
+  }
+}

@@ -1,0 +1,286 @@
+/**
+ * Drives this node's Raft core: passes input to it and carries out its effects once per turn (`batcher.ts`).
+ */
+import { carryOut, type EffectPorts } from '../../../../protocols/consensus/drive.js';
+import type { Effects } from '../../../../protocols/consensus/effects.js';
+import type { LogEntry, LogIndex, Term } from '../../../../protocols/consensus/types.js';
+import type { RaftCore } from '../../../../protocols/raft/core.js';
+import type { RaftMessage } from '../../../../protocols/raft/messages.js';
+import { isQuickWrite } from '../../../store/long-commands.js';
+import type { GroupLog } from '../../../wal/group-log.js';
+import type { Host } from '../../contract/host.js';
+import type { Turns } from '../../shared/batcher.js';
+import { Queue } from '../../shared/queue.js';
+import { DiskWatchdog } from './disk-watchdog.js';
+import { APPLY_MS, type NodeShares } from './node-shares.js';
+import type { EngineSettings, RaftEngine } from './raft-engine.js';
+import type { SnapshotKeeper } from './snapshot-keeper.js';
+
+/** What the driver needs in addition to the core. */
+export interface DriverParts {
+  readonly core: RaftCore;
+  readonly wal: GroupLog;
+  readonly engine: RaftEngine;
+  readonly keeper: SnapshotKeeper;
+  readonly host: Host;
+  readonly shares: NodeShares;
+  readonly turns: Turns;
+  /** The core has recovered its lost data, and that data was passed to the disk. */
+  recoveryEnded(): void;
+}
+
+export class RaftDriver {
+  /** While this is set, the messages of the core are dropped. */
+  isSilent = false;
+  private cancelTick: (() => void) | null = null;
+  private announcedCommit = 0;
+  private readonly core: RaftCore;
+  private readonly engine: RaftEngine;
+  private readonly host: Host;
+  private readonly applier: Applier;
+  private readonly disk: DiskWatchdog;
+  private diskHangs = false;
+  /** Requests for a read index that wait until the entry which expires due keys is committed. */
+  private readonly heldReads = new Queue<{ index: LogIndex; term: Term; message: RaftMessage }>();
+  private tickIsDue = false;
+  private tickedMs: number;
+  private isAnnouncing = false;
+
+  constructor(
+    private readonly parts: DriverParts,
+    private readonly times: EngineSettings,
+  ) {
+    const { core, engine, host, shares } = parts;
+    this.core = core;
+    this.engine = engine;
+    this.host = host;
+    this.disk = new DiskWatchdog(times.electionMs, times.requestMs);
+    this.tickedMs = host.nowMs();
+    this.applier = new Applier(host, engine, shares.applyMs);
+  }
+
+  /**
+   * A tick is handled at the end of a turn, after all messages that have arrived, so a process that was
+   * stalled reads its peers' messages before it can consider them lost.
+   */
+  start(): void {
+    this.cancelTick = this.host.every(this.times.tickMs, () => {
+      this.tickIsDue = true;
+      this.parts.turns.wake();
+    });
+    this.parts.turns.wake();
+  }
+
+  stop(): void {
+    this.parts.turns.stop();
+    this.cancelTick?.();
+  }
+
+  /** A node whose disk hangs must stop sending, so that the others can replace it. */
+  get maySend(): boolean {
+    return !this.diskHangs && !this.isSilent;
+  }
+
+  step(message: RaftMessage): void {
+    // Like a read on the leader, that of a follower must not see a key whose time was over before it began.
+    const index = message.type === 'readIndex' ? this.engine.expireDueKeys() : 0;
+    if (index > this.core.commitIndex) this.heldReads.push({ index, term: this.core.term, message });
+    else this.deliver(message);
+    this.parts.turns.wake();
+  }
+
+  /** A snapshot replaced the machine and covers all entries that were still to be applied. */
+  machineReplaced(): void {
+    this.applier.clear();
+  }
+
+  private deliver(message: RaftMessage): void {
+    if (message.type === 'readIndex') this.host.steps.readQueued(message, this.core.readRound);
+    this.core.step(message);
+  }
+
+  /** To the core, a held request is only a message that was slow. */
+  private releaseReads(): void {
+    const { core, heldReads } = this;
+    for (let held = heldReads.first; held !== undefined; held = heldReads.first) {
+      if (core.role === 'leader' && core.term === held.term && core.commitIndex < held.index) return;
+      heldReads.shift();
+      this.deliver(held.message);
+    }
+  }
+
+  private tick(): void {
+    const nowMs = this.host.nowMs();
+    const passed = Math.round((nowMs - this.tickedMs) / this.times.tickMs);
+    this.tickIsDue = false;
+    this.disk.overlook(nowMs - this.tickedMs - this.times.heartbeatMs, nowMs);
+    this.tickedMs = nowMs;
+    this.diskHangs = this.disk.hangs(nowMs);
+    this.core.tick(Math.max(1, passed));
+    this.engine.tick();
+    this.announceCommit();
+  }
+
+  /** Passes on the ticks and requests that have arrived since the last turn. */
+  collect(): void {
+    const { locks, reads, router } = this.engine;
+    if (this.tickIsDue) this.tick();
+    this.releaseReads();
+    locks.proposeDue();
+    router.flush();
+    reads.requestConfirmation();
+  }
+
+  /** The work of one turn. */
+  turn(): void {
+    this.engine.proposer.proposeDue();
+    this.applier.beginTurn();
+    this.applyDue();
+    while (this.core.hasEffects()) this.carryOut(this.core.takeEffects());
+  }
+
+  private carryOut(effects: Effects<RaftMessage>): void {
+    // Recorded before any of the messages leave.
+    this.host.steps.entries('committed', effects.committed);
+    carryOut(effects, this.effectPorts);
+    if (effects.committed.length > 0) {
+      this.announceSoon();
+      // The messages do not depend on what is applied next, and their receivers are waiting.
+      if (effects.messages.length > 0) this.host.flush();
+    }
+    this.applyDue();
+  }
+
+  /** Groups that share a node tick rarely, and their followers should not wait that long for a commit. */
+  private announceSoon(): void {
+    if (this.isAnnouncing || this.core.role !== 'leader') return;
+    this.isAnnouncing = true;
+    this.parts.shares.aheadOfTick(() => {
+      this.isAnnouncing = false;
+      this.engine.proposer.commitIsDue();
+      this.parts.turns.wake();
+    });
+  }
+
+  private applyDue(): void {
+    if (this.applier.isDone) return;
+    const applied = this.applier.applySlice();
+    if (!this.applier.isDone) {
+      this.host.workContinues?.();
+      this.parts.turns.wake();
+    }
+    const last = applied.at(-1);
+    if (last === undefined) return;
+    this.host.steps.entries('applied', applied);
+    this.core.applied(last.index);
+    this.engine.applied(last.index);
+    // Called after the core, because a new snapshot reads the last of these entries from it.
+    this.parts.keeper.applied(applied, this.applier.busyMs);
+  }
+
+  private readonly effectPorts: EffectPorts<RaftMessage> = {
+    send: (message) => {
+      if (this.maySend) this.host.send(message.to, { type: 'raft', message });
+    },
+    persist: (persist) => {
+      // The followers write to their disks while this node writes to its own.
+      this.host.flush();
+      this.disk.began(bytesOf(persist.entries), this.host.nowMs());
+      this.parts.wal.append(persist, () => {
+        if (this.parts.turns.isStopped) return;
+        this.disk.ended(this.host.nowMs());
+        // The votes and acknowledgements that waited for this write leave before the next tick.
+        this.diskHangs = false;
+        this.host.steps.entries('entriesDurable', persist.entries);
+        this.core.persisted(persist.sequence);
+        this.parts.turns.wake();
+      });
+    },
+    receiveSnapshotPiece: (piece) => this.parts.keeper.receive(piece),
+    apply: (entries) => this.applier.add(entries),
+    answerRead: (read) => this.engine.answerRead(read),
+    refuseRead: (read) => this.engine.refuseRead(read),
+    record: (event) => {
+      this.host.record(event);
+      this.engine.observe(event);
+      if (event.type === 'recoveryEnded') this.parts.recoveryEnded();
+    },
+  };
+
+  /** There are thousands of commits; one sample per tick is enough. */
+  private announceCommit(): void {
+    const commitIndex = this.core.commitIndex;
+    if (commitIndex === this.announcedCommit) return;
+    this.announcedCommit = commitIndex;
+    this.host.record({ type: 'commitAdvanced', term: this.core.term, commitIndex });
+  }
+}
+
+function bytesOf(entries: readonly LogEntry[]): number {
+  let bytes = 0;
+  for (const entry of entries) bytes += entry.dataBytes;
+  return bytes;
+}
+
+/** Reading the clock is not free, so up to this many quick entries share one reading. */
+const QUICK_ENTRIES_MAX = 16;
+
+/**
+ * Applies committed entries in slices. A node that restarts with a long log commits all of it at once, and a single
+ * entry may change very many keys. Applied in one go, they would delay heartbeats until the other nodes elect a new
+ * leader.
+ */
+export class Applier {
+  /** How long all slices have taken. */
+  busyMs = 0;
+  private entries: readonly LogEntry[] = [];
+  private position = 0;
+  /** When to stop in this turn; null if nothing was applied in it. */
+  private deadlineMs: number | null = null;
+
+  constructor(
+    private readonly host: Pick<Host, 'nowMs'>,
+    /** `apply` returns false if it must be called again to continue with the same entry. */
+    private readonly machine: { apply(entry: LogEntry): boolean },
+    /** How long it may apply entries in this turn. */
+    private readonly budgetMs: () => number = () => APPLY_MS,
+  ) {}
+
+  get isDone(): boolean {
+    return this.position === this.entries.length;
+  }
+
+  add(entries: readonly LogEntry[]): void {
+    this.entries = this.isDone ? entries : [...this.entries.slice(this.position), ...entries];
+    this.position = 0;
+  }
+
+  /** A turn begins: there is time to apply entries. */
+  beginTurn(): void {
+    this.deadlineMs = null;
+  }
+
+  /** Applies pending entries for as long as this turn may take, and returns them. */
+  applySlice(): readonly LogEntry[] {
+    const from = this.position;
+    const startedMs = this.host.nowMs();
+    const deadlineMs = this.deadlineMs ?? startedMs + this.budgetMs();
+    this.deadlineMs = deadlineMs;
+    if (startedMs >= deadlineMs) return [];
+    for (let entry = this.entries[from]; entry !== undefined; entry = this.entries[this.position]) {
+      const isApplied = this.machine.apply(entry);
+      if (isApplied) this.position += 1;
+      // The size of an entry does not tell how long it takes: a few bytes can ask for the digest of a huge value.
+      const wasQuick = isApplied && isQuickWrite(entry.bytes, entry.end - entry.dataBytes, entry.end);
+      if ((!wasQuick || this.position % QUICK_ENTRIES_MAX === 0) && this.host.nowMs() >= deadlineMs) break;
+    }
+    this.busyMs += this.host.nowMs() - startedMs;
+    return from === 0 && this.isDone ? this.entries : this.entries.slice(from, this.position);
+  }
+
+  /** Drops pending entries, because a snapshot that includes them has replaced the machine. */
+  clear(): void {
+    this.entries = [];
+    this.position = 0;
+  }
+}

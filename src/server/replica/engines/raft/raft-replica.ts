@@ -1,0 +1,294 @@
+/**
+ * One Raft replica: disk, core, machine and engine. A node runs it in a process with real sockets; the
+ * simulator runs the same code with virtual time, network and disk.
+ *
+ * Connections and clients are deliberately left out.
+ */
+
+import { isQuorum, votersOf } from '../../../../protocols/consensus/quorum.js';
+import { GROUP_ID, type GroupId, type NodeId, type Term } from '../../../../protocols/consensus/types.js';
+import { RaftCore } from '../../../../protocols/raft/core.js';
+import type { RaftOptions, RecoveredState } from '../../../../protocols/raft/options.js';
+import { LostWritesError } from '../../../wal/errors.js';
+import type { GroupStorage } from '../../../wal/group-log.js';
+import { forgetLoss, type Loss } from '../../../wal/loss.js';
+import type { Host } from '../../contract/host.js';
+import { outcomesIn, type ReplicaMessage } from '../../contract/messages/replica-message.js';
+import { type GroupRole, type NodeReplica, waitUntil } from '../../contract/node-replica.js';
+import { Turns } from '../../shared/batcher.js';
+import { runOffline } from '../../shared/data-folder.js';
+import { handOverLeadership } from './hand-over.js';
+import { LogClock } from './log-clock.js';
+import { type NodeShares, soleShares } from './node-shares.js';
+import { RaftDriver } from './raft-driver.js';
+import { type EngineSettings, RaftEngine } from './raft-engine.js';
+import type { RaftReplicaSettings } from './raft-settings.js';
+import { type RecoveredMachine, recoverMachine } from './recover-machine.js';
+import { SharedMachine } from './shared-machine.js';
+import { SnapshotKeeper } from './snapshot-keeper.js';
+import { becomeSoleVoter } from './sole-voter.js';
+import type { WriteRouter } from './writes/write-router.js';
+
+/** Contexts of forwarded reads must differ between two runs of a node. */
+const INCARNATIONS = 2 ** 47;
+
+/** Creates the core of a replica; the simulator passes one with a planted bug. */
+export type MakeRaftCore = (options: RaftOptions, recovered: RecoveredState) => RaftCore;
+
+/** What a group gets from a node that runs several. */
+export interface SharedNode {
+  readonly storage: GroupStorage;
+  readonly shares: NodeShares;
+  readonly router: WriteRouter | null;
+}
+
+export class RaftReplica implements NodeReplica {
+  readonly core: RaftCore;
+  readonly engine: RaftEngine;
+  readonly keeper: SnapshotKeeper;
+  readonly shares: NodeShares;
+  private readonly turns: Turns;
+  private readonly driver: RaftDriver;
+  private forgetting: Promise<void> = Promise.resolve();
+
+  private constructor(
+    private readonly settings: RaftReplicaSettings,
+    private readonly host: Host,
+    private readonly machine: RecoveredMachine,
+    makeCore: MakeRaftCore,
+    node: SharedNode | undefined,
+  ) {
+    const { store, wal, state } = machine;
+    this.core = makeCore(this.coreOptions(), state);
+    this.turns = new Turns(
+      host,
+      () => this.driver.turn(),
+      () => this.driver.collect(),
+    );
+    this.shares = node?.shares ?? soleShares(host, this.turns.wake);
+    const sharedMachine = new SharedMachine(store, host);
+    this.keeper = this.createKeeper(sharedMachine);
+    const { core, keeper, shares, turns } = this;
+    const clock = new LogClock(host, store);
+    const { dataBytesMax = Number.POSITIVE_INFINITY } = settings;
+    const times: EngineSettings = {
+      tickMs: settings.tickMs,
+      heartbeatMs: settings.raft.heartbeatTicks * settings.tickMs,
+      requestMs: settings.requestTimeoutMs,
+      electionMs: settings.raft.electionTimeoutTicksMin * settings.tickMs,
+      lossReason: machine.loss?.reason ?? null,
+    };
+    this.engine = new RaftEngine(
+      {
+        core,
+        store,
+        wal,
+        clock,
+        dataBytesMax,
+        shard: settings.shard,
+        host,
+        shares,
+        turns,
+        machine: sharedMachine,
+        snapshots: keeper,
+        router: node?.router ?? null,
+      },
+      times,
+    );
+    const { engine } = this;
+    const recoveryEnded = (): void => this.forgetLoss();
+    this.driver = new RaftDriver({ core, wal, engine, keeper, host, shares, turns, recoveryEnded }, times);
+  }
+
+  /**
+   * Recovers the state on disk. The replica does nothing before `start`. Throws the errors of the `wal` module.
+   */
+  static async open(
+    settings: RaftReplicaSettings,
+    host: Host,
+    makeCore: MakeRaftCore = (options, recovered) => new RaftCore(options, recovered),
+    node?: SharedNode,
+  ): Promise<RaftReplica> {
+    if (settings.isSoleSurvivor === true) await runOffline(host, (host) => becomeSoleVoter(settings, host));
+    const machine = await recoverMachine(settings, host, node?.storage);
+    const replica = new RaftReplica(settings, host, machine, makeCore, node);
+    const { loss } = machine;
+    if (loss !== null && isAlone(replica.core, loss)) throw new LostWritesError(loss.reason);
+    return replica;
+  }
+
+  get groupId(): GroupId {
+    return this.settings.groupId ?? GROUP_ID;
+  }
+
+  get formerMembers(): readonly NodeId[] {
+    return this.core.committedConfiguration.removed;
+  }
+
+  get term(): Term {
+    return this.core.term;
+  }
+
+  start(): void {
+    const { core, machine, host } = this;
+    const { term } = core;
+    host.record({ type: 'nodeStarted', term, lastLogIndex: core.lastLogIndex });
+    if (machine.loss !== null) {
+      const { reason } = machine.loss;
+      host.record({ type: 'recoveryStarted', term, reason });
+      host.log.warn({ reason }, 'lost data: not voting until recovered from the cluster');
+    }
+    this.driver.start();
+  }
+
+  /** The first of the voters does it, so that no votes are split. If it is down, the others elect a leader as usual. */
+  startFirstElection(isLinked: (peer: NodeId) => boolean): void {
+    const { configuration, id, lastLogIndex, term } = this.core;
+    const isNew = term === 0 && lastLogIndex === 0;
+    // The only voter has no leader to wait for, even after a restart.
+    const isAlone =
+      this.core.role === 'follower' &&
+      this.core.leader === null &&
+      isQuorum(configuration, (voter) => voter === id);
+    if (!(isNew || isAlone) || configuration.voters[0] !== id) return;
+    if (!isQuorum(configuration, (voter) => voter === id || isLinked(voter))) return;
+    this.core.startElection(isNew ? 'the cluster is new' : 'it is the only voter');
+    this.turns.wake();
+  }
+
+  /** Sends heartbeats and repeats requests as a tick would, but leaves the election timer alone. */
+  repeatMessages(): void {
+    this.core.sendHeartbeats();
+    this.engine.tick();
+    this.turns.wake();
+  }
+
+  receive(from: NodeId, message: ReplicaMessage): void {
+    const { proposer, replicaCounts, router } = this.engine;
+    switch (message.type) {
+      case 'raft':
+        this.driver.step(message.message);
+        return;
+      case 'forward':
+        proposer.writeForwarded(from, message);
+        return;
+      case 'forwardGap':
+        router.resend(from, message);
+        return;
+      case 'forwardReply':
+        router.forwardAnswered(from, message.requestId, outcomesIn(message));
+        return;
+      case 'progressQuestion':
+        replicaCounts.asked(from, message.term, message.requestId);
+        return;
+      case 'progressAnswer':
+        replicaCounts.answered(message.term, message.requestId, message);
+        return;
+    }
+  }
+
+  noteActivity(peer: NodeId): void {
+    this.core.noteActivity(peer);
+    this.turns.wake();
+  }
+
+  activeGroups(): readonly GroupRole[] {
+    return this.driver.maySend ? [{ groupId: this.groupId, leads: this.core.role === 'leader' }] : [];
+  }
+
+  noteAlive(peer: NodeId, { leads }: GroupRole): void {
+    // A leader that has stepped down must not keep its former followers from electing another.
+    if (leads === (this.core.leader === peer)) this.core.noteAlive(peer);
+  }
+
+  peerUp(peer: NodeId): void {
+    this.host.record({ type: 'peerUp', term: this.core.term, peer });
+    this.engine.router.peerBack(peer);
+  }
+
+  peerDown(peer: NodeId): void {
+    this.host.record({ type: 'peerDown', term: this.core.term, peer });
+    this.engine.router.peerLost(peer);
+    this.core.peerUnreachable(peer);
+    this.turns.wake();
+  }
+
+  checkDisk(): void {
+    this.machine.wal.checkDisk();
+  }
+
+  async handOver(isConnected: (peer: NodeId) => boolean, timeoutMs: number): Promise<void> {
+    const { core, engine, host } = this;
+    await waitUntil(() => engine.unansweredWrites === 0, timeoutMs, host);
+    await handOverLeadership(core, engine, host, isConnected, timeoutMs);
+  }
+
+  stop(): void {
+    this.driver.stop();
+  }
+
+  async close(): Promise<void> {
+    await this.machine.wal.close();
+    await this.forgetting;
+    await this.machine.snapshots.close();
+  }
+
+  /** The recovered data was passed to the disk before this, so it is durable once this is. */
+  private forgetLoss(): void {
+    const { core, driver, machine, host } = this;
+    // The leader of a shard changes the voters as soon as it hears of the recovery. If a restart then undid the recovery, the
+    // new voters might have no majority without this one, which it would need to recover again.
+    driver.isSilent = core.configuration.mayRejoin === true && core.role !== 'leader';
+    machine.wal.append({ sequence: 0, hardState: null, entries: [] }, () => {
+      this.forgetting = forgetLoss(host.fileSystem, machine.folder).then(
+        () => {
+          driver.isSilent = false;
+          host.log.info({}, 'recovered the lost data');
+        },
+        (error: unknown) => host.failed(error),
+      );
+    });
+  }
+
+  private coreOptions(): RaftOptions {
+    const { settings, host, machine } = this;
+    const elections = `elections of ${this.groupId}`;
+    return {
+      ...settings.raft,
+      id: settings.id,
+      groupId: this.groupId,
+      incarnation: 1 + Math.floor(host.random('incarnations') * INCARNATIONS),
+      random: () => host.random(elections),
+      readEntries: (from, to) => machine.wal.read(from, to),
+      readSnapshotChunk: (index, offset, bytesMax) => machine.snapshots.readChunk(index, offset, bytesMax),
+    };
+  }
+
+  private createKeeper(sharedMachine: SharedMachine): SnapshotKeeper {
+    const { core, machine, settings, host } = this;
+    return new SnapshotKeeper(
+      {
+        core,
+        store: machine.store,
+        machine: sharedMachine,
+        wal: machine.wal,
+        files: machine.snapshots,
+        host,
+        restored: (metadata) => {
+          this.driver.machineReplaced();
+          this.engine.restored(metadata);
+        },
+        turns: this.turns,
+      },
+      settings.snapshotLogBytes,
+    );
+  }
+}
+
+/**
+ * No other node can vote or has the data that this node lost. A node without any data cannot judge that: it knows only
+ * the founders, and others may have joined since. Its data is only given up if others have it.
+ */
+function isAlone({ configuration, id }: RaftCore, { of }: Loss): boolean {
+  return of !== 'disk' && votersOf(configuration).every((voter) => voter === id);
+}

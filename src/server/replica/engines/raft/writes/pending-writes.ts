@@ -1,0 +1,134 @@
+/** Writes that this node proposed as leader, by log index, until their outcome is known. */
+
+import type { Reply } from '../../../../../base/resp/reply.js';
+import type { Applying } from '../../../../../contracts/report/applying.js';
+import { invariant } from '../../../../../protocols/consensus/invariant.js';
+import type { LogIndex, Term } from '../../../../../protocols/consensus/types.js';
+import {
+  hiddenBySnapshot,
+  notCommittedInTime,
+  overwritten,
+  writeBehindLog,
+} from '../../../contract/error-replies.js';
+import { Queue } from '../../../shared/queue.js';
+import type { Waiters, WriteBatch } from './write-batch.js';
+
+/** The writes of a batch that are not answered yet. They have consecutive numbers and indexes. */
+interface PendingRange {
+  index: LogIndex;
+  first: number;
+  count: number;
+  readonly term: Term;
+  readonly waiters: Waiters;
+}
+
+export class PendingWrites {
+  /** The number of writes. */
+  size = 0;
+  /**
+   * From the most recent term in which this node led, in log order, which is also the order of the answers.
+   */
+  private readonly latest = new Queue<PendingRange>();
+  private latestTerm: Term = 0;
+  /** Single writes from earlier terms in which it led, oldest first; each has a different index. */
+  private readonly former = new Map<LogIndex, PendingRange>();
+
+  constructor(private readonly timeoutMs: number) {}
+
+  /** The batch has the entries from `index` on. */
+  add(index: LogIndex, term: Term, { count, first, waiters }: WriteBatch): void {
+    if (term !== this.latestTerm) this.beginTerm(term);
+    // This node may have proposed another write at such an index while it led before. That one is lost only once
+    // another entry is committed there, so it moves to `former` and is answered as unknown.
+    for (let at = 0; at < count && this.former.size > 0; at += 1) {
+      const former = this.takeFormer(index + at);
+      if (former !== undefined)
+        this.answerFirst(former, notCommittedInTime(waiters.startedMs - former.waiters.startedMs));
+    }
+    this.latest.push({ index, first, count, term, waiters });
+    this.size += count;
+  }
+
+  /** The entry at `index` was applied and the machine returned `reply`. */
+  applied(index: LogIndex, term: Term, reply: Reply): void {
+    const pending = this.latest.first?.index === index ? this.latest.first : this.takeFormer(index);
+    if (pending !== undefined) this.answerFirst(pending, pending.term === term ? reply : overwritten());
+    if ((this.latest.first?.index ?? Infinity) <= index) invariant(false, `entry ${index} skips a write`);
+  }
+
+  /**
+   * The first entry of the leader of `term` was applied at `index`. Terms never decrease along a log, so
+   * writes proposed in earlier terms at this index or later can never be committed.
+   */
+  termBegan(index: LogIndex, term: Term): void {
+    this.answerWhere((pending) => pending.index >= index && pending.term < term, overwritten);
+  }
+
+  /** A snapshot replaced everything up to `index`. */
+  covered(index: LogIndex): void {
+    this.answerWhere((pending) => pending.index <= index, hiddenBySnapshot);
+  }
+
+  /** Answers writes that have timed out; their entries may still be committed later. `progress`: how far the node has applied its log. */
+  expire(nowMs: number, progress?: Applying): void {
+    for (const pending of this.former.values()) {
+      const waitedMs = nowMs - pending.waiters.startedMs;
+      if (waitedMs < this.timeoutMs) return;
+      this.former.delete(pending.index);
+      this.answerFirst(pending, notCommittedInTime(waitedMs));
+    }
+    for (let first = this.latest.first; first !== undefined; first = this.latest.first) {
+      const waitedMs = nowMs - first.waiters.startedMs;
+      if (waitedMs < this.timeoutMs) return;
+      const isCommitted = progress !== undefined && first.index <= progress.committed;
+      this.answerFirst(
+        first,
+        isCommitted ? writeBehindLog(progress, waitedMs) : notCommittedInTime(waitedMs),
+      );
+    }
+  }
+
+  private answerFirst(pending: PendingRange, reply: Reply): void {
+    pending.index += 1;
+    pending.first += 1;
+    pending.count -= 1;
+    this.size -= 1;
+    if (pending.count === 0 && pending === this.latest.first) this.latest.shift();
+    pending.waiters.answer(pending.first - 1, reply);
+  }
+
+  private beginTerm(term: Term): void {
+    invariant(term > this.latestTerm, 'a write is proposed in an earlier term');
+    for (const pending of this.takeLatest()) this.former.set(pending.index, pending);
+    this.latestTerm = term;
+  }
+
+  /** One by one, because another leader or a snapshot may cut a batch anywhere. */
+  private takeLatest(): readonly PendingRange[] {
+    return this.latest.takeAll().flatMap(({ count, first, index, ...shared }) =>
+      Array.from({ length: count }, (_, at) => ({
+        index: index + at,
+        first: first + at,
+        count: 1,
+        ...shared,
+      })),
+    );
+  }
+
+  private takeFormer(index: LogIndex): PendingRange | undefined {
+    if (this.former.size === 0) return undefined;
+    const pending = this.former.get(index);
+    this.former.delete(index);
+    return pending;
+  }
+
+  private answerWhere(isMeant: (pending: PendingRange) => boolean, reply: () => Reply): void {
+    const meant = [...this.former.values()].filter(isMeant);
+    for (const { index } of meant) this.former.delete(index);
+    for (const pending of this.takeLatest()) {
+      if (isMeant(pending)) meant.push(pending);
+      else this.latest.push(pending);
+    }
+    for (const pending of meant) this.answerFirst(pending, reply());
+  }
+}

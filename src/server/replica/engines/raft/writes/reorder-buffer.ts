@@ -1,0 +1,104 @@
+/**
+ * Gives the leader the forwarded writes of each node once, in the order in which that node sent them, although links may lose and
+ * reorder messages. A batch that arrives early waits here, and its sender is asked for the missing ones.
+ *
+ * Each message names the first write that its sender still waits for. Earlier ones are dropped from then on, so a write that its
+ * sender has given up never follows a later one.
+ *
+ * The numbers need not outlast a term or a process: writes are bound to a term, and no node leads the same term twice.
+ */
+import type { NodeId, Term } from '../../../../../protocols/consensus/types.js';
+import type { ForwardGap, ForwardOrder } from '../../../contract/messages/replica-message.js';
+import type { WriteBatch } from './write-batch.js';
+
+/** Further early batches count as lost. */
+const EARLY_BYTES_MAX = 64 * 1024 * 1024;
+
+/** What one process sends in one term. */
+interface Sequence {
+  readonly sender: NodeId;
+  /** The number of the write that is due. */
+  next: number;
+  /** Sorted by their numbers. */
+  early: WriteBatch[];
+  /** For how many ticks the same write has been missing. */
+  stalledTicks: number;
+}
+
+interface ReorderDependencies {
+  readonly requestMs: number;
+  deliver(batch: WriteBatch): void;
+  send(to: NodeId, message: ForwardGap): void;
+}
+
+export class ReorderBuffer {
+  private readonly sequences = new Map<string, Sequence>();
+  private term: Term = 0;
+  private earlyBytes = 0;
+
+  constructor(private readonly dependencies: ReorderDependencies) {}
+
+  /** This node must lead `term`. */
+  add(sender: NodeId, term: Term, { firstOpen, incarnation }: ForwardOrder, batch: WriteBatch): void {
+    if (term !== this.term) this.release();
+    this.term = term;
+    const name = `${sender} ${incarnation}`;
+    const sequence = this.sequences.get(name) ?? { sender, next: firstOpen, early: [], stalledTicks: 0 };
+    this.sequences.set(name, sequence);
+    sequence.next = Math.max(sequence.next, firstOpen);
+    if (batch.first <= sequence.next || this.earlyBytes < EARLY_BYTES_MAX) {
+      const { early } = sequence;
+      early.splice(early.findLastIndex(({ first }) => first <= batch.first) + 1, 0, batch);
+      this.earlyBytes += batch.end - batch.start;
+    }
+    this.deliverDue(sequence);
+  }
+
+  /** Asks for missing writes after 2, 4, 8, … ticks, because they may only be slow. */
+  tick(nowMs: number): void {
+    if (this.earlyBytes === 0) return;
+    for (const sequence of this.sequences.values()) {
+      const { early } = sequence;
+      // The sender has given these up by now.
+      while (nowMs - (early[0]?.waiters.startedMs ?? nowMs) > this.dependencies.requestMs)
+        this.takeFirst(sequence);
+      sequence.stalledTicks = early.length === 0 ? 0 : sequence.stalledTicks + 1;
+      const ticks = sequence.stalledTicks;
+      if (ticks > 1 && Number.isInteger(Math.log2(ticks))) this.reportGaps(sequence);
+    }
+  }
+
+  /** Call this once the node no longer leads the term. The waiting batches are delivered, so that they are refused. */
+  release(): void {
+    if (this.sequences.size === 0) return;
+    const batches = [...this.sequences.values()].flatMap(({ early }) => early);
+    this.sequences.clear();
+    this.earlyBytes = 0;
+    for (const batch of batches) this.dependencies.deliver(batch);
+  }
+
+  private deliverDue(sequence: Sequence): void {
+    while ((sequence.early[0]?.first ?? Infinity) <= sequence.next) {
+      const batch = this.takeFirst(sequence);
+      if (batch?.first !== sequence.next) continue;
+      sequence.next += batch.count;
+      sequence.stalledTicks = 0;
+      this.dependencies.deliver(batch);
+    }
+  }
+
+  private takeFirst({ early }: Sequence): WriteBatch | undefined {
+    const batch = early.shift();
+    if (batch !== undefined) this.earlyBytes -= batch.end - batch.start;
+    return batch;
+  }
+
+  private reportGaps({ early, next, sender }: Sequence): void {
+    let requestId = next;
+    for (const { count, first } of early) {
+      if (first > requestId)
+        this.dependencies.send(sender, { type: 'forwardGap', requestId, count: first - requestId });
+      requestId = first + count;
+    }
+  }
+}

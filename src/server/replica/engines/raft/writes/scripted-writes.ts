@@ -1,0 +1,198 @@
+/**
+ * Turns requests with scripts into entries with their effects. Only the leader runs a script, and before anything
+ * enters the log, so no script can make replicas differ or keep them from starting. A whole batch runs on one
+ * `Speculation`, so scripts on the same key share a round trip.
+ *
+ * A script first gets a time that is too short for an election. If it needs more, the leader announces long work to its
+ * followers, and then runs it again with the full limit.
+ */
+import type { ErrorReply } from '../../../../../base/resp/reply.js';
+import { EntryKind, type LogIndex } from '../../../../../protocols/consensus/types.js';
+import { encodeCommand } from '../../../../store/codec/command-codec.js';
+import { type Interpreter, ScriptAborted } from '../../../../store/commands/scripts/interpreter.js';
+import { encodesScripts } from '../../../../store/commands/scripts/script-entries.js';
+import { type Speculated, Speculation } from '../../../../store/commands/scripts/speculation.js';
+import { NO_INTERPRETER } from '../../../../store/errors.js';
+import { requestFailed } from '../../../../store/request-bugs.js';
+import type { RaftParts } from '../raft-parts.js';
+import type { WriteBatch } from './write-batch.js';
+
+/** No further script starts in a turn after this time, or after this much was written. */
+const TURN_MS = 10;
+const TURN_BYTES = 1024 * 1024;
+const FIRST_ATTEMPT_MS_MAX = 100;
+const LAST_ATTEMPT_MS_MAX = 3000;
+/** With more entries that are not applied, waiting for them is cheaper than running them twice. */
+const FOLLOWED_ENTRIES_MAX = 512;
+
+interface Prepared {
+  /** The effects are valid at this place in the log only. */
+  readonly index: LogIndex;
+  readonly outcome: Speculated | ErrorReply;
+}
+
+export class ScriptedWrites {
+  private readonly firstAttemptMs: number;
+  private readonly lastAttemptMs: number;
+  private batch: readonly WriteBatch[] = [];
+  private readonly prepared = new Map<WriteBatch, Prepared>();
+  private turnEndMs: number | null = null;
+  /** No script runs until this entry is applied. */
+  private awaitedIndex: LogIndex = 0;
+  private awaitedTerm = 0;
+  /** The request that needs the full limit, and when the followers will know of that. */
+  private slow: { readonly write: WriteBatch; readonly readyMs: number } | null = null;
+  /** Where the effects of the latest slow request are. Applying them may take as long as the request did. */
+  private slowIndex: LogIndex = 0;
+  private running: WriteBatch | null = null;
+  private speculation: Speculation | null = null;
+
+  constructor(
+    private readonly parts: RaftParts,
+    electionMs: number,
+  ) {
+    this.firstAttemptMs = Math.ceil(Math.min(FIRST_ATTEMPT_MS_MAX, electionMs / 3));
+    // After an announcement, followers wait for at least seven times their shortest timeout.
+    this.lastAttemptMs = Math.min(LAST_ATTEMPT_MS_MAX, Math.ceil((10 * electionMs) / 3));
+  }
+
+  tick(): void {
+    const { core, store } = this.parts;
+    if (store.lastApplied >= (this.speculation?.index ?? 0) || core.role !== 'leader')
+      this.speculation = null;
+    if (core.role !== 'leader') this.slowIndex = 0;
+    else if (store.lastApplied < Math.min(this.slowIndex, core.lastLogIndex)) this.announceLongWork();
+  }
+
+  /** These are about to be proposed in this order. If one has a script, each has a single write. */
+  begin(batch: readonly WriteBatch[]): void {
+    this.batch = batch;
+    this.turnEndMs = null;
+    if (this.prepared.size > 0) this.prepared.clear();
+  }
+
+  /**
+   * The effects to append now in place of a write; an error if it has failed without effects; null if it has to
+   * wait.
+   */
+  resolve(write: WriteBatch, timeMs: number, isOutOfMemory: boolean): Speculated | ErrorReply | null {
+    const { core, host } = this.parts;
+    if (host.interpreter === undefined) return NO_INTERPRETER;
+    if (!this.isPrepared(write) && this.mayRun(write, timeMs))
+      this.prepare(host.interpreter, this.batch.indexOf(write), timeMs, isOutOfMemory);
+    const prepared = this.prepared.get(write);
+    return prepared?.index === core.lastLogIndex + 1 ? prepared.outcome : null;
+  }
+
+  /** Whether a request has run, and everything before it was appended as it assumed. */
+  isPrepared(write: WriteBatch): boolean {
+    return this.prepared.get(write)?.index === this.parts.core.lastLogIndex + 1;
+  }
+
+  /**
+   * Whether the last write of the batch has seen exactly what a read would: no entry that may yet be lost, and no key that has expired
+   * only by this node's clock.
+   */
+  sawOnlyStore(write: WriteBatch, timeMs: number): boolean {
+    const { core, store } = this.parts;
+    return (
+      write === this.batch.at(-1) && store.lastApplied === core.lastLogIndex && store.nextExpiryMs > timeMs
+    );
+  }
+
+  private mayRun(write: WriteBatch, timeMs: number): boolean {
+    const { clock, core, host, store, turns } = this.parts;
+    const nowMs = host.nowMs();
+    if (timeMs < 0) {
+      // Setting the clock back removes keys, so that must be applied first.
+      const proposed = core.propose(EntryKind.Command, encodeCommand({ kind: 'clock' }, timeMs));
+      if ('index' in proposed) clock.appended(timeMs, proposed.term);
+      return false;
+    }
+    if (this.slow?.write === write) {
+      this.announceLongWork();
+      if (nowMs < this.slow.readyMs) return false;
+    }
+    const awaited = Math.max(core.commitIndex, this.awaitedTerm === core.term ? this.awaitedIndex : 0);
+    if (store.lastApplied < Math.max(awaited, core.lastLogIndex - FOLLOWED_ENTRIES_MAX)) return false;
+    if (this.turnEndMs === null || nowMs < this.turnEndMs) return true;
+    turns.wake();
+    return false;
+  }
+
+  private prepare(interpreter: Interpreter, from: number, timeMs: number, isOutOfMemory: boolean): void {
+    const { core, host, store } = this.parts;
+    const isSlow = this.slow !== null && this.slow.write === this.batch[from];
+    const limitMs = isSlow ? this.lastAttemptMs : this.firstAttemptMs;
+    const writes = this.batch.slice(from, isSlow ? from + 1 : undefined);
+    const startedMs = host.nowMs();
+    this.prepared.clear();
+    this.slow = null;
+    if (isSlow) this.slowIndex = core.lastLogIndex + 1;
+    try {
+      interpreter.withinTime(limitMs, () => {
+        const speculation = this.speculation?.canContinue(core, store.lastApplied, writes)
+          ? this.speculation
+          : new Speculation(store.appliedKeys, store.lastApplied, store.timeMs, host.random);
+        this.speculation = speculation;
+        this.prepared.clear();
+        this.running = null;
+        if (speculation.followLog(core)) this.runAll(interpreter, speculation, writes, timeMs, isOutOfMemory);
+      });
+    } catch (thrown) {
+      // Whatever went wrong, only the speculation has seen it.
+      const reply = thrown instanceof ScriptAborted ? thrown.reply : requestFailed(host.log, 'EVAL', thrown);
+      const isOutOfTime = host.nowMs() - startedMs >= limitMs - 1;
+      this.aborted(reply, isOutOfTime && !isSlow, writes);
+    }
+    if (this.prepared.size > 0 || this.slow !== null) return;
+    this.awaitedIndex = core.lastLogIndex;
+    this.awaitedTerm = core.term;
+  }
+
+  private aborted(reply: ErrorReply, hasAnotherAttempt: boolean, writes: readonly WriteBatch[]): void {
+    const { core, host } = this.parts;
+    const write = this.running;
+    this.running = null;
+    if (write === null) return;
+    if (hasAnotherAttempt) this.slow = { write, readyMs: host.nowMs() + this.firstAttemptMs };
+    else this.prepared.set(write, { index: core.lastLogIndex + 1 + writes.indexOf(write), outcome: reply });
+  }
+
+  /** It may be stopped at any point, so it changes nothing but `prepared`, `running` and `turnEndMs`. */
+  private runAll(
+    interpreter: Interpreter,
+    speculation: Speculation,
+    writes: readonly WriteBatch[],
+    timeMs: number,
+    isOutOfMemory: boolean,
+  ): void {
+    const { host, shard } = this.parts;
+    const conditions = {
+      shard,
+      interpreter,
+      isOutOfMemory,
+      clusterVersion: host.clusterVersion(),
+      keepsEvaluated: true,
+    };
+    // If catching up with the log counted, a long backlog would leave time for only one script in each turn.
+    this.turnEndMs ??= host.nowMs() + TURN_MS;
+    const last = writes.findLastIndex(({ payload }) => encodesScripts(payload));
+    for (const write of writes.slice(0, last + 1)) {
+      if (encodesScripts(write.payload)) {
+        this.running = write;
+        const outcome = speculation.run(write.payload, timeMs, conditions);
+        this.prepared.set(write, { index: speculation.index, outcome });
+        this.running = null;
+      } else if (isOutOfMemory || !speculation.follow(write.payload, timeMs)) return;
+      if (speculation.bytes > TURN_BYTES || host.nowMs() >= this.turnEndMs) return;
+    }
+  }
+
+  /** The whole node will be silent, so every group that it leads has to say so. */
+  private announceLongWork(): void {
+    const { core, shares } = this.parts;
+    core.noteActivity(core.id);
+    shares.announceLongWork();
+  }
+}

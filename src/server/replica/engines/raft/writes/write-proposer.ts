@@ -1,0 +1,401 @@
+/**
+ * The leader's end of a write: collects the batches of all nodes, and appends those that pass the memory gate to the
+ * log. A batch goes back to where it came from only once this node will propose nothing more in its term, so no later one passes it.
+ */
+
+import { ITEM_LENGTH_BYTES, readItemLength } from '../../../../../base/bytes/runs.js';
+import { isScriptCommand } from '../../../../../base/resp/catalog/scripts.js';
+import { ErrorReply, type Reply } from '../../../../../base/resp/reply.js';
+import { invariant } from '../../../../../protocols/consensus/invariant.js';
+import {
+  EntryKind,
+  type LogIndex,
+  type NodeId,
+  type Term,
+} from '../../../../../protocols/consensus/types.js';
+import type { RaftCore } from '../../../../../protocols/raft/core.js';
+import { commandName, openCommand, setCommandTime } from '../../../../store/codec/command-codec.js';
+import type { ReadCommand } from '../../../../store/command.js';
+import { encodesScripts } from '../../../../store/commands/scripts/script-entries.js';
+import { OUT_OF_MEMORY } from '../../../../store/errors.js';
+import { estimateGrowth, isExpanding, MEMORY_PER_LOG_BYTE, mayGrow } from '../../../../store/growth.js';
+import type { Answer } from '../../../contract/engine.js';
+import {
+  asReadReply,
+  diskIsFull,
+  leaderChanged,
+  overwritten,
+  stopping,
+  tooManyWaiting,
+} from '../../../contract/error-replies.js';
+import { timeoutClockMs } from '../../../contract/host.js';
+import type { Forward } from '../../../contract/messages/replica-message.js';
+import type { BatchingGroup } from '../../../shared/batcher.js';
+import type { RaftParts } from '../raft-parts.js';
+import { ForwardReplies } from './forward-replies.js';
+import type { PendingWrites } from './pending-writes.js';
+import { ReorderBuffer } from './reorder-buffer.js';
+import { ScriptedWrites } from './scripted-writes.js';
+import { BatchWriter, BUFFER_BYTES_MAX, type Waiters, type WriteBatch } from './write-batch.js';
+
+/** The answer to a write that is bound to a term which this node does not lead. It never reaches a client. */
+const REFUSED = new ErrorReply('TRYAGAIN this node does not lead that term; nothing was done');
+
+/** The router of this node's own writes. */
+interface Routing {
+  /** Takes back a batch that may go to any leader. */
+  forward(batch: WriteBatch): void;
+  boundBatch(command: ReadCommand, answer: Answer, term: Term): WriteBatch;
+}
+
+export class WriteProposer {
+  private readonly core: RaftCore;
+  private readonly group: BatchingGroup;
+  /** Until the batcher marks the group as due. */
+  private readonly queued: WriteBatch[] = [];
+  /** Where the newest batch ends. */
+  private proposedIndex: LogIndex = 0;
+  private readonly memory: MemoryGate;
+  private readonly scripts: ScriptedWrites;
+  private readonly reordering: ReorderBuffer;
+  private readonly forwardedWriter = new BatchWriter();
+  /** Has only what is about to become entries: the effects of scripts, and the copies of `compacted`. */
+  private readonly entryWriter = new BatchWriter();
+  private bytesToCopy = 0;
+  /** Single writes that wait at the memory gate, for their scripts to run or for the end of a transfer, and those behind them. */
+  private held: readonly WriteBatch[] = [];
+  /** The followers learn of the newest commit in the next turn. */
+  private isCommitDue = false;
+  private isStopped = false;
+  /** The number of scripts without effects that wait for a confirmation. */
+  unconfirmed = 0;
+
+  constructor(
+    private readonly parts: RaftParts,
+    /** Takes over the proposed writes. */
+    private readonly pending: PendingWrites,
+    private readonly times: { readonly requestMs: number; readonly electionMs: number },
+    private readonly router: Routing,
+    /** Answers once this replica has applied every write that was acknowledged before the call. */
+    private readonly confirm: (origin: string | null, answer: Answer) => void,
+  ) {
+    const { core, turns } = parts;
+    this.core = core;
+    this.group = { isDue: false, undecided: () => this.proposedIndex - core.commitIndex, wake: turns.wake };
+    this.memory = new MemoryGate(parts);
+    this.scripts = new ScriptedWrites(parts, times.electionMs);
+    this.reordering = new ReorderBuffer({
+      requestMs: times.requestMs,
+      deliver: (batch) => this.addForwarded(batch),
+      send: (to, message) => turns.send(to, message),
+    });
+  }
+
+  /** Whether writes enter the log in the order of `add`, for as long as the term lasts. */
+  get isOrdered(): boolean {
+    return !this.isStopped && this.core.role === 'leader' && !this.parts.wal.isShortOfRoom;
+  }
+
+  /** Whether some writes are neither proposed nor given back yet. */
+  get hasWrites(): boolean {
+    return this.held.length + this.queued.length > 0;
+  }
+
+  add(batch: WriteBatch): void {
+    this.queued.push(batch);
+    this.parts.shares.batcher.add(this.group, batch.end - batch.start, batch.count);
+  }
+
+  /** A read in order with the writes. It is never sent elsewhere, where it might overtake them. */
+  readInOrder(command: ReadCommand, answer: Answer): void {
+    const answerRead: Answer = (reply) => {
+      if (!(reply instanceof ErrorReply)) answer(reply);
+      else if (reply === REFUSED) answer(leaderChanged());
+      else answer(asReadReply(reply, this.parts.host.nowMs() - startedMs));
+    };
+    const batch = this.router.boundBatch(command, answerRead, this.core.term);
+    const { startedMs } = batch.waiters;
+    this.add(batch);
+  }
+
+  /** Writes that `follower` forwards to the leader of a term. If this node is not that leader, it rejects them and does not forward them. */
+  writeForwarded(follower: NodeId, { count, order, payload, requestId, term }: Forward): void {
+    const { host, turns } = this.parts;
+    const replies = new ForwardReplies(requestId + (count ?? 1) - 1, host, (message) => {
+      turns.send(follower, message);
+      this.announceCommit();
+    });
+    const batch = this.forwardedWriter.copy(payload, count, requestId, {
+      answer: (number, value) => replies.add(number, value === REFUSED ? null : { value }),
+      onlyInTerm: term,
+      startedMs: host.nowMs(),
+      origin: host.steps.origin,
+      isWanted: undefined,
+    });
+    if (order !== undefined && this.leads(term)) this.reordering.add(follower, term, order, batch);
+    else this.addForwarded(batch);
+  }
+
+  /**
+   * Proposes the writes that are due; called before taking the core's effects. Followers learn of a commit with the
+   * next entries, or else at the next tick: a message for each commit would cost a busy client as much as its writes.
+   */
+  proposeDue(): void {
+    const { batcher } = this.parts.shares;
+    if (batcher.isSole) batcher.release();
+    this.propose(this.group.isDue);
+    this.core.expectProposals(this.isWaiting || !this.isCommitDue);
+    this.isCommitDue = false;
+  }
+
+  /** Proposes or gives back the writes of the next batch without waiting for more. */
+  flush(): void {
+    if (this.hasWrites) this.propose(true);
+  }
+
+  /** Entries were applied, so more is known about the size of the data. */
+  applied(): void {
+    if (this.held.length > 0) this.parts.turns.wake();
+  }
+
+  commitIsDue(): void {
+    this.isCommitDue = true;
+  }
+
+  /**
+   * Announces the newest commit in this turn, unless a batch is about to follow. Other nodes need it to find out what
+   * happened to the writes that they forwarded to a lost leader, and to hand over a lock.
+   */
+  announceCommit(): void {
+    this.core.expectProposals(this.isWaiting);
+  }
+
+  tick(): void {
+    this.commitIsDue();
+    this.scripts.tick();
+    if (this.leads(this.core.term)) this.reordering.tick(timeoutClockMs(this.parts.host));
+    else this.reordering.release();
+  }
+
+  /** Accepts no new work. */
+  stop(): void {
+    this.flush();
+    this.parts.turns.wake();
+    this.isStopped = true;
+    const { held } = this;
+    this.held = [];
+    for (const batch of held) batch.answerAll(stopping());
+  }
+
+  /** Whether a batch is about to follow. With shards, the one that the node waits for may have nothing for this group. */
+  private get isWaiting(): boolean {
+    const { isSole, isWaiting } = this.parts.shares.batcher;
+    return isWaiting && (isSole || this.queued.length > 0);
+  }
+
+  private leads(term: Term | null): boolean {
+    return !this.isStopped && this.core.role === 'leader' && this.core.term === term;
+  }
+
+  private addForwarded(batch: WriteBatch): void {
+    if (this.leads(batch.waiters.onlyInTerm)) this.add(batch);
+    else batch.answerAll(REFUSED);
+  }
+
+  private propose(withQueued: boolean): void {
+    const { core, held, memory } = this;
+    const due = withQueued ? this.queued.splice(0) : [];
+    this.group.isDue = false;
+    if (held.length + due.length === 0) return;
+    const timeMs = this.parts.clock.stamp(core.term);
+    memory.measure();
+    // Scripts run on the results of all writes before them, and take these one by one.
+    const isPlain = held.length === 0 && due.every(hasPlainCommands);
+    const batches = isPlain ? due : held.concat(due.flatMap((batch) => batch.split()));
+    this.held = [];
+    this.scripts.begin(batches);
+    const { lastLogIndex } = core;
+    this.passAll(batches, timeMs);
+    if (core.lastLogIndex > lastLogIndex) this.proposedIndex = core.lastLogIndex;
+  }
+
+  /** Holds the first write that has to wait, and all behind it. */
+  private passAll(batches: readonly WriteBatch[], timeMs: number): void {
+    for (const [at, batch] of batches.entries()) {
+      const isNearLimit = batch.count > 1 && !this.memory.admitsAll(batch);
+      if (!isNearLimit && this.pass(batch, timeMs)) continue;
+      // Near the limit on memory, each write is judged on its own.
+      const rest = batches.slice(at).flatMap((each) => each.split());
+      if (isNearLimit) this.passAll(rest, timeMs);
+      else this.held = rest;
+      return;
+    }
+  }
+
+  /** Proposes, rejects or redirects a batch. Returns false if it has to wait. */
+  private pass(batch: WriteBatch, timeMs: number): boolean {
+    const { onlyInTerm, startedMs } = batch.waiters;
+    const { role, term } = this.core;
+    const outcome =
+      role === 'leader' && (onlyInTerm ?? term) === term ? this.admit(batch, timeMs) : undefined;
+    if (outcome !== batch && outcome !== null) this.bytesToCopy = BUFFER_BYTES_MAX;
+    if (outcome === 'confirming') return true;
+    if (outcome === null) {
+      if (timeoutClockMs(this.parts.host) - startedMs < this.times.requestMs) return false;
+      batch.answerAll(tooManyWaiting());
+    } else if (outcome instanceof ErrorReply) batch.answerAll(outcome);
+    else if (outcome && this.proposeHere(outcome === batch ? this.compacted(batch) : outcome, timeMs))
+      return true;
+    else if (onlyInTerm === null) this.router.forward(batch);
+    else batch.answerAll(REFUSED);
+    return true;
+  }
+
+  /** What to append for a batch, or its error; null if it has to wait; `confirming` if it is answered without an entry. */
+  private admit(batch: WriteBatch, timeMs: number): WriteBatch | ErrorReply | 'confirming' | null {
+    // If the transfer fails, this node takes writes again, and later ones would overtake those that it had given back.
+    if (this.core.isTransferring) return null;
+    if (batch.count > 1) return batch;
+    const { memory, scripts } = this;
+    const { payload } = batch;
+    const decision = memory.decide(payload);
+    if (decision !== 'admit') return decision === 'wait' ? null : OUT_OF_MEMORY;
+    if (!encodesScripts(payload)) return batch;
+    // Whether a script adds data shows only when it runs.
+    const growth = memory.decideGrowth();
+    if (growth === 'wait' && !scripts.isPrepared(batch)) return null;
+    const result = scripts.resolve(batch, timeMs, growth === 'reject');
+    if (result === null || result instanceof ErrorReply) return result;
+    if (!result.hasEffects && scripts.sawOnlyStore(batch, timeMs)) {
+      this.answerAsRead(batch, result.reply);
+      return 'confirming';
+    }
+    const { first, waiters } = batch;
+    // An entry of effects cannot fail, so an error means that it was not committed, or not in time.
+    const answer: Waiters['answer'] = (_, own) =>
+      waiters.answer(first, own instanceof ErrorReply ? own : result.reply);
+    return this.entryWriter.copy(result.payload, undefined, first, { ...waiters, answer });
+  }
+
+  /**
+   * A script that has only read the store needs no entry. Its reply holds if this node still led after it ran, which a read in the same
+   * term shows. It also holds if a later leader has added nothing but the empty entry that begins its term.
+   */
+  private answerAsRead(batch: WriteBatch, reply: Reply): void {
+    const { core, store } = this.parts;
+    const { lastLogIndex, term } = core;
+    this.unconfirmed += 1;
+    this.confirm(batch.waiters.origin, (confirmed) => {
+      const next = lastLogIndex + 1;
+      const isUnchanged = store.lastApplied === next && (core.termAt(next) ?? 0) > term;
+      this.unconfirmed -= 1;
+      if (confirmed instanceof ErrorReply) batch.answerAll(confirmed);
+      else batch.answerAll(core.term === term || isUnchanged ? reply : overwritten());
+    });
+  }
+
+  /** An entry keeps its whole buffer in memory, also the scripts and rejected writes in it. So the writes after one of those are copied. */
+  private compacted(batch: WriteBatch): WriteBatch {
+    if (this.bytesToCopy <= 0) return batch;
+    const { bytes, count, end, first, start, waiters } = batch;
+    this.bytesToCopy -= end - start;
+    return this.entryWriter.copy(bytes.subarray(start, end), count, first, waiters);
+  }
+
+  /** Returns false if this node cannot accept the batch now; nothing was done. */
+  private proposeHere(batch: WriteBatch, timeMs: number): boolean {
+    const { bytes, end, start, waiters } = batch;
+    if (this.parts.wal.isShortOfRoom) {
+      batch.answerAll(diskIsFull(this.core.id));
+      return true;
+    }
+    for (let at = start; at < end; at += ITEM_LENGTH_BYTES + readItemLength(bytes, at))
+      setCommandTime(bytes, timeMs, at + ITEM_LENGTH_BYTES);
+    const proposed = this.core.proposeRun(EntryKind.Command, bytes, start, end);
+    if ('index' in proposed) {
+      invariant(
+        (waiters.onlyInTerm ?? proposed.term) === proposed.term,
+        'a write is proposed outside its term',
+      );
+      this.parts.clock.appended(timeMs, proposed.term);
+      this.memory.appended(batch, this.core.lastLogIndex);
+      this.pending.add(proposed.index, proposed.term, batch);
+      this.parts.host.steps.proposed(waiters.origin, proposed);
+      return true;
+    }
+    if (proposed.refused !== 'overloaded') return false;
+    batch.answerAll(tooManyWaiting());
+    return true;
+  }
+}
+
+/** Whether the commands go into the log as they are, and their size tells how much memory they may take. */
+function hasPlainCommands({ bytes, end, start }: WriteBatch): boolean {
+  for (let at = start; at < end; at += ITEM_LENGTH_BYTES + readItemLength(bytes, at)) {
+    const name = commandName(bytes, at + ITEM_LENGTH_BYTES);
+    if (name === null || isScriptCommand(name) || isExpanding(name)) return false;
+  }
+  return true;
+}
+
+/** Estimates may exceed the limit by this share, so that overwrites just below it still go in batches. */
+const SLACK = 1 / 16;
+
+type Decision = 'admit' | 'wait' | 'reject';
+
+/**
+ * The leader's limit on memory. It is checked before a write enters the log, so every log can be applied, whatever
+ * the limit is later. The size of the data is known only for applied entries. So the gate estimates what the others
+ * add, and lets writes wait while that may exceed the limit: it never rejects a write because of an estimate.
+ */
+class MemoryGate {
+  private term: Term = 0;
+  private dataBytes = 0;
+  /** What the entries up to `reservedIndex` may add. */
+  private reservedBytes = 0;
+  private reservedIndex: LogIndex = 0;
+
+  constructor(private readonly parts: Pick<RaftParts, 'core' | 'dataBytesMax' | 'shares' | 'store'>) {}
+
+  /** Call it before each batch. */
+  measure(): void {
+    const { core, shares, store } = this.parts;
+    if (core.role === 'leader' && this.term !== core.term) {
+      // Nothing is known about the entries of earlier leaders.
+      this.term = core.term;
+      this.reservedIndex = core.lastLogIndex;
+      this.reservedBytes = Number.POSITIVE_INFINITY;
+    }
+    if (store.lastApplied >= this.reservedIndex) this.reservedBytes = 0;
+    this.dataBytes = store.dataBytes + shares.otherDataBytes();
+  }
+
+  decide(payload: Uint8Array): Decision {
+    const decision = this.decideGrowth();
+    return decision === 'admit' || mayGrow(openCommand(payload).command) ? decision : 'admit';
+  }
+
+  /** For a write that may add data. */
+  decideGrowth(): Decision {
+    if (this.fits(0)) return 'admit';
+    return this.reservedBytes > 0 ? 'wait' : 'reject';
+  }
+
+  /** Whether each write of a batch would be admitted. Only a batch of one may have an expanding command, here and below. */
+  admitsAll({ end, start }: WriteBatch): boolean {
+    return this.fits(MEMORY_PER_LOG_BYTE * (end - start));
+  }
+
+  /** The batch ends the log at `lastIndex`. */
+  appended(batch: WriteBatch, lastIndex: LogIndex): void {
+    const { count, end, start } = batch;
+    this.reservedBytes += count === 1 ? estimateGrowth(batch.payload) : MEMORY_PER_LOG_BYTE * (end - start);
+    this.reservedIndex = lastIndex;
+  }
+
+  private fits(addedBytes: number): boolean {
+    const { dataBytesMax } = this.parts;
+    const estimate = this.dataBytes + this.reservedBytes + addedBytes;
+    return this.dataBytes <= dataBytesMax && estimate <= dataBytesMax * (1 + SLACK);
+  }
+}

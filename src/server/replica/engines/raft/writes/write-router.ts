@@ -1,0 +1,282 @@
+/**
+ * Routes this node's writes to the leader of one group, whether the node has a replica of the group or not. The writes of a turn form a
+ * batch. The router hands it to its own replica if that leads, forwards it to another leader, or keeps it for a while if no leader is
+ * known.
+ *
+ * A write is never executed twice: it gets another attempt only if the previous one certainly did nothing and never will. Either the
+ * node that received it reports this, or the log of a later term shows it (`committed-writes.ts`).
+ *
+ * Writes take effect in the order of their arrival here. Within a term, the leader restores that order (`reorder-buffer.ts`). Later
+ * writes wait while those of an earlier term are open, and a write gets no other attempt once a later one may have taken effect.
+ */
+
+import { isError } from '../../../../../base/resp/reply.js';
+import { invariant } from '../../../../../protocols/consensus/invariant.js';
+import type { LogIndex, NodeId, Term } from '../../../../../protocols/consensus/types.js';
+import type { RaftCore } from '../../../../../protocols/raft/core.js';
+import { commandBytesMax } from '../../../../store/codec/command-codec.js';
+import type { WriteCommand } from '../../../../store/command.js';
+import type { Answer } from '../../../contract/engine.js';
+import { leaderLost, overwritten, stopping, WITHDRAWN } from '../../../contract/error-replies.js';
+import type { Host } from '../../../contract/host.js';
+import { timeoutClockMs } from '../../../contract/host.js';
+import type { ForwardGap, ForwardOutcome, GroupMessage } from '../../../contract/messages/replica-message.js';
+import { type CommittedLog, CommittedWrites } from './committed-writes.js';
+import { ForwardedWrites } from './forwarded-writes.js';
+import { WaitingWrites } from './waiting-writes.js';
+import { BatchWriter, type Waiters, type WriteBatch } from './write-batch.js';
+import type { WriteProposer } from './write-proposer.js';
+
+/** What this node knows of a group, from its replica or from a routing update. */
+export interface GroupView {
+  readonly leader: NodeId | null;
+  readonly term: Term;
+  readonly commitIndex: LogIndex;
+}
+
+export interface LocalReplica {
+  readonly core: GroupView & Pick<RaftCore, 'role'>;
+  readonly proposer: Pick<WriteProposer, 'add' | 'flush' | 'hasWrites' | 'stop'>;
+}
+
+export interface RouterDependencies {
+  readonly self: NodeId;
+  readonly host: Pick<Host, 'nowMs' | 'random' | 'steps'>;
+  readonly requestMs: number;
+  readonly electionMs: number;
+  /** This node's replica in any state. */
+  replica(): LocalReplica | null;
+  /** The same, unless it may be far behind its group. */
+  serving(): LocalReplica | null;
+  /** The newest routing update. */
+  known(): GroupView | null;
+  /** Has `flush` called at the beginning of the next turn. */
+  flushSoon(): void;
+  /** See `Host.send`. */
+  send(to: NodeId, message: Extract<GroupMessage, { type: 'forward' }>): boolean;
+}
+
+const NO_VIEW: GroupView = { leader: null, term: 0, commitIndex: 0 };
+
+export class WriteRouter {
+  private readonly forwarded: ForwardedWrites;
+  private readonly waiting: WaitingWrites;
+  private readonly writer = new BatchWriter();
+  /** Of the writes in `writer`. */
+  private answers: Answer[] = [];
+  private arrivals = 0;
+  /** The number of the latest arrival that a leader may have carried out. */
+  private lastDone = -1;
+  /** Since when a later term than that of the forwarded writes is known. */
+  private supersededMs: number | null = null;
+  private isStopped = false;
+
+  constructor(private readonly group: RouterDependencies) {
+    this.forwarded = new ForwardedWrites(group.requestMs, group.host);
+    this.waiting = new WaitingWrites(group.requestMs);
+  }
+
+  /** Whether no other node has yet to answer a write. */
+  get isIdle(): boolean {
+    return this.forwarded.isEmpty;
+  }
+
+  /** Whether earlier writes are still waiting to be sent, perhaps again. */
+  get mustWait(): boolean {
+    return !this.waiting.isEmpty || this.isInDoubt;
+  }
+
+  /** Adds a write from a client of this node to the batch of this turn. */
+  write(command: WriteCommand, answer: Answer, isWanted?: () => boolean): void {
+    if (this.isStopped) {
+      answer(stopping());
+      return;
+    }
+    const { origin } = this.group.host.steps;
+    // A write that may be withdrawn, or that is traced, needs a record of its own.
+    const isAlone = isWanted !== undefined || origin !== null;
+    this.collect(command, answer, isAlone);
+    if (isAlone) this.send(this.takeBatch(null, origin, isWanted));
+    else if (this.answers.length === 1) this.group.flushSoon();
+  }
+
+  /** A batch of one command that only the leader of `term` may propose, after all earlier writes have been routed. */
+  boundBatch(command: WriteCommand, answer: Answer, term: Term): WriteBatch {
+    this.collect(command, answer, true);
+    return this.takeBatch(term, this.group.host.steps.origin, undefined);
+  }
+
+  /** Routes the writes that have arrived since the last call. */
+  flush(): void {
+    // An answer that is known at once may lead to another write.
+    while (this.answers.length > 0) this.send(this.takeBatch(null, null, undefined));
+  }
+
+  /** Keeps the batch instead if there is no other node to send it to, or if earlier writes must be sent first. */
+  forward(batch: WriteBatch): void {
+    invariant(batch.waiters.onlyInTerm === null, 'a write that is bound to this leader is forwarded');
+    const { forwarded, group } = this;
+    const { commitIndex, leader, term } = this.view;
+    if (leader === null || leader === group.self || this.mustWait || group.replica()?.proposer.hasWrites) {
+      this.waiting.add(batch);
+      return;
+    }
+    const message = forwarded.add({ leader, term, afterIndex: commitIndex, batch });
+    this.supersededMs = null;
+    group.host.steps.forwarded(batch.waiters.origin, message.requestId);
+    if (group.send(leader, message)) return;
+    forwarded.removeNewest();
+    this.waiting.add(batch);
+  }
+
+  /** Repeats the messages that the leader lacks. It ignores those that were only slow. */
+  resend(leader: NodeId, gap: ForwardGap): void {
+    for (const message of this.forwarded.repeat(leader, gap)) this.group.send(leader, message);
+  }
+
+  /** The leader's answers to forwarded writes, from the one with the number `request` on. */
+  forwardAnswered(leader: NodeId, request: number, outcomes: readonly ForwardOutcome[]): void {
+    const isRefused = outcomes.includes(null);
+    // The node may have proposed the other copy while it still led, so only the log can decide.
+    if (isRefused && this.forwarded.isRepeated(request)) return;
+    const batch = this.forwarded.take(leader, request, outcomes.length);
+    if (batch === null) return;
+    // An answer may lead to another write, which must not overtake those that were refused.
+    if (isRefused)
+      for (const [at, write] of batch.split().entries()) if (outcomes[at] === null) this.waiting.add(write);
+    outcomes.forEach((outcome, at) => {
+      if (outcome === null) return;
+      if (!isError(outcome.value, 'TRYAGAIN')) this.noteDone(batch.first + at);
+      batch.waiters.answer(batch.first + at, outcome.value);
+    });
+    // The node that has just refused is asked again only at the next tick.
+    if (this.forwarded.isEmpty && this.isSuperseded) this.retryWaiting();
+  }
+
+  /** Called when a new leader may be known. */
+  retryWaiting(): void {
+    if (this.waiting.isEmpty || this.isInDoubt) return;
+    for (const batch of this.waiting.takeAll()) {
+      if (batch.waiters.isWanted?.() === false) batch.answerAll(WITHDRAWN);
+      else if (batch.first < this.lastDone) batch.answerAll(overwritten());
+      else this.send(batch);
+    }
+  }
+
+  /** The connection to `peer` broke. */
+  peerLost(peer: NodeId): void {
+    this.forwarded.peerLost(peer);
+  }
+
+  /** The connection to `peer` is up again. If it still leads, only the next term would show what it received, and that may be far off. */
+  peerBack(peer: NodeId): void {
+    const { leader, term } = this.view;
+    if (peer === leader && term === this.forwarded.term && this.forwarded.isLost) this.giveUp();
+  }
+
+  /** An entry of `term` is committed in `log`: writes forwarded in earlier terms are in the log before it, or never will be. */
+  termBegan(term: Term, log: CommittedLog): void {
+    if (this.forwarded.isEmpty || this.forwarded.term >= term) return;
+    const forwarded = this.forwarded.takeAll();
+    const committed = new CommittedWrites(log, forwarded);
+    for (const each of forwarded) {
+      for (const write of each.batch.split()) {
+        if (committed.mayHold(each, write.payload)) {
+          this.noteDone(write.first);
+          write.answerAll(leaderLost(each.leader));
+        } else this.waiting.add(write);
+      }
+    }
+    this.retryWaiting();
+  }
+
+  /** Call this at every tick, and whenever the way to the group may have changed. */
+  update(): void {
+    if (this.forwarded.isEmpty && this.waiting.isEmpty) return;
+    const nowMs = this.group.host.nowMs();
+    if (this.group.serving() === null) this.giveUpSuperseded(nowMs);
+    // Without a leader, it is not work that the writes wait for.
+    this.forwarded.expire(this.view.leader === null ? nowMs : timeoutClockMs(this.group.host));
+    this.waiting.expire(nowMs);
+    this.retryWaiting();
+  }
+
+  /** Accepts no new work. */
+  stop(): void {
+    this.flush();
+    this.group.replica()?.proposer.stop();
+    this.isStopped = true;
+    for (const batch of this.waiting.takeAll()) batch.answerAll(stopping());
+  }
+
+  /** An update that is older than the replica is ignored: the log may be past the entry that would decide a write of its term. */
+  private get view(): GroupView {
+    const { group } = this;
+    const serving = group.serving();
+    if (serving !== null) return serving.core;
+    const known = group.known() ?? NO_VIEW;
+    return known.term < (group.replica()?.core.term ?? 0) ? NO_VIEW : known;
+  }
+
+  /** Whether there is a write that the present leader may never answer. */
+  private get isInDoubt(): boolean {
+    return !this.forwarded.isEmpty && this.forwarded.hasDoubtful(this.view.term);
+  }
+
+  private get isSuperseded(): boolean {
+    return (this.group.known()?.term ?? 0) > this.forwarded.term;
+  }
+
+  private noteDone(arrival: number): void {
+    this.lastDone = Math.max(this.lastDone, arrival);
+  }
+
+  private collect(command: WriteCommand, answer: Answer, isAlone: boolean): void {
+    const bytes = commandBytesMax(command);
+    if (isAlone || !this.writer.hasRoom(bytes)) this.flush();
+    this.writer.add(command, bytes);
+    this.answers.push(answer);
+  }
+
+  private takeBatch(
+    onlyInTerm: Term | null,
+    origin: string | null,
+    isWanted: Waiters['isWanted'],
+  ): WriteBatch {
+    const { answers, arrivals: first } = this;
+    this.answers = [];
+    this.arrivals += answers.length;
+    const answer: Waiters['answer'] = (number, reply) => answers[number - first]?.(reply);
+    return this.writer.take(first, {
+      answer,
+      onlyInTerm,
+      startedMs: this.group.host.nowMs(),
+      origin,
+      isWanted,
+    });
+  }
+
+  private send(batch: WriteBatch): void {
+    const serving = this.group.serving();
+    if (serving?.core.role !== 'leader') {
+      // Writes that the replica has batched while it led arrived earlier.
+      this.group.replica()?.proposer.flush();
+      this.forward(batch);
+    } else if (this.mustWait) this.waiting.add(batch);
+    else serving.proposer.add(batch);
+  }
+
+  /**
+   * A later term has committed an entry, so the writes of earlier ones have happened or never will. Without the log, only their
+   * leader can say which. One that has handed over does so in a moment.
+   */
+  private giveUpSuperseded(nowMs: number): void {
+    if (this.forwarded.isEmpty || !this.isSuperseded) return;
+    this.supersededMs ??= nowMs;
+    if (this.forwarded.isLost || nowMs - this.supersededMs >= this.group.electionMs) this.giveUp();
+  }
+
+  private giveUp(): void {
+    for (const { batch, leader } of this.forwarded.takeAll()) batch.answerAll(leaderLost(leader));
+  }
+}

@@ -1,0 +1,102 @@
+/** Sends each command to the groups that it is about. No key ever reaches the metadata group. */
+
+import { ErrorReply } from '../../../../base/resp/reply.js';
+import type { Consistency } from '../../../../contracts/report/engines.js';
+import { type ShardId, type Sharding, shardOfSlot } from '../../../../contracts/shards/slots.js';
+import { invariant } from '../../../../protocols/consensus/invariant.js';
+import type { NodeId } from '../../../../protocols/consensus/types.js';
+import type { ReadCommand, WriteCommand } from '../../../store/command.js';
+import { FIND_SCRIPT } from '../../../store/commands/scripts/script-cache.js';
+import { hasScripts } from '../../../store/commands/scripts/script-entries.js';
+import { isAboutDatabases } from '../../../store/fetched-keys.js';
+import type { Answer, RaftNodeEngine, Shard, Shards } from '../../contract/engine.js';
+import type { Host } from '../../contract/host.js';
+import { refusalInTransaction, slotOfCommand } from '../../shared/command-shard.js';
+import type { RaftReplica } from '../raft/raft-replica.js';
+import { DatabaseRead, writeDatabases } from './keyless/databases.js';
+import type { ShardRoute } from './routing/shard-route.js';
+import { ShardScripts } from './shard-scripts.js';
+
+export interface ShardDependencies {
+  readonly self: NodeId;
+  readonly sharding: Sharding;
+  /** The metadata group. */
+  readonly cluster: RaftReplica;
+  readonly held: ReadonlyMap<ShardId, RaftReplica>;
+  /** By id. */
+  readonly all: readonly ShardRoute[];
+  readonly host: Host;
+  readonly electionMs: number;
+}
+
+export class CommandRouter implements Shards {
+  readonly sharding: Sharding;
+  readonly all: readonly Shard[];
+  private readonly scripts: ShardScripts;
+
+  constructor(private readonly dependencies: ShardDependencies) {
+    this.sharding = dependencies.sharding;
+    this.all = dependencies.all;
+    this.scripts = new ShardScripts(this.all, dependencies.host, 2 * dependencies.electionMs);
+  }
+
+  replicaOf(shard: ShardId): RaftNodeEngine | null {
+    return this.dependencies.held.get(shard)?.engine ?? null;
+  }
+
+  /** `covered`: the shards that the command is about if it names no key; not empty. */
+  write(command: WriteCommand, covered: readonly Shard[], answer: Answer, isWanted?: () => boolean): void {
+    const shard = this.refusalOf(command) ?? this.shardOf(command);
+    if (shard instanceof ErrorReply) answer(shard);
+    else if (command.kind !== 'clock' && hasScripts(command))
+      this.scripts.write(shard ?? nearestOf(covered, this.dependencies.self), command, answer);
+    else if (shard !== null) shard.write(command, answer, isWanted);
+    else if (command.kind === 'single' && isAboutDatabases(command)) writeDatabases(command, covered, answer);
+    else if (isOnlyMessages(command)) this.dependencies.cluster.engine.write(command, answer, isWanted);
+    else nearestOf(covered, this.dependencies.self).write(command, answer, isWanted);
+  }
+
+  /** `covered` may be empty here. */
+  read(command: ReadCommand, consistency: Consistency, covered: readonly Shard[], answer: Answer): void {
+    const { all, host } = this.dependencies;
+    const shard = this.shardOf(command);
+    if (shard instanceof ErrorReply) answer(shard);
+    else if (shard !== null) shard.read(command, consistency, answer);
+    else if (command.arguments[0] === FIND_SCRIPT) this.scripts.find(command, consistency, answer);
+    else if (isAboutDatabases(command))
+      new DatabaseRead(command, consistency, covered, answer).run(all, host.random);
+    else nearestOf(all, this.dependencies.self).read(command, consistency, answer);
+  }
+
+  private refusalOf(command: WriteCommand): ErrorReply | null {
+    if (command.kind !== 'transaction') return null;
+    for (const each of command.commands) {
+      const refusal = refusalInTransaction(each, this.all.length);
+      if (refusal !== null) return refusal;
+    }
+    return null;
+  }
+
+  private shardOf(command: WriteCommand): Shard | ErrorReply | null {
+    const { all } = this;
+    const slot = slotOfCommand(command);
+    return typeof slot === 'number' ? (all[shardOfSlot(slot, all.length)] ?? null) : slot;
+  }
+}
+
+/** For a command that any shard can run: the one that is most certain to have a majority. */
+export function nearestOf(shards: readonly Shard[], self: NodeId): Shard {
+  const led = shards.filter(({ leader }) => leader !== null);
+  const shard =
+    led.find(({ leader }) => leader === self) ??
+    led.find(({ local }) => local !== null) ??
+    led[0] ??
+    shards[0];
+  invariant(shard !== undefined, 'a write covers no shard');
+  return shard;
+}
+
+function isOnlyMessages(command: WriteCommand): boolean {
+  if (command.kind === 'transaction') return command.commands.every(isOnlyMessages);
+  return command.kind === 'single' && /^S?PUBLISH$/.test(command.arguments[0] ?? '');
+}

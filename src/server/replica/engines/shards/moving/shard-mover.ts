@@ -1,0 +1,76 @@
+/** While this node leads a shard: moves its replicas to where the ring places them, and its leadership to the first of them. */
+import type { RaftEvent } from '../../../../../protocols/consensus/events.js';
+import type { LogIndex, NodeId, Term } from '../../../../../protocols/consensus/types.js';
+import type { RaftReplica } from '../../raft/raft-replica.js';
+import { type Leading, nextChange, successorOf, type Target } from './next-step.js';
+
+export class ShardMover {
+  private term: Term = 0;
+  private version = 0;
+  private commitIndexBefore: LogIndex = 0;
+  /** For how long the preferred leader has been a voter that answers. */
+  private readyTicks = 0;
+  /** False if someone has chosen this leader although the preferred one was there. It then stays until that changes. */
+  private owesLeadership = true;
+  private isHandingOver = false;
+
+  /** `settleTicks`: how long the preferred leader must have answered before it takes over. */
+  constructor(private readonly settleTicks: number) {}
+
+  observe(event: Extract<RaftEvent, { type: 'roleChanged' }>): void {
+    if (event.to === 'candidate') this.owesLeadership = event.reason !== 'leadership transfer';
+  }
+
+  /** A short restart may not show in the answers of a node. */
+  peerLost(peer: NodeId, target: Target): void {
+    if (peer === target.nodes[0]) this.preferredIsAway();
+  }
+
+  /** The turn of this tick carries out what is begun here. */
+  tick({ core, engine }: RaftReplica, target: Target, changeToward = nextChange): void {
+    if (core.role !== 'leader') return;
+    const leading = this.leading(core);
+    const [preferred] = target.nodes;
+    const isVoter = preferred !== undefined && core.configuration.voters.includes(preferred);
+    const isSameTerm = core.term === this.term;
+    const isSilent = !core.followers().some(({ id, recentlyActive }) => id === preferred && recentlyActive);
+    if (isSameTerm && (isSilent || !isVoter || target.version !== this.version)) this.preferredIsAway();
+    this.readyTicks = isSameTerm && isVoter ? this.readyTicks + 1 : 0;
+    this.term = core.term;
+    this.version = target.version;
+    this.commitIndexBefore = core.commitIndex;
+    const change = changeToward(leading, target);
+    // A refusal is temporary, or the next tick finds another step.
+    if (change !== null && !('refused' in core.changeMembers(change))) return;
+    const isDue =
+      isVoter &&
+      leading.ready.includes(preferred) &&
+      this.owesLeadership &&
+      this.readyTicks > this.settleTicks &&
+      leading.configuration.placement?.version === target.version;
+    const successor = successorOf(leading, target) ?? (isDue ? preferred : null);
+    if (successor === null || core.configuration !== core.committedConfiguration || this.isHandingOver)
+      return;
+    this.isHandingOver = true;
+    this.readyTicks = 0;
+    engine.transferLeadership(successor, () => {
+      this.isHandingOver = false;
+    });
+  }
+
+  private preferredIsAway(): void {
+    this.owesLeadership = true;
+    this.readyTicks = 0;
+  }
+
+  private leading(core: RaftReplica['core']): Leading {
+    const ready = core
+      .followers()
+      .filter(
+        ({ recentlyActive, recovering, state }) => recentlyActive && !recovering && state === 'replicate',
+      )
+      .filter(({ matchIndex }) => matchIndex >= this.commitIndexBefore)
+      .map(({ id }) => id);
+    return { leader: core.id, configuration: core.configuration, ready };
+  }
+}

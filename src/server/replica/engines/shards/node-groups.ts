@@ -1,0 +1,89 @@
+/** Opens the Raft groups of a node with shards, on one log and with shared turns. */
+import type { ShardPlacement } from '../../../../contracts/shards/placement.js';
+import { groupOf, type ShardId } from '../../../../contracts/shards/slots.js';
+import { GROUP_ID } from '../../../../protocols/consensus/types.js';
+import { damageRemedy } from '../../../wal/damage-remedy.js';
+import { withRemedy } from '../../../wal/errors.js';
+import { SharedLog } from '../../../wal/shared/shared-log.js';
+import type { Host } from '../../contract/host.js';
+import { logOptions } from '../../shared/data-folder.js';
+import { type MakeRaftCore, RaftReplica, type SharedNode } from '../raft/raft-replica.js';
+import type { WriteRouter } from '../raft/writes/write-router.js';
+import { ShardMover } from './moving/shard-mover.js';
+import {
+  clusterGroupSettings,
+  firstPlacement,
+  type ShardedSettings,
+  shardSettings,
+} from './sharded-settings.js';
+import { SharedTurns, type TurnHooks } from './shared-turns.js';
+
+export class NodeGroups {
+  /** By shard; each replica gets a new one. */
+  readonly movers = new Map<ShardId, ShardMover>();
+  /** The memory of the keys of each shard here, as of the last tick. */
+  private dataBytes: ReadonlyMap<ShardId | null, number> = new Map();
+  private totalDataBytes = 0;
+
+  private constructor(
+    private readonly settings: ShardedSettings,
+    readonly turns: SharedTurns,
+    readonly log: SharedLog,
+    private readonly founders: ShardPlacement,
+    private readonly makeCore: MakeRaftCore | undefined,
+  ) {}
+
+  /** Throws the errors of the `wal` module. */
+  static async open(
+    settings: ShardedSettings,
+    host: Host,
+    hooks: TurnHooks,
+    makeCore?: MakeRaftCore,
+  ): Promise<NodeGroups> {
+    const turns = new SharedTurns(host, clusterGroupSettings(settings).tickMs, settings.tickMs, hooks);
+    const founders = firstPlacement(settings);
+    const own = founders.flatMap((nodes, shard) => (nodes.includes(settings.id) ? groupOf(shard) : []));
+    const log = await SharedLog.open({
+      dataFolder: settings.dataFolder,
+      fileSystem: host.fileSystem,
+      firstGroups: [GROUP_ID, ...own],
+      logOptions: (checkpoint) => logOptions(settings, host, checkpoint),
+      afterTurn: (action) => turns.afterTurn(action),
+    }).catch((error: unknown) => {
+      throw withRemedy(error, damageRemedy('raft', settings.bootstrap.voters.length));
+    });
+    return new NodeGroups(settings, turns, log, founders, makeCore);
+  }
+
+  openCluster(): Promise<RaftReplica> {
+    return RaftReplica.open(
+      clusterGroupSettings(this.settings),
+      this.turns.hostOf(null),
+      this.makeCore,
+      this.sharedWith(null, null),
+    );
+  }
+
+  openShard(shard: ShardId, router: WriteRouter): Promise<RaftReplica> {
+    const settings = shardSettings(this.settings, shard, this.founders[shard] ?? []);
+    const mover = new ShardMover(settings.raft.electionTimeoutTicksMax);
+    const host = this.turns.hostOf(shard);
+    const record: Host['record'] = (event) => {
+      if (event.type === 'roleChanged') mover.observe(event);
+      host.record(event);
+    };
+    this.movers.set(shard, mover);
+    return RaftReplica.open(settings, { ...host, record }, this.makeCore, this.sharedWith(shard, router));
+  }
+
+  measureData(held: ReadonlyMap<ShardId, RaftReplica>): void {
+    this.dataBytes = new Map([...held].map(([shard, { engine }]) => [shard, engine.memory.dataBytes]));
+    this.totalDataBytes = [...this.dataBytes.values()].reduce((sum, bytes) => sum + bytes, 0);
+  }
+
+  private sharedWith(shard: ShardId | null, router: WriteRouter | null): SharedNode {
+    const storage = this.log.storageOf(shard === null ? GROUP_ID : groupOf(shard));
+    const shares = this.turns.sharesOf(() => this.totalDataBytes - (this.dataBytes.get(shard) ?? 0));
+    return { storage, shares, router };
+  }
+}

@@ -1,0 +1,183 @@
+/**
+ * The way from this node to one shard, and this node's end of the ways from the others.
+ *
+ * A node without a replica has no log in which to look for a forwarded write. So if the leader is lost, the write gets
+ * `UNKNOWNOUTCOME`.
+ */
+
+import { REPLY_BYTES_MAX } from '../../../../../base/resp/limits.js';
+import { ErrorReply, type Reply } from '../../../../../base/resp/reply.js';
+import { replyBytes } from '../../../../../base/resp/reply-size.js';
+import type { Consistency } from '../../../../../contracts/report/engines.js';
+import type { ShardId } from '../../../../../contracts/shards/slots.js';
+import { votersOf } from '../../../../../protocols/consensus/quorum.js';
+import type { NodeId, Term } from '../../../../../protocols/consensus/types.js';
+import { decodeCommand } from '../../../../store/codec/command-codec.js';
+import type { ReadCommand, WriteCommand } from '../../../../store/command.js';
+import { REPLY_TOO_LONG } from '../../../../store/errors.js';
+import type { Answer, Shard } from '../../../contract/engine.js';
+import { inShard, NOT_SERVING } from '../../../contract/error-replies.js';
+import type { Host } from '../../../contract/host.js';
+import {
+  type GroupMessage,
+  outcomesIn,
+  type RelayedRead,
+} from '../../../contract/messages/replica-message.js';
+import { CONFIRM_MS, type Stream, type StreamReader } from '../../../contract/stream.js';
+import { CATCH_UP_READ } from '../../raft/applied-history.js';
+import type { RaftEngine } from '../../raft/raft-engine.js';
+import type { RaftReplica } from '../../raft/raft-replica.js';
+import { type CountedGroup, leaderProgress, ReplicaCounts } from '../../raft/replica-counts.js';
+import { WriteRouter } from '../../raft/writes/write-router.js';
+import { ShardStreams } from '../streams/shard-streams.js';
+import type { Sources } from '../streams/sources.js';
+import type { KnownShard } from './directory.js';
+import { type RelayDependencies, RelayedReads } from './relayed-reads.js';
+
+const SHORT_REPLY_BYTES_MAX = 4096;
+const TOO_MANY_REPLIES = new ErrorReply(
+  'TRYAGAIN too many long replies are on their way between the nodes; request less data at a time',
+);
+
+export interface RouteOptions extends RelayDependencies {
+  readonly shard: ShardId;
+  readonly host: Host;
+  known(): KnownShard | null;
+  /** This node's replica in any state. */
+  replica(): RaftReplica | null;
+  /** The same, if requests may use it. */
+  serving(): RaftReplica | null;
+  beforeTurn(action: () => void): void;
+  /** Where the ring places the shard. */
+  planned(): readonly NodeId[];
+  readonly sources: Sources;
+}
+
+export class ShardRoute implements Shard {
+  readonly id: ShardId;
+  readonly writes: WriteRouter;
+  readonly replicaCounts: ReplicaCounts;
+  readonly streams: ShardStreams;
+  private readonly reads: RelayedReads;
+
+  constructor(private readonly options: RouteOptions) {
+    this.id = options.shard;
+    this.writes = new WriteRouter({
+      ...options,
+      replica: () => options.replica()?.engine ?? null,
+      serving: () => this.local,
+      flushSoon: () => options.beforeTurn(() => this.writes.flush()),
+    });
+    this.reads = new RelayedReads(options, this);
+    const silenceMs = 2 * CONFIRM_MS + 2 * options.electionMs;
+    this.streams = new ShardStreams({ ...options, route: this, silenceMs });
+    const group: CountedGroup = {
+      otherLeader: () => (this.leader === options.self ? null : this.leader),
+      term: () => this.term,
+      voterCount: () => (options.known()?.configuration.voters ?? this.replicas).length,
+      ownProgress: () => {
+        const replica = options.serving();
+        return replica === null ? null : leaderProgress(replica.core);
+      },
+    };
+    this.replicaCounts = new ReplicaCounts(group, options.host, options);
+  }
+
+  get local(): RaftEngine | null {
+    return this.options.serving()?.engine ?? null;
+  }
+
+  get leader(): NodeId | null {
+    const core = this.options.serving()?.core;
+    const known = this.options.known();
+    return core !== undefined && core.term >= (known?.term ?? 0) ? core.leader : (known?.leader ?? null);
+  }
+
+  get term(): Term {
+    return Math.max(this.options.serving()?.term ?? 0, this.options.known()?.term ?? 0);
+  }
+
+  get replicas(): readonly NodeId[] {
+    const { known, planned, serving } = this.options;
+    const configuration = serving()?.core.configuration ?? known()?.configuration;
+    return configuration === undefined ? planned() : votersOf(configuration);
+  }
+
+  write(command: WriteCommand, answer: Answer, isWanted?: () => boolean): void {
+    this.writes.write(
+      this.local?.renewed(command) ?? command,
+      (reply) => answer(this.named(reply)),
+      isWanted,
+    );
+  }
+
+  read(command: ReadCommand, consistency: Consistency, answer: Answer): void {
+    (this.local ?? this.reads).read(command, consistency, (reply) => answer(this.named(reply)));
+  }
+
+  follow(reader: StreamReader): Stream {
+    return this.streams.follow(reader);
+  }
+
+  receive(from: NodeId, message: GroupMessage): void {
+    const { replica, send } = this.options;
+    if (message.type === 'read') this.answerRead(from, message);
+    else if (message.type === 'stream') this.streams.receive(from, message);
+    else if (message.type === 'readReply') this.reads.answered(from, message.requestId, message.reply);
+    else if (message.type === 'forwardGap') this.writes.resend(from, message);
+    else if (message.type === 'forwardReply')
+      this.writes.forwardAnswered(from, message.requestId, outcomesIn(message));
+    else if (message.type === 'progressAnswer')
+      this.replicaCounts.answered(message.term, message.requestId, message);
+    else if (message.type === 'forward' && replica() === null) {
+      const { count = 1, requestId } = message;
+      send(from, {
+        type: 'forwardReply',
+        requestId,
+        reply: null,
+        ...(count > 1 && { following: Array(count - 1).fill(null) }),
+      });
+    } else replica()?.receive(from, message);
+  }
+
+  peerLost(peer: NodeId): void {
+    this.writes.peerLost(peer);
+    this.reads.peerLost(peer);
+  }
+
+  /** Call this at every tick, and whenever the way to the shard may have changed. */
+  update(): void {
+    const replica = this.options.replica();
+    // A replica that has left the group gets no more entries, so its reads would wait for ever.
+    if (replica !== null && this.local === null) {
+      for (const { answer, command } of replica.engine.reads.takeAll()) {
+        if (command === CATCH_UP_READ) answer(NOT_SERVING);
+        else this.reads.read(command, 'linearizable', answer);
+      }
+    }
+    this.writes.update();
+    this.reads.update();
+    this.replicaCounts.tick();
+  }
+
+  private answerRead(from: NodeId, { isStale, payload, requestId }: RelayedRead): void {
+    const { local, options } = this;
+    const { command } = decodeCommand(payload);
+    if (local === null || command.kind !== 'single') {
+      options.send(from, { type: 'readReply', requestId, reply: null });
+      return;
+    }
+    local.read(command, isStale ? 'stale' : 'linearizable', (reply) => {
+      const send = (value: Reply): boolean =>
+        options.send(from, { type: 'readReply', requestId, reply: { value } });
+      // Without an error, a reply that does not fit would be asked for again and again, until the read times out.
+      const bytes = replyBytes(reply);
+      if (bytes > REPLY_BYTES_MAX) send(REPLY_TOO_LONG);
+      else if (!send(reply) && bytes > SHORT_REPLY_BYTES_MAX) send(TOO_MANY_REPLIES);
+    });
+  }
+
+  private named(reply: Reply): Reply {
+    return reply instanceof ErrorReply ? inShard(this, reply) : reply;
+  }
+}

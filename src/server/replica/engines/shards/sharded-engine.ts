@@ -1,0 +1,189 @@
+/** The engine of a node with shards. Commands go to the shards, and questions about the cluster to the metadata group. */
+
+import { ErrorReply } from '../../../../base/resp/reply.js';
+import type { Consistency } from '../../../../contracts/report/engines.js';
+import type { RaftStatus } from '../../../../contracts/report/raft-report.js';
+import type { ReplicaReport, ShardingReport } from '../../../../contracts/report/shard-report.js';
+import type { SnapshotReport } from '../../../../contracts/report/snapshot-report.js';
+import { holdersOf } from '../../../../contracts/shards/placement.js';
+import type { ShardId, Sharding } from '../../../../contracts/shards/slots.js';
+import type { MemberChange } from '../../../../protocols/consensus/member-change.js';
+import type { Configuration, LogEntry, LogIndex, NodeId } from '../../../../protocols/consensus/types.js';
+import type { ReadCommand, WriteCommand } from '../../../store/command.js';
+import type {
+  Answer,
+  DataMemory,
+  DigestAnswer,
+  MessageSource,
+  RaftNodeEngine,
+  ReplicaCounter,
+} from '../../contract/engine.js';
+import type { Locks } from '../../contract/lock-request.js';
+import type { RaftReplica } from '../raft/raft-replica.js';
+import { CommandRouter, type ShardDependencies } from './command-router.js';
+import { leastCounts } from './keyless/least-counts.js';
+import type { LogTrimmer } from './log-trimmer.js';
+import type { Placements } from './moving/placements.js';
+import { versionOf } from './moving/placements.js';
+import { MessageRelay } from './waits/message-relay.js';
+import { OwnChanges } from './waits/own-changes.js';
+import { ShardedLocks } from './waits/sharded-locks.js';
+
+export interface ShardedEngineDependencies extends ShardDependencies {
+  readonly requestMs: number;
+  readonly placements: Placements;
+  readonly trimmer: LogTrimmer;
+}
+
+export class ShardedEngine implements RaftNodeEngine {
+  readonly kind = 'raft';
+  readonly hasTransactions = true;
+  readonly hasOwnLog = true;
+  readonly shards: CommandRouter;
+  readonly changes: OwnChanges;
+  readonly relay: MessageRelay;
+  /** Writes to different shards have no order. */
+  readonly orderedTerm = null;
+  readonly readInOrder = null;
+  readonly answeringIndex = null;
+  readonly refusalOf = null;
+  readonly history = null;
+  readonly copyKeys = null;
+  readonly messages: MessageSource;
+  readonly locks: Locks;
+  readonly replicaCounts: ReplicaCounter;
+  private readonly cluster: RaftNodeEngine;
+
+  constructor(private readonly dependencies: ShardedEngineDependencies) {
+    const { all, cluster, held, host, requestMs } = dependencies;
+    this.cluster = cluster.engine;
+    this.shards = new CommandRouter(dependencies);
+    this.messages = cluster.engine.messages;
+    this.locks = new ShardedLocks(all, host);
+    this.changes = new OwnChanges(held);
+    this.relay = new MessageRelay(cluster.engine, host, requestMs);
+    this.replicaCounts = leastCounts(all);
+  }
+
+  /** Call it for each replica of a shard, before that starts. */
+  add(replica: RaftReplica): RaftReplica {
+    const { engine } = replica;
+    this.changes.add(engine);
+    // Every replica applies the entry, also after a restart, but only one process has appended it.
+    engine.messages.listen({
+      deliver: (publication) => {
+        if (engine.isApplyingOwnEntry) this.relay.add(publication);
+      },
+      missed: () => undefined,
+    });
+    return replica;
+  }
+
+  write(command: WriteCommand, answer: Answer, isWanted?: () => boolean): void {
+    this.shards.write(command, this.shards.all, answer, isWanted);
+  }
+
+  read(command: ReadCommand, consistency: Consistency, answer: Answer): void {
+    this.shards.read(command, consistency, this.shards.all, answer);
+  }
+
+  get expiredKeys(): number {
+    return [...this.dependencies.held.values()].reduce((count, { engine }) => count + engine.expiredKeys, 0);
+  }
+
+  get memory(): DataMemory {
+    const { cluster, held } = this.dependencies;
+    const { dataBytes, dataBytesMax } = cluster.engine.memory;
+    return {
+      dataBytes: [...held.values()].reduce((bytes, { engine }) => bytes + engine.memory.dataBytes, dataBytes),
+      dataBytesMax,
+    };
+  }
+
+  get configuration(): Configuration {
+    return this.cluster.configuration;
+  }
+
+  changeMembers(change: MemberChange, answer: Answer): void {
+    const completed = this.dependencies.placements.complete(change);
+    if (completed instanceof ErrorReply) answer(completed);
+    else this.cluster.changeMembers(completed, answer);
+  }
+
+  status(): RaftStatus {
+    return this.withShards(this.cluster.status());
+  }
+
+  digest(answer: DigestAnswer): void {
+    this.cluster.digest((digest, status) => answer(digest, this.withShards(status)));
+  }
+
+  log(from: LogIndex, count: number): readonly LogEntry[] {
+    return this.cluster.log(from, count);
+  }
+
+  transferLeadership(target: NodeId, answer: Answer): void {
+    this.cluster.transferLeadership(target, answer);
+  }
+
+  takeSnapshot(answer: (taken: SnapshotReport | ErrorReply) => void): void {
+    this.dependencies.trimmer.take(answer);
+  }
+
+  /** The metadata group still takes the messages of the last writes: `ShardedReplica.handOver` stops it. */
+  stopTakingWork(): void {
+    for (const { writes } of this.dependencies.all) writes.stop();
+  }
+
+  get unansweredWrites(): number {
+    return [...this.dependencies.held.values()].reduce(
+      (count, { engine }) => count + engine.unansweredWrites,
+      this.cluster.unansweredWrites,
+    );
+  }
+
+  private withShards(status: RaftStatus): RaftStatus {
+    const { cluster, held, sharding } = this.dependencies;
+    return { ...status, sharding: shardingReport(sharding, cluster, held) };
+  }
+}
+
+/** The part of a node's status that is about shards. */
+function shardingReport(
+  sharding: Sharding,
+  cluster: RaftReplica,
+  held: ReadonlyMap<ShardId, RaftReplica>,
+): ShardingReport {
+  const { committedConfiguration } = cluster.core;
+  return {
+    ...sharding,
+    placementVersion: versionOf(committedConfiguration),
+    holders: holdersOf(committedConfiguration),
+    held: [...held]
+      .map(([shard, replica]) => replicaReport(shard, replica))
+      .sort((one, other) => one.shard - other.shard),
+  };
+}
+
+function replicaReport(shard: ShardId, { core, engine }: RaftReplica): ReplicaReport {
+  const { commitIndex, configuration, lastLogIndex, lastLogTerm, leader, role, term } = core;
+  const { learners, voters, votersOutgoing } = configuration;
+  return {
+    shard,
+    role,
+    term,
+    leader,
+    commitIndex,
+    lastApplied: core.appliedIndex,
+    lastLogIndex,
+    lastLogTerm,
+    voters,
+    learners,
+    votersOutgoing,
+    isRecovering: core.lost !== null,
+    isCommitted: configuration === core.committedConfiguration,
+    placementVersion: versionOf(configuration),
+    dataBytes: engine.memory.dataBytes,
+    snapshotBytesSent: core.snapshotsSent().reduce((bytes, { sentBytes }) => bytes + sentBytes, 0) || null,
+  };
+}

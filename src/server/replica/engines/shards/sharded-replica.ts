@@ -1,0 +1,280 @@
+/**
+ * A node of a cluster with shards. It is a member of the metadata group, which decides the placement, and has a replica of
+ * some shards. Each of these groups is a `RaftReplica`, as is the only group of a node without shards.
+ */
+
+import { type ShardId, shardIds, shardOfGroup } from '../../../../contracts/shards/slots.js';
+import { membersOf } from '../../../../protocols/consensus/quorum.js';
+import type { GroupId, LogIndex, NodeId, Term } from '../../../../protocols/consensus/types.js';
+import type { RaftMessage } from '../../../../protocols/raft/messages.js';
+import type { Host } from '../../contract/host.js';
+import type { ReplicaMessage, RoutingUpdate } from '../../contract/messages/replica-message.js';
+import { type GroupRole, type NodeReplica, waitUntil } from '../../contract/node-replica.js';
+import { runOffline } from '../../shared/data-folder.js';
+import type { MakeRaftCore, RaftReplica } from '../raft/raft-replica.js';
+import { LogTrimmer } from './log-trimmer.js';
+import { HeldReplicas, hasLeft } from './moving/held-replicas.js';
+import type { nextChange } from './moving/next-step.js';
+import { Placements } from './moving/placements.js';
+import { NodeGroups } from './node-groups.js';
+import { Directory, routingUpdateOf } from './routing/directory.js';
+import { ShardRoute } from './routing/shard-route.js';
+import { ShardedEngine } from './sharded-engine.js';
+import type { ShardedSettings } from './sharded-settings.js';
+import { becomeSoleSurvivor } from './sole-survivor.js';
+import { Sources } from './streams/sources.js';
+
+/** The simulator replaces these to plant bugs. */
+export interface ShardedRules {
+  readonly makeCore?: MakeRaftCore;
+  readonly hasLeft?: typeof hasLeft;
+  readonly nextChange?: typeof nextChange;
+}
+
+export class ShardedReplica implements NodeReplica {
+  readonly engine: ShardedEngine;
+  readonly held: HeldReplicas;
+  readonly routes: readonly ShardRoute[];
+  private readonly directory: Directory;
+  private readonly placements: Placements;
+  private readonly trimmer: LogTrimmer;
+  private readonly electionMs: number;
+  /** The peers that this node can send to. */
+  private readonly peers = new Set<NodeId>();
+  private announcedMs = 0;
+  private isHandingOver = false;
+  private stopTicking: (() => void) | null = null;
+
+  private constructor(
+    private readonly settings: ShardedSettings,
+    private readonly host: Host,
+    private readonly groups: NodeGroups,
+    /** The metadata group. */
+    readonly cluster: RaftReplica,
+    private readonly rules: ShardedRules,
+  ) {
+    const { id, raft, sharding, snapshotLogBytes, tickMs } = settings;
+    this.electionMs = raft.electionTimeoutTicksMin * tickMs;
+    this.held = new HeldReplicas({
+      self: id,
+      log: groups.log,
+      host,
+      open: async (shard) =>
+        this.engine.add(await groups.openShard(shard, (this.routes[shard] as ShardRoute).writes)),
+      dropped: () => this.trimmer.groupDropped(),
+      hasLeft: rules.hasLeft ?? hasLeft,
+    });
+    this.directory = new Directory((update) => {
+      this.held.follow(update);
+      this.routes[update.shard]?.update();
+    });
+    this.placements = new Placements(cluster.core, sharding, this.directory);
+    const sources = new Sources(host);
+    this.routes = shardIds(sharding.shards).map((shard) => this.routeTo(shard, sources));
+    this.trimmer = new LogTrimmer(groups.log, () => this.replicas, host, snapshotLogBytes);
+    this.engine = new ShardedEngine({
+      self: id,
+      host,
+      sharding,
+      cluster,
+      held: this.held.all,
+      all: this.routes,
+      placements: this.placements,
+      trimmer: this.trimmer,
+      electionMs: this.electionMs,
+      requestMs: settings.requestTimeoutMs,
+    });
+  }
+
+  /** Recovers the state on disk. The node does nothing before `start`. Throws the errors of `RaftReplica.open`. */
+  static async open(
+    settings: ShardedSettings,
+    host: Host,
+    rules: ShardedRules = {},
+  ): Promise<ShardedReplica> {
+    if (settings.isSoleSurvivor === true)
+      await runOffline(host, (host) => becomeSoleSurvivor(settings, host));
+    let replica: ShardedReplica | null = null;
+    const hooks = {
+      beforeFlush: () => replica?.announceChanges(),
+      onLongWork: () => replica?.noteActivity(settings.id),
+    };
+    const groups = await NodeGroups.open(settings, host, hooks, rules.makeCore);
+    replica = new ShardedReplica(settings, host, groups, await groups.openCluster(), rules);
+    await replica.held.open();
+    return replica;
+  }
+
+  get formerMembers(): readonly NodeId[] {
+    return this.cluster.formerMembers;
+  }
+
+  get term(): Term {
+    return this.cluster.term;
+  }
+
+  /** See `SharedLog`. */
+  get checkpointIndex(): LogIndex {
+    return this.groups.log.checkpointIndex;
+  }
+
+  start(): void {
+    const { turns } = this.groups;
+    this.stopTicking = turns.onTick(() => turns.defer(() => this.tick()));
+    for (const replica of this.replicas) replica.start();
+  }
+
+  startFirstElection(isLinked: (peer: NodeId) => boolean): void {
+    for (const replica of this.replicas) replica.startFirstElection(isLinked);
+  }
+
+  receive(from: NodeId, message: ReplicaMessage): void {
+    if (message.type === 'raft') this.step(message.message);
+    else if (message.type === 'heartbeats') for (const each of message.messages) this.step(each);
+    else if (message.type === 'shard') this.routes[message.shard]?.receive(from, message.message);
+    else if (message.type === 'news') this.learn(from, message.shards);
+    else this.cluster.receive(from, message);
+  }
+
+  noteActivity(peer: NodeId): void {
+    for (const replica of this.replicas) replica.noteActivity(peer);
+  }
+
+  activeGroups(): readonly GroupRole[] {
+    return this.replicas.flatMap((replica) => replica.activeGroups());
+  }
+
+  noteAlive(peer: NodeId, role: GroupRole): void {
+    this.replicaOf(role.groupId)?.noteAlive(peer, role);
+  }
+
+  peerUp(peer: NodeId): void {
+    this.peers.add(peer);
+    for (const replica of this.replicas) replica.peerUp(peer);
+    for (const { writes } of this.routes) writes.peerBack(peer);
+    this.announce(this.routingUpdates(), [peer]);
+    this.groups.turns.wake();
+  }
+
+  peerDown(peer: NodeId): void {
+    this.peers.delete(peer);
+    this.directory.peerLost(peer);
+    for (const replica of this.replicas) replica.peerDown(peer);
+    for (const route of this.routes) route.peerLost(peer);
+    for (const { streams } of this.routes) streams.peerLost(peer);
+    for (const [shard, mover] of this.groups.movers) mover.peerLost(peer, this.placements.targetOf(shard));
+  }
+
+  checkDisk(): void {
+    this.groups.log.checkDisk();
+  }
+
+  async handOver(isConnected: (peer: NodeId) => boolean, timeoutMs: number): Promise<void> {
+    this.isHandingOver = true;
+    await Promise.all([
+      ...[...this.held.all.values()].map((replica) => replica.handOver(isConnected, timeoutMs)),
+      this.handOverCluster(isConnected, timeoutMs),
+      waitUntil(() => this.routes.every(({ writes }) => writes.isIdle), timeoutMs, this.host),
+    ]);
+  }
+
+  stop(): void {
+    this.stopTicking?.();
+    this.stopTicking = null;
+    this.trimmer.stop();
+    this.held.stop();
+    this.cluster.stop();
+  }
+
+  async close(): Promise<void> {
+    await this.held.close();
+    await this.cluster.close();
+    await this.groups.log.close();
+  }
+
+  private get replicas(): readonly RaftReplica[] {
+    return [this.cluster, ...this.held.all.values()];
+  }
+
+  /** The writes that the shards are still answering may publish messages. */
+  private async handOverCluster(isConnected: (peer: NodeId) => boolean, timeoutMs: number): Promise<void> {
+    const { cluster, engine, host } = this;
+    await waitUntil(() => engine.unansweredWrites === 0 && engine.relay.isIdle, timeoutMs, host);
+    cluster.engine.stopTakingWork();
+    await cluster.handOver(isConnected, timeoutMs);
+  }
+
+  private routeTo(shard: ShardId, sources: Sources): ShardRoute {
+    const { directory, electionMs, groups, held, host, placements, settings } = this;
+    return new ShardRoute({
+      shard,
+      self: settings.id,
+      host: { ...host, steps: host.steps.about(shard) },
+      requestMs: settings.requestTimeoutMs,
+      electionMs,
+      replica: () => held.all.get(shard) ?? null,
+      serving: () => held.serving(shard),
+      known: () => directory.get(shard),
+      beforeTurn: (action) => groups.turns.beforeTurn(action),
+      sources,
+      planned: () => placements.targetOf(shard).nodes,
+      send: (to, message) => groups.turns.sendAbout(shard, to, message),
+    });
+  }
+
+  /** A message for a replica that does not exist yet is dropped: its leader asks again. */
+  private step(message: RaftMessage): void {
+    this.replicaOf(message.groupId)?.receive(message.from, { type: 'raft', message });
+  }
+
+  private replicaOf(groupId: GroupId): RaftReplica | undefined {
+    const shard = shardOfGroup(groupId);
+    return shard === null ? this.cluster : this.held.all.get(shard);
+  }
+
+  /** Runs in the same turn as the ticks of the groups, before them. */
+  private tick(): void {
+    if (this.stopTicking === null) return;
+    const { directory, groups, held, host, placements } = this;
+    for (const route of this.routes) route.update();
+    for (const { streams } of this.routes) streams.tick();
+    held.dropLeaving((shard) => directory.get(shard));
+    if (!this.isHandingOver) {
+      for (const [shard, replica] of held.all)
+        groups.movers.get(shard)?.tick(replica, placements.targetOf(shard), this.rules.nextChange);
+    }
+    groups.measureData(held.all);
+    this.trimmer.tick();
+    // Routing updates may get lost, so they are repeated.
+    if (host.nowMs() - this.announcedMs < 2 * this.electionMs) return;
+    this.announcedMs = host.nowMs();
+    this.announce(this.routingUpdates());
+  }
+
+  private announceChanges(): void {
+    for (const [shard, { core }] of this.held.all) {
+      const update =
+        core.role === 'leader' && this.directory.isBehind(shard, core) ? routingUpdateOf(shard, core) : null;
+      if (update !== null) this.announce([update]);
+    }
+  }
+
+  private routingUpdates(): readonly RoutingUpdate[] {
+    return [...this.held.all].flatMap(([shard, { core }]) => routingUpdateOf(shard, core) ?? []);
+  }
+
+  /** Also to guests, since this node may have missed that they are members. */
+  private announce(
+    shards: readonly RoutingUpdate[],
+    to: Iterable<NodeId> = [...this.peers, ...membersOf(this.engine.configuration)],
+  ): void {
+    const { id } = this.settings;
+    if (shards.length === 0 || this.stopTicking === null) return;
+    for (const peer of new Set(to)) if (peer !== id) this.host.send(peer, { type: 'news', shards });
+    this.learn(id, shards);
+  }
+
+  private learn(leader: NodeId, shards: readonly RoutingUpdate[]): void {
+    for (const update of shards) if (update.shard < this.routes.length) this.directory.learn(leader, update);
+  }
+}

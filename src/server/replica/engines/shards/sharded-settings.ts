@@ -1,0 +1,69 @@
+/** The settings of a node with shards, and those of its groups that follow from them. */
+import { holdersOf, placeShards, type ShardPlacement } from '../../../../contracts/shards/placement.js';
+import { groupOf, type ShardId, type Sharding } from '../../../../contracts/shards/slots.js';
+import { newConfiguration } from '../../../../protocols/consensus/configuration.js';
+import { HISTORY_BYTES_MAX } from '../../../store/changes/change-ring.js';
+import type { RaftReplicaSettings } from '../raft/raft-settings.js';
+
+/** With fewer heartbeats in an election timeout, ticks of a whole heartbeat would be too coarse to separate candidates. */
+const HEARTBEATS_PER_TIMEOUT_MIN = 4;
+/** A few shards may get most of the writes, so each has at least this share of a budget of the node. */
+const BUDGET_SHARE_MIN = 1 / 16;
+const FIRST_PLACEMENT = { version: 1 };
+
+/** Limits on memory and on the size of the log are those of the whole node. */
+export interface ShardedSettings extends RaftReplicaSettings {
+  readonly sharding: Sharding;
+}
+
+export function firstPlacement({ bootstrap, sharding }: ShardedSettings): ShardPlacement {
+  return placeShards(holdersOf(bootstrap), sharding);
+}
+
+/**
+ * For the metadata group. All groups tick together, once for each heartbeat: an idle node then wakes up less often than
+ * without shards, and has all its heartbeats for a peer in the same turn.
+ */
+export function clusterGroupSettings(settings: ShardedSettings): RaftReplicaSettings {
+  const { bootstrap, raft, tickMs } = settings;
+  const isCoarse = raft.electionTimeoutTicksMin >= HEARTBEATS_PER_TIMEOUT_MIN * raft.heartbeatTicks;
+  const ticks = isCoarse ? raft.heartbeatTicks : 1;
+  return {
+    ...settings,
+    bootstrap: { ...bootstrap, placement: FIRST_PLACEMENT },
+    // The groups become its own together: see `sole-survivor.ts`.
+    isSoleSurvivor: false,
+    tickMs: ticks * tickMs,
+    // The length of the shared log decides: see `log-trimmer.ts`.
+    snapshotLogBytes: Number.POSITIVE_INFINITY,
+    raft: {
+      ...raft,
+      heartbeatTicks: raft.heartbeatTicks / ticks,
+      electionTimeoutTicksMin: Math.ceil(raft.electionTimeoutTicksMin / ticks),
+      electionTimeoutTicksMax: Math.ceil(raft.electionTimeoutTicksMax / ticks),
+    },
+  };
+}
+
+/** `founders`: the first replicas of the shard. A later replica needs them, too, because it may get the log from its start. */
+export function shardSettings(
+  settings: ShardedSettings,
+  shard: ShardId,
+  founders: readonly string[],
+): RaftReplicaSettings {
+  const common = clusterGroupSettings(settings);
+  const shareOf = (bytes: number): number =>
+    Math.ceil(bytes * Math.max(1 / settings.sharding.shards, BUDGET_SHARE_MIN));
+  return {
+    ...common,
+    groupId: groupOf(shard),
+    shard: { id: shard, count: settings.sharding.shards },
+    bootstrap: { ...newConfiguration(founders), placement: FIRST_PLACEMENT, mayRejoin: true },
+    historyBytesMax: shareOf(HISTORY_BYTES_MAX),
+    raft: {
+      ...common.raft,
+      logMemoryBytesMax: shareOf(common.raft.logMemoryBytesMax),
+      uncommittedBytesMax: shareOf(common.raft.uncommittedBytesMax),
+    },
+  };
+}

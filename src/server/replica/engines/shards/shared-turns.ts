@@ -1,0 +1,196 @@
+/**
+ * The turns that all groups of a node take together. Each group believes that it has the host to itself, but there is one timer,
+ * one budget of time, and at the end of a turn one write to each peer and one to the disk.
+ */
+
+import type { ShardId } from '../../../../contracts/shards/slots.js';
+import { isAboutNode } from '../../../../contracts/trace/events.js';
+import type { NodeId } from '../../../../protocols/consensus/types.js';
+import type { RaftMessage } from '../../../../protocols/raft/messages.js';
+import type { Host } from '../../contract/host.js';
+import type { GroupMessage, ReplicaMessage } from '../../contract/messages/replica-message.js';
+import { GroupBatcher } from '../../shared/batcher.js';
+import { APPLY_MS, type NodeShares } from '../raft/node-shares.js';
+
+/** Work that is left after this waits for the next turn. */
+const TURN_MS = 25;
+/** Every group makes some progress in each turn. */
+const APPLY_MS_MIN = 0.2;
+
+export interface TurnHooks {
+  /** Runs in every turn, after the work of the groups. */
+  beforeFlush(): void;
+  /** One of the groups is about to keep the node busy. */
+  onLongWork(): void;
+}
+
+export class SharedTurns {
+  private due: (() => void)[] = [];
+  private readonly opening: (() => void)[] = [];
+  private readonly closing: (() => void)[] = [];
+  private readonly soonDue: (() => void)[] = [];
+  private readonly batcher: GroupBatcher;
+  /** Writes may have become due since the last turn began. */
+  private hasBatch = false;
+  private isScheduled = false;
+  private beganMs = 0;
+  private readonly ticked = new Set<() => void>();
+  private cancelTick: (() => void) | null = null;
+  private readonly heartbeats = new Map<NodeId, RaftMessage[]>();
+
+  constructor(
+    private readonly host: Host,
+    private readonly tickMs: number,
+    /** The delay of `soon`. */
+    private readonly soonMs: number,
+    private readonly hooks: TurnHooks,
+  ) {
+    const wake = (): void => {
+      this.hasBatch = true;
+      this.wake();
+    };
+    this.batcher = new GroupBatcher(host, wake, false);
+  }
+
+  /** The host of one group. `shard` is null for the metadata group. */
+  hostOf(shard: ShardId | null): Host {
+    const { host } = this;
+    const logAt = (level: keyof Host['log']) => (fields: object, message: string) =>
+      host.log[level]({ ...fields, shard }, `shard ${shard}: ${message}`);
+    return {
+      ...host,
+      ...(shard !== null && { log: { info: logAt('info'), warn: logAt('warn'), error: logAt('error') } }),
+      steps: shard === null ? host.steps : host.steps.about(shard),
+      defer: (action) => this.defer(action),
+      soon: undefined,
+      every: (intervalMs, action) =>
+        intervalMs === this.tickMs ? this.onTick(action) : host.every(intervalMs, action),
+      send: (to, message) => this.send(to, message, shard),
+      flush: () => {},
+      // What is the same for all groups is reported once, by the metadata group.
+      record: (event) => {
+        if (shard === null) host.record(event);
+        else if (!isAboutNode(event)) host.record({ ...event, shard });
+      },
+    };
+  }
+
+  sharesOf(otherDataBytes: () => number): NodeShares {
+    return {
+      applyMs: () => Math.max(this.beganMs + APPLY_MS - this.host.nowMs(), APPLY_MS_MIN),
+      otherDataBytes,
+      announceLongWork: () => this.soon(this.hooks.onLongWork),
+      batcher: this.batcher,
+      aheadOfTick: (action) => this.soon(action),
+    };
+  }
+
+  defer(action: () => void): void {
+    this.due.push(action);
+    this.wake();
+  }
+
+  /** Runs `action` once, before the groups take their next turn. */
+  beforeTurn(action: () => void): void {
+    this.opening.push(action);
+    this.wake();
+  }
+
+  /** Runs `action` once, at the end of the present turn or of the next one. It must not send messages. */
+  afterTurn(action: () => void): void {
+    this.closing.push(action);
+    this.wake();
+  }
+
+  /** Runs `action` at every tick, until the returned function is called. */
+  onTick(action: () => void): () => void {
+    this.ticked.add(action);
+    this.cancelTick ??= this.host.every(this.tickMs, () => {
+      for (const each of this.ticked) each();
+      this.runSoonDue();
+    });
+    return () => {
+      this.ticked.delete(action);
+      this.batcher.forget();
+      if (this.ticked.size > 0) return;
+      this.cancelTick?.();
+      this.cancelTick = null;
+    };
+  }
+
+  /** Like `Host.send`, for a message about a shard that does not come from its core. */
+  sendAbout(shard: ShardId, to: NodeId, message: GroupMessage): boolean {
+    this.wake();
+    return this.host.send(to, { type: 'shard', shard, message });
+  }
+
+  /** Makes sure that a turn follows, which sends what was queued. */
+  wake(): void {
+    if (this.isScheduled) return;
+    this.isScheduled = true;
+    if (this.host.soon === undefined) this.host.defer(this.run);
+    else this.host.soon(this.run);
+  }
+
+  /** Under load it is left to the tick, because the next batch usually comes before that and does the same for free. */
+  private soon(action: () => void): void {
+    if (this.soonDue.push(action) === 1 && !this.batcher.isLoaded)
+      this.host.after(this.soonMs, () => this.runSoonDue());
+  }
+
+  private runSoonDue(): void {
+    for (const action of this.soonDue.splice(0)) action();
+  }
+
+  private send(to: NodeId, message: ReplicaMessage, shard: ShardId | null): boolean {
+    if (message.type !== 'raft') {
+      return shard === null
+        ? this.host.send(to, message)
+        : this.sendAbout(shard, to, message as GroupMessage);
+    }
+    if (!isBundled(message.message)) return this.host.send(to, message);
+    const bundle = this.heartbeats.get(to);
+    if (bundle === undefined) this.heartbeats.set(to, [message.message]);
+    else bundle.push(message.message);
+    return true;
+  }
+
+  /** What a group defers during a turn belongs to the next one. */
+  private readonly run = (): void => {
+    for (const action of this.opening.splice(0)) action();
+    this.hasBatch = false;
+    this.batcher.release();
+    const { due, host } = this;
+    this.due = [];
+    this.beganMs = host.nowMs();
+    let done = 0;
+    for (const action of due) {
+      action();
+      done += 1;
+      if (host.nowMs() - this.beganMs >= TURN_MS) break;
+    }
+    if (done < due.length) this.due = [...due.slice(done), ...this.due];
+    this.hooks.beforeFlush();
+    this.sendHeartbeats();
+    // The peers write to their disks while this node writes to its own.
+    host.flush();
+    for (const action of this.closing.splice(0)) action();
+    this.isScheduled = false;
+    if (this.hasBatch || this.opening.length + this.due.length + this.closing.length > 0) this.wake();
+  };
+
+  private sendHeartbeats(): void {
+    for (const [to, messages] of this.heartbeats) {
+      const [message] = messages;
+      const isSingle = message !== undefined && messages.length === 1;
+      this.host.send(to, isSingle ? { type: 'raft', message } : { type: 'heartbeats', messages });
+    }
+    this.heartbeats.clear();
+  }
+}
+
+function isBundled(message: RaftMessage): boolean {
+  return message.type === 'appendEntries'
+    ? message.entries.length === 0
+    : message.type === 'appendEntriesResponse';
+}

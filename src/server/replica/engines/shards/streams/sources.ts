@@ -1,0 +1,114 @@
+/** What a replica reports on a stream. Requests and items travel between nodes, so they are made of replies. */
+
+import { type BinaryString, ErrorReply, type Reply } from '../../../../../base/resp/reply.js';
+import type { Change } from '../../../../store/changes/change.js';
+import { noticesOf } from '../../../../store/changes/key-events.js';
+import { DATABASE_COUNT } from '../../../../store/keyspace/keyspace.js';
+import { encodeLock } from '../../../../store/locks/lock.js';
+import type { Host } from '../../../contract/host.js';
+import type { Sink } from '../../../contract/stream.js';
+import type { WatchRequest } from '../../../contract/watch-request.js';
+import { randomFirstNumber } from '../../../shared/request-numbers.js';
+import { Watchers } from '../../../shared/watch/watchers.js';
+import type { RaftEngine } from '../../raft/raft-engine.js';
+
+/** An entry with more changes is reported as one that may have changed any key. */
+const KEYS_MAX = 1000;
+
+/** Each item lists the keys that an entry has changed, or is null if any key may have changed. */
+export const KEYS_REQUEST = ['keys'] as const;
+export type KeyItem = readonly [database: number, key: BinaryString];
+
+/** Each item is a `KeyNotice`, or null if some were missed. A node before 0.3.0 takes it for `KEYS_REQUEST`. */
+export const NOTICES_REQUEST = ['notices'] as const;
+
+/** Each item is a `LockItem`, or null if any lock may have changed. */
+export const LOCKS_REQUEST = ['locks'] as const;
+/** The text has only the holder, since no wait depends on the queue behind it. */
+export type LockItem = readonly [name: BinaryString, text: BinaryString];
+
+type WatchWords = readonly [
+  'watch',
+  database: number,
+  text: BinaryString,
+  isPrefix: boolean,
+  from: number | null,
+  isInitial: boolean,
+];
+
+/** The items are the pushes of a watcher, or the error that refuses it. */
+export function watchWords({ from, isInitial, scope }: Omit<WatchRequest, 'history'>): WatchWords {
+  return ['watch', scope.database, scope.text, scope.isPrefix, from, isInitial];
+}
+
+export class Sources {
+  private readonly watchers = new WeakMap<RaftEngine, Watchers>();
+  private lastStreamId: number | null = null;
+
+  constructor(private readonly host: Pick<Host, 'after' | 'defer' | 'random'>) {}
+
+  /** For a stream from a source on another node. */
+  newStreamId(): number {
+    this.lastStreamId = (this.lastStreamId ?? randomFirstNumber(this.host)) + 1;
+    return this.lastStreamId;
+  }
+
+  /** The returned function ends the source. */
+  serve(engine: RaftEngine, request: readonly Reply[], sink: Sink): () => void {
+    if (request[0] === 'watch') return this.serveWatch(engine, request as WatchWords, sink);
+    // The others cannot pause. Their readers learn of the gap when the stream opens again.
+    const report = (item: Reply): void => (sink.isFull() ? sink.giveUp() : sink.item(item));
+    const missed = (): void => report(null);
+    if (request[0] === LOCKS_REQUEST[0]) {
+      return engine.locks.waits.follow({
+        changed: (name, { leases, token }) =>
+          report([name, encodeLock({ token, leases: leases.slice(0, 1) })]),
+        missed,
+      });
+    }
+    if (request[0] === NOTICES_REQUEST[0]) {
+      return engine.changes.subscribe({
+        changed: ({ changes }) => {
+          for (const notice of noticesOf(changes)) {
+            if (sink.isFull()) return sink.giveUp();
+            sink.item(notice);
+          }
+        },
+        missed,
+      });
+    }
+    return engine.changes.subscribe({
+      changed: ({ changes }) => {
+        const keys = changedKeys(changes);
+        if (keys?.length !== 0) report(keys);
+      },
+      missed,
+    });
+  }
+
+  private serveWatch(engine: RaftEngine, words: WatchWords, sink: Sink): () => void {
+    const [, database, text, isPrefix, from, isInitial] = words;
+    const watchers = this.watchers.get(engine) ?? new Watchers(engine.history, this.host, '');
+    this.watchers.set(engine, watchers);
+    const request = { scope: { database, text, isPrefix }, from, isInitial, history: null };
+    let isEnded = false;
+    const output = { push: (push: Reply) => sink.item(push), isFull: () => sink.isFull() };
+    const watcher = watchers.add(request, output, (reply) => {
+      if (reply instanceof ErrorReply && !isEnded) sink.item(reply);
+    });
+    return () => {
+      isEnded = true;
+      watcher.end(null);
+    };
+  }
+}
+
+function changedKeys(changes: readonly Change[]): readonly KeyItem[] | null {
+  if (changes.length > KEYS_MAX) return null;
+  const keys: KeyItem[] = [];
+  for (const change of changes) {
+    if (!('key' in change)) return null;
+    if (change.database < DATABASE_COUNT) keys.push([change.database, change.key]);
+  }
+  return keys;
+}

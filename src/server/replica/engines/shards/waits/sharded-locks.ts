@@ -1,0 +1,74 @@
+/** Locks with shards. A lock lives in the shard that a key of its name would, whose leader measures its leases. */
+
+import type { BinaryString, Reply } from '../../../../../base/resp/reply.js';
+import { shardOfKey } from '../../../../../contracts/shards/slots.js';
+import { invariant } from '../../../../../protocols/consensus/invariant.js';
+import { GroupCommand } from '../../../../store/locks/handlers.js';
+import { decodeLock } from '../../../../store/locks/lock.js';
+import type { Answer, Shard } from '../../../contract/engine.js';
+import type { Host } from '../../../contract/host.js';
+import type { LockRequest, Locks } from '../../../contract/lock-request.js';
+import { askAll } from '../../../shared/ask-all.js';
+import { LingeringStream } from '../../../shared/lingering-stream.js';
+import { firstLocks, ReplicatedLocks, recordsIn } from '../../../shared/locks/replicated-locks.js';
+import { LOCKS_REQUEST, type LockItem } from '../streams/sources.js';
+
+/** The locks of one shard, as any node serves them. */
+class ShardLocks extends ReplicatedLocks {
+  private readonly changes: LingeringStream;
+
+  constructor(shard: Shard, host: Host) {
+    super(recordsIn(shard), host);
+    const opened = (): void => this.waits.missed();
+    const item = (changed: Reply): void => {
+      if (changed === null) this.waits.missed();
+      else this.waits.changed((changed as LockItem)[0], decodeLock((changed as LockItem)[1]), true);
+    };
+    this.changes = new LingeringStream(host, () =>
+      shard.follow({ request: () => LOCKS_REQUEST, opened, item }),
+    );
+  }
+
+  override run(request: LockRequest, answer: Answer): () => void {
+    if (!('waitMs' in request) || (request.waitMs ?? 0) === 0) return super.run(request, answer);
+    // Before the lock is read or written, so that no change falls between the two.
+    const release = this.changes.use();
+    return super.run(request, (reply) => {
+      release();
+      answer(reply);
+    });
+  }
+}
+
+export class ShardedLocks implements Locks {
+  /** By shard. */
+  private readonly all: readonly ShardLocks[];
+
+  constructor(shards: readonly Shard[], host: Host) {
+    this.all = shards.map((shard) => new ShardLocks(shard, host));
+  }
+
+  run(request: LockRequest, answer: Answer): () => void {
+    if ('name' in request) return this.of(request.name).run(request, answer);
+    if (request.type === 'list') this.list(answer);
+    else {
+      const highest = (tokens: readonly Reply[]): void => answer(Math.max(...tokens.map(Number)));
+      askAll(this.all, (locks, done) => locks.run(request, done), answer, highest);
+    }
+    return () => undefined;
+  }
+
+  /** Each shard answers with the names and texts of its first locks, in one read. */
+  private list(answer: Answer): void {
+    const ask = ({ records }: ShardLocks, done: Answer): void => records.read([GroupCommand.List], done);
+    askAll(this.all, ask, answer, (lists) =>
+      answer(firstLocks(lists, (name, lock) => this.of(name).show(name, lock))),
+    );
+  }
+
+  private of(name: BinaryString): ShardLocks {
+    const locks = this.all[shardOfKey(name, this.all.length)];
+    invariant(locks !== undefined, 'a lock has no shard');
+    return locks;
+  }
+}

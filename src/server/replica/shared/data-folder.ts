@@ -1,0 +1,75 @@
+/** Data folder code shared by the replicas of all engines. */
+
+import type { Persist } from '../../../protocols/consensus/effects.js';
+import { GROUP_ID } from '../../../protocols/consensus/types.js';
+import type { GroupLog } from '../../wal/group-log.js';
+import type { LogPosition } from '../../wal/log/log-checks.js';
+import type { WriteAheadLogOptions } from '../../wal/log/write-ahead-log.js';
+import type { Host } from '../contract/host.js';
+
+/** The data belongs to another engine, and this one cannot interpret it. */
+export class WrongEngineError extends Error {
+  constructor(folder: string, engine: 'raft' | 'paxos') {
+    const other = engine === 'raft' ? 'paxos' : 'raft';
+    super(
+      `The data in ${folder} was written by the ${other} engine, but this node runs ${engine}. ` +
+        `Start the cluster with --engine ${other}, or use another cluster name.`,
+    );
+    this.name = 'WrongEngineError';
+  }
+}
+
+/** Options for opening the log. `snapshot` is the newest durable one. */
+export function logOptions(
+  { segmentBytes }: { readonly segmentBytes?: number },
+  host: Host,
+  snapshot: LogPosition | null,
+): WriteAheadLogOptions {
+  const { fileSystem, log } = host;
+  return {
+    groupId: GROUP_ID,
+    snapshot,
+    fileSystem,
+    clock: host,
+    onFailure: (error) => host.failed(error),
+    log: (level, message, fields) => log[level](fields, message),
+    ...(segmentBytes === undefined ? {} : { segmentBytes }),
+  };
+}
+
+/** Runs work on the files of a replica that is not open. A failure of the disk rejects, instead of leaving `work` waiting. */
+export function runOffline(host: Host, work: (host: Host) => Promise<void>): Promise<void> {
+  return new Promise((resolve, failed) => void work({ ...host, failed }).then(resolve, failed));
+}
+
+export function appendDurably(wal: GroupLog, change: Omit<Persist, 'sequence'>): Promise<void> {
+  return new Promise((resolve) => wal.append({ sequence: 0, ...change }, resolve));
+}
+
+/** After a turn of other work, one slice is due per this many milliseconds of it. */
+const SLICE_INTERVAL_MS = 2;
+/** This many slices in one turn do not noticeably delay other work. */
+const SLICES_PER_TURN_MAX = 16;
+
+/**
+ * Yields the slices of a snapshot and leaves time for other work between them, so a large machine does not
+ * stall the cluster. Turns are long under load: with one slice per turn, a million keys would take a minute,
+ * and the frozen state stays in memory until the end. `count` receives the bytes of each slice.
+ */
+export async function* inSlices(
+  slices: Iterable<Uint8Array>,
+  host: Pick<Host, 'defer' | 'nowMs'>,
+  count: (bytes: number) => void,
+): AsyncIterable<Uint8Array> {
+  let due = 1;
+  for (const slice of slices) {
+    count(slice.length);
+    yield slice;
+    due -= 1;
+    if (due > 0) continue;
+    const sinceMs = host.nowMs();
+    await new Promise<void>((resolve) => host.defer(resolve));
+    const turnMs = host.nowMs() - sinceMs;
+    due = Math.min(1 + Math.floor(turnMs / SLICE_INTERVAL_MS), SLICES_PER_TURN_MAX);
+  }
+}
