@@ -94,7 +94,8 @@ function objectionWithin(importer, imported) {
   const folders = FOUNDATIONS[parent];
   const placeOf = (path) => folders.findIndex((folder) => isWithin(path, `src/${parent}/${folder}`));
   const [own, other] = [placeOf(importer), placeOf(imported)];
-  if (own < 0 || (other >= 0 && other <= own)) return null;
+  if (own < 0 || (other >= 0 && other <= own))
+    return barrier(importer.replace('src/', ''), imported.replace('src/', ''));
   return `within ${parent}, ${folders[own]} may import only ${folders.slice(0, own + 1).join(', ')}`;
 }
 
@@ -104,6 +105,11 @@ function objection(importer, imported) {
   if (other === undefined) return 'that is in no module';
   if (other.level > own.level) return 'that is in a higher layer';
   if (own.isPure && !other.isPure && !INJECTED_IO.includes(imported)) return `${importer} must stay pure`;
+  return barrier(importer, imported);
+}
+
+/** The reason of the barrier between two paths within `src`, or null if there is none. */
+function barrier(importer, imported) {
   const covers = (folders, name) => folders.some((folder) => isWithin(name, folder));
   return BARRIERS.find(({ from, to }) => covers(from, importer) && covers(to, imported))?.reason ?? null;
 }

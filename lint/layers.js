@@ -89,12 +89,22 @@ export const INJECTED_IO = ['server/wal'];
 
 const CONSENSUS = ['protocols/consensus', 'protocols/raft', 'protocols/paxos'];
 
-/** No layer or module in `from` imports one in `to`. */
+/** No layer, module or folder in `from` imports one in `to`. */
 export const BARRIERS = [
   {
     from: ['protocols'],
     to: ['protocols/raft', 'protocols/paxos'],
     reason: 'the protocols do not know each other',
+  },
+  {
+    from: ['server/replica/services'],
+    to: ['server/replica/engines'],
+    reason: 'a service knows only the interface Engine',
+  },
+  {
+    from: ['server/replica/engines/raft', 'server/replica/engines/shards'],
+    to: ['server/replica/engines/paxos'],
+    reason: 'what engines have in common belongs in server/replica/shared',
   },
   { from: ['verify/check'], to: CONSENSUS, reason: 'the checker must not share a bug with a protocol' },
   {
@@ -130,6 +140,7 @@ export const BARRIERS = [
  * before it.
  */
 export const FOUNDATIONS = {
+  'server/replica': ['contract', 'shared', 'engines/paxos', 'engines/raft', 'engines/shards', 'services'],
   'cluster/local': ['registry', 'processes', 'state'],
   'server/node/clients': [
     'limits',

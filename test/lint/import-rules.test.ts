@@ -171,6 +171,9 @@ describe('pure modules', () => {
 });
 
 test.each([
+  ['server/replica', ['contract', 'shared', 'engines']],
+  ['server/replica', ['contract', 'shared', 'services']],
+  ['server/replica/engines', ['raft', 'shards']],
   ['cluster/local', ['registry', 'processes', 'state', 'nodes']],
   ['server/node/clients', ['replies', 'context', 'node-commands', 'requests', 'connections']],
 ])('in %s, the folders %j import only downward', (parent, folders) => {
@@ -180,4 +183,14 @@ test.each([
         problemsBetween(`${parent}/${from}`, `${parent}/${to}`, (path) => `import '${path}';`).length === 0,
     );
   expect(folders.map(importable)).toEqual(folders.map((_, place) => folders.slice(0, place + 1)));
+});
+
+test.each([
+  ['services', 'engines'],
+  ['engines/raft', 'engines/paxos'],
+  ['engines/shards', 'engines/paxos'],
+])('in server/replica, %s and %s do not know each other', (one, other) => {
+  const problems = (from: string, to: string): string[] =>
+    problemsBetween(`server/replica/${from}`, `server/replica/${to}`, (path) => `import '${path}';`);
+  expect([problems(one, other).length, problems(other, one).length]).toEqual([1, 1]);
 });

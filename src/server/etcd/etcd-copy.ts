@@ -7,7 +7,7 @@
 
 import type { ErrorReply } from '../../base/resp/reply.js';
 import type { ArchivedPiece } from '../../contracts/archive/record.js';
-import type { KeyCopy } from '../replica/contract/key-copy.js';
+import type { KeyCopy } from '../replica/contract/engine.js';
 import { KeyArchiver } from '../store/codec/key-archiver.js';
 import type { ExpiryClock } from './keys/expiry-clock.js';
 import { heldKeyOf, type States } from './keys/held-key.js';

@@ -5,6 +5,7 @@
  * of the entries, so memory stays bounded for a log of any size.
  */
 
+import { readdir, stat } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { GROUP_ID } from '../../protocols/consensus/types.js';
 import { checkLogIsNew, logHasExisted } from './begun.js';
@@ -12,7 +13,6 @@ import { DamagedLogError, DamagedSnapshotError, DiskFailureError } from './error
 import { attempt } from './files/disk-attempt.js';
 import type { ReadOnlyFileSystem } from './files/file-system.js';
 import { isLocked } from './files/folder-lock.js';
-import { dataFolderStamp } from './files/folder-stamp.js';
 import { readOnlyNodeFileSystem } from './files/node-file-system.js';
 import type { KeptEntries } from './log/kept-entries.js';
 import type { LogPosition } from './log/log-checks.js';
@@ -120,4 +120,34 @@ async function examineLog(
   const verdict = recovered === null ? null : judgeTail(recovered.newest, await fileSystem.bootId(), isBegun);
   if (recovered !== null) connectToSnapshot(recovered, snapshot);
   return greaterLoss(await readLoss(fileSystem, dirname(folder)), verdict?.loss ?? null);
+}
+
+/** Two stamps are equal if nothing was written between them. An inaccessible file is compared by its error. */
+async function dataFolderStamp(dataFolder: string): Promise<string> {
+  const stamps: string[] = [];
+  const groups = (await namesIn(join(dataFolder, 'groups'))).map((name) => join('groups', name));
+  for (const folder of ['', 'log', 'snapshots', ...groups]) {
+    const path = join(dataFolder, folder);
+    for (const name of ['.', ...(await namesIn(path))])
+      stamps.push(`${name} ${await stampOf(join(path, name))}`);
+  }
+  return stamps.join('\n');
+}
+
+async function namesIn(folder: string): Promise<readonly string[]> {
+  try {
+    const names = await readdir(folder);
+    return names.sort();
+  } catch {
+    return [];
+  }
+}
+
+async function stampOf(path: string): Promise<string> {
+  try {
+    const { ino, size, mtimeNs } = await stat(path, { bigint: true });
+    return `${ino} ${size} ${mtimeNs}`;
+  } catch (error) {
+    return String(error);
+  }
 }

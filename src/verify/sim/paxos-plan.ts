@@ -4,7 +4,7 @@
  */
 
 import type { Random } from '../../base/random/random.js';
-import type { PaxosReplicaSettings } from '../../server/replica/engines/paxos/paxos-settings.js';
+import type { PaxosReplicaSettings } from '../../server/replica/engines/paxos/paxos-parts.js';
 
 export type PaxosPlan = Omit<PaxosReplicaSettings['paxos'], 'requestTicks'>;
 

@@ -11,8 +11,8 @@ import { newConfiguration } from '../../../src/protocols/consensus/configuration
 import type { NodeId } from '../../../src/protocols/consensus/types.js';
 import type { Host } from '../../../src/server/replica/contract/host.js';
 import { StepFeed } from '../../../src/server/replica/contract/step-feed.js';
+import type { PaxosReplicaSettings } from '../../../src/server/replica/engines/paxos/paxos-parts.js';
 import { PaxosReplica } from '../../../src/server/replica/engines/paxos/paxos-replica.js';
-import type { PaxosReplicaSettings } from '../../../src/server/replica/engines/paxos/paxos-settings.js';
 import { nodeFileSystem } from '../../../src/server/wal/files/node-file-system.js';
 import { TEST_SEED } from '../../seed.js';
 

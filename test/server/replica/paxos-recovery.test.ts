@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { afterEach, describe, expect, it } from 'vitest';
 import { ErrorReply, OK, type Reply } from '../../../src/base/resp/reply.js';
 import type { PaxosEngine } from '../../../src/server/replica/engines/paxos/paxos-engine.js';
-import type { PaxosReplicaSettings } from '../../../src/server/replica/engines/paxos/paxos-settings.js';
+import type { PaxosReplicaSettings } from '../../../src/server/replica/engines/paxos/paxos-parts.js';
 import { registerOf } from '../../../src/server/replica/engines/paxos/register-table.js';
 import { INTERNAL_DATABASE } from '../../../src/server/store/keyspace/keyspace.js';
 import { DamagedLogError, LostWritesError } from '../../../src/server/wal/errors.js';

@@ -4,6 +4,8 @@
  */
 
 import type { BinaryString, ErrorReply, Reply } from '../../../base/resp/reply.js';
+import type { ArchivedPiece } from '../../../contracts/archive/record.js';
+import type { BackupReport } from '../../../contracts/report/backup-report.js';
 import type { Consistency } from '../../../contracts/report/engines.js';
 import type { EtcdStatus } from '../../../contracts/report/etcd-report.js';
 import type { PaxosStatus } from '../../../contracts/report/paxos-report.js';
@@ -16,9 +18,9 @@ import type { Ballot } from '../../../protocols/paxos/ballot.js';
 import type { Acceptance } from '../../../protocols/paxos/register.js';
 import type { ChangeFeed } from '../../store/changes/change.js';
 import type { ReadCommand, SingleCommand, TransactionCommand, WriteCommand } from '../../store/command.js';
+import { VERSION_READ } from '../../store/commands/internal-reads.js';
 import type { Audience } from '../../store/publication.js';
 import type { ChangeHistory } from './history.js';
-import type { KeyCopy } from './key-copy.js';
 import type { Locks } from './lock-request.js';
 import type { Stream, StreamReader } from './stream.js';
 
@@ -202,3 +204,18 @@ export interface EtcdNodeEngine extends ReplicatedMachine {
 }
 
 export type Engine = RaftNodeEngine | PaxosNodeEngine | EtcdNodeEngine;
+
+/** Once it is answered, this replica has applied every acknowledged write. So no other replica may answer it. */
+export const CATCH_UP_READ = { kind: 'single', database: 0, arguments: [VERSION_READ, ''] } as const;
+
+/** A copy of all keys for a backup, read piece by piece while the cluster keeps working. */
+export interface KeyCopy {
+  readonly report: Omit<BackupReport, 'highestToken'>;
+  /**
+   * Answers with the next keys, or null after the last ones. Wait for the answer before the next call. After an
+   * error, the next call tries the same keys again.
+   */
+  read(answer: (piece: ArchivedPiece | ErrorReply | null) => void): void;
+  /** Call it when the copy is no longer needed, read or not. */
+  end(): void;
+}

@@ -5,7 +5,8 @@
  * Its messages are numbered and confirmed, so a loss shows. After the stream has opened again, blocked clients and locks read
  * their keys again, and a watcher continues at its next revision.
  */
-import type { Reply } from '../../../base/resp/reply.js';
+import type { BinaryString, Reply } from '../../../base/resp/reply.js';
+import type { WatchRequest } from './watch-request.js';
 
 /** A reader confirms this often that it still wants a stream, and its source answers. */
 export const CONFIRM_MS = 500;
@@ -13,7 +14,7 @@ export const CONFIRM_MS = 500;
 export const WINDOW_BYTES = 4 * 1024 * 1024;
 
 export interface StreamReader {
-  /** What to report, from where the reader is now: see `sources.ts`. Called for each opening. */
+  /** What to report, from where the reader is now: one of the requests below. Called for each opening. */
   request(): readonly Reply[];
   /** Whether the only source on another node is the leader. A follower may be behind for any time without saying so. */
   readonly needsLeader?: boolean;
@@ -40,4 +41,30 @@ export interface Sink {
   isFull(): boolean;
   /** Makes the reader open the stream again. */
   giveUp(): void;
+}
+
+/** Each item lists the keys that an entry has changed, or is null if any key may have changed. */
+export const KEYS_REQUEST = ['keys'] as const;
+export type KeyItem = readonly [database: number, key: BinaryString];
+
+/** Each item is a `KeyNotice`, or null if some were missed. A node before 0.3.0 takes it for `KEYS_REQUEST`. */
+export const NOTICES_REQUEST = ['notices'] as const;
+
+/** Each item is a `LockItem`, or null if any lock may have changed. */
+export const LOCKS_REQUEST = ['locks'] as const;
+/** The text has only the holder, since no wait depends on the queue behind it. */
+export type LockItem = readonly [name: BinaryString, text: BinaryString];
+
+export type WatchWords = readonly [
+  'watch',
+  database: number,
+  text: BinaryString,
+  isPrefix: boolean,
+  from: number | null,
+  isInitial: boolean,
+];
+
+/** The items are the pushes of a watcher, or the error that refuses it. */
+export function watchWords({ from, isInitial, scope }: Omit<WatchRequest, 'history'>): WatchWords {
+  return ['watch', scope.database, scope.text, scope.isPrefix, from, isInitial];
 }

@@ -1,7 +1,9 @@
 /** Data folder code shared by the replicas of all engines. */
 
+import { magicOf } from '../../../contracts/versions/formats.js';
 import type { Persist } from '../../../protocols/consensus/effects.js';
-import { GROUP_ID } from '../../../protocols/consensus/types.js';
+import { membersOf } from '../../../protocols/consensus/quorum.js';
+import { type Configuration, GROUP_ID, type NodeId } from '../../../protocols/consensus/types.js';
 import type { GroupLog } from '../../wal/group-log.js';
 import type { LogPosition } from '../../wal/log/log-checks.js';
 import type { WriteAheadLogOptions } from '../../wal/log/write-ahead-log.js';
@@ -72,4 +74,24 @@ export async function* inSlices(
     const turnMs = host.nowMs() - sinceMs;
     due = Math.min(1 + Math.floor(turnMs / SLICE_INTERVAL_MS), SLICES_PER_TURN_MAX);
   }
+}
+
+/** The members once `id` has removed all others for good. */
+export function soleMembers(
+  id: NodeId,
+  before: Configuration,
+  addresses: Configuration['addresses'],
+): Configuration {
+  return {
+    voters: [id],
+    votersOutgoing: [],
+    learners: [],
+    removed: [...before.removed, ...membersOf(before).filter((member) => member !== id)],
+    addresses: addresses.filter((address) => address.id === id),
+  };
+}
+
+/** Whether the Paxos engine wrote the snapshot that starts with `piece`. */
+export function isRegisterSnapshot(piece: Uint8Array): boolean {
+  return [...magicOf('registers')].every((character, at) => piece[at] === character.charCodeAt(0));
 }

@@ -3,8 +3,8 @@ import { newConfiguration } from '../../../protocols/consensus/configuration.js'
 import { isJoint } from '../../../protocols/consensus/member-change.js';
 import { membersOf } from '../../../protocols/consensus/quorum.js';
 import type { NodeId } from '../../../protocols/consensus/types.js';
+import type { PaxosReplicaSettings } from '../../../server/replica/engines/paxos/paxos-parts.js';
 import { PaxosReplica } from '../../../server/replica/engines/paxos/paxos-replica.js';
-import type { PaxosReplicaSettings } from '../../../server/replica/engines/paxos/paxos-settings.js';
 import { PaxosInvariants } from '../invariants/paxos/invariants.js';
 import { foundersOf, type Plan } from '../plan.js';
 import type { SimulatedEngine } from './engine.js';

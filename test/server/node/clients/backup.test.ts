@@ -1,7 +1,7 @@
 /** BACKUP and SNAPSHOT, as a client sees them. */
 import { expect, it } from 'vitest';
 import { type ArchivedKey, readRecords } from '../../../../src/contracts/archive/record.js';
-import type { KeyCopy } from '../../../../src/server/replica/contract/key-copy.js';
+import type { KeyCopy } from '../../../../src/server/replica/contract/engine.js';
 import { eventually } from '../../../eventually.js';
 import { startHost } from './harness.js';
 import { LocalEngine } from './local-engine.js';

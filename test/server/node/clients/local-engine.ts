@@ -15,14 +15,14 @@ import {
   type LogIndex,
   type NodeId,
 } from '../../../../src/protocols/consensus/types.js';
-import type {
-  Answer,
-  MessageSource,
-  RaftNodeEngine,
-  ReplicaCount,
+import {
+  type Answer,
+  CATCH_UP_READ,
+  type KeyCopy,
+  type MessageSource,
+  type RaftNodeEngine,
+  type ReplicaCount,
 } from '../../../../src/server/replica/contract/engine.js';
-import type { KeyCopy } from '../../../../src/server/replica/contract/key-copy.js';
-import { CATCH_UP_READ } from '../../../../src/server/replica/engines/raft/applied-history.js';
 import { ReplicatedLocks, recordsIn } from '../../../../src/server/replica/shared/locks/replicated-locks.js';
 import type { ChangeFeed } from '../../../../src/server/store/changes/change.js';
 import { encodeCommand } from '../../../../src/server/store/codec/command-codec.js';

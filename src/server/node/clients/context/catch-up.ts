@@ -3,8 +3,7 @@
  * applying does, first waits for the writes that were acknowledged.
  */
 
-import type { Engine } from '../../../replica/contract/engine.js';
-import { CATCH_UP_READ } from '../../../replica/engines/raft/applied-history.js';
+import { CATCH_UP_READ, type Engine } from '../../../replica/contract/engine.js';
 import { askEach } from '../../../replica/shared/ask-all.js';
 import type { Client } from './server-context.js';
 

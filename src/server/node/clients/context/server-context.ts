@@ -7,8 +7,7 @@ import type { NodeConfiguration } from '../../../../contracts/configuration/conf
 import type { ProcessReport } from '../../../../contracts/report/process-report.js';
 import type { ShardScope } from '../../../../contracts/shards/slots.js';
 import type { MemberAddress } from '../../../../protocols/consensus/types.js';
-import type { Engine, Shard } from '../../../replica/contract/engine.js';
-import type { KeyCopy } from '../../../replica/contract/key-copy.js';
+import type { Engine, KeyCopy, Shard } from '../../../replica/contract/engine.js';
 import type { StepFeed } from '../../../replica/contract/step-feed.js';
 import type { BlockedClients } from '../../../replica/services/blocking/blocked-clients.js';
 import type { Tracking } from '../../../replica/services/tracking/tracking.js';

@@ -5,8 +5,7 @@
  */
 import type { Reply } from '../../../../base/resp/reply.js';
 import type { Shard, Shards } from '../../../replica/contract/engine.js';
-import type { Stream } from '../../../replica/contract/stream.js';
-import { NOTICES_REQUEST } from '../../../replica/engines/shards/streams/sources.js';
+import { NOTICES_REQUEST, type Stream } from '../../../replica/contract/stream.js';
 import type { KeyNotice } from '../../../store/changes/key-events.js';
 import type { Receiver, Subscriptions } from './subscriptions.js';
 

@@ -31,7 +31,13 @@ import {
   singleKeyOf,
 } from '../../../store/single-key.js';
 import type { WriteAheadLog } from '../../../wal/log/write-ahead-log.js';
-import type { Answer, DataMemory, InspectedAcceptor, PaxosNodeEngine } from '../../contract/engine.js';
+import type {
+  Answer,
+  DataMemory,
+  InspectedAcceptor,
+  KeyCopy,
+  PaxosNodeEngine,
+} from '../../contract/engine.js';
 import {
   diskIsFull,
   notSupported,
@@ -40,7 +46,6 @@ import {
   stopping,
   unknownOf,
 } from '../../contract/error-replies.js';
-import type { KeyCopy } from '../../contract/key-copy.js';
 import type { Locks } from '../../contract/lock-request.js';
 import { RequestBatcher } from '../../shared/batcher.js';
 import { SharedScripts } from '../../shared/shared-scripts.js';

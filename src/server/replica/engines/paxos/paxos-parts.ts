@@ -1,8 +1,11 @@
-/** Dependencies shared by the parts of a Paxos replica. */
+/** The settings and dependencies that the parts of a Paxos replica share. */
 
 import type { Reply } from '../../../../base/resp/reply.js';
+import type { Configuration } from '../../../../protocols/consensus/types.js';
 import type { PaxosCore } from '../../../../protocols/paxos/core.js';
+import type { PaxosOptions } from '../../../../protocols/paxos/options.js';
 import type { Host } from '../../contract/host.js';
+import type { CommonSettings } from '../../contract/node-replica.js';
 import type { Turns } from '../../shared/batcher.js';
 import type { RegisterTable } from './register-table.js';
 
@@ -23,4 +26,13 @@ export interface SurveyParts {
   >;
   readonly host: Pick<Host, 'defer' | 'log' | 'nowMs' | 'random' | 'wallMs'>;
   readonly turns: Pick<Turns, 'send'>;
+}
+
+export interface PaxosReplicaSettings extends CommonSettings {
+  /** The one with which the cluster was created, and the current addresses of all members. */
+  readonly configuration: Configuration;
+  /** How long each message between nodes takes on purpose. Missing: no delay. */
+  readonly messageDelayMs?: number;
+  /** Timing in ticks, and limits, of the core. */
+  readonly paxos: Omit<PaxosOptions, 'id' | 'groupId' | 'configuration' | 'random' | 'isRecovering'>;
 }

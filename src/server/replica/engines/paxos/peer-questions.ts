@@ -4,8 +4,7 @@
  */
 
 import type { NodeId } from '../../../../protocols/consensus/types.js';
-import type { Host } from '../../contract/host.js';
-import { randomFirstNumber } from '../../shared/request-numbers.js';
+import { type Host, randomFirstNumber } from '../../contract/host.js';
 
 /** Repeat a request after this long, in case it or its answer was lost. */
 const RETRY_MS = 100;

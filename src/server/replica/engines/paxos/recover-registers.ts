@@ -11,10 +11,10 @@ import { WriteAheadLog } from '../../../wal/log/write-ahead-log.js';
 import { LOSS_FILE, type Loss } from '../../../wal/loss.js';
 import { SnapshotFiles } from '../../../wal/snapshots/snapshot-files.js';
 import type { Host } from '../../contract/host.js';
-import { logOptions, WrongEngineError } from '../../shared/data-folder.js';
-import type { PaxosReplicaSettings } from './paxos-settings.js';
+import { isRegisterSnapshot, logOptions, WrongEngineError } from '../../shared/data-folder.js';
+import type { PaxosReplicaSettings } from './paxos-parts.js';
 import { readRecord } from './register-codec.js';
-import { isRegisterSnapshot, RegisterSnapshotLoader } from './register-snapshot.js';
+import { RegisterSnapshotLoader } from './register-snapshot.js';
 import { RegisterTable } from './register-table.js';
 
 export interface RecoveredRegisters {

@@ -68,11 +68,6 @@ function recordOf(key: string, { promised, accepted }: Register): PaxosRecord {
   return { type: 'accepted', key, ...accepted, promised };
 }
 
-/** Whether this engine wrote the snapshot that starts with `piece`. */
-export function isRegisterSnapshot(piece: Uint8Array): boolean {
-  return MAGIC.every((byte, at) => piece[at] === byte);
-}
-
 /** Restores a state from a snapshot that arrives in pieces, so that other work can be done between them. */
 export class RegisterSnapshotLoader {
   private readonly pieces = new PiecewiseReader((reader) => this.readPart(reader));

@@ -14,9 +14,8 @@ import {
 } from '../../../../protocols/paxos/membership/membership.js';
 import type { DurableState, PaxosRecord } from '../../../../protocols/paxos/records.js';
 import type { Host } from '../../contract/host.js';
-import { appendDurably } from '../../shared/data-folder.js';
-import { soleMembers } from '../raft/sole-voter.js';
-import type { PaxosReplicaSettings } from './paxos-settings.js';
+import { appendDurably, soleMembers } from '../../shared/data-folder.js';
+import type { PaxosReplicaSettings } from './paxos-parts.js';
 import { recoverRegisters } from './recover-registers.js';
 import { encodeRecords } from './register-codec.js';
 import { REGISTERS_TERM } from './register-log.js';

@@ -2,15 +2,12 @@
 import type { WatchScope } from '../../../../base/resp/changes.js';
 import { ErrorReply } from '../../../../base/resp/reply.js';
 import type { RingCursor } from '../../../store/changes/change-ring.js';
-import { VERSION_READ } from '../../../store/commands/internal-reads.js';
 import type { Store } from '../../../store/store.js';
-import type { Engine } from '../../contract/engine.js';
+import { CATCH_UP_READ, type Engine } from '../../contract/engine.js';
 import type { ChangeHistory, HistoryReader, Present, Reading, ScopeCopy } from '../../contract/history.js';
 import type { Host } from '../../contract/host.js';
 import type { SharedMachine } from './shared-machine.js';
 
-/** Once it is answered, this replica has applied every acknowledged write. So no other replica may answer it. */
-export const CATCH_UP_READ = { kind: 'single', database: 0, arguments: [VERSION_READ, ''] } as const;
 const SLICE_MS = 2;
 const SLICE_COMMITS_MAX = 4096;
 

@@ -12,8 +12,8 @@ import type { Host } from '../../contract/host.js';
 import type { Turns } from '../../shared/batcher.js';
 import { Queue } from '../../shared/queue.js';
 import { DiskWatchdog } from './disk-watchdog.js';
-import { APPLY_MS, type NodeShares } from './node-shares.js';
 import type { EngineSettings, RaftEngine } from './raft-engine.js';
+import { APPLY_MS, type NodeShares } from './raft-parts.js';
 import type { SnapshotKeeper } from './snapshot-keeper.js';
 
 /** What the driver needs in addition to the core. */

@@ -26,16 +26,17 @@ import { isLongRead, needsStoreAlone } from '../../../store/long-commands.js';
 import type { LongTask } from '../../../store/long-task.js';
 import { guardTask, requestFailed } from '../../../store/request-bugs.js';
 import type { Store } from '../../../store/store.js';
-import type {
-  Answer,
-  DataMemory,
-  DigestAnswer,
-  MessageSource,
-  RaftNodeEngine,
+import {
+  type Answer,
+  CATCH_UP_READ,
+  type DataMemory,
+  type DigestAnswer,
+  type KeyCopy,
+  type MessageSource,
+  type RaftNodeEngine,
 } from '../../contract/engine.js';
 import { timeoutClockMs } from '../../contract/host.js';
-import type { KeyCopy } from '../../contract/key-copy.js';
-import { AppliedHistory, CATCH_UP_READ } from './applied-history.js';
+import { AppliedHistory } from './applied-history.js';
 import { ClockEntries } from './clock-entries.js';
 import { LinearizableReads, type Read } from './linearizable-reads.js';
 import { MemberChanges, notLeader } from './member-changes.js';

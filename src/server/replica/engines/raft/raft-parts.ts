@@ -1,12 +1,15 @@
-/** Dependencies shared by the parts of a Raft replica. */
+/** The settings and dependencies that the parts of a Raft replica share. */
+
+import type { Configuration, GroupId } from '../../../../protocols/consensus/types.js';
 import type { RaftCore } from '../../../../protocols/raft/core.js';
+import type { RaftOptions } from '../../../../protocols/raft/options.js';
 import type { ScriptShard } from '../../../store/commands/scripts/script-slots.js';
 import type { Store } from '../../../store/store.js';
 import type { GroupLog } from '../../../wal/group-log.js';
 import type { Host } from '../../contract/host.js';
-import type { Turns } from '../../shared/batcher.js';
+import type { CommonSettings } from '../../contract/node-replica.js';
+import { GroupBatcher, type Turns } from '../../shared/batcher.js';
 import type { LogClock } from './log-clock.js';
-import type { NodeShares } from './node-shares.js';
 
 export interface RaftParts {
   readonly core: RaftCore;
@@ -25,4 +28,45 @@ export interface RaftParts {
   >;
   readonly shares: NodeShares;
   readonly turns: Pick<Turns, 'send' | 'wake'>;
+}
+
+/** How long a node applies entries in one turn. */
+export const APPLY_MS = 10;
+
+/** What a Raft group shares with the other groups of its node. A node without shards is the case of one group, which gets everything. */
+export interface NodeShares {
+  /** How long the group may apply entries in this turn. */
+  applyMs(): number;
+  /** The memory that the keys of the other groups take. */
+  otherDataBytes(): number;
+  /** The other groups announce the long work of this one, too. */
+  announceLongWork(): void;
+  readonly batcher: GroupBatcher;
+  /** Runs `action` ahead of the next tick if ticks are rare, together with those of the other groups. */
+  aheadOfTick(action: () => void): void;
+}
+
+export function soleShares(host: Pick<Host, 'after' | 'nowMs'>, wake: () => void): NodeShares {
+  return {
+    applyMs: () => APPLY_MS,
+    otherDataBytes: () => 0,
+    announceLongWork: () => {},
+    batcher: new GroupBatcher(host, wake, true),
+    aheadOfTick: () => {},
+  };
+}
+
+export interface RaftReplicaSettings extends CommonSettings {
+  /**
+   * The configuration of a new cluster. Later, the log defines the members, and this only their addresses.
+   */
+  readonly bootstrap: Configuration;
+  /** Timing in ticks, and limits, of the core. */
+  readonly raft: Omit<RaftOptions, 'id' | 'groupId' | 'incarnation' | 'random' | `read${string}`>;
+  /** Default: the metadata group. */
+  readonly groupId?: GroupId;
+  /** Present if the group is a shard. */
+  readonly shard?: ScriptShard;
+  /** The recent changes that are kept for watchers. Default: `HISTORY_BYTES_MAX`. */
+  readonly historyBytesMax?: number;
 }

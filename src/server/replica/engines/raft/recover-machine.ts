@@ -10,9 +10,8 @@ import { WriteAheadLog } from '../../../wal/log/write-ahead-log.js';
 import type { Loss } from '../../../wal/loss.js';
 import { SnapshotFiles } from '../../../wal/snapshots/snapshot-files.js';
 import type { Host } from '../../contract/host.js';
-import { logOptions, WrongEngineError } from '../../shared/data-folder.js';
-import { isRegisterSnapshot } from '../paxos/register-snapshot.js';
-import type { RaftReplicaSettings } from './raft-settings.js';
+import { isRegisterSnapshot, logOptions, WrongEngineError } from '../../shared/data-folder.js';
+import type { RaftReplicaSettings } from './raft-parts.js';
 
 export interface RecoveredMachine {
   readonly wal: GroupLog;

@@ -7,9 +7,8 @@
 import type { LogIndex, NodeId, Term } from '../../../../protocols/consensus/types.js';
 import type { RaftCore } from '../../../../protocols/raft/core.js';
 import type { ReplicaCount } from '../../contract/engine.js';
-import type { Host } from '../../contract/host.js';
+import { type Host, randomFirstNumber } from '../../contract/host.js';
 import type { FollowersProgress, GroupMessage } from '../../contract/messages/replica-message.js';
-import { randomFirstNumber } from '../../shared/request-numbers.js';
 
 interface Followed {
   /** Earlier requests may have been answered before the last write. */

@@ -7,7 +7,6 @@
 
 import { encodeConfiguration } from '../../../../protocols/consensus/configuration.js';
 import { membersOf } from '../../../../protocols/consensus/quorum.js';
-import type { NodeId } from '../../../../protocols/consensus/types.js';
 import {
   type Configuration,
   EntryKind,
@@ -17,8 +16,8 @@ import {
 import { createRaftCore } from '../../../../protocols/raft/create-core.js';
 import type { LogPosition } from '../../../wal/log/log-checks.js';
 import type { Host } from '../../contract/host.js';
-import { appendDurably } from '../../shared/data-folder.js';
-import type { RaftReplicaSettings } from './raft-settings.js';
+import { appendDurably, soleMembers } from '../../shared/data-folder.js';
+import type { RaftReplicaSettings } from './raft-parts.js';
 import { recoverMachine } from './recover-machine.js';
 
 /**
@@ -38,21 +37,6 @@ export async function becomeSoleVoter(settings: RaftReplicaSettings, host: Host)
   await snapshots.close();
   const others = membersOf(configuration).filter((member) => member !== id);
   host.log.warn({ lastLogIndex, term, others }, 'continues as the only voter of a new cluster');
-}
-
-/** The members once `id` has removed all others for good. */
-export function soleMembers(
-  id: NodeId,
-  before: Configuration,
-  addresses: Configuration['addresses'],
-): Configuration {
-  return {
-    voters: [id],
-    votersOutgoing: [],
-    learners: [],
-    removed: [...before.removed, ...membersOf(before).filter((member) => member !== id)],
-    addresses: addresses.filter((address) => address.id === id),
-  };
 }
 
 /** What to append to a log with this end, whose newest configuration is `configuration`. */

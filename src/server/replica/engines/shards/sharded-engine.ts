@@ -9,6 +9,7 @@ import { holdersOf } from '../../../../contracts/shards/placement.js';
 import type { ShardId, Sharding } from '../../../../contracts/shards/slots.js';
 import type { MemberChange } from '../../../../protocols/consensus/member-change.js';
 import type { Configuration, LogEntry, LogIndex, NodeId } from '../../../../protocols/consensus/types.js';
+import type { ChangeFeed, ChangeListener } from '../../../store/changes/change.js';
 import type { ReadCommand, WriteCommand } from '../../../store/command.js';
 import type {
   Answer,
@@ -19,14 +20,13 @@ import type {
   ReplicaCounter,
 } from '../../contract/engine.js';
 import type { Locks } from '../../contract/lock-request.js';
+import type { RaftEngine } from '../raft/raft-engine.js';
 import type { RaftReplica } from '../raft/raft-replica.js';
 import { CommandRouter, type ShardDependencies } from './command-router.js';
 import { leastCounts } from './keyless/least-counts.js';
 import type { LogTrimmer } from './log-trimmer.js';
-import type { Placements } from './moving/placements.js';
-import { versionOf } from './moving/placements.js';
+import { type Placements, versionOf } from './moving/placements.js';
 import { MessageRelay } from './waits/message-relay.js';
-import { OwnChanges } from './waits/own-changes.js';
 import { ShardedLocks } from './waits/sharded-locks.js';
 
 export interface ShardedEngineDependencies extends ShardDependencies {
@@ -186,4 +186,40 @@ function replicaReport(shard: ShardId, { core, engine }: RaftReplica): ReplicaRe
     dataBytes: engine.memory.dataBytes,
     snapshotBytesSent: core.snapshotsSent().reduce((bytes, { sentBytes }) => bytes + sentBytes, 0) || null,
   };
+}
+
+/**
+ * The changes of the entries that this node has appended as the leader of a shard. Each entry has one such node, so the feeds of
+ * all nodes together report a change once, as the masters of Redis Cluster do. Revisions rise only within a shard.
+ */
+class OwnChanges implements ChangeFeed {
+  readonly isLive = true;
+  /** For each listener, what ends its subscription to each replica. They keep no dropped replica in memory. */
+  private readonly listeners = new Map<ChangeListener, WeakMap<RaftEngine, () => void>>();
+
+  constructor(private readonly held: ReadonlyMap<ShardId, { readonly engine: RaftEngine }>) {}
+
+  subscribe(listener: ChangeListener): () => void {
+    const endings = new WeakMap<RaftEngine, () => void>();
+    for (const { engine } of this.held.values()) endings.set(engine, listen(engine, listener));
+    this.listeners.set(listener, endings);
+    return () => {
+      this.listeners.delete(listener);
+      for (const { engine } of this.held.values()) endings.get(engine)?.();
+    };
+  }
+
+  /** Call it for each new replica. */
+  add(engine: RaftEngine): void {
+    for (const [listener, endings] of this.listeners) endings.set(engine, listen(engine, listener));
+  }
+}
+
+function listen(engine: RaftEngine, listener: ChangeListener): () => void {
+  return engine.changes.subscribe({
+    changed: (commit) => {
+      if (engine.isApplyingOwnEntry) listener.changed(commit);
+    },
+    missed: () => listener.missed(),
+  });
 }

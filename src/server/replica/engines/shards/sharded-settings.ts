@@ -3,7 +3,7 @@ import { holdersOf, placeShards, type ShardPlacement } from '../../../../contrac
 import { groupOf, type ShardId, type Sharding } from '../../../../contracts/shards/slots.js';
 import { newConfiguration } from '../../../../protocols/consensus/configuration.js';
 import { HISTORY_BYTES_MAX } from '../../../store/changes/change-ring.js';
-import type { RaftReplicaSettings } from '../raft/raft-settings.js';
+import type { RaftReplicaSettings } from '../raft/raft-parts.js';
 
 /** With fewer heartbeats in an election timeout, ticks of a whole heartbeat would be too coarse to separate candidates. */
 const HEARTBEATS_PER_TIMEOUT_MIN = 4;

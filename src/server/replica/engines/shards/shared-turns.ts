@@ -10,7 +10,7 @@ import type { RaftMessage } from '../../../../protocols/raft/messages.js';
 import type { Host } from '../../contract/host.js';
 import type { GroupMessage, ReplicaMessage } from '../../contract/messages/replica-message.js';
 import { GroupBatcher } from '../../shared/batcher.js';
-import { APPLY_MS, type NodeShares } from '../raft/node-shares.js';
+import { APPLY_MS, type NodeShares } from '../raft/raft-parts.js';
 
 /** Work that is left after this waits for the next turn. */
 const TURN_MS = 25;

@@ -2,12 +2,11 @@
  * The blocked clients of a node. Each shard has a waiting room of its own, so one without a majority neither holds up nor ends the
  * waits on the others. Without shards, there is one room.
  */
-import type { Reply } from '../../../../base/resp/reply.js';
-import { type BinaryString, ErrorReply } from '../../../../base/resp/reply.js';
+import { type BinaryString, ErrorReply, type Reply } from '../../../../base/resp/reply.js';
 import { shardOfKey } from '../../../../contracts/shards/slots.js';
 import { invariant } from '../../../../protocols/consensus/invariant.js';
 import type { Engine, Shard } from '../../contract/engine.js';
-import { KEYS_REQUEST, type KeyItem } from '../../engines/shards/streams/sources.js';
+import { KEYS_REQUEST, type KeyItem } from '../../contract/stream.js';
 import { askEach } from '../../shared/ask-all.js';
 import { slotOfCommand } from '../../shared/command-shard.js';
 import { LingeringStream } from '../../shared/lingering-stream.js';

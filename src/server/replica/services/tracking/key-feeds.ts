@@ -9,10 +9,9 @@ import { type BinaryString, ErrorReply, type Reply } from '../../../../base/resp
 import { shardOfKey } from '../../../../contracts/shards/slots.js';
 import type { Change, Commit } from '../../../store/changes/change.js';
 import { DATABASE_COUNT } from '../../../store/keyspace/keyspace.js';
-import type { Engine, Shard } from '../../contract/engine.js';
+import { CATCH_UP_READ, type Engine, type Shard } from '../../contract/engine.js';
 import type { Host } from '../../contract/host.js';
-import { CATCH_UP_READ } from '../../engines/raft/applied-history.js';
-import { KEYS_REQUEST, type KeyItem } from '../../engines/shards/streams/sources.js';
+import { KEYS_REQUEST, type KeyItem } from '../../contract/stream.js';
 import { askEach } from '../../shared/ask-all.js';
 
 /** How often `tick` must be called. */

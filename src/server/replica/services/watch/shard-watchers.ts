@@ -9,9 +9,8 @@ import { type ShardScope, shardOfKey } from '../../../../contracts/shards/slots.
 import type { Answer, Shard, Shards } from '../../contract/engine.js';
 import { inShard, NOT_SERVING, readUnconfirmed } from '../../contract/error-replies.js';
 import type { Host } from '../../contract/host.js';
-import type { Stream, StreamReader } from '../../contract/stream.js';
+import { type Stream, type StreamReader, watchWords } from '../../contract/stream.js';
 import type { WatchRequest } from '../../contract/watch-request.js';
-import { watchWords } from '../../engines/shards/streams/sources.js';
 import { type WatchHandle, type WatchOutput, watchPush } from '../../shared/watch/watcher.js';
 import { OTHER_HISTORY, TOO_MANY_WATCHERS, WATCHERS_MAX } from '../../shared/watch/watchers.js';
 

@@ -3,7 +3,7 @@ import { afterEach, describe, expect, it } from 'vitest';
 import { type ErrorReply, OK, type Reply } from '../../../../../src/base/resp/reply.js';
 import { type MemberChange, NO_CHANGE } from '../../../../../src/protocols/consensus/member-change.js';
 import type { NodeId } from '../../../../../src/protocols/consensus/types.js';
-import type { PaxosReplicaSettings } from '../../../../../src/server/replica/engines/paxos/paxos-settings.js';
+import type { PaxosReplicaSettings } from '../../../../../src/server/replica/engines/paxos/paxos-parts.js';
 import { eventually } from '../../../../eventually.js';
 import { PaxosCluster } from '../../paxos-cluster.js';
 

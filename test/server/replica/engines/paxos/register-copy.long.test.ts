@@ -3,7 +3,7 @@ import { afterEach, expect, it } from 'vitest';
 import { ErrorReply } from '../../../../../src/base/resp/reply.js';
 import { type ArchivedKey, readRecords } from '../../../../../src/contracts/archive/record.js';
 import { Register } from '../../../../../src/protocols/paxos/register.js';
-import type { KeyCopy } from '../../../../../src/server/replica/contract/key-copy.js';
+import type { KeyCopy } from '../../../../../src/server/replica/contract/engine.js';
 import { PaxosCluster } from '../../paxos-cluster.js';
 
 const ALL = ['n1', 'n2', 'n3'];

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { EntryKind, LogEntry } from '../../../../../src/protocols/consensus/types.js';
-import { APPLY_MS } from '../../../../../src/server/replica/engines/raft/node-shares.js';
 import { Applier } from '../../../../../src/server/replica/engines/raft/raft-driver.js';
+import { APPLY_MS } from '../../../../../src/server/replica/engines/raft/raft-parts.js';
 import { encodeCommand } from '../../../../../src/server/store/codec/command-codec.js';
 
 function entries(from: number, count: number): LogEntry[] {

@@ -4,7 +4,7 @@ import { ErrorReply, OK, type Reply } from '../../../../../src/base/resp/reply.j
 import { encodeConfiguration } from '../../../../../src/protocols/consensus/configuration.js';
 import { EntryKind, LogEntry, type SnapshotMetadata } from '../../../../../src/protocols/consensus/types.js';
 import { RaftCore } from '../../../../../src/protocols/raft/core.js';
-import type { KeyCopy } from '../../../../../src/server/replica/contract/key-copy.js';
+import type { KeyCopy } from '../../../../../src/server/replica/contract/engine.js';
 import {
   type FollowersProgress,
   type ForwardOutcome,
@@ -13,8 +13,8 @@ import {
 } from '../../../../../src/server/replica/contract/messages/replica-message.js';
 import { StepFeed } from '../../../../../src/server/replica/contract/step-feed.js';
 import { LogClock } from '../../../../../src/server/replica/engines/raft/log-clock.js';
-import { soleShares } from '../../../../../src/server/replica/engines/raft/node-shares.js';
 import { RaftEngine } from '../../../../../src/server/replica/engines/raft/raft-engine.js';
+import { soleShares } from '../../../../../src/server/replica/engines/raft/raft-parts.js';
 import { SharedMachine } from '../../../../../src/server/replica/engines/raft/shared-machine.js';
 import { decodeCommand, encodeCommand } from '../../../../../src/server/store/codec/command-codec.js';
 import type { SingleCommand, WriteCommand } from '../../../../../src/server/store/command.js';

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { ErrorReply } from '../../../../../src/base/resp/reply.js';
 import { readRecords } from '../../../../../src/contracts/archive/record.js';
-import type { KeyCopy } from '../../../../../src/server/replica/contract/key-copy.js';
+import type { KeyCopy } from '../../../../../src/server/replica/contract/engine.js';
 import { ShardedNodes } from './sharded-nodes.js';
 
 async function copyOn(nodes: ShardedNodes, id: string): Promise<KeyCopy | ErrorReply> {

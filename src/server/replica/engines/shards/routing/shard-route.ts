@@ -15,7 +15,7 @@ import type { NodeId, Term } from '../../../../../protocols/consensus/types.js';
 import { decodeCommand } from '../../../../store/codec/command-codec.js';
 import type { ReadCommand, WriteCommand } from '../../../../store/command.js';
 import { REPLY_TOO_LONG } from '../../../../store/errors.js';
-import type { Answer, Shard } from '../../../contract/engine.js';
+import { type Answer, CATCH_UP_READ, type Shard } from '../../../contract/engine.js';
 import { inShard, NOT_SERVING } from '../../../contract/error-replies.js';
 import type { Host } from '../../../contract/host.js';
 import {
@@ -24,7 +24,6 @@ import {
   type RelayedRead,
 } from '../../../contract/messages/replica-message.js';
 import { CONFIRM_MS, type Stream, type StreamReader } from '../../../contract/stream.js';
-import { CATCH_UP_READ } from '../../raft/applied-history.js';
 import type { RaftEngine } from '../../raft/raft-engine.js';
 import type { RaftReplica } from '../../raft/raft-replica.js';
 import { type CountedGroup, leaderProgress, ReplicaCounts } from '../../raft/replica-counts.js';

@@ -1,45 +1,23 @@
 /** What a replica reports on a stream. Requests and items travel between nodes, so they are made of replies. */
 
-import { type BinaryString, ErrorReply, type Reply } from '../../../../../base/resp/reply.js';
+import { ErrorReply, type Reply } from '../../../../../base/resp/reply.js';
 import type { Change } from '../../../../store/changes/change.js';
 import { noticesOf } from '../../../../store/changes/key-events.js';
 import { DATABASE_COUNT } from '../../../../store/keyspace/keyspace.js';
 import { encodeLock } from '../../../../store/locks/lock.js';
-import type { Host } from '../../../contract/host.js';
-import type { Sink } from '../../../contract/stream.js';
-import type { WatchRequest } from '../../../contract/watch-request.js';
-import { randomFirstNumber } from '../../../shared/request-numbers.js';
+import { type Host, randomFirstNumber } from '../../../contract/host.js';
+import {
+  type KeyItem,
+  LOCKS_REQUEST,
+  NOTICES_REQUEST,
+  type Sink,
+  type WatchWords,
+} from '../../../contract/stream.js';
 import { Watchers } from '../../../shared/watch/watchers.js';
 import type { RaftEngine } from '../../raft/raft-engine.js';
 
 /** An entry with more changes is reported as one that may have changed any key. */
 const KEYS_MAX = 1000;
-
-/** Each item lists the keys that an entry has changed, or is null if any key may have changed. */
-export const KEYS_REQUEST = ['keys'] as const;
-export type KeyItem = readonly [database: number, key: BinaryString];
-
-/** Each item is a `KeyNotice`, or null if some were missed. A node before 0.3.0 takes it for `KEYS_REQUEST`. */
-export const NOTICES_REQUEST = ['notices'] as const;
-
-/** Each item is a `LockItem`, or null if any lock may have changed. */
-export const LOCKS_REQUEST = ['locks'] as const;
-/** The text has only the holder, since no wait depends on the queue behind it. */
-export type LockItem = readonly [name: BinaryString, text: BinaryString];
-
-type WatchWords = readonly [
-  'watch',
-  database: number,
-  text: BinaryString,
-  isPrefix: boolean,
-  from: number | null,
-  isInitial: boolean,
-];
-
-/** The items are the pushes of a watcher, or the error that refuses it. */
-export function watchWords({ from, isInitial, scope }: Omit<WatchRequest, 'history'>): WatchWords {
-  return ['watch', scope.database, scope.text, scope.isPrefix, from, isInitial];
-}
 
 export class Sources {
   private readonly watchers = new WeakMap<RaftEngine, Watchers>();

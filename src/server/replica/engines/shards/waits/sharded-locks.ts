@@ -8,10 +8,10 @@ import { decodeLock } from '../../../../store/locks/lock.js';
 import type { Answer, Shard } from '../../../contract/engine.js';
 import type { Host } from '../../../contract/host.js';
 import type { LockRequest, Locks } from '../../../contract/lock-request.js';
+import { LOCKS_REQUEST, type LockItem } from '../../../contract/stream.js';
 import { askAll } from '../../../shared/ask-all.js';
 import { LingeringStream } from '../../../shared/lingering-stream.js';
 import { firstLocks, ReplicatedLocks, recordsIn } from '../../../shared/locks/replicated-locks.js';
-import { LOCKS_REQUEST, type LockItem } from '../streams/sources.js';
 
 /** The locks of one shard, as any node serves them. */
 class ShardLocks extends ReplicatedLocks {
