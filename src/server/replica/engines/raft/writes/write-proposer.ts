@@ -41,6 +41,15 @@ import { BatchWriter, BUFFER_BYTES_MAX, type Waiters, type WriteBatch } from './
 /** The answer to a write that is bound to a term which this node does not lead. It never reaches a client. */
 const REFUSED = new ErrorReply('TRYAGAIN this node does not lead that term; nothing was done');
 
+/**
+ * What became of a batch.
+ * - `proposed`: it is in the log.
+ * - `answered`: its clients get a reply without an entry.
+ * - `waiting`: it must be tried again, before any later batch.
+ * - `refused`: this node cannot propose it, but another leader may.
+ */
+type Admission = 'proposed' | 'answered' | 'waiting' | 'refused';
+
 /** The router of this node's own writes. */
 interface Routing {
   /** Takes back a batch that may go to any leader. */
@@ -223,7 +232,7 @@ export class WriteProposer {
   private passAll(batches: readonly WriteBatch[], timeMs: number): void {
     for (const [at, batch] of batches.entries()) {
       const isNearLimit = batch.count > 1 && !this.memory.admitsAll(batch);
-      if (!isNearLimit && this.pass(batch, timeMs)) continue;
+      if (!isNearLimit && this.pass(batch, timeMs) !== 'waiting') continue;
       // Near the limit on memory, each write is judged on its own.
       const rest = batches.slice(at).flatMap((each) => each.split());
       if (isNearLimit) this.passAll(rest, timeMs);
@@ -232,49 +241,57 @@ export class WriteProposer {
     }
   }
 
-  /** Proposes, rejects or redirects a batch. Returns false if it has to wait. */
-  private pass(batch: WriteBatch, timeMs: number): boolean {
+  /** Tries to admit a batch. Gives it back if it is refused, and rejects it if it has waited too long. */
+  private pass(batch: WriteBatch, timeMs: number): Admission {
     const { onlyInTerm, startedMs } = batch.waiters;
-    const { role, term } = this.core;
-    const outcome =
-      role === 'leader' && (onlyInTerm ?? term) === term ? this.admit(batch, timeMs) : undefined;
-    if (outcome !== batch && outcome !== null) this.bytesToCopy = BUFFER_BYTES_MAX;
-    if (outcome === 'confirming') return true;
-    if (outcome === null) {
-      if (timeoutClockMs(this.parts.host) - startedMs < this.times.requestMs) return false;
-      batch.answerAll(tooManyWaiting());
-    } else if (outcome instanceof ErrorReply) batch.answerAll(outcome);
-    else if (outcome && this.proposeHere(outcome === batch ? this.compacted(batch) : outcome, timeMs))
-      return true;
-    else if (onlyInTerm === null) this.router.forward(batch);
+    const admission = this.admit(batch, timeMs);
+    if (admission === 'waiting' && timeoutClockMs(this.parts.host) - startedMs >= this.times.requestMs)
+      return reject(batch, tooManyWaiting());
+    if (admission !== 'refused') return admission;
+    this.bytesToCopy = BUFFER_BYTES_MAX;
+    if (onlyInTerm === null) this.router.forward(batch);
     else batch.answerAll(REFUSED);
-    return true;
+    return admission;
   }
 
-  /** What to append for a batch, or its error; null if it has to wait; `confirming` if it is answered without an entry. */
-  private admit(batch: WriteBatch, timeMs: number): WriteBatch | ErrorReply | 'confirming' | null {
+  /** Proposes a batch if this node leads its term and the memory gate lets it through. */
+  private admit(batch: WriteBatch, timeMs: number): Admission {
+    const { isTransferring, role, term } = this.core;
+    if (role !== 'leader' || (batch.waiters.onlyInTerm ?? term) !== term) return 'refused';
     // If the transfer fails, this node takes writes again, and later ones would overtake those that it had given back.
-    if (this.core.isTransferring) return null;
-    if (batch.count > 1) return batch;
-    const { memory, scripts } = this;
+    if (isTransferring) return 'waiting';
+    if (batch.count > 1) return this.proposeHere(this.compacted(batch), timeMs);
     const { payload } = batch;
-    const decision = memory.decide(payload);
-    if (decision !== 'admit') return decision === 'wait' ? null : OUT_OF_MEMORY;
-    if (!encodesScripts(payload)) return batch;
+    const decision = this.memory.decide(payload);
+    if (decision === 'wait') return 'waiting';
+    if (decision === 'reject') {
+      this.bytesToCopy = BUFFER_BYTES_MAX;
+      return reject(batch, OUT_OF_MEMORY);
+    }
+    if (encodesScripts(payload)) return this.admitScript(batch, timeMs);
+    return this.proposeHere(this.compacted(batch), timeMs);
+  }
+
+  /** Runs a script, and proposes its effects in its place. */
+  private admitScript(batch: WriteBatch, timeMs: number): Admission {
+    const { memory, scripts } = this;
     // Whether a script adds data shows only when it runs.
     const growth = memory.decideGrowth();
-    if (growth === 'wait' && !scripts.isPrepared(batch)) return null;
+    if (growth === 'wait' && !scripts.isPrepared(batch)) return 'waiting';
     const result = scripts.resolve(batch, timeMs, growth === 'reject');
-    if (result === null || result instanceof ErrorReply) return result;
+    if (result === null) return 'waiting';
+    this.bytesToCopy = BUFFER_BYTES_MAX;
+    if (result instanceof ErrorReply) return reject(batch, result);
     if (!result.hasEffects && scripts.sawOnlyStore(batch, timeMs)) {
       this.answerAsRead(batch, result.reply);
-      return 'confirming';
+      return 'answered';
     }
     const { first, waiters } = batch;
     // An entry of effects cannot fail, so an error means that it was not committed, or not in time.
     const answer: Waiters['answer'] = (_, own) =>
       waiters.answer(first, own instanceof ErrorReply ? own : result.reply);
-    return this.entryWriter.copy(result.payload, undefined, first, { ...waiters, answer });
+    const effects = this.entryWriter.copy(result.payload, undefined, first, { ...waiters, answer });
+    return this.proposeHere(effects, timeMs);
   }
 
   /**
@@ -302,31 +319,29 @@ export class WriteProposer {
     return this.entryWriter.copy(bytes.subarray(start, end), count, first, waiters);
   }
 
-  /** Returns false if this node cannot accept the batch now; nothing was done. */
-  private proposeHere(batch: WriteBatch, timeMs: number): boolean {
+  private proposeHere(batch: WriteBatch, timeMs: number): Admission {
     const { bytes, end, start, waiters } = batch;
-    if (this.parts.wal.isShortOfRoom) {
-      batch.answerAll(diskIsFull(this.core.id));
-      return true;
-    }
+    if (this.parts.wal.isShortOfRoom) return reject(batch, diskIsFull(this.core.id));
     for (let at = start; at < end; at += ITEM_LENGTH_BYTES + readItemLength(bytes, at))
       setCommandTime(bytes, timeMs, at + ITEM_LENGTH_BYTES);
     const proposed = this.core.proposeRun(EntryKind.Command, bytes, start, end);
-    if ('index' in proposed) {
-      invariant(
-        (waiters.onlyInTerm ?? proposed.term) === proposed.term,
-        'a write is proposed outside its term',
-      );
-      this.parts.clock.appended(timeMs, proposed.term);
-      this.memory.appended(batch, this.core.lastLogIndex);
-      this.pending.add(proposed.index, proposed.term, batch);
-      this.parts.host.steps.proposed(waiters.origin, proposed);
-      return true;
-    }
-    if (proposed.refused !== 'overloaded') return false;
-    batch.answerAll(tooManyWaiting());
-    return true;
+    if (!('index' in proposed))
+      return proposed.refused === 'overloaded' ? reject(batch, tooManyWaiting()) : 'refused';
+    invariant(
+      (waiters.onlyInTerm ?? proposed.term) === proposed.term,
+      'a write is proposed outside its term',
+    );
+    this.parts.clock.appended(timeMs, proposed.term);
+    this.memory.appended(batch, this.core.lastLogIndex);
+    this.pending.add(proposed.index, proposed.term, batch);
+    this.parts.host.steps.proposed(waiters.origin, proposed);
+    return 'proposed';
   }
+}
+
+function reject(batch: WriteBatch, error: ErrorReply): Admission {
+  batch.answerAll(error);
+  return 'answered';
 }
 
 /** Whether the commands go into the log as they are, and their size tells how much memory they may take. */
