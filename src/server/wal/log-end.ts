@@ -5,21 +5,15 @@ import { readOnlyNodeFileSystem as fileSystem } from './files/node-file-system.j
 import { EntryTerms } from './log/kept-entries.js';
 import type { LogPosition } from './log/log-checks.js';
 import { connectToSnapshot, recoverSegments } from './log/recovery.js';
-import { peekSnapshot } from './snapshots/open-snapshot.js';
+import { snapshotIn } from './snapshots/open-snapshot.js';
 
 /** The last entry in its log or its snapshot; null if it has no log. Throws the errors of this module. */
 export async function readLogEnd(dataFolder: string): Promise<LogPosition | null> {
-  const snapshot = await peekSnapshot(fileSystem, join(dataFolder, 'snapshots'));
-  await snapshot?.file.close();
+  const snapshot = await snapshotIn(fileSystem, join(dataFolder, 'snapshots'));
   const folder = join(dataFolder, 'log');
   const names = await fileSystem.list(folder);
-  const recovered = await recoverSegments({
-    fileSystem,
-    folder,
-    names,
-    groupId: GROUP_ID,
-    entries: new EntryTerms(),
-  });
+  const entries = new EntryTerms();
+  const recovered = await recoverSegments({ fileSystem, folder, names, groupId: GROUP_ID, entries });
   if (recovered === null) return null;
-  return connectToSnapshot(recovered, snapshot?.shape.metadata ?? null) ?? recovered.image.end;
+  return connectToSnapshot(recovered, snapshot) ?? recovered.image.end;
 }

@@ -1,6 +1,6 @@
 /** Adds the file and the operation to file system errors. */
 import { DamagedLogError, DamagedSnapshotError, DiskFailureError } from '../errors.js';
-import type { Done } from './file-system.js';
+import type { DiskFile, Done } from './file-system.js';
 
 /** `operation` is a verb that fits "could not … FILE". Turns any error into a DiskFailureError. */
 export async function attempt<Result>(
@@ -28,4 +28,12 @@ export function attemptCallback(file: string, operation: string, start: (done: D
       else reject(new DiskFailureError(file, operation, error));
     });
   });
+}
+
+export function readNow(file: DiskFile, path: string, target: Buffer, offset: number): number {
+  try {
+    return file.readSync(target, offset);
+  } catch (error) {
+    throw new DiskFailureError(path, 'read', error);
+  }
 }

@@ -2,6 +2,9 @@
  * Rules for every batch, checked before it is written and again after it is read. A log that breaks them was
  * not written by a correct Raft core, and continuing would hide the bug.
  */
+
+import type { EntryList } from '../../../protocols/consensus/entry-list.js';
+import { InvariantError, invariant } from '../../../protocols/consensus/invariant.js';
 import type { HardState, LogEntry, LogIndex, Term } from '../../../protocols/consensus/types.js';
 
 /** The position of the last entry of a log or snapshot; index 0 is the empty log. */
@@ -59,7 +62,7 @@ export function entriesViolation(
 }
 
 /**
- * The state of a log after one more batch, with `sequence` incremented. Throws an Error if the batch must not
+ * The state of a log after one more batch, with `sequence` incremented. Throws InvariantError if the batch must not
  * follow; that is a bug in the caller.
  */
 export function stateAfter(
@@ -77,10 +80,27 @@ export function stateAfter(
   const termBefore = first?.index === end.index + 1 ? end.term : null;
   const violation =
     hardStateViolation(state.hardState, hardState) ?? entriesViolation(end, batch.entries, termBefore);
-  if (violation !== null) throw new Error(`Refused to append to the log: ${violation}.`);
+  if (violation !== null) throw new InvariantError(`Refused to append to the log: ${violation}.`);
   return {
     hardState,
     end: last === undefined ? end : { index: last.index, term: last.term },
     batchSequence: state.batchSequence + 1,
   };
+}
+
+/** Recovery skips the entries up to `releasedIndex`, because a snapshot has them. A change among them would be lost. */
+export function assertAfterSnapshot(
+  releasedIndex: LogIndex,
+  reset: LogPosition | null,
+  entries: readonly LogEntry[],
+): void {
+  invariant(reset === null || reset.index >= releasedIndex, 'the log is reset to before its snapshot');
+  invariant(entries[0] === undefined || entries[0].index > releasedIndex, 'a released entry is replaced');
+}
+
+/** The counterpart of `assertAfterSnapshot` after a read. Damage has been reported by then, so only a bug breaks it. */
+export function assertRecovered(snapshot: LogPosition, entries: EntryList, end: LogPosition): void {
+  const firstIndex = entries.get(0)?.index ?? end.index + 1;
+  invariant(firstIndex === snapshot.index + 1, 'the recovered entries do not follow the snapshot');
+  invariant(snapshot.index + entries.length === end.index, 'the recovered entries do not end with the log');
 }

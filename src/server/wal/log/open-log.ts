@@ -12,7 +12,13 @@ import { nodeFileSystem } from '../files/node-file-system.js';
 import { addLoss, type Loss, readLoss } from '../loss.js';
 import { DurableMarkEncoder } from './durable-mark.js';
 import { WholeEntries } from './kept-entries.js';
-import { EMPTY_LOG, INITIAL_HARD_STATE, type LogPosition, type LogState } from './log-checks.js';
+import {
+  assertRecovered,
+  EMPTY_LOG,
+  INITIAL_HARD_STATE,
+  type LogPosition,
+  type LogState,
+} from './log-checks.js';
 import { connectToSnapshot, type RecoveredSegments, recoverSegments } from './recovery.js';
 import { SegmentCatalog } from './segment-catalog.js';
 import { SEGMENT_SUFFIX, TEMPORARY_SUFFIX } from './segment-header.js';
@@ -138,6 +144,7 @@ async function resumeLog(
   const first = (options.snapshot ?? EMPTY_LOG).index + 1;
   if (resetTo === null) kept.dropFirst(Math.min(first - image.firstIndex, kept.length));
   const entries = resetTo === null ? kept : new EntryList();
+  assertRecovered(options.snapshot ?? EMPTY_LOG, entries, resetTo ?? image.end);
   // Must be on disk before the tail is cut off: the next start could no longer detect the loss.
   const loss =
     verdict.loss === null

@@ -4,7 +4,8 @@
  */
 import type { EntryList } from '../../../protocols/consensus/entry-list.js';
 import type { LogEntry, LogIndex } from '../../../protocols/consensus/types.js';
-import { DamagedLogError, DiskFailureError } from '../errors.js';
+import { DamagedLogError } from '../errors.js';
+import { readNow } from '../files/disk-attempt.js';
 import type { DiskFile } from '../files/file-system.js';
 import { type BatchPlace, decodeBatch } from './batch.js';
 import { BATCHES_START } from './durable-mark.js';
@@ -103,12 +104,7 @@ function entriesOf(segment: ReadableSegment): EntryList {
 
 function contentOf({ end, file, path }: ReadableSegment): Buffer {
   const bytes = Buffer.allocUnsafeSlow(end);
-  let read = 0;
-  try {
-    read = file.readSync(bytes, 0);
-  } catch (error) {
-    throw new DiskFailureError(path, 'read', error);
-  }
+  const read = readNow(file, path, bytes, 0);
   if (read < end) throw new DamagedLogError(path, read, `it ends before offset ${end}`);
   return bytes;
 }

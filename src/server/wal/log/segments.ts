@@ -5,6 +5,7 @@
  */
 import { join } from 'node:path';
 import { FORMATS } from '../../../contracts/versions/formats.js';
+import { invariant } from '../../../protocols/consensus/invariant.js';
 import type { LogEntry, LogIndex } from '../../../protocols/consensus/types.js';
 import { attempt, attemptCallback } from '../files/disk-attempt.js';
 import type { DiskFile, Done } from '../files/file-system.js';
@@ -108,6 +109,7 @@ export class Segments {
 
   /** Writes an encoded batch at `place`, makes it durable, then updates the durable mark. */
   writeBatch(batch: Buffer, done: Done): void {
+    invariant(this.fits(batch.length), 'a batch is written beyond the end of its segment');
     const { active } = this;
     active.file.writeDurably(batch, active.end, (error) => {
       done(error ?? markBatch(active, batch.length));

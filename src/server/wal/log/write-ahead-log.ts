@@ -4,13 +4,14 @@
  */
 
 import type { Persist } from '../../../protocols/consensus/effects.js';
+import { invariant } from '../../../protocols/consensus/invariant.js';
 import type { HardState, LogEntry, LogIndex } from '../../../protocols/consensus/types.js';
 import { type Clock, nodeClock } from '../clock.js';
 import { DiskFailureError, isOutOfRoom } from '../errors.js';
 import type { GroupLog } from '../group-log.js';
 import { batchBytes, encodeBatch } from './batch.js';
 import { frameRuns } from './entry-runs.js';
-import { type LogPosition, type LogState, stateAfter } from './log-checks.js';
+import { assertAfterSnapshot, type LogPosition, type LogState, stateAfter } from './log-checks.js';
 import { type OpenedLog, openLog, type RecoveredLog, type WriteAheadLogOptions } from './open-log.js';
 import { recordsBytes } from './record.js';
 import type { Segments } from './segments.js';
@@ -46,6 +47,8 @@ export class WriteAheadLog implements GroupLog {
 
   private constructor(
     opened: OpenedLog,
+    /** A snapshot has the entries up to here. */
+    private releasedIndex: LogIndex,
     private readonly clock: Clock,
     private onFailure = rethrow,
   ) {
@@ -64,7 +67,8 @@ export class WriteAheadLog implements GroupLog {
   ): Promise<{ wal: WriteAheadLog; recovered: RecoveredLog }> {
     const background: { fail: (error: unknown) => void } = { fail: () => {} };
     const opened = await openLog(folder, options, (error) => background.fail(error));
-    const wal = new WriteAheadLog(opened, options.clock ?? nodeClock, options.onFailure);
+    const { clock = nodeClock, onFailure, snapshot } = options;
+    const wal = new WriteAheadLog(opened, snapshot?.index ?? 0, clock, onFailure);
     background.fail = (error) => wal.fail(error);
     if (opened.resetTo !== null) await wal.resetBeforeUse(opened.resetTo);
     return { wal, recovered: opened.recovered };
@@ -76,10 +80,14 @@ export class WriteAheadLog implements GroupLog {
 
   reset(position: LogPosition, done: () => void): void {
     this.enqueue({ index: position.index, term: position.term }, null, [], done);
+    this.releasedIndex = position.index;
   }
 
   truncatePrefix(index: LogIndex): void {
-    if (!this.failed && this.closing === null) this.segments.release(index);
+    if (this.failed || this.closing !== null) return;
+    invariant(index <= this.appended.end.index, 'the log is truncated beyond its end');
+    this.releasedIndex = Math.max(this.releasedIndex, index);
+    this.segments.release(index);
   }
 
   beginSegment(done: () => void): void {
@@ -133,7 +141,9 @@ export class WriteAheadLog implements GroupLog {
   ): void {
     if (this.closing !== null) throw new Error('Cannot append: the log is closed.');
     if (this.failed) return;
-    this.appended = stateAfter(this.appended, { reset, hardState, entries });
+    const appended = stateAfter(this.appended, { reset, hardState, entries });
+    assertAfterSnapshot(this.releasedIndex, reset, entries);
+    this.appended = appended;
     this.queue.push({ reset, hardState, entries, runsBytes: frameRuns(entries), done });
     this.pump();
   }
@@ -199,6 +209,8 @@ export class WriteAheadLog implements GroupLog {
 
   private written(merged: MergedAppends): void {
     this.durable = stateAfter(this.durable, merged);
+    const isComplete = this.durable.end.index === this.appended.end.index;
+    invariant(isComplete || !this.queue.isEmpty, 'an entry is acknowledged but was not written');
     this.segments.hold(merged.reset !== null, merged.entries);
     if (merged.reset !== null) this.segments.release(merged.reset.index);
     this.segments.prepareAhead();

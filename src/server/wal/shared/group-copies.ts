@@ -15,7 +15,7 @@ import type { ReadOnlyFileSystem } from '../files/file-system.js';
 import { WholeEntries } from '../log/kept-entries.js';
 import { EMPTY_LOG, type LogPosition } from '../log/log-checks.js';
 import { connectToSnapshot, recoverSegments } from '../log/recovery.js';
-import { peekSnapshot } from '../snapshots/open-snapshot.js';
+import { peekSnapshot, snapshotIn } from '../snapshots/open-snapshot.js';
 import { snapshotContent } from '../snapshots/snapshot-format.js';
 import { partsOfCheckpoint } from './checkpoint.js';
 import { groupFolder } from './group-folders.js';
@@ -67,12 +67,6 @@ export async function* contentOfSnapshotIn(
   } finally {
     await found.file.close();
   }
-}
-
-async function snapshotIn(fileSystem: ReadOnlyFileSystem, folder: string): Promise<SnapshotMetadata | null> {
-  const found = await peekSnapshot(fileSystem, folder);
-  await found?.file.close();
-  return found?.shape.metadata ?? null;
 }
 
 async function readImages(

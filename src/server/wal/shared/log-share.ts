@@ -1,8 +1,9 @@
 /** One group's part of the shared log. */
 import type { Persist } from '../../../protocols/consensus/effects.js';
+import { invariant } from '../../../protocols/consensus/invariant.js';
 import type { GroupId, LogEntry, LogIndex } from '../../../protocols/consensus/types.js';
 import type { GroupLog } from '../group-log.js';
-import { type LogPosition, type LogState, stateAfter } from '../log/log-checks.js';
+import { assertAfterSnapshot, type LogPosition, type LogState, stateAfter } from '../log/log-checks.js';
 import type { GroupPlaces, Place } from './group-places.js';
 import type { PartWriter } from './part-writer.js';
 import { decodePart, emptyPart, type Part } from './parts.js';
@@ -31,12 +32,13 @@ export class LogShare implements GroupLog {
   }
 
   reset({ index, term }: LogPosition, done: () => void): void {
-    this.releasedIndex = index;
     this.lastRead = null;
     this.add({ ...emptyPart(this.group, 'reset'), reset: { index, term } }, done);
+    this.releasedIndex = index;
   }
 
   truncatePrefix(index: LogIndex): void {
+    invariant(this.isClosed || index <= this.state.end.index, 'the log is truncated beyond its end');
     this.releasedIndex = Math.max(this.releasedIndex, index);
     this.places.release(index);
     this.lastRead = null;
@@ -113,6 +115,7 @@ export class LogShare implements GroupLog {
 
   private add(part: Part, done: () => void): void {
     if (this.isClosed) return;
+    assertAfterSnapshot(this.releasedIndex, part.reset, part.entries);
     this.state = stateAfter(this.state, part);
     this.unfinishedParts += 1;
     const { offset, sharedIndex } = this.writer.add(part, () => {

@@ -10,7 +10,7 @@ import type { GroupId, LogIndex } from '../../../protocols/consensus/types.js';
 import { DamagedLogError, isOutOfRoom } from '../errors.js';
 import type { FileSystem } from '../files/file-system.js';
 import type { GroupStorage, OpenedGroupLog } from '../group-log.js';
-import { EMPTY_LOG, type LogPosition } from '../log/log-checks.js';
+import { assertRecovered, EMPTY_LOG, type LogPosition } from '../log/log-checks.js';
 import { WriteAheadLog, type WriteAheadLogOptions } from '../log/write-ahead-log.js';
 import { forgetLoss, type Loss } from '../loss.js';
 import { SnapshotFiles } from '../snapshots/snapshot-files.js';
@@ -171,6 +171,7 @@ export class SharedLog {
     if (outcome === 'gap') await this.giveUpEntries(group, image, snapshot);
     const loss = await this.folders.lossOf(group);
     const { end, entries, hardState, places } = image;
+    assertRecovered(snapshot, entries, end ?? snapshot);
     const wal = new LogShare(
       group,
       this.writer,

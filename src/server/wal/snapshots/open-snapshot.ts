@@ -1,5 +1,6 @@
 /** Finds the newest snapshot in a folder and, at start, removes what a crash left there. */
 import { join } from 'node:path';
+import type { SnapshotMetadata } from '../../../protocols/consensus/types.js';
 import { DamagedSnapshotError } from '../errors.js';
 import { attempt } from '../files/disk-attempt.js';
 import type { DiskFile, FileSystem, ReadOnlyFileSystem } from '../files/file-system.js';
@@ -69,4 +70,13 @@ async function openNamed(
   if (position?.index === index && position.term === term) return opened;
   await opened.file.close();
   throw new DamagedSnapshotError(opened.path, `its header names entry ${index} of term ${term}`);
+}
+
+export async function snapshotIn(
+  fileSystem: ReadOnlyFileSystem,
+  folder: string,
+): Promise<SnapshotMetadata | null> {
+  const found = await peekSnapshot(fileSystem, folder);
+  await found?.file.close();
+  return found?.shape.metadata ?? null;
 }

@@ -5,9 +5,10 @@
  */
 import { join } from 'node:path';
 import { crc32 } from 'node:zlib';
+import { invariant } from '../../../protocols/consensus/invariant.js';
 import type { LogIndex, SnapshotMetadata } from '../../../protocols/consensus/types.js';
-import { DamagedSnapshotError, DiskFailureError } from '../errors.js';
-import { attempt } from '../files/disk-attempt.js';
+import { DamagedSnapshotError } from '../errors.js';
+import { attempt, readNow } from '../files/disk-attempt.js';
 import type { DiskFile, FileSystem } from '../files/file-system.js';
 import { nodeFileSystem } from '../files/node-file-system.js';
 import { findSnapshot, type OpenSnapshot, openSnapshot } from './open-snapshot.js';
@@ -184,6 +185,8 @@ export class SnapshotFiles {
         await this.discard(file, temporary);
         return false;
       }
+      // Recovery would take a snapshot with a wrong term for a conflict, and drop the log after it.
+      invariant(metadata.term >= (this.latest()?.term ?? 0), 'a newer snapshot has an older term');
       const path = join(this.folder, snapshotName(metadata));
       await attempt(temporary, 'rename', () => this.fileSystem.rename(temporary, path));
       await attempt(this.folder, 'sync', () => this.fileSystem.syncFolder(this.folder));
@@ -212,14 +215,6 @@ export class SnapshotFiles {
     const result = this.turn.then(action);
     this.turn = result.catch(() => {});
     return result;
-  }
-}
-
-function readNow(file: DiskFile, path: string, target: Buffer, offset: number): number {
-  try {
-    return file.readSync(target, offset);
-  } catch (error) {
-    throw new DiskFailureError(path, 'read', error);
   }
 }
 
