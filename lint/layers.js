@@ -140,7 +140,15 @@ export const BARRIERS = [
  * before it.
  */
 export const FOUNDATIONS = {
-  'server/replica': ['contract', 'shared', 'engines/paxos', 'engines/raft', 'engines/shards', 'services'],
+  'server/replica': [
+    'contract',
+    'shared',
+    'engines/paxos',
+    'engines/raft',
+    'engines/shards',
+    'engines',
+    'services',
+  ],
   'cluster/local': ['registry', 'processes', 'state'],
   'server/node/clients': [
     'limits',
