@@ -6,8 +6,8 @@
 import type { ShardId } from '../../contracts/shards/slots.js';
 import { isHeartbeat, type PeerMessage, type SentMessage } from '../../contracts/trace/peer-message.js';
 import type { NodeId } from '../../protocols/consensus/types.js';
-import { partsOf, peerMessage } from '../replica/contract/messages/peer-message.js';
-import type { ReplicaMessage } from '../replica/contract/messages/replica-message.js';
+import { partsOf, peerMessage } from '../replica/contract/peer-message.js';
+import type { ReplicaMessage } from '../replica/contract/replica-message.js';
 
 export type MessageListener = (message: SentMessage) => void;
 

@@ -1,6 +1,6 @@
 /** Copies a message, so that sender and receiver share no bytes. */
 import { LogEntry } from '../../protocols/consensus/types.js';
-import type { ReplicaMessage } from '../../server/replica/contract/messages/replica-message.js';
+import type { ReplicaMessage } from '../../server/replica/contract/replica-message.js';
 
 export function copyOf(message: ReplicaMessage): ReplicaMessage {
   if (message.type === 'forward') return { ...message, payload: message.payload.slice() };

@@ -3,7 +3,7 @@
 import { ErrorReply, type Reply, SimpleString } from '../../base/resp/reply.js';
 import type { PaxosMessage } from '../../protocols/paxos/messages.js';
 import type { RaftMessage } from '../../protocols/raft/messages.js';
-import type { GroupMessage } from '../../server/replica/contract/messages/replica-message.js';
+import type { GroupMessage } from '../../server/replica/contract/replica-message.js';
 import type { TraceDigest } from './digest.js';
 import type { Transmission } from './network.js';
 import type { Step } from './steps.js';

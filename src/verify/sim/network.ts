@@ -6,7 +6,7 @@
 import { FaultyLink, type LinkCondition } from '../../contracts/faults/faulty-link.js';
 import type { LinkRule } from '../../contracts/faults/link-rule.js';
 import type { NodeId } from '../../protocols/consensus/types.js';
-import { mayRepeat, type ReplicaMessage } from '../../server/replica/contract/messages/replica-message.js';
+import { mayRepeat, type ReplicaMessage } from '../../server/replica/contract/replica-message.js';
 import { copyOf } from './copy-message.js';
 import type { EventQueue } from './event-queue.js';
 import type { RandomStreams } from './random-streams.js';

@@ -7,7 +7,7 @@ import { newConfiguration } from '../../protocols/consensus/configuration.js';
 import { invariant } from '../../protocols/consensus/invariant.js';
 import type { Configuration, NodeId } from '../../protocols/consensus/types.js';
 import type { Host } from '../../server/replica/contract/host.js';
-import type { ReplicaMessage } from '../../server/replica/contract/messages/replica-message.js';
+import type { ReplicaMessage } from '../../server/replica/contract/replica-message.js';
 import type { NodeClock } from './clock.js';
 import type { Sabotage, SimulatedReplica } from './engines/open-replica.js';
 import { EventQueue } from './event-queue.js';

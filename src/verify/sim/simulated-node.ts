@@ -9,7 +9,7 @@ import type { Configuration, NodeId } from '../../protocols/consensus/types.js';
 import { GROUP_ID } from '../../protocols/consensus/types.js';
 import type { Engine } from '../../server/replica/contract/engine.js';
 import type { Host } from '../../server/replica/contract/host.js';
-import type { ReplicaMessage } from '../../server/replica/contract/messages/replica-message.js';
+import type { ReplicaMessage } from '../../server/replica/contract/replica-message.js';
 import type { RaftReplica } from '../../server/replica/engines/raft/raft-replica.js';
 import type { Interpreter } from '../../server/store/commands/scripts/interpreter.js';
 import { DiskFailureError, LostWritesError } from '../../server/wal/errors.js';

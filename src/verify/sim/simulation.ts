@@ -7,7 +7,7 @@ import { newConfiguration } from '../../protocols/consensus/configuration.js';
 import type { NodeId } from '../../protocols/consensus/types.js';
 import type { Engine } from '../../server/replica/contract/engine.js';
 import type { Host } from '../../server/replica/contract/host.js';
-import type { ReplicaMessage } from '../../server/replica/contract/messages/replica-message.js';
+import type { ReplicaMessage } from '../../server/replica/contract/replica-message.js';
 import type { Interpreter } from '../../server/store/commands/scripts/interpreter.js';
 import type { CheckResult } from '../check/verdict.js';
 import type { Subscription } from '../workload/judge-messages.js';

@@ -4,7 +4,7 @@ import type { SentMessage } from '../../../src/contracts/trace/peer-message.js';
 import { EntryKind, LogEntry } from '../../../src/protocols/consensus/types.js';
 import type { RaftMessage } from '../../../src/protocols/raft/messages.js';
 import { MessageFeed } from '../../../src/server/node/message-feed.js';
-import type { ReplicaMessage } from '../../../src/server/replica/contract/messages/replica-message.js';
+import type { ReplicaMessage } from '../../../src/server/replica/contract/replica-message.js';
 
 function raft(message: Partial<RaftMessage>): ReplicaMessage {
   return { type: 'raft', message: { groupId: 1, from: 'n1', to: 'n2', term: 4, ...message } as RaftMessage };

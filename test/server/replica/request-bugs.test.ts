@@ -6,7 +6,7 @@ import { EtcdEngine } from '../../../src/server/etcd/etcd-engine.js';
 import { RangePages } from '../../../src/server/etcd/reads/range-pages.js';
 import { ReplyQueue } from '../../../src/server/node/clients/replies/reply-queue.js';
 import type { RaftNodeEngine } from '../../../src/server/replica/contract/engine.js';
-import type { ReplicaMessage } from '../../../src/server/replica/contract/messages/replica-message.js';
+import type { ReplicaMessage } from '../../../src/server/replica/contract/replica-message.js';
 import { commandTable } from '../../../src/server/store/commands/command-table.js';
 import { startServer } from '../etcd/client/grpc-server.js';
 import { REAL_TIME } from '../etcd/real-time.js';

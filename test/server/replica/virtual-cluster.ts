@@ -3,7 +3,7 @@
 import type { Reply } from '../../../src/base/resp/reply.js';
 import type { Engine } from '../../../src/server/replica/contract/engine.js';
 import type { Host } from '../../../src/server/replica/contract/host.js';
-import type { ReplicaMessage } from '../../../src/server/replica/contract/messages/replica-message.js';
+import type { ReplicaMessage } from '../../../src/server/replica/contract/replica-message.js';
 import { PaxosReplica } from '../../../src/server/replica/engines/paxos/paxos-replica.js';
 import { RaftReplica } from '../../../src/server/replica/engines/raft/raft-replica.js';
 import type { SingleCommand } from '../../../src/server/store/command.js';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { ReplicaMessage } from '../../../src/server/replica/contract/messages/replica-message.js';
+import type { ReplicaMessage } from '../../../src/server/replica/contract/replica-message.js';
 import { EventQueue } from '../../../src/verify/sim/event-queue.js';
 import { type LinkFault, Network, type Transmission } from '../../../src/verify/sim/network.js';
 import { RandomStreams } from '../../../src/verify/sim/random-streams.js';

@@ -2,7 +2,7 @@
 
 import type { Socket } from 'node:net';
 import type { MemberAddress, NodeId } from '../../../protocols/consensus/types.js';
-import type { ReplicaMessage } from '../../replica/contract/messages/replica-message.js';
+import type { ReplicaMessage } from '../../replica/contract/replica-message.js';
 import type { Announcement } from './cluster-version.js';
 import type { ConnectionProblem } from './connection-log.js';
 import { decodeAnnouncement, decodeFrame, FRAME_LENGTH_BYTES } from './frames/frame-codec.js';

@@ -3,7 +3,7 @@
 import { createConnection, type Socket } from 'node:net';
 import { OutputBuffer } from '../../../base/bytes/output-buffer.js';
 import type { MemberAddress, NodeId } from '../../../protocols/consensus/types.js';
-import type { ReplicaMessage } from '../../replica/contract/messages/replica-message.js';
+import type { ReplicaMessage } from '../../replica/contract/replica-message.js';
 import { ANNOUNCING_PROTOCOL, type Announcement } from './cluster-version.js';
 import type { ConnectionLog } from './connection-log.js';
 import { encodeAnnouncement, encodeFrame, FRAME_LENGTH_BYTES } from './frames/frame-codec.js';

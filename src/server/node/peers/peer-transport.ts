@@ -14,12 +14,8 @@ import { createServer, type Server, type Socket } from 'node:net';
 import type { CarriedMessage } from '../../../contracts/faults/faulty-link.js';
 import type { ProcessReport } from '../../../contracts/report/process-report.js';
 import type { MemberAddress, NodeId } from '../../../protocols/consensus/types.js';
-import {
-  mayRepeat,
-  type ReplicaMessage,
-  unbatched,
-} from '../../replica/contract/messages/replica-message.js';
 import type { GroupRole } from '../../replica/contract/node-replica.js';
+import { mayRepeat, type ReplicaMessage, unbatched } from '../../replica/contract/replica-message.js';
 import { type BugLog, encodingFailed } from '../../store/request-bugs.js';
 import { FatalError } from '../fatal-error.js';
 import { LateMessages } from '../faults/late-messages.js';

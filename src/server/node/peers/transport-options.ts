@@ -2,8 +2,8 @@
 
 import type { MemberAddress } from '../../../contracts/configuration/configuration.js';
 import type { NodeId } from '../../../protocols/consensus/types.js';
-import type { ReplicaMessage } from '../../replica/contract/messages/replica-message.js';
 import type { GroupRole } from '../../replica/contract/node-replica.js';
+import type { ReplicaMessage } from '../../replica/contract/replica-message.js';
 import type { EventLoop } from '../event-loop.js';
 import type { NodeLog } from '../node-log.js';
 import type { ClusterVersion } from './cluster-version.js';

@@ -7,7 +7,7 @@ import type { ReplicaEvent } from '../../../contracts/trace/events.js';
 import type { NodeId } from '../../../protocols/consensus/types.js';
 import type { Interpreter } from '../../store/commands/scripts/interpreter.js';
 import type { FileSystem } from '../../wal/files/file-system.js';
-import type { ReplicaMessage } from './messages/replica-message.js';
+import type { ReplicaMessage } from './replica-message.js';
 import type { StepFeed } from './step-feed.js';
 
 /** Same order as in pino: fields first, then the message. */

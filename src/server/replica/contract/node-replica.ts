@@ -2,7 +2,7 @@
 import type { GroupId, NodeId, Term } from '../../../protocols/consensus/types.js';
 import type { Engine } from './engine.js';
 import type { Host } from './host.js';
-import type { ReplicaMessage } from './messages/replica-message.js';
+import type { ReplicaMessage } from './replica-message.js';
 
 const POLL_MS = 5;
 

@@ -13,8 +13,8 @@ import type { PaxosRecord } from '../../../protocols/paxos/records.js';
 import type { RegisterBallot } from '../../../protocols/paxos/register.js';
 import type { ReadIndex } from '../../../protocols/raft/messages.js';
 import type { Answer } from './engine.js';
-import type { ReplicaMessage } from './messages/replica-message.js';
-import { questionOf, tracedMessages, tracedRegister } from './messages/traced-message.js';
+import type { ReplicaMessage } from './replica-message.js';
+import { questionOf, tracedMessages, tracedRegister } from './traced-message.js';
 
 export type StepListener = (step: PlacedStep) => void;
 

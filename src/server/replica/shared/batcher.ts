@@ -12,7 +12,7 @@
  */
 import type { NodeId } from '../../../protocols/consensus/types.js';
 import type { Host } from '../contract/host.js';
-import type { ReplicaMessage } from '../contract/messages/replica-message.js';
+import type { ReplicaMessage } from '../contract/replica-message.js';
 
 /** With fewer clients than this, waiting costs more than it saves. */
 const CLIENTS_MIN = 8;

@@ -1,5 +1,5 @@
 /** Forwards writes without their order, so the leader proposes them as they arrive. */
-import type { GroupMessage } from '../../../server/replica/contract/messages/replica-message.js';
+import type { GroupMessage } from '../../../server/replica/contract/replica-message.js';
 import type { PlantedBug } from './planted-bug.js';
 
 function withoutOrder(message: GroupMessage): GroupMessage {

@@ -3,10 +3,7 @@
 import { roundToThousandth } from '../../../base/text/figures.js';
 import { replyToJson } from '../../../base/text/reply-text.js';
 import { shardOfGroup } from '../../../contracts/shards/slots.js';
-import type {
-  ForwardOutcome,
-  ReplicaMessage,
-} from '../../../server/replica/contract/messages/replica-message.js';
+import type { ForwardOutcome, ReplicaMessage } from '../../../server/replica/contract/replica-message.js';
 import type { HistoryCommand } from '../../check/history.js';
 import type { Transmission } from '../network.js';
 import type { Step } from '../steps.js';

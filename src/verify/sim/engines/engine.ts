@@ -4,7 +4,7 @@
  */
 import type { ReplicaEvent } from '../../../contracts/trace/events.js';
 import type { NodeId } from '../../../protocols/consensus/types.js';
-import type { ReplicaMessage } from '../../../server/replica/contract/messages/replica-message.js';
+import type { ReplicaMessage } from '../../../server/replica/contract/replica-message.js';
 import type { Loss } from '../../../server/wal/loss.js';
 import type { Plan } from '../plan.js';
 import type { ShardCounts } from '../shards/shard-counts.js';

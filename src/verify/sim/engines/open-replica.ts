@@ -4,7 +4,7 @@ import type { RaftNodeEngine } from '../../../server/replica/contract/engine.js'
 import type { ChangeHistory } from '../../../server/replica/contract/history.js';
 import type { Host } from '../../../server/replica/contract/host.js';
 import type { Locks } from '../../../server/replica/contract/lock-request.js';
-import type { ReplicaMessage } from '../../../server/replica/contract/messages/replica-message.js';
+import type { ReplicaMessage } from '../../../server/replica/contract/replica-message.js';
 import type { MakePaxosCore, PaxosReplica } from '../../../server/replica/engines/paxos/paxos-replica.js';
 import type { MakeRaftCore, RaftReplica } from '../../../server/replica/engines/raft/raft-replica.js';
 import type { ShardedReplica, ShardedRules } from '../../../server/replica/engines/shards/sharded-replica.js';

@@ -3,7 +3,7 @@ import { newConfiguration } from '../../../protocols/consensus/configuration.js'
 import { isJoint } from '../../../protocols/consensus/member-change.js';
 import { membersOf } from '../../../protocols/consensus/quorum.js';
 import type { NodeId } from '../../../protocols/consensus/types.js';
-import type { ReplicaMessage } from '../../../server/replica/contract/messages/replica-message.js';
+import type { ReplicaMessage } from '../../../server/replica/contract/replica-message.js';
 import type { RaftReplicaSettings } from '../../../server/replica/engines/raft/raft-parts.js';
 import { RaftReplica } from '../../../server/replica/engines/raft/raft-replica.js';
 import { InvariantChecker } from '../invariants/invariants.js';

@@ -3,7 +3,7 @@ import { placeShards } from '../../../contracts/shards/placement.js';
 import { type ShardId, shardOfGroup, shardOfKey } from '../../../contracts/shards/slots.js';
 import type { ReplicaEvent } from '../../../contracts/trace/events.js';
 import type { NodeId } from '../../../protocols/consensus/types.js';
-import type { ReplicaMessage } from '../../../server/replica/contract/messages/replica-message.js';
+import type { ReplicaMessage } from '../../../server/replica/contract/replica-message.js';
 import type { RaftReplica } from '../../../server/replica/engines/raft/raft-replica.js';
 import { ShardedReplica } from '../../../server/replica/engines/shards/sharded-replica.js';
 import type { EngineChecker } from '../engines/engine.js';

@@ -8,9 +8,9 @@ import { membersOf } from '../../../protocols/consensus/quorum.js';
 import { ballotText } from '../../../protocols/paxos/ballot.js';
 import type { PaxosMessage } from '../../../protocols/paxos/messages.js';
 import type { RaftMessage } from '../../../protocols/raft/messages.js';
-import { peerMessage } from '../../../server/replica/contract/messages/peer-message.js';
-import { type ReplicaMessage, unbatched } from '../../../server/replica/contract/messages/replica-message.js';
-import { tracedMessage } from '../../../server/replica/contract/messages/traced-message.js';
+import { peerMessage } from '../../../server/replica/contract/peer-message.js';
+import { type ReplicaMessage, unbatched } from '../../../server/replica/contract/replica-message.js';
+import { tracedMessage } from '../../../server/replica/contract/traced-message.js';
 import { payloadText } from './command-text.js';
 
 /** `isDelivered`: the message arrives, so the label includes details that matter only to the receiver. */

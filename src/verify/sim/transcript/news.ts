@@ -4,7 +4,7 @@
  */
 
 import type { AppendEntries, AppendEntriesResponse, RaftMessage } from '../../../protocols/raft/messages.js';
-import type { ReplicaMessage } from '../../../server/replica/contract/messages/replica-message.js';
+import type { ReplicaMessage } from '../../../server/replica/contract/replica-message.js';
 import type { Transmission } from '../network.js';
 import { messageLabel } from './message-label.js';
 

@@ -8,7 +8,7 @@ import { figuresOf } from '../../../contracts/report/paxos-report.js';
 import type { ClusterEvent } from '../../../contracts/trace/events.js';
 import type { SentMessage } from '../../../contracts/trace/peer-message.js';
 import type { NodeId } from '../../../protocols/consensus/types.js';
-import { partsOf, peerMessage } from '../../../server/replica/contract/messages/peer-message.js';
+import { partsOf, peerMessage } from '../../../server/replica/contract/peer-message.js';
 import type { SimulatedLink, Transmission } from '../network.js';
 import type { Plan } from '../plan.js';
 import type { ProcessChange, SimulatedNode } from '../simulated-node.js';

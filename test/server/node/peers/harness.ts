@@ -20,8 +20,8 @@ import {
   type TransportLimits,
   type TransportOptions,
 } from '../../../../src/server/node/peers/transport-options.js';
-import type { ReplicaMessage } from '../../../../src/server/replica/contract/messages/replica-message.js';
 import type { GroupRole } from '../../../../src/server/replica/contract/node-replica.js';
+import type { ReplicaMessage } from '../../../../src/server/replica/contract/replica-message.js';
 import { freePort } from '../../../cluster/local/free-ports.js';
 
 export const SECRET = 'ab'.repeat(32);

@@ -1,7 +1,7 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
 import type { LinkRule } from '../../../../src/contracts/faults/link-rule.js';
 import { type LinkDirection, LinkFaults } from '../../../../src/server/node/faults/link-faults.js';
-import type { ReplicaMessage } from '../../../../src/server/replica/contract/messages/replica-message.js';
+import type { ReplicaMessage } from '../../../../src/server/replica/contract/replica-message.js';
 import { forward, members, start, type TestTransport, until } from './harness.js';
 import { ISOLATED, linkFault } from './link-fault.js';
 

@@ -2,7 +2,7 @@
 import { expect, it } from 'vitest';
 import { encodedFrame } from '../../../../src/server/node/peers/frames/frame-codec.js';
 import { OWN_OFFER } from '../../../../src/server/node/peers/handshake/offer.js';
-import type { ReplicaMessage } from '../../../../src/server/replica/contract/messages/replica-message.js';
+import type { ReplicaMessage } from '../../../../src/server/replica/contract/replica-message.js';
 import { append, logOf } from '../../../protocols/raft/single.js';
 import { members, start, until } from './harness.js';
 import { linkFault } from './link-fault.js';

@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { createConnection, createServer, type Socket } from 'node:net';
 import { expect, it } from 'vitest';
 import { SendQueue } from '../../../../src/server/node/peers/outgoing-peer.js';
-import type { ReplicaMessage } from '../../../../src/server/replica/contract/messages/replica-message.js';
+import type { ReplicaMessage } from '../../../../src/server/replica/contract/replica-message.js';
 
 const LIMITS = { frameBytesMax: 1024 * 1024, queueBytesMax: 64 * 1024 * 1024 };
 const PAYLOAD_BYTES = 20_000;

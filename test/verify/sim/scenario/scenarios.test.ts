@@ -1,6 +1,6 @@
 /** Every scenario passes on the correct code and breaks the right invariants with the bugs that it names. */
 import { describe, expect, it } from 'vitest';
-import type { ReplicaMessage } from '../../../../src/server/replica/contract/messages/replica-message.js';
+import type { ReplicaMessage } from '../../../../src/server/replica/contract/replica-message.js';
 import { shippedScenarios } from '../../../../src/ui/learn/play/scenario-files.js';
 import { transcriptLines } from '../../../../src/ui/learn/play/transcript.js';
 import { act } from '../../../../src/verify/sim/scenario/act.js';

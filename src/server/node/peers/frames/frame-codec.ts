@@ -18,7 +18,7 @@ import {
   type ReadReply,
   type ReplicaMessage,
   unbatched,
-} from '../../../replica/contract/messages/replica-message.js';
+} from '../../../replica/contract/replica-message.js';
 import { DamagedRecordError } from '../../../wal/errors.js';
 import type { Announcement } from '../cluster-version.js';
 import { MalformedFrameError } from './malformed-frame-error.js';

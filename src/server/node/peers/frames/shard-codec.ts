@@ -10,7 +10,7 @@ import {
   type RoutingUpdate,
   STREAM_STEPS,
   type StreamMessage,
-} from '../../../replica/contract/messages/replica-message.js';
+} from '../../../replica/contract/replica-message.js';
 import { MalformedFrameError } from './malformed-frame-error.js';
 import {
   decodeMessage,

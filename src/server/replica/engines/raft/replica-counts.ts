@@ -8,7 +8,7 @@ import type { LogIndex, NodeId, Term } from '../../../../protocols/consensus/typ
 import type { RaftCore } from '../../../../protocols/raft/core.js';
 import type { ReplicaCount } from '../../contract/engine.js';
 import { type Host, randomFirstNumber } from '../../contract/host.js';
-import type { FollowersProgress, GroupMessage } from '../../contract/messages/replica-message.js';
+import type { FollowersProgress, GroupMessage } from '../../contract/replica-message.js';
 
 interface Followed {
   /** Earlier requests may have been answered before the last write. */

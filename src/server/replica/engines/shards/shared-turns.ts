@@ -8,7 +8,7 @@ import { isAboutNode } from '../../../../contracts/trace/events.js';
 import type { NodeId } from '../../../../protocols/consensus/types.js';
 import type { RaftMessage } from '../../../../protocols/raft/messages.js';
 import type { Host } from '../../contract/host.js';
-import type { GroupMessage, ReplicaMessage } from '../../contract/messages/replica-message.js';
+import type { GroupMessage, ReplicaMessage } from '../../contract/replica-message.js';
 import { GroupBatcher } from '../../shared/batcher.js';
 import { APPLY_MS, type NodeShares } from '../raft/raft-parts.js';
 

@@ -1,6 +1,6 @@
 /** All invariants of Paxos that hold after every step, and the class that checks them. */
 import type { NodeId } from '../../../../protocols/consensus/types.js';
-import type { ReplicaMessage } from '../../../../server/replica/contract/messages/replica-message.js';
+import type { ReplicaMessage } from '../../../../server/replica/contract/replica-message.js';
 import { PaxosReplica } from '../../../../server/replica/engines/paxos/paxos-replica.js';
 import type { EngineChecker } from '../../engines/engine.js';
 import type { SimulatedReplica } from '../../engines/open-replica.js';

@@ -30,8 +30,8 @@ import {
   type ReplicaMessage,
   STREAM_STEPS,
   unbatched,
-} from '../../../../../src/server/replica/contract/messages/replica-message.js';
-import type { SurveyMessage } from '../../../../../src/server/replica/contract/messages/survey-messages.js';
+} from '../../../../../src/server/replica/contract/replica-message.js';
+import type { SurveyMessage } from '../../../../../src/server/replica/contract/survey-messages.js';
 
 /** Entries are equal if their content is, wherever they are stored. */
 expect.addEqualityTesters([

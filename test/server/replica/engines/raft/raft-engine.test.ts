@@ -10,7 +10,7 @@ import {
   type ForwardOutcome,
   outcomesIn,
   type ReplicaMessage,
-} from '../../../../../src/server/replica/contract/messages/replica-message.js';
+} from '../../../../../src/server/replica/contract/replica-message.js';
 import { StepFeed } from '../../../../../src/server/replica/contract/step-feed.js';
 import { LogClock } from '../../../../../src/server/replica/engines/raft/log-clock.js';
 import { RaftEngine } from '../../../../../src/server/replica/engines/raft/raft-engine.js';

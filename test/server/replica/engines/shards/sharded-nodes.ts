@@ -13,7 +13,7 @@ import {
   FRAME_LENGTH_BYTES,
 } from '../../../../../src/server/node/peers/frames/frame-codec.js';
 import type { Host } from '../../../../../src/server/replica/contract/host.js';
-import type { ReplicaMessage } from '../../../../../src/server/replica/contract/messages/replica-message.js';
+import type { ReplicaMessage } from '../../../../../src/server/replica/contract/replica-message.js';
 import { StepFeed } from '../../../../../src/server/replica/contract/step-feed.js';
 import { ShardedReplica } from '../../../../../src/server/replica/engines/shards/sharded-replica.js';
 import { commandTable } from '../../../../../src/server/store/commands/command-table.js';

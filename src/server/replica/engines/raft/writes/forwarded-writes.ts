@@ -7,7 +7,7 @@ import { invariant } from '../../../../../protocols/consensus/invariant.js';
 import type { LogIndex, NodeId, Term } from '../../../../../protocols/consensus/types.js';
 import { notCommittedInTime } from '../../../contract/error-replies.js';
 import type { Host } from '../../../contract/host.js';
-import type { Forward, ForwardGap } from '../../../contract/messages/replica-message.js';
+import type { Forward, ForwardGap } from '../../../contract/replica-message.js';
 import type { WriteBatch } from './write-batch.js';
 
 /** Leaves room to count up within the range of exact integers in a double. */

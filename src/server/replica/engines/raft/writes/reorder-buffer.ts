@@ -8,7 +8,7 @@
  * The numbers need not outlast a term or a process: writes are bound to a term, and no node leads the same term twice.
  */
 import type { NodeId, Term } from '../../../../../protocols/consensus/types.js';
-import type { ForwardGap, ForwardOrder } from '../../../contract/messages/replica-message.js';
+import type { ForwardGap, ForwardOrder } from '../../../contract/replica-message.js';
 import type { WriteBatch } from './write-batch.js';
 
 /** Further early batches count as lost. */

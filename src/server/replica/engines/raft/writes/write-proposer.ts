@@ -30,7 +30,7 @@ import {
   tooManyWaiting,
 } from '../../../contract/error-replies.js';
 import { type Host, timeoutClockMs } from '../../../contract/host.js';
-import type { Forward, ForwardOutcome, ForwardReply } from '../../../contract/messages/replica-message.js';
+import type { Forward, ForwardOutcome, ForwardReply } from '../../../contract/replica-message.js';
 import type { BatchingGroup } from '../../../shared/batcher.js';
 import type { RaftParts } from '../raft-parts.js';
 import type { PendingWrites } from './pending-writes.js';

@@ -20,7 +20,7 @@ import type { Answer } from '../../../contract/engine.js';
 import { leaderLost, overwritten, stopping, WITHDRAWN } from '../../../contract/error-replies.js';
 import type { Host } from '../../../contract/host.js';
 import { timeoutClockMs } from '../../../contract/host.js';
-import type { ForwardGap, ForwardOutcome, GroupMessage } from '../../../contract/messages/replica-message.js';
+import type { ForwardGap, ForwardOutcome, GroupMessage } from '../../../contract/replica-message.js';
 import { type CommittedLog, CommittedWrites } from './committed-writes.js';
 import { ForwardedWrites } from './forwarded-writes.js';
 import { WaitingWrites } from './waiting-writes.js';

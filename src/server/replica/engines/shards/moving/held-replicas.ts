@@ -13,7 +13,7 @@ import { isOutOfRoom } from '../../../../wal/errors.js';
 import { NEW_REPLICA } from '../../../../wal/shared/group-folders.js';
 import type { SharedLog } from '../../../../wal/shared/shared-log.js';
 import type { Host } from '../../../contract/host.js';
-import type { RoutingUpdate } from '../../../contract/messages/replica-message.js';
+import type { RoutingUpdate } from '../../../contract/replica-message.js';
 import type { RaftReplica } from '../../raft/raft-replica.js';
 
 export interface HeldReplicasParts {

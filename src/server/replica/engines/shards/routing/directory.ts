@@ -5,7 +5,7 @@
 import type { ShardId } from '../../../../../contracts/shards/slots.js';
 import type { NodeId } from '../../../../../protocols/consensus/types.js';
 import type { RaftCore } from '../../../../../protocols/raft/core.js';
-import type { RoutingUpdate } from '../../../contract/messages/replica-message.js';
+import type { RoutingUpdate } from '../../../contract/replica-message.js';
 
 export interface KnownShard extends RoutingUpdate {
   readonly leader: NodeId;

@@ -10,7 +10,7 @@ import type { ReadCommand } from '../../../../store/command.js';
 import type { Answer, Shard } from '../../../contract/engine.js';
 import { readUnconfirmed } from '../../../contract/error-replies.js';
 import { randomFirstNumber, timeoutClockMs } from '../../../contract/host.js';
-import type { ForwardOutcome, GroupMessage } from '../../../contract/messages/replica-message.js';
+import type { ForwardOutcome, GroupMessage } from '../../../contract/replica-message.js';
 import type { RouterDependencies } from '../../raft/writes/write-router.js';
 
 export interface RelayDependencies extends Omit<RouterDependencies, 'flushSoon' | 'replica' | 'serving'> {

@@ -18,11 +18,7 @@ import { REPLY_TOO_LONG } from '../../../../store/errors.js';
 import { type Answer, CATCH_UP_READ, type Shard } from '../../../contract/engine.js';
 import { inShard, NOT_SERVING } from '../../../contract/error-replies.js';
 import type { Host } from '../../../contract/host.js';
-import {
-  type GroupMessage,
-  outcomesIn,
-  type RelayedRead,
-} from '../../../contract/messages/replica-message.js';
+import { type GroupMessage, outcomesIn, type RelayedRead } from '../../../contract/replica-message.js';
 import { CONFIRM_MS, type Stream, type StreamReader } from '../../../contract/stream.js';
 import type { RaftEngine } from '../../raft/raft-engine.js';
 import type { RaftReplica } from '../../raft/raft-replica.js';

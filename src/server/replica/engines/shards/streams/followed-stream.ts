@@ -1,7 +1,7 @@
 /** The reader's end of a stream. Its source is this node's replica if there is one, otherwise that of another node. */
 import type { NodeId } from '../../../../../protocols/consensus/types.js';
 import { timeoutClockMs } from '../../../contract/host.js';
-import type { StreamMessage } from '../../../contract/messages/replica-message.js';
+import type { StreamMessage } from '../../../contract/replica-message.js';
 import { CONFIRM_MS, type Stream, type StreamReader, WINDOW_BYTES } from '../../../contract/stream.js';
 import type { RaftEngine } from '../../raft/raft-engine.js';
 import { type StreamParts, streamMessage } from './stream-parts.js';

@@ -1,7 +1,7 @@
 /** The streams of one shard that this node reads, and those that its replica serves to other nodes. */
 import type { Reply } from '../../../../../base/resp/reply.js';
 import type { NodeId } from '../../../../../protocols/consensus/types.js';
-import type { StreamMessage } from '../../../contract/messages/replica-message.js';
+import type { StreamMessage } from '../../../contract/replica-message.js';
 import type { Stream, StreamReader } from '../../../contract/stream.js';
 import { FollowedStream } from './followed-stream.js';
 import { ServedStream } from './served-stream.js';

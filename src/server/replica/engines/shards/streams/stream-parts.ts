@@ -3,7 +3,7 @@
 import type { NodeId } from '../../../../../protocols/consensus/types.js';
 import type { Shard } from '../../../contract/engine.js';
 import type { Host } from '../../../contract/host.js';
-import type { StreamMessage } from '../../../contract/messages/replica-message.js';
+import type { StreamMessage } from '../../../contract/replica-message.js';
 import type { RaftEngine } from '../../raft/raft-engine.js';
 import type { Sources } from './sources.js';
 

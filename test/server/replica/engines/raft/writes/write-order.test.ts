@@ -1,6 +1,6 @@
 /** The writes of a follower take effect once and in order, whatever happens to single messages. n1 leads, and n2 forwards. */
 import { expect, it } from 'vitest';
-import type { ReplicaMessage } from '../../../../../../src/server/replica/contract/messages/replica-message.js';
+import type { ReplicaMessage } from '../../../../../../src/server/replica/contract/replica-message.js';
 import { plain } from '../../../../store/machine.js';
 import { single, VirtualCluster } from '../../../virtual-cluster.js';
 

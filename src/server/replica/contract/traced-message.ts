@@ -1,13 +1,13 @@
 /** A message between replicas as shown in the trace of a command, without its bulk data. */
 
-import { replyText } from '../../../../base/resp/reply-text.js';
-import type { ShardId } from '../../../../contracts/shards/slots.js';
-import { shortText, type TracedMessage, type TracedRegister } from '../../../../contracts/trace/steps.js';
-import { ballotText } from '../../../../protocols/paxos/ballot.js';
-import type { PaxosMessage } from '../../../../protocols/paxos/messages.js';
-import type { RegisterBallot, RegisterValue } from '../../../../protocols/paxos/register.js';
-import type { RaftMessage } from '../../../../protocols/raft/messages.js';
-import { shownContent } from '../../../store/single-key.js';
+import { replyText } from '../../../base/resp/reply-text.js';
+import type { ShardId } from '../../../contracts/shards/slots.js';
+import { shortText, type TracedMessage, type TracedRegister } from '../../../contracts/trace/steps.js';
+import { ballotText } from '../../../protocols/paxos/ballot.js';
+import type { PaxosMessage } from '../../../protocols/paxos/messages.js';
+import type { RegisterBallot, RegisterValue } from '../../../protocols/paxos/register.js';
+import type { RaftMessage } from '../../../protocols/raft/messages.js';
+import { shownContent } from '../../store/single-key.js';
 import { partsOf } from './peer-message.js';
 import { type ReplicaMessage, unbatched } from './replica-message.js';
 

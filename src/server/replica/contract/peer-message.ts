@@ -3,11 +3,11 @@
  * contents, since it runs for every message while someone watches the cluster.
  */
 
-import { type ShardId, shardOfGroup } from '../../../../contracts/shards/slots.js';
-import type { PeerMessage } from '../../../../contracts/trace/peer-message.js';
-import { ballotText } from '../../../../protocols/paxos/ballot.js';
-import type { PaxosMessage } from '../../../../protocols/paxos/messages.js';
-import type { RaftMessage } from '../../../../protocols/raft/messages.js';
+import { type ShardId, shardOfGroup } from '../../../contracts/shards/slots.js';
+import type { PeerMessage } from '../../../contracts/trace/peer-message.js';
+import { ballotText } from '../../../protocols/paxos/ballot.js';
+import type { PaxosMessage } from '../../../protocols/paxos/messages.js';
+import type { RaftMessage } from '../../../protocols/raft/messages.js';
 import type { ReplicaMessage } from './replica-message.js';
 
 /** Null for messages that are not worth showing. */

@@ -3,9 +3,9 @@
  * key.
  */
 
-import type { BinaryString } from '../../../../base/resp/reply.js';
-import type { Ballot } from '../../../../protocols/paxos/ballot.js';
-import type { InspectedRegister } from '../engine.js';
+import type { BinaryString } from '../../../base/resp/reply.js';
+import type { Ballot } from '../../../protocols/paxos/ballot.js';
+import type { InspectedRegister } from './engine.js';
 
 /** Requests a page of a database's keys, sorted by hash, from an acceptor. */
 export interface ListKeys {

@@ -1,11 +1,11 @@
 /** What viewers see of each message between nodes: its reduced form, its label and the rule that it follows. */
 import { expect, it } from 'vitest';
-import { type PeerMessage, peerMessageLabel } from '../../../../../src/contracts/trace/peer-message.js';
-import { RULES, ruleOfMessage } from '../../../../../src/contracts/trace/rules.js';
-import type { PaxosMessage } from '../../../../../src/protocols/paxos/messages.js';
-import type { RaftMessage } from '../../../../../src/protocols/raft/messages.js';
-import { peerMessage } from '../../../../../src/server/replica/contract/messages/peer-message.js';
-import type { ReplicaMessage } from '../../../../../src/server/replica/contract/messages/replica-message.js';
+import { type PeerMessage, peerMessageLabel } from '../../../../src/contracts/trace/peer-message.js';
+import { RULES, ruleOfMessage } from '../../../../src/contracts/trace/rules.js';
+import type { PaxosMessage } from '../../../../src/protocols/paxos/messages.js';
+import type { RaftMessage } from '../../../../src/protocols/raft/messages.js';
+import { peerMessage } from '../../../../src/server/replica/contract/peer-message.js';
+import type { ReplicaMessage } from '../../../../src/server/replica/contract/replica-message.js';
 
 const raft = (message: Partial<RaftMessage>): ReplicaMessage => ({
   type: 'raft',

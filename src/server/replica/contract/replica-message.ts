@@ -1,11 +1,11 @@
 /** All messages between replicas. */
 
-import { itemsOf } from '../../../../base/bytes/runs.js';
-import type { Reply } from '../../../../base/resp/reply.js';
-import type { ShardId } from '../../../../contracts/shards/slots.js';
-import type { Configuration, LogIndex, Term } from '../../../../protocols/consensus/types.js';
-import type { PaxosMessage } from '../../../../protocols/paxos/messages.js';
-import type { RaftMessage } from '../../../../protocols/raft/messages.js';
+import { itemsOf } from '../../../base/bytes/runs.js';
+import type { Reply } from '../../../base/resp/reply.js';
+import type { ShardId } from '../../../contracts/shards/slots.js';
+import type { Configuration, LogIndex, Term } from '../../../protocols/consensus/types.js';
+import type { PaxosMessage } from '../../../protocols/paxos/messages.js';
+import type { RaftMessage } from '../../../protocols/raft/messages.js';
 import type { SurveyMessage } from './survey-messages.js';
 
 /** Writes that a follower forwards to the leader. */
