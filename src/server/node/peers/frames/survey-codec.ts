@@ -12,7 +12,7 @@ import type { OutputBuffer } from '../../../../base/bytes/output-buffer.js';
 import type { PayloadReader } from '../../../../base/bytes/payload-reader.js';
 import { compareBallots } from '../../../../protocols/paxos/ballot.js';
 import type { InspectedRegister } from '../../../replica/contract/engine.js';
-import type { ListedKey, SurveyMessage } from '../../../replica/contract/survey-messages.js';
+import type { ListedKey, SurveyMessage } from '../../../replica/contract/replica-message.js';
 import {
   readAcceptance,
   readBallot,

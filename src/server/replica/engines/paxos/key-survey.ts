@@ -26,7 +26,7 @@ import { StoredKeys } from '../../../store/keyspace/stored-keys.js';
 import { requestFailed } from '../../../store/request-bugs.js';
 import type { Answer } from '../../contract/engine.js';
 import { noMajorityAnswered } from '../../contract/error-replies.js';
-import type { KeyPage, KeysListed, ListedKey } from '../../contract/survey-messages.js';
+import type { KeyPage, KeysListed, ListedKey } from '../../contract/replica-message.js';
 import type { SurveyParts } from './paxos-parts.js';
 import { PeerQuestions } from './peer-questions.js';
 import type { RegisterIndex } from './register-index.js';

@@ -4,7 +4,7 @@ import type { Reply } from '../../../../base/resp/reply.js';
 import { PAGE_BYTES_MAX, PAGE_KEYS_MAX } from '../../../store/commands/scan.js';
 import { HASH_LIMIT } from '../../../store/keyspace/key-hash.js';
 import { DATABASE_COUNT } from '../../../store/keyspace/keyspace.js';
-import { type KeyPage, type ListedKey, type ListKeys, TOMBSTONE } from '../../contract/survey-messages.js';
+import { type KeyPage, type ListedKey, type ListKeys, TOMBSTONE } from '../../contract/replica-message.js';
 import type { RegisterDatabase, RegisterTable } from './register-table.js';
 
 export class RegisterIndex {

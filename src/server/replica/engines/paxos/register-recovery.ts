@@ -10,7 +10,7 @@ import { HASH_LIMIT } from '../../../store/keyspace/key-hash.js';
 import { DATABASE_COUNT, INTERNAL_DATABASE } from '../../../store/keyspace/keyspace.js';
 import { forgetLoss } from '../../../wal/loss.js';
 import type { InspectedRegister } from '../../contract/engine.js';
-import type { KeyPage, KeysListed, SurveyMessage } from '../../contract/survey-messages.js';
+import type { KeyPage, KeysListed, SurveyMessage } from '../../contract/replica-message.js';
 import type { PaxosParts } from './paxos-parts.js';
 import { PeerQuestions } from './peer-questions.js';
 import { registerOf } from './register-table.js';

@@ -4,7 +4,7 @@
 
 import type { NodeId } from '../../../../protocols/consensus/types.js';
 import type { InspectedAcceptor, InspectedRegister } from '../../contract/engine.js';
-import type { SurveyMessage } from '../../contract/survey-messages.js';
+import type { SurveyMessage } from '../../contract/replica-message.js';
 import { KeySurvey } from './key-survey.js';
 import type { PaxosParts } from './paxos-parts.js';
 import { PeerQuestions } from './peer-questions.js';

@@ -1,7 +1,7 @@
 /** LOCK and FENCE on records that an engine replicates: how calls wait, and what they answer. */
 
 import { LOCKS_LISTED_MAX } from '../../../../base/resp/lock-limits.js';
-import { type BinaryString, ErrorReply, OK, type Reply } from '../../../../base/resp/reply.js';
+import { type BinaryString, ErrorReply, MapReply, OK, type Reply } from '../../../../base/resp/reply.js';
 import { singleCommand } from '../../../store/command.js';
 import { GroupCommand, LockCommand } from '../../../store/locks/handlers.js';
 import { decodeLock, isHeldWith, type Lock, tokenOf } from '../../../store/locks/lock.js';
@@ -11,7 +11,6 @@ import type { Answer, Engine } from '../../contract/engine.js';
 import type { Host } from '../../contract/host.js';
 import type { AcquireRequest, LockRequest, Locks, ObserveRequest } from '../../contract/lock-request.js';
 import { askAll } from '../ask-all.js';
-import { infoReply } from './lock-replies.js';
 import { type LockWait, LockWaits, type ReadLock } from './lock-waits.js';
 
 /** Runs the commands of `store/locks/handlers.ts`, all of them linearizably. */
@@ -187,4 +186,36 @@ export function firstLocks(lists: readonly Reply[], show: ReplicatedLocks['show'
     .sort(([one], [other]) => (one < other ? -1 : 1))
     .slice(0, LOCKS_LISTED_MAX)
     .map(([name, text]) => show(name, decodeLock(text)));
+}
+
+interface ShownLease {
+  readonly owner: BinaryString;
+  readonly value: BinaryString;
+  readonly ttlMs: number;
+  readonly remainingMs: number;
+}
+
+interface ShownLock {
+  readonly name: BinaryString;
+  readonly holder: (ShownLease & { readonly token: number }) | null;
+  readonly waiters: readonly ShownLease[];
+}
+
+/** The reply of LOCK INFO and LOCK OBSERVE, and each item of LOCK LIST, on every engine. */
+function infoReply({ holder, name, waiters }: ShownLock): Reply {
+  return new MapReply([
+    ['name', name],
+    ['holder', holder === null ? null : leaseReply(holder, [['token', holder.token]])],
+    ['waiters', waiters.map((waiter) => leaseReply(waiter, []))],
+  ]);
+}
+
+function leaseReply({ owner, remainingMs, ttlMs, value }: ShownLease, token: MapReply['entries']): Reply {
+  return new MapReply([
+    ['owner', owner],
+    ...token,
+    ['value', value],
+    ['ttl', ttlMs],
+    ['remaining', remainingMs],
+  ]);
 }

@@ -2,12 +2,13 @@
  * Gives watchers their changes from a few readings of the history. A watcher may join any reading that is not ahead of
  * it, and skips what it has. A reading takes over the watchers of one that it passes, so all that are up to date share one.
  */
-import { type Reply, SharedPushReply } from '../../../../base/resp/reply.js';
+
+import type { WatchScope } from '../../../../base/resp/changes.js';
+import { type BinaryString, type Reply, SharedPushReply } from '../../../../base/resp/reply.js';
 import { replyBytesMax } from '../../../../base/resp/reply-size.js';
-import type { WatchedCommit } from '../../../store/changes/change.js';
+import type { WatchedChange, WatchedCommit } from '../../../store/changes/change.js';
 import { changesUnseen } from '../../contract/error-replies.js';
 import type { ChangeHistory, Reading } from '../../contract/history.js';
-import { ScopeIndex, type WatcherGroup } from './scope-index.js';
 import { changeReply, compacted, type Watcher, watchPush } from './watcher.js';
 
 const READINGS_MAX = 8;
@@ -146,4 +147,57 @@ function byGroup(index: ScopeIndex, { changes }: WatchedCommit): ReadonlyMap<Wat
     }
   }
   return found;
+}
+
+type WatcherGroup = ReadonlySet<Watcher>;
+
+interface DatabaseScopes {
+  readonly keys: Map<BinaryString, Set<Watcher>>;
+  /** By the length of the prefix. */
+  readonly prefixes: Map<number, Map<BinaryString, Set<Watcher>>>;
+}
+
+/** Finds the watchers of a change without looking at the others. Watchers of the same keys are one group. */
+export class ScopeIndex {
+  readonly watchers = new Set<Watcher>();
+  private readonly databases: DatabaseScopes[] = [];
+
+  add(watcher: Watcher): void {
+    const groups = this.groupsLike(watcher.scope);
+    const { text } = watcher.scope;
+    groups.set(text, (groups.get(text) ?? new Set()).add(watcher));
+    this.watchers.add(watcher);
+  }
+
+  delete(watcher: Watcher): void {
+    const { database, isPrefix, text } = watcher.scope;
+    const groups = this.groupsLike(watcher.scope);
+    this.watchers.delete(watcher);
+    groups.get(text)?.delete(watcher);
+    if (groups.get(text)?.size === 0) groups.delete(text);
+    if (isPrefix && groups.size === 0) this.databases[database]?.prefixes.delete(text.length);
+  }
+
+  groupsOf({ database, key }: WatchedChange): readonly WatcherGroup[] {
+    const scopes = this.databases[database];
+    if (scopes === undefined) return [];
+    const { keys, prefixes } = scopes;
+    if (key === null) return [keys, ...prefixes.values()].flatMap((groups) => [...groups.values()]);
+    const ofKey = keys.get(key);
+    const found = ofKey === undefined ? [] : [ofKey];
+    for (const [length, groups] of prefixes) {
+      const group = groups.get(key.slice(0, length));
+      if (group !== undefined) found.push(group);
+    }
+    return found;
+  }
+
+  private groupsLike({ database, isPrefix, text }: WatchScope): Map<BinaryString, Set<Watcher>> {
+    this.databases[database] ??= { keys: new Map(), prefixes: new Map() };
+    const { keys, prefixes } = this.databases[database];
+    if (!isPrefix) return keys;
+    const groups = prefixes.get(text.length) ?? new Map<BinaryString, Set<Watcher>>();
+    prefixes.set(text.length, groups);
+    return groups;
+  }
 }

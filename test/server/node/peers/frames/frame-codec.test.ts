@@ -29,9 +29,9 @@ import {
   outcomesIn,
   type ReplicaMessage,
   STREAM_STEPS,
+  type SurveyMessage,
   unbatched,
 } from '../../../../../src/server/replica/contract/replica-message.js';
-import type { SurveyMessage } from '../../../../../src/server/replica/contract/survey-messages.js';
 
 /** Entries are equal if their content is, wherever they are stored. */
 expect.addEqualityTesters([

@@ -1,6 +1,6 @@
 /** A recovery that begins again because the members have changed: what belongs to the first attempt must count for nothing. */
 import { expect, it } from 'vitest';
-import type { SurveyMessage } from '../../../../../src/server/replica/contract/survey-messages.js';
+import type { SurveyMessage } from '../../../../../src/server/replica/contract/replica-message.js';
 import type { PaxosParts } from '../../../../../src/server/replica/engines/paxos/paxos-parts.js';
 import { RegisterRecovery } from '../../../../../src/server/replica/engines/paxos/register-recovery.js';
 import { RegisterTable } from '../../../../../src/server/replica/engines/paxos/register-table.js';
