@@ -7,8 +7,8 @@ import { checkRunExploreFlags, runExploreFlags } from '../src/ui/cli/explore/exp
 import { commandArgument } from '../src/ui/cli/flags/value-flags.js';
 import { chaosFlags, schedulesOf } from '../src/ui/cli/run/chaos-flags.js';
 import { clusterFlags, clusterRequestOf } from '../src/ui/cli/run/cluster-flags.js';
-import { ChaosRuns } from '../src/ui/cli/run/run-chaos.js';
-import { runTrial, type TrialSetup } from '../src/ui/cli/run/trial.js';
+import { ChaosRuns } from '../src/verify/chaos/run-chaos.js';
+import { runTrial, type TrialSetup } from '../src/verify/chaos/trial.js';
 
 export default class Run extends BaseCommand {
   static override summary = 'Run a command, such as your tests, with a cluster of its own.';

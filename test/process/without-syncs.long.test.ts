@@ -10,7 +10,7 @@ import type { LocalTestCluster } from '../../src/cluster/library/local-test-clus
 import { startLocalCluster } from '../../src/cluster/library/start-cluster.js';
 import type { TestNode } from '../../src/cluster/library/test-cluster.js';
 import { LocalClusters } from '../../src/cluster/machine/local-clusters.js';
-import { clusterWords } from '../../src/ui/cli/run/trial.js';
+import { clusterWords } from '../../src/verify/chaos/trial.js';
 import { Conclave } from '../commands/conclave.js';
 import { Cluster } from './cluster.js';
 import { killAllNodes, ROUNDS, ROUNDS_MS_MAX } from './kill-in-rounds.js';

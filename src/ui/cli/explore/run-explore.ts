@@ -20,7 +20,7 @@ import {
 import { type ExploreEvent, type ExploreRequest, Explorer } from '../../../verify/explore/explorer.js';
 import { ReusedCluster } from '../../../verify/explore/reused-cluster.js';
 import { SuiteRun } from '../../../verify/explore/suite-run.js';
-import { clusterWords, makeDatedFolder, repeatingCommand, type TrialSetup } from '../run/trial.js';
+import { clusterWords, makeDatedFolder, repeatingCommand, type TrialSetup } from '../../../verify/chaos/trial.js';
 import { eventText, formatExploration, incompleteText } from './exploration-text.js';
 import { ACCEPTED_FILE, choicesOf, type ExploreFlags, type RunExploreFlags } from './explore-flags.js';
 import { junitOf } from './junit.js';

@@ -11,7 +11,7 @@ import type { CommandContext } from '../command-context.js';
 import { drawSeed, kindsFlag, likeFlag, seedFlag } from '../faults/draw-flags.js';
 import { readTextFile } from '../faults/text-file.js';
 import { durationFlag, fileFlag, wholeFlag } from '../flags/value-flags.js';
-import type { Planner } from './trial.js';
+import type { Planner } from '../../../verify/chaos/trial.js';
 
 const INTERVAL_MS = 1000;
 /** No one knows how long the command will run. At the usual interval, this lasts for more than half a day. */

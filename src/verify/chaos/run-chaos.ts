@@ -2,15 +2,15 @@
 
 import { writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { systemErrorCode } from '../../../base/errors/user-error.js';
-import { makeFolder } from '../../../base/system/make-folder.js';
-import { formatCount } from '../../../base/text/count.js';
-import { durationText } from '../../../base/text/duration.js';
-import { shellWord } from '../../../base/text/shell-word.js';
-import { formatSchedule, type ScheduledStep } from '../../../cluster/schedule/schedule.js';
-import { findKind } from '../../../contracts/faults/catalogue.js';
-import { reduceList } from '../../../verify/sim/reduce-list.js';
-import { type ChaosFlags, type Schedules, TRIES } from './chaos-flags.js';
+import { systemErrorCode } from '../../base/errors/user-error.js';
+import { makeFolder } from '../../base/system/make-folder.js';
+import { formatCount } from '../../base/text/count.js';
+import { durationText } from '../../base/text/duration.js';
+import { shellWord } from '../../base/text/shell-word.js';
+import { formatSchedule, type ScheduledStep } from '../../cluster/schedule/schedule.js';
+import { findKind } from '../../contracts/faults/catalogue.js';
+import { reduceList } from '../sim/reduce-list.js';
+import { type ChaosFlags, type Schedules, TRIES } from '../../ui/cli/run/chaos-flags.js';
 import { makeDatedFolder, repeatingCommand, runTrial, type Trial, type TrialSetup } from './trial.js';
 
 export class ChaosRuns {

@@ -1,6 +1,6 @@
 /** Shrinking the schedule under which a command failed. */
 import { expect, test } from 'vitest';
-import { shrinkSchedule } from '../../../../src/ui/cli/run/run-chaos.js';
+import { shrinkSchedule } from '../../../src/verify/chaos/run-chaos.js';
 
 const STEPS = ['delay 5ms', 'heal', 'kill n1', 'pause n2', 'isolate n3', 'start n1'].map((text, atMs) => ({
   atMs,
