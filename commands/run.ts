@@ -8,7 +8,7 @@ import { commandArgument } from '../src/ui/cli/flags/value-flags.js';
 import { chaosFlags, schedulesOf } from '../src/ui/cli/run/chaos-flags.js';
 import { clusterFlags, clusterRequestOf } from '../src/ui/cli/run/cluster-flags.js';
 import { ChaosRuns } from '../src/verify/chaos/run-chaos.js';
-import { runTrial, type TrialSetup } from '../src/verify/chaos/trial.js';
+import { runTrial } from '../src/verify/chaos/trial.js';
 
 export default class Run extends BaseCommand {
   static override summary = 'Run a command, such as your tests, with a cluster of its own.';
@@ -61,7 +61,7 @@ Exits with the code of the command, with 128 plus the number of the signal that 
       endpoint: schedules !== null || isExploring,
       standalone: isExploring,
     });
-    const setup: TrialSetup = {
+    const setup = {
       context,
       command: args.command,
       stdio,

@@ -4,7 +4,7 @@ import { setMaxListeners } from 'node:events';
 import { UserError } from '../../base/errors/user-error.js';
 import { longSleep } from '../../base/system/long-sleep.js';
 import { findKind } from '../../contracts/faults/catalogue.js';
-import { faultLineOf } from '../../contracts/faults/fault-words.js';
+import { faultLineOf, faultWithNodes, formatEviction } from '../../contracts/faults/fault-words.js';
 import type { Backend } from '../api/backend.js';
 import type { ClusterFault } from '../api/faults/fault-control.js';
 import { type BegunAction, beginAction } from './real-executor.js';
@@ -145,4 +145,34 @@ export async function endOnceFree(end: BegunAction['end']): Promise<unknown> {
 function textOf(words: readonly string[]): string {
   const at = words.findIndex((word, place) => /^--for(=|$)/.test(word) && words[place - 1] !== '--key');
   return faultLineOf(at < 0 ? words : words.toSpliced(at, words[at] === '--for' ? 2 : 1));
+}
+
+/** Like `runSchedule`, with a line for all that happens. */
+export function narrateSchedule(run: ScheduleRun, print: (line: string) => void): Promise<void> {
+  const startedMs = performance.now();
+  const printNow = (text: string): void => print(formatStep(performance.now() - startedMs, text));
+  return runSchedule({
+    ...run,
+    began: (text, nodes, fault) => {
+      run.began?.(text, nodes, fault);
+      printNow(
+        fault?.evicted === undefined
+          ? faultWithNodes(text, nodes, fault?.sides)
+          : formatEviction(text, fault.evicted),
+      );
+    },
+    ended: (period) => {
+      run.ended?.(period);
+      print(formatStep(period.untilMs, `end of ${faultWithNodes(period.text, period.nodes)}`));
+    },
+    skipped: (text, error) => {
+      run.skipped?.(text, error);
+      printNow(`${text}: not possible. ${error.message}`);
+    },
+  });
+}
+
+/** A line of a running schedule. `atMs`: since its start. */
+export function formatStep(atMs: number, text: string): string {
+  return `${(atMs / 1000).toFixed(1).padStart(7)} s  ${text}\n`;
 }

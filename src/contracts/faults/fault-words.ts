@@ -1,6 +1,7 @@
 /** A fault as one line of text, with or without a time before it. */
 
 import { usageError } from '../../base/errors/user-error.js';
+import { formatCount } from '../../base/text/count.js';
 import { shellWord } from '../../base/text/shell-word.js';
 
 const STEP_LENGTH_MAX = 1000;
@@ -73,4 +74,22 @@ function plainWordsOf(text: string): readonly string[] {
 export function faultAt(text: string, nodes: readonly string[]): string {
   const words = text.split(/[ ,]/);
   return nodes.every((node) => words.includes(node)) ? text : `${text} (${nodes.join(', ')})`;
+}
+
+/** Every node takes part in a partition, so only its sides say something: `partition leader (n2 | n1, n3)`. */
+export function faultWithNodes(
+  text: string,
+  nodes: readonly string[],
+  sides?: readonly (readonly string[])[],
+): string {
+  if (sides !== undefined) return `${text} (${sidesText(sides)})`;
+  return text.startsWith('partition ') ? text : faultAt(text, nodes);
+}
+
+export function sidesText(sides: readonly (readonly string[])[]): string {
+  return sides.map((side) => side.join(', ')).join(' | ');
+}
+
+export function formatEviction(text: string, keyCount: number): string {
+  return `${text}: deleted ${formatCount(keyCount, 'key')}`;
 }

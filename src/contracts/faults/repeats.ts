@@ -100,3 +100,8 @@ function recognisesDuplicate({ script: first }: Outcome, { script: repeat }: Out
   if (!first || !repeat) return false;
   return repeat.keysWritten < first.keysWritten && repeat.reply === first.reply;
 }
+
+export function repeatsText(repeats: Repeats): string {
+  const sent = repeats.sent === 1 ? '1 struck write was' : `${repeats.sent} struck writes were`;
+  return `${sent} sent again; ${repeats.applied === 0 ? 'none' : repeats.applied} applied twice.`;
+}

@@ -10,8 +10,27 @@ import { shellWord } from '../../base/text/shell-word.js';
 import { formatSchedule, type ScheduledStep } from '../../cluster/schedule/schedule.js';
 import { findKind } from '../../contracts/faults/catalogue.js';
 import { reduceList } from '../sim/reduce-list.js';
-import { type ChaosFlags, type Schedules, TRIES } from '../../ui/cli/run/chaos-flags.js';
-import { makeDatedFolder, repeatingCommand, runTrial, type Trial, type TrialSetup } from './trial.js';
+import {
+  makeDatedFolder,
+  type Planner,
+  repeatingCommand,
+  runTrial,
+  type Trial,
+  type TrialSetup,
+} from './trial.js';
+
+export const TRIES = 3;
+
+/** The schedule of each run, counted from 0, and the flags that draw it again, if it is drawn. */
+export type Schedules = (run: number) => { readonly plan: Planner; readonly drawnBy: string | null };
+
+interface ChaosOptions {
+  readonly chaos: boolean;
+  readonly shrink: boolean;
+  readonly runs: number | undefined;
+  readonly tries: number | undefined;
+  readonly output: string | undefined;
+}
 
 export class ChaosRuns {
   /** Where the files of the failure are; null until there is one. */
@@ -19,12 +38,12 @@ export class ChaosRuns {
 
   constructor(
     private readonly setup: TrialSetup,
-    private readonly flags: ChaosFlags,
+    private readonly options: ChaosOptions,
   ) {}
 
   /** Resolves with the exit code. */
   async run(schedules: Schedules): Promise<number> {
-    const { runs = 1, shrink } = this.flags;
+    const { runs = 1, shrink } = this.options;
     const passed: Pick<Trial, 'commands' | 'faultsMet'>[] = [];
     for (let run = 1; run <= runs; run += 1) {
       const { drawnBy, plan } = schedules(run - 1);
@@ -52,7 +71,7 @@ export class ChaosRuns {
     const empty = passed.filter(({ faultsMet }) => faultsMet === 0);
     if (empty.length === 0) return;
     const where = empty.length === passed.length ? '' : ` in ${empty.length} of ${passed.length} runs`;
-    const advice = this.flags.chaos ? 'lower --interval' : 'begin the faults earlier';
+    const advice = this.options.chaos ? 'lower --interval' : 'begin the faults earlier';
     const warning = empty.every(({ commands }) => commands === 0)
       ? `No client sent a command${where}, so nothing was tested.\nDoes the application connect to $REDIS_URL?`
       : `No fault met a connected client${where}, so nothing was tested.\nLet the command run longer, ${advice}, or use --explore.`;
@@ -71,7 +90,7 @@ export class ChaosRuns {
   private reportFailure(trial: Trial, part: string): void {
     this.say(trial.timeline);
     for (const text of trial.losses) this.say(text);
-    const parent = resolve(this.flags.output ?? join(this.setup.context.clusters.files.folder, 'failures'));
+    const parent = resolve(this.options.output ?? join(this.setup.context.clusters.files.folder, 'failures'));
     try {
       this.folder ??= makeDatedFolder(parent);
       const folder = join(this.folder, part);
@@ -102,7 +121,7 @@ export class ChaosRuns {
     let interruption: number | null = null;
     this.say(`\nShrinking ${countOf(failure.steps)}, without the output of the command:`);
     try {
-      await shrinkSchedule(failure.steps, this.flags.tries ?? TRIES, async (steps) => {
+      await shrinkSchedule(failure.steps, this.options.tries ?? TRIES, async (steps) => {
         if (interruption !== null) return false;
         const trial = await runTrial(quiet, async () => steps);
         interruption = trial.interruption;

@@ -8,26 +8,31 @@ import { Supervisor } from '../../base/process/supervisor.js';
 import { isAbort } from '../../base/system/interruption.js';
 import { makeFolder } from '../../base/system/make-folder.js';
 import { formatCount } from '../../base/text/count.js';
+import type { Paint } from '../../base/text/paint.js';
 import { shellWord } from '../../base/text/shell-word.js';
 import { type Backend, controlOf } from '../../cluster/api/backend.js';
-import type { EphemeralRequest } from '../../cluster/api/clusters.js';
+import type { Clusters, EphemeralRequest } from '../../cluster/api/clusters.js';
 import { environmentOf } from '../../cluster/api/environment.js';
 import { beginFault } from '../../cluster/api/faults/begin-fault.js';
 import type { ClusterFault } from '../../cluster/api/faults/fault-control.js';
 import { shardingFlags } from '../../cluster/api/sharding.js';
 import type { NodeLogLine } from '../../cluster/api/watch.js';
+import { formatStep, narrateSchedule } from '../../cluster/schedule/run-schedule.js';
 import type { ScheduledStep } from '../../cluster/schedule/schedule.js';
 import { findKind } from '../../contracts/faults/catalogue.js';
 import { faultLineOf } from '../../contracts/faults/fault-words.js';
+import { repeatsText } from '../../contracts/faults/repeats.js';
 import type { TrafficCounts } from '../../contracts/recording/recording.js';
-import type { CommandContext } from '../../ui/cli/command-context.js';
-import { formatStep, repeatsText } from '../../ui/cli/faults/fault-text.js';
-import { narrateSchedule } from '../../ui/cli/faults/run-schedule-command.js';
 import { DataLosses } from './data-losses.js';
 import { Encounters } from './encounters.js';
 
 export interface TrialSetup extends Omit<ProgramOrder, 'environment'> {
-  readonly context: CommandContext;
+  readonly context: {
+    readonly clusters: Clusters;
+    readonly paintMessage: Paint;
+    writeMessage(text: string): void;
+    interruptible<T>(work: (signal: AbortSignal) => Promise<T>): Promise<T>;
+  };
   readonly cluster: EphemeralRequest;
   /** In force before the command starts. */
   readonly faults: readonly (readonly string[])[];

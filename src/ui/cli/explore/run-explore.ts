@@ -9,6 +9,12 @@ import { formatCount } from '../../../base/text/count.js';
 import { formatDuration } from '../../../base/text/duration.js';
 import { formatJson, visible } from '../../../base/text/printable.js';
 import { shellWord } from '../../../base/text/shell-word.js';
+import {
+  clusterWords,
+  makeDatedFolder,
+  repeatingCommand,
+  type TrialSetup,
+} from '../../../verify/chaos/trial.js';
 import { NOTHING_ACCEPTED, readAccepted, writeAccepted } from '../../../verify/explore/accepted-file.js';
 import { filesChangedSince } from '../../../verify/explore/changed-files.js';
 import {
@@ -20,10 +26,12 @@ import {
 import { type ExploreEvent, type ExploreRequest, Explorer } from '../../../verify/explore/explorer.js';
 import { ReusedCluster } from '../../../verify/explore/reused-cluster.js';
 import { SuiteRun } from '../../../verify/explore/suite-run.js';
-import { clusterWords, makeDatedFolder, repeatingCommand, type TrialSetup } from '../../../verify/chaos/trial.js';
+import type { CommandContext } from '../command-context.js';
 import { eventText, formatExploration, incompleteText } from './exploration-text.js';
 import { ACCEPTED_FILE, choicesOf, type ExploreFlags, type RunExploreFlags } from './explore-flags.js';
 import { junitOf } from './junit.js';
+
+type Setup = TrialSetup & { readonly context: CommandContext };
 
 /** Without a terminal. */
 const PROGRESS_LINE_MS = 10_000;
@@ -34,7 +42,7 @@ interface Options
 }
 
 /** `conclave explore`. Resolves with the exit code. */
-export async function exploreTests(setup: TrialSetup, flags: ExploreFlags, asJson: boolean): Promise<number> {
+export async function exploreTests(setup: Setup, flags: ExploreFlags, asJson: boolean): Promise<number> {
   const { context } = setup;
   const { accept: reason, accepted: file = ACCEPTED_FILE, junit } = flags;
   const mayBeMissing = flags.accepted === undefined || reason !== undefined;
@@ -70,11 +78,7 @@ export async function exploreTests(setup: TrialSetup, flags: ExploreFlags, asJso
 }
 
 /** `conclave run --explore`, whose verdict follows from the exit codes of the command. Resolves with the exit code. */
-export async function exploreWhole(
-  setup: TrialSetup,
-  flags: RunExploreFlags,
-  asJson: boolean,
-): Promise<number> {
+export async function exploreWhole(setup: Setup, flags: RunExploreFlags, asJson: boolean): Promise<number> {
   const found = await explore(setup, {
     ...choicesOf(flags),
     tests: null,
@@ -95,7 +99,7 @@ export async function exploreWhole(
   return setup.context.interruption?.exitCode || (verdict === 'passed' || verdict === 'empty' ? 0 : 1);
 }
 
-function explore(setup: TrialSetup, options: Options): Promise<Exploration> {
+function explore(setup: Setup, options: Options): Promise<Exploration> {
   const { context } = setup;
   const folder = makeOutputFolder(options.output ?? null, context.clusters.files.folder);
   const supervisor = new Supervisor();
@@ -135,7 +139,7 @@ function explore(setup: TrialSetup, options: Options): Promise<Exploration> {
   });
 }
 
-function print({ context }: TrialSetup, found: Exploration, asJson: boolean, listsErrors: boolean): void {
+function print({ context }: Setup, found: Exploration, asJson: boolean, listsErrors: boolean): void {
   if (asJson) {
     for (const warning of found.warnings) context.writeMessage(`Warning: ${visible(warning)}\n`);
     if (!found.isComplete) context.writeMessage(`${incompleteText(found)}\n`);
@@ -146,7 +150,7 @@ function print({ context }: TrialSetup, found: Exploration, asJson: boolean, lis
   }
 }
 
-function repeatLine(setup: TrialSetup, flags: ExploreFlags, test: NamedTest | null, fault: string): string {
+function repeatLine(setup: Setup, flags: ExploreFlags, test: NamedTest | null, fault: string): string {
   const name = test === null ? '' : testText(test);
   const isPlain = visible(name) === name && !/^["-]|[\n\t]/.test(name);
   return [

@@ -1,10 +1,9 @@
 /** Runs a schedule of faults for `fault schedule` and `fault chaos`, and prints what happens when. */
 
 import type { Backend } from '../../../cluster/api/backend.js';
-import { runSchedule, type ScheduleRun } from '../../../cluster/schedule/run-schedule.js';
+import { narrateSchedule, type ScheduleRun } from '../../../cluster/schedule/run-schedule.js';
 import type { FaultPeriod, ScheduledStep } from '../../../cluster/schedule/schedule.js';
 import type { CommandContext } from '../command-context.js';
-import { faultWithNodes, formatEviction, formatPeriodEnd, formatStep } from './fault-text.js';
 
 export interface ScheduleOutcome {
   readonly faults: readonly FaultPeriod[];
@@ -27,29 +26,4 @@ export async function runScheduleFor(
   };
   await context.interruptible((signal) => narrateSchedule({ ...notes, backend, steps, signal }, print));
   return { faults, skipped };
-}
-
-/** Like `runSchedule`, with a line for all that happens. */
-export function narrateSchedule(run: ScheduleRun, print: (line: string) => void): Promise<void> {
-  const startedMs = performance.now();
-  const printNow = (text: string): void => print(formatStep(performance.now() - startedMs, text));
-  return runSchedule({
-    ...run,
-    began: (text, nodes, fault) => {
-      run.began?.(text, nodes, fault);
-      printNow(
-        fault?.evicted === undefined
-          ? faultWithNodes(text, nodes, fault?.sides)
-          : formatEviction(text, fault.evicted),
-      );
-    },
-    ended: (period) => {
-      run.ended?.(period);
-      print(formatPeriodEnd(period));
-    },
-    skipped: (text, error) => {
-      run.skipped?.(text, error);
-      printNow(`${text}: not possible. ${error.message}`);
-    },
-  });
 }

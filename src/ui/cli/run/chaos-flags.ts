@@ -7,16 +7,15 @@ import { DRAWN_KINDS, drawSchedule, kindsFor } from '../../../cluster/schedule/d
 import { KINDS_LIKE_REDIS } from '../../../cluster/schedule/redis-draws.js';
 import { parseSchedule } from '../../../cluster/schedule/schedule.js';
 import type { EngineName } from '../../../contracts/report/engines.js';
+import { type Schedules, TRIES } from '../../../verify/chaos/run-chaos.js';
 import type { CommandContext } from '../command-context.js';
 import { drawSeed, kindsFlag, likeFlag, seedFlag } from '../faults/draw-flags.js';
 import { readTextFile } from '../faults/text-file.js';
 import { durationFlag, fileFlag, wholeFlag } from '../flags/value-flags.js';
-import type { Planner } from '../../../verify/chaos/trial.js';
 
 const INTERVAL_MS = 1000;
 /** No one knows how long the command will run. At the usual interval, this lasts for more than half a day. */
 const DRAWN_STEPS = 50_000;
-export const TRIES = 3;
 
 export const chaosFlags = {
   chaos: boolean({ description: 'Inject random faults while the command runs.' }),
@@ -50,7 +49,7 @@ export const chaosFlags = {
   }),
 };
 
-export type ChaosFlags = InferredFlags<typeof chaosFlags>;
+type ChaosFlags = InferredFlags<typeof chaosFlags>;
 type FlagName = keyof typeof chaosFlags | 'explore';
 
 /** Flags that would do nothing without one of the others. */
@@ -63,9 +62,6 @@ const NEEDS: readonly (readonly [readonly FlagName[], readonly FlagName[]])[] = 
   [['output'], ['chaos', 'schedule', 'explore']],
   [['tries'], ['shrink']],
 ];
-
-/** The schedule of each run, counted from 0, and the flags that draw it again, if it is drawn. */
-export type Schedules = (run: number) => { readonly plan: Planner; readonly drawnBy: string | null };
 
 /** Null if the flags ask for no schedule. Throws a usage error if they contradict each other. */
 export async function schedulesOf(
