@@ -61,7 +61,7 @@ const LAYERS = {
     sim: PURE,
     'sim/campaigns': NODE,
     torture: nodeWith('valibot'),
-    bench: nodeWith('hdr-histogram-js'),
+    bench: nodeWith('execa', 'hdr-histogram-js'),
     compare: NODE,
     chaos: NODE,
     explore: nodeWith('valibot'),

@@ -1,6 +1,6 @@
 /** Starts the server that only answers, in a process of its own, and ends it. */
-import { fork } from 'node:child_process';
-import { once } from 'node:events';
+
+import { execaNode } from 'execa';
 import { builtFile } from '../../../base/system/built-file.js';
 import type { ProtocolName } from '../protocols/protocols.js';
 
@@ -12,19 +12,17 @@ export async function withAnsweringServer<T>(
   work: (port: number) => Promise<T>,
 ): Promise<T> {
   const file = builtFile('cli', 'bench-answering-server.js');
-  const child = fork(file, [protocol, String(valueBytes)], { execArgv: [], stdio: 'ignore' });
-  const ended = once(child, 'exit');
-  const failed = ended.then(([code]) => {
-    throw new Error(`the server that only answers ended with exit code ${code}`);
+  const child = execaNode(file, [protocol, String(valueBytes)], {
+    nodeOptions: [],
+    stdio: 'ignore',
+    cleanup: false,
+    reject: false,
   });
   try {
-    const started = once(child, 'message', { signal });
-    const [address] = (await Promise.race([started, failed])) as [{ readonly port: number }];
-    return await work(address.port);
+    const address = await child.getOneMessage().finally(() => signal.throwIfAborted());
+    return await work((address as { readonly port: number }).port);
   } finally {
-    // It is expected to end now.
-    failed.catch(() => undefined);
     child.kill();
-    await ended;
+    await child;
   }
 }

@@ -1,19 +1,18 @@
 /** A process of a rival, from its start to its end. */
-import { type ChildProcess, spawn } from 'node:child_process';
-import { once } from 'node:events';
+
 import { readFileSync } from 'node:fs';
+import { execa, type Subprocess } from 'execa';
 import type { NodeUsage } from '../measurement/system.js';
 
 /** The unit of times in /proc, which is the same on every Linux. */
 const TICK_MS = 10;
 const KIBIBYTE = 1024;
-const STOP_MS_MAX = 5000;
 const OUTPUT_CHARACTERS_MAX = 2000;
 
 export class ServerProcess {
   /** The end of what it printed, for error messages. */
   output = '';
-  private readonly child: ChildProcess;
+  private readonly child: Subprocess;
   private readonly ended: Promise<unknown>;
 
   /** It stays in the process group of this command, so that Ctrl-C reaches it, too. */
@@ -23,15 +22,22 @@ export class ServerProcess {
     options: readonly string[],
     environment: NodeJS.ProcessEnv,
   ) {
-    this.child = spawn(program, options, { env: environment, stdio: ['ignore', 'pipe', 'pipe'] });
-    this.ended = once(this.child, 'close').catch((error: Error) => {
-      this.output = error.message;
+    const child = execa(program, options, {
+      env: environment,
+      extendEnv: false,
+      stdin: 'ignore',
+      all: true,
+      buffer: false,
+      cleanup: false,
+      reject: false,
     });
-    for (const stream of [this.child.stdout, this.child.stderr]) {
-      stream?.on('data', (chunk: Buffer) => {
-        this.output = (this.output + chunk.toString()).slice(-OUTPUT_CHARACTERS_MAX);
-      });
-    }
+    child.all.on('data', (chunk: Buffer) => {
+      this.output = (this.output + chunk.toString()).slice(-OUTPUT_CHARACTERS_MAX);
+    });
+    this.child = child;
+    this.ended = child.then(({ originalMessage }) => {
+      this.output ||= originalMessage ?? '';
+    });
   }
 
   get isRunning(): boolean {
@@ -49,11 +55,10 @@ export class ServerProcess {
     }
   }
 
+  /** execa sends SIGKILL if the process outlasts SIGTERM by five seconds. */
   async stop(): Promise<void> {
-    this.child.kill('SIGTERM');
-    const timer = setTimeout(() => this.child.kill('SIGKILL'), STOP_MS_MAX);
+    this.child.kill();
     await this.ended;
-    clearTimeout(timer);
   }
 }
 
