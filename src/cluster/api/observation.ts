@@ -32,6 +32,8 @@ export type Observation =
       readonly report: NodeReport | null;
       /** Its injected faults if it did not answer, which may be the reason. */
       readonly savedFaults?: readonly string[];
+      /** It is a member of etcd that the gateway has no address for. */
+      readonly isHidden?: boolean;
     }
   /** The membership has changed: the nodes moved to other ports, or the cluster was recreated. */
   | { readonly type: 'membership'; readonly timeMs: number; readonly membership: Membership }

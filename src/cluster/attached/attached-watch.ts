@@ -84,10 +84,10 @@ function observingMembers(
       known = JSON.stringify(nodes);
       observe({ type: 'membership', timeMs, membership: { cluster, identity, engine, nodes } });
     }
-    for (const { id: node, report: own } of members) {
+    for (const { id: node, isHidden = false, report: own } of members) {
       // The process of the gateway says nothing about the members.
       const elsewhere = own && { ...own, uptimeMs: null, rssBytes: null, longestPauseMs: null };
-      observe({ type: 'report', node, timeMs, process: 'running', pid: null, report: elsewhere });
+      observe({ type: 'report', node, timeMs, process: 'running', pid: null, report: elsewhere, isHidden });
     }
   };
   return (observation) => {

@@ -41,20 +41,10 @@ export function cuttersOf(nodes: readonly string[], answering: readonly LinkedNo
     .map(({ id }) => id);
 }
 
-/** Whether one of the answering voters can exchange messages with a majority of each of `electorates`, itself included. */
-export function reachMajority(answering: readonly LinkedNode[], electorates: Electorates): boolean {
-  const reaches = (node: LinkedNode, voters: readonly string[]): boolean =>
-    answering.filter((other) => voters.includes(other.id) && canExchange(node, other)).length >
-    voters.length / 2;
-  return answering
-    .filter(({ id }) => electorates.flat().includes(id))
-    .some((node) => electorates.every((voters) => reaches(node, voters)));
-}
-
 function isCut({ sending, receiving }: LinkedNode['peers'][number]): boolean {
   return sending === 'cut' || receiving === 'cut';
 }
 
-function canExchange(one: LinkedNode, other: LinkedNode): boolean {
+export function canExchange(one: LinkedNode, other: LinkedNode): boolean {
   return linkCondition(one, other) !== 'cut' && linkCondition(other, one) !== 'cut';
 }

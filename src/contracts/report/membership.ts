@@ -1,7 +1,7 @@
 /** Who the members of a cluster are, according to the reports of its nodes. */
 import type { ObservedEtcd, ObservedPaxos, ObservedRaft } from './node-report.js';
 
-type Observed = ObservedRaft | ObservedPaxos | ObservedEtcd;
+export type Observed = ObservedRaft | ObservedPaxos | ObservedEtcd;
 
 /** Groups of voters that each need a majority: one, or two while the voters change (dissertation, section 4.3). */
 export type Electorates = readonly [readonly string[], ...(readonly string[])[]];

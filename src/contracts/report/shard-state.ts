@@ -2,18 +2,14 @@
 
 import { placeShards, type ShardPlacement } from '../shards/placement.js';
 import { type ShardId, type SlotRange, shardIds, slotsOf } from '../shards/slots.js';
+import { countVotes, leadershipOf, type SeenNode, shortfallOf } from './leadership.js';
 import type { Electorates } from './membership.js';
 import type { ReplicaReport, ShardingReport } from './shard-report.js';
-
-export interface ReportingNode {
-  readonly id: string;
-  readonly sharding: ShardingReport | null;
-}
 
 export interface ShardState {
   readonly id: ShardId;
   readonly slots: SlotRange;
-  /** Null unless a node that answered leads the newest term. */
+  /** Null unless a node leads the newest term. */
   readonly leader: string | null;
   /** Null if no replica answered. */
   readonly term: number | null;
@@ -26,7 +22,7 @@ export interface ShardState {
   readonly planned: readonly string[];
   /** The replicas again, as the groups that each need a majority. */
   readonly electorates: Electorates;
-  /** A majority of the replicas answered and is not recovering. */
+  /** A majority of the replicas can exchange messages and is not recovering. */
   readonly quorum: boolean;
   /** Its members are as planned, for good, and no other node that answered still has its data. */
   readonly isSettled: boolean;
@@ -35,23 +31,26 @@ export interface ShardState {
 }
 
 /** The report of the node that knows the newest placement; null if no node reports shards. */
-export function newestSharding(nodes: readonly ReportingNode[]): ShardingReport | null {
+export function newestSharding(
+  nodes: readonly { readonly sharding: ShardingReport | null }[],
+): ShardingReport | null {
   const known = nodes.flatMap(({ sharding }) => sharding ?? []);
   return known.sort((one, other) => other.placementVersion - one.placementVersion)[0] ?? null;
 }
 
-/** `nodes`: those that answered. Empty if none of them reports shards. */
-export function shardStates(nodes: readonly ReportingNode[]): readonly ShardState[] {
-  const sharding = newestSharding(nodes);
+/** The result is empty if no node reports shards. */
+export function shardStates(nodes: readonly SeenNode[]): readonly ShardState[] {
+  const answers = nodes.flatMap(({ report }) => (report?.engine === 'raft' ? report : []));
+  const sharding = newestSharding(answers);
   if (sharding === null) return [];
   const placement = placementOf(sharding);
   return shardIds(sharding.shards).map((id) => {
-    const held = nodes.flatMap((node) =>
+    const held = answers.flatMap((node) =>
       (node.sharding?.held ?? [])
         .filter(({ shard }) => shard === id)
         .map((report) => [node.id, report] as const),
     );
-    return stateOf(id, new Map(held), placement[id] ?? [], sharding);
+    return stateOf(id, nodes, new Map(held), placement[id] ?? [], sharding);
   });
 }
 
@@ -68,35 +67,33 @@ export function placementOf(
 
 function stateOf(
   id: ShardId,
+  nodes: readonly SeenNode[],
   reports: ReadonlyMap<string, ReplicaReport>,
   planned: readonly string[],
   { placementVersion, shards }: ShardingReport,
 ): ShardState {
   const all = [...reports.values()];
-  const highest = (field: 'commitIndex' | 'term'): number | null =>
-    all.length === 0 ? null : Math.max(...all.map((report) => report[field]));
-  const term = highest('term');
-  const leader = [...reports].find(([, report]) => report.role === 'leader' && report.term === term);
+  const { leader, term } = leadershipOf(nodes, reports);
   // A new replica knows no members until it has received the log.
-  const best = leader?.[1] ?? all.filter(({ voters }) => voters.length > 0).sort(newestFirst)[0];
+  const best =
+    reports.get(leader ?? '') ?? all.filter(({ voters }) => voters.length > 0).sort(newestFirst)[0];
   const { voters = planned, votersOutgoing = [], learners = [] } = best ?? {};
-  const hasMajority = (nodes: readonly string[]): boolean =>
-    nodes.length === 0 ||
-    2 * nodes.filter((node) => reports.get(node)?.isRecovering === false).length > nodes.length;
+  const electorates: Electorates = votersOutgoing.length === 0 ? [voters] : [voters, votersOutgoing];
+  const votes = countVotes(nodes, electorates, (node) => reports.get(node.id)?.isRecovering === false);
   const replicas = [...new Set([...voters, ...votersOutgoing])];
   const isFinal = best?.isCommitted === true && best.placementVersion >= placementVersion;
   const present = [...replicas, ...learners, ...reports.keys()];
   return {
     id,
     slots: slotsOf(id, shards),
-    leader: leader?.[0] ?? null,
+    leader,
     term,
-    commitIndex: highest('commitIndex'),
+    commitIndex: all.length === 0 ? null : Math.max(...all.map(({ commitIndex }) => commitIndex)),
     replicas,
     learners,
     planned,
-    electorates: votersOutgoing.length === 0 ? [voters] : [voters, votersOutgoing],
-    quorum: hasMajority(voters) && hasMajority(votersOutgoing),
+    electorates,
+    quorum: shortfallOf(votes) === 0,
     isSettled:
       isFinal &&
       votersOutgoing.length === 0 &&

@@ -1,12 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import type { LinkCondition } from '../../../src/contracts/faults/faulty-link.js';
-import {
-  cuttersOf,
-  isCutOff,
-  type LinkedNode,
-  linkCondition,
-  reachMajority,
-} from '../../../src/contracts/report/links.js';
+import { countVotes, shortfallOf } from '../../../src/contracts/report/leadership.js';
+import { cuttersOf, isCutOff, type LinkedNode, linkCondition } from '../../../src/contracts/report/links.js';
+import type { Electorates } from '../../../src/contracts/report/membership.js';
+import { report } from '../../ui/dashboard/cluster.js';
 
 const VOTERS = [['n1', 'n2', 'n3']] as const;
 
@@ -62,3 +59,8 @@ describe('links with faults', () => {
     expect(reachMajority(only('n1', 'n4', 'n5'), joint)).toBe(false);
   });
 });
+
+function reachMajority(answering: readonly LinkedNode[], electorates: Electorates): boolean {
+  const seen = answering.map((node) => ({ id: node.id, process: 'running', report: report(node) }));
+  return shortfallOf(countVotes(seen, electorates)) === 0;
+}

@@ -1,48 +1,37 @@
 /** What is known of nodes after they were queried, and which others they reach. */
 
 import type { ProcessIdentity } from '../../../base/process/process-identity.js';
-import { describeNodeFault } from '../../../contracts/faults/node-fault.js';
 import type { Applying } from '../../../contracts/report/applying.js';
+import { type SeenNode, takesPart } from '../../../contracts/report/leadership.js';
 import { electoratesOf } from '../../../contracts/report/membership.js';
 import type { NodeReport } from '../../../contracts/report/node-report.js';
 import type { NodeProcessState, PartialMembership } from '../../api/status.js';
 import type { MemberAddress } from '../registry/cluster-record.js';
 
 /** One node with its full report. */
-export interface ObservedNode {
+export interface ObservedNode extends Omit<SeenNode, 'id'> {
   readonly member: MemberAddress;
   readonly process: NodeProcessState;
   readonly identity: ProcessIdentity | null;
   readonly report: NodeReport | null;
   /** When it last made progress with long work, in milliseconds since the epoch. Left out if it never did, or does not run. */
   readonly progressedAtMs?: number;
-  /** Its faults according to its files, if it did not answer. */
-  readonly savedFaults?: readonly string[];
   /** It was started with a different password than the record has now, or etcd rejects the user of the record. */
   readonly wantsPassword?: true;
   /** Left out for members. */
   readonly membership?: PartialMembership;
   /** Where a node listens that conclave did not start. Its `member` has the address of the gateway to it. */
   readonly place?: { readonly host: string; readonly port: number };
-  /** A member of etcd that may be running, but that the gateway has no address for. */
-  readonly isHidden?: boolean;
   /** Those of the gateway to it. */
   readonly warnings?: readonly string[];
 }
 
-const REFUSES_CLIENTS = describeNodeFault({ of: 'clients', rule: { type: 'refuse' } });
-
-/** Whether an injected fault closes the node's port for clients, and so for conclave as well. */
-export function refusesClients({ process, savedFaults }: ObservedNode): boolean {
-  return process === 'running' && savedFaults?.includes(REFUSES_CLIENTS) === true;
+export function asSeen(node: ObservedNode): SeenNode {
+  return { ...node, id: node.member.id };
 }
 
-/** Whether the node has started: it answers, or it refuses clients and another node is connected to it. */
 export function hasStarted(node: ObservedNode, nodes: readonly ObservedNode[]): boolean {
-  const { id } = node.member;
-  const isConnected = (): boolean =>
-    reportsOf(nodes).some(({ peers }) => peers.some((peer) => peer.id === id && peer.connected));
-  return node.report !== null || (refusesClients(node) && isConnected());
+  return takesPart(asSeen(node), nodes);
 }
 
 /** The reports of the nodes that answered. */

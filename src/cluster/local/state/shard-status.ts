@@ -3,25 +3,19 @@
  * rules find its leader, its quorum and its troubles.
  */
 
-import { reachMajority } from '../../../contracts/report/links.js';
 import type { NodeReport } from '../../../contracts/report/node-report.js';
 import { placementOf, type ShardState, shardStates } from '../../../contracts/report/shard-state.js';
 import { type Sharding, slotsOf } from '../../../contracts/shards/slots.js';
 import type { ClusterStatus, ShardStatus } from '../../api/status.js';
 import { type ClusterRecord, votingMembersOf } from '../registry/cluster-record.js';
 import { queryNode } from './node-probe.js';
-import { hasStarted, type ObservedNode, refusesClients } from './observed-node.js';
+import { asSeen, type ObservedNode } from './observed-node.js';
 
 /** Empty for a cluster without shards. If no node answers, the shards are where the record of the cluster places them. */
 export function observeShards(record: ClusterRecord, nodes: readonly ObservedNode[]): readonly ShardState[] {
   if (record.sharding === undefined) return [];
-  const states = shardStates(nodes.flatMap(({ report }) => (report?.engine === 'raft' ? report : [])));
-  if (states.length === 0) return unseenShards(record, record.sharding);
-  return states.map((state) => ({
-    ...state,
-    leader: state.leader ?? refusingLeader(state, nodes),
-    quorum: hasShardQuorum(state, nodes),
-  }));
+  const states = shardStates(nodes.map(asSeen));
+  return states.length === 0 ? unseenShards(record, record.sharding) : states;
 }
 
 /** `group`: the status of the group of all nodes, which is the only shard of a Raft cluster without shards. */
@@ -62,22 +56,6 @@ function unseenShards(record: ClusterRecord, sharding: Sharding): readonly Shard
     isSettled: false,
     reports: new Map(),
   }));
-}
-
-/** A leader that refuses clients cannot say that it leads, but its followers can. */
-function refusingLeader({ reports, term }: ShardState, nodes: readonly ObservedNode[]): string | null {
-  const followed = [...reports.values()].filter((report) => report.term === term).map(({ leader }) => leader);
-  return nodes.find((node) => refusesClients(node) && followed.includes(node.member.id))?.member.id ?? null;
-}
-
-/** Unlike the reports of the replicas alone, this considers links that are cut and nodes that refuse clients. */
-function hasShardQuorum({ electorates, reports }: ShardState, nodes: readonly ObservedNode[]): boolean {
-  const counting = nodes.flatMap((node) => {
-    const { id } = node.member;
-    if (node.report === null) return hasStarted(node, nodes) ? { id, peers: [] } : [];
-    return reports.get(id)?.isRecovering === false ? node.report : [];
-  });
-  return reachMajority(counting, electorates);
 }
 
 export interface ShardGroup extends ShardState {

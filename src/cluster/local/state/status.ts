@@ -3,7 +3,8 @@
 import { type ProcessIdentity, stateOf } from '../../../base/process/process-identity.js';
 import type { EngineName } from '../../../contracts/report/engines.js';
 import type { EtcdReport } from '../../../contracts/report/etcd-report.js';
-import { isCutOff, reachMajority } from '../../../contracts/report/links.js';
+import { countVotes, leadershipOf, shortfallOf } from '../../../contracts/report/leadership.js';
+import { isCutOff } from '../../../contracts/report/links.js';
 import {
   bestInformed,
   type Electorates,
@@ -24,11 +25,11 @@ import { unfinishedOf } from '../registry/operations.js';
 import { membersBehind } from './member-reports.js';
 import { type QueryOptions, queryNode } from './node-probe.js';
 import { progressedAtMs } from './node-progress.js';
-import { applyingOf, hasStarted, type ObservedNode, refusesClients, reportsOf } from './observed-node.js';
+import { applyingOf, asSeen, hasStarted, type ObservedNode, reportsOf } from './observed-node.js';
 import { otherVersionsOf } from './other-versions.js';
 import { describeShards } from './shard-status.js';
 
-export { hasStarted, type ObservedNode, refusesClients, reportsOf };
+export { hasStarted, type ObservedNode, reportsOf };
 
 /** Null if the node did not answer, or if its engine has no leader. */
 export function ledReportOf(report: NodeReport | null): RaftReport | EtcdReport | null {
@@ -146,20 +147,9 @@ export function nodeProcessStateNow(
   return stateOnFile === 'crashed' && onFile?.isStopping === true ? 'stopped' : stateOnFile;
 }
 
-/**
- * The node that reports to be leader in the newest term. A replaced leader may still believe that it leads. A node that refuses
- * clients cannot say so, but its followers can.
- */
 export function findLeader(nodes: readonly ObservedNode[]): ObservedNode | null {
-  const newest = ledReports(nodes).filter(({ term }) => term === newestTerm(nodes));
-  const isFollowed = ({ id }: MemberAddress): boolean => newest.some(({ leader }) => leader === id);
-  const leads = (node: ObservedNode): boolean => {
-    const report = ledReportOf(node.report);
-    return report === null
-      ? (refusesClients(node) || node.isHidden === true) && isFollowed(node.member)
-      : report.role === 'leader' && newest.includes(report);
-  };
-  return nodes.find(leads) ?? null;
+  const { leader } = leadershipOf(nodes.map(asSeen));
+  return nodes.find(({ member }) => member.id === leader) ?? null;
 }
 
 /**
@@ -170,17 +160,11 @@ export function isIsolated({ report }: ObservedNode, nodes: readonly ObservedNod
   return report !== null && isCutOff(report, reportsOf(nodes), electoratesAmong(nodes));
 }
 
-/**
- * Whether `able` has a majority of the voters that are not recovering and can exchange messages. Nodes that refuse clients
- * can count.
- */
+/** Whether the nodes in `able` form a quorum without the other `nodes`. */
 export function hasQuorum(nodes: readonly ObservedNode[], able: readonly ObservedNode[]): boolean {
-  // A leader of etcd steps down without a majority.
-  if (nodes.some(({ isHidden }) => isHidden) && findLeader(nodes) !== null) return true;
-  const counting = able
-    .filter((node) => hasStarted(node, able) && !node.report?.recovering)
-    .map(({ member, report }) => report ?? { id: member.id, peers: [] });
-  return reachMajority(counting, electoratesAmong(nodes));
+  // Hidden members of etcd are never known to be able, so all reports are needed to vouch for them.
+  const isVouchedFor = nodes.some(({ isHidden }) => isHidden) && findLeader(nodes) !== null;
+  return shortfallOf(countVotes((isVouchedFor ? nodes : able).map(asSeen), electoratesAmong(nodes))) === 0;
 }
 
 export function electoratesAmong(nodes: readonly ObservedNode[]): Electorates {
@@ -195,7 +179,8 @@ export function membersAmong(nodes: readonly ObservedNode[]): readonly string[] 
 }
 
 export function summarize(record: ClusterRecord, nodes: readonly ObservedNode[]): ClusterStatus {
-  const commitIndex = highest(ledReports(nodes).map((one) => one.commitIndex));
+  const commits = nodes.flatMap(({ report }) => ledReportOf(report)?.commitIndex ?? []);
+  const commitIndex = commits.length === 0 ? null : Math.max(...commits);
   const described = nodes.map((node) => describeNode(record.engine, node, commitIndex));
   const otherVersions = otherVersionsOf(record, reportsOf(nodes));
   const warnings = nodes[0]?.warnings ?? [];
@@ -205,8 +190,7 @@ export function summarize(record: ClusterRecord, nodes: readonly ObservedNode[])
   const status = {
     cluster: record.name,
     engine: record.engine,
-    leader: findLeader(nodes)?.member.id ?? null,
-    term: newestTerm(nodes),
+    ...leadershipOf(nodes.map(asSeen)),
     commitIndex,
     ...(record.engine === 'paxos' ? { paxos: sumOfFigures(figures) } : {}),
     quorum: hasQuorum(nodes, nodes),
@@ -297,16 +281,4 @@ function describeNode(engine: EngineName, node: ObservedNode, commitIndex: numbe
 
 function storageOf({ alarms, dbSizeBytes, version }: EtcdReport): NonNullable<NodeStatus['etcd']> {
   return { version, dbSizeBytes, alarms };
-}
-
-function newestTerm(nodes: readonly ObservedNode[]): number | null {
-  return highest(ledReports(nodes).map((one) => one.term));
-}
-
-function highest(numbers: readonly number[]): number | null {
-  return numbers.length === 0 ? null : Math.max(...numbers);
-}
-
-function ledReports(nodes: readonly ObservedNode[]): readonly (RaftReport | EtcdReport)[] {
-  return nodes.flatMap(({ report }) => ledReportOf(report) ?? []);
 }

@@ -2,6 +2,7 @@
 
 import { UserError } from '../../../base/errors/user-error.js';
 import { shellWord } from '../../../base/text/shell-word.js';
+import { refusesClients } from '../../../contracts/report/leadership.js';
 import { cuttersOf } from '../../../contracts/report/links.js';
 import type { NodeReport } from '../../../contracts/report/node-report.js';
 import { clusterOption } from '../../api/clusters.js';
@@ -21,7 +22,6 @@ import {
   hasQuorum,
   isIsolated,
   type ObservedNode,
-  refusesClients,
   reportsOf,
   settledAmong,
 } from './status.js';

@@ -2,6 +2,13 @@
 
 import { describesLinks } from '../../../contracts/faults/node-fault.js';
 import type { EngineName } from '../../../contracts/report/engines.js';
+import {
+  countVotes,
+  leadershipOf,
+  type SeenNode,
+  shortfallOf,
+  type Votes,
+} from '../../../contracts/report/leadership.js';
 import { isCutOff } from '../../../contracts/report/links.js';
 import {
   bestInformed,
@@ -54,6 +61,8 @@ export interface NodeState {
   readonly reportMs: number;
   /** Its injected faults while it does not answer; otherwise they are in the report. */
   readonly savedFaults: readonly string[];
+  /** It is a member of etcd that the gateway has no address for. */
+  readonly isHidden?: boolean;
   readonly discarded: DiscardedEntries | null;
   /** The process run that sent the last report; null before the first one. */
   readonly run: NodeRun | null;
@@ -173,30 +182,19 @@ export function ownFaults(node: NodeState): readonly string[] {
   return faultsOf(node).filter((fault) => !describesLinks(fault));
 }
 
-/** The number of voters, the size of a majority, and the number of voters that can take part. */
-export interface Votes {
-  readonly all: number;
-  readonly needed: number;
-  readonly present: number;
+/** The model keeps the last report of a silent node, but leader and quorum follow only from current reports. */
+export function seenNow(nodes: readonly NodeState[]): readonly SeenNode[] {
+  return nodes.map((node) => (isPresent(node) ? node : { ...node, report: null }));
 }
 
 /** While the voters change, those before the change come second, and both need a majority. */
-export function votesIn(state: ClusterState): readonly [Votes, ...Votes[]] {
-  const able = state.nodes
-    .filter((node) => isPresent(node) && !isRecovering(node) && !isIsolated(node, state))
-    .map(({ id }) => id);
-  const votesOf = (voters: readonly string[]): Votes => ({
-    all: voters.length,
-    needed: Math.floor(voters.length / 2) + 1,
-    present: voters.filter((id) => able.includes(id)).length,
-  });
-  const [voters, ...outgoing] = electoratesIn(state);
-  return [votesOf(voters), ...outgoing.map(votesOf)];
+export function votesIn(state: ClusterState): readonly Votes[] {
+  return countVotes(seenNow(state.nodes), electoratesIn(state));
 }
 
 /** How many more nodes are needed to serve requests. */
 export function votesMissing(state: ClusterState): number {
-  return Math.max(0, ...votesIn(state).map(({ needed, present }) => needed - present));
+  return shortfallOf(votesIn(state));
 }
 
 function electoratesIn(state: ClusterState): Electorates {
@@ -235,26 +233,15 @@ export function paxosReport({ report }: NodeState): PaxosReport | null {
   return report?.engine === 'paxos' ? report : null;
 }
 
-/** The newest term reported by any node; null before the first report, and under Paxos. */
-export function newestTerm(state: ClusterState): number | null {
-  const terms = state.nodes.flatMap((node) => ledReport(node)?.term ?? []);
-  return terms.length === 0 ? null : Math.max(...terms);
+/** While no node answers, this is the last known term. It is null before the first report, and under Paxos. */
+export function newestTerm({ nodes }: ClusterState): number | null {
+  return leadershipOf(seenNow(nodes)).term ?? leadershipOf(nodes).term;
 }
 
-export type LeaderState = NodeState & { readonly report: LedReport };
-
-/** The leader with the newest term: an old leader may not have stepped down yet. */
-export function leaderOf(state: ClusterState): LeaderState | null {
-  return state.nodes
-    .filter(isLeader)
-    .reduce<LeaderState | null>(
-      (best, node) => (best === null || node.report.term > best.report.term ? node : best),
-      null,
-    );
-}
-
-function isLeader(node: NodeState): node is LeaderState {
-  return isPresent(node) && ledReport(node)?.role === 'leader';
+/** A leader that refuses clients has no current report. */
+export function leaderOf({ nodes }: ClusterState): NodeState | null {
+  const { leader } = leadershipOf(seenNow(nodes));
+  return nodes.find(({ id }) => id === leader) ?? null;
 }
 
 /** The highest commit index reported by any node; 0 before the first report, and under Paxos. */

@@ -7,7 +7,8 @@ import type { RaftReport } from './observation.js';
 export function lagOf(state: ClusterState, node: NodeState): number | null {
   const leader = leaderOf(state);
   const report = ledReport(node);
-  if (leader === null || report === null || !isPresent(node)) return null;
+  if (leader === null || !isPresent(leader) || leader.report.engine === 'paxos') return null;
+  if (report === null || !isPresent(node)) return null;
   if (leader.report.engine === 'raft' && report.engine === 'raft') {
     return leader.report.lastLogIndex - agreedIndex(leader.report, report);
   }

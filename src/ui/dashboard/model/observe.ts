@@ -145,9 +145,16 @@ function takeReport(
 
 function reportTaken(
   before: NodeState,
-  { timeMs, process, pid, report, savedFaults = [] }: Extract<Observation, { type: 'report' }>,
+  {
+    timeMs,
+    process,
+    pid,
+    report,
+    savedFaults = [],
+    isHidden = false,
+  }: Extract<Observation, { type: 'report' }>,
 ): NodeState {
-  const seen = { ...before, process, pid, isReachable: report !== null, savedFaults };
+  const seen = { ...before, process, pid, isReachable: report !== null, savedFaults, isHidden };
   if (report === null) return seen;
   const run = runOf(pid, report);
   const isAnother = isAnotherRun(before.run, run);

@@ -81,7 +81,8 @@ function hasSteppedDown(leader: NodeState | undefined): boolean {
 
 /** Whether anything is committed beyond the no-op entry that every leader appends first. */
 function hasCommittedWrite({ commandsBefore = 0 }: RaftProgress, state: ClusterState): boolean {
-  const report = leaderOf(state)?.report;
+  const leading = leaderOf(state);
+  const report = leading !== null && isPresent(leading) ? ledReport(leading) : null;
   if (report?.engine !== 'raft') return (countedIn(state).commandsBefore ?? 0) > commandsBefore;
   const run = report.termRuns.findLast(({ term }) => term === report.term);
   return run !== undefined && highestCommit(state) > run.firstIndex;

@@ -1,8 +1,15 @@
 /** The shards of a cluster and their replicas, as the grid and the ring show them. */
-import { reachMajority } from '../../../../contracts/report/links.js';
+
 import type { ReplicaReport } from '../../../../contracts/report/shard-report.js';
 import { type ShardState, shardStates } from '../../../../contracts/report/shard-state.js';
-import { type ClusterState, isDown, isPresent, type NodeState, raftReport } from '../cluster-state.js';
+import {
+  type ClusterState,
+  isDown,
+  isPresent,
+  type NodeState,
+  raftReport,
+  seenNow,
+} from '../cluster-state.js';
 
 export type ShardCondition = 'serving' | 'moving' | 'no leader' | 'no majority';
 
@@ -36,25 +43,20 @@ export function shardRows({ nodes }: ClusterState): readonly ShardRow[] {
 }
 
 function rowsOf(nodes: readonly NodeState[]): readonly ShardRow[] {
-  const statesOf = (some: readonly NodeState[]): readonly ShardState[] =>
-    shardStates(some.flatMap((node) => raftReport(node) ?? []));
-  const present = nodes.filter(isPresent);
-  const current = statesOf(present);
+  const current = shardStates(seenNow(nodes));
   const isComplete = current.length > 0 && current.every(({ term }) => term !== null);
-  return (isComplete ? current : statesOf(nodes)).map((known) => {
+  return (isComplete ? current : shardStates(nodes)).map((known) => {
     const state = current[known.id];
     // What was last known of a shard stays visible while none of its replicas answers.
-    const shard = state?.term != null ? state : { ...known, leader: null, reports: new Map() };
-    const { electorates, learners, planned, replicas, reports } = shard;
-    const voting = present.filter(({ id }) => reports.get(id)?.isRecovering === false);
-    const quorum = reachMajority(
-      voting.map(({ report }) => report),
-      electorates,
-    );
+    const shard =
+      state?.term != null
+        ? state
+        : { ...known, leader: null, quorum: state?.quorum ?? false, reports: new Map() };
+    const { learners, planned, replicas, reports } = shard;
     const holding = new Set([...replicas, ...learners, ...reports.keys()]);
     const arriving = planned.filter((id) => !replicas.includes(id));
     const leaving = [...holding].filter((id) => !planned.includes(id));
-    const row = { ...shard, quorum, arriving, leaving };
+    const row = { ...shard, arriving, leaving };
     return { ...row, condition: conditionOf(row) };
   });
 }

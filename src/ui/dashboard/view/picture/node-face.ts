@@ -107,7 +107,11 @@ function roleLines(node: NodeState, state: ClusterState, glyphs: Glyphs, isSmall
     bold: colour !== undefined,
   };
   const when: Span = { text: isSmall ? `t${term}` : `term ${term}` };
-  const votes = { granted: votesGranted.length, refused: votesRefused.length, all: votesIn(state)[0].all };
+  const votes = {
+    granted: votesGranted.length,
+    refused: votesRefused.length,
+    all: votesIn(state)[0]?.all ?? 0,
+  };
   if (!isCounting) return [what, when];
   return isSmall ? [what, votesSpan(votes, glyphs)] : [what, when, votesSpan(votes, glyphs)];
 }

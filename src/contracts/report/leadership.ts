@@ -1,0 +1,96 @@
+/** Decides from the reports of nodes who leads a group, and whether it has a quorum. Every tool takes these figures from here. */
+import { describeNodeFault } from '../faults/node-fault.js';
+import { canExchange, isCutOff, type LinkedNode } from './links.js';
+import type { Electorates, Observed } from './membership.js';
+
+export interface SeenNode {
+  readonly id: string;
+  readonly process: string;
+  /** Null if the node did not answer. */
+  readonly report: Observed | null;
+  /** Its faults according to its files, if it did not answer. */
+  readonly savedFaults?: readonly string[];
+  /** A member of etcd that may be running, but that the gateway has no address for. */
+  readonly isHidden?: boolean;
+}
+
+/** What the replicas of one group say about its leader, by node. */
+type Claims = ReadonlyMap<
+  string,
+  { readonly role: string; readonly term: number; readonly leader: string | null }
+>;
+
+/** The number of voters, the size of a majority, and the number of voters that can take part. */
+export interface Votes {
+  readonly all: number;
+  readonly needed: number;
+  readonly present: number;
+}
+
+const REFUSES_CLIENTS = describeNodeFault({ of: 'clients', rule: { type: 'refuse' } });
+
+/** Whether an injected fault closes the node's port for clients, and so for conclave as well. */
+export function refusesClients({ process, savedFaults }: Omit<SeenNode, 'id'>): boolean {
+  return process === 'running' && savedFaults?.includes(REFUSES_CLIENTS) === true;
+}
+
+/** A node takes part in its cluster if it answers, or if it refuses clients and another node is connected to it. */
+export function takesPart(node: SeenNode, nodes: readonly Pick<SeenNode, 'report'>[]): boolean {
+  if (node.report !== null) return true;
+  return (
+    refusesClients(node) &&
+    nodes.some(({ report }) => report?.peers.some(({ id, connected }) => id === node.id && connected))
+  );
+}
+
+/**
+ * Only the newest term counts, because a replaced leader may still believe that it leads. A leader that cannot be asked is known
+ * through its followers. Without `claims`, this describes the group of all nodes.
+ */
+export function leadershipOf(
+  nodes: readonly SeenNode[],
+  claims: Claims = new Map(
+    nodes.flatMap(({ id, report }) => (report === null || report.engine === 'paxos' ? [] : [[id, report]])),
+  ),
+): { readonly leader: string | null; readonly term: number | null } {
+  const all = [...claims.values()];
+  const term = all.length === 0 ? null : Math.max(...all.map((claim) => claim.term));
+  const leads = (node: SeenNode): boolean => {
+    const own = claims.get(node.id);
+    if (own !== undefined) return own.role === 'leader' && own.term === term;
+    const isFollowed = all.some((claim) => claim.term === term && claim.leader === node.id);
+    return isFollowed && (refusesClients(node) || node.isHidden === true);
+  };
+  return { leader: nodes.find(leads)?.id ?? null, term };
+}
+
+/** Counts, in each electorate, the voters that can exchange messages with the best connected voter. A recovering node has no vote. */
+export function countVotes(
+  nodes: readonly SeenNode[],
+  electorates: Electorates,
+  canVote = (report: Observed): boolean => !report.recovering,
+): readonly Votes[] {
+  const able = nodes
+    .filter((node) => (node.report === null ? takesPart(node, nodes) : canVote(node.report)))
+    .map(({ id, report }): LinkedNode => report ?? { id, peers: [] })
+    .filter(({ id }) => electorates.some((voters) => voters.includes(id)));
+  // A leader of etcd steps down without a majority, so it vouches for members that cannot be asked.
+  const isVouchedFor = nodes.some(({ isHidden }) => isHidden) && leadershipOf(nodes).leader !== null;
+  const votesOf = (group: readonly LinkedNode[]): readonly Votes[] =>
+    electorates.map((voters) => {
+      const needed = Math.floor(voters.length / 2) + 1;
+      const seen = group.filter(({ id }) => voters.includes(id)).length;
+      return { all: voters.length, needed, present: Math.max(seen, isVouchedFor ? needed : 0) };
+    });
+  return able
+    .filter((node) => !isCutOff(node, able, electorates))
+    .map((node) => able.filter((other) => canExchange(node, other)))
+    .sort((one, other) => one.length - other.length)
+    .map(votesOf)
+    .reduce((best, votes) => (shortfallOf(votes) <= shortfallOf(best) ? votes : best), votesOf([]));
+}
+
+/** Returns how many more voters the group needs. It has a quorum if that is 0. */
+export function shortfallOf(votes: readonly Votes[]): number {
+  return Math.max(0, ...votes.map(({ needed, present }) => needed - present));
+}
