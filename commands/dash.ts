@@ -4,7 +4,6 @@ import { boolean } from '@oclif/core/flags';
 import { BaseCommand, type GlobalFlags } from '../src/ui/cli/base-command.js';
 import { commandTableOf } from '../src/ui/cli/command-table.js';
 import type { CommandLine } from '../src/ui/dashboard/command-line.js';
-import { loadDashboard } from '../src/ui/dashboard/load.js';
 
 export default class Dash extends BaseCommand {
   static override summary = 'Watch and control a cluster live.';
@@ -39,7 +38,7 @@ In a pipe, prints one event per line; with --json, as JSON.`;
       return undefined;
     }
     const [{ openDashboard }, { LiveActions }] = await Promise.all([
-      loadDashboard(),
+      import('../src/ui/dashboard/open-dashboard.js'),
       import('../src/ui/dashboard/live/live-actions.js'),
     ]);
     const actions = flags.readonly

@@ -5,7 +5,6 @@ import type { ClusterStatus } from '../src/cluster/api/status.js';
 import { BaseCommand } from '../src/ui/cli/base-command.js';
 import { formatStatus } from '../src/ui/cli/clusters/status-text.js';
 import { watchInPipe } from '../src/ui/cli/clusters/watch-status.js';
-import { loadStatusWatch } from '../src/ui/dashboard/load.js';
 
 export default class Status extends BaseCommand {
   static override summary = 'Show the state of a cluster.';
@@ -38,7 +37,7 @@ export default class Status extends BaseCommand {
 
   private async watchLive(backend: Backend): Promise<void> {
     const [{ watchLive }, { LiveSource }] = await Promise.all([
-      loadStatusWatch(),
+      import('../src/ui/dashboard/status-watch.js'),
       import('../src/ui/dashboard/live/live-source.js'),
     ]);
     this.context.setExitCode(await watchLive(new LiveSource(backend)));

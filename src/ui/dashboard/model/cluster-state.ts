@@ -24,7 +24,6 @@ import {
 import type { ShardId, SlotRange } from '../../../contracts/shards/slots.js';
 import type { RingMembers } from '../../ring/what-if.js';
 import { type DecisionHistory, NO_DECISIONS } from './decision-history.js';
-import type { NodeRun } from './node-run.js';
 import type {
   EtcdReport,
   Membership,
@@ -43,6 +42,13 @@ interface DiscardedEntries {
   readonly fromIndex: number;
   readonly toIndex: number;
   readonly timeMs: number;
+}
+
+/** One run of a node's process. The node's counters start at 0 with every run. */
+export interface NodeRun {
+  /** Null in a simulation, which has no processes. */
+  readonly pid: number | null;
+  readonly uptimeMs: number | null;
 }
 
 export interface NodeState {

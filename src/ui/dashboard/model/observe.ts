@@ -6,11 +6,10 @@ import { clusterAbsent, membershipChanged } from './change-of-cluster.js';
 import { type ClusterState, highestCommit, type NodeState } from './cluster-state.js';
 import { recordDecisions } from './decision-history.js';
 import { withKnownLogs } from './known-logs.js';
-import { isAnotherRun, runOf } from './node-run.js';
 import type { NodeReport, Observation, PaxosReport } from './observation.js';
 import { recordProposals } from './proposal-history.js';
 import { reportAfter } from './report-after-event.js';
-import { restarted, restartNews } from './restart.js';
+import { isAnotherRun, restarted, restartNews } from './restart.js';
 import { eventOfReplicas, openShard, withReplicas } from './shards/opened-shard.js';
 import { heldBy, totalCommit } from './shards/shard-rows.js';
 import { shardStoryOf } from './shards/shard-story.js';
@@ -156,7 +155,7 @@ function reportTaken(
 ): NodeState {
   const seen = { ...before, process, pid, isReachable: report !== null, savedFaults, isHidden };
   if (report === null) return seen;
-  const run = runOf(pid, report);
+  const run = { pid, uptimeMs: report.uptimeMs };
   const isAnother = isAnotherRun(before.run, run);
   const node = isAnother ? restarted(seen) : seen;
   const isOlder = !isAnother && pid !== null && node.report !== null && isBehind(report, node.report);

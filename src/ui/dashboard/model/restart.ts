@@ -1,5 +1,5 @@
 /** Updates the state of a node after a restart, and explains the effects in the timeline. */
-import { type NodeState, paxosReport } from './cluster-state.js';
+import { type NodeRun, type NodeState, paxosReport } from './cluster-state.js';
 import { withEarlierRun } from './paxos-totals.js';
 import { restartProposals } from './proposal-history.js';
 import { noted } from './timeline/notes.js';
@@ -30,4 +30,12 @@ export function restartNews(node: NodeState, timeMs: number): readonly Account[]
   if (ballotCounter <= skippedFrom) return [counted];
   const skipped = `${id} skipped the ballots it had reserved, from ${skippedFrom} to ${ballotCounter}`;
   return [counted, note(skipped)];
+}
+
+/** Whether the node restarted between two reports. In a simulation, an event reports restarts instead. */
+export function isAnotherRun(before: NodeRun | null, after: NodeRun): boolean {
+  if (before === null) return false;
+  const isAnotherProcess = before.pid !== null && after.pid !== null && before.pid !== after.pid;
+  const isYounger = before.uptimeMs !== null && after.uptimeMs !== null && after.uptimeMs < before.uptimeMs;
+  return isAnotherProcess || isYounger;
 }

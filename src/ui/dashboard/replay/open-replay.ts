@@ -1,8 +1,8 @@
 /** Simulates a run and replays it in the dashboard. */
-import { loadDashboard } from '../load.js';
-import type { DashboardSource } from '../source.js';
+
+import { Observable } from '../observable.js';
+import type { Caption, DashboardSource } from '../source.js';
 import type { Replay, RunEnd } from './replay.js';
-import { ReplayCaption } from './replay-caption.js';
 
 interface RunSource extends DashboardSource {
   /** Identifies the run. */
@@ -22,7 +22,7 @@ export async function openReplay({
   ...options
 }: ReplayOptions): Promise<NodeJS.Signals | null> {
   const { title, complete } = source;
-  const { openDashboard } = await loadDashboard();
+  const { openDashboard } = await import('../open-dashboard.js');
   return openDashboard({
     source,
     actions: null,
@@ -32,4 +32,27 @@ export async function openReplay({
     leaving: 'quit',
     signal,
   });
+}
+
+class ReplayCaption extends Observable implements Caption {
+  private lines: readonly string[];
+
+  constructor(
+    private readonly title: string,
+    complete: Promise<RunEnd>,
+  ) {
+    super();
+    this.lines = [title, 'Simulating the run. The replay opens when it is done.'];
+    complete.then(
+      ({ verdict }) => this.show(verdict),
+      () => undefined,
+    );
+  }
+
+  readonly current = (): readonly string[] => this.lines;
+
+  private show(verdict: string): void {
+    this.lines = [this.title, verdict];
+    this.notifyListeners();
+  }
 }

@@ -1,4 +1,5 @@
 /** How to do what a guided tour asks for: with keys or, if the dashboard is read-only, with commands. */
+import { type ClusterState, isDown, votesMissing } from '../../dashboard/model/cluster-state.js';
 
 /** How to undo what keeps a step from succeeding. */
 export interface Remedies {
@@ -66,4 +67,12 @@ export function commandsFor(cluster: string): Instructions {
       `  conclave fault partition ${node} --for 30s -c ${cluster}`,
     ],
   };
+}
+
+/** Says how to regain the quorum. Null while there is a quorum, and before the first report. */
+export function majorityMissing(state: ClusterState, instructions: Instructions): string | null {
+  const first = state.nodes.find(isDown);
+  return votesMissing(state) === 0 || first === undefined
+    ? null
+    : `No quorum. ${instructions.start(first.id)}`;
 }

@@ -1,11 +1,10 @@
 /** Opens the dashboard with a guided tour. */
 import type { Backend } from '../../../cluster/api/backend.js';
 import type { Clusters } from '../../../cluster/api/clusters.js';
-import { type Move, type PlayedMove, playMove } from '../demo/duel.js';
 import type { CommandLine } from '../../dashboard/command-line.js';
 import { LiveActions } from '../../dashboard/live/live-actions.js';
 import { LiveSource } from '../../dashboard/live/live-source.js';
-import { loadDashboard } from '../../dashboard/load.js';
+import { type Move, type PlayedMove, playMove } from '../demo/duel.js';
 import { commandsFor, KEYS, SHARD_KEYS, shardCommandsFor } from './instructions.js';
 import { shardTourOf, tourOf } from './scripts.js';
 
@@ -21,7 +20,7 @@ interface TourOptions {
 /** As `openDashboard`. */
 export async function openTour(options: TourOptions): Promise<NodeJS.Signals | null> {
   const { clusters, backend, commandLine, timeoutMs, signal } = options;
-  const { openDashboard } = await loadDashboard();
+  const { openDashboard } = await import('../../dashboard/open-dashboard.js');
   const instructions = commandLine === null ? commandsFor(backend.name) : KEYS;
   const shardInstructions = commandLine === null ? shardCommandsFor(backend.name) : SHARD_KEYS;
   const hasShards = backend.sharding !== null;

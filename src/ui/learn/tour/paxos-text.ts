@@ -2,7 +2,7 @@
 
 import type { ClusterState } from '../../dashboard/model/cluster-state.js';
 import type { Instructions } from './instructions.js';
-import { majorityMissing } from './majority-missing.js';
+import { majorityMissing } from './instructions.js';
 import { PAXOS_STEPS, type PaxosProgress } from './paxos-progress.js';
 
 type Lines = readonly [string, ...string[]];

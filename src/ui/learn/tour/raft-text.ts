@@ -2,7 +2,7 @@
 
 import { type ClusterState, isDown, leaderOf } from '../../dashboard/model/cluster-state.js';
 import type { Instructions } from './instructions.js';
-import { majorityMissing } from './majority-missing.js';
+import { majorityMissing } from './instructions.js';
 import { RAFT_STEPS, type RaftProgress } from './raft-progress.js';
 
 const WAIT = 'Wait: a follower will time out and start an election.';

@@ -1,6 +1,8 @@
 /** Measures systems with the same work, one after the other, and repeats that in rounds. */
+
+import { execaNode } from 'execa';
 import { UserError } from '../../../base/errors/user-error.js';
-import { withAnsweringServer } from '../answering/answering-server.js';
+import { builtFile } from '../../../base/system/built-file.js';
 import type { LoadResult, LoadTask } from '../load/load-task.js';
 import { LoadWorker, type OnProgress } from '../load/load-worker.js';
 import type { ProtocolName } from '../protocols/protocols.js';
@@ -132,5 +134,28 @@ class Measuring {
       [lastMs, lastRequests] = [nowMs, requests];
       this.measurement.onProgress(`${title}, ${rate} requests/s`);
     };
+  }
+}
+
+/** Runs the server that only answers in a process of its own, and calls `work` with its port. */
+async function withAnsweringServer<T>(
+  protocol: ProtocolName,
+  valueBytes: number,
+  signal: AbortSignal,
+  work: (port: number) => Promise<T>,
+): Promise<T> {
+  const file = builtFile('cli', 'bench-answering-server.js');
+  const child = execaNode(file, [protocol, String(valueBytes)], {
+    nodeOptions: [],
+    stdio: 'ignore',
+    cleanup: false,
+    reject: false,
+  });
+  try {
+    const address = await child.getOneMessage().finally(() => signal.throwIfAborted());
+    return await work((address as { readonly port: number }).port);
+  } finally {
+    child.kill();
+    await child;
   }
 }

@@ -1,5 +1,5 @@
 /** The picture of the cluster, as it moves. Messages are observed only while it is on the screen. */
-import { type ReactElement, useEffect } from 'react';
+import { type ReactElement, useEffect, useReducer, useRef } from 'react';
 import type { Line } from '../../../../base/text/span.js';
 import type { PeerMessage } from '../../../../contracts/trace/peer-message.js';
 import { type ClusterState, faultsOf } from '../../model/cluster-state.js';
@@ -8,10 +8,25 @@ import { hasSlowTimer } from '../../model/election-timer.js';
 import { withNewestRegister } from '../../model/newest-register.js';
 import { Lines } from '../lines.js';
 import { useTheme } from '../theme.js';
-import { useAnimation } from '../use-animation.js';
 import { usePolled } from '../use-polled.js';
 import type { ViewProps } from '../view-props.js';
 import { flightsAt, type Moment, pictureLines } from './picture-lines.js';
+
+const FRAME_MS = 66;
+
+function useAnimation(isMoving: boolean): void {
+  const [, drawAgain] = useReducer((frames: number) => frames + 1, 0);
+  const drawnMs = useRef(0);
+  drawnMs.current = performance.now();
+  useEffect(() => {
+    if (!isMoving) return undefined;
+    const timer = setInterval(() => {
+      // New observations draw frames as well.
+      if (performance.now() - drawnMs.current > FRAME_MS / 2) drawAgain();
+    }, FRAME_MS);
+    return () => clearInterval(timer);
+  }, [isMoving]);
+}
 
 /** A message crosses the screen in this time at least, however fast it really was. */
 const VISIBLE_MS = 400;
