@@ -173,7 +173,8 @@ async function settledShards(cluster: BenchmarkCluster): Promise<readonly ShardS
     leader === planned[0] &&
     [...reports.values()].every(({ lastApplied }) => lastApplied === commitIndex);
   for (const endMs = performance.now() + SETTLE_MS_MAX; performance.now() < endMs; await sleep(POLL_MS)) {
-    const shards = shardStates(await reportsOf(cluster));
+    const answers = await reportsOf(cluster);
+    const shards = shardStates(answers.map((report) => ({ id: report.id, process: 'running', report })));
     if (shards.every(isAtRest)) return shards;
   }
   throw new Error('the shards did not settle');

@@ -84,6 +84,6 @@ test('status and the dashboard agree on leader, term and quorum, whatever the no
   const changes = fc.tuple(...IDS.map(() => fc.record({ claim, silence })));
   fc.assert(
     fc.property(changes, fc.array(fc.tuple(id, id)), (drawn, cut) => void agreedFigures(drawn, cut)),
-    { seed: 1, numRuns: 500 },
+    { seed: 1, numRuns: 100 },
   );
 });

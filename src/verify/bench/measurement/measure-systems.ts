@@ -147,6 +147,7 @@ async function withAnsweringServer<T>(
   const file = builtFile('cli', 'bench-answering-server.js');
   const child = execaNode(file, [protocol, String(valueBytes)], {
     nodeOptions: [],
+    ipc: true,
     stdio: 'ignore',
     cleanup: false,
     reject: false,

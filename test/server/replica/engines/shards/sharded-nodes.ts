@@ -77,7 +77,14 @@ export class ShardedNodes {
   }
 
   states() {
-    return shardStates([...this.running.values()].map(({ engine }) => engine.status()));
+    const ofProcess = { faults: [], peers: [], longestPauseMs: 0, uptimeMs: null, rssBytes: null };
+    return shardStates(
+      [...this.running].map(([id, { engine }]) => ({
+        id,
+        process: 'running',
+        report: { ...engine.status(), ...ofProcess },
+      })),
+    );
   }
 
   state(shard: number) {
