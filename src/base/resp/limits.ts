@@ -49,3 +49,8 @@ export const CHANNEL_TOO_LONG = new ErrorReply(
 export const TOO_MANY_ARGUMENTS = new ErrorReply(
   `ERR a request may have at most ${REQUEST_ARGUMENTS_MAX} arguments; split it up`,
 );
+
+/** Bounds a length from a request, which may be malformed, to what a value can have. */
+export function valueBytes(length: number): number {
+  return Math.min(Math.abs(length) || 0, VALUE_BYTES_MAX);
+}

@@ -1,48 +1,19 @@
 /** Whether a command can add data, and how much, for the limit on memory. */
 
+import { COMMAND_NAMES, describedWrite } from '../../base/resp/catalog/catalog.js';
 import { calledIn } from '../../base/resp/catalog/specification.js';
-import { VALUE_BYTES_MAX } from '../../base/resp/limits.js';
 import { commandName, openCommand, type StoredCommand } from './codec/command-codec.js';
 import type { SingleCommand } from './command.js';
 import { commandTable } from './commands/command-table.js';
-import { DENSE_BYTES } from './commands/hyperloglog/counter.js';
 
 /** A short key takes several times its size in the log. */
 export const MEMORY_PER_LOG_BYTE = 4;
 
-/** They make a collection out of others, of any size. */
-export const COMBINING_COMMANDS: ReadonlySet<string> = new Set([
-  ...['SDIFFSTORE', 'SINTERSTORE', 'SORT', 'SUNIONSTORE'],
-  ...['ZDIFFSTORE', 'ZINTERSTORE', 'ZRANGESTORE', 'ZUNIONSTORE'],
-]);
+/** The commands that can add much more than their own size. */
+const EXPANDING: ReadonlySet<string> = new Set(COMMAND_NAMES.filter((name) => describedWrite(name)?.growth));
 
-type Growth = (commandArguments: readonly string[]) => number;
-
-/** Commands that can add much more than their own size, with the most that they add. */
-const EXPANDING = new Map<string, Growth>([
-  ...['COPY', ...COMBINING_COMMANDS].map((name) => [name, () => Number.POSITIVE_INFINITY] as const),
-  [
-    'BITFIELD',
-    (words) => words.reduce((most, word, at) => Math.max(most, fieldBytes(words[at - 1], word)), 0),
-  ],
-  ['BITOP', () => VALUE_BYTES_MAX],
-  ...['PFADD', 'PFDEBUG', 'PFMERGE'].map((name) => [name, () => DENSE_BYTES] as const),
-  ['SETBIT', ([, , offset]) => valueBytes(Number(offset) / 8)],
-  ['SETRANGE', ([, , offset]) => valueBytes(Number(offset))],
-]);
-
-/** The name of each expanding command contains one of these. */
-const NAME_PARTS = ['BIT', 'COPY', 'PF', 'SETRANGE', 'SORT', 'STORE'];
-
-function valueBytes(length: number): number {
-  return Math.min(Math.abs(length) || 0, VALUE_BYTES_MAX);
-}
-
-/** An offset follows a type, and after `#` it counts fields of up to 8 bytes. */
-function fieldBytes(previous: string | undefined, word: string): number {
-  if (!/^[iu]\d+$/.test(previous ?? '')) return 0;
-  return valueBytes(word.startsWith('#') ? 8 * Number(word.slice(1)) : Number(word) / 8);
-}
+/** A transaction is searched for these. Names with a common part share one search. */
+const NAME_PARTS = [...new Set([...EXPANDING].map((name) => /BIT|PF|STORE/.exec(name)?.[0] ?? name))];
 
 /** Whether Redis rejects the command when its memory is full. */
 export function mayGrow(command: StoredCommand): boolean {
@@ -61,7 +32,7 @@ export function estimateGrowth(payload: Uint8Array): number {
   let bytes = MEMORY_PER_LOG_BYTE * payload.length;
   if (!mayExpand(payload)) return bytes;
   for (const { arguments: words } of singlesOf(openCommand(payload).command)) {
-    bytes += EXPANDING.get(words[0] ?? '')?.(words) ?? 0;
+    bytes += describedWrite(words[0] ?? '')?.growth?.(words) ?? 0;
   }
   return bytes;
 }

@@ -1,23 +1,20 @@
 /** Which commands a node runs with pauses, because they may take long although they are short. */
 
+import { COMMAND_NAMES, describedWrite } from '../../base/resp/catalog/catalog.js';
 import { commandName, setsClock } from './codec/command-codec.js';
 import { isPlainSet } from './codec/plain-set.js';
 import type { ReadCommand, SingleCommand } from './command.js';
 import { commandTable, longHandlerOf } from './commands/command-table.js';
 import { readsByPattern } from './commands/sort/patterns.js';
-import { COMBINING_COMMANDS } from './growth.js';
 import { DATABASE_COUNT } from './keyspace/keyspace.js';
 
 /** Smaller entries never take long, unless they set the clock back or change many elements of a collection. */
 const LONG_ENTRY_BYTES_MIN = 16 * 1024;
 const QUICK_ENTRY_BYTES_MAX = 1024;
 
-/** Their work depends on the data, not on their arguments. */
-const LONG_WRITES: ReadonlySet<string> = new Set([
-  ...COMBINING_COMMANDS,
-  ...['BZMPOP', 'ZMPOP', 'ZPOPMAX', 'ZPOPMIN', 'ZREMRANGEBYLEX', 'ZREMRANGEBYRANK', 'ZREMRANGEBYSCORE'],
-  ...['PFMERGE', 'XAUTOCLAIM', 'XGROUP', 'XREADGROUP'],
-]);
+const LONG_WRITES: ReadonlySet<string> = new Set(
+  COMMAND_NAMES.filter((name) => describedWrite(name)?.isLong),
+);
 
 /** Whether the encoded command from `start` to `end` takes microseconds, whatever the store holds. */
 export function isQuickWrite(bytes: Uint8Array, start: number, end: number): boolean {

@@ -2,6 +2,8 @@
  * Tells a retry from an application that sends the same request several times by design. Nodes cannot: both look alike. But a retry
  * makes one request more than a run without faults has, provided that those runs agree with each other.
  */
+
+import { describedWrite } from '../../base/resp/catalog/catalog.js';
 import {
   kindOfRequest,
   type NotedCommand,
@@ -9,7 +11,16 @@ import {
 } from '../../contracts/recording/recording.js';
 import type { AppliedTwice } from './exploration.js';
 import type { Shaper } from './key-shaper.js';
-import { adds, claims, groupBy, isIdempotent, isSameBatch, pushes, wasCarriedOut } from './requests.js';
+import {
+  adds,
+  claims,
+  groupBy,
+  hasEffect,
+  isIdempotent,
+  isSameBatch,
+  pushes,
+  wasCarriedOut,
+} from './requests.js';
 
 type Requests = readonly RecordedRequest[];
 
@@ -53,7 +64,7 @@ export function retryIn({ hasChangedTwice, requests, shaper, struck, usual }: St
     const repeat = repeatOf(write);
     if (repeat === undefined || beginsAfresh(written, write, repeat)) return 'no';
     // A set has each member once, so this one was added again in between.
-    if (/[SZ]M?POP/.test(write.commands[0]?.name ?? '') && repeat.answer?.text === write.answer?.text)
+    if (takesFrom(write.commands[0], 'set', 'sorted-set') && repeat.answer?.text === write.answer?.text)
       return 'no';
     const identical = written.filter(({ digest }) => digest === write.digest).length;
     return compareCounts(
@@ -121,8 +132,8 @@ function beginsAfresh(written: Requests, write: RecordedRequest, repeat: Recorde
 }
 
 function undoes(later: NotedCommand, write: NotedCommand): boolean {
-  const { keys, name, words } = later;
-  if (name.startsWith('FLUSH')) return true;
+  const { keys, words } = later;
+  if (hasEffect(later, 'flushes')) return true;
   if (
     write.keys.length === 0 ||
     !write.keys.every((key) => keys.includes(key)) ||
@@ -130,7 +141,14 @@ function undoes(later: NotedCommand, write: NotedCommand): boolean {
     adds(later)
   )
     return false;
-  if (/^(?:DEL|UNLINK|GETDEL|M?SET|P?SETEX|GETSET|RENAME)$/.test(name)) return true;
-  const member = write.name.startsWith('H') ? write.words[1] : write.words.at(-1);
-  return /^(?:HM?SET|HDEL|ZADD|ZREM|LREM)$/.test(name) && adds(write) && words.includes(member ?? '', 1);
+  if (hasEffect(later, 'deletes', 'replaces') || takesFrom(later, 'string')) return true;
+  const member = describedWrite(write.name)?.group === 'hash' ? write.words[1] : write.words.at(-1);
+  return (
+    hasEffect(later, 'sets-members', 'removes-members') && adds(write) && words.includes(member ?? '', 1)
+  );
+}
+
+function takesFrom(command: NotedCommand | undefined, ...groups: readonly string[]): boolean {
+  const write = describedWrite(command?.name ?? '');
+  return write?.effect === 'takes' && groups.includes(write.group);
 }

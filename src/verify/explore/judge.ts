@@ -5,9 +5,9 @@ import type { Attempt, Effect, Harm } from './exploration.js';
 import type { Step } from './plan.js';
 import {
   claims,
-  commandsOf,
   describeRequest,
   isSameBatch,
+  onlyDeletes,
   reserves,
   takes,
   wasCarriedOut,
@@ -145,10 +145,7 @@ function hasPassedOn(
     return true;
   // The application may have put the error into its own words, and cleaned up.
   if (!ASSERTION.test(message))
-    return (
-      hasStopped ||
-      later.every((one) => one.digest !== struck.digest && /^(?:DEL|UNLINK)$/.test(commandsOf(one)))
-    );
+    return hasStopped || later.every((one) => one.digest !== struck.digest && onlyDeletes(one));
   // It may also have returned a failure, which is only wrong if the write has happened after all.
   return hasStopped && (!wasCarriedOut(struck) || SERVER_ERROR.test(message));
 }

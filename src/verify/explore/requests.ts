@@ -1,4 +1,7 @@
 /** What the explorer knows of a recorded request: how it behaves when it is repeated, and what to call it. */
+
+import { describedWrite } from '../../base/resp/catalog/catalog.js';
+import { isIdempotentWrite, type WriteEffect } from '../../base/resp/catalog/traits.js';
 import type { BinaryString } from '../../base/resp/reply.js';
 import { toPrintable } from '../../base/text/printable.js';
 import {
@@ -13,36 +16,39 @@ type Request = Pick<SentRequest, 'commands' | 'isTransaction'>;
 
 const SHA_DIGITS = 8;
 
-/** Whether it changes data whenever it is carried out. */
-export function adds(command: NotedCommand): boolean {
-  const isIncrement = /^[HZ]?(?:INCR|DECR)/.test(command.name) || hasOption(command, 'INCR');
-  return isIncrement || pushes(command) || command.name === 'APPEND';
+/** Whether the catalogue gives the command one of these effects. A script has none. */
+export function hasEffect({ name }: NotedCommand, ...effects: readonly WriteEffect[]): boolean {
+  return effects.some((effect) => effect === describedWrite(name)?.effect);
 }
 
-export function pushes({ name }: NotedCommand): boolean {
-  return /^(?:[LR]PUSH|XADD)$/.test(name);
+/** Whether it changes data whenever it is carried out. */
+export function adds(command: NotedCommand): boolean {
+  return hasEffect(command, 'adds', 'pushes') || hasOption(command, 'INCR');
+}
+
+export function pushes(command: NotedCommand): boolean {
+  return hasEffect(command, 'pushes');
 }
 
 /** Whether it removes what it answers with, and keeps it nowhere else. */
-export function takes({ name }: NotedCommand): boolean {
-  return /^(?:B?[LR]POP|B?[LZ]MPOP|B?ZPOPM..|SPOP|GETDEL)$/.test(name);
+export function takes(command: NotedCommand): boolean {
+  return hasEffect(command, 'takes');
 }
 
 /** Whether it hands an element to a worker, and keeps a copy. */
-export function reserves({ name }: NotedCommand): boolean {
-  return /^(?:B?LMOVE|B?RPOPLPUSH|XREADGROUP)$/.test(name);
+export function reserves(command: NotedCommand): boolean {
+  return hasEffect(command, 'reserves');
 }
 
 /** Whether only the first of several clients succeeds with it. */
 export function claims(command: NotedCommand): boolean {
-  return command.name.endsWith('NX') || hasOption(command, 'NX');
+  return hasEffect(command, 'claims') || hasOption(command, 'NX');
 }
 
 /** Whether a repeat leaves the data as the first sending left it. Its reply may still differ. */
 export function isIdempotent(command: NotedCommand): boolean {
-  const names =
-    /^(?:(?:GET|P|H|M|HM|L)?SET|[SZ]ADD|PFADD|GEOADD|[SZ]REM$|[HX]?DEL|UNLINK|FLUSH|P?EXPIRE|PERSIST|XACK)/;
-  return names.test(command.name) && !adds(command);
+  const write = describedWrite(command.name);
+  return write !== undefined && isIdempotentWrite(write) && !adds(command);
 }
 
 export function isUnsafe({ commands, isWrite }: RecordedRequest): boolean {
@@ -50,7 +56,7 @@ export function isUnsafe({ commands, isWrite }: RecordedRequest): boolean {
 }
 
 function hasOption({ name, words }: NotedCommand, option: 'INCR' | 'NX'): boolean {
-  const options = name === 'SET' ? words.slice(2) : name === 'ZADD' ? words.slice(1, -2) : [];
+  const options = describedWrite(name)?.optionsIn?.([name, ...words]) ?? [];
   return options.some((word) => word.toUpperCase() === option);
 }
 
@@ -75,8 +81,13 @@ export function commandsOf({ commands, isTransaction }: Request): string {
   return [...(isTransaction ? ['MULTI'] : []), ...new Set(names.sort())].join(' ');
 }
 
+/** Whether it is a single command that deletes keys. */
+export function onlyDeletes({ commands, isTransaction }: Request): boolean {
+  return !isTransaction && commands.some((command) => hasEffect(command, 'deletes'));
+}
+
 function withoutExpiry(commands: readonly NotedCommand[]): readonly NotedCommand[] {
-  return commands.filter(({ name }) => !/^(?:P?EXPIRE|PERSIST)/.test(name));
+  return commands.filter((command) => !hasEffect(command, 'expires'));
 }
 
 /** Any code may send a single INCR. But a script, or a transaction of several commands, tells which code has sent it. */

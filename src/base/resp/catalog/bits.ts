@@ -1,24 +1,22 @@
 /** Commands for the bits of a value. */
+
+import { VALUE_BYTES_MAX, valueBytes } from '../limits.js';
 import { upperCase } from '../upper-case.js';
-import { APPLICATIONS_VERSION, type CommandDescription } from './description.js';
+import { APPLICATIONS_VERSION, inGroup } from './description.js';
 import { type KeyUse, keyAt, keysFrom } from './key-specification.js';
 
-const BITMAP = { group: 'bitmap', clusterVersion: APPLICATIONS_VERSION } as const;
-
-export const bitCommands = [
+export const bitCommands = inGroup({ group: 'bitmap' }, [
   {
-    ...BITMAP,
     name: 'BITCOUNT',
     kind: 'read',
     arity: -2,
-    flags: [],
     keys: [keyAt(1, 'RO access')],
     syntax: 'key [start end] [BYTE|BIT]',
     since: '2.6.0',
+    clusterVersion: APPLICATIONS_VERSION,
     summary: 'Counts the bits that are set',
   },
   {
-    ...BITMAP,
     name: 'BITFIELD',
     kind: 'write',
     arity: -2,
@@ -26,10 +24,13 @@ export const bitCommands = [
     keys: [{ ...keyAt(1, 'RW access update'), useIn: useInBitfield }],
     syntax: 'key [GET type offset] [SET type offset value] [INCRBY type offset increment] [OVERFLOW mode]',
     since: '3.2.0',
+    clusterVersion: APPLICATIONS_VERSION,
     summary: 'Reads and writes integers of any width within a value',
+    effect: 'other',
+    event: 'setbit',
+    growth: (words) => words.reduce((most, word, at) => Math.max(most, fieldBytes(words[at - 1], word)), 0),
   },
   {
-    ...BITMAP,
     name: 'BITFIELD_RO',
     kind: 'read',
     arity: -2,
@@ -37,10 +38,10 @@ export const bitCommands = [
     keys: [keyAt(1, 'RO access')],
     syntax: 'key [GET type offset]',
     since: '6.0.0',
+    clusterVersion: APPLICATIONS_VERSION,
     summary: 'Reads integers of any width within a value',
   },
   {
-    ...BITMAP,
     name: 'BITOP',
     kind: 'write',
     arity: -4,
@@ -48,17 +49,20 @@ export const bitCommands = [
     keys: [keyAt(2, 'OW update'), keysFrom(3, 'RO access')],
     syntax: 'AND|OR|XOR|NOT destination key …',
     since: '2.6.0',
+    clusterVersion: APPLICATIONS_VERSION,
     summary: 'Combines values bit by bit',
+    effect: 'other',
+    event: 'set',
+    growth: () => VALUE_BYTES_MAX,
   },
   {
-    ...BITMAP,
     name: 'BITPOS',
     kind: 'read',
     arity: -3,
-    flags: [],
     keys: [keyAt(1, 'RO access')],
     syntax: 'key bit [start] [end] [BYTE|BIT]',
     since: '2.8.7',
+    clusterVersion: APPLICATIONS_VERSION,
     summary: 'Finds the first bit that is set or clear',
   },
   {
@@ -68,7 +72,6 @@ export const bitCommands = [
     flags: ['fast'],
     keys: [keyAt(1, 'RO access')],
     syntax: 'key offset',
-    group: 'bitmap',
     since: '2.2.0',
     summary: 'Reads a bit of a value',
   },
@@ -79,11 +82,12 @@ export const bitCommands = [
     flags: ['denyoom'],
     keys: [keyAt(1, 'RW access update')],
     syntax: 'key offset value',
-    group: 'bitmap',
     since: '2.2.0',
     summary: 'Writes a bit of a value',
+    effect: 'updates',
+    growth: ([, , offset]) => valueBytes(Number(offset) / 8),
   },
-] as const satisfies readonly CommandDescription[];
+]);
 
 /** A malformed call counts as a write. */
 function useInBitfield(words: readonly string[]): KeyUse {
@@ -94,4 +98,10 @@ function useInBitfield(words: readonly string[]): KeyUse {
     at += operation === 'GET' ? 3 : 2;
   }
   return at === words.length ? 'RO access' : 'RW access update';
+}
+
+/** An offset follows a type, and after `#` it counts fields of up to 8 bytes. */
+function fieldBytes(previous: string | undefined, word: string): number {
+  if (!/^[iu]\d+$/.test(previous ?? '')) return 0;
+  return valueBytes(word.startsWith('#') ? 8 * Number(word.slice(1)) : Number(word) / 8);
 }

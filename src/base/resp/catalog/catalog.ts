@@ -23,6 +23,7 @@ import { sortedSetRangeCommands } from './sorted-set-ranges.js';
 import { sortedSetCommands } from './sorted-sets.js';
 import { streamCommands } from './streams.js';
 import { stringCommands } from './strings.js';
+import type { WriteTraits } from './traits.js';
 import { transactionCommands } from './transactions.js';
 
 const ALL: readonly CommandDescription[] = [
@@ -68,6 +69,12 @@ export const COMMAND_GROUPS: ReadonlyMap<string, readonly CommandDescription[]> 
 /** Undefined if there is no such command. The case of `name` does not matter. */
 export function describedCommand(name: string): CommandDescription | undefined {
   return byName.get(upperCase(name));
+}
+
+/** Undefined unless `name`, in upper case, is a write. */
+export function describedWrite(name: string): (CommandDescription & WriteTraits) | undefined {
+  const command = byName.get(name);
+  return command?.kind === 'write' ? command : undefined;
 }
 
 /** The syntax of a command's arguments; undefined if there is no such command. */

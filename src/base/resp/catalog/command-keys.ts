@@ -10,16 +10,14 @@ export function coversDatabases({ group, keys, subcommands }: CommandDescription
   return keys === undefined && subcommands === undefined && group !== 'pubsub';
 }
 
-const ALWAYS_USE_ALL_KEYS: ReadonlySet<string> = new Set(['DEL', 'MSET', 'UNLINK']);
-
 /**
  * For a write other than a script: whether the data may decide which keys it uses. `RPOPLPUSH`, for example, does not touch its
  * destination if the source is empty. `MOVE` names one key, but has it in two databases.
  */
-export function choosesKeys({ keys = [], name }: CommandDescription): boolean {
-  const namesSeveral =
-    keys.length > 1 || keys.some((each) => each.type !== 'range' || each.first !== each.last);
-  return name === 'MOVE' || (namesSeveral && !ALWAYS_USE_ALL_KEYS.has(name));
+export function choosesKeys(command: CommandDescription): boolean {
+  if (command.kind === 'write' && command.choosesKeys !== undefined) return command.choosesKeys;
+  const { keys = [] } = command;
+  return keys.length > 1 || keys.some((each) => each.type !== 'range' || each.first !== each.last);
 }
 
 /** Empty if the arguments are too malformed to tell. */

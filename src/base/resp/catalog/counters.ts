@@ -1,8 +1,8 @@
 /** Commands that add to a number. */
-import type { CommandDescription } from './description.js';
+import { inGroup } from './description.js';
 import { keyAt } from './key-specification.js';
 
-export const counterCommands = [
+export const counterCommands = inGroup({ group: 'string' }, [
   {
     name: 'DECR',
     kind: 'write',
@@ -10,9 +10,11 @@ export const counterCommands = [
     flags: ['denyoom', 'fast'],
     keys: [keyAt(1, 'RW access update')],
     syntax: 'key',
-    group: 'string',
     since: '1.0.0',
     summary: 'Subtracts one from an integer',
+    effect: 'adds',
+    proof: 'always-changes',
+    event: 'incrby',
   },
   {
     name: 'DECRBY',
@@ -21,9 +23,11 @@ export const counterCommands = [
     flags: ['denyoom', 'fast'],
     keys: [keyAt(1, 'RW access update')],
     syntax: 'key decrement',
-    group: 'string',
     since: '1.0.0',
     summary: 'Subtracts a number from an integer',
+    effect: 'adds',
+    proof: 'always-writes',
+    event: 'incrby',
   },
   {
     name: 'INCR',
@@ -32,9 +36,11 @@ export const counterCommands = [
     flags: ['denyoom', 'fast'],
     keys: [keyAt(1, 'RW access update')],
     syntax: 'key',
-    group: 'string',
     since: '1.0.0',
     summary: 'Adds one to an integer',
+    effect: 'adds',
+    proof: 'always-changes',
+    event: 'incrby',
   },
   {
     name: 'INCRBY',
@@ -43,9 +49,10 @@ export const counterCommands = [
     flags: ['denyoom', 'fast'],
     keys: [keyAt(1, 'RW access update')],
     syntax: 'key increment',
-    group: 'string',
     since: '1.0.0',
     summary: 'Adds a number to an integer',
+    effect: 'adds',
+    proof: 'always-writes',
   },
   {
     name: 'INCRBYFLOAT',
@@ -54,8 +61,9 @@ export const counterCommands = [
     flags: ['denyoom', 'fast'],
     keys: [keyAt(1, 'RW access update')],
     syntax: 'key increment',
-    group: 'string',
     since: '2.6.0',
     summary: 'Adds a number to a floating-point number',
+    effect: 'adds',
+    proof: 'always-writes',
   },
-] as const satisfies readonly CommandDescription[];
+]);

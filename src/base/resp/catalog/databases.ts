@@ -1,7 +1,7 @@
 /** Commands for whole databases. */
-import { type CommandDescription, ON_ALL_SHARDS } from './description.js';
+import { inGroup, ON_ALL_SHARDS } from './description.js';
 
-export const databaseCommands = [
+export const databaseCommands = inGroup({ group: 'server' }, [
   {
     name: 'DBSIZE',
     kind: 'read',
@@ -9,7 +9,6 @@ export const databaseCommands = [
     flags: ['fast'],
     tips: ['request_policy:all_shards', 'response_policy:agg_sum'],
     syntax: '',
-    group: 'server',
     categories: ['keyspace'],
     since: '1.0.0',
     summary: 'Counts the keys of a database',
@@ -18,36 +17,34 @@ export const databaseCommands = [
     name: 'FLUSHALL',
     kind: 'write',
     arity: -1,
-    flags: [],
     tips: ON_ALL_SHARDS,
     syntax: '',
-    group: 'server',
     categories: ['keyspace', 'dangerous'],
     since: '1.0.0',
     summary: 'Deletes the keys of all databases',
+    effect: 'flushes',
   },
   {
     name: 'FLUSHDB',
     kind: 'write',
     arity: -1,
-    flags: [],
     tips: ON_ALL_SHARDS,
     syntax: '',
-    group: 'server',
     categories: ['keyspace', 'dangerous'],
     since: '1.0.0',
     summary: 'Deletes the keys of a database',
+    effect: 'flushes',
   },
   {
     name: 'FUNCTION',
     kind: 'write',
     arity: -2,
-    flags: [],
     subcommands: { FLUSH: { arity: -2, flags: ['write', 'noscript'], tips: ON_ALL_SHARDS } },
     syntax: 'FLUSH',
     group: 'scripting',
     since: '7.0.0',
     summary: 'Accepts FLUSH; functions are not supported',
+    effect: 'other',
   },
   {
     name: 'SWAPDB',
@@ -55,9 +52,9 @@ export const databaseCommands = [
     arity: 3,
     flags: ['fast'],
     syntax: 'index index',
-    group: 'server',
     categories: ['keyspace', 'dangerous'],
     since: '4.0.0',
     summary: 'Swaps two databases',
+    effect: 'other',
   },
-] as const satisfies readonly CommandDescription[];
+]);

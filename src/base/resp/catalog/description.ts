@@ -1,11 +1,12 @@
 /**
  * Describes each command of the Redis protocol: its name, its arguments and its effect on the cluster. The
  * code that runs it is in `server/store/commands` for commands of the replicated machine, and in
- * `server/node/clients/node-commands` for those that a node answers itself. These descriptions are plain data, so
+ * `server/node/clients/node-commands` for those that a node answers itself. These descriptions stand alone, so
  * clients know every command without loading that code.
  */
 
 import type { KeySpecification } from './key-specification.js';
+import type { Lookup, WriteTraits } from './traits.js';
 
 /** Tells cluster clients and proxies which nodes get a command, how to combine their replies, and whether these may vary. */
 export type Tip =
@@ -51,10 +52,21 @@ interface DescribedCommand extends Traits {
   readonly summary: string;
 }
 
-/** A command of the replicated machine: a write goes through the log, a read only looks at keys. */
-interface MachineCommandDescription extends DescribedCommand {
-  readonly kind: 'read' | 'write';
+/** A write goes through the log, and a read only looks at keys. */
+type Access = { readonly lookup?: Lookup } & ({ readonly kind: 'read' } | WriteTraits);
+
+/** A command of the replicated machine. */
+export type MachineCommandDescription = DescribedCommand & Access;
+
+/** Completes each row with the fields that its group shares, unless the row has its own. Flags default to none. */
+export function inGroup<Name extends string>(
+  shared: Pick<DescribedCommand, 'categories' | 'clusterVersion' | 'group'>,
+  rows: readonly (Row & { readonly name: Name })[],
+): readonly (MachineCommandDescription & { readonly name: Name })[] {
+  return rows.map((row) => ({ flags: [], ...shared, ...row }));
 }
+
+type Row = Omit<DescribedCommand, 'flags' | 'group'> & Partial<DescribedCommand> & Access;
 
 /** A command that the receiving node answers itself. */
 interface NodeCommandDescription extends DescribedCommand {

@@ -1,8 +1,8 @@
 /** Commands for the time to live of keys. */
-import type { CommandDescription } from './description.js';
+import { inGroup } from './description.js';
 import { keyAt } from './key-specification.js';
 
-export const expiryCommands = [
+export const expiryCommands = inGroup({ group: 'generic' }, [
   {
     name: 'EXPIRE',
     kind: 'write',
@@ -10,9 +10,10 @@ export const expiryCommands = [
     flags: ['fast'],
     keys: [keyAt(1, 'RW update')],
     syntax: 'key seconds [NX|XX|GT|LT]',
-    group: 'generic',
     since: '1.0.0',
     summary: 'Sets a time to live in seconds',
+    effect: 'expires',
+    proof: 'counts-writes',
   },
   {
     name: 'EXPIREAT',
@@ -21,9 +22,10 @@ export const expiryCommands = [
     flags: ['fast'],
     keys: [keyAt(1, 'RW update')],
     syntax: 'key unix-time-seconds [NX|XX|GT|LT]',
-    group: 'generic',
     since: '1.2.0',
     summary: 'Sets the expiry time as a Unix time in seconds',
+    effect: 'expires',
+    event: 'expire',
   },
   {
     name: 'EXPIRETIME',
@@ -32,7 +34,6 @@ export const expiryCommands = [
     flags: ['fast'],
     keys: [keyAt(1, 'RO access')],
     syntax: 'key',
-    group: 'generic',
     since: '7.0.0',
     summary: 'Returns the expiry time as a Unix time in seconds',
   },
@@ -43,9 +44,10 @@ export const expiryCommands = [
     flags: ['fast'],
     keys: [keyAt(1, 'RW update')],
     syntax: 'key',
-    group: 'generic',
     since: '2.2.0',
     summary: 'Removes a time to live',
+    effect: 'expires',
+    proof: 'counts-writes',
   },
   {
     name: 'PEXPIRE',
@@ -54,9 +56,11 @@ export const expiryCommands = [
     flags: ['fast'],
     keys: [keyAt(1, 'RW update')],
     syntax: 'key milliseconds [NX|XX|GT|LT]',
-    group: 'generic',
     since: '2.6.0',
     summary: 'Sets a time to live in milliseconds',
+    effect: 'expires',
+    proof: 'counts-writes',
+    event: 'expire',
   },
   {
     name: 'PEXPIREAT',
@@ -65,9 +69,10 @@ export const expiryCommands = [
     flags: ['fast'],
     keys: [keyAt(1, 'RW update')],
     syntax: 'key unix-time-milliseconds [NX|XX|GT|LT]',
-    group: 'generic',
     since: '2.6.0',
     summary: 'Sets the expiry time as a Unix time in milliseconds',
+    effect: 'expires',
+    event: 'expire',
   },
   {
     name: 'PEXPIRETIME',
@@ -76,7 +81,6 @@ export const expiryCommands = [
     flags: ['fast'],
     keys: [keyAt(1, 'RO access')],
     syntax: 'key',
-    group: 'generic',
     since: '7.0.0',
     summary: 'Returns the expiry time as a Unix time in milliseconds',
   },
@@ -88,7 +92,6 @@ export const expiryCommands = [
     keys: [keyAt(1, 'RO access')],
     tips: ['nondeterministic_output'],
     syntax: 'key',
-    group: 'generic',
     since: '2.6.0',
     summary: 'Returns the time to live in milliseconds',
   },
@@ -100,8 +103,7 @@ export const expiryCommands = [
     keys: [keyAt(1, 'RO access')],
     tips: ['nondeterministic_output'],
     syntax: 'key',
-    group: 'generic',
     since: '1.0.0',
     summary: 'Returns the time to live in seconds',
   },
-] as const satisfies readonly CommandDescription[];
+]);

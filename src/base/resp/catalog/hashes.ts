@@ -1,12 +1,11 @@
 /** Commands for hashes, which map fields to values. */
-import { APPLICATIONS_VERSION, type CommandDescription } from './description.js';
+import { APPLICATIONS_VERSION, inGroup } from './description.js';
 import { keyAt } from './key-specification.js';
 
 const HASH = { group: 'hash', clusterVersion: APPLICATIONS_VERSION } as const;
 
-export const hashCommands = [
+export const hashCommands = inGroup(HASH, [
   {
-    ...HASH,
     name: 'HDEL',
     kind: 'write',
     arity: -3,
@@ -15,9 +14,10 @@ export const hashCommands = [
     syntax: 'key field …',
     since: '2.0.0',
     summary: 'Removes fields from a hash',
+    effect: 'removes-members',
+    proof: 'counts-changes',
   },
   {
-    ...HASH,
     name: 'HEXISTS',
     kind: 'read',
     arity: 3,
@@ -28,7 +28,6 @@ export const hashCommands = [
     summary: 'Checks whether a hash has a field',
   },
   {
-    ...HASH,
     name: 'HGET',
     kind: 'read',
     arity: 3,
@@ -39,19 +38,17 @@ export const hashCommands = [
     summary: 'Reads a field of a hash',
   },
   {
-    ...HASH,
     name: 'HGETALL',
     kind: 'read',
     arity: 2,
-    flags: [],
     keys: [keyAt(1, 'RO access')],
     tips: ['nondeterministic_output_order'],
     syntax: 'key',
     since: '2.0.0',
     summary: 'Reads all fields and values of a hash',
+    lookup: 'whole',
   },
   {
-    ...HASH,
     name: 'HINCRBY',
     kind: 'write',
     arity: 4,
@@ -60,9 +57,10 @@ export const hashCommands = [
     syntax: 'key field increment',
     since: '2.0.0',
     summary: 'Adds an integer to a field',
+    effect: 'adds',
+    proof: 'always-writes',
   },
   {
-    ...HASH,
     name: 'HINCRBYFLOAT',
     kind: 'write',
     arity: 4,
@@ -71,21 +69,21 @@ export const hashCommands = [
     syntax: 'key field increment',
     since: '2.6.0',
     summary: 'Adds a decimal number to a field',
+    effect: 'adds',
+    proof: 'always-writes',
   },
   {
-    ...HASH,
     name: 'HKEYS',
     kind: 'read',
     arity: 2,
-    flags: [],
     keys: [keyAt(1, 'RO access')],
     tips: ['nondeterministic_output_order'],
     syntax: 'key',
     since: '2.0.0',
     summary: 'Lists the fields of a hash',
+    lookup: 'whole',
   },
   {
-    ...HASH,
     name: 'HLEN',
     kind: 'read',
     arity: 2,
@@ -94,9 +92,9 @@ export const hashCommands = [
     syntax: 'key',
     since: '2.0.0',
     summary: 'Counts the fields of a hash',
+    lookup: 'whole',
   },
   {
-    ...HASH,
     name: 'HMGET',
     kind: 'read',
     arity: -3,
@@ -107,7 +105,6 @@ export const hashCommands = [
     summary: 'Reads several fields of a hash',
   },
   {
-    ...HASH,
     name: 'HMSET',
     kind: 'write',
     arity: -4,
@@ -116,13 +113,14 @@ export const hashCommands = [
     syntax: 'key field value …',
     since: '2.0.0',
     summary: 'Writes fields of a hash',
+    effect: 'sets-members',
+    proof: 'always-writes',
+    event: 'hset',
   },
   {
-    ...HASH,
     name: 'HRANDFIELD',
     kind: 'read',
     arity: -2,
-    flags: [],
     keys: [keyAt(1, 'RO access')],
     tips: ['nondeterministic_output'],
     syntax: 'key [count] [WITHVALUES]',
@@ -130,19 +128,17 @@ export const hashCommands = [
     summary: 'Returns random fields of a hash',
   },
   {
-    ...HASH,
     name: 'HSCAN',
     kind: 'read',
     arity: -3,
-    flags: [],
     keys: [keyAt(1, 'RO access')],
     tips: ['nondeterministic_output'],
     syntax: 'key cursor [MATCH pattern] [COUNT number]',
     since: '2.8.0',
     summary: 'Reads a hash page by page',
+    lookup: 'page',
   },
   {
-    ...HASH,
     name: 'HSET',
     kind: 'write',
     arity: -4,
@@ -151,9 +147,10 @@ export const hashCommands = [
     syntax: 'key field value …',
     since: '2.0.0',
     summary: 'Writes fields of a hash and counts the new ones',
+    effect: 'sets-members',
+    proof: 'always-writes',
   },
   {
-    ...HASH,
     name: 'HSETNX',
     kind: 'write',
     arity: 4,
@@ -162,9 +159,11 @@ export const hashCommands = [
     syntax: 'key field value',
     since: '2.0.0',
     summary: 'Writes a field only if it does not exist',
+    effect: 'claims',
+    proof: 'counts-changes',
+    event: 'hset',
   },
   {
-    ...HASH,
     name: 'HSTRLEN',
     kind: 'read',
     arity: 3,
@@ -175,15 +174,14 @@ export const hashCommands = [
     summary: 'Returns the length of the value of a field',
   },
   {
-    ...HASH,
     name: 'HVALS',
     kind: 'read',
     arity: 2,
-    flags: [],
     keys: [keyAt(1, 'RO access')],
     tips: ['nondeterministic_output_order'],
     syntax: 'key',
     since: '2.0.0',
     summary: 'Lists the values of a hash',
+    lookup: 'whole',
   },
-] as const satisfies readonly CommandDescription[];
+]);

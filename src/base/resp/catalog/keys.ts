@@ -1,8 +1,8 @@
 /** Commands for keys, whatever their values are. */
-import { APPLICATIONS_VERSION, type CommandDescription } from './description.js';
+import { APPLICATIONS_VERSION, inGroup } from './description.js';
 import { keyAt, keysFrom } from './key-specification.js';
 
-export const keyCommands = [
+export const keyCommands = inGroup({ group: 'generic' }, [
   {
     name: 'COPY',
     kind: 'write',
@@ -10,21 +10,24 @@ export const keyCommands = [
     flags: ['denyoom'],
     keys: [keyAt(1, 'RO access'), keyAt(2, 'OW update')],
     syntax: 'source destination [DB index] [REPLACE]',
-    group: 'generic',
     since: '6.2.0',
     summary: 'Copies a key',
+    effect: 'other',
+    event: 'copy_to',
+    growth: () => Number.POSITIVE_INFINITY,
   },
   {
     name: 'DEL',
     kind: 'write',
     arity: -2,
-    flags: [],
     keys: [keysFrom(1, 'RM delete')],
     tips: ['request_policy:multi_shard', 'response_policy:agg_sum'],
     syntax: 'key …',
-    group: 'generic',
     since: '1.0.0',
     summary: 'Deletes keys',
+    effect: 'deletes',
+    proof: 'counts-changes',
+    choosesKeys: false,
   },
   {
     name: 'EXISTS',
@@ -34,15 +37,14 @@ export const keyCommands = [
     keys: [keysFrom(1, 'RO')],
     tips: ['request_policy:multi_shard', 'response_policy:agg_sum'],
     syntax: 'key …',
-    group: 'generic',
     since: '1.0.0',
     summary: 'Counts how many of the given keys exist',
+    lookup: 'count',
   },
   {
     name: 'MEMORY',
     kind: 'read',
     arity: -2,
-    flags: [],
     subcommands: {
       HELP: 2,
       STATS: {
@@ -65,19 +67,19 @@ export const keyCommands = [
     flags: ['fast'],
     keys: [keyAt(1, 'RW access update')],
     syntax: 'key index',
-    group: 'generic',
     since: '1.0.0',
     summary: 'Moves a key to another database',
+    effect: 'other',
+    event: (_words, _key, isDeleted) => [isDeleted ? 'move_from' : 'move_to'],
+    choosesKeys: true,
   },
   {
     name: 'OBJECT',
     kind: 'read',
     arity: -2,
-    flags: [],
     subcommandDefaults: { keys: [keyAt(2, 'RO')], tips: ['nondeterministic_output'] },
     subcommands: { ENCODING: 3, FREQ: 3, HELP: 2, IDLETIME: 3, REFCOUNT: 3 },
     syntax: 'ENCODING|FREQ|IDLETIME|REFCOUNT key',
-    group: 'generic',
     since: '2.2.3',
     summary: 'Shows how Redis would encode a value',
   },
@@ -85,12 +87,13 @@ export const keyCommands = [
     name: 'RENAME',
     kind: 'write',
     arity: 3,
-    flags: [],
     keys: [keyAt(1, 'RW access delete'), keyAt(2, 'OW update')],
     syntax: 'key new-key',
-    group: 'generic',
     since: '1.0.0',
     summary: 'Renames a key',
+    effect: 'replaces',
+    isIdempotent: false,
+    event: (_words, _key, isDeleted) => [isDeleted ? 'rename_from' : 'rename_to'],
   },
   {
     name: 'RENAMENX',
@@ -99,9 +102,11 @@ export const keyCommands = [
     flags: ['fast'],
     keys: [keyAt(1, 'RW access delete'), keyAt(2, 'OW insert')],
     syntax: 'key new-key',
-    group: 'generic',
     since: '1.0.0',
     summary: 'Renames a key if the new name is free',
+    effect: 'claims',
+    isIdempotent: false,
+    event: (_words, _key, isDeleted) => [isDeleted ? 'rename_from' : 'rename_to'],
   },
   {
     name: 'TOUCH',
@@ -111,9 +116,9 @@ export const keyCommands = [
     keys: [keysFrom(1, 'RO')],
     tips: ['request_policy:multi_shard', 'response_policy:agg_sum'],
     syntax: 'key …',
-    group: 'generic',
     since: '3.2.1',
     summary: 'Counts how many of the given keys exist',
+    lookup: 'count',
   },
   {
     name: 'TYPE',
@@ -122,9 +127,9 @@ export const keyCommands = [
     flags: ['fast'],
     keys: [keyAt(1, 'RO')],
     syntax: 'key',
-    group: 'generic',
     since: '1.0.0',
     summary: 'Returns the type of a value',
+    lookup: 'whole',
   },
   {
     name: 'UNLINK',
@@ -134,8 +139,10 @@ export const keyCommands = [
     keys: [keysFrom(1, 'RM delete')],
     tips: ['request_policy:multi_shard', 'response_policy:agg_sum'],
     syntax: 'key …',
-    group: 'generic',
     since: '4.0.0',
     summary: 'Deletes keys',
+    effect: 'deletes',
+    proof: 'counts-changes',
+    choosesKeys: false,
   },
-] as const satisfies readonly CommandDescription[];
+]);

@@ -1,12 +1,13 @@
 /** Commands for lists. The blocking ones answer at once in the store; the node does the waiting. */
-import { APPLICATIONS_VERSION, type CommandDescription } from './description.js';
+
+import { APPLICATIONS_VERSION, inGroup } from './description.js';
 import { countedKeys, keyAt, keysFrom } from './key-specification.js';
+import type { Words } from './traits.js';
 
 const LIST = { group: 'list', clusterVersion: APPLICATIONS_VERSION } as const;
 
-export const listCommands = [
+export const listCommands = inGroup(LIST, [
   {
-    ...LIST,
     name: 'BLMOVE',
     kind: 'write',
     arity: 6,
@@ -15,9 +16,11 @@ export const listCommands = [
     syntax: 'source destination LEFT|RIGHT LEFT|RIGHT timeout',
     since: '6.2.0',
     summary: 'Moves an element to another list, and waits if there is none',
+    effect: 'reserves',
+    proof: 'empty-if-unchanged',
+    event: moveEvents,
   },
   {
-    ...LIST,
     name: 'BLMPOP',
     kind: 'write',
     arity: -5,
@@ -26,9 +29,11 @@ export const listCommands = [
     syntax: 'timeout numkeys key … LEFT|RIGHT [COUNT count]',
     since: '7.0.0',
     summary: 'Takes elements from one of several lists, and waits if there are none',
+    effect: 'takes',
+    proof: 'empty-if-unchanged',
+    event: (words) => [`${sideOf(poppedEnd(words))}pop`],
   },
   {
-    ...LIST,
     name: 'BLPOP',
     kind: 'write',
     arity: -3,
@@ -37,9 +42,11 @@ export const listCommands = [
     syntax: 'key … timeout',
     since: '2.0.0',
     summary: 'Takes the first element of a list, and waits if there is none',
+    effect: 'takes',
+    proof: 'empty-if-unchanged',
+    event: 'lpop',
   },
   {
-    ...LIST,
     name: 'BRPOP',
     kind: 'write',
     arity: -3,
@@ -48,9 +55,11 @@ export const listCommands = [
     syntax: 'key … timeout',
     since: '2.0.0',
     summary: 'Takes the last element of a list, and waits if there is none',
+    effect: 'takes',
+    proof: 'empty-if-unchanged',
+    event: 'rpop',
   },
   {
-    ...LIST,
     name: 'BRPOPLPUSH',
     kind: 'write',
     arity: 4,
@@ -59,20 +68,20 @@ export const listCommands = [
     syntax: 'source destination timeout',
     since: '2.2.0',
     summary: 'Moves the last element to the front of a list, and waits if there is none',
+    effect: 'reserves',
+    proof: 'empty-if-unchanged',
+    event: (words, key) => moveEvents([...words.slice(0, 3), 'RIGHT', 'LEFT'], key),
   },
   {
-    ...LIST,
     name: 'LINDEX',
     kind: 'read',
     arity: 3,
-    flags: [],
     keys: [keyAt(1, 'RO access')],
     syntax: 'key index',
     since: '1.0.0',
     summary: 'Reads the element at an index of a list',
   },
   {
-    ...LIST,
     name: 'LINSERT',
     kind: 'write',
     arity: 5,
@@ -81,9 +90,9 @@ export const listCommands = [
     syntax: 'key BEFORE|AFTER pivot element',
     since: '2.2.0',
     summary: 'Inserts an element next to another one',
+    effect: 'pushes',
   },
   {
-    ...LIST,
     name: 'LLEN',
     kind: 'read',
     arity: 2,
@@ -92,9 +101,9 @@ export const listCommands = [
     syntax: 'key',
     since: '1.0.0',
     summary: 'Returns the length of a list',
+    lookup: 'whole',
   },
   {
-    ...LIST,
     name: 'LMOVE',
     kind: 'write',
     arity: 5,
@@ -103,20 +112,23 @@ export const listCommands = [
     syntax: 'source destination LEFT|RIGHT LEFT|RIGHT',
     since: '6.2.0',
     summary: 'Moves an element to another list',
+    effect: 'reserves',
+    proof: 'empty-if-unchanged',
+    event: moveEvents,
   },
   {
-    ...LIST,
     name: 'LMPOP',
     kind: 'write',
     arity: -4,
-    flags: [],
     keys: [countedKeys(1, 'RW access delete')],
     syntax: 'numkeys key … LEFT|RIGHT [COUNT count]',
     since: '7.0.0',
     summary: 'Takes elements from one of several lists',
+    effect: 'takes',
+    proof: 'empty-if-unchanged',
+    event: (words) => [`${sideOf(poppedEnd(words))}pop`],
   },
   {
-    ...LIST,
     name: 'LPOP',
     kind: 'write',
     arity: -2,
@@ -125,20 +137,19 @@ export const listCommands = [
     syntax: 'key [count]',
     since: '1.0.0',
     summary: 'Takes elements from the front of a list',
+    effect: 'takes',
+    proof: 'empty-if-unchanged',
   },
   {
-    ...LIST,
     name: 'LPOS',
     kind: 'read',
     arity: -3,
-    flags: [],
     keys: [keyAt(1, 'RO access')],
     syntax: 'key element [RANK rank] [COUNT count] [MAXLEN length]',
     since: '6.0.6',
     summary: 'Finds the indexes of an element in a list',
   },
   {
-    ...LIST,
     name: 'LPUSH',
     kind: 'write',
     arity: -3,
@@ -147,9 +158,10 @@ export const listCommands = [
     syntax: 'key element …',
     since: '1.0.0',
     summary: 'Adds elements to the front of a list',
+    effect: 'pushes',
+    proof: 'always-changes',
   },
   {
-    ...LIST,
     name: 'LPUSHX',
     kind: 'write',
     arity: -3,
@@ -158,31 +170,32 @@ export const listCommands = [
     syntax: 'key element …',
     since: '2.2.0',
     summary: 'Adds elements to the front of a list that exists',
+    effect: 'pushes',
+    proof: 'empty-if-unchanged',
+    event: 'lpush',
   },
   {
-    ...LIST,
     name: 'LRANGE',
     kind: 'read',
     arity: 4,
-    flags: [],
     keys: [keyAt(1, 'RO access')],
     syntax: 'key start stop',
     since: '1.0.0',
     summary: 'Reads a range of a list',
   },
   {
-    ...LIST,
     name: 'LREM',
     kind: 'write',
     arity: 4,
-    flags: [],
     keys: [keyAt(1, 'RW delete')],
     syntax: 'key count element',
     since: '1.0.0',
     summary: 'Removes occurrences of an element from a list',
+    effect: 'removes-members',
+    isIdempotent: false,
+    proof: 'counts-changes',
   },
   {
-    ...LIST,
     name: 'LSET',
     kind: 'write',
     arity: 4,
@@ -191,20 +204,20 @@ export const listCommands = [
     syntax: 'key index element',
     since: '1.0.0',
     summary: 'Replaces the element at an index of a list',
+    effect: 'updates',
+    proof: 'always-writes',
   },
   {
-    ...LIST,
     name: 'LTRIM',
     kind: 'write',
     arity: 4,
-    flags: [],
     keys: [keyAt(1, 'RW delete')],
     syntax: 'key start stop',
     since: '1.0.0',
     summary: 'Keeps only a range of a list',
+    effect: 'other',
   },
   {
-    ...LIST,
     name: 'RPOP',
     kind: 'write',
     arity: -2,
@@ -213,9 +226,10 @@ export const listCommands = [
     syntax: 'key [count]',
     since: '1.0.0',
     summary: 'Takes elements from the end of a list',
+    effect: 'takes',
+    proof: 'empty-if-unchanged',
   },
   {
-    ...LIST,
     name: 'RPOPLPUSH',
     kind: 'write',
     arity: 3,
@@ -224,9 +238,11 @@ export const listCommands = [
     syntax: 'source destination',
     since: '1.2.0',
     summary: 'Moves the last element to the front of a list',
+    effect: 'reserves',
+    proof: 'empty-if-unchanged',
+    event: (words, key) => moveEvents([...words.slice(0, 3), 'RIGHT', 'LEFT'], key),
   },
   {
-    ...LIST,
     name: 'RPUSH',
     kind: 'write',
     arity: -3,
@@ -235,9 +251,10 @@ export const listCommands = [
     syntax: 'key element …',
     since: '1.0.0',
     summary: 'Adds elements to the end of a list',
+    effect: 'pushes',
+    proof: 'always-changes',
   },
   {
-    ...LIST,
     name: 'RPUSHX',
     kind: 'write',
     arity: -3,
@@ -246,5 +263,23 @@ export const listCommands = [
     syntax: 'key element …',
     since: '2.2.0',
     summary: 'Adds elements to the end of a list that exists',
+    effect: 'pushes',
+    proof: 'empty-if-unchanged',
+    event: 'rpush',
   },
-] as const satisfies readonly CommandDescription[];
+]);
+
+function moveEvents([, source, destination, from, to]: Words, key: string): Words {
+  const pushed = key === destination ? [`${sideOf(to)}push`] : [];
+  return key === source ? [...pushed, `${sideOf(from)}pop`] : pushed;
+}
+
+/** `l` for LEFT, `r` for RIGHT. */
+function sideOf(word = ''): string {
+  return word.charAt(0).toLowerCase();
+}
+
+/** The word after the keys of LMPOP and its relatives, which only COUNT may follow. */
+export function poppedEnd(words: Words): string {
+  return words.at(/^\d+$/.test(words.at(-1) ?? '') ? -3 : -1) ?? '';
+}

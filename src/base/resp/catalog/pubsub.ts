@@ -16,6 +16,7 @@ export const publishCommands = [
     group: 'pubsub',
     since: '2.0.0',
     summary: 'Sends a message to the subscribers on all nodes',
+    effect: 'other',
   },
   {
     name: 'SPUBLISH',
@@ -28,6 +29,7 @@ export const publishCommands = [
     group: 'pubsub',
     since: '7.0.0',
     summary: 'Sends a message to the subscribers of a sharded channel',
+    effect: 'other',
   },
 ] as const satisfies readonly CommandDescription[];
 

@@ -1,8 +1,10 @@
 /** Commands that read, write and compare parts of values. */
-import type { CommandDescription } from './description.js';
+
+import { valueBytes } from '../limits.js';
+import { inGroup } from './description.js';
 import { keyAt, keysFrom } from './key-specification.js';
 
-export const rangeCommands = [
+export const rangeCommands = inGroup({ group: 'string' }, [
   {
     name: 'APPEND',
     kind: 'write',
@@ -10,18 +12,16 @@ export const rangeCommands = [
     flags: ['denyoom', 'fast'],
     keys: [keyAt(1, 'RW insert')],
     syntax: 'key value',
-    group: 'string',
     since: '2.0.0',
     summary: 'Appends text to a value',
+    effect: 'adds',
   },
   {
     name: 'GETRANGE',
     kind: 'read',
     arity: 4,
-    flags: [],
     keys: [keyAt(1, 'RO access')],
     syntax: 'key start end',
-    group: 'string',
     since: '2.4.0',
     summary: 'Reads part of a value',
   },
@@ -29,10 +29,8 @@ export const rangeCommands = [
     name: 'LCS',
     kind: 'read',
     arity: -3,
-    flags: [],
     keys: [keysFrom(1, 'RO access', { last: 2 })],
     syntax: 'key key [LEN] [IDX] [MINMATCHLEN length] [WITHMATCHLEN]',
-    group: 'string',
     since: '7.0.0',
     summary: 'Finds the longest common subsequence of two values',
   },
@@ -43,9 +41,10 @@ export const rangeCommands = [
     flags: ['denyoom'],
     keys: [keyAt(1, 'RW update')],
     syntax: 'key offset value',
-    group: 'string',
     since: '2.2.0',
     summary: 'Overwrites part of a value',
+    effect: 'updates',
+    growth: ([, , offset]) => valueBytes(Number(offset)),
   },
   {
     name: 'STRLEN',
@@ -54,7 +53,6 @@ export const rangeCommands = [
     flags: ['fast'],
     keys: [keyAt(1, 'RO')],
     syntax: 'key',
-    group: 'string',
     since: '2.2.0',
     summary: 'Returns the length of a value',
   },
@@ -62,11 +60,9 @@ export const rangeCommands = [
     name: 'SUBSTR',
     kind: 'read',
     arity: 4,
-    flags: [],
     keys: [keyAt(1, 'RO access')],
     syntax: 'key start end',
-    group: 'string',
     since: '1.0.0',
     summary: 'Reads part of a value',
   },
-] as const satisfies readonly CommandDescription[];
+]);

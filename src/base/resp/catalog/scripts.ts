@@ -9,6 +9,7 @@ const SCRIPT_FLAGS = ['noscript', 'stale', 'skip_monitor', 'no_mandatory_keys'];
 
 const RUNS_SCRIPT = {
   kind: 'write',
+  effect: 'other',
   arity: -3,
   flags: [...SCRIPT_FLAGS, 'may_replicate'],
   keys: [countedKeys(2, 'RW access update')],
@@ -73,6 +74,7 @@ export const scriptCommands = [
     since: '2.6.0',
     clusterVersion: APPLICATIONS_VERSION,
     summary: 'Manages the cache of Lua scripts',
+    effect: 'other',
   },
 ] as const satisfies readonly CommandDescription[];
 

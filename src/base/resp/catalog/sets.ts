@@ -1,12 +1,11 @@
 /** Commands for sets. */
-import { APPLICATIONS_VERSION, type CommandDescription } from './description.js';
+import { APPLICATIONS_VERSION, inGroup } from './description.js';
 import { countedKeys, keyAt, keysFrom } from './key-specification.js';
 
 const SET = { group: 'set', clusterVersion: APPLICATIONS_VERSION } as const;
 
-export const setCommands = [
+export const setCommands = inGroup(SET, [
   {
-    ...SET,
     name: 'SADD',
     kind: 'write',
     arity: -3,
@@ -15,9 +14,10 @@ export const setCommands = [
     syntax: 'key member …',
     since: '1.0.0',
     summary: 'Adds members to a set',
+    effect: 'sets-members',
+    proof: 'counts-changes',
   },
   {
-    ...SET,
     name: 'SCARD',
     kind: 'read',
     arity: 2,
@@ -26,13 +26,12 @@ export const setCommands = [
     syntax: 'key',
     since: '1.0.0',
     summary: 'Counts the members of a set',
+    lookup: 'whole',
   },
   {
-    ...SET,
     name: 'SDIFF',
     kind: 'read',
     arity: -2,
-    flags: [],
     keys: [keysFrom(1, 'RO access')],
     tips: ['nondeterministic_output_order'],
     syntax: 'key …',
@@ -40,7 +39,6 @@ export const setCommands = [
     summary: 'Lists the members that only the first set has',
   },
   {
-    ...SET,
     name: 'SDIFFSTORE',
     kind: 'write',
     arity: -3,
@@ -49,13 +47,14 @@ export const setCommands = [
     syntax: 'destination key …',
     since: '1.0.0',
     summary: 'Stores the members that only the first set has',
+    effect: 'combines',
+    growth: () => Number.POSITIVE_INFINITY,
+    isLong: true,
   },
   {
-    ...SET,
     name: 'SINTER',
     kind: 'read',
     arity: -2,
-    flags: [],
     keys: [keysFrom(1, 'RO access')],
     tips: ['nondeterministic_output_order'],
     syntax: 'key …',
@@ -63,18 +62,15 @@ export const setCommands = [
     summary: 'Lists the members that all sets have',
   },
   {
-    ...SET,
     name: 'SINTERCARD',
     kind: 'read',
     arity: -3,
-    flags: [],
     keys: [countedKeys(1, 'RO access')],
     syntax: 'numkeys key … [LIMIT limit]',
     since: '7.0.0',
     summary: 'Counts the members that all sets have',
   },
   {
-    ...SET,
     name: 'SINTERSTORE',
     kind: 'write',
     arity: -3,
@@ -83,9 +79,11 @@ export const setCommands = [
     syntax: 'destination key …',
     since: '1.0.0',
     summary: 'Stores the members that all sets have',
+    effect: 'combines',
+    growth: () => Number.POSITIVE_INFINITY,
+    isLong: true,
   },
   {
-    ...SET,
     name: 'SISMEMBER',
     kind: 'read',
     arity: 3,
@@ -96,19 +94,17 @@ export const setCommands = [
     summary: 'Checks whether a set has a member',
   },
   {
-    ...SET,
     name: 'SMEMBERS',
     kind: 'read',
     arity: 2,
-    flags: [],
     keys: [keyAt(1, 'RO access')],
     tips: ['nondeterministic_output_order'],
     syntax: 'key',
     since: '1.0.0',
     summary: 'Lists the members of a set',
+    lookup: 'whole',
   },
   {
-    ...SET,
     name: 'SMISMEMBER',
     kind: 'read',
     arity: -3,
@@ -119,7 +115,6 @@ export const setCommands = [
     summary: 'Checks which of several members a set has',
   },
   {
-    ...SET,
     name: 'SMOVE',
     kind: 'write',
     arity: 4,
@@ -128,9 +123,10 @@ export const setCommands = [
     syntax: 'source destination member',
     since: '1.0.0',
     summary: 'Moves a member to another set',
+    effect: 'other',
+    event: ([, source], key) => [key === source ? 'srem' : 'sadd'],
   },
   {
-    ...SET,
     name: 'SPOP',
     kind: 'write',
     arity: -2,
@@ -140,13 +136,13 @@ export const setCommands = [
     syntax: 'key [count]',
     since: '1.0.0',
     summary: 'Takes random members from a set',
+    effect: 'takes',
+    proof: 'empty-if-unchanged',
   },
   {
-    ...SET,
     name: 'SRANDMEMBER',
     kind: 'read',
     arity: -2,
-    flags: [],
     keys: [keyAt(1, 'RO access')],
     tips: ['nondeterministic_output'],
     syntax: 'key [count]',
@@ -154,7 +150,6 @@ export const setCommands = [
     summary: 'Returns random members of a set',
   },
   {
-    ...SET,
     name: 'SREM',
     kind: 'write',
     arity: -3,
@@ -163,25 +158,24 @@ export const setCommands = [
     syntax: 'key member …',
     since: '1.0.0',
     summary: 'Removes members from a set',
+    effect: 'removes-members',
+    proof: 'counts-changes',
   },
   {
-    ...SET,
     name: 'SSCAN',
     kind: 'read',
     arity: -3,
-    flags: [],
     keys: [keyAt(1, 'RO access')],
     tips: ['nondeterministic_output'],
     syntax: 'key cursor [MATCH pattern] [COUNT number]',
     since: '2.8.0',
     summary: 'Reads a set page by page',
+    lookup: 'page',
   },
   {
-    ...SET,
     name: 'SUNION',
     kind: 'read',
     arity: -2,
-    flags: [],
     keys: [keysFrom(1, 'RO access')],
     tips: ['nondeterministic_output_order'],
     syntax: 'key …',
@@ -189,7 +183,6 @@ export const setCommands = [
     summary: 'Lists the members that any of the sets has',
   },
   {
-    ...SET,
     name: 'SUNIONSTORE',
     kind: 'write',
     arity: -3,
@@ -198,5 +191,8 @@ export const setCommands = [
     syntax: 'destination key …',
     since: '1.0.0',
     summary: 'Stores the members that any of the sets has',
+    effect: 'combines',
+    growth: () => Number.POSITIVE_INFINITY,
+    isLong: true,
   },
-] as const satisfies readonly CommandDescription[];
+]);

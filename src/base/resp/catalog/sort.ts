@@ -1,10 +1,9 @@
 /** Commands that sort the elements of a list, a set or a sorted set. */
 import { upperCase } from '../upper-case.js';
-import { COMMON_COMMANDS_VERSION, type CommandDescription } from './description.js';
+import { COMMON_COMMANDS_VERSION, inGroup } from './description.js';
 import { keyAt, searchedKeys } from './key-specification.js';
 
 const SORTING = {
-  arity: -2,
   group: 'generic',
   categories: ['set', 'sortedset', 'list', 'dangerous'],
   clusterVersion: COMMON_COMMANDS_VERSION,
@@ -16,28 +15,32 @@ const VALUE_COUNTS: ReadonlyMap<string, number> = new Map(
   Object.entries({ BY: 1, GET: 1, LIMIT: 2, STORE: 1 }),
 );
 
-export const sortCommands = [
+export const sortCommands = inGroup(SORTING, [
   {
-    ...SORTING,
     name: 'SORT',
     kind: 'write',
+    arity: -2,
     flags: ['denyoom'],
     keys: [...READ_KEYS, searchedKeys('OW update', findDestination)],
     syntax: `${SYNTAX} [STORE destination]`,
     since: '1.0.0',
     summary: 'Sorts the elements of a list, set or sorted set, and returns or stores them',
+    effect: 'combines',
+    event: 'sortstore',
+    eventClass: 'l',
+    growth: () => Number.POSITIVE_INFINITY,
+    isLong: true,
   },
   {
-    ...SORTING,
     name: 'SORT_RO',
     kind: 'read',
-    flags: [],
+    arity: -2,
     keys: READ_KEYS,
     syntax: SYNTAX,
     since: '7.0.0',
     summary: 'Returns the elements of a list, set or sorted set in order',
   },
-] as const satisfies readonly CommandDescription[];
+]);
 
 /** Each option of a command, in upper case, with its values. The last one may lack some. */
 export function sortOptionsIn(words: readonly string[]): readonly (readonly [string, ...string[]])[] {

@@ -1,8 +1,12 @@
 /** Commands on single members of sorted sets. */
-import { APPLICATIONS_VERSION, type CommandDescription } from './description.js';
-import { countedKeys, keyAt, keysFrom } from './key-specification.js';
 
-export const sortedSetCommands = [
+import { upperCase } from '../upper-case.js';
+import { APPLICATIONS_VERSION, inGroup } from './description.js';
+import { countedKeys, keyAt, keysFrom } from './key-specification.js';
+import { poppedEnd } from './lists.js';
+import type { Words } from './traits.js';
+
+export const sortedSetCommands = inGroup({ group: 'sorted-set', clusterVersion: APPLICATIONS_VERSION }, [
   {
     name: 'BZMPOP',
     kind: 'write',
@@ -10,10 +14,12 @@ export const sortedSetCommands = [
     flags: ['blocking'],
     keys: [countedKeys(2, 'RW access delete')],
     syntax: 'timeout numkeys key … MIN|MAX [COUNT count]',
-    group: 'sorted-set',
     since: '7.0.0',
-    clusterVersion: APPLICATIONS_VERSION,
     summary: 'Pops members from the first sorted set that has any, or waits for one',
+    effect: 'takes',
+    proof: 'empty-if-unchanged',
+    event: (words) => [`zpop${poppedEnd(words).toLowerCase()}`],
+    isLong: true,
   },
   {
     name: 'BZPOPMAX',
@@ -22,10 +28,11 @@ export const sortedSetCommands = [
     flags: ['noscript', 'blocking', 'fast'],
     keys: [keysFrom(1, 'RW access delete', { last: -2 })],
     syntax: 'key … timeout',
-    group: 'sorted-set',
     since: '5.0.0',
-    clusterVersion: APPLICATIONS_VERSION,
     summary: 'Pops the member with the highest score, or waits for one',
+    effect: 'takes',
+    proof: 'empty-if-unchanged',
+    event: 'zpopmax',
   },
   {
     name: 'BZPOPMIN',
@@ -34,10 +41,11 @@ export const sortedSetCommands = [
     flags: ['noscript', 'blocking', 'fast'],
     keys: [keysFrom(1, 'RW access delete', { last: -2 })],
     syntax: 'key … timeout',
-    group: 'sorted-set',
     since: '5.0.0',
-    clusterVersion: APPLICATIONS_VERSION,
     summary: 'Pops the member with the lowest score, or waits for one',
+    effect: 'takes',
+    proof: 'empty-if-unchanged',
+    event: 'zpopmin',
   },
   {
     name: 'ZADD',
@@ -46,10 +54,12 @@ export const sortedSetCommands = [
     flags: ['denyoom', 'fast'],
     keys: [keyAt(1, 'RW update')],
     syntax: 'key [NX|XX] [GT|LT] [CH] [INCR] score member …',
-    group: 'sorted-set',
     since: '1.2.0',
-    clusterVersion: APPLICATIONS_VERSION,
     summary: 'Adds members to a sorted set, or changes their scores',
+    effect: 'sets-members',
+    optionsIn: (words) => words.slice(2, -2),
+    proof: 'counts-writes',
+    event: (words) => [isIncrement(words) ? 'zincr' : 'zadd'],
   },
   {
     name: 'ZCARD',
@@ -58,10 +68,9 @@ export const sortedSetCommands = [
     flags: ['fast'],
     keys: [keyAt(1, 'RO')],
     syntax: 'key',
-    group: 'sorted-set',
     since: '1.2.0',
-    clusterVersion: APPLICATIONS_VERSION,
     summary: 'Counts the members of a sorted set',
+    lookup: 'whole',
   },
   {
     name: 'ZINCRBY',
@@ -70,22 +79,23 @@ export const sortedSetCommands = [
     flags: ['denyoom', 'fast'],
     keys: [keyAt(1, 'RW access update')],
     syntax: 'key increment member',
-    group: 'sorted-set',
     since: '1.2.0',
-    clusterVersion: APPLICATIONS_VERSION,
     summary: 'Adds to the score of a member',
+    effect: 'adds',
+    event: 'zincr',
   },
   {
     name: 'ZMPOP',
     kind: 'write',
     arity: -4,
-    flags: [],
     keys: [countedKeys(1, 'RW access delete')],
     syntax: 'numkeys key … MIN|MAX [COUNT count]',
-    group: 'sorted-set',
     since: '7.0.0',
-    clusterVersion: APPLICATIONS_VERSION,
     summary: 'Pops members from the first sorted set that has any',
+    effect: 'takes',
+    proof: 'empty-if-unchanged',
+    event: (words) => [`zpop${poppedEnd(words).toLowerCase()}`],
+    isLong: true,
   },
   {
     name: 'ZMSCORE',
@@ -94,9 +104,7 @@ export const sortedSetCommands = [
     flags: ['fast'],
     keys: [keyAt(1, 'RO access')],
     syntax: 'key member …',
-    group: 'sorted-set',
     since: '6.2.0',
-    clusterVersion: APPLICATIONS_VERSION,
     summary: 'Reads the scores of several members',
   },
   {
@@ -106,10 +114,11 @@ export const sortedSetCommands = [
     flags: ['fast'],
     keys: [keyAt(1, 'RW access delete')],
     syntax: 'key [count]',
-    group: 'sorted-set',
     since: '5.0.0',
-    clusterVersion: APPLICATIONS_VERSION,
     summary: 'Pops the members with the highest scores',
+    effect: 'takes',
+    proof: 'empty-if-unchanged',
+    isLong: true,
   },
   {
     name: 'ZPOPMIN',
@@ -118,22 +127,20 @@ export const sortedSetCommands = [
     flags: ['fast'],
     keys: [keyAt(1, 'RW access delete')],
     syntax: 'key [count]',
-    group: 'sorted-set',
     since: '5.0.0',
-    clusterVersion: APPLICATIONS_VERSION,
     summary: 'Pops the members with the lowest scores',
+    effect: 'takes',
+    proof: 'empty-if-unchanged',
+    isLong: true,
   },
   {
     name: 'ZRANDMEMBER',
     kind: 'read',
     arity: -2,
-    flags: [],
     keys: [keyAt(1, 'RO access')],
     tips: ['nondeterministic_output'],
     syntax: 'key [count] [WITHSCORES]',
-    group: 'sorted-set',
     since: '6.2.0',
-    clusterVersion: APPLICATIONS_VERSION,
     summary: 'Reads random members of a sorted set',
   },
   {
@@ -143,9 +150,7 @@ export const sortedSetCommands = [
     flags: ['fast'],
     keys: [keyAt(1, 'RO access')],
     syntax: 'key member',
-    group: 'sorted-set',
     since: '2.0.0',
-    clusterVersion: APPLICATIONS_VERSION,
     summary: 'Finds the rank of a member, from the lowest score',
   },
   {
@@ -155,10 +160,10 @@ export const sortedSetCommands = [
     flags: ['fast'],
     keys: [keyAt(1, 'RW delete')],
     syntax: 'key member …',
-    group: 'sorted-set',
     since: '1.2.0',
-    clusterVersion: APPLICATIONS_VERSION,
     summary: 'Removes members from a sorted set',
+    effect: 'removes-members',
+    proof: 'counts-changes',
   },
   {
     name: 'ZREVRANK',
@@ -167,23 +172,19 @@ export const sortedSetCommands = [
     flags: ['fast'],
     keys: [keyAt(1, 'RO access')],
     syntax: 'key member',
-    group: 'sorted-set',
     since: '2.0.0',
-    clusterVersion: APPLICATIONS_VERSION,
     summary: 'Finds the rank of a member, from the highest score',
   },
   {
     name: 'ZSCAN',
     kind: 'read',
     arity: -3,
-    flags: [],
     keys: [keyAt(1, 'RO access')],
     tips: ['nondeterministic_output'],
     syntax: 'key cursor [MATCH pattern] [COUNT count]',
-    group: 'sorted-set',
     since: '2.8.0',
-    clusterVersion: APPLICATIONS_VERSION,
     summary: 'Lists members and their scores, a page at a time',
+    lookup: 'page',
   },
   {
     name: 'ZSCORE',
@@ -192,9 +193,13 @@ export const sortedSetCommands = [
     flags: ['fast'],
     keys: [keyAt(1, 'RO access')],
     syntax: 'key member',
-    group: 'sorted-set',
     since: '1.2.0',
-    clusterVersion: APPLICATIONS_VERSION,
     summary: 'Reads the score of a member',
   },
-] as const satisfies readonly CommandDescription[];
+]);
+
+/** ZADD with INCR has one member, so all before its score are options. */
+function isIncrement(words: Words): boolean {
+  const options = words.slice(2, Math.min(8, words.length - 2)).map(upperCase);
+  return options.includes('INCR') && options.every((option) => /^(NX|XX|GT|LT|CH|INCR)$/.test(option));
+}

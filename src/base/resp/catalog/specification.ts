@@ -1,7 +1,9 @@
 /** A command description in the form that servers use to check requests and to answer COMMAND. */
+
 import { upperCase } from '../upper-case.js';
 import type { CommandDescription, SubcommandDescription, Tip } from './description.js';
 import { hasMovableKeys, type KeySpecification } from './key-specification.js';
+import type { Lookup } from './traits.js';
 
 /** A command or a subcommand, with all that follows from its description. */
 export interface CommandSpecification {
@@ -12,6 +14,7 @@ export interface CommandSpecification {
   readonly flags: readonly string[];
   readonly keys: readonly KeySpecification[];
   readonly tips: readonly Tip[];
+  readonly lookup: Lookup | undefined;
   /** By their own upper-case name. */
   readonly subcommands: ReadonlyMap<string, CommandSpecification> | null;
   /** For a subcommand, that of its command. */
@@ -20,15 +23,16 @@ export interface CommandSpecification {
 
 export function specify(description: CommandDescription): CommandSpecification {
   const { arity, flags, keys = [], kind, name, subcommands, tips = [] } = description;
+  const lookup = description.kind === 'node' ? undefined : description.lookup;
   if (subcommands === undefined) {
     const movable = hasMovableKeys(keys) ? ['movablekeys'] : [];
     const all = [...accessFlags(description), ...flags, ...movable];
-    return { name, kind, arity, flags: all, keys, tips, subcommands: null, description };
+    return { name, kind, arity, flags: all, keys, tips, lookup, subcommands: null, description };
   }
   const below = Object.entries(subcommands).map(
     ([subcommand, its]) => [subcommand, specifySubcommand(description, subcommand, its)] as const,
   );
-  return { name, kind, arity, flags, keys, tips, subcommands: new Map(below), description };
+  return { name, kind, arity, flags, keys, tips, lookup, subcommands: new Map(below), description };
 }
 
 export function specifySubcommand(
@@ -53,6 +57,7 @@ export function specifySubcommand(
     flags: [...(keys.length > 0 ? accessFlags(description) : []), ...(flags ?? description.flags)],
     keys,
     tips: tips ?? [],
+    lookup: undefined,
     subcommands: null,
     description,
   };

@@ -1,9 +1,9 @@
 /** Commands that read, write and replace whole values. */
 import { upperCase } from '../upper-case.js';
-import { COMMON_COMMANDS_VERSION, type CommandDescription } from './description.js';
+import { COMMON_COMMANDS_VERSION, inGroup } from './description.js';
 import { type KeyUse, keyAt, keysFrom } from './key-specification.js';
 
-export const stringCommands = [
+export const stringCommands = inGroup({ group: 'string' }, [
   {
     name: 'DELEX',
     kind: 'write',
@@ -11,10 +11,10 @@ export const stringCommands = [
     flags: ['fast'],
     keys: [{ ...keyAt(1, 'RW delete'), useIn: useInDelex }],
     syntax: 'key [IFEQ old|IFNE old|IFDEQ digest|IFDNE digest]',
-    group: 'string',
     since: '8.4.0',
     clusterVersion: COMMON_COMMANDS_VERSION,
     summary: 'Deletes a key if its value meets a condition',
+    effect: 'updates',
   },
   {
     name: 'DIGEST',
@@ -23,7 +23,6 @@ export const stringCommands = [
     flags: ['fast'],
     keys: [keyAt(1, 'RO access')],
     syntax: 'key',
-    group: 'string',
     since: '8.4.0',
     clusterVersion: COMMON_COMMANDS_VERSION,
     summary: 'Returns the hash of a value, for the conditions IFDEQ and IFDNE',
@@ -35,9 +34,9 @@ export const stringCommands = [
     flags: ['fast'],
     keys: [keyAt(1, 'RO access')],
     syntax: 'key',
-    group: 'string',
     since: '1.0.0',
     summary: 'Reads a value',
+    lookup: 'value',
   },
   {
     name: 'GETDEL',
@@ -46,9 +45,11 @@ export const stringCommands = [
     flags: ['fast'],
     keys: [keyAt(1, 'RW access delete')],
     syntax: 'key',
-    group: 'string',
     since: '6.2.0',
     summary: 'Reads a value and deletes its key',
+    effect: 'takes',
+    proof: 'empty-if-unchanged',
+    lookup: 'value',
   },
   {
     name: 'GETEX',
@@ -57,9 +58,12 @@ export const stringCommands = [
     flags: ['fast'],
     keys: [keyAt(1, 'RW access update')],
     syntax: 'key [EX seconds|PX milliseconds|EXAT unix-time|PXAT unix-time|PERSIST]',
-    group: 'string',
     since: '6.2.0',
     summary: 'Reads a value and sets its time to live',
+    effect: 'other',
+    event: ([, , option = '']) => [upperCase(option) === 'PERSIST' ? 'persist' : 'expire'],
+    eventClass: 'g',
+    lookup: 'value',
   },
   {
     name: 'GETSET',
@@ -68,9 +72,12 @@ export const stringCommands = [
     flags: ['denyoom', 'fast'],
     keys: [keyAt(1, 'RW access update')],
     syntax: 'key value',
-    group: 'string',
     since: '1.0.0',
     summary: 'Replaces a value and returns the old one',
+    effect: 'replaces',
+    proof: 'always-writes',
+    event: 'set',
+    lookup: 'value',
   },
   {
     name: 'MGET',
@@ -80,9 +87,9 @@ export const stringCommands = [
     keys: [keysFrom(1, 'RO access')],
     tips: ['request_policy:multi_shard'],
     syntax: 'key …',
-    group: 'string',
     since: '1.0.0',
     summary: 'Reads several values',
+    lookup: 'values',
   },
   {
     name: 'MSET',
@@ -92,9 +99,12 @@ export const stringCommands = [
     keys: [keysFrom(1, 'OW update', { step: 2 })],
     tips: ['request_policy:multi_shard', 'response_policy:all_succeeded'],
     syntax: 'key value …',
-    group: 'string',
     since: '1.0.1',
     summary: 'Writes several values atomically',
+    effect: 'replaces',
+    proof: 'always-writes',
+    event: 'set',
+    choosesKeys: false,
   },
   {
     name: 'MSETNX',
@@ -104,9 +114,11 @@ export const stringCommands = [
     keys: [keysFrom(1, 'OW insert', { step: 2 })],
     tips: ['request_policy:multi_shard', 'response_policy:agg_min'],
     syntax: 'key value …',
-    group: 'string',
     since: '1.0.1',
     summary: 'Writes several values if none of the keys exists',
+    effect: 'claims',
+    proof: 'empty-if-unchanged',
+    event: 'set',
   },
   {
     name: 'PSETEX',
@@ -115,9 +127,12 @@ export const stringCommands = [
     flags: ['denyoom'],
     keys: [keyAt(1, 'OW update')],
     syntax: 'key milliseconds value',
-    group: 'string',
     since: '2.6.0',
     summary: 'Writes a value with a time to live in milliseconds',
+    effect: 'replaces',
+    proof: 'always-writes',
+    event: 'set',
+    setsExpiry: true,
   },
   {
     name: 'SET',
@@ -127,9 +142,11 @@ export const stringCommands = [
     keys: [{ ...keyAt(1, 'RW access update'), useIn: useInSet }],
     syntax:
       'key value [NX|XX|IFEQ old|IFNE old|IFDEQ digest|IFDNE digest] [GET] [EX seconds|PX milliseconds|EXAT unix-time|PXAT unix-time|KEEPTTL]',
-    group: 'string',
     since: '1.0.0',
     summary: 'Writes a value',
+    effect: 'replaces',
+    optionsIn: (words) => words.slice(3),
+    setsExpiry: true,
   },
   {
     name: 'SETEX',
@@ -138,9 +155,12 @@ export const stringCommands = [
     flags: ['denyoom'],
     keys: [keyAt(1, 'OW update')],
     syntax: 'key seconds value',
-    group: 'string',
     since: '2.0.0',
     summary: 'Writes a value with a time to live in seconds',
+    effect: 'replaces',
+    proof: 'always-writes',
+    event: 'set',
+    setsExpiry: true,
   },
   {
     name: 'SETNX',
@@ -149,11 +169,13 @@ export const stringCommands = [
     flags: ['denyoom', 'fast'],
     keys: [keyAt(1, 'OW insert')],
     syntax: 'key value',
-    group: 'string',
     since: '1.0.0',
     summary: 'Writes a value if the key does not exist',
+    effect: 'claims',
+    proof: 'counts-changes',
+    event: 'set',
   },
-] as const satisfies readonly CommandDescription[];
+]);
 
 /** A condition reads the old value, but does not return it. */
 function hasCondition(options: readonly string[]): boolean {

@@ -6,7 +6,7 @@
 import { bitCommands } from '../../../base/resp/catalog/bits.js';
 import { counterCommands } from '../../../base/resp/catalog/counters.js';
 import { databaseCommands } from '../../../base/resp/catalog/databases.js';
-import type { CommandDescription } from '../../../base/resp/catalog/description.js';
+import type { MachineCommandDescription } from '../../../base/resp/catalog/description.js';
 import { expiryCommands } from '../../../base/resp/catalog/expiry.js';
 import { hashCommands } from '../../../base/resp/catalog/hashes.js';
 import { hyperLogLogCommands } from '../../../base/resp/catalog/hyperloglog.js';
@@ -85,7 +85,7 @@ export const commandTable: ReadonlyMap<string, StoreCommand> = new Map(
 
 /** Does not compile if a description has no handler or a handler has no description. */
 function define<Name extends string>(
-  descriptions: readonly (MachineDescription & { readonly name: Name })[],
+  descriptions: readonly (MachineCommandDescription & { readonly name: Name })[],
   handlers: Readonly<Record<Name, Handler>>,
 ): readonly StoreCommand[] {
   return descriptions.map((description) => ({
@@ -123,8 +123,6 @@ function longFormOf({ withPauses }: Handler & { readonly withPauses?: LongHandle
 export function longHandlerOf(name: string): LongHandler | null {
   return commandTable.get(name)?.runLong ?? longReads.get(name) ?? null;
 }
-
-type MachineDescription = Extract<CommandDescription, { readonly kind: 'read' | 'write' }>;
 
 /**
  * Returns null if `commandArguments`, as sent by the client, are a command of the machine with a valid number

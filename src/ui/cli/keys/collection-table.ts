@@ -1,4 +1,6 @@
 /** Hashes, sorted sets and streams as tables, for people at a terminal. */
+
+import { describedCommand } from '../../../base/resp/catalog/catalog.js';
 import { flatReply } from '../../../base/resp/flat-reply.js';
 import type { BinaryString, Reply } from '../../../base/resp/reply.js';
 import { toPrintable } from '../../../base/text/printable.js';
@@ -15,15 +17,6 @@ const TITLES: Partial<Record<CollectionType, readonly string[]>> = {
 };
 /** Every row is padded to the longest name, so a longer one would make a table unreadable. */
 const NAME_LENGTH_MAX = 200;
-/** The commands that accept WITHSCORES, each with the first position at which that is no key or bound. */
-const WITH_SCORES: Readonly<Record<string, number>> = {
-  ZRANGE: 4,
-  ZREVRANGE: 4,
-  ZRANGEBYSCORE: 4,
-  ZREVRANGEBYSCORE: 4,
-  ZRANDMEMBER: 3,
-};
-const COMBINING = ['ZUNION', 'ZINTER', 'ZDIFF'];
 
 /** Null if the elements do not make a table. */
 export function collectionTable(type: CollectionType, elements: readonly Element[]): string | null {
@@ -42,12 +35,13 @@ export function replyTable(command: readonly BinaryString[], reply: Reply): stri
   const name = command[0]?.toUpperCase() ?? '';
   const items = flatReply(reply);
   if (!Array.isArray(items) || items.length === 0) return null;
-  const has = (option: string, from: number): boolean =>
-    command.slice(from).some((word) => word.toUpperCase() === option);
-  if (name === 'HGETALL' || (name === 'HRANDFIELD' && has('WITHVALUES', 3)))
-    return collectionTable('hash', grouped(items.flat(), 2));
-  const scoresFrom = COMBINING.includes(name) ? 2 + Number(command[1]) : WITH_SCORES[name];
-  if (name === 'ZPOPMIN' || name === 'ZPOPMAX' || (scoresFrom !== undefined && has('WITHSCORES', scoresFrom)))
+  const { arity = 0, syntax = '' } = describedCommand(name) ?? {};
+  // A key or a bound may be spelled like an option.
+  const options = command.slice(syntax.startsWith('numkeys') ? 2 + Number(command[1]) : Math.abs(arity));
+  const has = (option: string): boolean =>
+    syntax.includes(option) && options.some((word) => word.toUpperCase() === option);
+  if (name === 'HGETALL' || has('WITHVALUES')) return collectionTable('hash', grouped(items.flat(), 2));
+  if (name === 'ZPOPMIN' || name === 'ZPOPMAX' || has('WITHSCORES'))
     return collectionTable('zset', grouped(items.flat(), 2));
   if (name === 'XRANGE' || name === 'XREVRANGE') return streamTable(items as Entry[]);
   if (name !== 'XREAD' && name !== 'XREADGROUP') return null;

@@ -16,24 +16,9 @@ import {
 import type { Engine } from '../../../replica/contract/engine.js';
 import { type SingleCommand, singleCommand } from '../../../store/command.js';
 
-/** They answer null exactly if their key is missing. */
-const GETS: ReadonlySet<string> = new Set(['GET', 'GETDEL', 'GETEX', 'GETSET']);
-/** They answer with nothing only if their key is missing. */
-const WHOLE_READS: ReadonlySet<string> = new Set([
-  'HGETALL',
-  'HKEYS',
-  'HLEN',
-  'HVALS',
-  'LLEN',
-  'SCARD',
-  'SMEMBERS',
-  'TYPE',
-  'ZCARD',
-]);
-
-export function looksUpKeys({ description, flags, keys, name }: CommandSpecification): boolean {
+export function looksUpKeys({ description, flags, keys, lookup }: CommandSpecification): boolean {
   return (
-    GETS.has(name) || (flags.includes('readonly') && keys.length > 0 && description.group !== 'scripting')
+    lookup === 'value' || (flags.includes('readonly') && keys.length > 0 && description.group !== 'scripting')
   );
 }
 
@@ -44,16 +29,16 @@ export class KeyLookups {
   constructor(private readonly engine: Pick<Engine, 'hasOwnLog' | 'read'>) {}
 
   /** For a command that `looksUpKeys`. */
-  count({ description, name }: CommandSpecification, command: SingleCommand, reply: Reply): void {
+  count({ description, lookup }: CommandSpecification, command: SingleCommand, reply: Reply): void {
     if (reply instanceof ErrorReply) this.hits += Number(reply.code === 'WRONGTYPE');
-    else if (GETS.has(name)) this.add(1, reply === null ? 0 : 1);
-    else if (name === 'EXISTS' || name === 'TOUCH') this.add(command.arguments.length - 1, Number(reply));
-    else if (name === 'MGET' && Array.isArray(reply))
+    else if (lookup === 'value') this.add(1, reply === null ? 0 : 1);
+    else if (lookup === 'count') this.add(command.arguments.length - 1, Number(reply));
+    else if (lookup === 'values' && Array.isArray(reply))
       this.add(reply.length, reply.filter((value) => value !== null).length);
-    else if (WHOLE_READS.has(name)) this.add(1, isBlank(reply) ? 0 : 1);
+    else if (lookup === 'whole') this.add(1, isBlank(reply) ? 0 : 1);
     else {
       const keys = keysOf(description, command.arguments);
-      const isFound = !isBlank(name.endsWith('SCAN') && Array.isArray(reply) ? reply[1] : reply);
+      const isFound = !isBlank(lookup === 'page' && Array.isArray(reply) ? reply[1] : reply);
       // On the other engines, a second read would cost as much as the command.
       if ((isFound && keys.length === 1) || !this.engine.hasOwnLog)
         this.add(keys.length, isFound ? keys.length : 0);

@@ -1,5 +1,7 @@
 /** Notes in the journals of faults what a write has done, so that one that is applied twice shows: see `contracts/faults/repeats.ts`. */
+
 import { createHash } from 'node:crypto';
+import { describedWrite } from '../../../../base/resp/catalog/catalog.js';
 import { type BinaryString, ErrorReply, type Reply } from '../../../../base/resp/reply.js';
 import type { Sending } from '../../../../contracts/faults/repeats.js';
 import { isNothing } from '../../../replica/services/blocking/wait.js';
@@ -10,18 +12,6 @@ import type { CommandFault } from '../../faults/command-faults.js';
 import type { Request } from '../context/request.js';
 import type { Client } from '../context/server-context.js';
 import { asLoneTask, rehearse, writeOf } from './rehearsal.js';
-
-/**
- * These change data exactly if they answer with something, and need no dry run. That would have to fetch a whole queue, and could
- * not foresee what a blocking command gets.
- */
-const SHOWN_BY_REPLY: ReadonlySet<string> = new Set([
-  ...['INCR', 'DECR', 'SETNX', 'MSETNX', 'GETDEL', 'DEL', 'UNLINK', 'HSETNX', 'HDEL', 'SADD', 'SREM', 'SPOP'],
-  ...['LPUSH', 'RPUSH', 'LPUSHX', 'RPUSHX', 'LREM', 'LPOP', 'RPOP', 'LMPOP', 'BLPOP', 'BRPOP', 'BLMPOP'],
-  ...['LMOVE', 'RPOPLPUSH', 'BLMOVE', 'BRPOPLPUSH'],
-  ...['ZREM', 'ZPOPMIN', 'ZPOPMAX', 'ZMPOP', 'BZPOPMIN', 'BZPOPMAX', 'BZMPOP'],
-  ...['XADD', 'XDEL', 'XACK', 'XREADGROUP'],
-]);
 
 /** The last write of a connection whose reply is delayed. The times are those of `performance.now()`. */
 const delayed = new WeakMap<Client, { request: string; struckMs: number; dueMs: number }>();
@@ -72,7 +62,7 @@ export class WatchedWrite {
             if (hasRun(reply)) this.note(reply, foreseen, isFollowUp);
             answer(reply);
           });
-        if (write.kind === 'single' && SHOWN_BY_REPLY.has(write.arguments[0] ?? '')) run(null);
+        if (write.kind === 'single' && isShownByReply(write.arguments[0] ?? '')) run(null);
         else void rehearse(client, write).then(run);
       },
     };
@@ -109,11 +99,17 @@ export class WatchedWrite {
   }
 }
 
+/** Such a write needs no dry run, which would have to fetch a whole queue and could not foresee what a blocking command gets. */
+function isShownByReply(name: string): boolean {
+  const proof = describedWrite(name)?.proof;
+  return proof === 'always-changes' || proof === 'counts-changes' || proof === 'empty-if-unchanged';
+}
+
 function showsChange(write: KeyWrite, reply: Reply): boolean {
   const words = write.kind === 'single' ? write.arguments : [];
   // Without this ID, it reads what the consumer already has.
   if (words[0] === 'XREADGROUP' && !words.includes('>')) return false;
-  return (reply === 0 && (words[0] === 'INCR' || words[0] === 'DECR')) || !isEmpty(reply);
+  return (reply === 0 && describedWrite(words[0] ?? '')?.proof === 'always-changes') || !isEmpty(reply);
 }
 
 /** Another client may write between the dry run and the real one. Then SET NX, say, finds its key taken, or free after all. */

@@ -1,4 +1,6 @@
 /** Which keys a request reads, which it may change, and which it has certainly changed. */
+
+import { describedWrite } from '../../../../base/resp/catalog/catalog.js';
 import { keysOf } from '../../../../base/resp/catalog/command-keys.js';
 import { type BinaryString, ErrorReply, type Reply, SimpleString } from '../../../../base/resp/reply.js';
 import type { SingleCommand, TransactionCommand } from '../../../store/command.js';
@@ -15,17 +17,6 @@ export interface KeyUse {
   /** It empties or swaps databases. */
   readonly flushes: boolean;
 }
-
-/** Unless they fail, these write all their keys. */
-const ALWAYS_CHANGING: ReadonlySet<string> = new Set([
-  ...['SETEX', 'PSETEX', 'MSET', 'GETSET', 'INCR', 'INCRBY', 'INCRBYFLOAT', 'DECR', 'DECRBY'],
-  ...['HSET', 'HMSET', 'HINCRBY', 'HINCRBYFLOAT', 'LPUSH', 'RPUSH', 'LSET'],
-]);
-/** These answer how many changes they have made. */
-const COUNTING: ReadonlySet<string> = new Set([
-  ...['DEL', 'UNLINK', 'SETNX', 'EXPIRE', 'PEXPIRE', 'PERSIST'],
-  ...['HSETNX', 'HDEL', 'SADD', 'SREM', 'ZADD', 'ZREM', 'LREM'],
-]);
 
 export function keyUseOf(command: ClientCommand): KeyUse {
   const read: BinaryString[] = [];
@@ -64,8 +55,12 @@ function changedBy(command: SingleCommand, reply: Reply): readonly BinaryString[
   // With a time in the past, SET of a key that does not exist changes nothing.
   const isSet =
     name === 'SET' && reply instanceof SimpleString && !rest.slice(2).some((word) => /^[ep]xat$/i.test(word));
-  const isCounted = COUNTING.has(name) && typeof reply === 'number' && reply >= keys.length;
-  return isSet || isCounted || ALWAYS_CHANGING.has(name) ? keys : [];
+  const proof = describedWrite(name)?.proof;
+  const isCounted =
+    (proof === 'counts-changes' || proof === 'counts-writes') &&
+    typeof reply === 'number' &&
+    reply >= keys.length;
+  return isSet || isCounted || proof === 'always-changes' || proof === 'always-writes' ? keys : [];
 }
 
 function keysIn({ arguments: words }: SingleCommand): readonly BinaryString[] {
