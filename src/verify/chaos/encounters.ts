@@ -1,4 +1,6 @@
 /** Counts the faults of a schedule that met an application: it was connected when one began, or sent a command before its end. */
+
+import { findKind } from '../../contracts/faults/catalogue.js';
 import type { TrafficCounts } from '../../contracts/recording/recording.js';
 
 export class Encounters {
@@ -43,4 +45,9 @@ export class Encounters {
     this.met += over.filter((fault) => commands > fault.commands).length;
     this.waiting = this.waiting.filter((fault) => !over.includes(fault));
   }
+}
+
+export function stepKindOf({ words }: { readonly words: readonly string[] }): 'fault' | 'repair' | 'setting' {
+  const kind = findKind(words[0] ?? '');
+  return kind?.isRepair ? 'repair' : kind?.isSetting ? 'setting' : 'fault';
 }

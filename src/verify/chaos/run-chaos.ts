@@ -8,8 +8,8 @@ import { formatCount } from '../../base/text/count.js';
 import { durationText } from '../../base/text/duration.js';
 import { shellWord } from '../../base/text/shell-word.js';
 import { formatSchedule, type ScheduledStep } from '../../cluster/schedule/schedule.js';
-import { findKind } from '../../contracts/faults/catalogue.js';
 import { reduceList } from '../sim/reduce-list.js';
+import { stepKindOf } from './encounters.js';
 import {
   makeDatedFolder,
   type Planner,
@@ -167,8 +167,10 @@ export async function shrinkSchedule(
   const harmless = new Set<string>();
   const withRepairs = (faults: readonly ScheduledStep[]): readonly ScheduledStep[] =>
     steps.filter((step) => {
-      if (isSetting(step.words)) return faults.length > 0;
-      return isRepair(step.words) ? faults.some(({ atMs }) => atMs <= step.atMs) : faults.includes(step);
+      if (stepKindOf(step) === 'setting') return faults.length > 0;
+      return stepKindOf(step) === 'repair'
+        ? faults.some(({ atMs }) => atMs <= step.atMs)
+        : faults.includes(step);
     });
   const needed = await reduceList(faultsOf(steps), async (faults) => {
     const name = formatSchedule(faults);
@@ -181,13 +183,5 @@ export async function shrinkSchedule(
 }
 
 function faultsOf(steps: readonly ScheduledStep[]): readonly ScheduledStep[] {
-  return steps.filter(({ words }) => !isRepair(words) && !isSetting(words));
-}
-
-function isSetting([name = '']: readonly string[]): boolean {
-  return findKind(name)?.isSetting === true;
-}
-
-function isRepair([name = '']: readonly string[]): boolean {
-  return findKind(name)?.isRepair === true;
+  return steps.filter((step) => stepKindOf(step) === 'fault');
 }

@@ -19,12 +19,11 @@ import { shardingFlags } from '../../cluster/api/sharding.js';
 import type { NodeLogLine } from '../../cluster/api/watch.js';
 import { formatStep, narrateSchedule } from '../../cluster/schedule/run-schedule.js';
 import type { ScheduledStep } from '../../cluster/schedule/schedule.js';
-import { findKind } from '../../contracts/faults/catalogue.js';
 import { faultLineOf } from '../../contracts/faults/fault-words.js';
 import { repeatsText } from '../../contracts/faults/repeats.js';
 import type { TrafficCounts } from '../../contracts/recording/recording.js';
 import { DataLosses } from './data-losses.js';
-import { Encounters } from './encounters.js';
+import { Encounters, stepKindOf } from './encounters.js';
 
 export interface TrialSetup extends Omit<ProgramOrder, 'environment'> {
   readonly context: {
@@ -150,8 +149,7 @@ async function runUnder(
         ...run,
         reached: (step) => {
           reached.push(step);
-          const kind = findKind(step.words[0] ?? '');
-          encounters.reached(kind?.isRepair ? 'repair' : kind?.isSetting ? 'setting' : 'fault');
+          encounters.reached(stepKindOf(step));
         },
         began: (text, _nodes, fault) => {
           encounters.began(text);

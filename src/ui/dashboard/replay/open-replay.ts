@@ -37,22 +37,17 @@ export async function openReplay({
 class ReplayCaption extends Observable implements Caption {
   private lines: readonly string[];
 
-  constructor(
-    private readonly title: string,
-    complete: Promise<RunEnd>,
-  ) {
+  constructor(title: string, complete: Promise<RunEnd>) {
     super();
     this.lines = [title, 'Simulating the run. The replay opens when it is done.'];
     complete.then(
-      ({ verdict }) => this.show(verdict),
+      ({ verdict }) => {
+        this.lines = [title, verdict];
+        this.notifyListeners();
+      },
       () => undefined,
     );
   }
 
   readonly current = (): readonly string[] => this.lines;
-
-  private show(verdict: string): void {
-    this.lines = [this.title, verdict];
-    this.notifyListeners();
-  }
 }

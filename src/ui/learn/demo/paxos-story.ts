@@ -12,14 +12,13 @@ import { Narrator } from './narrator.js';
 import {
   checkPromise,
   type DemoContext,
-  killNode,
+  killAndWrite,
   readGreeting,
   since,
   startCluster,
   startNode,
   TIMEOUT_MS,
   writeGreeting,
-  writeUntilAcknowledged,
 } from './steps.js';
 
 /** Takes the write and is then killed. */
@@ -90,13 +89,10 @@ async function killWriter(demo: DemoContext, backend: Backend, narrator: Narrato
   const { stage } = demo;
   stage.title(`Kill ${WRITER}: send SIGKILL and keep writing; no election needed`);
   narrator.start();
-  await killNode(demo, backend, WRITER);
-  const startedMs = performance.now();
-  const attempts = await writeUntilAcknowledged(demo, backend);
-  const gapMs = since(startedMs);
+  const gap = await killAndWrite(demo, backend, WRITER);
   await narrator.stop();
-  stage.say(`next write acknowledged ${gapMs} ms after the kill (${attempts})`);
-  return gapMs;
+  stage.say(gap.text);
+  return gap.ms;
 }
 
 async function bringBack(demo: DemoContext, backend: Backend): Promise<void> {

@@ -11,14 +11,13 @@ import { Narrator } from './narrator.js';
 import {
   checkPromise,
   type DemoContext,
-  killNode,
+  killAndWrite,
   readGreeting,
   since,
   startCluster,
   startNode,
   TIMEOUT_MS,
   writeGreeting,
-  writeUntilAcknowledged,
 } from './steps.js';
 
 export interface RaftDemoResult {
@@ -75,16 +74,13 @@ async function failOver(
   const { stage, signal } = demo;
   stage.title(`Kill the leader: send SIGKILL to ${leader} and keep writing`);
   narrator.start();
-  await killNode(demo, backend, leader);
-  const startedMs = performance.now();
-  const attempts = await writeUntilAcknowledged(demo, backend);
-  const failoverMs = since(startedMs);
+  const gap = await killAndWrite(demo, backend, leader);
   const status = await backend.waitFor(parseCondition('leader'), { timeoutMs: TIMEOUT_MS, signal });
   await narrator.stop();
   const newLeader = status.leader ?? 'no node';
   stage.say(`${newLeader} leads in term ${status.term}`);
-  stage.say(`next write acknowledged ${failoverMs} ms after the kill (${attempts})`);
-  return { newLeader, failoverMs };
+  stage.say(gap.text);
+  return { newLeader, failoverMs: gap.ms };
 }
 
 async function bringBack(demo: DemoContext, backend: Backend, leader: string): Promise<void> {

@@ -74,17 +74,24 @@ export async function readGreeting(demo: DemoContext, backend: Backend, node: st
   return ms;
 }
 
-/** Returns the number of attempts as text. The write is safe to repeat: it always sets the same value. */
-export async function writeUntilAcknowledged(demo: DemoContext, backend: Backend): Promise<string> {
-  const deadline = performance.now() + TIMEOUT_MS;
+type Gap = { readonly ms: number; readonly text: string };
+
+/** Kills the node, and measures the time until a write is acknowledged. The write is safe to repeat: it always sets the same value. */
+export async function killAndWrite(demo: DemoContext, backend: Backend, node: string): Promise<Gap> {
+  await killNode(demo, backend, node);
+  const startedMs = performance.now();
   for (let attempt = 1; ; attempt += 1) {
     demo.signal.throwIfAborted();
     try {
       const access = { ...accessOf(backend), timeoutMs: ATTEMPT_MS };
       await withKeys(access, (keys) => putKey(keys, 'after', 'the kill'));
-      return formatCount(attempt, 'attempt');
+      const ms = since(startedMs);
+      return {
+        ms,
+        text: `next write acknowledged ${ms} ms after the kill (${formatCount(attempt, 'attempt')})`,
+      };
     } catch (error) {
-      if (performance.now() >= deadline) throw error;
+      if (since(startedMs) >= TIMEOUT_MS) throw error;
     }
   }
 }

@@ -1,11 +1,11 @@
 /** The duel within the guided tour: the viewer starts each move with a key, and reads what happened. */
 import { errorMessage } from '../../../base/errors/user-error.js';
 import { wrapWords } from '../../../base/text/text-width.js';
-import { DUEL_MOVES, type Move, type PlayedMove } from '../demo/duel.js';
-import { eventsOf, lessonOf, moveText } from '../demo/duel-text.js';
 import { isPresent } from '../../dashboard/model/cluster-state.js';
 import type { DashboardStore } from '../../dashboard/store.js';
-import { TOUR_COLUMNS } from './script.js';
+import { DUEL_MOVES, type Move, type PlayedMove } from '../demo/duel.js';
+import { eventsOf, lessonOf, moveText } from '../demo/duel-text.js';
+import { TOUR_COLUMNS } from './tour.js';
 
 export type PlayMove = (move: Move) => Promise<PlayedMove>;
 

@@ -31,8 +31,7 @@ export interface ShardInstructions extends Remedies, Pick<Instructions, 'kill'> 
 }
 
 export const SHARD_KEYS: ShardInstructions = {
-  heal: KEYS.heal,
-  resume: KEYS.resume,
+  ...KEYS,
   add: 'Press a to add a node.',
   write: () => 'Press W to keep writing to every shard.',
   kill: (node) => `Select ${node} with Left/Right, then press K to kill it.`,
@@ -40,12 +39,8 @@ export const SHARD_KEYS: ShardInstructions = {
 };
 
 export function shardCommandsFor(cluster: string): ShardInstructions {
-  const { heal, kill, resume, start } = commandsFor(cluster);
   return {
-    heal,
-    kill,
-    resume,
-    start,
+    ...commandsFor(cluster),
     add: inShell('node add', cluster),
     write: (key) => inShell(`put ${key} Ada`, cluster),
   };

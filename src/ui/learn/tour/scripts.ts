@@ -1,6 +1,6 @@
 /** The guided tour for each engine, and that of shards. */
 
-import { ENGINES, type EngineName, type OwnEngineName } from '../../../contracts/report/engines.js';
+import { ENGINES, type EngineName } from '../../../contracts/report/engines.js';
 import type { Caption } from '../../dashboard/source.js';
 import type { DashboardStore } from '../../dashboard/store.js';
 import { GuidedDuel, type PlayMove } from './guided-duel.js';
@@ -13,40 +13,12 @@ import { SHARD_TOUR_START, type ShardProgress, shardProgressAfter } from './shar
 import { shardTourText } from './shard-text.js';
 import { Tour } from './tour.js';
 
-type MakeTour = (store: DashboardStore, instructions: Instructions, play: PlayMove | null) => Caption;
-
 /** What the steps wait for that need nothing from the viewer. */
 const AWAITED: Readonly<Partial<Record<(RaftProgress | ShardProgress)['step'], string>>> = {
   elect: 'leader',
   'fail over': 'new leader',
   'catch up': 'sign that it has caught up',
   move: 'end of the move',
-};
-
-const TOURS: Readonly<Record<OwnEngineName, MakeTour>> = {
-  raft: (store, instructions) =>
-    new Tour(store, {
-      start: RAFT_TOUR_START,
-      after: raftProgressAfter,
-      moment: electionMoment,
-      awaits: ({ step }) => AWAITED[step] ?? null,
-      remedies: instructions,
-      say: (progress, state) => raftTourText(progress, state, instructions),
-    }),
-  paxos: (store, instructions, play) => {
-    const duel = play === null ? null : new GuidedDuel(store, play);
-    return new Tour(store, {
-      start: PAXOS_TOUR_START,
-      after: (progress, state) => paxosProgressAfter(progress, state, duel?.isOver === false),
-      moment: () => null,
-      awaits: () => null,
-      remedies: instructions,
-      press: (key, { step }) => {
-        if (step === 'duel') duel?.press(key);
-      },
-      say: (progress, state) => paxosTourText(progress, state, instructions, duel?.lines() ?? null),
-    });
-  },
 };
 
 /** `play`: null if the dashboard may not change the cluster. The tour of Paxos then has no duel. */
@@ -56,7 +28,25 @@ export function tourOf(
   instructions: Instructions,
   play: PlayMove | null = null,
 ): Caption {
-  return TOURS[ENGINES[engine].hasLeader ? 'raft' : 'paxos'](store, instructions, play);
+  if (ENGINES[engine].hasLeader)
+    return new Tour(store, {
+      start: RAFT_TOUR_START,
+      after: raftProgressAfter,
+      moment: electionMoment,
+      awaits: ({ step }) => AWAITED[step] ?? null,
+      remedies: instructions,
+      say: (progress, state) => raftTourText(progress, state, instructions),
+    });
+  const duel = play === null ? null : new GuidedDuel(store, play);
+  return new Tour(store, {
+    start: PAXOS_TOUR_START,
+    after: (progress, state) => paxosProgressAfter(progress, state, duel?.isOver === false),
+    remedies: instructions,
+    press: (key, { step }) => {
+      if (step === 'duel') duel?.press(key);
+    },
+    say: (progress, state) => paxosTourText(progress, state, instructions, duel?.lines() ?? null),
+  });
 }
 
 export function shardTourOf(store: DashboardStore, instructions: ShardInstructions): Caption {
@@ -65,7 +55,6 @@ export function shardTourOf(store: DashboardStore, instructions: ShardInstructio
     after: shardProgressAfter,
     awaits: ({ step }) => AWAITED[step] ?? null,
     remedies: instructions,
-    moment: () => null,
     say: (progress, state) => shardTourText(progress, state, instructions),
   });
 }

@@ -5,8 +5,26 @@ import { type ClusterState, faultsOf, isDown } from '../../dashboard/model/clust
 import type { Caption } from '../../dashboard/source.js';
 import type { DashboardStore } from '../../dashboard/store.js';
 import type { Remedies } from './instructions.js';
-import type { TourScript } from './script.js';
-import { TOUR_COLUMNS } from './script.js';
+
+/** The width to which a tour wraps its paragraphs. */
+export const TOUR_COLUMNS = 60;
+
+interface TourScript<Progress> {
+  readonly start: Progress;
+  after(progress: Progress, state: ClusterState): Progress;
+  /**
+   * What to say if the step from `before` to `after` is worth looking back on: the screen then stops there. One string per
+   * line; null if it is not.
+   */
+  moment?(before: Progress, after: Progress, state: ClusterState): readonly string[] | null;
+  /** What the step waits for, such as `leader`; null if it waits for the viewer. */
+  awaits?(progress: Progress): string | null;
+  readonly remedies: Remedies;
+  /** Takes a key that the dashboard has no use for. */
+  press?(key: string, progress: Progress): void;
+  /** One string per line. */
+  say(progress: Progress, state: ClusterState): readonly string[];
+}
 
 /** An election at the slow tempo takes up to 12 s. */
 const PATIENCE_MS = 20_000;
@@ -85,11 +103,12 @@ export class Tour<Progress extends { readonly step: string }> implements Caption
     const state = this.store.current();
     const before = this.progress;
     this.progress = this.script.after(before, state);
-    this.moment = this.script.moment(before, this.progress, state) ?? this.moment;
+    this.moment = this.script.moment?.(before, this.progress, state) ?? this.moment;
     if (this.stepBeganMs === null || this.progress.step !== before.step) this.stepBeganMs = state.nowMs;
+    const awaited = this.script.awaits?.(this.progress) ?? null;
     const lines = [
       ...this.script.say(this.progress, state),
-      ...setbackLines(state, this.stepBeganMs, this.script.awaits(this.progress), this.script.remedies),
+      ...setbackLines(state, this.stepBeganMs, awaited, this.script.remedies),
     ];
     if (lines.join() === this.lines.join() && this.moment === null) return;
     this.lines = lines;
