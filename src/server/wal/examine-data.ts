@@ -11,10 +11,9 @@ import { GROUP_ID } from '../../protocols/consensus/types.js';
 import { checkLogIsNew, logHasExisted } from './begun.js';
 import { DamagedLogError, DamagedSnapshotError, DiskFailureError } from './errors.js';
 import { attempt } from './files/disk-attempt.js';
-import type { ReadOnlyFileSystem } from './files/file-system.js';
 import { isLocked } from './files/folder-lock.js';
-import { readOnlyNodeFileSystem } from './files/node-file-system.js';
-import type { KeptEntries } from './log/kept-entries.js';
+import { readOnlyNodeFileSystem as fileSystem } from './files/node-file-system.js';
+import { EntryTerms, type KeptEntries } from './log/kept-entries.js';
 import type { LogPosition } from './log/log-checks.js';
 import { connectToSnapshot, recoverSegments } from './log/recovery.js';
 import { judgeTail } from './log/tail.js';
@@ -22,7 +21,7 @@ import { greaterLoss, type Loss, readLoss } from './loss.js';
 import { refuseNewerData } from './newer-data.js';
 import { groupFolder } from './shared/group-folders.js';
 import { NeededSnapshots } from './shared/needed-snapshots.js';
-import { peekSnapshot } from './snapshots/open-snapshot.js';
+import { peekSnapshot, snapshotIn } from './snapshots/open-snapshot.js';
 import { verifySnapshotContent } from './snapshots/snapshot-format.js';
 
 /** Why a node cannot start, or cannot count towards a quorum once it has. */
@@ -47,12 +46,12 @@ export async function examineData(
 async function findFault(dataFolder: string, onRead: (bytes: number) => void): Promise<DataFault | null> {
   try {
     const entries = new NeededSnapshots(join(dataFolder, 'log'));
-    const snapshot = await examineSnapshot(readOnlyNodeFileSystem, join(dataFolder, 'snapshots'), (piece) => {
+    const snapshot = await examineSnapshot(join(dataFolder, 'snapshots'), (piece) => {
       onRead(piece.length);
       entries.addSnapshotPiece(piece);
     });
     entries.endSnapshot(snapshot?.index ?? 0);
-    const loss = await examineLog(readOnlyNodeFileSystem, join(dataFolder, 'log'), snapshot, entries, onRead);
+    const loss = await examineLog(join(dataFolder, 'log'), snapshot, entries, onRead);
     return await examineGroups(dataFolder, entries, loss, onRead);
   } catch (error) {
     if (error instanceof DamagedLogError || error instanceof DamagedSnapshotError) return error;
@@ -74,8 +73,8 @@ async function examineGroups(
   let ofNode = loss;
   for (const [group, neededIndex] of groups) {
     const folder = groupFolder(dataFolder, group);
-    const snapshot = await examineSnapshot(readOnlyNodeFileSystem, folder, (piece) => onRead(piece.length));
-    const own = await readLoss(readOnlyNodeFileSystem, folder);
+    const snapshot = await examineSnapshot(folder, (piece) => onRead(piece.length));
+    const own = await readLoss(fileSystem, folder);
     if (group === GROUP_ID) ofNode = greaterLoss(loss, own);
     // A group that has lost data anyway starts without its snapshot: see `SharedLog`.
     if ((snapshot?.index ?? 0) < neededIndex && (loss ?? own) === null) {
@@ -89,11 +88,7 @@ async function examineGroups(
   return ofNode;
 }
 
-async function examineSnapshot(
-  fileSystem: ReadOnlyFileSystem,
-  folder: string,
-  visit: (piece: Buffer) => void,
-): Promise<LogPosition | null> {
+async function examineSnapshot(folder: string, visit: (piece: Buffer) => void): Promise<LogPosition | null> {
   const found = await peekSnapshot(fileSystem, folder);
   if (found === null) return null;
   const { file, path, shape } = found;
@@ -107,14 +102,13 @@ async function examineSnapshot(
 
 /** Returns the loss that the node has recorded, or would record at its next start. */
 async function examineLog(
-  fileSystem: ReadOnlyFileSystem,
   folder: string,
   snapshot: LogPosition | null,
   entries: KeptEntries,
   onRead: (bytes: number) => void,
 ): Promise<Loss | null> {
   const names = await attempt(folder, 'read', () => fileSystem.list(folder));
-  const recovered = await recoverSegments({ fileSystem, folder, names, groupId: GROUP_ID, entries, onRead });
+  const recovered = await recoverSegments(fileSystem, folder, names, GROUP_ID, entries, onRead);
   if (recovered === null) await checkLogIsNew(fileSystem, folder, snapshot);
   const isBegun = await logHasExisted(fileSystem, dirname(folder));
   const verdict = recovered === null ? null : judgeTail(recovered.newest, await fileSystem.bootId(), isBegun);
@@ -150,4 +144,14 @@ async function stampOf(path: string): Promise<string> {
   } catch (error) {
     return String(error);
   }
+}
+
+/** The last entry in the log or the snapshot of a stopped node; null if it has no log. Throws the errors of this module. */
+export async function readLogEnd(dataFolder: string): Promise<LogPosition | null> {
+  const snapshot = await snapshotIn(fileSystem, join(dataFolder, 'snapshots'));
+  const folder = join(dataFolder, 'log');
+  const names = await fileSystem.list(folder);
+  const recovered = await recoverSegments(fileSystem, folder, names, GROUP_ID, new EntryTerms());
+  if (recovered === null) return null;
+  return connectToSnapshot(recovered, snapshot) ?? recovered.image.end;
 }

@@ -1,7 +1,7 @@
 /** Compares the data of nodes, running or not, to find the one that loses least if it continues alone. */
 import { ENGINES } from '../../../contracts/report/engines.js';
+import { readLogEnd } from '../../../server/wal/examine-data.js';
 import type { LogPosition } from '../../../server/wal/log/log-checks.js';
-import { readLogEnd } from '../../../server/wal/log-end.js';
 import { etcdFolder } from '../processes/etcd-settings.js';
 import { type ClusterRecord, nodeDataFolder, votingMembersOf } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';

@@ -4,10 +4,12 @@ import { magicOf } from '../../../contracts/versions/formats.js';
 import type { Persist } from '../../../protocols/consensus/effects.js';
 import { membersOf } from '../../../protocols/consensus/quorum.js';
 import { type Configuration, GROUP_ID, type NodeId } from '../../../protocols/consensus/types.js';
-import type { GroupLog } from '../../wal/group-log.js';
+import type { GroupLog, GroupStorage } from '../../wal/group-log.js';
 import type { LogPosition } from '../../wal/log/log-checks.js';
-import type { WriteAheadLogOptions } from '../../wal/log/write-ahead-log.js';
+import { WriteAheadLog, type WriteAheadLogOptions } from '../../wal/log/write-ahead-log.js';
+import type { SnapshotFiles } from '../../wal/snapshots/snapshot-files.js';
 import type { Host } from '../contract/host.js';
+import type { CommonSettings } from '../contract/node-replica.js';
 
 /** The data belongs to another engine, and this one cannot interpret it. */
 export class WrongEngineError extends Error {
@@ -91,7 +93,29 @@ export function soleMembers(
   };
 }
 
-/** Whether the Paxos engine wrote the snapshot that starts with `piece`. */
-export function isRegisterSnapshot(piece: Uint8Array): boolean {
-  return [...magicOf('registers')].every((character, at) => piece[at] === character.charCodeAt(0));
+/** Passes the newest snapshot to `loader`, and returns what that makes of it. Throws WrongEngineError. */
+export async function loadSnapshot<Loaded>(
+  snapshots: SnapshotFiles,
+  folder: string,
+  engine: 'raft' | 'paxos',
+  loader: { add(piece: Uint8Array): void; finish(): Loaded },
+): Promise<Loaded> {
+  const magic = magicOf('registers');
+  let writtenBy: typeof engine | undefined;
+  await snapshots.read((piece) => {
+    writtenBy ??= String.fromCharCode(...piece.subarray(0, magic.length)) === magic ? 'paxos' : 'raft';
+    if (writtenBy !== engine) throw new WrongEngineError(folder, engine);
+    loader.add(piece);
+  });
+  return loader.finish();
+}
+
+/** The only group of a node has the data folder to itself. */
+export function ownStorage(settings: CommonSettings, host: Host): GroupStorage {
+  const folder = settings.dataFolder;
+  return {
+    folder,
+    snapshotsFolder: `${folder}/snapshots`,
+    openLog: (snapshot) => WriteAheadLog.open(`${folder}/log`, logOptions(settings, host, snapshot)),
+  };
 }

@@ -49,14 +49,9 @@ export class LogImage {
       this.end = batch.reset;
       this.before = batch.reset;
     }
-    return this.applyHardState(batch.hardState) ?? this.applyEntries(batch.entries);
-  }
-
-  private applyHardState(next: HardState | null): string | null {
-    if (next === null) return null;
-    const violation = hardStateViolation(this.hardState, next);
-    this.hardState = next;
-    return violation;
+    const previous = this.hardState;
+    this.hardState = batch.hardState ?? previous;
+    return hardStateViolation(previous, this.hardState) ?? this.applyEntries(batch.entries);
   }
 
   private applyEntries(entries: readonly LogEntry[]): string | null {

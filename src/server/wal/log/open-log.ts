@@ -81,7 +81,7 @@ export async function openLog(
   await removeUnfinished(fileSystem, folder, names);
   const kept = new WholeEntries();
   const { groupId } = options;
-  const recovered = await recoverSegments({ fileSystem, folder, names, groupId, entries: kept });
+  const recovered = await recoverSegments(fileSystem, folder, names, groupId, kept);
   const segmentsOptions: SegmentsOptions = {
     fileSystem,
     folder,

@@ -26,26 +26,15 @@ export interface RecoveredSegments {
   readonly older: readonly FullSegment[];
 }
 
-export interface SegmentsToRead {
-  readonly fileSystem: ReadOnlyFileSystem;
-  readonly folder: string;
-  /** All names in the folder. */
-  readonly names: readonly string[];
-  readonly groupId: GroupId;
-  /** Receives the entries. */
-  readonly entries: KeptEntries;
-  readonly onRead?: (bytes: number) => void;
-}
-
-/** Null if there is no segment yet. Throws DamagedLogError, NewerFormatError or DiskFailureError. */
-export async function recoverSegments({
-  fileSystem,
-  folder,
-  names,
-  groupId,
-  entries,
-  onRead,
-}: SegmentsToRead): Promise<RecoveredSegments | null> {
+/** Reads the segments among `names` into `entries`. Null if there is none. Throws DamagedLogError, NewerFormatError or DiskFailureError. */
+export async function recoverSegments(
+  fileSystem: ReadOnlyFileSystem,
+  folder: string,
+  names: readonly string[],
+  groupId: GroupId,
+  entries: KeptEntries,
+  onRead?: (bytes: number) => void,
+): Promise<RecoveredSegments | null> {
   const catalog = new SegmentCatalog();
   let image: LogImage | null = null;
   let newest: NewestSegment | null = null;

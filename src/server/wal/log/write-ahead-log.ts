@@ -31,7 +31,8 @@ function rethrow(error: DiskFailureError): void {
 }
 
 export class WriteAheadLog implements GroupLog {
-  private readonly queue = new AppendQueue();
+  /** These appends wait for the next batch. */
+  private readonly queue: Append[] = [];
   /** Batches are encoded here; grows as needed, up to a limit. */
   private staging: Buffer = Buffer.alloc(0);
   private readonly segments: Segments;
@@ -150,8 +151,8 @@ export class WriteAheadLog implements GroupLog {
 
   /** Starts the next batch unless one is being written. */
   private pump(): void {
-    if (this.inFlight !== null || this.failed || this.queue.isEmpty) return;
-    const merged = this.queue.take(MERGED_BYTES_MAX);
+    if (this.inFlight !== null || this.failed || this.queue.length === 0) return;
+    const merged = takeBatch(this.queue, MERGED_BYTES_MAX);
     this.inFlight = merged;
     // A segment of version 1 is left at once. Without room for a new one it gets records, which are longer than runs.
     const isOutdated = this.segments.place.version === 1;
@@ -210,7 +211,7 @@ export class WriteAheadLog implements GroupLog {
   private written(merged: MergedAppends): void {
     this.durable = stateAfter(this.durable, merged);
     const isComplete = this.durable.end.index === this.appended.end.index;
-    invariant(isComplete || !this.queue.isEmpty, 'an entry is acknowledged but was not written');
+    invariant(isComplete || this.queue.length > 0, 'an entry is acknowledged but was not written');
     this.segments.hold(merged.reset !== null, merged.entries);
     if (merged.reset !== null) this.segments.release(merged.reset.index);
     this.segments.prepareAhead();
@@ -219,13 +220,13 @@ export class WriteAheadLog implements GroupLog {
   }
 
   private settle(): void {
-    if (this.inFlight === null && this.queue.isEmpty) this.closing?.whenIdle();
+    if (this.inFlight === null && this.queue.length === 0) this.closing?.whenIdle();
   }
 
   private fail(error: unknown): void {
     if (this.failed) return;
     this.failed = true;
-    this.queue.clear();
+    this.queue.length = 0;
     if (!(error instanceof DiskFailureError)) throw error;
     this.onFailure(error);
   }
@@ -240,42 +241,21 @@ interface Append {
 }
 
 /** Several appends, merged into one batch. */
-interface MergedAppends {
-  readonly hardState: HardState | null;
-  readonly reset: LogPosition | null;
-  readonly entries: readonly LogEntry[];
-  readonly runsBytes: number;
+interface MergedAppends extends Omit<Append, 'done'> {
   readonly appends: readonly Append[];
 }
 
-/** Appends that are waiting to be written; they are merged into one batch. */
-class AppendQueue {
-  private waiting: Append[] = [];
-
-  get isEmpty(): boolean {
-    return this.waiting.length === 0;
+/** Takes at least one append, and more up to `bytesMax`. A reset always starts a new batch. */
+function takeBatch(queue: Append[], bytesMax: number): MergedAppends {
+  let count = 0;
+  let runsBytes = 0;
+  for (const append of queue) {
+    const bytes = runsBytes + append.runsBytes;
+    if (count > 0 && (bytes > bytesMax || append.reset !== null)) break;
+    runsBytes = bytes;
+    count += 1;
   }
-
-  push(append: Append): void {
-    this.waiting.push(append);
-  }
-
-  clear(): void {
-    this.waiting = [];
-  }
-
-  /** Takes at least one append, and more up to `bytesMax`. A reset always starts a new batch. */
-  take(bytesMax: number): MergedAppends {
-    let count = 0;
-    let runsBytes = 0;
-    for (const append of this.waiting) {
-      const bytes = runsBytes + append.runsBytes;
-      if (count > 0 && (bytes > bytesMax || append.reset !== null)) break;
-      runsBytes = bytes;
-      count += 1;
-    }
-    return merge(this.waiting.splice(0, count), runsBytes);
-  }
+  return merge(queue.splice(0, count), runsBytes);
 }
 
 /**

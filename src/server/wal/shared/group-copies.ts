@@ -81,7 +81,7 @@ async function readImages(
   const folder = join(dataFolder, 'log');
   const names = await attempt(folder, 'read', () => fileSystem.list(folder));
   const kept = new WholeEntries();
-  const recovered = await recoverSegments({ fileSystem, folder, names, groupId: GROUP_ID, entries: kept });
+  const recovered = await recoverSegments(fileSystem, folder, names, GROUP_ID, kept);
   const isConnected = recovered !== null && connectToSnapshot(recovered, checkpoint) === null;
   const entries = isConnected
     ? [...kept.entries].filter(({ index }) => index > (checkpoint?.index ?? 0))

@@ -30,10 +30,6 @@ export interface SnapshotChunk {
   readonly totalBytes: number;
 }
 
-export interface SnapshotFilesOptions {
-  readonly fileSystem?: FileSystem;
-}
-
 export class SnapshotFiles {
   readonly receiver: SnapshotReceiver;
   private temporaryCount = 0;
@@ -62,8 +58,7 @@ export class SnapshotFiles {
    * Opens the newest snapshot in `folder`, checks its header and trailer, and removes what a crash left
    * behind. Throws DamagedSnapshotError or DiskFailureError.
    */
-  static async open(folder: string, options: SnapshotFilesOptions = {}): Promise<SnapshotFiles> {
-    const fileSystem = options.fileSystem ?? nodeFileSystem;
+  static async open(folder: string, { fileSystem = nodeFileSystem } = {}): Promise<SnapshotFiles> {
     return new SnapshotFiles(fileSystem, folder, await findSnapshot(fileSystem, folder));
   }
 

@@ -7,18 +7,18 @@ import { EntryKind, type LogIndex } from '../../../../protocols/consensus/types.
 import { DurableState } from '../../../../protocols/paxos/records.js';
 import { damageRemedy, hasToStayDown } from '../../../wal/damage-remedy.js';
 import { DamagedLogError, LostWritesError, withRemedy } from '../../../wal/errors.js';
-import { WriteAheadLog } from '../../../wal/log/write-ahead-log.js';
+import type { GroupLog } from '../../../wal/group-log.js';
 import { LOSS_FILE, type Loss } from '../../../wal/loss.js';
 import { SnapshotFiles } from '../../../wal/snapshots/snapshot-files.js';
 import type { Host } from '../../contract/host.js';
-import { isRegisterSnapshot, logOptions, WrongEngineError } from '../../shared/data-folder.js';
+import { loadSnapshot, ownStorage, WrongEngineError } from '../../shared/data-folder.js';
 import type { PaxosReplicaSettings } from './paxos-parts.js';
 import { readRecord } from './register-codec.js';
 import { RegisterSnapshotLoader } from './register-snapshot.js';
 import { RegisterTable } from './register-table.js';
 
 export interface RecoveredRegisters {
-  readonly wal: WriteAheadLog;
+  readonly wal: GroupLog;
   readonly snapshots: SnapshotFiles;
   /** Its registers are `registers`. */
   readonly state: DurableState;
@@ -42,13 +42,12 @@ export async function recoverRegisters(
   try {
     const { dataFolder } = settings;
     const { fileSystem, log } = host;
-    const snapshots = await SnapshotFiles.open(`${dataFolder}/snapshots`, { fileSystem });
+    const storage = ownStorage(settings, host);
+    const snapshots = await SnapshotFiles.open(storage.snapshotsFolder, { fileSystem });
     const snapshot = snapshots.latest();
-    if (snapshot !== null) await readSnapshot(snapshots, dataFolder, state);
-    const { wal, recovered } = await WriteAheadLog.open(
-      `${dataFolder}/log`,
-      logOptions(settings, host, snapshot),
-    );
+    if (snapshot !== null)
+      await loadSnapshot(snapshots, dataFolder, 'paxos', new RegisterSnapshotLoader(state));
+    const { wal, recovered } = await storage.openLog(snapshot);
     for (const { kind, data } of recovered.entries) {
       if (kind !== EntryKind.Registers) throw new WrongEngineError(dataFolder, 'paxos');
       const reader = new PayloadReader(data);
@@ -81,15 +80,4 @@ function refusalOf(loss: Loss | null, settings: PaxosReplicaSettings, state: Dur
 /** The number of voters in the newest configuration on disk, and this node, which may be one of them. */
 function votersWith({ configuration, id }: PaxosReplicaSettings, { membership }: DurableState): number {
   return new Set([...votersOf(membership?.configuration ?? configuration), id]).size;
-}
-
-async function readSnapshot(snapshots: SnapshotFiles, folder: string, state: DurableState): Promise<void> {
-  const loader = new RegisterSnapshotLoader(state);
-  let isFirst = true;
-  await snapshots.read((piece) => {
-    if (isFirst && !isRegisterSnapshot(piece)) throw new WrongEngineError(folder, 'paxos');
-    isFirst = false;
-    loader.add(piece);
-  });
-  loader.finish();
 }

@@ -42,7 +42,6 @@ import { LinearizableReads, type Read } from './linearizable-reads.js';
 import { MemberChanges, notLeader } from './member-changes.js';
 import { RaftLocks } from './raft-locks.js';
 import type { RaftParts } from './raft-parts.js';
-import { raftStatus, type StatusSettings } from './raft-status.js';
 import { countedGroup, ReplicaCounts } from './replica-counts.js';
 import type { SharedMachine } from './shared-machine.js';
 import type { SnapshotKeeper } from './snapshot-keeper.js';
@@ -405,4 +404,49 @@ export class RaftEngine implements RaftNodeEngine {
       succeeded ? OK : new ErrorReply(`ERR ${target} did not take over within an election timeout`),
     );
   }
+}
+
+/** More terms than fit on a screen of entries. */
+const TERM_RUNS_MAX = 64;
+
+interface StatusSettings {
+  readonly tickMs: number;
+  readonly heartbeatMs: number;
+  /** What this node may have lost before it started (see `server/wal/loss.ts`); null if nothing. */
+  readonly lossReason: string | null;
+}
+
+/** The status of one Raft group, as this node sees it. */
+export function raftStatus(core: RaftCore, lastApplied: LogIndex, settings: StatusSettings): RaftStatus {
+  const { heartbeatMs, lossReason, tickMs } = settings;
+  const votersWho = (granted: boolean): readonly NodeId[] =>
+    core.votes().flatMap((vote) => (vote.granted === granted ? vote.voter : []));
+  return {
+    engine: 'raft',
+    id: core.id,
+    role: core.role,
+    term: core.term,
+    votedFor: core.votedFor,
+    leader: core.leader,
+    commitIndex: core.commitIndex,
+    lastApplied,
+    lastLogIndex: core.lastLogIndex,
+    lastLogTerm: core.lastLogTerm,
+    snapshotIndex: core.snapshotIndex,
+    voters: core.configuration.voters,
+    learners: core.configuration.learners,
+    votersOutgoing: core.configuration.votersOutgoing,
+    recovering: core.lost === null ? null : lossReason,
+    uncommittedBytes: core.uncommittedBytes,
+    firstLogIndex: core.firstLogIndex,
+    termRuns: core.termRuns(TERM_RUNS_MAX),
+    heartbeatMs,
+    electionElapsedMs: core.electionElapsedTicks * tickMs,
+    electionTimeoutMs: core.electionTimeoutTicks * tickMs,
+    votesGranted: votersWho(true),
+    votesRefused: votersWho(false),
+    followers: core.followers(),
+    snapshotsSent: core.snapshotsSent(),
+    sharding: null,
+  };
 }

@@ -1,16 +1,15 @@
 /** Opens the files of a replica and recovers the machine and the log. */
 import { EntryKind } from '../../../../protocols/consensus/types.js';
 import type { RecoveredState } from '../../../../protocols/raft/options.js';
-import { type RestoredMachine, SnapshotLoader } from '../../../store/codec/snapshot-loader.js';
+import { SnapshotLoader } from '../../../store/codec/snapshot-loader.js';
 import { Store } from '../../../store/store.js';
 import { damageRemedy } from '../../../wal/damage-remedy.js';
 import { withRemedy } from '../../../wal/errors.js';
 import type { GroupLog, GroupStorage } from '../../../wal/group-log.js';
-import { WriteAheadLog } from '../../../wal/log/write-ahead-log.js';
 import type { Loss } from '../../../wal/loss.js';
 import { SnapshotFiles } from '../../../wal/snapshots/snapshot-files.js';
 import type { Host } from '../../contract/host.js';
-import { isRegisterSnapshot, logOptions, WrongEngineError } from '../../shared/data-folder.js';
+import { loadSnapshot, ownStorage, WrongEngineError } from '../../shared/data-folder.js';
 import type { RaftReplicaSettings } from './raft-parts.js';
 
 export interface RecoveredMachine {
@@ -40,16 +39,6 @@ export async function recoverMachine(
   }
 }
 
-/** The only group of a node has the data folder to itself. */
-function ownStorage(settings: RaftReplicaSettings, host: Host): GroupStorage {
-  const folder = settings.dataFolder;
-  return {
-    folder,
-    snapshotsFolder: `${folder}/snapshots`,
-    openLog: (snapshot) => WriteAheadLog.open(`${folder}/log`, logOptions(settings, host, snapshot)),
-  };
-}
-
 async function recover(
   settings: RaftReplicaSettings,
   host: Host,
@@ -60,7 +49,8 @@ async function recover(
   const snapshots = await SnapshotFiles.open(storage.snapshotsFolder, { fileSystem });
   const store = new Store(settings.historyBytesMax, log);
   const snapshot = snapshots.latest();
-  if (snapshot !== null) store.replace(await loadSnapshot(snapshots, dataFolder));
+  if (snapshot !== null)
+    store.replace(await loadSnapshot(snapshots, dataFolder, 'raft', new SnapshotLoader()));
   const { wal, recovered } = await storage.openLog(snapshot);
   const { hardState, entries, loss } = recovered;
   // All entries of a log were written by the same engine.
@@ -73,15 +63,4 @@ async function recover(
   const lost = loss?.of === 'segment' ? 'tail' : (loss?.of ?? null);
   const state: RecoveredState = { hardState, snapshot, entries, lost, bootstrap };
   return { wal, folder: storage.folder, snapshots, store, state, loss };
-}
-
-async function loadSnapshot(snapshots: SnapshotFiles, dataFolder: string): Promise<RestoredMachine> {
-  const loader = new SnapshotLoader();
-  let isFirst = true;
-  await snapshots.read((piece) => {
-    if (isFirst && isRegisterSnapshot(piece)) throw new WrongEngineError(dataFolder, 'raft');
-    isFirst = false;
-    loader.add(piece);
-  });
-  return loader.finish();
 }
