@@ -1,5 +1,6 @@
 /** A cluster for tests whose nodes are processes on this machine. */
 
+import { suggest } from '../../base/errors/did-you-mean.js';
 import { UserError, usageError } from '../../base/errors/user-error.js';
 import { isFaultId } from '../../contracts/report/node-names.js';
 import { chooseShard } from '../../contracts/shards/shard-choice.js';
@@ -11,7 +12,6 @@ import { beginFault } from '../api/faults/begin-fault.js';
 import type { ClusterFault } from '../api/faults/fault-control.js';
 import { awaitStrikes } from './await-strikes.js';
 import type { ClusterAccess } from './client.js';
-import { failNextWords } from './command-fault.js';
 import { requireNumber, requireText } from './given-values.js';
 import { LocalAccess } from './local-access.js';
 import type {
@@ -187,4 +187,25 @@ export class LocalTestCluster implements Omit<TestCluster, keyof ClusterAccess> 
     await this.access.end(new UserError(STOPPED.code, STOPPED.message, STOPPED.hint));
     await this.remove();
   }
+}
+
+const OPTIONS: readonly string[] = [
+  'key',
+  'skip',
+  'times',
+  'probability',
+  'seed',
+] satisfies (keyof FailOptions)[];
+
+/** Turns the typed form of a fault for single commands into the words of `conclave fault`. */
+function failNextWords(match: string, effect: string, options: FailOptions): readonly string[] {
+  const given = Object.entries({ ...options, times: options.times ?? 1 });
+  const flags = given.flatMap(([name, value]) => {
+    if (!OPTIONS.includes(name))
+      throw usageError('UNKNOWN_OPTION', `failNext has no option ${name}.`, suggest(name, OPTIONS));
+    const isUnlimited = name === 'times' && value === Number.POSITIVE_INFINITY;
+    return value === undefined || isUnlimited ? [] : [`--${name}`, String(value)];
+  });
+  const [type = '', ...value] = requireText(effect).trim().split(/\s+/);
+  return ['command', match, type, ...(value.length === 0 ? [] : [value.join('')]), ...flags];
 }

@@ -22,9 +22,8 @@ import { RedisLine, type Route } from './redis-line.js';
 import { formatRedisReply } from './redis-reply-text.js';
 import { Run, type Sink } from './run.js';
 import type { SessionOptions } from './session-options.js';
-import { flagsOf } from './settings.js';
+import { flagsOf, type Timer } from './settings.js';
 import { otherMeaning } from './shared-names.js';
-import { elapsedText } from './timer.js';
 import { explainUnknownCommand } from './unknown-command.js';
 import type { Verbs } from './verbs.js';
 
@@ -191,4 +190,14 @@ export class LineRunner {
       context: run,
     };
   }
+}
+
+const SLOW_MS = 500;
+
+/** Formats how long a command took, if the user wants to see it. */
+function elapsedText(ms: number, timer: Timer): string | null {
+  if (timer === 'off' || (timer === 'auto' && ms <= SLOW_MS)) return null;
+  return ms < 1000
+    ? `(${ms.toFixed(timer === 'on' && ms < 100 ? 1 : 0)} ms)`
+    : `(${(ms / 1000).toFixed(2)} s)`;
 }

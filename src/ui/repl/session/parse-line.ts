@@ -1,11 +1,15 @@
 /** Splits a line into a repeat count and words. */
 
 import { usageError } from '../../../base/errors/user-error.js';
+import { describedCommand } from '../../../base/resp/catalog/catalog.js';
+import { fixedRange } from '../../../base/resp/catalog/key-specification.js';
+import { calledIn, specify } from '../../../base/resp/catalog/specification.js';
 import { REQUEST_ARGUMENTS_MAX } from '../../../base/resp/limits.js';
 import type { BinaryString } from '../../../base/resp/reply.js';
 import { splitArguments } from '../../../base/resp/split-arguments.js';
 import { toBinary } from '../../../base/text/binary-text.js';
-import { isComplete } from './is-complete.js';
+import { typedVerb } from '../prompt/typed-verb.js';
+import { meansRedis } from './shared-names.js';
 import type { Verbs } from './verbs.js';
 
 export interface ParsedLine {
@@ -70,4 +74,29 @@ function wordsBeforeComment(line: BinaryString, verbs: Verbs): readonly BinarySt
 /** Removes the program name from a line that was copied from a shell. */
 function withoutProgram(words: readonly BinaryString[]): readonly BinaryString[] {
   return words[0] === 'conclave' && words.length > 1 ? words.slice(1) : words;
+}
+
+/** Decides whether a command could end after these words. An unknown command counts as complete. */
+function isComplete(words: readonly string[], verbs: Verbs): boolean {
+  const found = verbs.find(words);
+  if (found === null || meansRedis(found.entry, words, true)) return isCompleteForRedis(words);
+  const { entry, length } = found;
+  const { argumentCount, openFlag } = typedVerb(entry, words.slice(length));
+  if (openFlag !== null || argumentCount < entry.arguments.filter(({ isRequired }) => isRequired).length)
+    return false;
+  // The arguments of exec and trace are a command themselves.
+  return entry.arguments[0]?.name !== 'command' || isCompleteForRedis(words.slice(-argumentCount));
+}
+
+function isCompleteForRedis(words: readonly string[]): boolean {
+  const command = describedCommand(words[0] ?? '');
+  if (command === undefined) return true;
+  const { syntax } = command;
+  const called = calledIn(specify(command), words);
+  const keys = fixedRange(called.keys);
+  const least = Math.abs(called.arity);
+  if (words.length <= least) return words.length === least;
+  if (keys !== null && keys.step > 1) return (words.length - keys.first) % keys.step === 0;
+  const optionsWithValue: readonly string[] = syntax.match(/[A-Z]+(?= [a-z])/g) ?? [];
+  return !optionsWithValue.includes(words.at(-1)?.toUpperCase() ?? '');
 }

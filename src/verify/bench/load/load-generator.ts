@@ -1,6 +1,7 @@
 /** Puts load on a system: connects all clients, then gives each one that is idle the requests that are due. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { KeyRoutes } from './key-routes.js';
+import { shardOfKey } from '../../../contracts/shards/slots.js';
+import { benchKey } from '../protocols/request-template.js';
 import { LoadClient } from './load-client.js';
 import type { LoadResult, LoadTask } from './load-task.js';
 import { Recorder } from './recorder.js';
@@ -157,5 +158,30 @@ class LoadGenerator {
 
   private randomKey(): number {
     return Math.floor(Math.random() * this.task.keys);
+  }
+}
+
+const NOT_HASHED = -1;
+
+/** Which server a cluster client asks for which key. Without shards there is one route, for all keys. */
+class KeyRoutes {
+  /** By route: the position of its server. */
+  readonly servers: readonly number[];
+  private readonly ofShards: readonly number[];
+  /** Each key is hashed once, when it is first used. */
+  private readonly ofKeys: Int8Array;
+
+  constructor({ keys, shardLeaders = [0] }: Pick<LoadTask, 'keys' | 'shardLeaders'>) {
+    this.servers = [...new Set(shardLeaders)];
+    this.ofShards = shardLeaders.map((server) => this.servers.indexOf(server));
+    this.ofKeys = new Int8Array(this.servers.length === 1 ? 0 : keys).fill(NOT_HASHED);
+  }
+
+  routeOf(key: number): number {
+    const known = this.ofKeys[key] ?? 0;
+    if (known !== NOT_HASHED) return known;
+    const route = this.ofShards[shardOfKey(benchKey(key), this.ofShards.length)] ?? 0;
+    this.ofKeys[key] = route;
+    return route;
   }
 }
