@@ -1,14 +1,12 @@
 /** Commands for the connection that sends them, or for other connections of the same node. */
-import { ADMINISTRATIVE, type CommandDescription, ON_ALL_SHARDS } from './description.js';
+import { ADMINISTRATIVE, ON_ALL_SHARDS, onNode } from './description.js';
 
 const UNPRIVILEGED = ['noscript', 'loading', 'stale'];
 
-export const connectionCommands = [
+export const connectionCommands = onNode('connection', [
   {
     name: 'ACL',
-    kind: 'node',
     arity: -2,
-    flags: [],
     subcommandDefaults: { flags: UNPRIVILEGED },
     subcommands: { USERS: { arity: 2, flags: ADMINISTRATIVE }, WHOAMI: 2 },
     syntax: 'WHOAMI|USERS',
@@ -18,7 +16,6 @@ export const connectionCommands = [
   },
   {
     name: 'ASKING',
-    kind: 'node',
     arity: 1,
     flags: ['fast'],
     changesNothing: true,
@@ -30,19 +27,15 @@ export const connectionCommands = [
   },
   {
     name: 'AUTH',
-    kind: 'node',
     arity: -2,
     flags: ['noscript', 'loading', 'stale', 'fast', 'no_auth', 'allow_busy'],
     syntax: '[user] password',
-    group: 'connection',
     since: '1.0.0',
     summary: 'Authenticates with the cluster password',
   },
   {
     name: 'CLIENT',
-    kind: 'node',
     arity: -2,
-    flags: [],
     subcommandDefaults: { flags: UNPRIVILEGED },
     subcommands: {
       CACHING: 3,
@@ -62,57 +55,47 @@ export const connectionCommands = [
       UNPAUSE: { arity: 2, flags: ADMINISTRATIVE },
     },
     syntax: 'LIST|INFO|ID|GETNAME|SETNAME|KILL|PAUSE|UNPAUSE|REPLY|UNBLOCK|TRACKING|NO-EVICT [argument …]',
-    group: 'connection',
     since: '2.4.0',
     summary: 'Shows, names, pauses and ends connections of this node',
   },
   {
     name: 'ECHO',
-    kind: 'node',
     arity: 2,
     flags: ['loading', 'stale', 'fast'],
     changesNothing: true,
     syntax: 'message',
-    group: 'connection',
     since: '1.0.0',
     summary: 'Returns its argument',
   },
   {
     name: 'HELLO',
-    kind: 'node',
     arity: -1,
     flags: ['noscript', 'loading', 'stale', 'fast', 'no_auth', 'allow_busy'],
     changesNothing: true,
     syntax: '[version] [AUTH user password] [SETNAME name]',
-    group: 'connection',
     since: '6.0.0',
     summary: 'Selects the protocol version',
   },
   {
     name: 'PING',
-    kind: 'node',
     arity: -1,
     flags: ['fast'],
     tips: ON_ALL_SHARDS,
     changesNothing: true,
     syntax: '[message]',
-    group: 'connection',
     since: '1.0.0',
     summary: 'Returns PONG, or its argument',
   },
   {
     name: 'QUIT',
-    kind: 'node',
     arity: -1,
     flags: ['noscript', 'loading', 'stale', 'fast', 'no_auth', 'allow_busy'],
     syntax: '',
-    group: 'connection',
     since: '1.0.0',
     summary: 'Ends the connection',
   },
   {
     name: 'READONLY',
-    kind: 'node',
     arity: 1,
     flags: ['loading', 'stale', 'fast'],
     changesNothing: true,
@@ -124,7 +107,6 @@ export const connectionCommands = [
   },
   {
     name: 'READWRITE',
-    kind: 'node',
     arity: 1,
     flags: ['loading', 'stale', 'fast'],
     changesNothing: true,
@@ -136,28 +118,23 @@ export const connectionCommands = [
   },
   {
     name: 'RESET',
-    kind: 'node',
     arity: 1,
     flags: ['noscript', 'loading', 'stale', 'fast', 'no_auth', 'allow_busy'],
     syntax: '',
-    group: 'connection',
     since: '6.2.0',
     summary: 'Resets the connection to its initial state',
   },
   {
     name: 'SELECT',
-    kind: 'node',
     arity: 2,
     flags: ['loading', 'stale', 'fast'],
     changesNothing: true,
     syntax: 'index',
-    group: 'connection',
     since: '1.0.0',
     summary: 'Selects a database',
   },
   {
     name: 'UNWATCH',
-    kind: 'node',
     arity: 1,
     flags: ['noscript', 'loading', 'stale', 'fast', 'allow_busy'],
     syntax: '',
@@ -165,4 +142,4 @@ export const connectionCommands = [
     since: '2.2.0',
     summary: 'Forgets the watched keys',
   },
-] as const satisfies readonly CommandDescription[];
+]);

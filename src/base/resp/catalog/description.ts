@@ -61,12 +61,12 @@ export type MachineCommandDescription = DescribedCommand & Access;
 /** Completes each row with the fields that its group shares, unless the row has its own. Flags default to none. */
 export function inGroup<Name extends string>(
   shared: Pick<DescribedCommand, 'categories' | 'clusterVersion' | 'group'>,
-  rows: readonly (Row & { readonly name: Name })[],
+  rows: readonly (Row & Access & { readonly name: Name })[],
 ): readonly (MachineCommandDescription & { readonly name: Name })[] {
   return rows.map((row) => ({ flags: [], ...shared, ...row }));
 }
 
-type Row = Omit<DescribedCommand, 'flags' | 'group'> & Partial<DescribedCommand> & Access;
+type Row = Omit<DescribedCommand, 'flags' | 'group'> & Partial<DescribedCommand>;
 
 /** A command that the receiving node answers itself. */
 interface NodeCommandDescription extends DescribedCommand {
@@ -76,6 +76,14 @@ interface NodeCommandDescription extends DescribedCommand {
    * for which this holds.
    */
   readonly changesNothing?: true | readonly string[];
+}
+
+/** Like `inGroup`, for commands that the node answers itself. */
+export function onNode<Name extends string>(
+  group: string,
+  rows: readonly (Row & Pick<NodeCommandDescription, 'changesNothing'> & { readonly name: Name })[],
+): readonly (NodeCommandDescription & { readonly name: Name })[] {
+  return rows.map((row) => ({ kind: 'node', flags: [], group, ...row }));
 }
 
 export type CommandDescription = MachineCommandDescription | NodeCommandDescription;

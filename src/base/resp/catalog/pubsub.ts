@@ -1,11 +1,11 @@
 /** Commands of publish/subscribe. Messages go through the cluster like writes; each node keeps its own subscriptions. */
-import { APPLICATIONS_VERSION, type CommandDescription } from './description.js';
+import { APPLICATIONS_VERSION, inGroup, onNode } from './description.js';
 import { keyAt, keysFrom } from './key-specification.js';
 
 const PUBLISHING = ['pubsub', 'loading', 'stale', 'fast', 'may_replicate'];
 const SUBSCRIBING = ['pubsub', 'noscript', 'loading', 'stale'];
 
-export const publishCommands = [
+export const publishCommands = inGroup({ group: 'pubsub' }, [
   {
     name: 'PUBLISH',
     kind: 'write',
@@ -13,7 +13,6 @@ export const publishCommands = [
     flags: PUBLISHING,
     clusterVersion: APPLICATIONS_VERSION,
     syntax: 'channel message',
-    group: 'pubsub',
     since: '2.0.0',
     summary: 'Sends a message to the subscribers on all nodes',
     effect: 'other',
@@ -26,87 +25,71 @@ export const publishCommands = [
     keys: [keyAt(1, 'not_key')],
     clusterVersion: APPLICATIONS_VERSION,
     syntax: 'shardchannel message',
-    group: 'pubsub',
     since: '7.0.0',
     summary: 'Sends a message to the subscribers of a sharded channel',
     effect: 'other',
   },
-] as const satisfies readonly CommandDescription[];
+]);
 
-export const subscriptionCommands = [
+export const subscriptionCommands = onNode('pubsub', [
   {
     name: 'PSUBSCRIBE',
-    kind: 'node',
     arity: -2,
     flags: SUBSCRIBING,
     syntax: 'pattern [pattern …]',
-    group: 'pubsub',
     since: '2.0.0',
     summary: 'Receives the messages of channels that match patterns',
   },
   {
     name: 'PUBSUB',
-    kind: 'node',
     arity: -2,
-    flags: [],
     subcommandDefaults: { flags: ['pubsub', 'loading', 'stale'] },
     subcommands: { CHANNELS: -2, NUMPAT: 2, NUMSUB: -2, SHARDCHANNELS: -2, SHARDNUMSUB: -2 },
     changesNothing: true,
     syntax: 'CHANNELS|NUMSUB|NUMPAT|SHARDCHANNELS|SHARDNUMSUB [argument …]',
-    group: 'pubsub',
     since: '2.8.0',
     summary: 'Shows the subscriptions on this node',
   },
   {
     name: 'PUNSUBSCRIBE',
-    kind: 'node',
     arity: -1,
     flags: SUBSCRIBING,
     syntax: '[pattern …]',
-    group: 'pubsub',
     since: '2.0.0',
     summary: 'Ends subscriptions to patterns',
   },
   {
     name: 'SSUBSCRIBE',
-    kind: 'node',
     arity: -2,
     flags: SUBSCRIBING,
     keys: [keysFrom(1, 'not_key')],
     syntax: 'shardchannel [shardchannel …]',
-    group: 'pubsub',
     since: '7.0.0',
     summary: 'Receives the messages of sharded channels',
   },
   {
     name: 'SUBSCRIBE',
-    kind: 'node',
     arity: -2,
     flags: SUBSCRIBING,
     syntax: 'channel [channel …]',
-    group: 'pubsub',
     since: '2.0.0',
     summary: 'Receives the messages of channels',
   },
   {
     name: 'SUNSUBSCRIBE',
-    kind: 'node',
     arity: -1,
     flags: SUBSCRIBING,
     keys: [keysFrom(1, 'not_key')],
     syntax: '[shardchannel …]',
-    group: 'pubsub',
     since: '7.0.0',
     summary: 'Ends subscriptions to sharded channels',
   },
   {
     name: 'UNSUBSCRIBE',
-    kind: 'node',
     arity: -1,
     flags: SUBSCRIBING,
     syntax: '[channel …]',
-    group: 'pubsub',
     since: '2.0.0',
     summary: 'Ends subscriptions to channels',
   },
-] as const satisfies readonly CommandDescription[];
+]);
