@@ -158,7 +158,7 @@ interface DatabaseScopes {
 }
 
 /** Finds the watchers of a change without looking at the others. Watchers of the same keys are one group. */
-export class ScopeIndex {
+class ScopeIndex {
   readonly watchers = new Set<Watcher>();
   private readonly databases: DatabaseScopes[] = [];
 
