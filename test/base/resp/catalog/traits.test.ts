@@ -112,7 +112,7 @@ function runAndCheck(machine: Machine, words: string[], isRepeat: boolean): void
   // Each word may cost some bookkeeping, and a read by a group creates pending entries.
   if (effect !== 'reserves')
     expect(after.bytes - before.bytes, 'growth').toBeLessThanOrEqual(
-      500 * words.length + (growth?.(words) ?? 0),
+      200 * words.length + (growth?.(words) ?? 0),
     );
   if (write.isLong) expect(longHandlerOf(name), 'a handler that pauses').not.toBeNull();
 }
