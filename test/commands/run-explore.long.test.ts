@@ -114,7 +114,7 @@ test('a pipeline that is sent again applies its earlier writes twice, unless it 
 });
 
 test('notes tell of a flaky failure, a lost element and a retry with other arguments', async () => {
-  const script = `redis set a 1 || ! mkdir once || { redis get a; exit 1; }
+  const script = `redis set a 1 2>/dev/null || ! mkdir once || { redis get a; exit 1; }
     redis rpush jobs 1 2; redis lpop jobs; redis hset stock n 1 || redis hset stock n 2`;
   const found = await explore('--nodes 1 --effects lose-reply --commands SET,LPOP,HSET', shell(script));
   expect(found.runs.map(({ note, outcome }) => `${outcome}: ${note}`)).toEqual([
