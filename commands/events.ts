@@ -19,7 +19,7 @@ export default class Events extends BaseCommand {
 
 Of several commitAdvanced or operationsChosen events in a row, only the last is shown; name the type with --type to see them all.
 
-With shards, an event names its shard. Elections and commits without one are those of the group of all nodes.`;
+With shards, an event names its shard. Elections and commits without one are those of the metadata group.`;
   static override examples = [
     '<%= config.bin %> events',
     '<%= config.bin %> events --follow --text',

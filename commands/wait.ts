@@ -17,7 +17,7 @@ healthy: every node answers, can serve requests, and agrees on the leader.
 converged: healthy, and every node has applied the same log to the same state. Writes must have stopped.
 commit>=N: log index N is committed.
 
-With shards, the first three cover every shard, and commit>=N is about the group of all nodes. A number or key after a colon limits a condition to that shard: leader:3, healthy:key=user:1001, commit:3>=N.
+With shards, the first three cover every shard, and commit>=N is about the metadata group. A number or key after a colon limits a condition to that shard: leader:3, healthy:key=user:1001, commit:3>=N.
 
 A Paxos cluster supports only healthy: every node answers and is connected to every other.
 

@@ -95,7 +95,7 @@ test('the only replica of a shard is given up only by a person who was told', as
   const { control } = cluster.backend;
   for (const loss of (await control?.losses('n3')) ?? [])
     await control?.acceptLoss(loss, { timeoutMs: 60_000 });
-  // The two other nodes can restore the group of all nodes, so its loss is not accepted.
+  // The two other nodes can restore the metadata group, so its loss is not accepted.
   expect(existsSync(join(groupFolder(dataOf(cluster, 'n3'), GROUP_ID), LOSS_FILE))).toBe(true);
   await cluster.start('n3');
   expect(await keysOf(cluster)).toEqual(KEYS);

@@ -50,7 +50,7 @@ export interface Backend {
   describe(timeoutMs?: number, isPolling?: boolean): Promise<ClusterStatus>;
   /** Resolves with the status in which the condition held. Throws `TIMEOUT` with what is missing. */
   waitFor(condition: Condition, patience: WaitPatience): Promise<ClusterStatus>;
-  /** The leader, confirmed by a majority. Throws `NO_LEADER`. `shard`: left out for the group of all nodes. */
+  /** The leader, confirmed by a majority. Throws `NO_LEADER`. `shard`: left out for the metadata group. */
   leader(timeoutMs: number, shard?: ShardId): Promise<{ readonly leader: string; readonly term: number }>;
   /**
    * The nodes that match any of the selectors. Queries the cluster only if a selector is not a plain name.

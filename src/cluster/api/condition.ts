@@ -9,7 +9,7 @@ import { parseWhole } from '../../base/text/duration.js';
  * leader; without leaders (Paxos), every node is connected to every other. `converged`: healthy, and every
  * node has applied the same log to the same state. `commit`: a majority answers and the index is committed.
  *
- * With shards, all but `commit` cover the group of all nodes and every shard. `shard`, as typed after a colon, limits one to that shard.
+ * With shards, all but `commit` cover the metadata group and every shard. `shard`, as typed after a colon, limits one to that shard.
  */
 export type Condition =
   | { readonly type: 'leader' | 'healthy' | 'converged'; readonly text: string; readonly shard?: string }

@@ -169,7 +169,7 @@ export interface Control {
     patience: Patience,
     onProgress: OnCatchingUp,
   ): Promise<readonly NodeActionResult[]>;
-  /** Resolves once the node that `selector` matches leads. `shard`: left out for the group of all nodes. */
+  /** Resolves once the node that `selector` matches leads. `shard`: left out for the metadata group. */
   transfer(selector: string, patience: Patience, shard?: ShardId): Promise<Leadership>;
   /** Starts the node if it is down; null: the one with the newest data. Throws `HAS_MAJORITY` if nothing has to be lost. */
   examineSurvivor(node: string | null, patience: Patience): Promise<Survivor>;

@@ -29,7 +29,7 @@ export interface SelectorContext {
   readonly voters: readonly string[];
   /** The members that the action can apply to; random choices are among these. */
   readonly eligible: readonly string[];
-  /** With shards, that of the group of all nodes. */
+  /** With shards, that of the metadata group. */
   readonly leader: string | null;
   /** In order. Left out or empty: all members form one shard. */
   readonly shards?: readonly Pick<ShardStatus, 'leader' | 'replicas'>[] | undefined;

@@ -81,7 +81,7 @@ export type EndpointStatus = Pick<NodeStatus, 'host' | 'port' | 'process' | 'pid
 
 export type ShardStatus = Omit<ShardState, 'electorates' | 'reports'>;
 
-/** With shards, `leader`, `term`, `commitIndex` and `quorum` are those of the group of all nodes, which has no keys. */
+/** With shards, `leader`, `term`, `commitIndex` and `quorum` are those of the metadata group, which has no keys. */
 export interface ClusterStatus {
   readonly cluster: string;
   readonly engine: EngineName;

@@ -35,7 +35,7 @@ export interface LogFilter {
 interface EventScope {
   /**
    * Only the events of this shard and those about whole nodes, such as a start or a lost connection. By default all: those of a
-   * shard then have `shard`, and other elections and commits are those of the group of all nodes.
+   * shard then have `shard`, and other elections and commits are those of the metadata group.
    */
   readonly shard?: ShardId | undefined;
 }

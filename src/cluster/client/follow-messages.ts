@@ -20,7 +20,7 @@ export interface MessageOptions {
   readonly password: string | null;
   readonly clusterId: string;
   readonly engine: EngineName;
-  /** By default, the messages are those of the group of all nodes. */
+  /** By default, the messages are those of the metadata group. */
   readonly shard?: ShardId | undefined;
 }
 

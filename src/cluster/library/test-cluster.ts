@@ -115,7 +115,7 @@ export interface TestCluster extends ClusterAccess {
 
   /**
    * The name of the leader. Waits until a majority confirms one. With shards, pass the number of a shard or a key; otherwise it is the
-   * leader of the group of all nodes, which has no keys.
+   * leader of the metadata group, which has no keys.
    */
   leader(shardOrKey?: number | string): Promise<string>;
   waitFor(condition: WaitCondition): Promise<void>;

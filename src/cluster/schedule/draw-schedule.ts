@@ -86,7 +86,7 @@ export function drawSchedule(choices: ScheduleChoices): readonly ScheduledStep[]
   const { hasLeader } = ENGINES[engine];
   const leader = (): string => {
     const shard = shards === undefined ? undefined : random.integer(0, shards);
-    // The group of all nodes counts like one more shard.
+    // The metadata group counts like one more shard.
     return shard === shards ? 'leader' : `leader:${shard}`;
   };
   const target = (): string => (hasLeader && random.chance(0.5) ? leader() : random.pick(nodes));

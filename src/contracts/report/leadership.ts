@@ -45,7 +45,7 @@ export function takesPart(node: SeenNode, nodes: readonly Pick<SeenNode, 'report
 
 /**
  * Only the newest term counts, because a replaced leader may still believe that it leads. A leader that cannot be asked is known
- * through its followers. Without `claims`, this describes the group of all nodes.
+ * through its followers. Without `claims`, this describes the metadata group.
  */
 export function leadershipOf(
   nodes: readonly SeenNode[],

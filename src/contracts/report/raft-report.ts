@@ -84,7 +84,7 @@ export const RAFT_FIELDS = {
   followers: listOf(mapOf(FOLLOWER_FIELDS)),
   /** The snapshots that this leader is sending. */
   snapshotsSent: optionalList(mapOf(SNAPSHOT_FIELDS)),
-  /** Null in a cluster without shards. Otherwise the fields above are those of the group of all nodes. */
+  /** Null in a cluster without shards. Otherwise the fields above are those of the metadata group. */
   sharding: optional(mapOf(SHARDING_FIELDS)),
   ...PROCESS_FIELDS,
   /**

@@ -54,7 +54,7 @@ export function groupOf(shard: ShardId): GroupId {
   return GROUP_ID + 1 + shard;
 }
 
-/** Null for the group of all nodes. */
+/** Null for the metadata group. */
 export function shardOfGroup(group: GroupId): ShardId | null {
   return group === GROUP_ID ? null : group - GROUP_ID - 1;
 }

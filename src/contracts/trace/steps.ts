@@ -134,7 +134,7 @@ export interface DurableRecord extends TracedRegister {
 /** A step with its node and time. */
 export type PlacedStep = Step & {
   readonly node: NodeId;
-  /** Left out for requests and replies, for the group of all nodes, and without shards. */
+  /** Left out for requests and replies, for the metadata group, and without shards. */
   readonly shard?: ShardId;
   /** Milliseconds on the machine's monotonic clock, which all its processes share. */
   readonly timeMs: number;

@@ -5,7 +5,7 @@ export type NodeId = string;
 
 /** The number of a replication group within a node. */
 export type GroupId = number;
-/** The group of all nodes; the only one in a cluster without shards. Every frame and record carries a group. */
+/** The metadata group; the only one in a cluster without shards. Every frame and record carries a group. */
 export const GROUP_ID: GroupId = 1;
 
 /** A Raft term. 0 before the first election. */
@@ -114,7 +114,7 @@ export interface Configuration {
   readonly mayRejoin?: true;
 }
 
-/** In the group of all nodes, the placement that its voters make. In the group of a shard, the newest one that it has acted on. */
+/** In the metadata group, the placement that its voters make. In the group of a shard, the newest one that it has acted on. */
 export interface PlacementNote {
   /** Counts up from 1. */
   readonly version: number;

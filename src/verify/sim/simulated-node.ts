@@ -102,7 +102,7 @@ export class SimulatedNode {
     return this.incarnation?.frontEnd ?? null;
   }
 
-  /** The replica of the group of all nodes if the engine is Raft, else null. */
+  /** The replica of the metadata group if the engine is Raft, else null. */
   get raft(): RaftReplica | null {
     return replicaOf(this.replica, null);
   }
@@ -258,7 +258,7 @@ export class SimulatedNode {
     });
   }
 
-  /** The shards, and null for the group of all nodes. */
+  /** The shards, and null for the metadata group. */
   get groups(): readonly (ShardId | null)[] {
     return groupsOf(this.sharding?.shards ?? 0);
   }

@@ -13,7 +13,7 @@ export type { Outcome, RunOperation };
 
 /** A time during which one node led. Gaps between them are times without a leader. */
 export interface LeaderPeriod {
-  /** Left out for the group of all nodes, which is the only one in a cluster without shards. */
+  /** Left out for the metadata group, which is the only one in a cluster without shards. */
   readonly shard?: ShardId | undefined;
   readonly leader: string;
   readonly term: number;

@@ -22,7 +22,7 @@ export function placed(nodes: number, shards: number): ShardPlacement {
   return placeShards(holdersOf(nodes), { shards, replicas: 3 });
 }
 
-/** The first replica of each shard leads it in term 2, with the commit index 10. The group of all nodes is in term 3. */
+/** The first replica of each shard leads it in term 2, with the commit index 10. The metadata group is in term 3. */
 export function shardedReports(scene: ShardedScene): readonly Observation[] {
   const { change, crashed = [], nodes, shards, actual = placed(nodes, shards) } = scene;
   const holders = holdersOf(nodes);

@@ -1,4 +1,4 @@
-/** Chooses the node that should lead next. `shard` is left out for the group of all nodes. */
+/** Chooses the node that should lead next. `shard` is left out for the metadata group. */
 
 import { UserError } from '../../../base/errors/user-error.js';
 import { ENGINES } from '../../../contracts/report/engines.js';

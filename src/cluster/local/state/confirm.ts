@@ -53,7 +53,7 @@ export async function missingRound(
 
 /**
  * The leader with its term, confirmed by a round. Throws `NO_LEADER` if there is no leader, or if none could
- * be confirmed within the time that an election takes. `shard`: left out for the group of all nodes.
+ * be confirmed within the time that an election takes. `shard`: left out for the metadata group.
  */
 export async function confirmedLeader(
   home: Home,

@@ -14,7 +14,7 @@ export interface Requirement {
   readonly name: string;
   /** The only shard that it is about, as the user writes it. */
   readonly shard?: string | undefined;
-  /** Without `shard`: it is about every shard as well as the group of all nodes. */
+  /** Without `shard`: it is about every shard as well as the metadata group. */
   readonly coversShards?: boolean;
   /** Whether the nodes must have the same data. Compared last, since they have to read all of it. */
   readonly sameData?: true;
@@ -123,7 +123,7 @@ function missingCommit(status: ClusterStatus, wanted: number): string | null {
   return index >= wanted ? null : `the commit index is ${index}`;
 }
 
-/** Requires that `node` leads, confirmed by a round. `shard`: left out for the group of all nodes. */
+/** Requires that `node` leads, confirmed by a round. `shard`: left out for the metadata group. */
 export function leadershipOf(node: string, shard?: ShardId): Requirement {
   return {
     name: `${node} leads`,

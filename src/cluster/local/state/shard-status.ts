@@ -18,7 +18,7 @@ export function observeShards(record: ClusterRecord, nodes: readonly ObservedNod
   return states.length === 0 ? unseenShards(record, record.sharding) : states;
 }
 
-/** `group`: the status of the group of all nodes, which is the only shard of a Raft cluster without shards. */
+/** `group`: the status of the metadata group, which is the only shard of a Raft cluster without shards. */
 export function describeShards(
   record: ClusterRecord,
   nodes: readonly ObservedNode[],
@@ -59,7 +59,7 @@ function unseenShards(record: ClusterRecord, sharding: Sharding): readonly Shard
 }
 
 export interface ShardGroup extends ShardState {
-  /** Its voters, each with the report of its replica in place of that of the group of all nodes. */
+  /** Its voters, each with the report of its replica in place of that of the metadata group. */
   readonly nodes: readonly ObservedNode[];
 }
 

@@ -239,7 +239,7 @@ export function noLeaderError(
 ): UserError {
   const diagnosis =
     shard === undefined ? diagnose(home, record, nodes) : diagnoseShards(home, record, [shard]);
-  const whole = record.sharding === undefined ? 'The cluster' : 'The group of all nodes of';
+  const whole = record.sharding === undefined ? 'The cluster' : 'The metadata group of';
   const subject = shard === undefined ? whole : `${nameShards([shard]).replace('s', 'S')} of`;
   const reason = diagnosis === null ? '' : `: ${diagnosis.problem}`;
   return new UserError(

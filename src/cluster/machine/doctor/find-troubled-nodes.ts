@@ -171,7 +171,7 @@ function describeQuorum(
 ): readonly Problem[] {
   const isUp = nodes.some(({ process }) => process === 'running' || process === 'paused');
   if (!isUp || canServe(nodes)) return [];
-  const group = record.sharding === undefined ? '' : 'The group of all nodes of ';
+  const group = record.sharding === undefined ? '' : 'The metadata group of ';
   const message = `${group}"${record.name}" has no quorum: ${describeTroubles(groupTroubles(nodes))}.`;
   const startable = settledAmong(nodes).filter((node) => !failed.includes(node.member.id));
   return [problem(record, 'no quorum', message, commandsFor(record, groupTroubles(nodes, startable)))];

@@ -8,6 +8,6 @@ export function formatLeadership(
   { sharding }: Backend,
   shard: ShardId | undefined,
 ): string {
-  const group = shard === undefined ? ' the group of all nodes' : ` shard ${shard}`;
+  const group = shard === undefined ? ' the metadata group' : ` shard ${shard}`;
   return `${leader} leads${sharding === null ? '' : group} in term ${term}\n`;
 }

@@ -40,7 +40,7 @@ export const shardChoiceFlag = custom<string>({
 
 /** For the commands about leaders. */
 export const shardFlag = shardChoiceFlag({
-  description: 'Shard, by its number or as key=KEY (default: the group of all nodes, which has no keys).',
+  description: 'Shard, by its number or as key=KEY (default: the metadata group, which has no keys).',
 });
 
 /** Undefined if none was typed, and in a cluster without shards, which is its own shard 0. Throws usage errors. */

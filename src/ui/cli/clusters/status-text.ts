@@ -112,7 +112,7 @@ export function formatStatus(status: ClusterStatus, paint: Paint): string {
   return `${formatHeadline(status, paint)}\n${formatEndpoint(status, paint)}\n${table}${shards}${paragraph}`;
 }
 
-/** The role and log of a node are those of the group of all nodes, which say nothing about keys. */
+/** The role and log of a node are those of the metadata group, which say nothing about keys. */
 function shardColumns({ shards }: ClusterStatus): readonly EngineColumn[] {
   return [
     number('SHARDS', ({ id }) => shards.filter(({ replicas }) => replicas.includes(id)).length),
@@ -151,7 +151,7 @@ function formatHeadline(status: ClusterStatus, paint: Paint): string {
   if (sharding === undefined) return [...cluster, ...group, ...options].join('   ');
   return [
     [...cluster, describeSharding(sharding), describeServing(status, paint)].join('   '),
-    ['group of all nodes', ...group, ...options].join('   '),
+    ['metadata group', ...group, ...options].join('   '),
     ...shardProblems(status, paint),
   ].join('\n');
 }

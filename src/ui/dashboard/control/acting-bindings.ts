@@ -47,7 +47,7 @@ export const ACTING_BINDINGS: readonly Binding[] = [
     help: 'transfer leadership to it',
     withShards: {
       closed: { help: 'transfer leadership of the selected shard to it' },
-      elsewhere: { help: 'transfer leadership of the group of all nodes to it' },
+      elsewhere: { help: 'transfer leadership of the metadata group to it' },
       opened: { help: 'transfer leadership of this shard to it' },
     },
     leaderless: { help: 'no effect: Paxos has no leader', hint: null },

@@ -21,7 +21,7 @@ export function viewTitle(view: View, engine: EngineName): string {
   return view === 'log' ? subjectOf(engine) : view;
 }
 
-/** With shards, these views show the group of all nodes until a shard is opened. */
+/** With shards, these views show the metadata group until a shard is opened. */
 const GROUP_VIEWS: readonly View[] = ['log', 'links', 'messages'];
 
 export function showsGroupOfAllNodes(

@@ -93,7 +93,7 @@ export interface ClusterState {
   /** As in `Membership`; null if omitted there. */
   readonly identity: string | null;
   readonly engine: EngineName;
-  /** The number of shards, if this is a whole cluster with shards: roles and logs are then those of the group of all nodes. */
+  /** The number of shards, if this is a whole cluster with shards: roles and logs are then those of the metadata group. */
   readonly shards: number | null;
   /** The shard that the user has opened, as if it were a cluster of its replicas; null if none is open. */
   readonly opened: ClusterState | null;

@@ -104,7 +104,7 @@ function timelineAfter({ shards, timeline }: ClusterState, event: ClusterEvent):
 
 function takeEvent(state: ClusterState, event: ClusterEvent): ClusterState {
   const timeline = timelineAfter(state, event);
-  // The reports here are those of the group of all nodes.
+  // The reports here are those of the metadata group.
   if (event.shard !== undefined) return { ...state, timeline };
   const nodes = changeNode(state.nodes, event.node, (node) => {
     const discarded =

@@ -35,7 +35,7 @@ export function shardedEngine(sharding: PlannedSharding): SimulatedEngine {
   };
 }
 
-/** What is still wrong with a shard, as a clause; null if nothing. The members must agree on the group of all nodes. */
+/** What is still wrong with a shard, as a clause; null if nothing. The members must agree on the metadata group. */
 function unsettledShard(members: readonly SimulatedNode[], sharding: PlannedSharding): string | null {
   const [first] = members;
   if (first === undefined) return null;

@@ -101,7 +101,7 @@ function beginRule(network: Network, node: SimulatedNode, fault: NodeFault): End
   });
 }
 
-/** The leader of the highest term, in a shard or in the group of all nodes. */
+/** The leader of the highest term, in a shard or in the metadata group. */
 export function leaderAmong(
   nodes: readonly SimulatedNode[],
   shard: ShardId | null = null,

@@ -1,4 +1,4 @@
-/** Finds the replicas of a group on the nodes of a run. The group of all nodes is the shard `null`. */
+/** Finds the replicas of a group on the nodes of a run. The metadata group is the shard `null`. */
 import { type ShardId, shardIds } from '../../../contracts/shards/slots.js';
 import type { Configuration } from '../../../protocols/consensus/types.js';
 import type { RaftCore } from '../../../protocols/raft/core.js';

@@ -149,7 +149,7 @@ export class ShardChecker implements EngineChecker {
 }
 
 function groupName(shard: ShardId | null): string {
-  return shard === null ? 'the group of all nodes' : `shard ${shard}`;
+  return shard === null ? 'the metadata group' : `shard ${shard}`;
 }
 
 function named(shard: ShardId | null, error: unknown): unknown {

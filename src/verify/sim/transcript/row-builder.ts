@@ -109,7 +109,7 @@ export class RowBuilder {
     const { process, role: before, term: termBefore } = this.stateOf(node);
     const role = roleAfter(event, before);
     const term = 'term' in event ? event.term : termBefore;
-    // A lane shows the node's part in the group of all nodes.
+    // A lane shows the node's part in the metadata group.
     if (event.shard === undefined)
       this.known.set(node, { process, role: term === null ? null : role, term: term ?? 0 });
     const tone = eventTone(event);

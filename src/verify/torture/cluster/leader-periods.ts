@@ -13,7 +13,7 @@ interface RunTime {
   readonly endedMs: number;
 }
 
-/** Of the group of all nodes, and of each shard. */
+/** Of the metadata group, and of each shard. */
 export function leadersOf(status: ClusterStatus): readonly Leader[] {
   const shards = status.sharding === undefined ? [] : status.shards;
   return [{ ...status, id: undefined }, ...shards].flatMap(({ id, leader, term }) =>

@@ -112,7 +112,7 @@ function remaindersOf(
   ]);
 }
 
-/** With shards, the first row is that of the group of all nodes, and each shard has one below. */
+/** With shards, the first row is that of the metadata group, and each shard has one below. */
 function leaderPeriod({ leader, shard, term, ...times }: LeaderPeriod, { sharding }: TortureRun): Period {
   if (sharding === undefined) return period(`${leader}, term\u00a0${term}`, times);
   const group = shard === undefined ? 'all\u00a0nodes' : `shard\u00a0${shard}`;

@@ -10,7 +10,7 @@ test.each(['raft-put', 'raft-put-forwarded', 'raft-get-follower'])(
     const own = plain.steps.map((step) =>
       step.type === 'requestReceived' || step.type === 'replySent' ? step : { ...step, shard: 3 },
     );
-    // Another shard and the group of all nodes do the same for other clients.
+    // Another shard and the metadata group do the same for other clients.
     const others = plain.steps.filter((step) => !('origin' in step || 'origins' in step));
     const steps = [...own, ...others, ...others.map((step) => ({ ...step, shard: 0 }))];
     const trace = traceOf({ ...plain, steps, nodes: [...plain.nodes, { id: 'n4', presence: 'followed' }] });

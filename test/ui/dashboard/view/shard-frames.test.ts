@@ -83,7 +83,7 @@ test('Enter opens a shard as a cluster of its replicas, keys act on it, and Esc 
   const source = desk.source.opened;
   for (const id of voters)
     source?.feed(reported(id, (id === leader ? leaderReport : report)({ voters, leader, term: 2 })));
-  // It has the term and the log of the group of all nodes.
+  // It has the term and the log of the metadata group.
   source?.feed(event({ type: 'nodeStarted', node: follower, term: 9, lastLogIndex: 99 }, 1));
   source?.feed(event({ type: 'snapshotInstalled', node: follower, term: 2, index: 5, shard: 1 }, 2));
   await expect.poll(() => shown.text).toContain(`${follower} installed a snapshot`);
@@ -98,7 +98,7 @@ test('Enter opens a shard as a cluster of its replicas, keys act on it, and Esc 
   expect(source?.isStopped).toBe(true);
 });
 
-test('events of a shard do not change what is known of the group of all nodes', async () => {
+test('events of a shard do not change what is known of the metadata group', async () => {
   const { desk, shown } = await open({ nodes: 5, shards: 8 });
   const elected = {
     type: 'roleChanged',

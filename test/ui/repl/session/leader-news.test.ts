@@ -94,7 +94,7 @@ test('reports nothing under Paxos, which has no leaders', async () => {
   expect(slow.reported).toEqual([]);
 });
 
-test('with shards, reports their leaders, whether or not the group of all nodes has one', async () => {
+test('with shards, reports their leaders, whether or not the metadata group has one', async () => {
   const waiting = scene();
   const seen = (leader: string | null): SeenLeader => ({
     ...waiting.seen,

@@ -33,7 +33,7 @@ export function eventOfReplicas({ nodes, shard }: ClusterState, event: ClusterEv
   return concerned.every((id) => nodes.some((node) => node.id === id)) ? withoutGroup(event) : null;
 }
 
-/** An event about a node has the term and the log of the group of all nodes, which would pass for those of a shard. */
+/** An event about a node has the term and the log of the metadata group, which would pass for those of a shard. */
 export function withoutGroup(event: ClusterEvent): ClusterEvent {
   return {
     ...event,

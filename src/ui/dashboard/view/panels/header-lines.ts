@@ -24,7 +24,7 @@ import { ROLE_COLOURS, type Theme } from '../theme.js';
 const SPARK_COLUMNS_MAX = 30;
 const GAP = '   ';
 
-/** `showsGroup`: the cluster has shards, but the view is about the group of all nodes. */
+/** `showsGroup`: the cluster has shards, but the view is about the metadata group. */
 export function headerLine(state: ClusterState, theme: Theme, width: number, showsGroup = false): Line {
   const group = showsGroup ? 'all nodes' : state.shard && `shard ${state.shard.id}`;
   const name: Line = [

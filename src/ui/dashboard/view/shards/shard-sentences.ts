@@ -5,7 +5,7 @@ import { isServing, type ShardCondition, shardRows } from '../../model/shards/sh
 
 const LISTED_MAX = 5;
 
-export const GROUP_NOTE = 'The group of all nodes places the shards and has no keys. 1 shows the shards.';
+export const GROUP_NOTE = 'The metadata group places the shards and has no keys. 1 shows the shards.';
 export const REPLAY_NOTE = 'A replay cannot open a shard; --text prints the steps of all shards.';
 
 /** As in `shard 3`, `shards 3 and 7` or `12 shards`. */

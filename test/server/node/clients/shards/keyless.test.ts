@@ -157,7 +157,7 @@ describe('scripts', () => {
     expect(await ask(evalIn(name, 1), 'MULTI', evalIn(name, 2), 'EXEC')).toEqual([7, 'OK', 'QUEUED', [7]]);
   });
 
-  test('a script stores no key outside its slot, and none in the group of all nodes', async () => {
+  test('a script stores no key outside its slot, and none in the metadata group', async () => {
     const ask = await nodes.connect('n1');
     const [own, far] = [nodes.keyOf(0), nodes.keyOf(1)];
     const near = KEYS.find((key) => shardOfKey(key, SHARDS) === 0) ?? '';

@@ -54,7 +54,7 @@ it('a shard that lost its newest terms for good is found again by nodes that rem
   for (const disk of [null, null, earlier]) {
     nodes.kill(holder);
     if (disk !== null) nodes.disks.set(holder, disk);
-    // The group of all nodes is left out: it would restore its replica first.
+    // The metadata group is left out: it would restore its replica first.
     nodes.carries = ({ from, message, to }) =>
       message.type === 'shard' || message.type === 'news' || ![from, to].includes(holder);
     await nodes.start(holder);

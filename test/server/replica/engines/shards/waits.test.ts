@@ -291,7 +291,7 @@ describe('messages of transactions, and changes for notifications', () => {
 
     expect(commits.length).toBe(30);
 
-    // The shard applies its log again, also on its next leader. So does the group of all nodes, which has each message once.
+    // The shard applies its log again, also on its next leader. So does the metadata group, which has each message once.
     for (const id of nodes.ids) nodes.kill(id);
     for (const id of nodes.ids) await nodes.start(id);
     listen();
