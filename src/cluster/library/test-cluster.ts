@@ -59,6 +59,10 @@ export type CommandEffect =
   | 'lose-request'
   | 'lose-write'
   | 'failover'
+  | 'cut-off'
+  | 'expire'
+  | 'steal-lock'
+  | 'stale-read'
   | `delay ${string}`
   | `error ${'READONLY' | 'LOADING' | 'BUSY' | 'OOM' | 'NOSCRIPT' | 'MASTERDOWN' | 'NOREPLICAS' | 'TRYAGAIN' | 'CLUSTERDOWN'}`;
 

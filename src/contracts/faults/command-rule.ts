@@ -20,6 +20,11 @@ export const REDIS_ERRORS = {
 
 export type RedisErrorName = keyof typeof REDIS_ERRORS;
 
+/** What a connection gets for each command after the effect `cut-off`. */
+export const CUT_OFF_ERROR = 'ERR conclave has cut this client off';
+/** The value of a lock after the effect `steal-lock`. */
+export const OTHER_OWNER = 'another-owner';
+
 export const COMMAND_CLASSES = ['@write', '@read', '@script'] as const;
 
 export type CommandMatch =
@@ -36,6 +41,10 @@ export type CommandEffect =
   | { readonly type: 'lose-request' }
   | { readonly type: 'lose-write' }
   | { readonly type: 'failover' }
+  | { readonly type: 'cut-off' }
+  | { readonly type: 'expire' }
+  | { readonly type: 'steal-lock' }
+  | { readonly type: 'stale-read' }
   | { readonly type: 'delay'; readonly delayMs: number }
   | { readonly type: 'error'; readonly name: RedisErrorName };
 
@@ -60,6 +69,11 @@ export function strikesReply(effect: CommandEffect): boolean {
 /** Redis carries out all requests that have arrived together, and then sends their replies together. So these are lost together. */
 export function losesBatch({ type }: CommandEffect): boolean {
   return type === 'lose-reply' || type === 'silence';
+}
+
+/** Whether the command runs as usual, but finds something else in its keys. */
+export function strikesKeys({ type }: CommandEffect): boolean {
+  return type === 'expire' || type === 'steal-lock' || type === 'stale-read';
 }
 
 /** For example `INCRBY on 'till:*': lose-reply`. */

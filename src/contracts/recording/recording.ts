@@ -38,6 +38,8 @@ export interface NotedCommand {
   readonly keys: readonly BinaryString[];
   /** Likewise, the words after its name. Of a script, those after its keys. */
   readonly words: readonly BinaryString[];
+  /** Whether these arguments give its key a time to live, as those of `SET … EX` and `EXPIRE` do. */
+  readonly setsExpiry: boolean;
   /** How many of its kind the request has. */
   readonly count: number;
 }
@@ -59,6 +61,10 @@ export interface SentRequest {
   readonly commands: readonly NotedCommand[];
   readonly isTransaction: boolean;
   readonly isWrite: boolean;
+  /** Whether the connection had watched keys when it sent the request. */
+  readonly isWatched: boolean;
+  /** The library that the connection has named with CLIENT SETINFO; empty if it has named none. */
+  readonly client: string;
   /** Equal for identical requests. */
   readonly digest: string;
 }
@@ -147,7 +153,7 @@ function requestsIn(notes: readonly Note[]): readonly RecordedRequest[] {
 }
 
 /** Equal for commands that differ only in the IDs, the order and the number of their keys. */
-export function kindOfCommand({ keys, name }: Omit<NotedCommand, 'count'>, shape = shapeOf): string {
+export function kindOfCommand({ keys, name }: Pick<NotedCommand, 'keys' | 'name'>, shape = shapeOf): string {
   return JSON.stringify([name, ...new Set(keys.map((key) => shape(key).join('*')).sort())]);
 }
 

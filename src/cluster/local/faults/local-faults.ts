@@ -177,13 +177,18 @@ function requireOwnData({ engine, name }: ClusterRecord): void {
 const BEFORE_FORMAT = {
   2: { releases: /^0\.[0-2]\./, clusterVersion: COMMON_COMMANDS_VERSION },
   3: { releases: /^0\.[0-3]\./, clusterVersion: 5 },
+  4: { releases: /^0\.[0-4]\./, clusterVersion: 5 },
 } as const;
 
 /**
  * A release cannot read a fault of a later format, nor any other while its file is there. A paused node does not tell
  * its release, but an old one holds back the cluster version of the others.
  */
-async function requireUpgraded(home: Home, record: ClusterRecord, format: 2 | 3): Promise<void> {
+async function requireUpgraded(
+  home: Home,
+  record: ClusterRecord,
+  format: keyof typeof BEFORE_FORMAT,
+): Promise<void> {
   const before = BEFORE_FORMAT[format];
   const nodes = await observeLocalNodes(home, record);
   const isHeldBack = reportsOf(nodes).some(({ clusterVersion }) => clusterVersion < before.clusterVersion);

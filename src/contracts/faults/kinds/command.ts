@@ -3,6 +3,7 @@ import { closest, parseChoice, suggest } from '../../../base/errors/did-you-mean
 import { usageError } from '../../../base/errors/user-error.js';
 import { quoted } from '../../../base/errors/wrong-value.js';
 import { COMMAND_NAMES, describedCommand } from '../../../base/resp/catalog/catalog.js';
+import { calledIn, specify } from '../../../base/resp/catalog/specification.js';
 import { parseWhole } from '../../../base/text/duration.js';
 import {
   COMMAND_CLASSES,
@@ -25,6 +26,10 @@ const EFFECTS = {
   'lose-write': 'it gets the reply that it would have had, takes no effect, and the connection closes',
   'lose-later-replies': 'it is carried out; the connection closes after the earlier replies of its pipeline',
   silence: 'like lose-reply, but the connection stays open and never answers again',
+  'cut-off': 'its client seems to die: it and all later commands of the connection get an error',
+  expire: 'its keys that have a time to live expire just before it',
+  'steal-lock': 'its keys that hold a string with a time to live get another owner just before it',
+  'stale-read': 'the read sees what its keys held at an earlier read, which --skip let pass',
 } as const satisfies Record<CommandEffect['type'], string>;
 const EFFECT_NAMES = Object.keys(EFFECTS) as readonly CommandEffect['type'][];
 const ERROR_NAMES = Object.keys(REDIS_ERRORS) as readonly RedisErrorName[];
@@ -85,6 +90,7 @@ export const command: FaultKind<Rules> = {
   plan: async (words, { members }) => {
     const rule = ruleOf(words);
     checkWrites(rule);
+    checkReads(rule);
     return { parts: new Map(members.map((node) => [node, [{ of: 'commands', rule }]])), slot: slotOf(rule) };
   },
 };
@@ -114,6 +120,25 @@ function checkWrites({ effect, match }: CommandRule): void {
     `${match.name} writes nothing, so it has no write to lose.`,
     'Name a write, EXEC, @write or a script. For other commands, use lose-reply or lose-request.',
   );
+}
+
+function checkReads({ effect, match }: CommandRule): void {
+  if (effect.type !== 'stale-read' || isRead(match)) return;
+  throw usageError(
+    'NOT_A_READ',
+    `stale-read needs a command that only reads keys, and ${match.type === 'script' ? 'a script' : match.name} is not one.`,
+    'Name a read or @read. For example: command GET stale-read --skip 1',
+  );
+}
+
+function isRead(match: CommandMatch): boolean {
+  if (match.type !== 'name') return match.type === 'class' && match.name === '@read';
+  const [name = '', subcommand] = match.name.split('|');
+  const described = describedCommand(name);
+  if (described === undefined) return false;
+  const subcommands =
+    subcommand === undefined ? ['', ...Object.keys(described.subcommands ?? {})] : [subcommand];
+  return subcommands.some((each) => calledIn(specify(described), [name, each]).flags.includes('readonly'));
 }
 
 /** Another delay, limit or probability for the same commands replaces the earlier one. */

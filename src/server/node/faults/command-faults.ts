@@ -1,8 +1,10 @@
 /** The faults for single commands that are in force, and their counts. `clients/interception` has their effects. */
+import type { BinaryString } from '../../../base/resp/reply.js';
 import { toReadable } from '../../../base/text/printable.js';
 import { type CommandRule, losesBatch } from '../../../contracts/faults/command-rule.js';
 import { type FaultIdentity, journalFileName } from '../../../contracts/faults/journal.js';
-import { compileKeyMatch, compileMatch, type SentCommand } from './command-match.js';
+import { compileKeyMatch, compileKeyPattern, compileMatch, type SentCommand } from './command-match.js';
+import { EarlierReads } from './earlier-reads.js';
 import { FaultJournal, type JournalOptions } from './fault-journal.js';
 import { LateMessages } from './late-messages.js';
 
@@ -27,6 +29,10 @@ export class CommandFaults {
 
   get mayLoseBatch(): boolean {
     return this.isActive && this.inForce.some((fault) => losesBatch(fault.rule.effect) && !fault.isSpent);
+  }
+
+  hasCutOff(connection: Connection): boolean {
+    return this.inForce.some(({ cutOff }) => cutOff.has(connection));
   }
 
   /** Replaces all faults. Replies that an ended one has delayed are sent at once. */
@@ -57,6 +63,10 @@ export class CommandFault {
   readonly journal: FaultJournal;
   readonly matches: (command: SentCommand) => boolean;
   readonly matchesKey: (command: SentCommand) => boolean;
+  readonly coversKey: (key: BinaryString) => boolean;
+  readonly earlierReads = new EarlierReads();
+  /** The connections that the effect `cut-off` has struck. */
+  readonly cutOff = new WeakSet<Connection>();
   private readonly node: string;
   private silenced: readonly Connection[] = [];
 
@@ -68,6 +78,7 @@ export class CommandFault {
     this.node = options.node;
     this.matches = compileMatch(rule);
     this.matchesKey = compileKeyMatch(rule);
+    this.coversKey = compileKeyPattern(rule);
     this.journal = new FaultJournal(journalName, rule, options);
   }
 

@@ -25,9 +25,14 @@ export function compileMatch(rule: CommandRule): (command: SentCommand) => boole
   return (command) => isNamed(rule.match, command) && matchesKey(command);
 }
 
-export function compileKeyMatch({ key }: CommandRule): (command: SentCommand) => boolean {
+export function compileKeyMatch(rule: CommandRule): (command: SentCommand) => boolean {
+  const coversKey = compileKeyPattern(rule);
+  return (command) => rule.key === null || command.keys.some(coversKey);
+}
+
+export function compileKeyPattern({ key }: CommandRule): (key: BinaryString) => boolean {
   const glob = key === null ? null : compileGlob(patternBytes(key));
-  return (command) => glob === null || command.keys.some((each) => glob(each));
+  return (each) => glob === null || glob(each);
 }
 
 export function runsScript({ specification }: SentCommand): boolean {

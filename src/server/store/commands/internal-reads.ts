@@ -2,7 +2,8 @@
  * Reads for internal use by a node. Clients cannot send them, because their names are in no command table.
  */
 
-import { DoubleReply } from '../../../base/resp/reply.js';
+import { type BinaryString, DoubleReply } from '../../../base/resp/reply.js';
+import type { Encoding } from '../keyspace/key-record.js';
 import type { Handler } from './execution.js';
 import { atOnce, COUNT_KEYS_IN_SLOT_READ, countKeysInSlot } from './long-handlers.js';
 import { readSupply, SUPPLY_READ } from './supply.js';
@@ -22,6 +23,7 @@ export const KEYSPACE_READ = '#KEYSPACE';
 
 /** Used by backups on engines that replicate each key separately: its value, expiry time and encoding, or null. */
 export const RECORD_READ = '#RECORD';
+export type RecordReply = [value: BinaryString, expiresAtMs: number | null, encoding: Encoding] | null;
 
 const keyspaceFigures: Handler = ({ database, keyspace, nowMs }) => {
   const { expiry } = database.keys;

@@ -131,6 +131,10 @@ export class Session implements Client, MemoryHolder {
     return this.runner.replyMode;
   }
 
+  get isWatching(): boolean {
+    return this.interpreter.isWatching;
+  }
+
   get queuedCommands(): number {
     return this.interpreter.queuedCommands;
   }

@@ -172,6 +172,8 @@ export interface Client extends CachingClient {
   readonly queuedBytes: number;
   /** How many commands MULTI has queued; -1 outside MULTI. */
   readonly queuedCommands: number;
+  /** Whether it has watched keys. */
+  readonly isWatching: boolean;
   /** The feeds that the client follows. */
   readonly feeds: FollowedFeeds;
   /** The copy of all keys that it is reading; see `BACKUP`. */

@@ -15,7 +15,7 @@ import { READ_ONLY_REPLICA } from '../../../store/errors.js';
 import { type SentCommand, sentCommand } from '../../faults/command-match.js';
 import { knownCommand } from '../catalog/command-catalog.js';
 import { CONTROL_COMMANDS } from '../catalog/transaction-commands.js';
-import { isBlocking, type Request } from '../context/request.js';
+import { answered, isBlocking, type Request } from '../context/request.js';
 import type { Client, ClientInterceptor } from '../context/server-context.js';
 import { isStandalone } from '../endpoint/identity.js';
 import type { PushOrder } from '../replies/client-output.js';
@@ -24,7 +24,14 @@ import type { RequestInterpreter } from '../requests/request-interpreter.js';
 import { nameIn } from '../requests/request-runner.js';
 import type { QueuedCommand } from '../requests/transaction.js';
 import { RedisFailures } from './redis-failures.js';
-import { causesFailover, type FollowedRequest, strikeQueued, strikeReply, strikeRequest } from './strikes.js';
+import {
+  CUT_OFF,
+  causesFailover,
+  type FollowedRequest,
+  strikeQueued,
+  strikeReply,
+  strikeRequest,
+} from './strikes.js';
 import type { TrafficRecorder } from './traffic-recorder.js';
 import { WatchedWrite } from './watched-write.js';
 
@@ -86,8 +93,15 @@ export class Interceptor implements ClientInterceptor {
     const name = upperCase(raw[0] ?? '');
     const isRecorded = recorder.follows(client) && isForApplications(name);
     if (isRecorded) recorder.count(client);
+    if (isRecorded && name === 'CLIENT') recorder.learnLibrary(client, raw);
     const isNoted = isRecorded && !transaction?.isAborted;
     const specification = knownCommand(name, isStandalone(client))?.specification;
+    if (client.server.commandFaults.hasCutOff(client) && name !== 'QUIT' && !isToolCommand(name)) {
+      const isValid = interpreter.check(raw, CUT_OFF) === CUT_OFF;
+      if (isNoted && isValid && specification !== undefined)
+        recorder.note(client, sentCommand(specification, raw.with(0, name)), [])?.(CUT_OFF);
+      return answered(CUT_OFF);
+    }
     if (specification === undefined) return interpreter.interpret(raw, unfit);
     const queued = name === 'EXEC' ? (transaction?.commands ?? []) : [];
     const valid = interpreter.check(

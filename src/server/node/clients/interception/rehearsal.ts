@@ -6,6 +6,7 @@ import type { Answer } from '../../../replica/contract/engine.js';
 import { nearestOf } from '../../../replica/engines/shards/command-router.js';
 import {
   type DryRun,
+  type DryRunContext,
   dryRun,
   type KeyWrite,
   withoutChange,
@@ -61,20 +62,24 @@ export async function rehearse(
   write: KeyWrite,
   interpreter: Interpreter = client.server.interpreter,
 ): Promise<DryRun> {
-  const { engine, information, log } = client.server;
   try {
-    return await dryRun(write, {
-      engine,
-      interpreter,
-      clusterVersion: information.clusterVersion(),
-      shard: shardFor(client, write),
-      wallMs: () => Date.now() + information.clockAheadMs(),
-      random: Math.random,
-    });
+    return await dryRun(write, { ...dryRunContext(client, write), interpreter });
   } catch (error) {
     const name = write.kind === 'single' ? (write.arguments[0] ?? '') : 'EXEC';
-    return withoutChange(requestFailed(log, name, error));
+    return withoutChange(requestFailed(client.server.log, name, error));
   }
+}
+
+export function dryRunContext(client: Client, write: KeyWrite): DryRunContext {
+  const { engine, information, interpreter } = client.server;
+  return {
+    engine,
+    interpreter,
+    clusterVersion: information.clusterVersion(),
+    shard: shardFor(client, write),
+    wallMs: () => Date.now() + information.clockAheadMs(),
+    random: Math.random,
+  };
 }
 
 function shardFor(client: Client, write: KeyWrite): ScriptShard | undefined {

@@ -4,7 +4,12 @@
  */
 
 import { ErrorReply, type Reply } from '../../../../base/resp/reply.js';
-import { losesBatch, strikesReply } from '../../../../contracts/faults/command-rule.js';
+import {
+  CUT_OFF_ERROR,
+  losesBatch,
+  strikesKeys,
+  strikesReply,
+} from '../../../../contracts/faults/command-rule.js';
 import type { CommandFault } from '../../faults/command-faults.js';
 import { runsScript, type SentCommand } from '../../faults/command-match.js';
 import { answered, NO_REPLY, type Request } from '../context/request.js';
@@ -12,6 +17,7 @@ import type { Client } from '../context/server-context.js';
 import type { ReplySlot } from '../replies/reply-queue.js';
 import type { Transaction } from '../requests/transaction.js';
 import { errorOfAborted, errorOfQueued, redisError, strikesWithError } from './error-states.js';
+import { KeyEffect } from './key-effects.js';
 import { LosableWrite } from './losable-write.js';
 import { cachingScript, unlessRefused } from './refused-script.js';
 import { writeOf } from './rehearsal.js';
@@ -36,6 +42,8 @@ export type FollowedRequest = Request & {
   /** Returns the reply to send. Later requests do not start before that. */
   readonly intercept?: (reply: Reply, slot: ReplySlot) => Reply;
 };
+
+export const CUT_OFF = new ErrorReply(CUT_OFF_ERROR);
 
 /** A script that ends with any other error has run, and may have written. */
 const NOT_RUN =
@@ -63,9 +71,17 @@ export function strikeRequest(target: Target, isForeseen: boolean): FollowedRequ
   const faults = client.server.commandFaults.inForce.filter(
     (fault) => !fault.isSpent && commands.some(fault.matches),
   );
+  const keyEffects: KeyEffect[] = [];
+  const proceed = (): Request => keyEffects.reduce((next, effect) => effect.applyTo(next), target.proceed());
   for (const fault of faults) {
     if (strikesReply(fault.rule.effect) || losesWrite(fault)) continue;
     if (isForeseen && causesFailover(fault)) continue;
+    if (strikesKeys(fault.rule.effect)) {
+      const effect = new KeyEffect(client, fault, command, queued);
+      keyEffects.push(effect);
+      if (effect.isStruck) return proceed();
+      continue;
+    }
     const isStruck =
       fault.rule.effect.type === 'error'
         ? strikesWithError(client, fault, command, queued, transaction)
@@ -74,7 +90,7 @@ export function strikeRequest(target: Target, isForeseen: boolean): FollowedRequ
   }
   const waiting = faults.filter(({ rule }) => strikesReply(rule.effect));
   const losing = faults.filter(losesWrite);
-  let request = target.proceed();
+  let request = proceed();
   const hasRun = (reply: Reply): boolean => wasCarriedOut(command, reply);
   // The rest of a lost batch was sent before the strike, so it has no retry.
   const watched = client.output.isLost ? null : WatchedWrite.of(client, request, waiting);
@@ -144,6 +160,10 @@ function struck(fault: CommandFault, target: Target): Request {
   switch (effect.type) {
     case 'lose-request':
       return { type: 'free', run: (answer) => answer(hangUp(target.client)) };
+    case 'cut-off':
+      fault.cutOff.add(target.client);
+      target.client.discardTransaction();
+      return target.command.specification.name === 'QUIT' ? target.proceed() : answered(CUT_OFF);
     case 'failover': {
       // This also reads the strike, which is the failover.
       const refusal = target.client.interceptor?.failures.refusalOf(
@@ -159,6 +179,9 @@ function struck(fault: CommandFault, target: Target): Request {
     case 'silence':
     case 'delay':
     case 'lose-write':
+    case 'expire':
+    case 'steal-lock':
+    case 'stale-read':
       return target.proceed();
   }
 }
@@ -179,7 +202,7 @@ function hangUp(client: Client): Reply {
 
 /** Whether it is the error of a command that has looked at the data. */
 function isOwnError(reply: Reply): boolean {
-  return reply instanceof ErrorReply && !NOT_RUN.test(reply.message);
+  return reply instanceof ErrorReply && reply !== CUT_OFF && !NOT_RUN.test(reply.message);
 }
 
 export function wasCarriedOut(command: SentCommand, reply: Reply): boolean {

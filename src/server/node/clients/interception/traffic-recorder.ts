@@ -43,6 +43,7 @@ export class TrafficRecorder {
   private readonly titles = new Map<string, BinaryString>();
   /** The scripts whose titles are in the file. */
   private readonly scripts = new Set<string>();
+  private readonly libraries = new WeakMap<Client, string>();
   private isSaving = false;
 
   /** `reset` prepares the connections for a further recording. */
@@ -84,6 +85,15 @@ export class TrafficRecorder {
     this.saveCounts();
   }
 
+  /** Call it for each CLIENT command. Like Redis 7.0, the node rejects SETINFO, but clients send it anyway. */
+  learnLibrary(
+    connection: Client,
+    [, subcommand = '', attribute = '', name = '']: readonly BinaryString[],
+  ): void {
+    if (/^SETINFO$/i.test(subcommand) && /^LIB-NAME$/i.test(attribute))
+      this.libraries.set(connection, name.slice(0, WORD_BYTES_MAX));
+  }
+
   closed(connection: Client): void {
     if (this.connections.delete(connection)) this.saveCounts();
   }
@@ -104,7 +114,16 @@ export class TrafficRecorder {
     const commands = notedCommands(all.filter(isWrite ? writes : reads));
     if (commands.length === 0) return null;
     const { database, id, lastRequestMs: batch } = connection;
-    const request = { connection: `${process.pid}:${id}`, batch, database, commands, isTransaction, isWrite };
+    const request = {
+      connection: `${process.pid}:${id}`,
+      batch,
+      database,
+      commands,
+      isTransaction,
+      isWrite,
+      isWatched: connection.isWatching,
+      client: this.libraries.get(connection) ?? '',
+    };
     const addTo = (target: RecordingFile): number | null => {
       for (const { name } of commands) this.noteTitle(target, name);
       return target.add({ ...request, atMs: nowMs(), wasWaiting: wasWaiting || target !== file }, () =>
@@ -179,6 +198,18 @@ function writes(command: SentCommand): boolean {
   return (flags.includes('write') && !name.startsWith('FUNCTION')) || name.endsWith('PUBLISH');
 }
 
+function setsExpiry({ specification: { name }, words }: SentCommand): boolean {
+  if (name === 'SET' || name === 'GETEX') {
+    const options = words.slice(name === 'SET' ? 3 : 2);
+    // The word after a comparison such as IFEQ is a value.
+    return options.some(
+      (word, at) => /^[EP]X(AT)?$/i.test(word) && !/^IFD?(EQ|NE)$/i.test(options[at - 1] ?? ''),
+    );
+  }
+  // A time that is not positive deletes the key.
+  return /^P?(SETEX|EXPIRE|EXPIREAT)$/.test(name) && Number(words[2]) > 0;
+}
+
 function notedCommands(commands: readonly SentCommand[]): readonly NotedCommand[] {
   const kinds = new Map<string, NotedCommand>();
   for (const command of commands) {
@@ -190,11 +221,13 @@ function notedCommands(commands: readonly SentCommand[]): readonly NotedCommand[
       name,
       keys: command.keys.slice(0, KEYS_MAX).map((key) => key.slice(0, KEY_BYTES_MAX)),
       words: command.words.slice(first, first + WORDS_MAX).map((word) => word.slice(0, WORD_BYTES_MAX)),
+      setsExpiry: setsExpiry(command),
       count: 0,
     };
     const kind = commands.length === 1 ? '' : kindOfCommand(noted);
     const known = kinds.get(kind) ?? noted;
-    if (kinds.has(kind) || kinds.size < COMMANDS_MAX) kinds.set(kind, { ...known, count: known.count + 1 });
+    if (kinds.has(kind) || kinds.size < COMMANDS_MAX)
+      kinds.set(kind, { ...known, setsExpiry: known.setsExpiry || noted.setsExpiry, count: known.count + 1 });
   }
   return [...kinds.values()];
 }

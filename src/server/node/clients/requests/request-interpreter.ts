@@ -87,6 +87,10 @@ export class RequestInterpreter {
     return this.transaction?.bytes ?? 0;
   }
 
+  get isWatching(): boolean {
+    return this.watched.length > 0;
+  }
+
   get hasLongTransaction(): boolean {
     return this.transaction?.isLong === true;
   }

@@ -10,6 +10,7 @@ import { type BinaryString, ErrorReply, type Reply } from '../../../../base/resp
 import { upperCase } from '../../../../base/resp/upper-case.js';
 import type { SingleCommand, TransactionCommand } from '../../../store/command.js';
 import { singleCommand } from '../../../store/command.js';
+import { RECORD_READ, type RecordReply } from '../../../store/commands/internal-reads.js';
 import { NO_MESSAGES } from '../../../store/commands/publish.js';
 import { Effects, limitOverlay } from '../../../store/commands/scripts/effects.js';
 import { type Interpreter, ScriptAborted } from '../../../store/commands/scripts/interpreter.js';
@@ -49,6 +50,8 @@ export interface DryRunContext {
   readonly shard: ScriptShard | undefined;
   wallMs(): number;
   random(): number;
+  /** What a key is taken to hold, whatever the engine has. Undefined for a key that is fetched as usual. */
+  assumed?(database: number, key: BinaryString): RecordReply | undefined;
 }
 
 export interface DryRun {
@@ -80,8 +83,12 @@ export function withoutChange(reply: Reply): DryRun {
 }
 
 async function runOnSample(write: KeyWrite, context: DryRunContext): Promise<DryRun> {
-  const read: Read = (command) =>
-    new Promise((answer) => context.engine.read(command, 'linearizable', answer));
+  const read: Read = (command) => {
+    const [name, key = ''] = command.arguments;
+    const assumed = name === RECORD_READ ? context.assumed?.(command.database, key) : undefined;
+    if (assumed !== undefined) return Promise.resolve(assumed);
+    return new Promise((answer) => context.engine.read(command, 'linearizable', answer));
+  };
   const loads = await scriptLoadsFor(write, read, context.shard);
   if (loads instanceof ErrorReply) return withoutChange(loads);
   const sample = new KeySample();

@@ -1,9 +1,8 @@
 /** The keys that a dry run has fetched from the engine, and those that it turned out to need besides. */
 import { type BinaryString, ErrorReply, type Reply } from '../../../../base/resp/reply.js';
 import type { SingleCommand } from '../../../store/command.js';
-import { RECORD_READ } from '../../../store/commands/internal-reads.js';
+import { RECORD_READ, type RecordReply } from '../../../store/commands/internal-reads.js';
 import { hashText } from '../../../store/keyspace/key-hash.js';
-import type { Encoding } from '../../../store/keyspace/key-record.js';
 import type { Databases, ListedKey } from '../../../store/keyspace/keys.js';
 import { INTERNAL_DATABASE } from '../../../store/keyspace/keyspace.js';
 import { SingleRecord } from '../../../store/keyspace/single-record.js';
@@ -41,7 +40,7 @@ export class KeySample {
     if (database === INTERNAL_DATABASE) return null;
     const fetched = this.lookUp(database, RECORD_READ, key);
     if (!Array.isArray(fetched.reply)) return null;
-    const [value, expiresAtMs, encoding] = fetched.reply as [BinaryString, number | null, Encoding];
+    const [value, expiresAtMs, encoding] = fetched.reply as NonNullable<RecordReply>;
     fetched.record ??= new SingleRecord(value, encoding, expiresAtMs);
     return fetched.record;
   }
