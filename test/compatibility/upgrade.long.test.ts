@@ -105,9 +105,8 @@ describe.skipIf(!hasHistory)('an upgrade (needs the Git history)', BUILDING, () 
       `${ELECTION_TIMEOUT_MS}`,
     );
     await expectAdvice(conclave);
-    const unknownEffect = commit === FOURTH ? 'silence' : 'lose-reply';
-    if (commit !== FIFTH)
-      expect((await conclave.failure('fault', 'command', 'GET', unknownEffect)).code).toBe('UPGRADE_NEEDED');
+    const unknownEffect = commit === FIFTH ? 'cut-off' : commit === FOURTH ? 'silence' : 'lose-reply';
+    expect((await conclave.failure('fault', 'command', 'GET', unknownEffect)).code).toBe('UPGRADE_NEEDED');
     const clients = new HistoryClients(
       requireClusterRecord(conclave.home, 'default'),
       engine,

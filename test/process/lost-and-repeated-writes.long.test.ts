@@ -1,4 +1,4 @@
-/** The effect `lose-write`, and writes that are applied twice, on real nodes of each engine. */
+/** The effects that need an engine, such as `lose-write`, and writes that are applied twice, on real nodes of each engine. */
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, onTestFinished, test } from 'vitest';
 import { controlOf } from '../../src/cluster/api/backend.js';
 import { beginFault } from '../../src/cluster/api/faults/begin-fault.js';
@@ -128,11 +128,37 @@ describe.each([
     expect(await ask(2, keyed(['GET K', 'INCRBY K 1']))).toEqual(['2', 3]);
   });
 
-  if (way === 'Raft')
-    test('a command that writes nothing cannot lose its write', async () => {
-      for (const match of ['GET', '@read', 'PING'])
-        await expect(fault(`${match} lose-write`)).rejects.toMatchObject({ code: 'NOT_A_WRITE' });
+  test('keys expire, locks are stolen and reads are stale, through any node', async () => {
+    await fault('@script expire');
+    await fault('GET steal-lock');
+    await fault('HGET stale-read --skip 3');
+    const expiresAtMs = Date.now() + 600_000;
+    const nodes = [0, 1, 2].map((node) => {
+      const own = withNewKey();
+      return async (step: number, ...requests: Requests) =>
+        (await ask(node + step, own(['SELECT 3', ...requests]))).slice(1);
     });
+    await Promise.all(nodes.map((send) => send(0, 'HSET K3 f old', 'HGET K3 f', 'HSET K3 f new')));
+    await Promise.all(
+      nodes.map(async (send) => {
+        const replies = await send(
+          0,
+          'SET K 5 EX 600',
+          evaluate(INCREMENT),
+          `SET K2 me PXAT ${expiresAtMs}`,
+          'GET K2',
+          'HGET K3 f',
+        );
+        expect(replies).toEqual(['OK', 1, 'OK', 'another-owner', 'old']);
+        expect(await send(1, 'TTL K', 'GETRANGE K2 0 -1', 'PEXPIRETIME K2', 'HVALS K3')).toEqual([
+          -1,
+          'another-owner',
+          expiresAtMs,
+          ['new'],
+        ]);
+      }),
+    );
+  });
 
   test('a refusal uses up no strike of lose-write', async () => {
     await fault('@script lose-write --times 1');

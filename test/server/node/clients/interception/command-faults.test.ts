@@ -257,3 +257,114 @@ it('a command that blocked before the fault and the recording began is struck an
     { commands: [{ name: 'BLPOP', keys: ['q'] }] },
   ]);
 });
+
+const CUT_OFF = '-ERR conclave has cut this client off';
+
+it('cut-off refuses all later commands of one connection until the fault is healed', async () => {
+  const [host, client] = await hostWith('EXPIRE cut-off --times 1');
+  expect(await client.ask('INCR k', 'EXPIRE k 60', 'INCR k', 'PING', 'UNKNOWN')).toEqual([
+    1,
+    ...Array(4).fill(CUT_OFF),
+  ]);
+  expect(await (await host.connect()).ask('TTL k', 'EXPIRE k 60')).toEqual([-1, 1]);
+  host.faults.end(() => true);
+  expect(await client.call('INCR k')).toBe(2);
+});
+
+it('cut-off drops a transaction, and lets the client quit', async () => {
+  const [host, client] = await hostWith('EXPIRE cut-off');
+  const other = await host.connect();
+  for (const each of [client, other])
+    expect(await each.ask('MULTI', 'INCR k', 'EXPIRE k 60', 'EXEC')).toEqual([
+      'OK',
+      'QUEUED',
+      'QUEUED',
+      CUT_OFF,
+    ]);
+  expect(await untilClosed(other, 'QUIT')).toBe('+OK\r\n');
+  host.faults.end(() => true);
+  expect(await client.ask('EXEC', 'GET k')).toEqual(['-ERR EXEC without MULTI', null]);
+});
+
+it.each([
+  ['expire', null],
+  ['steal-lock', 'another-owner'],
+])('%s changes only the matching keys that have a time to live', async (effect, value) => {
+  const [, client] = await hostWith(`MGET ${effect} --key k*`);
+  const writes = ['SET k1 a EX 600', 'SET k2 b', 'SET other c EX 600', 'RPUSH k3 d', 'EXPIRE k3 600'];
+  const replies = await client.ask(...writes, 'MGET k1 k2 other k3 k4', 'LLEN k3');
+  expect(replies.slice(-2)).toEqual([[value, 'b', 'c', null, null], effect === 'expire' ? 0 : 1]);
+});
+
+it('expire strikes one command of a transaction, in the database that it selects', async () => {
+  const [, client] = await hostWith('INCR expire --skip 1 --times 1');
+  await client.ask('SELECT 2', 'SET k 5 EX 600', 'SELECT 0', 'SET k 5 EX 600');
+  expect((await client.ask('MULTI', 'INCR k', 'SELECT 2', 'INCR k', 'EXEC')).at(-1)).toEqual([6, 'OK', 1]);
+});
+
+it('steal-lock aborts a transaction that watches the lock', async () => {
+  const [host, client] = await hostWith('EXEC steal-lock');
+  expect((await client.ask('SET k me EX 600', 'WATCH k', 'MULTI', 'DEL k', 'EXEC')).at(-1)).toBe(NULL_ARRAY);
+  expect(await stored(host, 'k')).toBe('another-owner');
+});
+
+it.each<[string, number, string, unknown]>([
+  ['sees a missing key', 1, 'GET k, SET k 1, GET k', null],
+  ['sees the latest other value', 3, 'GET k, SET k 1, GET k, SET k 2, GET k, EXPIRE k 600, GET k', '1'],
+  ['uses its own arguments', 1, 'HSET k a 1 b 2, HGET k a, HSET k b 3, HGET k b', '2'],
+  ['sees an earlier time to live', 1, 'SET k 1, TTL k, EXPIRE k 600, TTL k', -1],
+  ['sees an earlier type', 1, 'SET k 1, GET k, DEL k, RPUSH k a, GET k', '1'],
+  ['sees other keys as they are', 1, 'GET k, MSET k 1 other 2, MGET k other', [null, '2']],
+  ['works in a transaction', 1, 'GET k, SET k 5, MULTI, PING, GET k, EXEC', ['PONG', null]],
+  ['sees the writes of its transaction', 1, 'SCARD k, SADD k a b, MULTI, SADD k c, SCARD k, EXEC', [1, 1]],
+  ['is fresh without an earlier read', 0, 'GET k, SET k 1, GET k', '1'],
+  ['is fresh in another database', 1, 'GET k, SELECT 1, SET k 1, GET k', '1'],
+  ['is fresh under WATCH', 1, 'GET k, SET k 1, WATCH k, GET k', '1'],
+  ['is fresh in a transaction under WATCH', 1, 'GET k, SET k 1, WATCH k, MULTI, GET k, EXEC', ['1']],
+  ['is stale again after UNWATCH', 1, 'WATCH k, GET k, SET k 1, UNWATCH, GET k', null],
+])('a stale read %s', async (_, skip, requests, reply) => {
+  const [, client] = await hostWith(`@read stale-read --skip ${skip}`);
+  expect((await client.ask(...requests.split(', '))).at(-1)).toEqual(reply);
+});
+
+it('refuses an effect that does not fit the command', async () => {
+  const [host] = await hostWith('XINFO stale-read', 'XINFO|STREAM stale-read', 'EVAL_RO stale-read');
+  for (const match of ['SET', 'GETEX', 'PING', 'EXEC', '@write', '@script', 'script:4e'])
+    await expect(begin(host, `${match} stale-read`)).rejects.toMatchObject({ code: 'NOT_A_READ' });
+  for (const match of ['GET', '@read', 'PING'])
+    await expect(begin(host, `${match} lose-write`)).rejects.toMatchObject({ code: 'NOT_A_WRITE' });
+});
+
+it('records the library, watched keys, times to live, and what a client sends after it was cut off', async () => {
+  const [host, client] = await hostWith('DEL cut-off');
+  const folder = temporaryFolder();
+  writeFileSync(
+    join(folder, ORDER_FILE),
+    JSON.stringify({ run: 1, notesRequests: true, keepsClients: true }),
+  );
+  host.server.updateRecording(folder);
+  await client.ask(
+    'SET k EX',
+    'CLIENT SETINFO lib-name mine',
+    'WATCH k',
+    'GET k',
+    'MULTI',
+    'SET k 1 nx px 900',
+    'EXEC',
+  );
+  await client.ask('GETEX k PERSIST', 'EXPIRE k 9', 'DEL k', ['EVAL', 'return 1', '0']);
+  const { requests } = decodeRecording([
+    readFileSync(join(folder, recordingFileName(1, process.pid)), 'utf8'),
+  ]);
+  expect(
+    requests.map((each) => [each.client, each.isWatched, each.commands[0]?.setsExpiry, each.answer?.how]),
+  ).toEqual([
+    ['', false, false, 'served'],
+    ['mine', true, false, 'served'],
+    ['mine', true, true, 'served'],
+    ['mine', false, false, 'served'],
+    ['mine', false, true, 'served'],
+    ['mine', false, false, 'refused'],
+    ['mine', false, false, 'refused'],
+  ]);
+});
