@@ -162,6 +162,7 @@ const adapters = [
   'preload.cjs',
   'mocha.cjs',
   'node-test.cjs',
+  'node-places.cjs',
   'jest-runner.cjs',
   'jest-sequencer.cjs',
   'vitest-reporter.mjs',
@@ -181,6 +182,13 @@ const standIns = {
       mkdirSync(join(dir, dirname(file)), { recursive: true });
       writeFileSync(join(dir, file), readFileSync(join(root, ADAPTERS, source)), { mode: 0o755 });
     }
+  },
+};
+/** A plugin that keeps Python from leaving compiled adapters in the package: a file takes the name of their folder. */
+const noBytecode = {
+  name: 'no-bytecode',
+  generateBundle() {
+    this.emitFile({ type: 'asset', fileName: '__pycache__', source: '' });
   },
 };
 const formatByExtension = (input) => ({
@@ -219,10 +227,14 @@ const modules = [
     copying(ADAPTERS, [
       'conclave_pytest.py',
       'pydoc_data.py',
+      'sitecustomize.py',
+      'conclave_places.py',
+      'conclave_places.rb',
       'conclave_minitest.rb',
       'minitest/conclave_plugin.rb',
     ]),
     standIns,
+    noBytecode,
   ])),
 ];
 rmSync(join(root, 'dist', 'code-cache'), { recursive: true, force: true, maxRetries: 3 });

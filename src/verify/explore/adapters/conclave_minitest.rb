@@ -1,5 +1,7 @@
 # The adapter of `conclave explore` for Minitest. docs/ADAPTERS.md has the protocol.
 # Ruby loads this before every program, so it requires nothing until Bundler has chosen the versions of the gems.
+require_relative "conclave_places" if ENV["CONCLAVE_EXPLORE_PLACES"]
+
 module ConclaveMinitest
   SOCKET_VARIABLE = "CONCLAVE_EXPLORE_SOCKET".freeze
   TESTS_VARIABLE = "CONCLAVE_EXPLORE_TESTS".freeze
@@ -64,13 +66,18 @@ module ConclaveMinitest
       end
     end
 
-    def outcome(failure)
+    def outcome(failure = nil, *others)
       return { result: "passed" } unless failure
       return { result: "skipped" } if failure.is_a?(Minitest::Skip)
+      reported = others.map { |other| describe_failure(other) }.join("\n")[0, 4000]
+      { result: "failed", message: describe_failure(failure), **(others.empty? ? {} : { reported: reported }) }
+    end
+
+    def describe_failure(failure)
       errors = [failure.error]
       errors << errors.last.cause while errors.last.cause && errors.size < 10
       message = errors.map { |error| "#{error.class}: #{text(error.message)}" }.join("\n")
-      { result: "failed", message: message.gsub(/\e\[[0-9;]*m/, "")[0, 4000] }
+      message.gsub(/\e\[[0-9;]*m/, "")[0, 4000]
     end
 
     def text(bytes)
@@ -138,8 +145,9 @@ module ConclaveMinitest
       return super if !id || ConclaveMinitest.begun[id]
       ConclaveMinitest.begun[id] = true
       ConclaveMinitest.tell "setup", **id
+      ConclavePlaces.follow_test if defined?(ConclavePlaces)
       extend Phases
-      super.tap { ConclaveMinitest.tell "end", **ConclaveMinitest.outcome(failure) }
+      super.tap { ConclaveMinitest.tell "end", **ConclaveMinitest.outcome(*failures) }
     end
   end
 

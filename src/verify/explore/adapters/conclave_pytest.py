@@ -16,6 +16,7 @@ from os import getpid
 from threading import RLock, Timer
 from types import SimpleNamespace
 
+import conclave_places
 import pytest
 
 SOCKET_VARIABLE = "CONCLAVE_EXPLORE_SOCKET"
@@ -24,12 +25,16 @@ SKIP_VARIABLE = "CONCLAVE_EXPLORE_SKIP"
 RERUN_VARIABLE = "CONCLAVE_EXPLORE_RERUN"
 # pytest 7 added this attribute.
 IS_TOO_OLD = not hasattr(pytest, "version_tuple")
+COLOR = re.compile(r"\x1b\[[0-9;]*m")
+# A frame of a traceback, or the place of a warning, with the source code below it.
+FRAME = re.compile(r'^([ |]*)File ".*", line \d+.*\n?(\1 .*\n?)*|^.*:\d+: \w*Warning: .*\n  .*\n?', re.MULTILINE)
 
 # Every test runs once and in turn, whatever failed before it or in the last run.
 OPTIONS = dict(numprocesses=0, dist="no", tx=[], maxfail=0, reruns=0, force_reruns=0, lf=False, failedfirst=False, newfirst=False)
 # A rerun keeps what the first run has stored, and does not choose its tests by it.
 RERUN_OPTIONS = dict(
     xmlpath=None, log_file=os.devnull, cacheclear=False, stepwise=False, stepwise_skip=False, stepwise_reset=False,
+    tbstyle="no", fulltrace=False, showlocals=False,  # Formatting a traceback takes longer than most tests.
     htmlpath=None,  # pytest-html
     json_report=False,  # pytest-json-report
     report_log=None,  # pytest-reportlog
@@ -49,6 +54,7 @@ SELECTION_OPTIONS = dict(splits=None, group=None)
 @pytest.hookimpl(hookwrapper=True)
 def pytest_load_initial_conftests(early_config, args):
     if os.environ.get(SOCKET_VARIABLE) and not IS_TOO_OLD:
+        conclave_places.pause_tracing()
         if os.environ.get(RERUN_VARIABLE):
             stop_coverage(early_config)
         if listed_tests(TESTS_VARIABLE) == set():
@@ -76,6 +82,7 @@ def pytest_cmdline_main(config):
             adapt(config, connection)
             yield
     os.environ[SOCKET_VARIABLE] = path
+    conclave_places.start_tracing()
 
 
 def adapt(config, connection):
@@ -115,8 +122,14 @@ def outcome_of(error):
         except Exception:
             lines.append(type(error).__name__)
         error = error.__cause__ or error.__context__
-    message = re.sub(r"\x1b\[[0-9;]*m", "", "\n".join(lines))[:4000]
+    message = COLOR.sub("", "\n".join(lines))[:4000]
     return {"result": "timeout" if re.match(r"Failed: Timeout \(?>", message) else "failed", "message": message}
+
+
+def reported_in(texts):
+    """Each line once, so that a loop which logs does not crowd out the rest."""
+    lines = FRAME.sub("", COLOR.sub("", "\n".join(texts))).splitlines()
+    return "\n".join(dict.fromkeys(filter(None, lines)))[:4000]
 
 
 class Connection:
@@ -154,6 +167,7 @@ class Connection:
     @contextmanager
     def body(self):
         self.enter("body", after=["setup"])
+        conclave_places.follow_test()
         try:
             yield
         finally:
@@ -179,6 +193,7 @@ class Adapter:
         self.connection, self.wanted, self.unwanted = connection, wanted, unwanted
         self.files = {file for file, _ in wanted or ()}
         self.ids, self.uses, self.outcome = {}, Counter(), None
+        self.errors, self.output = [], []
 
     @pytest.hookimpl(tryfirst=True)
     def pytest_make_collect_report(self, collector):
@@ -210,10 +225,16 @@ class Adapter:
     @pytest.hookimpl(hookwrapper=True, tryfirst=True)
     def pytest_runtest_protocol(self, item):
         file, name = self.ids[item]
-        self.outcome = None
+        self.outcome, self.errors, self.output = None, [], []
         self.connection.enter("setup", after=["end"], file=file, name=name)
         raised = (yield).excinfo
-        self.connection.end_test(**(self.outcome or (outcome_of(raised[1]) if raised else {"result": "passed"})))
+        outcome = self.outcome or (outcome_of(raised[1]) if raised else {"result": "passed"})
+        reported = "message" in outcome and reported_in(self.errors + self.output)
+        self.connection.end_test(**outcome, **({"reported": reported} if reported else {}))
+
+    def pytest_warning_recorded(self, warning_message):
+        if warning_message.category.__name__ in ("PytestUnhandledThreadExceptionWarning", "PytestUnraisableExceptionWarning"):
+            self.errors.append(str(warning_message.message))
 
     @pytest.hookimpl(hookwrapper=True, tryfirst=True)
     def pytest_runtest_setup(self):
@@ -254,12 +275,14 @@ class Adapter:
 
     def pytest_runtest_logreport(self, report):
         self.outcome = self.outcome or getattr(report, "conclave_outcome", None)
+        self.output = [report.capstderr, report.caplog, report.capstdout]
         self.note(report, None)
 
     def note(self, report, raised):
         if self.outcome:
-            return
-        if report.skipped or hasattr(report, "wasxfail"):
+            if report.failed and raised:
+                self.errors.append(outcome_of(raised.value)["message"])
+        elif report.skipped or hasattr(report, "wasxfail"):
             self.outcome = {"result": "skipped"}
         elif report.failed:
             self.outcome = outcome_of(raised.value if raised else AssertionError(report.longrepr))

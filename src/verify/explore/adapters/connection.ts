@@ -38,6 +38,7 @@ export class Connection {
   readonly #thread: Worker;
   #last: AdapterMessage['type'] = 'hello';
   #outcome: { result: TestResult; message?: string } | undefined;
+  readonly #reported = new Set<string>();
 
   /** Returns once it is this process's turn. With a `reason`, the adapter declines, and can only close. */
   constructor(runner: string, reason?: string) {
@@ -53,6 +54,7 @@ export class Connection {
   setup(test: TestId): void {
     this.end();
     this.#outcome = undefined;
+    this.#reported.clear();
     this.#send({ type: 'setup', ...test });
   }
 
@@ -67,6 +69,17 @@ export class Connection {
   /** The first failure or skip of a test is its result. */
   fail(error: unknown, isTimeout = false): void {
     this.#outcome ??= { result: isTimeout ? 'timeout' : 'failed', message: describe(error) };
+    this.reportError(error);
+  }
+
+  /** Notes an error that does not decide the result. */
+  reportError(error: unknown): void {
+    this.#reported.add(describe(error));
+  }
+
+  /** Notes output that the runner has captured. */
+  reportOutput(text: string): void {
+    this.#reported.add(stripVTControlCharacters(text).replace(/\n\s+at .*/g, ''));
   }
 
   skip(): void {
@@ -76,7 +89,10 @@ export class Connection {
   end(): void {
     if (this.#last === 'hello' || this.#last === 'decline' || this.#last === 'end') return;
     this.teardown();
-    this.#send({ type: 'end', result: 'passed', ...this.#outcome });
+    const message = this.#outcome?.message;
+    const others = message === undefined ? [] : [...this.#reported].filter((text) => text !== message);
+    const reported = others.join('\n').slice(0, MESSAGE_LENGTH_MAX);
+    this.#send({ type: 'end', result: 'passed', ...this.#outcome, ...(reported && { reported }) });
   }
 
   close(): void {

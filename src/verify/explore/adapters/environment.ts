@@ -26,8 +26,6 @@ export function adapterEnvironment(environment: NodeJS.ProcessEnv): NodeJS.Proce
     ...added('PYTHONPATH', delimiter, folder),
     // pydoc_data.py explains this name.
     ...added('PYTEST_PLUGINS', ',', 'pydoc_data'),
-    // Python would leave the compiled adapter in the package.
-    PYTHONDONTWRITEBYTECODE: '1',
     // The order of a set decides the order of commands, and the names of some parametrised tests.
     PYTHONHASHSEED: environment.PYTHONHASHSEED || '1',
     ...added('RUBYLIB', delimiter, folder),

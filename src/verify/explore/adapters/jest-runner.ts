@@ -14,8 +14,16 @@ interface Entry {
   concurrent?: boolean;
 }
 
+interface Printed {
+  readonly message: string;
+}
+
 interface Environment {
-  readonly global: { process: NodeJS.Process; [key: symbol]: unknown };
+  readonly global: {
+    process: NodeJS.Process;
+    console: { getBuffer?(): Printed[] | undefined };
+    [key: symbol]: unknown;
+  };
   handleTestEvent?(event: { name: string; test: Entry }, state: { rootDescribeBlock: Entry }): unknown;
 }
 
@@ -28,6 +36,10 @@ function follow(
   const selection = new Selection();
   const ids = new Map<Entry, TestId>();
   let starting: TestId | undefined;
+  // Jest holds back what is logged until the file is done, unless it is verbose.
+  const { console: logs } = environment.global;
+  const output = (): readonly Printed[] => logs.getBuffer?.() ?? [];
+  let outputStart = 0;
 
   /** Returns whether any test of the entry is selected. */
   const prepare = (entry: Entry, titles: string[]): boolean => {
@@ -48,19 +60,21 @@ function follow(
     // Only the event after `test_start` tells whether a filter skips the test.
     if (starting && name !== 'test_skip' && name !== 'test_todo') explorer.setup(starting);
     starting = name === 'test_start' ? ids.get(test) : undefined;
+    if (name === 'test_start') outputStart = output().length;
     if (name === 'test_fn_success' || name === 'test_fn_failure') explorer.teardown();
-    if (name === 'test_done' && ids.delete(test)) end(test, explorer);
+    if (name === 'test_done' && ids.delete(test)) end(test, output().slice(outputStart), explorer);
     const handled = own?.(event, state);
     if (name !== 'test_fn_start' || test.errors.length > 0) return handled;
     return Promise.resolve(handled).then(() => explorer.body());
   };
 }
 
-function end(test: Entry, explorer: Connection): void {
-  const [error] = test.errors.flat();
+function end(test: Entry, output: readonly Printed[], explorer: Connection): void {
   if (test.failing) explorer.skip();
-  else if (test.errors.length > 0)
+  // Jest pairs some errors with another that only holds the place of the test.
+  for (const [error] of test.errors.map((one) => [one].flat()))
     explorer.fail(error, typeof error === 'string' && error.startsWith('Exceeded timeout'));
+  for (const { message } of output) explorer.reportOutput(message);
   explorer.end();
 }
 

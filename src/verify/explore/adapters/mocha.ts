@@ -102,6 +102,7 @@ export function mochaGlobalSetup(this: EventEmitter & { suite: Suite }): void {
   // Some versions of Mocha ignore an error in a promise that nobody awaits, and the test then waits for its callback in vain.
   process.on('unhandledRejection', (reason) => {
     unhandled ??= reason;
+    explorer.reportError(reason);
   });
   this.on('fail', (_: Test, error?: Error) => {
     const isTimeout = /^Timeout of \d+ms exceeded/.test(error?.message ?? '');

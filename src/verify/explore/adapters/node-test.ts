@@ -64,11 +64,11 @@ function begin(id: TestId, context: Context): void {
 }
 
 function end(): void {
-  const error = current?.contexts.find((one) => one.error)?.error;
-  if (error) explorer.fail(error.cause ?? error, error.failureType === 'testTimeoutFailure');
+  const errors = current?.contexts.flatMap((one) => one.error ?? []) ?? [];
+  for (const error of errors) explorer.fail(error.cause ?? error, error.failureType === 'testTimeoutFailure');
   explorer.end();
   current = undefined;
-  hasFailed ||= Boolean(error);
+  hasFailed ||= errors.length > 0;
   clearTimeout(exitTimer);
   if (hasFailed && [...waiting.values()].every((ids) => ids.length === 0)) {
     exitTimer = setTimeout(() => process.exit(1), EXIT_AFTER_MS).unref();

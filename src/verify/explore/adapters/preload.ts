@@ -6,7 +6,7 @@ import { delimiter, join } from 'node:path';
 import { isMainThread } from 'node:worker_threads';
 import { CommandLine } from './command-line.js';
 import { Connection } from './connection.js';
-import { SOCKET_VARIABLE } from './protocol.js';
+import { PLACES_VARIABLE, SOCKET_VARIABLE } from './protocol.js';
 import { RUNNERS, type Runner, sibling } from './runner-flags.js';
 import { isRerun, realPath, Selection } from './selection.js';
 import { adaptWrapper } from './wrappers.js';
@@ -90,4 +90,5 @@ function adapt(program: string): void {
   }
 }
 
+if (env[PLACES_VARIABLE]) createRequire(import.meta.url)('./node-places.cjs');
 if (env[SOCKET_VARIABLE] && isMainThread) adapt(realPath(argv[1] ?? ''));

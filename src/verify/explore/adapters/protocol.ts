@@ -14,6 +14,9 @@ export const SKIP_VARIABLE = 'CONCLAVE_EXPLORE_SKIP';
 /** Is set in every run but the first. Such a run may be partial or have faults, so it must not store reports, snapshots or coverage. */
 export const RERUN_VARIABLE = 'CONCLAVE_EXPLORE_RERUN';
 
+/** In a run that confirms findings, holds the path of an existing file to which all processes append `PlaceLine`s. */
+export const PLACES_VARIABLE = 'CONCLAVE_EXPLORE_PLACES';
+
 export interface TestId {
   /** An absolute path without symbolic links. */
   readonly file: string;
@@ -30,4 +33,41 @@ export type AdapterMessage =
   | ({ readonly type: 'setup' } & TestId)
   | { readonly type: 'body' }
   | { readonly type: 'teardown' }
-  | { readonly type: 'end'; readonly result: TestResult; readonly message?: string };
+  | {
+      readonly type: 'end';
+      readonly result: TestResult;
+      readonly message?: string;
+      readonly reported?: string;
+    };
+
+/** Adapters note only the start of a long command, and of a long word. */
+export const SENT_WORDS_MAX = 32;
+export const SENT_BYTES_MAX = 100;
+
+/** A command with its name, in one character for each byte. A script is its SHA1, and a word that the client hides is null. */
+export type SentWords = readonly (string | null)[];
+
+export interface SourceFrame {
+  /** An absolute path without symbolic links. */
+  readonly file: string;
+  readonly line: number;
+  readonly function: string;
+}
+
+/** Each is one line of JSON in the file of `PLACES_VARIABLE`. Times are those of the system's monotonic clock. */
+export type PlaceLine =
+  | {
+      readonly type: 'sent';
+      /** Identifies a call of the application into its client, among those of all processes. */
+      readonly call: string;
+      /** No later than the write. */
+      readonly atMs: number;
+      readonly client: string;
+      /** The client may send the commands again without a further line. */
+      readonly resends: boolean;
+      readonly commands: readonly SentWords[];
+      readonly frames: readonly SourceFrame[];
+    }
+  | { readonly type: 'done'; readonly call: string; readonly atMs: number }
+  /** A sample of the thread of a test, or else of the main thread of a program that uses a client. */
+  | { readonly type: 'waiting'; readonly isTest: boolean; readonly frames: readonly SourceFrame[] };

@@ -33,9 +33,11 @@ export default class Runner extends Base {
   /** Vitest fails only the run for such an error, unless the tests listen for it themselves. */
   readonly #onUncaught = (error: Error): void => {
     if (process.listenerCount('uncaughtException') <= 1) this.#explorer?.fail(error);
+    else this.#explorer?.reportError(error);
   };
   readonly #onRejection = (error: unknown): void => {
     if (process.listenerCount('unhandledRejection') <= 2) this.#explorer?.fail(error);
+    else this.#explorer?.reportError(error);
   };
 
   onBeforeCollect(...args: unknown[]): unknown {
@@ -103,9 +105,9 @@ export default class Runner extends Base {
   #end(): void {
     if (!this.#current) return;
     const { fails, result } = this.#current;
-    const error = result?.errors?.[0];
     if (fails || result?.state === 'skip') this.#explorer?.skip();
-    else if (error) this.#explorer?.fail(error, /^(Test|Hook) timed out in \d+/.test(error.message));
+    for (const error of result?.errors ?? [])
+      this.#explorer?.fail(error, /^(Test|Hook) timed out in \d+/.test(error.message));
     this.#explorer?.end();
     this.#current = undefined;
   }

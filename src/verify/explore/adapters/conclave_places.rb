@@ -1,0 +1,140 @@
+# Notes where the project calls redis-rb or redis-client, and where a test waits. protocol.ts describes the lines.
+require "rbconfig"
+
+module ConclavePlaces
+  PATH = ENV["CONCLAVE_EXPLORE_PLACES"]
+  SENT_WORDS_MAX = 32
+  SENT_BYTES_MAX = 100
+  SAMPLE_SECONDS = 0.2
+  # This is the clock that Node.js uses.
+  CLOCK = RUBY_PLATFORM.include?("darwin") ? Process::CLOCK_MONOTONIC_RAW : Process::CLOCK_MONOTONIC
+  # A test may replace these.
+  READ_CLOCK = Process.method(:clock_gettime)
+  APPEND = File.method(:write)
+  SLEEP = Kernel.method(:sleep)
+
+  @count, @files, @traces = 0, {}, {}
+
+  class << self
+    # Call this whenever the body of a class or a module ends.
+    def watch(owner, name)
+      case name
+      when "Redis::Client"
+        # From version 5 on, redis-rb has neither method, and sends through redis-client.
+        trace(owner, :call_with_timeout) { |point| enclose(point) }
+        trace(owner, :process) do |point|
+          enclose(point)
+          sent("redis-rb", first_argument(point), resends: true) if point.event == :call
+        end
+      when "RedisClient"
+        trace(owner, :ensure_connected) { |point| enclose(point) }
+      when "RedisClient::ConnectionMixin"
+        trace(owner, :call, [:call]) { |point| sent("redis-client", [first_argument(point)]) }
+        trace(owner, :call_pipelined, [:call]) { |point| sent("redis-client", first_argument(point)) }
+      end
+    end
+
+    def follow_test
+      @test_pid, @test_thread = Process.pid, Thread.current
+      start_sampler
+    end
+
+    private
+
+    # A trace with a target costs nothing in other methods.
+    def trace(owner, name, events = %i[call return])
+      return unless owner.method_defined?(name) || owner.private_method_defined?(name)
+      @traces[[owner, name]] ||= TracePoint.new(*events) { |point| quietly { yield point } }.tap do |trace|
+        quietly { trace.enable(target: owner.instance_method(name)) }
+      end
+    end
+
+    # A place is never worth failing a test.
+    def quietly
+      yield
+    rescue StandardError
+      nil
+    end
+
+    def first_argument(point)
+      point.binding.local_variable_get(point.parameters[0][1])
+    end
+
+    # The calls in which this fiber stands, innermost last.
+    def calls
+      Thread.current[:conclave_calls] ||= []
+    end
+
+    # Follows a method within which the client repeats requests. One that a blocking command calls continues the same call.
+    def enclose(point)
+      if point.event == :call
+        id = calls.last[:id] if calls.dig(-1, :method) == :call_with_timeout
+        calls.push({ id: id || "#{Process.pid}.#{@count += 1}", method: point.method_id })
+      else
+        write(type: "done", call: calls.pop[:id], atMs: now_ms)
+      end
+    end
+
+    def sent(client, commands, resends: false)
+      commands, frames = commands.map { |command| words_of(command) }, project_frames(caller_locations)
+      write(type: "sent", call: calls.last[:id], atMs: now_ms, client: client, resends: resends, commands: commands, frames: frames)
+      start_sampler
+    end
+
+    def words_of(command)
+      words = command.flatten(1).first(SENT_WORDS_MAX).map { |word| word.to_s.b }
+      if words[0].match?(/\Aeval(_ro)?\z/i)
+        require "digest/sha1"
+        words[1] = Digest::SHA1.hexdigest(words[1])
+      end
+      words.map { |word| word[0, SENT_BYTES_MAX].encode("UTF-8", "ISO-8859-1") }
+    end
+
+    def project_frames(locations)
+      locations.take_while { |location| !location.path.to_s.end_with?("/minitest/test.rb") }.map do |location|
+        file = @files.fetch(location.absolute_path) { |path| @files[path] = project_file(path) }
+        file && { file: file, line: location.lineno, function: location.base_label.sub(/\A<.*>\z/, "") }
+      end.compact.chunk { |frame| frame.values_at(:file, :line) }.map do |_, frames|
+        # A method that is written in C has the line of its caller.
+        frames.last
+      end
+    end
+
+    def project_file(path)
+      return unless path && File.file?(path) && !path.match?(%r{/lib/redis_client[/.]})
+      folders = [__dir__, *RbConfig::CONFIG.values_at("rubylibprefix", "rubyarchdir", "vendordir", "sitedir", "bindir")]
+      folders += Gem.path + Gem.default_path + [Gem.bindir] if defined?(Gem)
+      File.realpath(path).force_encoding("UTF-8") if folders.compact.none? { |folder| path.start_with?("#{folder}/") }
+    end
+
+    # A test that hangs is killed without a warning, so this keeps noting where it stands.
+    def start_sampler
+      return if @sampler&.alive?
+      @sampler = Thread.new do
+        loop do
+          SLEEP.call(SAMPLE_SECONDS)
+          quietly { sample }
+        end
+      end
+    end
+
+    def sample
+      is_test = @test_pid == Process.pid
+      frames = project_frames((is_test ? @test_thread : Thread.main).backtrace_locations)
+      write(type: "waiting", isTest: is_test, frames: frames) unless frames.empty?
+    end
+
+    def now_ms
+      READ_CLOCK.call(CLOCK, :float_millisecond)
+    end
+
+    def write(line)
+      # By now, Bundler has chosen the version.
+      require "json" unless defined?(JSON.generate)
+      APPEND.call(PATH, "#{JSON.generate(line)}\n", mode: "ab")
+    end
+  end
+
+  name_of = Module.instance_method(:name)
+  TracePoint.trace(:end) { |point| watch(point.self, name_of.bind(point.self).call) }
+end

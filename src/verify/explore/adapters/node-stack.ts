@@ -1,0 +1,59 @@
+/** Takes stacks through V8's stack trace API, and finds their places in the project's source files. */
+import { existsSync } from 'node:fs';
+import { findSourceMap } from 'node:module';
+import { dirname, isAbsolute } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import type { SourceFrame } from './protocol.js';
+import { realPath } from './selection.js';
+
+export type Stack = readonly NodeJS.CallSite[];
+type Position = Omit<SourceFrame, 'function'>;
+
+const DEPTH_MAX = 60;
+const ADAPTERS = dirname(fileURLToPath(import.meta.url));
+/** By the position in the code that runs. Null stands for one outside the project. */
+const positions = new Map<string, Position | null>();
+
+export function takeStack(): Stack {
+  const { prepareStackTrace, stackTraceLimit } = Error;
+  Error.prepareStackTrace = (_, sites) => sites;
+  Error.stackTraceLimit = DEPTH_MAX;
+  const stack: unknown = new Error().stack;
+  Object.assign(Error, { prepareStackTrace, stackTraceLimit });
+  return Array.isArray(stack) ? stack : [];
+}
+
+export function projectFrames(stack: Stack): SourceFrame[] {
+  return stack.flatMap((site) => {
+    const key = `${site.getFileName()}:${site.getLineNumber()}:${site.getColumnNumber()}`;
+    if (!positions.has(key)) positions.set(key, positionOf(site));
+    const position = positions.get(key);
+    return position ? { ...position, function: site.getFunctionName()?.split('.').at(-1) ?? '' } : [];
+  });
+}
+
+const pathOf = (name: string): string => (name.startsWith('file:') ? fileURLToPath(name) : name);
+const isOwn = (file: string): boolean =>
+  isAbsolute(file) && !file.includes('/node_modules/') && dirname(file) !== ADAPTERS && existsSync(file);
+
+function positionOf(site: NodeJS.CallSite): Position | null {
+  if (!isOwn(pathOf(site.getFileName() ?? ''))) return null;
+  const source = sourceOf(site);
+  return source && isOwn(pathOf(source.file))
+    ? { file: realPath(pathOf(source.file)), line: source.line }
+    : null;
+}
+
+/** Runners and loaders that compile code either format stacks themselves, or give their source maps to Node.js. */
+function sourceOf(site: NodeJS.CallSite): Position | null {
+  if (Error.prepareStackTrace) {
+    const text = String(Error.prepareStackTrace(new Error(), [site]));
+    const [, file, line] = /[ (]((?:file:)?\/.*):(\d+):\d+\)?$/.exec(text) ?? [];
+    return file ? { file, line: Number(line) } : null;
+  }
+  const [file, line] = [site.getFileName() ?? '', site.getLineNumber() ?? 1];
+  const entry = findSourceMap(file)?.findEntry(line - 1, (site.getColumnNumber() ?? 1) - 1);
+  return entry && 'originalSource' in entry
+    ? { file: entry.originalSource, line: entry.originalLine + 1 }
+    : { file, line };
+}
