@@ -145,9 +145,10 @@ export class ClusterNode {
     });
   }
 
-  /** Reads the injected faults again, and whether to record. */
+  /** Reads the injected faults again, whether to record, and whether to host the endpoint. */
   updateFaults(): void {
     this.faults.update();
+    this.parts?.clients.hostedEndpoint.update(this.folder);
     this.updateRecording();
   }
 
