@@ -160,7 +160,16 @@ function choose(
   if (resent && here.length > unused.length) return [resent];
   // Only the requests of one connection arrive in the order of their calls.
   const isInOrder = unused.every((_, at) => expected[at]?.connection === request.connection);
-  return isInOrder ? unused.slice(0, 1) : unused;
+  // If the connection broke after the first of them, its successor shows them all.
+  const again = expected.filter(({ connection }) => connection !== request.connection);
+  const isRepeated =
+    again[0]?.digest === request.digest &&
+    unused.every(({ line }, at) => line.resends && arrivedTogether(again[0], again[at]));
+  return isInOrder || isRepeated ? unused.slice(0, 1) : unused;
+}
+
+function arrivedTogether(one: RecordedRequest | undefined, other: RecordedRequest | undefined): boolean {
+  return one?.connection === other?.connection && one?.batch === other?.batch;
 }
 
 function mayResend({ line, requests }: Sending, { connection, digest }: RecordedRequest): boolean {

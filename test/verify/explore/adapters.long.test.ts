@@ -25,6 +25,7 @@ import {
   TESTS_VARIABLE,
   type TestId,
 } from '../../../src/verify/explore/adapters/protocol.js';
+import { withoutTaskCaches } from '../../../src/verify/explore/task-caches.js';
 import { CURRENT_PYTHON, NPM_INSTALL, NPM_PACKAGES } from '../../applications/programs.js';
 import { hasProgram } from '../../process/cluster.js';
 import { temporaryFolder } from '../../temporary-folder.js';
@@ -64,6 +65,7 @@ async function run(
       tests,
       JSON.stringify(selected.map(({ file, name }) => ({ file: join(project, file), name }))),
     );
+  let reported: string | undefined;
   let lastClosed: Promise<unknown> = Promise.resolve();
   const server = createServer((socket) => {
     const turn = lastClosed;
@@ -72,6 +74,7 @@ async function run(
       await turn;
       const message: AdapterMessage = JSON.parse(line);
       appendFileSync(steps, noteOf(message, project));
+      if (message.type === 'end') reported ??= message.reported;
       if (message.type === closeAt) socket.end();
       else socket.write('{}\n');
     });
@@ -97,6 +100,7 @@ async function run(
   return {
     failed,
     output: all,
+    reported,
     lines: readFileSync(steps, 'utf8')
       .split(/ *\n| $/)
       .filter(Boolean),
@@ -252,6 +256,20 @@ test.skipIf(!RUNNERS.mocha.isInstalled)(
   },
 );
 
+test.skipIf(!RUNNERS.jest.isInstalled)(
+  'Jest passes on the errors and logs that came before a timeout',
+  async () => {
+    const project = newProject();
+    const body =
+      "console.error('logged'); Promise.reject(new RangeError('unhandled')); return new Promise(() => {});";
+    writeFileSync(join(project, 'with-jest.cjs'), `test('waits', () => { ${body} }, 50);`);
+    const { reported, output } = await run([...RUNNERS.jest.command, '--verbose=false'], undefined, {
+      project,
+    });
+    expect(reported, output).toBe('RangeError: unhandled\nlogged');
+  },
+);
+
 test('--test-timeout reports a hang, and spares a file that waits for its turn', async () => {
   const project = newProject();
   cpSync(join(project, 'hangs.cjs'), join(project, 'waits.cjs'));
@@ -300,7 +318,7 @@ test("the user's own settings stay", () => {
     RUBYOPT: '-w',
     GOFLAGS: '-race',
   };
-  const environment = adapterEnvironment(own);
+  const environment = adapterEnvironment(withoutTaskCaches(own));
   for (const [name, value] of Object.entries(own))
     expect(environment[name]).toMatch(new RegExp(`^${value}[ :,]`));
   expect(environment.GOFLAGS).toBe('-race -count=1');

@@ -27,6 +27,8 @@ function noteOf(message: AdapterMessage): string {
 }
 
 class Project {
+  /** By the last test that has ended. */
+  reported: string | undefined;
   private readonly scratch = realpathSync(temporaryFolder());
   private readonly folder = join(this.scratch, 'project');
 
@@ -55,7 +57,9 @@ class Project {
     let notes = '';
     await using _server = createServer((socket) => {
       createInterface(socket).on('line', (line) => {
-        notes += noteOf(JSON.parse(line));
+        const message: AdapterMessage = JSON.parse(line);
+        notes += noteOf(message);
+        if (message.type === 'end') this.reported = message.reported;
         socket.write('{}\n');
       });
     }).listen(path);
@@ -103,6 +107,22 @@ describe.skipIf(CURRENT_PYTHON.interpreter === undefined)(
       ]);
       expect(tests).toEqual([expect.stringMatching(/^test_snapshot: body teardown failed AssertionError/)]);
       expect(explored.files()).toEqual(stored);
+    });
+
+    test('a rerun passes on what else a test reported, prints no traceback, and caches only the bytecode of the project', async () => {
+      const project = new Project();
+      const command = `unset PYTHONDONTWRITEBYTECODE; ${pytest('--tb=long reports.py')}`;
+      const { output } = await project.rerun(command, TESTS_VARIABLE, 'reports.py', ['test_reports']);
+      expect(project.reported).toMatch(/ValueError: in a thread.*OSError: in clean-up.*logged.*printed/s);
+      expect(project.reported).not.toMatch(/source code|TypeError/);
+      expect(output).not.toContain('# traceback');
+      expect(adapterEnvironment({})).not.toHaveProperty('PYTHONDONTWRITEBYTECODE');
+      expect(readdirSync('dist/adapters', { recursive: true }).join()).not.toContain('.pyc');
+    });
+
+    test('a sitecustomize.py that ours hides still runs', async () => {
+      const command = 'echo "print(42)" > sitecustomize.py; PYTHONPATH="$PYTHONPATH:." "$PYTHON" -c pass';
+      expect(await new Project().run(command)).toMatchObject({ exitCode: 0, output: '42' });
     });
 
     test('--stepwise stores the first failure, and neither it nor --last-failed hides a test', async () => {

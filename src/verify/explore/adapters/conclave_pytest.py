@@ -8,6 +8,7 @@ import os
 import re
 import socket
 import sys
+import threading
 import unittest
 from collections import Counter
 from contextlib import closing, contextmanager, suppress
@@ -233,7 +234,7 @@ class Adapter:
         self.connection.end_test(**outcome, **({"reported": reported} if reported else {}))
 
     def pytest_warning_recorded(self, warning_message):
-        if warning_message.category.__name__ in ("PytestUnhandledThreadExceptionWarning", "PytestUnraisableExceptionWarning"):
+        if warning_message.category.__name__ == "PytestUnraisableExceptionWarning":
             self.errors.append(str(warning_message.message))
 
     @pytest.hookimpl(hookwrapper=True, tryfirst=True)
@@ -244,6 +245,19 @@ class Adapter:
 
     @pytest.hookimpl(hookwrapper=True, trylast=True)
     def pytest_runtest_call(self, item):
+        # pytest's warning about an exception in a thread may be filtered out, or come with the next test.
+        previous = getattr(threading, "excepthook", None)
+
+        def note_exception(arguments):
+            self.errors.append(outcome_of(arguments.exc_value)["message"])
+            previous(arguments)
+
+        threading.excepthook = note_exception
+        yield from self.run_body(item)
+        if threading.excepthook is note_exception:
+            threading.excepthook = previous
+
+    def run_body(self, item):
         if not issubclass(getattr(item, "cls", None) or object, unittest.TestCase):
             with self.connection.body():
                 yield

@@ -3,7 +3,7 @@ import { createHash, randomUUID } from 'node:crypto';
 import { subscribe } from 'node:diagnostics_channel';
 import fs from 'node:fs';
 import { promiseHooks } from 'node:v8';
-import { projectFrames, type Stack, takeStack } from './node-stack.js';
+import { keepSourceMaps, projectFrames, type Stack, takeStack } from './node-stack.js';
 import {
   PLACES_VARIABLE,
   type PlaceLine,
@@ -166,6 +166,9 @@ function followIoredis(): void {
     else origins.ofTraced(note);
   });
 }
+
+// These runners apply source maps themselves, and would only start more slowly.
+if (!/node_modules\/(\.bin\/)?(jest|vitest)\b/.test(process.argv[1] ?? '')) keepSourceMaps();
 
 let usesIoredis = false;
 on('ioredis:connect:start', () => {

@@ -1,6 +1,6 @@
 /** Takes stacks through V8's stack trace API, and finds their places in the project's source files. */
 import { existsSync } from 'node:fs';
-import { findSourceMap } from 'node:module';
+import Module, { findSourceMap } from 'node:module';
 import { dirname, isAbsolute } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { SourceFrame } from './protocol.js';
@@ -13,6 +13,12 @@ const DEPTH_MAX = 60;
 const ADAPTERS = dirname(fileURLToPath(import.meta.url));
 /** By the position in the code that runs. Null stands for one outside the project. */
 const positions = new Map<string, Position | null>();
+
+/** Has Node.js keep the source maps of what it loads from now on. Newer versions can leave out those of installed packages. */
+export function keepSourceMaps(): void {
+  if (!process.sourceMapsEnabled)
+    (Reflect.get(Module, 'setSourceMapsSupport') ?? process.setSourceMapsEnabled)?.(true);
+}
 
 export function takeStack(): Stack {
   const { prepareStackTrace, stackTraceLimit } = Error;
@@ -39,20 +45,21 @@ const isOwn = (file: string): boolean =>
 function positionOf(site: NodeJS.CallSite): Position | null {
   if (!isOwn(pathOf(site.getFileName() ?? ''))) return null;
   const source = sourceOf(site);
-  return source && isOwn(pathOf(source.file))
-    ? { file: realPath(pathOf(source.file)), line: source.line }
-    : null;
+  return isOwn(pathOf(source.file)) ? { file: realPath(pathOf(source.file)), line: source.line } : null;
 }
 
 /** Runners and loaders that compile code either format stacks themselves, or give their source maps to Node.js. */
-function sourceOf(site: NodeJS.CallSite): Position | null {
-  if (Error.prepareStackTrace) {
-    const text = String(Error.prepareStackTrace(new Error(), [site]));
-    const [, file, line] = /[ (]((?:file:)?\/.*):(\d+):\d+\)?$/.exec(text) ?? [];
-    return file ? { file, line: Number(line) } : null;
-  }
-  const [file, line] = [site.getFileName() ?? '', site.getLineNumber() ?? 1];
-  const entry = findSourceMap(file)?.findEntry(line - 1, (site.getColumnNumber() ?? 1) - 1);
+function sourceOf(site: NodeJS.CallSite): Position {
+  const [file, line, column] = [
+    site.getFileName() ?? '',
+    site.getLineNumber() ?? 1,
+    site.getColumnNumber() ?? 1,
+  ];
+  const text = String(Error.prepareStackTrace?.(new Error(), [site]));
+  const [, shownFile, shownLine] = /[ (]((?:file:)?\/.*):(\d+):\d+\)?$/.exec(text) ?? [];
+  if (shownFile && !text.includes(`${file}:${line}:${column}`))
+    return { file: shownFile, line: Number(shownLine) };
+  const entry = findSourceMap(file)?.findEntry(line - 1, column - 1);
   return entry && 'originalSource' in entry
     ? { file: entry.originalSource, line: entry.originalLine + 1 }
     : { file, line };
