@@ -8,9 +8,9 @@ import { BaseCommand } from '../src/ui/cli/base-command.js';
 import { engineFlag } from '../src/ui/cli/clusters/engine-flag.js';
 import { shardFlags } from '../src/ui/cli/clusters/shard-flags.js';
 import { commandTableOf } from '../src/ui/cli/command-table.js';
+import type { CommandLine } from '../src/ui/dashboard/command-line.js';
 import type { DemoPlan } from '../src/ui/learn/demo/run-demo.js';
 import type { Stage } from '../src/ui/learn/demo/stage.js';
-import type { CommandLine } from '../src/ui/dashboard/command-line.js';
 import { glyphsFor } from '../src/ui/terminal/glyphs.js';
 
 /** For each action on the cluster of the tour. */

@@ -2,12 +2,12 @@
 import type { Paint } from '../../../base/text/paint.js';
 import { printedLines } from '../../../base/text/span.js';
 import { wrapWords } from '../../../base/text/text-width.js';
+import { changeBetween, type RingChange } from '../../cli/ring/ring-change.js';
+import { type ShownRing, showRing } from '../../cli/ring/show-text.js';
 import { LESSON, LESSON_MEMBERS } from '../../ring/lesson.js';
 import { sceneLines } from '../../ring/scene-lines.js';
 import { sceneOf } from '../../ring/what-if.js';
 import type { Glyphs } from '../../terminal/glyphs.js';
-import { changeBetween, type RingChange } from '../../cli/ring/ring-change.js';
-import { type ShownRing, showRing } from '../../cli/ring/show-text.js';
 import { AudienceLeftError, type Stage } from './stage.js';
 
 interface RingStory {

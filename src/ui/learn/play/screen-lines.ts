@@ -1,12 +1,12 @@
 /** The screen of `conclave play`: the explanation, the picture beside the logs and the messages in flight, and what the last step did. */
 import { BLANK, beside, fitted, type Line, type Span, spread } from '../../../base/text/span.js';
 import { type Frame, isProblem, type NodeView } from '../../../verify/sim/scenario/frame.js';
-import { hintsOf } from '../../ring/scene-lines.js';
 import type { ClusterState } from '../../dashboard/model/cluster-state.js';
 import { editedLine } from '../../dashboard/view/panels/console-lines.js';
 import { laneLines, laneName } from '../../dashboard/view/panels/lane-lines.js';
 import { pictureLines } from '../../dashboard/view/picture/picture-lines.js';
 import { ROLE_COLOURS, type Theme } from '../../dashboard/view/theme.js';
+import { hintsOf } from '../../ring/scene-lines.js';
 import { registersOf, STILL_MOMENT, stateOf } from './frame-state.js';
 import { KEY_HELP, type PlayKeys } from './play-keys.js';
 import type { Playing } from './play-session.js';

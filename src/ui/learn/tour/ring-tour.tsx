@@ -3,9 +3,6 @@ import { useInput } from 'ink';
 import { type ReactElement, useReducer } from 'react';
 import { BLANK, type Line, spread } from '../../../base/text/span.js';
 import { wrapWords } from '../../../base/text/text-width.js';
-import { LESSON, LESSON_MEMBERS } from '../../ring/lesson.js';
-import { hintsOf, sceneLines, WHAT_IF_HINTS } from '../../ring/scene-lines.js';
-import { sceneOf, WHAT_IF_KEYS, type WhatIf, whatIfAfter } from '../../ring/what-if.js';
 import { keyNames } from '../../dashboard/control/key-names.js';
 import { type EditedLine, EMPTY_LINE, edit } from '../../dashboard/control/line-editor.js';
 import { FullScreen } from '../../dashboard/terminal/full-screen.js';
@@ -13,6 +10,9 @@ import { Lines } from '../../dashboard/view/lines.js';
 import { editedLine } from '../../dashboard/view/panels/console-lines.js';
 import { ThemeContext, themeFor, useTheme } from '../../dashboard/view/theme.js';
 import { useTerminalSize } from '../../dashboard/view/use-terminal-size.js';
+import { LESSON, LESSON_MEMBERS } from '../../ring/lesson.js';
+import { hintsOf, sceneLines, WHAT_IF_HINTS } from '../../ring/scene-lines.js';
+import { sceneOf, WHAT_IF_KEYS, type WhatIf, whatIfAfter } from '../../ring/what-if.js';
 
 /** Resolves once the terminal is restored, with the signal that ended the tour or null if the user quit. */
 export async function openRingTour(signal: AbortSignal): Promise<NodeJS.Signals | null> {

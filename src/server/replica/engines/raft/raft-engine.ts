@@ -417,7 +417,7 @@ interface StatusSettings {
 }
 
 /** The status of one Raft group, as this node sees it. */
-export function raftStatus(core: RaftCore, lastApplied: LogIndex, settings: StatusSettings): RaftStatus {
+function raftStatus(core: RaftCore, lastApplied: LogIndex, settings: StatusSettings): RaftStatus {
   const { heartbeatMs, lossReason, tickMs } = settings;
   const votersWho = (granted: boolean): readonly NodeId[] =>
     core.votes().flatMap((vote) => (vote.granted === granted ? vote.voter : []));

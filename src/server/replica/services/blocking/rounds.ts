@@ -255,7 +255,7 @@ function mayPass(error: ErrorReply): boolean {
 }
 
 /** `empty`: its keys have nothing for it. `behind`: earlier waiters will take what there is. An error ends it. */
-export type Verdict = 'attempt' | 'empty' | 'behind' | ErrorReply;
+type Verdict = 'attempt' | 'empty' | 'behind' | ErrorReply;
 
 /** Shares what some keys have among their waiters, first come first served. */
 class Allotment {
