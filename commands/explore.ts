@@ -11,9 +11,9 @@ import { clusterFlags, clusterRequestOf } from '../src/ui/cli/run/cluster-flags.
 export default class Explore extends BaseCommand {
   static override summary = 'Find the bugs that failures of Redis cause in your tests.';
   static override description =
-    `Runs everything after "--" on a temporary cluster that answers as one Redis, at $REDIS_URL or at --port. Two runs without faults show what each test writes. Further runs then lose the reply to a write, lose the write itself, or fail over just before it, with one fault in the body of each test.
+    `Runs everything after "--" on a temporary cluster that answers as one Redis, at $REDIS_URL or at --port. Two runs without faults show what each test sends. Further runs have one fault in the body of each test: calls overlap, a client stops, a key or a lock expires, a request or its reply is lost, or the server fails over.
 
-The report has one entry for each cause: a write that was applied twice, a wrong result, or a test that hung. Each was confirmed by running its test alone, with and without the fault. A test that only fails with the injected error is no finding.
+The report has one entry for each cause, with its line: a race, a key that never expires, a lost value, a lock of another owner, a write that was applied twice, a wrong result, or a test that hung. What the client library does by itself is one entry at the end. Each was confirmed by running a test alone. A test that only reports the injected error is no finding.
 
 It works test by test with pytest, Vitest, Jest, Mocha, node:test and Minitest, also behind a script, and needs no change to your project. Any other command counts as one test. The command gets no input, and its output goes into a file for each run. Ctrl-C prints the report so far.
 

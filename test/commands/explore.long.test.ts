@@ -2,13 +2,15 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
+import { REMEDIES } from '../../src/verify/explore/damage.js';
 import type { Exploration } from '../../src/verify/explore/exploration.js';
-import { REMEDIES } from '../../src/verify/explore/judge.js';
 import { temporaryFolder } from '../temporary-folder.js';
 import { Conclave, type Outcome } from './conclave.js';
 
 const BUGGY = [process.execPath, resolve('test/commands/fixtures/remedies.js')];
 const FIXED = ['env', 'FIXED=1', ...BUGGY];
+const WINDOWS = [process.execPath, resolve('test/commands/fixtures/windows.js')];
+const ON_WRITES = ['--effects', 'lose-reply,lose-request,failover'];
 const SHARING = [process.execPath, resolve('test/commands/fixtures/shared-client.js')];
 
 let conclave: Conclave;
@@ -25,20 +27,39 @@ async function explore(flags: readonly string[], command: readonly string[]): Pr
 }
 
 test('each bug gets one entry with its remedy, worst first, and the remedies work', async () => {
-  const { code, findings } = await explore([], BUGGY);
+  const { code, findings } = await explore(ON_WRITES, BUGGY);
   const rows = findings.map(({ harm, test }) => `${harm}: ${test?.name}`);
   expect([code, ...rows.slice(0, 2).sort(), ...rows.slice(2).sort()]).toEqual([
     ...[1, 'applied twice: once', 'applied twice: reserve'],
-    ...['reconnect', 'reply', 'retry', 'script', 'token'].map((name) => `wrong result: ${name}`),
+    ...['reconnect', 'reply', 'retry', 'script', 'token', 'unchanged'].map((name) => `wrong result: ${name}`),
   ]);
   for (const { remedy, test } of findings) expect(remedy).toBe(Reflect.get(REMEDIES, test!.name));
   expect(findings.find(({ commands }) => commands === 'INCRBY')).toMatchObject({
     changes: [{ key: 'till', withFault: '10', withoutFault: '5' }],
     trace: [{ reply: '5', isStruck: true }, { reply: '10', connection: 2 }, { request: 'GET till' }],
   });
-  const fixed = await explore([], FIXED);
-  expect(fixed).toMatchObject({ code: 0, findings: [], tests: 8, faultsStruck: 27 });
+  const fixed = await explore(ON_WRITES, FIXED);
+  expect(fixed).toMatchObject({ code: 0, findings: [], tests: 9, faultsStruck: 30 });
   expect(fixed.runs.filter(({ outcome }) => outcome !== 'passed')).toEqual([]);
+});
+
+test('each harm between two requests is found at its line, and the remedies work', async () => {
+  const flags = ['--effects', 'cut-off,expire,steal-lock,stale-read'];
+  const { findings, folder } = await explore(flags, WINDOWS);
+  const lines = readFileSync(WINDOWS[1]!, 'utf8').split('\n');
+  expect(findings.map(({ harm, test }) => `${harm}: ${test?.name}`).sort()).toEqual([
+    ...['lock of another owner: owner', 'lost: move'],
+    ...['never expires: renew', 'never expires: together', 'race: atomic'],
+  ]);
+  for (const { commands, place, remedy, test } of findings) {
+    expect(remedy).toBe(Reflect.get(REMEDIES, test!.name));
+    expect(lines[place[0]!.line - 1]).toContain(`redis.${commands.toLowerCase()}(`);
+  }
+  expect(readFileSync(join(folder, 'report.txt'), 'utf8')).toMatch(/^1\. lost: LPOP move/);
+  expect(await explore(flags, ['env', 'FIXED=1', ...WINDOWS])).toMatchObject({
+    code: 0,
+    runs: [{ note: expect.stringContaining('the next call repairs that') }],
+  });
 });
 
 test('silence finds a client without a timeout', async () => {

@@ -48,6 +48,6 @@ export function writeAccepted(
   { content }: AcceptedFile,
   added: readonly AcceptedCause[],
 ): void {
-  const whole = { version: FORMATS.accepted.version, ...content, accepted: [...content.accepted, ...added] };
+  const whole = { ...content, version: FORMATS.accepted.version, accepted: [...content.accepted, ...added] };
   writeUserFile(file, `${formatJson(whole, 2)}\n`);
 }

@@ -28,6 +28,7 @@ const MESSAGE = v.variant('type', [
     type: v.literal('end'),
     result: v.picklist(['passed', 'failed', 'timeout', 'skipped']),
     message: v.nullish(v.string(), ''),
+    reported: v.nullish(v.string(), ''),
   }),
 ]);
 const SOURCE = {

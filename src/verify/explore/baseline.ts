@@ -18,6 +18,7 @@ export interface KnownTest {
   readonly usual: readonly [readonly RecordedRequest[], ...(readonly RecordedRequest[])[]];
   readonly titles: ReadonlyMap<string, BinaryString>;
   readonly printed: string;
+  readonly lifetimes: TestRun['lifetimes'];
   readonly shaper: Shaper;
   /** Of the kinds that both runs have. */
   readonly targets: readonly Target[];
@@ -64,6 +65,7 @@ function knownTest(one: TestRun, other: TestRun): KnownTest {
     usual,
     titles: one.recording.titles,
     printed: one.printed,
+    lifetimes: other.lifetimes,
     shaper: keys.shape,
     targets: targetsOf(usual[0], keys.shape).filter(({ kind }) => kinds.has(kind)),
   };

@@ -1,5 +1,6 @@
 /** What an exploration is asked to do, and what it has found, as `--json` prints it. */
 import type { CommandMatch } from '../../contracts/faults/command-rule.js';
+import type { Frame } from './places.js';
 
 export interface Effect {
   /** As in a fault, such as `error READONLY`. */
@@ -8,6 +9,8 @@ export interface Effect {
   readonly strikesReply: boolean;
   readonly needsWrite: boolean;
   readonly delayMs: number;
+  /** Whether only one write of each client library gets it. */
+  readonly isOncePerClient?: boolean;
 }
 
 export type Budget = { readonly faults: number } | { readonly ms: number };
@@ -35,8 +38,20 @@ export function timeLimitOf(
 }
 
 /** Worst first. */
-export const HARMS = ['applied twice', 'wrong result', 'hung'] as const;
+export const HARMS = [
+  'lost',
+  'lock of another owner',
+  'applied twice',
+  'wrong result',
+  'hung',
+  'never expires',
+  'race',
+] as const;
 export type Harm = (typeof HARMS)[number];
+
+/** What a client library can do by itself that harms any application. */
+export const BEHAVIOURS = ['resends', 'stays with a former master', 'has no timeout'] as const;
+export type Behaviour = (typeof BEHAVIOURS)[number];
 
 /** `unclear`: it was sent again and changed data again, but runs without faults repeat it too, and not equally often. */
 export type AppliedTwice = 'yes' | 'no' | 'unclear';
@@ -101,6 +116,9 @@ export interface TracedRequest {
   /** What the server answered, even if the client never got that. Null: nothing. */
   readonly reply: string | null;
   readonly isStruck: boolean;
+  /** In a race, this is 1 or 2: the call that sent it. */
+  readonly call: number | null;
+  readonly place: Frame | null;
 }
 
 export interface DataChange {
@@ -112,15 +130,32 @@ export interface DataChange {
 
 /** From the run of one test alone. */
 export interface Evidence extends Subject, Pick<Attempt, 'fault' | 'message' | 'note' | 'output' | 'repeat'> {
+  /** The client library, if it is known. */
+  readonly library: string | null;
+  /** The line that sent the request, and the frames of the project above it. The list is empty if they are unknown. */
+  readonly place: readonly Frame[];
+  /** Likewise, where a test that hung was waiting. */
+  readonly waitsAt: readonly Frame[];
   readonly trace: readonly TracedRequest[];
-  /** At the end of the test's body; null if the data could not be read. */
+  /** At the end of the test's body; null if the data could not be read or compared. */
   readonly changes: readonly DataChange[] | null;
   readonly remedy: string;
+}
+
+export interface ClientFinding extends Pick<Evidence, 'remedy' | 'repeat'> {
+  readonly behaviour: Behaviour;
+  readonly writes: readonly { readonly request: string; readonly harm: Harm; readonly place: Frame | null }[];
 }
 
 export interface Finding extends Cause, Evidence {
   /** The other tests that showed this cause. They were not run alone. */
   readonly otherTests: readonly NamedTest[];
+  /** All harms that this cause has done, beginning with `harm`. */
+  readonly harms: readonly Harm[];
+  /** This is empty unless the cause is the client library. The other fields then describe its worst case. */
+  readonly client: readonly ClientFinding[];
+  /** These entries in the file of accepted findings would cover it. */
+  readonly toAccept: readonly Cause[];
 }
 
 export interface AcceptedCause extends Cause {

@@ -1,71 +1,71 @@
-/** Decides what harm a fault has done in a test, if any, and which remedy fits. */
+/** Decides what harm a fault has done in a test, whether the application or its client library is the cause, and which remedy fits. */
 import { kindOfRequest, type RecordedRequest } from '../../contracts/recording/recording.js';
 import { type Retry, retryIn } from './applied-twice.js';
+import { Callers } from './callers.js';
+import type { Damage } from './damage.js';
 import type { Attempt, Effect, Harm } from './exploration.js';
+import type { Reaction } from './habits.js';
 import type { Step } from './plan.js';
+import { ASSERTION, hasPassedOn, hasPrinted, REFUSAL } from './reported.js';
 import {
   claims,
+  claimsKey,
+  commandsOf,
   describeRequest,
+  hasResult,
   isSameBatch,
-  onlyDeletes,
+  isScript,
   reserves,
   takes,
   wasCarriedOut,
 } from './requests.js';
 import type { TestRun } from './suite-run.js';
 import { type Aim, struckIn } from './targets.js';
-
-export const REMEDIES = {
-  once: 'Choose an ID for the operation before the first try. In one script, store that ID with SET NX, and write only if it was new. Most job queues do this for a job with an ID.',
-  reserve:
-    'Move the element to a list of this worker with LMOVE, and do not let the client resend that. After an error, look in that list before you take another.',
-  token:
-    'Store a value that only this caller has. If the key is taken, read it: your own value means that your first try succeeded.',
-  reply:
-    'The repeat gets another reply than the first try. In one script, store the reply under an ID of the operation, and give a repeat the stored reply.',
-  retry:
-    'The application neither reported the error nor recovered from it. Pass the error on, or make the write safe to repeat and try again.',
-  reconnect:
-    'The client stays with the former master. After READONLY, close the connection, and send the refused write on a new one.',
-  script: 'A new master knows no scripts. After NOSCRIPT, send the text of the script with EVAL.',
-  timeout:
-    'Give the client a timeout for replies that closes the connection: socketTimeout in ioredis, socket_timeout in redis-py.',
-} as const;
-
-export interface Damage extends Pick<Retry, 'repeat' | 'resent' | 'write'> {
-  readonly harm: Harm;
-  readonly struck: RecordedRequest;
-  readonly remedy: keyof typeof REMEDIES;
-}
+import { judgeWindow } from './window-judge.js';
 
 export interface Judgement extends Pick<Attempt, 'appliedTwice' | 'note' | 'outcome' | 'passedOnError'> {
   readonly damage: Damage | null;
+  /** Whether there was harm, but only to what the test does by itself. */
+  readonly isDismissed: boolean;
+  readonly reaction: Reaction | null;
 }
 
-/** How clients word a connection that has closed or gone silent, and the refusals of a former master. */
-const CONNECTION_ERROR =
-  /Connection(?:Error|Lost|Reset)|(?:connection|socket)(?: is| was| has been)? (?:closed?|lost|reset)|closed the connection|ECONNRESET|EPIPE|EOFError|MaxRetriesPerRequest|Stream isn't writeable|client is (?:closed|offline)|Command timed out|Timeout reading from|Socket timeout|Redis(?:Client)?::\w*TimeoutError/i;
-const REFUSAL = /READONLY|ReadOnlyError|read only replica|EXECABORT|UNBLOCKED/;
+type Requests = readonly RecordedRequest[];
+
+/** What happened around a struck request. */
+interface Strike extends Retry {
+  readonly step: Step;
+  readonly run: TestRun;
+  readonly struck: RecordedRequest;
+  /** The requests after its batch. */
+  readonly later: Requests;
+  readonly usual: readonly Requests[];
+}
+
 const NO_SCRIPT = /NOSCRIPT|No matching script/;
-const SERVER_ERROR = /\b50[0234]\b/;
-const ASSERTION = /assert|expect/i;
+/** Only the adapters of these languages can show where a thread waits. */
+const HAS_THREADS = /\.(?:py|rb)$/;
 
 const TAKEN = 'The lost reply had an element that is now gone.';
 const REWRITTEN =
   'One more such write followed than without faults, with other arguments. If that was a retry, both took effect.';
+const OF_TEST = 'The test sends these requests itself, so they show nothing about the application.';
 
-/** `usual`: the requests of the test in comparable runs without faults. */
-export function judge(
-  step: Step,
-  aim: Aim,
-  run: TestRun,
-  usual: readonly (readonly RecordedRequest[])[],
-): Judgement {
-  const { effect, test } = step;
+/** `usual` has the requests of the test in comparable runs without faults. */
+export function judge(step: Step, aim: Aim, run: TestRun, usual: readonly Requests[]): Judgement {
+  const { effect, test, window } = step;
   const { requests } = run.recording;
   const outcome = run.result === 'skipped' ? 'passed' : run.result;
   const struck = run.hasStruck ? struckIn(requests, aim, effect) : undefined;
-  const harmless = { outcome, appliedTwice: 'no', passedOnError: false, note: null, damage: null } as const;
+  const harmless = {
+    outcome,
+    appliedTwice: 'no',
+    passedOnError: false,
+    note: null,
+    damage: null,
+    isDismissed: false,
+    reaction: null,
+  } as const;
   if (struck === undefined) {
     if (outcome !== 'passed')
       return { ...harmless, note: run.hasStruck ? null : 'No fault struck, so the cause is another.' };
@@ -74,7 +74,14 @@ export function judge(
       : { ...harmless, outcome: 'never struck', note: 'The command did not send it in this run.' };
   }
   const miss = missOf(step, struck);
-  if (miss !== null && outcome === 'passed') return { ...harmless, outcome: 'never struck', note: miss };
+  if (miss !== null && (outcome === 'passed' || window))
+    return { ...harmless, outcome: 'never struck', note: miss };
+  const dismissed = { ...harmless, isDismissed: true, note: OF_TEST };
+  if (window !== undefined) {
+    const judged = judgeWindow(window, test, run, struck);
+    return judged === 'dismissed' ? dismissed : { ...harmless, ...judged };
+  }
+
   const retry = retryIn({
     requests,
     struck,
@@ -82,19 +89,28 @@ export function judge(
     usual,
     shaper: test.shaper,
   });
-  const { appliedTwice } = retry;
+  const { appliedTwice, write } = retry;
   const later = requests.slice(requests.indexOf(struck) + 1).filter((one) => !isSameBatch(one, struck));
-  const isTaken = effect.strikesReply && struck.answer?.how === 'served' && struck.commands.some(takes);
-  const passedOnError =
-    outcome === 'failed' && appliedTwice !== 'yes' && hasPassedOn(step, run, struck, later);
+  const strike = { ...retry, step, run, struck, later, usual };
+  const callers = new Callers(test, run);
+  const passedOnError = outcome !== 'passed' && appliedTwice !== 'yes' && isReported(strike, callers);
   const failure = outcome === 'passed' || passedOnError ? null : outcome === 'hung' ? 'hung' : 'wrong result';
   const harm = appliedTwice === 'yes' ? 'applied twice' : failure;
-  return {
-    outcome,
+  const reaction = passedOnError ? 'passes on' : resendIn(strike) ? 'resends' : 'other';
+  const judged = {
+    ...harmless,
     appliedTwice,
     passedOnError,
-    note: miss ?? noteOn(step, retry, struck, isTaken),
-    damage: harm && { ...retry, harm, struck, remedy: remedyFor(harm, step, retry, later, run) },
+    reaction,
+    note: miss ?? noteOn(strike),
+  } as const;
+  if (harm === null) return judged;
+  if (callers.isOfBody(write) && onlyReadsBack(strike)) return { ...dismissed, appliedTwice, reaction };
+  const remedy = remedyFor(harm, strike);
+  const [origin] = callers.framesOf(write);
+  return {
+    ...judged,
+    damage: { ...retry, harm, struck, remedy, origin, client: clientsPartIn(strike, remedy) },
   };
 }
 
@@ -115,83 +131,109 @@ function missOf({ target, test }: Step, struck: RecordedRequest): string | null 
   return isInVain ? 'The fault struck when there was nothing to take.' : null;
 }
 
-/** Whether the test failed only because the injected error reached it. Reporting an error is no bug. */
-function hasPassedOn(
-  { effect, test }: Step,
-  { id, message, printed, recording }: TestRun,
-  struck: RecordedRequest,
-  later: readonly RecordedRequest[],
-): boolean {
-  const [type = '', errorName = ''] = effect.words;
-  if (type === 'lose-write') return later.length === 0;
-  // What follows on a broken connection was sent before the client knew of that.
-  const hasStopped = later.every(
-    ({ connection }) => connection === struck.connection && type.startsWith('lose'),
-  );
-  if (id === null) {
-    // A runner without an adapter prints the error, and continues with its next test.
-    const sendings = (all: readonly RecordedRequest[]): number =>
-      all.filter(({ digest }) => digest === struck.digest).length;
-    const isRetried = sendings(recording.requests) > Math.max(1, ...test.usual.map(sendings));
-    return hasStopped || (!isRetried && errorsIn(printed, struck) > errorsIn(test.printed, struck));
-  }
-  if (message === null) return hasStopped;
-  if (CONNECTION_ERROR.test(message) || REFUSAL.test(message)) return true;
-  // Some clients show the text of an error without its code.
-  if (
-    type === 'error' &&
-    [errorName, struck.answer?.text.slice(-20) ?? errorName].some((text) => message.includes(text))
-  )
-    return true;
-  // The application may have put the error into its own words, and cleaned up.
-  if (!ASSERTION.test(message))
-    return hasStopped || later.every((one) => one.digest !== struck.digest && onlyDeletes(one));
-  // It may also have returned a failure, which is only wrong if the write has happened after all.
-  return hasStopped && (!wasCarriedOut(struck) || SERVER_ERROR.test(message));
+function isReported(strike: Strike, callers: Callers): boolean {
+  const { later, repeat, run, step, struck, usual } = strike;
+  if (run.result === 'failed' && hasPassedOn(step, run, struck, later)) return true;
+  // An application that logs the error and tries again claims to have recovered. Without an adapter, the same write may be of the next test.
+  const sendings = (all: Requests): number => all.filter(({ digest }) => digest === struck.digest).length;
+  const isRetried =
+    repeat !== undefined &&
+    (run.id !== null || sendings(run.recording.requests) > Math.max(1, ...usual.map(sendings)));
+  if (isRetried || !hasPrinted(step, run, struck)) return false;
+  if (run.result === 'failed') return true;
+  // An error in the log does not help a caller that the application keeps waiting.
+  const mayWait =
+    run.id === null || (run.places === null ? HAS_THREADS.test(run.id.file) : callers.waitsInApplication);
+  return !mayWait && !isRefusedAgain(strike);
 }
 
-/** Counts the lines that name an error which a fault can cause. */
-function errorsIn(printed: string, { answer }: RecordedRequest): number {
-  const refusal = answer?.how === 'refused' ? answer.text.slice(-20) : '';
-  return printed
-    .split('\n')
-    .filter(
-      (line) =>
-        CONNECTION_ERROR.test(line) || REFUSAL.test(line) || (refusal !== '' && line.includes(refusal)),
-    ).length;
-}
-
-function noteOn(
-  { test }: Step,
-  { appliedTwice, isRewritten, write }: Retry,
-  struck: RecordedRequest,
-  isTaken: boolean,
-): string | null {
-  if (write !== struck && appliedTwice === 'yes')
-    return `The client also sent other writes again, which applied ${describeRequest(write, test.shaper)} twice.`;
-  return isTaken ? TAKEN : isRewritten ? REWRITTEN : null;
-}
-
-function remedyFor(
-  harm: Harm,
-  { effect }: Step,
-  { repeat, write }: Retry,
-  later: readonly RecordedRequest[],
-  { message }: TestRun,
-): Damage['remedy'] {
-  const [type] = effect.words;
-  const hasTaken =
-    wasCarriedOut(write) && write.commands.some((command) => takes(command) || reserves(command));
-  if (harm === 'applied twice') return hasTaken ? 'reserve' : 'once';
-  if (type === 'silence' && harm === 'hung' && repeat === undefined) return 'timeout';
-  if (NO_SCRIPT.test(message ?? '')) return 'script';
-  const isRefusedAgain = later.some(
-    (one) => one.connection === write.connection && REFUSAL.test(one.answer?.text ?? ''),
-  );
-  if (type === 'failover' && isRefusedAgain) return 'reconnect';
-  if (hasTaken) return 'reserve';
+/** The second sending may be refused because of the first, like an XADD with a given ID. */
+function resendIn({ later, repeat, write }: Strike): RecordedRequest | undefined {
   const again = repeat ?? later.find(({ digest }) => digest === write.digest);
-  if (again === undefined || !wasCarriedOut(write)) return 'retry';
-  if (write.commands.some(claims)) return 'token';
+  return again?.digest === write.digest && again.connection !== write.connection ? again : undefined;
+}
+
+/** A script first gets NOSCRIPT, and a transaction is refused in several parts. So it counts the batches that got READONLY. */
+function isRefusedAgain({ later, step, struck }: Strike): boolean {
+  const refused = [struck, ...later].filter(
+    (one) => one.connection === struck.connection && REFUSAL.test(one.answer?.text ?? ''),
+  );
+  return step.effect.words[0] === 'failover' && new Set(refused.map(({ batch }) => batch)).size > 1;
+}
+
+function onlyReadsBack({ step: { target, test }, write }: Strike): boolean {
+  const [requests] = test.usual;
+  const next = requests[requests.indexOf(target.request) + 1];
+  return write.commands.every(takes) && (next === undefined || !next.isWrite || next.commands.every(takes));
+}
+
+function clientsPartIn(strike: Strike, remedy: Damage['remedy']): Damage['client'] {
+  const { run, struck, write } = strike;
+  const repeat = resendIn(strike);
+  if (remedy === 'reconnect') return 'stays with a former master';
+  if (remedy === 'timeout') return 'has no timeout';
+  if (repeat === undefined || !wasCarriedOut(write) || !isSameBatch(write, struck) || misleads(strike))
+    return null;
+  const [first, second] = [write, repeat].map((one) => run.places?.calls.get(one));
+  if (first === undefined || second === undefined) return 'may have resent';
+  return first === second ? 'resends' : null;
+}
+
+/** Whether the application has acted on the reply of a repeat, like a lock that waits for itself. It may also just return that reply. */
+function misleads({ appliedTwice, later, repeat, run, step, struck, usual, write }: Strike): boolean {
+  if (repeat === undefined || appliedTwice === 'yes' || (write === struck && run.hasChangedTwice))
+    return false;
+  if (repeat.answer?.text === write.answer?.text || write.commands.every((one) => takes(one) || reserves(one))) return false;
+  if (run.result === 'hung' || claimsKey(write) || !ASSERTION.test(run.message ?? '')) return true;
+  const nextIn = (requests: Requests, after: RecordedRequest): string | undefined => {
+    const next = requests
+      .slice(requests.indexOf(after) + 1)
+      .find((one) => !isSameBatch(one, after) && wasCarriedOut(one));
+    return next && commandsOf(next);
+  };
+  const next = nextIn(later, repeat);
+  return next !== undefined && next !== nextIn(usual[0] ?? [], step.target.request);
+}
+
+/** Returns a write that took the place of the struck one, and that the test does not send so often without faults. */
+function substituteIn({ later, repeat, run, struck, usual }: Strike): RecordedRequest | undefined {
+  if (later.some(({ digest }) => digest === struck.digest)) return undefined;
+  const next = later.find(wasCarriedOut);
+  if (repeat !== undefined || !next?.isWrite || next.connection === struck.connection) return undefined;
+  const countIn = (all: Requests): number => all.filter((one) => commandsOf(one) === commandsOf(next)).length;
+  return usual.every((all) => countIn(all) < countIn(run.recording.requests)) ? next : undefined;
+}
+
+/** The reply of a transaction does not show which of its commands found something. */
+function hasTaken({ answer, commands, isTransaction }: RecordedRequest, test = takes): boolean {
+  return answer?.how === 'served' && !isTransaction && commands.some(test);
+}
+
+function noteOn(strike: Strike): string | null {
+  const { appliedTwice, isRewritten, step, struck, write } = strike;
+  const { shaper } = step.test;
+  if (write !== struck && appliedTwice === 'yes')
+    return `The client also sent other writes again, which applied ${describeRequest(write, shaper)} twice.`;
+  const substitute = substituteIn(strike);
+  if (substitute)
+    return `The write was not sent again. ${describeRequest(substitute, shaper)} followed instead.`;
+  return step.effect.strikesReply && hasTaken(struck) ? TAKEN : isRewritten ? REWRITTEN : null;
+}
+
+function remedyFor(harm: Harm, strike: Strike): Damage['remedy'] {
+  const { later, repeat, run, step, write } = strike;
+  const hasElement = hasTaken(write) || hasTaken(write, reserves);
+  if (harm === 'applied twice') return hasElement ? 'reserve' : 'once';
+  if (step.effect.words[0] === 'silence' && harm === 'hung' && repeat === undefined) return 'timeout';
+  if (NO_SCRIPT.test(run.message ?? '')) return 'script';
+  if (isRefusedAgain(strike)) return 'reconnect';
+  if (hasElement) return 'reserve';
+  if (substituteIn(strike)) return 'unchanged';
+  const again = repeat ?? later.find(({ digest }) => digest === write.digest);
+  if (again === undefined || !wasCarriedOut(write)) return harm === 'hung' ? 'wake' : 'retry';
+  // A script that succeeds once, and that the caller then keeps asking in vain, takes a lock.
+  const refusals = later.filter((one) => commandsOf(one) === commandsOf(write) && !hasResult(one));
+  if (write.commands.some(claims) || (isScript(write) && hasResult(write) && refusals.length > 1))
+    return 'token';
   return again.answer?.text === write.answer?.text ? 'once' : 'reply';
 }

@@ -4,14 +4,18 @@ import type { CommandMatch } from '../../contracts/faults/command-rule.js';
 import { type RecordedRequest, SCRIPT_PREFIX } from '../../contracts/recording/recording.js';
 import type { KnownTest } from './baseline.js';
 import type { Effect, ExploreChoices, Subject } from './exploration.js';
-import { commandsOf, describeRequest, isCompound, isUnsafe, wasCarriedOut } from './requests.js';
-import { type Aim, familyOf, type Target } from './targets.js';
+import { Habits } from './habits.js';
+import { commandsOf, describeRequest, groupBy, isCompound, isUnsafe, wasCarriedOut } from './requests.js';
+import { type Aim, familyOf, type Target, targetOf } from './targets.js';
+import { guardedKeysIn, RULES, type Window, windowsIn } from './windows.js';
 
 /** One fault for one test. */
 export interface Step {
   readonly test: KnownTest;
   readonly target: Target;
   readonly effect: Effect;
+  /** It is set if the effect strikes between two requests. */
+  readonly window?: Window;
   /** Without it, the aim follows from the first run. */
   readonly aim?: Aim;
   /** It has missed once, and gets no third try. */
@@ -35,15 +39,29 @@ const SAFE_PENALTY = 1.5;
 const GROWTH = 4;
 /** A plan with more steps is sampled: a family is left once enough of its steps have struck. */
 const EXHAUSTIVE_STEPS_MAX = 300;
+/** A plan with more steps leaves out what the habits of the client foretell. */
+const SMALL_STEPS_MAX = 60;
+const WINDOW_SAMPLES = 4;
 
 export function stepsOf(tests: readonly KnownTest[], effects: readonly Effect[]): readonly Step[] {
-  return tests.flatMap((test) =>
-    test.targets.flatMap((target) =>
-      effects
-        .filter((effect) => canStrike(effect, target.request))
-        .map((effect) => ({ test, target, effect })),
+  const guarded = guardedKeysIn(tests);
+  const plain = effects.filter((effect) => !needsWindow(effect));
+  return tests.flatMap((test): Step[] => [
+    ...(effects.some(needsWindow) ? windowsIn(test, guarded) : []).flatMap((window) => {
+      const effect = effects.find(({ words }) => words[0] === RULES[window.rule].effect);
+      const target = { ...targetOf(window.struck, test.usual[0], test.shaper), key: window.key };
+      return effect && test.targets.some(({ kind }) => kind === target.kind)
+        ? { test, target, effect, window }
+        : [];
+    }),
+    ...test.targets.flatMap((target) =>
+      plain.filter((effect) => canStrike(effect, target.request)).map((effect) => ({ test, target, effect })),
     ),
-  );
+  ]);
+}
+
+export function needsWindow({ words }: Effect): boolean {
+  return Object.values(RULES).some(({ effect }) => effect === words[0]);
 }
 
 function canStrike(effect: Effect, request: RecordedRequest): boolean {
@@ -62,11 +80,20 @@ export class Plan {
   /** How many steps of each group their tests have survived. */
   private readonly survived = new Map<string, number>();
   private readonly isSampled: boolean;
+  /** Only an error shows whether a write comes from a background thread or a loop. So each test gets at least one failover. */
+  private readonly probes: ReadonlySet<Target>;
+  /** What `skipLike` has dropped also holds for steps that are put back later. */
+  private readonly spared: ((one: Waiting) => boolean)[] = [];
+  readonly isLarge: boolean;
 
   constructor(
     steps: readonly Step[],
     private readonly isExhaustive: boolean,
+    readonly habits = new Habits(false),
   ) {
+    const failovers = steps.filter(({ effect }) => effect.words[0] === 'failover');
+    this.probes = new Set(new Map(failovers.reverse().map((step) => [step.test, step.target])).values());
+    this.isLarge = !isExhaustive && steps.length > SMALL_STEPS_MAX;
     this.isSampled = !isExhaustive && steps.length > EXHAUSTIVE_STEPS_MAX;
     for (const step of steps) this.add(step);
   }
@@ -77,10 +104,13 @@ export class Plan {
 
   /** The steps that sampling will leave, after those that are under way. Findings may spare more. */
   expectedAfter(running: readonly Step[]): readonly Step[] {
-    const counts = new Map(this.struck);
+    const [groups, counts] = [new Map(this.taken), new Map(this.struck)];
     for (const step of running) increment(counts, waitingOf(step).family);
     return [...this.waiting.values()].flat().flatMap((one) => {
-      if (this.hasSamples(one, counts)) return [];
+      // Most clients turn out to have a habit, which leaves about one step of each group.
+      const willBeForeseen = this.isLarge && this.habits.isNew(one.step) && groups.has(one.group) && !this.isProbe(one.step);
+      if (willBeForeseen || this.hasSamples(one, counts, groups)) return [];
+      increment(groups, one.group);
       increment(counts, one.family);
       return one.step;
     });
@@ -90,7 +120,14 @@ export class Plan {
     return [...this.waiting.values()].every(({ length }) => length === 0);
   }
 
-  add(step: Step): void {
+  /** Call it for a step that was taken, but has no result yet. */
+  putBack(step: Step): void {
+    const { group } = waitingOf(step);
+    this.taken.set(group, (this.taken.get(group) ?? 1) - 1);
+    this.add(step);
+  }
+
+  private add(step: Step): void {
     const all = this.waiting.get(step.test) ?? [];
     all.push(waitingOf(step));
     this.waiting.set(step.test, all);
@@ -104,7 +141,9 @@ export class Plan {
   noteStruck(steps: readonly Step[], hasSurvived: (step: Step) => boolean): void {
     for (const step of steps.filter(hasSurvived)) increment(this.survived, waitingOf(step).group);
     for (const step of steps) increment(this.struck, waitingOf(step).family);
-    this.skipped += this.drop((one) => this.hasSamples(one, this.struck));
+    this.skipped += this.drop(
+      (one) => this.hasSamples(one, this.struck, this.taken) || this.spared.some((isLike) => isLike(one)),
+    );
   }
 
   /** Call it for a step whose finding others with its effect would only repeat: those of its kind, of its family, or all. */
@@ -113,7 +152,12 @@ export class Plan {
     const { family } = waitingOf(step);
     const isAlike = (one: Waiting): boolean =>
       one.family === family && (scope === 'family' || one.step.target.kind === step.target.kind);
-    this.skipped += this.drop((one) => (scope === 'effect' ? one.step.effect === step.effect : isAlike(one)));
+    const isSpared = (one: Waiting): boolean =>
+      scope === 'effect'
+        ? one.step.effect === step.effect && one.step.target.request.client === step.target.request.client
+        : isAlike(one);
+    this.spared.push(isSpared);
+    this.skipped += this.drop(isSpared);
   }
 
   /** Takes at most one step of each test: the one whose group has been tried least. */
@@ -122,7 +166,7 @@ export class Plan {
     const rankOf = ({ group, penalty }: Waiting): number => (groups.get(group) ?? 0) + penalty;
     const hasRoom = (one: Waiting): boolean =>
       (groups.get(one.group) ?? 0) <= GROWTH * (this.taken.get(one.group) ?? 0) &&
-      !this.hasSamples(one, families);
+      !this.hasSamples(one, families, groups);
     const ranked = [...this.waiting.values()].flatMap((all) => {
       const [best] = all.filter(hasRoom).sort((one, other) => rankOf(one) - rankOf(other));
       if (best === undefined) return [];
@@ -131,9 +175,11 @@ export class Plan {
       return { best, rank: rankOf(best) };
     });
     const sorted = ranked.sort((one, other) => one.rank - other.rank).map(({ best }) => best);
+    const count = sorted[0]?.step.effect.isOncePerClient ? 1 : countMax;
+    const shared = sorted.filter((one, at) => at === 0 || !one.step.effect.isOncePerClient);
     // The scripts beside the runners get their fault in a run without tests.
     const isScript = (one: Waiting | undefined): boolean => one?.step.test.id === null;
-    const chosen = new Set(sorted.filter((one) => isScript(one) === isScript(sorted[0])).slice(0, countMax));
+    const chosen = new Set(shared.filter((one) => isScript(one) === isScript(sorted[0])).slice(0, count));
     for (const { group } of chosen) increment(this.taken, group);
     this.drop((one) => chosen.has(one));
     return [...chosen].map(({ step }) => step);
@@ -143,9 +189,18 @@ export class Plan {
   private hasSamples(
     { family, group, samples, step }: Waiting,
     counts: ReadonlyMap<string, number>,
+    groups: ReadonlyMap<string, number>,
   ): boolean {
+    if (!this.isLarge || this.isProbe(step) || step.isRetry) return false;
+    const tries = { group: groups.get(group) ?? 0, family: counts.get(family) ?? 0 };
+    if (step.window !== undefined) return tries.family >= WINDOW_SAMPLES;
+    if (this.habits.foresees(step, tries)) return true;
     const isHidden = !isLikelyHarmful(step) && (this.survived.get(group) ?? 0) >= samples;
-    return this.isSampled && (isHidden || (counts.get(family) ?? 0) >= samples);
+    return this.isSampled && (isHidden || tries.family >= samples);
+  }
+
+  private isProbe({ effect, target }: Step): boolean {
+    return effect.words[0] === 'failover' && this.probes.has(target);
   }
 
   /** Returns how many it has dropped. */
@@ -164,7 +219,12 @@ function waitingOf(step: Step): Waiting {
   const { request } = step.target;
   const group = `${commandsOf(request)} ${step.effect.words}`;
   const family = `${group} ${familyOf(request, step.test.shaper)}`;
-  return { step, group, family, samples: samplesOf(step), penalty: isUnsafe(request) ? 0 : SAFE_PENALTY };
+  return { step, group, family, samples: samplesOf(step), penalty: penaltyOf(step) };
+}
+
+function penaltyOf({ effect, target, window }: Step): number {
+  if (effect.isOncePerClient) return Number.MAX_SAFE_INTEGER;
+  return window !== undefined ? -1 : isUnsafe(target.request) ? 0 : SAFE_PENALTY;
 }
 
 function isLikelyHarmful({ effect, target }: Step): boolean {
@@ -194,6 +254,21 @@ export function subjectOf({ effect, target, test }: Step, request = target.reque
 export function isChosen({ commands, reads }: ExploreChoices, { request }: Target): boolean {
   if (commands === null) return request.isWrite || reads;
   return (reads && !request.isWrite) || commands.some((match) => isMatch(match, request));
+}
+
+/** Returns the steps that the user has chosen. An effect that each client gets once goes to its simplest test. */
+export function chosenSteps(tests: readonly KnownTest[], choices: ExploreChoices): readonly Step[] {
+  const steps = stepsOf(tests, choices.effects).filter(
+    ({ target, window }) =>
+      isChosen(choices, target) || (window && isChosen(choices, { ...target, request: window.opener })),
+  );
+  const single = steps
+    .filter(({ effect }) => effect.isOncePerClient)
+    .sort((one, other) => one.test.usual[0].length - other.test.usual[0].length);
+  return [
+    ...steps.filter(({ effect }) => !effect.isOncePerClient),
+    ...[...groupBy(single, ({ target }) => target.request.client).values()].map(([first]) => first),
+  ];
 }
 
 function isMatch(match: CommandMatch, { commands, isTransaction, isWrite }: RecordedRequest): boolean {

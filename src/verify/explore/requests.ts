@@ -64,6 +64,26 @@ export function wasCarriedOut({ answer }: RecordedRequest): boolean {
   return answer !== null && answer.how !== 'refused';
 }
 
+/** Whether it was carried out, and its reply says that it found or did something. */
+export function hasResult(request: RecordedRequest): boolean {
+  return wasCarriedOut(request) && !/^(?:nil|0|\[0?\]|0 fields)$/.test(request.answer?.text ?? '');
+}
+
+export function isScript({ commands }: Request): boolean {
+  return commands.some(({ name }) => name.startsWith(SCRIPT_PREFIX));
+}
+
+/** Whether it sets a string only if that is missing, which is how locks are taken. */
+export function claimsKey({ commands, isTransaction }: Request): boolean {
+  return (
+    !isTransaction && commands.some((one) => claims(one) && describedWrite(one.name)?.group === 'string')
+  );
+}
+
+export function commandsOn({ commands }: Request, key: BinaryString): readonly NotedCommand[] {
+  return commands.filter(({ keys }) => keys.includes(key));
+}
+
 export function isSameBatch(one: RecordedRequest, other: RecordedRequest): boolean {
   return one.connection === other.connection && one.batch === other.batch;
 }
@@ -91,8 +111,8 @@ function withoutExpiry(commands: readonly NotedCommand[]): readonly NotedCommand
 }
 
 /** Any code may send a single INCR. But a script, or a transaction of several commands, tells which code has sent it. */
-export function isCompound({ commands }: Request): boolean {
-  return withoutExpiry(commands).length > 1 || commands.some(({ name }) => name.startsWith(SCRIPT_PREFIX));
+export function isCompound(request: Request): boolean {
+  return withoutExpiry(request.commands).length > 1 || isScript(request);
 }
 
 export function mainKeyOf({ commands }: Request): BinaryString {

@@ -12,7 +12,7 @@ import {
 import type { Findings } from './findings.js';
 import { gapsIn } from './gaps.js';
 import { showsFailedConnection } from './output.js';
-import { isChosen, type Plan, type Step, stepsOf, subjectOf } from './plan.js';
+import { isChosen, needsWindow, type Plan, type Step, stepsOf, subjectOf } from './plan.js';
 import { hasPassed, type Survey, testsOf } from './survey.js';
 import type { Target } from './targets.js';
 
@@ -65,9 +65,10 @@ export function reportOf(
   const countKinds = (counts: (target: Target) => boolean): number =>
     new Set(tests.flatMap(({ targets }) => targets.filter(counts).map(({ kind }) => kind))).size;
   const reads = countKinds((target) => !target.request.isWrite && isChosen(request, target));
-  const unchosen = stepsOf(tests, request.effects).filter(
-    ({ target }) => target.request.isWrite && !isChosen(request, target),
-  );
+  const unchosen = stepsOf(
+    tests,
+    request.effects.filter((effect) => !needsWindow(effect) && !effect.isOncePerClient),
+  ).filter(({ target }) => target.request.isWrite && !isChosen(request, target));
   const overheadMs = overheadsMs.toSorted((one, other) => one - other)[overheadsMs.length >> 1];
   const notCovered = gapsIn(survey, tests);
   const unconfirmed = [...results.unconfirmed.values()];
@@ -139,7 +140,7 @@ function portAdvice({ hasTraffic, runs: [first] }: Survey, { hasChosenPort }: Re
     : ['If the application ignores $REDIS_URL and expects a fixed port, add --port 6379.'];
 }
 
-function whyEmpty(survey: Survey, { commands, only, reads }: Request, hasSteps: boolean): string {
+function whyEmpty(survey: Survey, { commands, effects, only, reads }: Request, hasSteps: boolean): string {
   if (testsOf(survey.runs).length === 0)
     return 'The command ran no such test, so nothing was tested. Give --test a whole name, as the report prints it.';
   const where = survey.hasRunners ? ' in the body of a test' : '';
@@ -149,6 +150,7 @@ function whyEmpty(survey: Survey, { commands, only, reads }: Request, hasSteps: 
   const seen = `None of the ${formatCount(count, 'command')}${where}`;
   if (only !== null)
     return `${seen} fits --repeat, so nothing was tested. After a fix, explore the test without --repeat.`;
+  if (effects.every(needsWindow)) return `${seen} fits these effects, so nothing was tested.`;
   const wanted =
     commands === null ? `was a write${reads ? ' or a read' : ' (--reads adds reads)'}` : 'fits --commands';
   return `${seen} ${wanted}, so nothing was tested.`;

@@ -9,6 +9,7 @@ import { beginFault } from '../../cluster/api/faults/begin-fault.js';
 import type { Keys } from '../../cluster/api/keys.js';
 import type { Recorder } from '../../cluster/api/recorder.js';
 import type { Recording } from '../../contracts/recording/recording.js';
+import { copyStayingKeys, type KeyCopy, keysInWindows, type Lifetimes, readLifetimes } from './lifetimes.js';
 import { readData, type StoredData } from './stored-data.js';
 
 const SINGLY_DELETED_MAX = 1000;
@@ -30,6 +31,19 @@ export interface Observation {
   readonly hasChangedTwice: boolean;
   /** At the end of the body; null unless it was asked for and could be read. */
   readonly data: StoredData | null;
+  /** These are empty unless `readsLifetimes` was set. The keys are copied only along with the data. */
+  readonly lifetimes: Lifetimes;
+  readonly copies: readonly KeyCopy[];
+}
+
+type Stored = Pick<Observation, 'copies' | 'data' | 'lifetimes'>;
+export const NOT_READ: Stored = { data: null, lifetimes: new Map(), copies: [] };
+
+export interface BodyOrder {
+  readonly fault: readonly string[] | null;
+  readonly readsLifetimes?: boolean;
+  /** This key is written just before the body begins. */
+  readonly restored?: KeyCopy;
 }
 
 /** Ends the fault, and whatever it has done to connections. */
@@ -39,7 +53,7 @@ export interface EmptyCluster {
   /** The variables by which a command finds it. */
   readonly environment: NodeJS.ProcessEnv;
   /** Resolves once the nodes record, and the fault is in force. */
-  beginBody(fault: readonly string[] | null): Promise<EndBody>;
+  beginBody(order: BodyOrder): Promise<EndBody>;
   /** Returns what was sent since the last body began, even if that body has ended. */
   recorded(): Recording | null;
 }
@@ -68,7 +82,7 @@ export class ReusedCluster {
     for (const words of this.setup.faults) await beginFault(held.backend, words, this.setup.timeoutMs);
     return {
       environment: environmentOf(held.backend, this.clusters.files.folder),
-      beginBody: (fault) => this.beginBody(held, fault),
+      beginBody: (order) => this.beginBody(held, order),
       recorded: () => held.recorder?.read() ?? null,
     };
   }
@@ -79,8 +93,14 @@ export class ReusedCluster {
     await held?.release();
   }
 
-  private async beginBody(held: Held, fault: readonly string[] | null): Promise<EndBody> {
+  private async beginBody(held: Held, order: BodyOrder): Promise<EndBody> {
     const { backend } = held;
+    const { fault, restored } = order;
+    if (restored !== undefined)
+      await this.withKeys(backend, restored.database, async (keys) => {
+        await keys.delete([restored.key]);
+        await keys.send(restored.command);
+      });
     const control = controlOf(backend);
     const recorder = await control.record(NEW_PHASE, this.setup);
     held.recorder = recorder;
@@ -95,18 +115,30 @@ export class ReusedCluster {
         recording,
         hasStruck: journal !== null && journal.strikes > 0,
         hasChangedTwice: journal !== null && journal.repeats.applied > 0,
-        data: readsData && isWhole ? await this.dataOf(backend, recording) : null,
+        ...(isWhole ? await this.read(backend, recording, order, readsData) : NOT_READ),
       };
     };
   }
 
-  private async dataOf(backend: Backend, { requests }: Recording): Promise<StoredData | null> {
-    const database = requests.find(({ isWrite }) => isWrite)?.database ?? 0;
+  private async read(
+    backend: Backend,
+    { requests }: Recording,
+    order: BodyOrder,
+    readsData: boolean,
+  ): Promise<Stored> {
+    const names = order.restored ? [order.restored.key] : order.readsLifetimes ? keysInWindows(requests) : [];
+    if (!readsData && names.length === 0) return NOT_READ;
+    const database = order.restored?.database ?? requests.find(({ isWrite }) => isWrite)?.database ?? 0;
     try {
-      return await this.withKeys(backend, database, (keys) => readData(keys, requests));
+      return await this.withKeys(backend, database, async (keys) => {
+        const lifetimes = await readLifetimes(keys, names);
+        if (!readsData) return { ...NOT_READ, lifetimes };
+        const copies = order.fault === null ? [] : await copyStayingKeys(keys, lifetimes, database);
+        return { lifetimes, copies, data: await readData(keys, requests) };
+      });
     } catch (error) {
       // A test may have broken the cluster on purpose.
-      if (error instanceof UserError || error instanceof ClientError) return null;
+      if (error instanceof UserError || error instanceof ClientError) return NOT_READ;
       throw error;
     }
   }

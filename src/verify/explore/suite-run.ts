@@ -2,7 +2,7 @@
  * One run of the user's command. It follows the tests as their adapter reports them, and has each one's fault in force during its body.
  * If no adapter reports a test, the whole command is the body of the only one.
  */
-import { closeSync, openSync } from 'node:fs';
+import { closeSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { withFileErrors } from '../../base/errors/user-error.js';
 import type { ProgramOrder } from '../../base/process/program-thread.js';
 import { runProgram } from '../../base/process/run-program.js';
@@ -10,10 +10,17 @@ import { GRACE_MS, type Supervisor } from '../../base/process/supervisor.js';
 import { durationText, WAIT_MS_MAX } from '../../base/text/duration.js';
 import { type AdapterListener, serveAdapters, type TestChoice } from './adapter-server.js';
 import { adapterEnvironment } from './adapters/environment.js';
-import { type AdapterMessage, RERUN_VARIABLE, type TestId } from './adapters/protocol.js';
+import { type AdapterMessage, PLACES_VARIABLE, RERUN_VARIABLE, type TestId } from './adapters/protocol.js';
 import { type RunSummary, testText } from './exploration.js';
 import { lastLinesOf, lostAdaptersIn, readOutput } from './output.js';
-import type { EmptyCluster, EndBody, Observation } from './reused-cluster.js';
+import { type Places, placesIn } from './places.js';
+import {
+  type BodyOrder,
+  type EmptyCluster,
+  type EndBody,
+  NOT_READ,
+  type Observation,
+} from './reused-cluster.js';
 import { type Stray, StrayFinder } from './strays.js';
 import { withoutTaskCaches } from './task-caches.js';
 
@@ -21,7 +28,7 @@ const NO_BODY: Observation = {
   recording: { commands: 0, requests: [], titles: new Map(), isPartial: false },
   hasStruck: false,
   hasChangedTwice: false,
-  data: null,
+  ...NOT_READ,
 };
 
 export interface Program extends Omit<ProgramOrder, 'environment'> {
@@ -29,8 +36,7 @@ export interface Program extends Omit<ProgramOrder, 'environment'> {
   readonly signal: AbortSignal;
 }
 
-interface TestOrder {
-  readonly fault: readonly string[] | null;
+export interface TestOrder extends BodyOrder {
   readonly timeLimitMs: number | null;
 }
 
@@ -40,6 +46,9 @@ export interface RunOrder extends TestChoice {
   readonly isRerun: boolean;
   /** Whether to look at the requests outside the bodies of tests too. */
   readonly findsStrays: boolean;
+  readonly findsPlaces: boolean;
+  /** After this time the run ends, and the running test does not count. */
+  readonly timeLeftMs: number;
   /** By `keyOf`. */
   orderFor(key: string): TestOrder;
   /** How long the command may take between two tests, and after the last of `tests`. */
@@ -55,8 +64,10 @@ export interface TestRun extends Observation {
   readonly result: 'passed' | 'failed' | 'hung' | 'skipped';
   readonly message: string | null;
   readonly durationMs: number;
-  /** The end of what the whole command has printed. It is empty for a test of a runner. */
+  /** The end of what the whole command has printed. For a test of a runner, it is what that has reported besides `message`. */
   readonly printed: string;
+  /** This is null without `findsPlaces`. */
+  readonly places: Places | null;
 }
 
 export interface Run {
@@ -80,6 +91,7 @@ interface RunningTest {
   readonly startedMs: number;
   endBody: EndBody | null;
   observation: Observation;
+  places?: Places;
 }
 
 export function keyOf(id: TestId | null): string {
@@ -112,7 +124,7 @@ export class SuiteRun implements AdapterListener {
     const { cluster, order, output, program, tests } = this;
     await program.supervisor.ready;
     program.signal.throwIfAborted();
-    const endBody = await cluster.beginBody(order.orderFor(keyOf(null)).fault);
+    const endBody = await this.beginBody(null);
     const startedMs = performance.now();
     if ((order.tests ?? order.skipped).length === 0)
       this.running = { id: null, startedMs, endBody, observation: NO_BODY };
@@ -120,6 +132,7 @@ export class SuiteRun implements AdapterListener {
     const exitCode = await this.runCommand({
       ...withoutTaskCaches(order.usesAdapters ? adapterEnvironment(process.env) : process.env),
       [RERUN_VARIABLE]: order.isRerun ? '1' : undefined,
+      [PLACES_VARIABLE]: order.findsPlaces ? this.placesFile : undefined,
       ...cluster.environment,
       ...server?.variables,
     }).finally(() => server?.close());
@@ -129,6 +142,7 @@ export class SuiteRun implements AdapterListener {
     if (exitCode === 0 && ending === null) await this.endTest('passed', null);
     else await this.endUnreported();
     clearTimeout(this.timer);
+    rmSync(this.placesFile, { force: true });
     if (ending instanceof Object && 'error' in ending) throw ending.error;
     const commands = [...tests.values()].reduce((sum, { recording }) => sum + recording.commands, 0);
     const durationMs = Math.round(endedMs - startedMs);
@@ -159,8 +173,12 @@ export class SuiteRun implements AdapterListener {
     else if (running?.id == null) return;
     else if (message.type === 'teardown') await this.endBody(running);
     else if (message.type === 'end')
-      await this.endTest(message.result === 'timeout' ? 'hung' : message.result, message.message || null);
-    else running.endBody ??= await this.cluster.beginBody(this.order.orderFor(keyOf(running.id)).fault);
+      await this.endTest(
+        message.result === 'timeout' ? 'hung' : message.result,
+        message.message || null,
+        message.reported,
+      );
+    else running.endBody ??= await this.beginBody(running.id);
   }
 
   async disconnected(): Promise<void> {
@@ -181,10 +199,26 @@ export class SuiteRun implements AdapterListener {
     this.allow(this.order.orderFor(keyOf(id)).timeLimitMs);
   }
 
+  private get placesFile(): string {
+    return `${this.output}.places`;
+  }
+
+  private beginBody(id: TestId | null): Promise<EndBody> {
+    const { cluster, order, placesFile } = this;
+    if (order.findsPlaces) withFileErrors(placesFile, () => writeFileSync(placesFile, ''));
+    return cluster.beginBody(order.orderFor(keyOf(id)));
+  }
+
   private async endBody(running: RunningTest): Promise<void> {
     const { endBody } = running;
     running.endBody = null;
-    if (endBody !== null) running.observation = await endBody(this.order.readsData);
+    if (endBody === null) return;
+    const { order, placesFile } = this;
+    const lines = order.findsPlaces
+      ? withFileErrors(placesFile, () => readFileSync(placesFile, 'utf8'))
+      : null;
+    running.observation = await endBody(order.readsData);
+    if (lines !== null) running.places = placesIn(lines, running.observation.recording.requests);
   }
 
   /** The process of the running test has ended without a result. */
@@ -196,7 +230,7 @@ export class SuiteRun implements AdapterListener {
     return this.endTest('failed', [...crash, ...lastLinesOf(readOutput(this.output))].join('\n'));
   }
 
-  private async endTest(result: TestRun['result'], message: string | null): Promise<void> {
+  private async endTest(result: TestRun['result'], message: string | null, reported = ''): Promise<void> {
     const { order, running, tests } = this;
     this.running = null;
     if (running === null) return;
@@ -204,9 +238,17 @@ export class SuiteRun implements AdapterListener {
     clearTimeout(this.timer);
     await this.endBody(running);
     // Ctrl-C reaches the command too, so this result says nothing about the test.
-    if (this.program.signal.aborted) return;
-    const printed = running.id === null ? readOutput(this.output) : '';
-    const test = { ...running.observation, id: running.id, result, message, durationMs, printed };
+    if (this.program.signal.aborted || this.ending === 'enough') return;
+    const printed = running.id === null ? readOutput(this.output) : reported;
+    const test = {
+      ...running.observation,
+      id: running.id,
+      result,
+      message,
+      durationMs,
+      printed,
+      places: running.places ?? null,
+    };
     tests.set(keyOf(test.id), test);
     this.lastEndMs = performance.now();
     const isLast = tests.size === order.tests?.length;
@@ -232,7 +274,9 @@ export class SuiteRun implements AdapterListener {
     const descriptor = withFileErrors(output, () => openSync(output, 'w'));
     // The command may ignore the signal that has interrupted conclave.
     const interrupt = (): void => this.end('enough');
+    let budgetTimer: NodeJS.Timeout | undefined;
     const started = (): void => {
+      budgetTimer = setTimeout(interrupt, Math.min(Math.max(0, order.timeLeftMs), WAIT_MS_MAX));
       this.allow(order.idleLimitsMs?.between ?? order.orderFor(keyOf(null)).timeLimitMs);
       if (signal.aborted) interrupt();
       else signal.addEventListener('abort', interrupt);
@@ -247,6 +291,7 @@ export class SuiteRun implements AdapterListener {
       return (await runProgram(program, supervisor, { started, exited, endsChildren: true })).exitCode;
     } finally {
       signal.removeEventListener('abort', interrupt);
+      clearTimeout(budgetTimer);
       closeSync(descriptor);
     }
   }

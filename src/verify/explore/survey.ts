@@ -44,6 +44,13 @@ export class Survey {
     return this.runs.some(({ runners }) => runners.length > 0);
   }
 
+  /** What a run takes besides its tests. */
+  get idleMs(): number {
+    const idleMsOf = (run: Run): number =>
+      testsOf([run]).reduce((ms, test) => ms - test.durationMs, run.summary.durationMs);
+    return Math.max(0, ...this.runs.map(idleMsOf));
+  }
+
   /** Whether a client has reached the cluster, in a test or outside. */
   get hasTraffic(): boolean {
     return this.runs.some(({ hasTraffic }) => hasTraffic);
@@ -112,9 +119,12 @@ export class Survey {
         const usual = runs.find((one) => one.tests.has(key) || hasPassed(one));
         return {
           fault: null,
+          readsLifetimes: runs.length > 0,
           timeLimitMs: usual ? timeLimitOf(usual.summary, request) : request.timeLimitMs,
         };
       },
+      findsPlaces: false,
+      timeLeftMs: Number.POSITIVE_INFINITY,
       idleLimitsMs: null,
       readsData: false,
       ended: () => {

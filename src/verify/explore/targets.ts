@@ -32,6 +32,8 @@ export interface Target {
   /** Its place among the requests of its kind, from 0. That finds it again in another run. */
   readonly occurrence: number;
   readonly request: RecordedRequest;
+  /** If this is set, the fault must name this one of the request's keys. */
+  readonly key?: BinaryString;
 }
 
 /** The bound for loops: how many requests of one kind are tried in a test. */
@@ -62,6 +64,16 @@ export function targetsOf(requests: readonly RecordedRequest[], shaper: Shaper):
   });
 }
 
+export function targetOf(
+  request: RecordedRequest,
+  requests: readonly RecordedRequest[],
+  shaper: Shaper,
+): Target {
+  const kind = kindOfRequest(request, shaper);
+  const alike = worthStriking(requests.filter((other) => kindOfRequest(other, shaper) === kind));
+  return { kind, occurrence: Math.max(0, alike.indexOf(request)), request };
+}
+
 /** Losing the NOSCRIPT before an EVAL, or the reply of a pop that found nothing, tests little. */
 function worthStriking(alike: readonly RecordedRequest[]): readonly RecordedRequest[] {
   const served = alike.filter(({ answer }) => answer?.how === 'served');
@@ -71,7 +83,7 @@ function worthStriking(alike: readonly RecordedRequest[]): readonly RecordedRequ
 /** The aim for a run that will be like the one with these requests. Null if they have none of the target's kind. */
 export function aimIn(
   requests: readonly RecordedRequest[],
-  { kind, occurrence }: Target,
+  { key, kind, occurrence }: Target,
   effect: Effect,
   shaper: Shaper,
 ): Aim | null {
@@ -83,7 +95,7 @@ export function aimIn(
   // Whether a script first gets NOSCRIPT depends on the tests that ran before, so the aim is its first try.
   const before = alike[alike.indexOf(chosen) - 1];
   if (!effect.strikesReply && before?.digest === chosen.digest && !wasCarriedOut(before)) chosen = before;
-  const pattern = patternFor(chosen, alike, requests, shaper);
+  const pattern = patternFor(chosen, alike, requests, shaper, key);
   return { ...pattern, skip: Math.max(0, counted(requests, pattern, effect).indexOf(chosen)) };
 }
 
@@ -142,13 +154,16 @@ function patternFor(
   own: readonly RecordedRequest[],
   requests: readonly RecordedRequest[],
   shaper: Shaper,
+  wanted: BinaryString | undefined,
 ): Pattern {
+  const isWanted = (key: BinaryString): boolean =>
+    wanted === undefined || `${shaper(key)}` === `${shaper(wanted)}`;
   const isOwn = new Set(own);
   let best: Pattern = { name: chosen.commands[0]?.name ?? '', glob: null };
   let othersMin = Number.POSITIVE_INFINITY;
   for (const { keys, name } of chosen.commands) {
     for (const glob of new Set(
-      keys.length === 0 ? [null] : keys.flatMap((key) => globsOf(key, shaper(key))),
+      keys.length === 0 ? [null] : keys.filter(isWanted).flatMap((key) => globsOf(key, shaper(key))),
     )) {
       const matched = matching(requests, { name, glob });
       const others = matched.filter((request) => !isOwn.has(request)).length;

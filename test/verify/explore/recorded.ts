@@ -21,21 +21,37 @@ export function sent(
       wasWaiting: false,
       isTransaction: false,
       isLastNoted: false,
+      isWatched: false,
+      client: '',
     },
-    commands: [{ name, keys: [key], words: [key, ...rest], count: 1 }],
+    commands: [
+      {
+        name,
+        keys: [key],
+        words: [key, ...rest],
+        count: 1,
+        setsExpiry: name === 'EXPIRE' || rest.includes('EX'),
+      },
+    ],
     isWrite: name !== 'GET',
     digest: [name, key, ...rest].join(' '),
     answer: { atMs: 0, how, text: '' },
   };
 }
 
-/** A bar separates connections, a semicolon batches, and a comma the requests of a batch. */
+/** A bar separates connections, a semicolon batches, and a comma the requests of a batch. An equals sign gives a reply. */
 function requestsOf(text: string): RecordedRequest[] {
   return text.split(' | ').flatMap((batches, connection) =>
     batches.split('; ').flatMap((requests, batch) =>
       requests.split(', ').map((request) => {
-        const [name, key, ...rest] = request.split(' ');
-        return { ...sent(name!, key!, 'served', rest), connection: `${connection}`, batch };
+        const [words, text = ''] = request.split(' = ');
+        const [name, key, ...rest] = words!.split(' ');
+        const answer = {
+          atMs: 0,
+          how: text.startsWith('error') ? ('refused' as const) : ('served' as const),
+          text,
+        };
+        return { ...sent(name!, key!, 'served', rest), answer, connection: `${connection}`, batch };
       }),
     ),
   );
@@ -43,7 +59,15 @@ function requestsOf(text: string): RecordedRequest[] {
 
 export function testRun(text: string, rest: Partial<TestRun> = {}): TestRun {
   const recording = { commands: 1, requests: requestsOf(text), titles: new Map(), isPartial: false };
-  const observation = { recording, hasStruck: true, hasChangedTwice: false, data: null };
+  const observation = {
+    recording,
+    hasStruck: true,
+    hasChangedTwice: false,
+    data: null,
+    lifetimes: new Map(),
+    copies: [],
+    places: null,
+  };
   return {
     id: { file: '/a', name: 'a' },
     result: 'passed',
@@ -58,4 +82,15 @@ export function testRun(text: string, rest: Partial<TestRun> = {}): TestRun {
 /** From its two runs without faults. */
 export function knownTest(first: string, second = first): KnownTest {
   return baselineOf([testRun(first), testRun(second)]).tests[0]!;
+}
+
+/** A semicolon separates the stacks of the requests. `same` is a request that the library has sent again. */
+export function placed(run: TestRun, stacks: string): TestRun {
+  const calls = new Map();
+  const { requests } = run.recording;
+  for (const [at, stack] of stacks.split('; ').entries()) {
+    const frames = stack.split(' ').map((frame) => ({ file: frame.split(':')[0], line: Number(frame.split(':')[1]), function: '' }));
+    calls.set(requests[at], stack === 'same' ? calls.get(requests[at - 1]) : { client: 'ioredis', frames });
+  }
+  return { ...run, places: { calls, waiting: [] } };
 }

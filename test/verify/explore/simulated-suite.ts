@@ -32,6 +32,7 @@ export async function exploreSuite(
         const id = { file: `${process.cwd()}/shop.test.js`, name };
         const fault = order.orderFor(keyOf(id)).fault?.join(' ') ?? '';
         const test = { ...body(fault, counts.get(name) ?? 0), id, hasStruck: fault !== '' };
+        if (!order.findsPlaces) test.places = null;
         counts.set(name, (counts.get(name) ?? 0) + 1);
         tests.set(keyOf(id), test);
         order.ended(test);

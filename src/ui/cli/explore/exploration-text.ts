@@ -3,28 +3,32 @@ import { formatCount, formatNumber, listed } from '../../../base/text/count.js';
 import { durationText, formatUptime } from '../../../base/text/duration.js';
 import type { Paint } from '../../../base/text/paint.js';
 import { visible } from '../../../base/text/printable.js';
-import { fittingStart, textWidth, wrapText, wrapWords } from '../../../base/text/text-width.js';
+import { wrapWords } from '../../../base/text/text-width.js';
 import {
   type Attempt,
   type Exploration,
-  type Finding,
   type Gap,
   hasFailed,
-  type NamedTest,
-  testText,
   type Untried,
 } from '../../../verify/explore/exploration.js';
 import type { ExploreEvent } from '../../../verify/explore/explorer.js';
 import { lastLinesOf, readOutput } from '../../../verify/explore/output.js';
 import { groupBy } from '../../../verify/explore/requests.js';
+import {
+  briefLines,
+  COLUMNS,
+  cut,
+  findingLines,
+  type Lines,
+  messageLines,
+  nameOf,
+  oneLine,
+  titleOf,
+  wrapped,
+} from './finding-text.js';
 
-const COLUMNS = 80;
-const LABEL_COLUMNS = 12;
-const FIELD_COLUMNS = COLUMNS - LABEL_COLUMNS;
-const REPLY_COLUMNS = 24;
-const MESSAGE_LINES_MAX = 5;
-const OTHER_TESTS_MAX = 2;
-const FILES_MAX = 3;
+const REPORT_LINES_MAX = 150;
+const FEW_LISTED_MAX = 3;
 const LISTED_MAX = 30;
 const REASONS: Readonly<Record<Untried['reason'], string>> = {
   budget: 'the budget was spent',
@@ -33,21 +37,19 @@ const REASONS: Readonly<Record<Untried['reason'], string>> = {
   error: 'after the error',
 };
 
-type Lines = readonly string[];
-
 export function eventText(event: ExploreEvent): string {
   switch (event.type) {
     case 'baseline':
       return `Run ${event.run} without faults: ${formatCount(event.tests, 'test')} so far`;
     case 'restoring':
-      return list(
+      return listLines(
         'Running the command once more without faults, since these files have changed',
         event.files.map((file) => [oneLine(file)]),
-        FILES_MAX,
+        FEW_LISTED_MAX,
         '',
       ).join('\n');
     case 'changed':
-      return list(
+      return listLines(
         'These files have changed, and may hold the results of a run with faults',
         event.files.map((file) => [oneLine(file)]),
         LISTED_MAX,
@@ -57,7 +59,7 @@ export function eventText(event: ExploreEvent): string {
       const { firstRun, runners, tests, writes } = event.exploration;
       const subject =
         runners.length === 0 ? 'The command' : `${formatCount(tests, 'test')} of ${oneLine(listed(runners))}`;
-      const found = `${formatCount(writes, 'distinct write')}. Trying up to ${formatCount(event.faults, 'fault')}`;
+      const found = `${formatCount(writes, 'distinct write')}. Trying about ${formatCount(event.faults, 'fault')}`;
       return wrapped(`${subject} passed in ${durationText(firstRun?.durationMs ?? 0)}, with ${found}.`).join(
         '\n',
       );
@@ -65,18 +67,52 @@ export function eventText(event: ExploreEvent): string {
     case 'progress':
       return `${formatNumber(event.done)} of ${formatCount(event.all, 'fault')}, ${formatCount(event.findings, 'finding')}, about ${formatUptime(Math.max(1000, event.leftMs))} left`;
     case 'found': {
-      const { harm, request, test } = event.finding;
-      return cut(`Found: ${harm}: ${request}`, COLUMNS) + (test === null ? '' : `\n  in ${nameOf(test)}`);
+      const { test } = event.finding;
+      return (
+        cut(`Found: ${titleOf(event.finding)}`, COLUMNS) + (test === null ? '' : `\n  in ${nameOf(test)}`)
+      );
     }
   }
 }
 
+/** A long report shows fewer items of each list, and then the later findings in brief. */
 export function formatExploration(exploration: Exploration, paint: Paint, listsErrors: boolean): string {
+  const { length } = exploration.findings;
+  const choices = [
+    { whole: length, listed: LISTED_MAX },
+    ...Array.from({ length: length + 1 }, (_, fewer) => ({ whole: length - fewer, listed: FEW_LISTED_MAX })),
+  ];
+  const fits = (limits: Limits): boolean =>
+    reportText(exploration, paint, false, limits).split('\n').length <= REPORT_LINES_MAX;
+  return reportText(
+    exploration,
+    paint,
+    listsErrors,
+    choices.find(fits) ?? { whole: 1, listed: FEW_LISTED_MAX },
+  );
+}
+
+export function wholeReport(exploration: Exploration): string {
+  const all = Number.POSITIVE_INFINITY;
+  return reportText(exploration, (_, text) => text, true, { whole: all, listed: all });
+}
+
+/** How many findings are shown in full, and how many items of each list. */
+interface Limits {
+  readonly whole: number;
+  readonly listed: number;
+}
+
+function reportText(exploration: Exploration, paint: Paint, listsErrors: boolean, limits: Limits): string {
   const { findings, runs, setAside, unconfirmed, untried, unusedAccepted, verdict, warnings } = exploration;
+  const list: Lister = (heading, items, countMax = limits.listed) =>
+    listLines(heading, items, countMax, ' in report.txt');
   const sections = [
     ...findings.map((finding, at) => [
-      ...wrapped(`${at + 1}. ${finding.harm}: ${finding.request}`).map((line) => paint('red', line)),
-      ...findingLines(finding),
+      ...wrapped(`${at + 1}. ${titleOf(finding)}`).map((line) => paint('red', line)),
+      ...(at < limits.whole || finding.client.length > 0
+        ? findingLines(finding, limits.listed)
+        : briefLines(finding)),
     ]),
     list('Seen once, but not confirmed', unconfirmed.map(attemptLines)),
     list(
@@ -105,62 +141,13 @@ export function formatExploration(exploration: Exploration, paint: Paint, listsE
       'Writes that were not explored',
       exploration.notCovered.filter(({ writes }) => writes.length > 0).map(gapLines),
     ),
-    ...untriedLines(untried),
+    ...untriedLines(untried, list),
     warnings
       .flatMap((warning) => wrapWords(`Warning: ${visible(warning)}`, COLUMNS))
       .map((line) => paint('yellow', line)),
     verdict === 'fails without faults' ? brokenLines(exploration) : summaryLines(exploration, listsErrors),
   ];
   return sections.flatMap((lines) => (lines.length === 0 ? [] : `${lines.join('\n')}\n`)).join('\n');
-}
-
-export function findingLines(finding: Finding): Lines {
-  const { effect, keys, message, note, otherTests, output, remedy, repeat, test, title } = finding;
-  const prose = (text: string | null): Lines => (text === null ? [] : wrapped(text, FIELD_COLUMNS));
-  const others = otherTests.slice(0, OTHER_TESTS_MAX).map((other) => `also ${nameOf(other)}`);
-  if (otherTests.length > OTHER_TESTS_MAX) others.push(`and ${otherTests.length - OTHER_TESTS_MAX} more`);
-  const told = messageLines(message);
-  const shown =
-    test === null ? told.slice(-MESSAGE_LINES_MAX) : told.flatMap(prose).slice(0, MESSAGE_LINES_MAX);
-  const fields: Readonly<Record<string, Lines>> = {
-    Script: title === null ? [] : [cut(title, FIELD_COLUMNS)],
-    Test: test === null ? [] : [nameOf(test), ...others],
-    Keys: keys.length > 1 ? [cut(oneLine(keys.join(' ')), FIELD_COLUMNS)] : [],
-    Fault: [`${effect}, at the request with the mark`],
-    Sent: traceLines(finding),
-    Data: dataSentences(finding).flatMap(prose),
-    Result:
-      message === null
-        ? ['The test still passed.']
-        : told.length === 0
-          ? ['It failed without a message.']
-          : shown.flatMap(prose),
-    Note: prose(note),
-    Remedy: prose(remedy),
-    Output: [visible(output)],
-    Repeat: [visible(repeat)],
-  };
-  return Object.entries(fields).flatMap(([label, lines]) =>
-    lines.map((line, row) => (row === 0 ? `   ${label}:` : '').padEnd(LABEL_COLUMNS) + line),
-  );
-}
-
-function traceLines({ effect, trace }: Finding): Lines {
-  return trace.flatMap(({ connection, isStruck, reply, request }, at) => {
-    const isLost = isStruck && /repl|silence/.test(effect);
-    const answer = ` -> ${cut(oneLine(reply ?? 'no reply'), REPLY_COLUMNS)}${isLost ? ' (lost)' : ''}`;
-    const line = `${cut(`${isStruck ? '>' : ' '} ${request}`, FIELD_COLUMNS - textWidth(answer))}${answer}`;
-    return at > 0 && trace[at - 1]?.connection !== connection
-      ? [`  on connection ${connection}:`, line]
-      : line;
-  });
-}
-
-function dataSentences({ changes }: Finding): Lines {
-  if (changes?.length === 0) return ['Its keys end with the same sizes and counters as without the fault.'];
-  return (changes ?? []).map(
-    ({ key, withFault, withoutFault }) => `${key}: ${withFault} (without the fault: ${withoutFault})`,
-  );
 }
 
 function attemptLines({ effect, message, note, repeat, request, test }: Attempt): Lines {
@@ -181,18 +168,15 @@ function gapLines({ reason, test, writes }: Gap): Lines {
   ];
 }
 
-function list(
-  heading: string,
-  items: readonly Lines[],
-  countMax = LISTED_MAX,
-  rest = ', which --json lists',
-): Lines {
+type Lister = (heading: string, items: readonly Lines[], countMax?: number) => Lines;
+
+function listLines(heading: string, items: readonly Lines[], countMax: number, rest: string): Lines {
   if (items.length === 0) return [];
   const more = items.length > countMax ? [`and ${formatNumber(items.length - countMax)} more${rest}`] : [];
   return [`${heading}:`, ...[...items.slice(0, countMax).flat(), ...more].map((line) => `  ${line}`)];
 }
 
-function untriedLines(untried: readonly Untried[]): readonly Lines[] {
+function untriedLines(untried: readonly Untried[], list: Lister): readonly Lines[] {
   return [...groupBy(untried, ({ reason }) => REASONS[reason])].map(([reason, all]) =>
     list(
       `Not tried (${reason})`,
@@ -252,7 +236,7 @@ function summaryLines(exploration: Exploration, listsErrors: boolean): Lines {
       runs.filter(({ outcome }) => outcome === 'never struck').length,
       'missed, because the test sent other requests than before',
     ],
-    [faultsSkipped, 'skipped, because the same write had already had them (--exhaustive)'],
+    [faultsSkipped, 'skipped, because similar faults had shown the result (--exhaustive)'],
     [untried.length, 'not tried'],
   ] as const;
   const where =
@@ -264,7 +248,7 @@ function summaryLines(exploration: Exploration, listsErrors: boolean): Lines {
     ...(runners.length === 0 && tests > 0
       ? ['No adapter reported tests, so the whole command counted as one test.']
       : []),
-    `The output of each run is in ${visible(folder)}`,
+    `report.txt, report.json and the output of each run are in ${visible(folder)}`,
     ...(exploration.isComplete ? [] : [incompleteText(exploration)]),
     ...(exploration.isComplete && faultsSkipped > 0
       ? ['This was a sample: --exhaustive also tries the faults that were skipped.']
@@ -286,24 +270,4 @@ export function incompleteText({ faultsStruck, notCovered, setAside, untried }: 
   return parts.length === 0
     ? 'Incomplete: not everything was explored, so bugs may remain.'
     : `Incomplete: ${listed(parts)} left out, so bugs may remain.`;
-}
-
-function messageLines(message: string | null): Lines {
-  return (message ?? '').split('\n').flatMap((line) => oneLine(line).trim() || []);
-}
-
-function nameOf(test: NamedTest): string {
-  return oneLine(testText(test));
-}
-
-function oneLine(text: string): string {
-  return visible(text.replaceAll(/[\t\n\r]/g, ' '));
-}
-
-function wrapped(text: string, width = COLUMNS): Lines {
-  return wrapWords(text, width).flatMap((line) => wrapText(line, width));
-}
-
-function cut(text: string, columns: number): string {
-  return textWidth(text) <= columns ? text : `${fittingStart(text, columns - 3)}...`;
 }

@@ -22,13 +22,14 @@ import {
 import type { ExploreRequest } from '../../../verify/explore/explorer.js';
 import { durationFlag, fileFlag, reading } from '../flags/value-flags.js';
 
-const DEFAULT_EFFECTS = 'lose-reply,lose-request,failover';
+const WRITE_EFFECTS = 'lose-reply,lose-request,failover';
+const WINDOW_EFFECTS = 'cut-off,expire,steal-lock,stale-read';
 export const ACCEPTED_FILE = 'conclave-accepted.json';
 
 /** Both commands have these. */
 const choiceFlags = {
   effects: custom<readonly Effect[]>({ parse: reading(parseEffects) })({
-    description: `What happens to each write, separated by commas (default: ${DEFAULT_EFFECTS}). Also silence, lose-later-replies, lose-write, "delay TIME" and "error NAME"; see "conclave fault command --help".`,
+    description: `What happens to each write, separated by commas (default: ${WRITE_EFFECTS}). Also silence, lose-later-replies, lose-write, "delay TIME" and "error NAME"; see "conclave fault command --help".`,
     helpValue: 'EFFECTS',
     helpGroup: 'EXPLORE',
   }),
@@ -41,7 +42,7 @@ const choiceFlags = {
   reads: boolean({ description: 'Also try each distinct read.', helpGroup: 'EXPLORE' }),
   budget: custom<Budget>({ parse: reading(parseBudget) })({
     description:
-      'Try no more after this many faults, such as 50, or after this time, such as 5m (default: no limit).',
+      'Stop after this many faults, such as 50, or after this time, such as 5m (default: no limit).',
     helpValue: 'COUNT|TIME',
     helpGroup: 'EXPLORE',
   }),
@@ -54,6 +55,10 @@ const choiceFlags = {
 
 export const exploreFlags = {
   ...choiceFlags,
+  effects: {
+    ...choiceFlags.effects,
+    description: `The faults to try, separated by commas. By default, each write gets ${WRITE_EFFECTS}; pairs of requests get ${WINDOW_EFFECTS}; and each client gets silence once. See "conclave fault command --help" for more.`,
+  },
   test: custom<TestId>({ parse: reading(parseTest) })({
     multiple: true,
     multipleNonGreedy: true,
@@ -101,7 +106,8 @@ export const exploreFlags = {
   }),
   output: fileFlag({
     char: 'o',
-    description: "Folder for the output of the runs (default: explorations, in conclave's own folder).",
+    description:
+      "Folder for the output of the runs, and the report as text and JSON (default: explorations, in conclave's own folder).",
     helpValue: 'FOLDER',
     helpGroup: 'REPORT',
   }),
@@ -159,12 +165,20 @@ export function checkExploreFlags(flags: ExploreFlags): void {
 
 export function choicesOf(flags: InferredFlags<typeof choiceFlags>): ExploreChoices {
   return {
-    effects: flags.effects ?? parseEffects(DEFAULT_EFFECTS),
+    effects: flags.effects ?? parseEffects(WRITE_EFFECTS),
     commands: flags.commands ?? null,
     reads: flags.reads === true,
     budget: flags.budget ?? null,
     timeLimitMs: flags['time-limit'] ?? null,
   };
+}
+
+/** `run --explore` keeps the effects for single writes, since its command must pass under every fault. */
+export function defaultEffects(): readonly Effect[] {
+  return [
+    ...parseEffects(`${WINDOW_EFFECTS},${WRITE_EFFECTS}`),
+    { ...effectOf(['silence']), isOncePerClient: true },
+  ];
 }
 
 function parseEffects(text: string): readonly Effect[] {

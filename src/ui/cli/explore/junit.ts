@@ -9,7 +9,7 @@ import {
   testText,
 } from '../../../verify/explore/exploration.js';
 import { groupBy } from '../../../verify/explore/requests.js';
-import { findingLines } from './exploration-text.js';
+import { findingLines, placeText, titleOf } from './finding-text.js';
 
 const WHOLE: NamedTest = { file: 'conclave explore', name: 'the whole command' };
 
@@ -57,12 +57,19 @@ export function junitOf(exploration: Exploration, isTooLittle: boolean): string 
     });
   };
   for (const finding of findings) {
-    const { commands, harm, request, test } = finding;
-    addCase(test, ` (${harm}: ${commands})`).element(
-      'failure',
-      { type: harm, message: `${harm}: ${request}` },
-      findingLines(finding).join('\n'),
-    );
+    const {
+      commands,
+      harm,
+      place: [frame],
+      test,
+    } = finding;
+    addCase(test, ` (${harm}: ${commands})`)
+      .attribute(frame ? { file: visible(frame.file), line: frame.line } : {})
+      .element(
+        'failure',
+        { type: harm, message: titleOf(finding) + (frame ? ` at ${placeText(frame)}` : '') },
+        findingLines(finding).join('\n'),
+      );
   }
   for (const test of clean.values()) addCase(test);
   for (const { reason, test } of skipped) addCase(test).element('skipped', { message: visible(reason) });

@@ -27,8 +27,14 @@ import { type ExploreEvent, type ExploreRequest, Explorer } from '../../../verif
 import { ReusedCluster } from '../../../verify/explore/reused-cluster.js';
 import { SuiteRun } from '../../../verify/explore/suite-run.js';
 import type { CommandContext } from '../command-context.js';
-import { eventText, formatExploration, incompleteText } from './exploration-text.js';
-import { ACCEPTED_FILE, choicesOf, type ExploreFlags, type RunExploreFlags } from './explore-flags.js';
+import { eventText, formatExploration, incompleteText, wholeReport } from './exploration-text.js';
+import {
+  ACCEPTED_FILE,
+  choicesOf,
+  defaultEffects,
+  type ExploreFlags,
+  type RunExploreFlags,
+} from './explore-flags.js';
 import { junitOf } from './junit.js';
 
 type Setup = TrialSetup & { readonly context: CommandContext };
@@ -55,6 +61,7 @@ export async function exploreTests(setup: Setup, flags: ExploreFlags, asJson: bo
     throw usageError('USAGE', '--junit would overwrite the accepted findings.', 'Choose another file.');
   const found = await explore(setup, {
     ...choicesOf(flags),
+    effects: flags.effects ?? defaultEffects(),
     tests: flags.test ?? null,
     only: flags.repeat ?? null,
     isExhaustive: flags.exhaustive === true,
@@ -70,10 +77,10 @@ export async function exploreTests(setup: Setup, flags: ExploreFlags, asJson: bo
   if (found.stoppedBy !== null) return context.interruption?.exitCode ?? 1;
   if (reason === undefined || found.verdict !== 'failed')
     return found.verdict === 'passed' && !isTooLittle ? 0 : 1;
-  const added = found.findings.map(({ commands, harm, keys }) => ({ harm, commands, keys, reason }));
+  const added = found.findings.flatMap(({ toAccept }) => toAccept.map((cause) => ({ ...cause, reason })));
   // Its authors may have edited the file during the exploration.
   writeAccepted(file, readFile(), added);
-  context.writeMessage(`Accepted ${formatCount(added.length, 'finding')} in ${visible(file)}.\n`);
+  context.writeMessage(`Accepted ${formatCount(found.findings.length, 'finding')} in ${visible(file)}.\n`);
   return isTooLittle ? 1 : 0;
 }
 
@@ -148,6 +155,8 @@ function print({ context }: Setup, found: Exploration, asJson: boolean, listsErr
     context.writeMessage('\n');
     context.write(formatExploration(found, context.paint, listsErrors));
   }
+  writeUserFile(join(found.folder, 'report.txt'), wholeReport(found));
+  writeUserFile(join(found.folder, 'report.json'), `${formatJson(found, 2)}\n`);
 }
 
 function repeatLine(setup: Setup, flags: ExploreFlags, test: NamedTest | null, fault: string): string {

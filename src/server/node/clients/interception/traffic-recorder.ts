@@ -246,13 +246,15 @@ function howAnswered(command: SentCommand, reply: Reply): Answered {
   return POPS.test(command.specification.name) && isNothing(reply) ? 'empty' : 'served';
 }
 
-/** The first comment, if the script opens with one, or else its first line. */
+/** The first comment, if the script opens with one, or else its first line that calls Redis. */
 function titleOf(source: BinaryString): BinaryString {
   const lines = source.slice(0, 10 * TITLE_BYTES_MAX).split('\n');
   const texts = lines.map((line) =>
     line.startsWith('#!') ? '' : line.replace(/^\s*-+(\[=*\[)?/, '').trim(),
   );
-  return (texts.find((text) => /\w/.test(text)) ?? '').slice(0, TITLE_BYTES_MAX);
+  const hasComment = /^(?:#!.*)?\s*--/.test(source);
+  const call = hasComment ? undefined : texts.find((text) => /redis\.p?call/.test(text));
+  return (call ?? texts.find((text) => /\w/.test(text)) ?? '').slice(0, TITLE_BYTES_MAX);
 }
 
 function nowMs(): number {

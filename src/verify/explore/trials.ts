@@ -1,0 +1,164 @@
+/** Runs tests with their faults, together or alone, and has each one judged. */
+import type { KnownTest } from './baseline.js';
+import { type Attempt, type NamedTest, type SetAsideTest, TIME_LIMIT, timeLimitOf } from './exploration.js';
+import { type Judgement, judge } from './judge.js';
+import { type Step, subjectOf } from './plan.js';
+import type { Results } from './results.js';
+import { keyOf, type Run, type RunOrder, type TestOrder, type TestRun } from './suite-run.js';
+import type { SurveyRequest } from './survey.js';
+import { type Aim, aimIn, faultWords } from './targets.js';
+
+export interface TrialRequest extends SurveyRequest {
+  /** If this is set, the user has chosen the aim. */
+  readonly only: unknown;
+  repeatLine(test: NamedTest | null, fault: string): string;
+}
+
+export type AimedStep = Step & { readonly aim: Aim };
+
+export interface Tried extends Pick<Judgement, 'damage' | 'isDismissed' | 'reaction'> {
+  readonly step: AimedStep;
+  readonly run: TestRun;
+  readonly attempt: Attempt;
+}
+
+/** A first look is cheap. The other runs confirm what it saw, so they note the places of requests. Alone, a test also has its data read. */
+type Purpose = 'look' | 'locate' | 'alone';
+
+/** The time of the budget is over. */
+export class BudgetSpent extends Error {}
+
+/** What a test has left open after its fault can keep the command from ending. */
+const LINGER_MS = 2000;
+
+export class Trials {
+  /** The run of each test alone and without faults. It is null if that did not pass, and the test is then set aside. */
+  readonly controls = new Map<KnownTest, TestRun | null>();
+  private readonly startedMs = performance.now();
+
+  constructor(
+    private readonly request: TrialRequest,
+    private readonly results: Results,
+  ) {}
+
+  get timeLeftMs(): number {
+    const { budget } = this.request;
+    return budget !== null && 'ms' in budget
+      ? this.startedMs + budget.ms - performance.now()
+      : Number.POSITIVE_INFINITY;
+  }
+
+  /** Call it before drawing conclusions from a run, which may have been cut short. */
+  throwIfStopped(): void {
+    this.request.signal.throwIfAborted();
+    if (this.timeLeftMs <= 0) throw new BudgetSpent();
+  }
+
+  /** `like` is a run of the test that the next one will resemble, unless a fault has changed its course. */
+  aimed(step: Step, like?: TestRun): AimedStep {
+    const { effect, target, test } = step;
+    const isModel = like !== undefined && !like.hasStruck && this.request.only === null;
+    const aim =
+      (isModel ? aimIn(like.recording.requests, target, effect, test.shaper) : null) ??
+      step.aim ??
+      aimIn(test.usual[0], target, effect, test.shaper);
+    if (aim === null) throw new Error('A target is missing from the run that it was taken from.');
+    return { ...step, aim };
+  }
+
+  /** Resolves with null if the test cannot run alone. */
+  async tryAlone(step: Step): Promise<Tried | null> {
+    const { test } = step;
+    if (!this.controls.has(test)) {
+      const control = await this.runWithoutFault(test, {});
+      if (control?.result === 'passed') this.controls.set(test, control);
+      else
+        this.setAside(test, control === undefined ? 'does not run alone' : 'fails alone', control?.message);
+    }
+    const control = this.controls.get(test);
+    if (!control) return null;
+    const [tried] = await this.strike([this.aimed(step, control)], 'alone');
+    this.throwIfStopped();
+    if (tried === undefined) this.setAside(test, 'does not run alone');
+    return tried ?? null;
+  }
+
+  async runWithoutFault(test: KnownTest, order: Partial<TestOrder>): Promise<TestRun | undefined> {
+    const whole = { fault: null, timeLimitMs: timeLimitOf(test, this.request), ...order };
+    const { tests } = await this.runTests(new Map([[test, whole]]), 'alone');
+    this.throwIfStopped();
+    return tests.get(keyOf(test.id));
+  }
+
+  /** Each test may have only one step. The result is in the order in which the tests ran, and lacks those that did not run. */
+  async strike(
+    steps: readonly AimedStep[],
+    purpose: Purpose,
+    ended?: RunOrder['ended'],
+  ): Promise<readonly Tried[]> {
+    const orders = steps.map(({ aim, effect, test, window }): [KnownTest, TestOrder] => [
+      test,
+      {
+        fault: faultWords(aim, effect),
+        timeLimitMs: timeLimitOf(test, this.request, effect.delayMs),
+        readsLifetimes: window !== undefined,
+      },
+    ]);
+    const startedMs = performance.now();
+    const { printed, summary, tests } = await this.runTests(new Map(orders), purpose, ended);
+    this.results.overheadsMs.push(performance.now() - startedMs - summary.durationMs);
+    const byKey = new Map(steps.map((step) => [keyOf(step.test.id), step]));
+    return [...tests].flatMap(([key, ran]) => {
+      const step = byKey.get(key);
+      if (step === undefined) return [];
+      const { aim, effect, test } = step;
+      const control = purpose === 'alone' ? this.controls.get(test) : null;
+      // Runners print what a test has logged when they like, so only the output of a test that ran alone is surely its own.
+      const run =
+        purpose === 'alone' && ran.id !== null ? { ...ran, printed: `${ran.printed}\n${printed}` } : ran;
+      const usual = control ? [...test.usual, control.recording.requests] : test.usual;
+      const { damage, isDismissed, reaction, ...judged } = judge(step, aim, run, usual);
+      const fault = faultWords(aim, effect).join(' ');
+      const { durationMs, hasStruck: struck, message, recording } = run;
+      const own = { struck, message, durationMs, commands: recording.commands, fault };
+      const repeat = this.request.repeatLine(test.named, fault);
+      const attempt = { ...subjectOf(step), ...judged, ...summary, ...own, repeat };
+      return { step, run, damage, isDismissed, reaction, attempt };
+    });
+  }
+
+  private setAside(test: KnownTest, reason: SetAsideTest['reason'], message: string | null = null): void {
+    this.controls.set(test, null);
+    if (test.named !== null) this.results.setAside.push({ test: test.named, reason, message });
+  }
+
+  private runTests(
+    orders: ReadonlyMap<KnownTest, TestOrder>,
+    purpose: Purpose,
+    ended: RunOrder['ended'] = () => true,
+  ): Promise<Run> {
+    const { extraMs, factor } = TIME_LIMIT;
+    const ids = [...orders.keys()].flatMap(({ id }) => id ?? []);
+    const byKey = new Map([...orders].map(([{ id }, order]) => [keyOf(id), order]));
+    const { hasRunners, idleMs, runs, usesAdapters } = this.results.survey;
+    const durationMs = Math.max(...runs.map(({ summary }) => summary.durationMs));
+    const idleLimitsMs = {
+      between: factor * idleMs + extraMs,
+      after: factor * Math.max(...runs.map(({ afterMs }) => afterMs)) + LINGER_MS,
+    };
+    const unselected = { fault: null, timeLimitMs: timeLimitOf({ durationMs }, this.request) };
+    return this.request.run({
+      tests: hasRunners ? ids : null,
+      skipped: [],
+      usesAdapters,
+      isRerun: true,
+      findsStrays: false,
+      findsPlaces: usesAdapters && purpose !== 'look',
+      idleLimitsMs: ids.length === 0 ? null : idleLimitsMs,
+      timeLeftMs: this.timeLeftMs,
+      orderFor: (key) => byKey.get(key) ?? unselected,
+      readsData: purpose === 'alone',
+      ended,
+    });
+  }
+}
