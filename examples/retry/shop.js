@@ -18,7 +18,11 @@ let recorded = 0;
 async function sell(till) {
   // Only the application repeats commands here, not its client. After a failover, only a new connection reaches the master.
   const reconnectOnError = (error) => error.message.startsWith('READONLY');
-  const redis = new Redis(process.env.REDIS_URL, { maxRetriesPerRequest: 0, reconnectOnError, socketTimeout: 5000 });
+  const redis = new Redis(process.env.REDIS_URL, {
+    maxRetriesPerRequest: 0,
+    reconnectOnError,
+    socketTimeout: 5000,
+  });
   redis.on('error', () => undefined);
   for (let sales = 0; isOpen(sales); sales += 1) {
     await add(redis, till, PRICE);

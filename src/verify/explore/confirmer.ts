@@ -35,7 +35,7 @@ export class Confirmer {
     // A hang would cost its whole time limit once more.
     const vague = sightings.filter((one) => !isKnown(one) && one.attempt.outcome !== 'hung');
     const located =
-      vague.length > 1
+      vague.length > (plan.isLarge ? 0 : 1)
         ? await trials.strike(
             vague.map(({ step }) => trials.aimed(step)),
             'locate',

@@ -61,7 +61,8 @@ export class Findings {
     if (behaviour !== null && sighting.damage.client === 'may have resent' && !trustsHabit) return false;
     const alike = this.confirmedLike(sighting).filter((one) => this.behaviourOf(one) === behaviour);
     const { harm, window } = sighting.damage;
-    const covers = (one: Sighting): boolean => (window ? one.damage.harm === harm : worstFirst(one, sighting) <= 0);
+    const covers = (one: Sighting): boolean =>
+      window ? one.damage.harm === harm : worstFirst(one, sighting) <= 0;
     return this.isAccepted(sighting) || alike.some(covers);
   }
 
@@ -98,7 +99,13 @@ export class Findings {
     if (this.behaviourOf(sighting) !== null) return CLIENT;
     // One line can have separate flaws: it takes an unguarded lock, it is not atomic, its repeat does harm, or its error is mishandled.
     const ruleOf = ({ damage }: Sighting): string =>
-      damage.window ? (damage.remedy === 'owner' ? 'lock' : 'window') : damage.repeat && wasCarriedOut(damage.write) ? 'repeat' : 'error';
+      damage.window
+        ? damage.remedy === 'owner'
+          ? 'lock'
+          : 'window'
+        : damage.repeat && wasCarriedOut(damage.write)
+          ? 'repeat'
+          : 'error';
     const { commands, keys } = this.causeOf(sighting);
     const isTwin = (other: Sighting): boolean => {
       const cause = this.causeOf(other);

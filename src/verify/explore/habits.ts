@@ -17,6 +17,8 @@ interface Tries {
 
 /** A reaction is a habit once it was seen so often. */
 const SIGHTINGS_MIN = 2;
+/** More resent writes would only make the list in the client's entry longer. */
+const RESENDS_MAX = 12;
 
 export class Habits {
   private readonly counts = new Map<string, number>();
@@ -33,7 +35,10 @@ export class Habits {
 
   /** Whether the client has had this effect too seldom to show a habit. */
   isNew(step: Step): boolean {
-    return step.window === undefined && REACTIONS.every((one) => (this.counts.get(nameOf(step, one)) ?? 0) < SIGHTINGS_MIN);
+    return (
+      step.window === undefined &&
+      REACTIONS.every((one) => (this.counts.get(nameOf(step, one)) ?? 0) < SIGHTINGS_MIN)
+    );
   }
 
   foresees(step: Step, tries: Tries): boolean {
@@ -47,17 +52,21 @@ export class Habits {
       count('resends') > count('passes on') &&
       effect.words[0] !== 'failover'
     )
-      return !effect.strikesReply || this.foreseesRepeat(step, tries);
+      return !effect.strikesReply || this.foreseesRepeat(step, tries, count('resends'));
     const isInBackground = this.unusual.has(test) || request.connection !== test.usual[0][0]?.connection;
     const mayBeRetried = effect.strikesReply && isUnsafe(request) && target.occurrence === 0;
     return count('passes on') >= SIGHTINGS_MIN && !isInBackground && !mayBeRetried && tries.group > 0;
   }
 
   /** A repeat matters if it changes data again, or if the application decides something by its reply. */
-  private foreseesRepeat({ target: { request }, test }: Step, { family, group }: Tries): boolean {
+  private foreseesRepeat(
+    { target: { request }, test }: Step,
+    { family, group }: Tries,
+    resends: number,
+  ): boolean {
     if (isScript(request)) return false;
     if (claimsKey(request)) return family > 1;
-    if (isUnsafe(request)) return (this.triesEveryKey ? family : group) > 0;
+    if (isUnsafe(request)) return this.triesEveryKey ? family > 0 : group > 0 || resends >= RESENDS_MAX;
     const [requests] = test.usual;
     const next = requests[requests.indexOf(request) + 1];
     const hasCount = request.commands.some((one) =>

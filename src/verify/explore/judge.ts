@@ -12,6 +12,7 @@ import {
   claimsKey,
   commandsOf,
   describeRequest,
+  hasEffect,
   hasResult,
   isSameBatch,
   isScript,
@@ -105,12 +106,16 @@ export function judge(step: Step, aim: Aim, run: TestRun, usual: readonly Reques
     note: miss ?? noteOn(strike),
   } as const;
   if (harm === null) return judged;
-  if (callers.isOfBody(write) && onlyReadsBack(strike)) return { ...dismissed, appliedTwice, reaction };
   const remedy = remedyFor(harm, strike);
-  const [origin] = callers.framesOf(write);
+  const client = clientsPartIn(strike, remedy);
+  // What the library does to a write of the test, it would do to those of the application too.
+  const isOfTest = onlyReadsBack(strike)
+    ? callers.isOfBody(write)
+    : client === null && callers.isOfTest(write);
+  if (isOfTest) return { ...dismissed, appliedTwice, reaction };
   return {
     ...judged,
-    damage: { ...retry, harm, struck, remedy, origin, client: clientsPartIn(strike, remedy) },
+    damage: { ...retry, harm, struck, remedy, client, origin: callers.framesOf(write)[0] },
   };
 }
 
@@ -183,7 +188,11 @@ function clientsPartIn(strike: Strike, remedy: Damage['remedy']): Damage['client
 function misleads({ appliedTwice, later, repeat, run, step, struck, usual, write }: Strike): boolean {
   if (repeat === undefined || appliedTwice === 'yes' || (write === struck && run.hasChangedTwice))
     return false;
-  if (repeat.answer?.text === write.answer?.text || write.commands.every((one) => takes(one) || reserves(one))) return false;
+  if (
+    repeat.answer?.text === write.answer?.text ||
+    write.commands.every((one) => takes(one) || reserves(one))
+  )
+    return false;
   if (run.result === 'hung' || claimsKey(write) || !ASSERTION.test(run.message ?? '')) return true;
   const nextIn = (requests: Requests, after: RecordedRequest): string | undefined => {
     const next = requests
@@ -213,7 +222,7 @@ function noteOn(strike: Strike): string | null {
   const { appliedTwice, isRewritten, step, struck, write } = strike;
   const { shaper } = step.test;
   if (write !== struck && appliedTwice === 'yes')
-    return `The client also sent other writes again, which applied ${describeRequest(write, shaper)} twice.`;
+    return `Other writes were sent again too, which applied ${describeRequest(write, shaper)} twice.`;
   const substitute = substituteIn(strike);
   if (substitute)
     return `The write was not sent again. ${describeRequest(substitute, shaper)} followed instead.`;
@@ -228,7 +237,12 @@ function remedyFor(harm: Harm, strike: Strike): Damage['remedy'] {
   if (NO_SCRIPT.test(run.message ?? '')) return 'script';
   if (isRefusedAgain(strike)) return 'reconnect';
   if (hasElement) return 'reserve';
-  if (substituteIn(strike)) return 'unchanged';
+  const substitute = substituteIn(strike);
+  // A retry that begins by taking the value out again does not find it any more.
+  if (substitute)
+    return substitute.commands.every((one) => hasEffect(one, 'takes', 'removes-members'))
+      ? 'move'
+      : 'unchanged';
   const again = repeat ?? later.find(({ digest }) => digest === write.digest);
   if (again === undefined || !wasCarriedOut(write)) return harm === 'hung' ? 'wake' : 'retry';
   // A script that succeeds once, and that the caller then keeps asking in vain, takes a lock.

@@ -108,7 +108,8 @@ export class Plan {
     for (const step of running) increment(counts, waitingOf(step).family);
     return [...this.waiting.values()].flat().flatMap((one) => {
       // Most clients turn out to have a habit, which leaves about one step of each group.
-      const willBeForeseen = this.isLarge && this.habits.isNew(one.step) && groups.has(one.group) && !this.isProbe(one.step);
+      const willBeForeseen =
+        this.isLarge && this.habits.isNew(one.step) && groups.has(one.group) && !this.isProbe(one.step);
       if (willBeForeseen || this.hasSamples(one, counts, groups)) return [];
       increment(groups, one.group);
       increment(counts, one.family);

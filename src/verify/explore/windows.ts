@@ -63,9 +63,10 @@ interface Opening {
 /** Requests that are further apart seldom belong to one operation. */
 const DISTANCE_MAX = 8;
 const EXPIRE_DISTANCE_MAX = 2;
-/** The bound for loops: only so many requests on one key can open a window, and a test gets so many windows of one kind. */
+/** The bound for loops: only so many requests on one key can open a window, and a test gets so many windows of one kind and of one command. */
 const KEY_REQUESTS_MAX = 100;
 const ALIKE_MAX = 2;
+const SAME_COMMAND_MAX = 4;
 /** A shorter value may be part of another by chance. */
 const EMBEDDED_BYTES_MIN = 8;
 /** Seconds or milliseconds since 1970 differ between runs, but name no owner. */
@@ -90,10 +91,16 @@ export function windowsIn(test: KnownTest, guarded: ReadonlySet<string>): readon
     ...(guarded.has(test.shaper(opening.key).join('*')) ? [] : blindRelease(opening)),
     ...readModifyWrite(opening),
   ]);
-  const nameOf = ({ rule, struck }: Window): string => `${rule} ${kindOfRequest(struck, test.shaper)}`;
-  return [...groupBy(windows, nameOf).values()].flatMap((alike) =>
-    [...new Map(alike.map((one) => [one.struck, one])).values()].slice(0, ALIKE_MAX),
-  );
+  const firstOfEach = (
+    all: readonly Window[],
+    count: number,
+    nameOf: (struck: RecordedRequest) => string,
+  ): Window[] =>
+    [...groupBy(all, ({ rule, struck }) => `${rule} ${nameOf(struck)}`).values()].flatMap((alike) =>
+      [...new Map(alike.map((one) => [one.struck, one])).values()].slice(0, count),
+    );
+  const few = firstOfEach(windows, ALIKE_MAX, (struck) => kindOfRequest(struck, test.shaper));
+  return firstOfEach(few, SAME_COMMAND_MAX, commandsOf);
 }
 
 function* openingsIn(test: KnownTest): Iterable<Opening> {
@@ -156,10 +163,15 @@ function revival({ after, before, command, key, next, opener, test }: Opening): 
 /** A value is taken out of one key and written to another. In between, only the client has it. */
 function handOver({ before, command, key, next, opener, previous }: Opening): Window[] {
   // A member that the caller has named, as when it updates an index, is not known from Redis alone.
-  const wasRead = (value: BinaryString): boolean => before.some((one) => !one.isWrite && one.answer?.text.includes(value.slice(0, 50)));
+  const wasRead = (value: BinaryString): boolean =>
+    before.some((one) => !one.isWrite && one.answer?.text.includes(value.slice(0, 50)));
   const isIndexed = (value: BinaryString): boolean =>
-    [...previous, ...next].some(({ commands }) => commands.some((one) => one.name === command.name && one.keys[0] !== key && one.words.includes(value)));
-  const values = valuesTakenBy(opener).filter((value) => takes(command) || (wasRead(value) && !isIndexed(value)));
+    [...previous, ...next].some(({ commands }) =>
+      commands.some((one) => one.name === command.name && one.keys[0] !== key && one.words.includes(value)),
+    );
+  const values = valuesTakenBy(opener).filter(
+    (value) => takes(command) || (wasRead(value) && !isIndexed(value)),
+  );
   const elsewhere = (request: RecordedRequest): BinaryString | undefined =>
     request.commands.find((one) => stores(one, values) && one.keys[0] !== key)?.keys[0];
   const struck = next.find((one) => elsewhere(one) !== undefined);

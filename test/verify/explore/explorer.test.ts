@@ -12,16 +12,30 @@ const FAILED = { result: 'failed', message: 'expected 1' } as const;
 const HUNG = { result: 'hung', message: 'Timeout' } as const;
 const TWICE = { hasChangedTwice: true };
 
-const body = (usual: string, struck: string, places: string, rest: Partial<TestRun>): Body => (fault) =>
-  fault ? placed(testRun(struck, rest), places) : testRun(usual);
+const body =
+  (usual: string, struck: string, places: string, rest: Partial<TestRun>): Body =>
+  (fault) =>
+    fault ? placed(testRun(struck, rest), places) : testRun(usual);
 const resent = (write: string) => body(write, `${write} | ${write}`, 'app.js:1; same', TWICE);
-const retried = (write: string, line: number) => body(write, `${write} | ${write}`, `app.js:${line}; app.js:${line}`, TWICE);
+const retried = (write: string, line: number) =>
+  body(write, `${write} | ${write}`, `app.js:${line}; app.js:${line}`, TWICE);
 const many = (count: number, make: (name: string, at: number) => Body) =>
-  Object.fromEntries(Array.from({ length: count }, (_, at) => `${'aeiou'[at % 5]}${String.fromCharCode(97 + at / 5)}`).map((name, at) => [name, make(name, at)]));
+  Object.fromEntries(
+    Array.from({ length: count }, (_, at) => `${'aeiou'[at % 5]}${String.fromCharCode(97 + at / 5)}`).map(
+      (name, at) => [name, make(name, at)],
+    ),
+  );
 
 test('each line is one entry, and all that the client resends is one more at the end', async () => {
   const lock = body('SETNX l me = 1', 'SETNX l me = 1 | SETNX l me = 0', 'lock.js:3; same', HUNG);
-  const suite = { a: resent('INCR a'), b: resent('RPUSH b'), c: retried('INCR c', 7), d: retried('INCR d', 7), e: retried('INCR e', 9), lock };
+  const suite = {
+    a: resent('INCR a'),
+    b: resent('RPUSH b'),
+    c: retried('INCR c', 7),
+    d: retried('INCR d', 7),
+    e: retried('INCR e', 9),
+    lock,
+  };
   expect((await exploreSuite([suite])).findings).toMatchObject([
     { keys: ['c', 'd'], place: [{ line: 7 }], client: [] },
     { keys: ['e'], place: [{ line: 9 }], client: [] },
@@ -32,10 +46,14 @@ test('each line is one entry, and all that the client resends is one more at the
 
 test('one accepted entry covers the client, but no new key and no retry of the application', async () => {
   const suite = { a: resent('INCR a'), b: resent('RPUSH b') };
-  const accepted = (await exploreSuite([suite])).findings.flatMap(({ toAccept }) => toAccept.map((one) => ({ ...one, reason: '' })));
+  const accepted = (await exploreSuite([suite])).findings.flatMap(({ toAccept }) =>
+    toAccept.map((one) => ({ ...one, reason: '' })),
+  );
   expect(accepted).toMatchObject([{ commands: 'the client resends', keys: ['a', 'b'] }]);
   expect(await exploreSuite([suite], { accepted })).toMatchObject({ verdict: 'passed', accepted });
-  const { findings } = await exploreSuite([{ ...suite, c: resent('INCR c'), d: retried('DECR a', 7) }], { accepted });
+  const { findings } = await exploreSuite([{ ...suite, c: resent('INCR c'), d: retried('DECR a', 7) }], {
+    accepted,
+  });
   expect(findings.map(({ request }) => request)).toEqual(['DECR a', 'INCR c']);
 });
 
@@ -71,17 +89,24 @@ test.each([
 ])('data is compared only if the test came to its last write (%#)', async (rest, changes) => {
   const data = (value: string) => ({ data: [{ key: 'n', part: null, value }] });
   const counts: Body = (fault) =>
-    fault.includes('INCR') ? testRun(`INCR n | INCR n${rest}`, { ...FAILED, ...TWICE, ...data('2') }) : testRun('INCR n; SET b', data('1'));
+    fault.includes('INCR')
+      ? testRun(`INCR n | INCR n${rest}`, { ...FAILED, ...TWICE, ...data('2') })
+      : testRun('INCR n; SET b', data('1'));
   expect((await exploreSuite([{ counts }])).findings).toMatchObject([{ changes }]);
 });
 
 test('a habit of the client is not sampled further, but a background thread is still found', async () => {
-  const usual = (key: string): Body => (fault) =>
-    fault.includes('failover')
-      ? testRun(`SET ${key} = error READONLY`, { ...FAILED, message: 'READONLY' })
-      : testRun(fault ? `SET ${key} = error | SET ${key}` : `SET ${key}`);
-  const thread: Body = (fault, runs) => (fault.includes('failover') ? testRun('SET aa = error READONLY', HUNG) : usual('aa')(fault, runs));
-  const { findings, runs } = await exploreSuite([{ ...many(50, usual), zz: thread }], { effects: [LOSE_REQUEST, FAILOVER] });
+  const usual =
+    (key: string): Body =>
+    (fault) =>
+      fault.includes('failover')
+        ? testRun(`SET ${key} = error READONLY`, { ...FAILED, message: 'READONLY' })
+        : testRun(fault ? `SET ${key} = error | SET ${key}` : `SET ${key}`);
+  const thread: Body = (fault, runs) =>
+    fault.includes('failover') ? testRun('SET aa = error READONLY', HUNG) : usual('aa')(fault, runs);
+  const { findings, runs } = await exploreSuite([{ ...many(50, usual), zz: thread }], {
+    effects: [LOSE_REQUEST, FAILOVER],
+  });
   expect(runs.filter(({ effect }) => effect === 'lose-request').length).toBeLessThan(8);
   expect(findings).toMatchObject([{ harm: 'hung', test: { name: 'zz' } }]);
 });
@@ -95,15 +120,23 @@ test('a budget includes the confirmations', async () => {
   let nowMs = 0;
   const clock = vi.spyOn(performance, 'now').mockImplementation(() => nowMs);
   onTestFinished(() => clock.mockRestore());
-  const found = await exploreSuite([many(20, (key, at) => retried(`INCR ${key}`, at))], { budget: { ms: 10_000 } }, () => {
-    nowMs += 1000;
-    return {};
-  });
+  const found = await exploreSuite(
+    [many(20, (key, at) => retried(`INCR ${key}`, at))],
+    { budget: { ms: 10_000 } },
+    () => {
+      nowMs += 1000;
+      return {};
+    },
+  );
   expect([nowMs, found.isComplete, found.unconfirmed.length > 0]).toEqual([10_000, false, true]);
 });
 
 test('a report of 25 findings names each within 150 lines', async () => {
-  const text = formatExploration(await exploreSuite([many(25, (key, at) => retried(`INCR ${key}`, at))]), (_, line) => line, false);
+  const text = formatExploration(
+    await exploreSuite([many(25, (key, at) => retried(`INCR ${key}`, at))]),
+    (_, line) => line,
+    false,
+  );
   expect(text.match(/Line:/g)).toHaveLength(25);
   expect(text.split('\n').length).toBeLessThanOrEqual(150);
 });

@@ -42,9 +42,18 @@ test.each([
 
 const effects = defaultEffects().slice(0, 4);
 const FAILED = { result: 'failed', message: 'expected 2' } as const;
-const counter = (places: string, outcome = {}): Body => (fault) =>
-  placed(testRun(`GET n = 0; SET n 1; ${fault ? 'GET n = 0; SET n 1' : 'GET n = 1; SET n 2'}`, fault ? outcome : {}), places);
-const ONE_CALL = 'app.js:1 shop.test.js:5; app.js:2 shop.test.js:5; app.js:1 shop.test.js:6; app.js:2 shop.test.js:6';
+const counter =
+  (places: string, outcome = {}): Body =>
+  (fault) =>
+    placed(
+      testRun(
+        `GET n = 0; SET n 1; ${fault ? 'GET n = 0; SET n 1' : 'GET n = 1; SET n 2'}`,
+        fault ? outcome : {},
+      ),
+      places,
+    );
+const ONE_CALL =
+  'app.js:1 shop.test.js:5; app.js:2 shop.test.js:5; app.js:1 shop.test.js:6; app.js:2 shop.test.js:6';
 
 test('a race is drawn in two columns, with its line in the text and in JUnit XML', async () => {
   const found = await exploreSuite([{ counts: counter(ONE_CALL, FAILED) }], { effects });
@@ -60,21 +69,28 @@ test.each([
   ['the test reads with one call and writes with another', counter(ONE_CALL.replace(/6$/, '7'), FAILED)],
   ['the test does the reading', counter(ONE_CALL.replaceAll('app.js:1 ', ''), FAILED)],
 ])('there is no race if %s', async (_, counts) => {
-  expect(await exploreSuite([{ counts }], { effects })).toMatchObject({ faultsStruck: 1, findings: [], isComplete: true });
+  expect(await exploreSuite([{ counts }], { effects })).toMatchObject({
+    faultsStruck: 1,
+    findings: [],
+    isComplete: true,
+  });
 });
 
 test.each([
   ['stays', 'stays', ['never expires']],
   ['stays', 'expires', []],
   ['expires', 'stays', []],
-] as const)('a key that %s after the fault, and %s after the next call, gives %j', async (struck, next, harms) => {
-  const limits: Body = (fault, runs) =>
-    testRun(`INCR a; EXPIRE a 9${fault ? ' = error' : ''}`, {
-      lifetimes: new Map([['a', fault ? struck : runs === 5 ? next : 'expires']]),
-      copies: [{ database: 0, key: 'a', command: [] }],
-    });
-  expect((await exploreSuite([{ limits }], { effects })).findings.map(({ harm }) => harm)).toEqual(harms);
-});
+] as const)(
+  'a key that %s after the fault, and %s after the next call, gives %j',
+  async (struck, next, harms) => {
+    const limits: Body = (fault, runs) =>
+      testRun(`INCR a; EXPIRE a 9${fault ? ' = error' : ''}`, {
+        lifetimes: new Map([['a', fault ? struck : runs === 5 ? next : 'expires']]),
+        copies: [{ database: 0, key: 'a', command: [] }],
+      });
+    expect((await exploreSuite([{ limits }], { effects })).findings.map(({ harm }) => harm)).toEqual(harms);
+  },
+);
 
 test.each([
   ['', ['lost']],

@@ -46,7 +46,9 @@ export async function beginRecording(
   withFileErrors(folder, () => {
     makeFolder(folder);
     for (const old of listFolder(folder)) if (old !== ORDER_FILE) remove(join(folder, old));
-    writeWhole(file, JSON.stringify({ run, ...choice } satisfies RecordingOrder));
+    writeWhole(file, JSON.stringify({ run, ...choice } satisfies RecordingOrder), undefined, {
+      flush: false,
+    });
   });
   const nodes = members.map(({ id }) => id);
   const processes = [...processesOf(home, name, nodes).values()].flat();

@@ -110,9 +110,7 @@ function reportText(exploration: Exploration, paint: Paint, listsErrors: boolean
   const sections = [
     ...findings.map((finding, at) => [
       ...wrapped(`${at + 1}. ${titleOf(finding)}`).map((line) => paint('red', line)),
-      ...(at < limits.whole || finding.client.length > 0
-        ? findingLines(finding, limits.listed)
-        : briefLines(finding)),
+      ...(at < limits.whole ? findingLines(finding, limits.listed) : briefLines(finding)),
     ]),
     list('Seen once, but not confirmed', unconfirmed.map(attemptLines)),
     list(

@@ -73,8 +73,14 @@ export function findingLines(finding: Finding, listedMax = Number.POSITIVE_INFIN
   ];
 }
 
-export function briefLines({ place, repeat }: Finding): Lines {
-  return fieldLines({ Line: stackLines(place.slice(0, 1)), Repeat: [visible(repeat)] });
+export function briefLines({ client, place, repeat }: Finding): Lines {
+  return [
+    ...client.flatMap((one) => clientLines(one, WRITES_MIN)),
+    ...fieldLines({
+      Line: client.length === 0 ? stackLines(place.slice(0, 2)) : [],
+      Repeat: [visible(repeat)],
+    }),
+  ];
 }
 
 export function placeText({ file, line }: Frame): string {
