@@ -2,14 +2,15 @@
  * Turns the damage of a shared run into findings. Tests that share a process can disturb each other, so a cause counts only once it has come
  * back in a run of one test alone. To spare most of those runs, one shared run first finds the lines that the damage comes from.
  */
-import { evidenceOf } from './evidence.js';
+
 import type { Attempt, Finding } from './exploration.js';
-import { type Findings, type Sighting, worstFirst } from './findings.js';
-import { mereDelayIn } from './judge.js';
-import type { Plan, Step } from './plan.js';
-import type { Results } from './results.js';
+import { mereDelayIn } from './judging/judge.js';
+import { hasHealed } from './judging/window-judge.js';
+import type { Plan, Step } from './planning/plan.js';
+import { evidenceOf } from './reporting/evidence.js';
+import { type Findings, type Sighting, worstFirst } from './reporting/findings.js';
+import type { Results } from './reporting/results.js';
 import type { Trials, Tried } from './trials.js';
-import { hasHealed } from './window-judge.js';
 
 interface Dependencies {
   readonly trials: Trials;

@@ -1,6 +1,6 @@
 /** What an exploration is asked to do, and what it has found, as `--json` prints it. */
 import type { CommandMatch } from '../../contracts/faults/command-rule.js';
-import type { Frame } from './places.js';
+import type { Frame } from './running/places.js';
 
 export interface Effect {
   /** As in a fault, such as `error READONLY`. */

@@ -2,16 +2,16 @@
 import { UserError } from '../../base/errors/user-error.js';
 import { ProgramError } from '../../base/process/run-program.js';
 import { isAbort } from '../../base/system/interruption.js';
-import { baselineOf, type KnownTest } from './baseline.js';
 import { Confirmer } from './confirmer.js';
 import type { AcceptedCause, Effect, Exploration, Finding } from './exploration.js';
-import { Findings, type Sighting } from './findings.js';
-import { Habits } from './habits.js';
-import { chosenSteps, needsWindow, Plan, type Step, stepsOf } from './plan.js';
-import { newResults, type Results, reportOf } from './results.js';
-import { keyOf, type RunOrder } from './suite-run.js';
-import { Survey, type SurveyEvent, testsOf } from './survey.js';
-import { type Aim, struckIn, targetOf } from './targets.js';
+import { baselineOf, type KnownTest } from './planning/baseline.js';
+import { Habits } from './planning/habits.js';
+import { chosenSteps, needsWindow, Plan, type Step, stepsOf } from './planning/plan.js';
+import { Survey, type SurveyEvent, testsOf } from './planning/survey.js';
+import { type Aim, struckIn, targetOf } from './planning/targets.js';
+import { Findings, type Sighting } from './reporting/findings.js';
+import { newResults, type Results, reportOf } from './reporting/results.js';
+import { keyOf, type RunOrder } from './running/suite-run.js';
 import { type AimedStep, BudgetSpent, type TrialRequest, Trials } from './trials.js';
 
 export interface ExploreRequest extends TrialRequest {

@@ -10,7 +10,7 @@ import {
   SCRIPT_PREFIX,
   type SentRequest,
 } from '../../contracts/recording/recording.js';
-import type { Shaper } from './key-shaper.js';
+import type { Shaper } from './planning/key-shaper.js';
 
 type Request = Pick<SentRequest, 'commands' | 'isTransaction'>;
 

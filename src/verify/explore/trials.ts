@@ -1,12 +1,13 @@
 /** Runs tests with their faults, together or alone, and has each one judged. */
-import type { KnownTest } from './baseline.js';
+
 import { type Attempt, type NamedTest, type SetAsideTest, TIME_LIMIT, timeLimitOf } from './exploration.js';
-import { type Judgement, judge } from './judge.js';
-import { type Step, subjectOf } from './plan.js';
-import type { Results } from './results.js';
-import { keyOf, type Run, type RunOrder, type TestOrder, type TestRun } from './suite-run.js';
-import type { SurveyRequest } from './survey.js';
-import { type Aim, aimIn, faultWords } from './targets.js';
+import { type Judgement, judge } from './judging/judge.js';
+import type { KnownTest } from './planning/baseline.js';
+import { type Step, subjectOf } from './planning/plan.js';
+import type { SurveyRequest } from './planning/survey.js';
+import { type Aim, aimIn, faultWords } from './planning/targets.js';
+import type { Results } from './reporting/results.js';
+import { keyOf, type Run, type RunOrder, type TestOrder, type TestRun } from './running/suite-run.js';
 
 export interface TrialRequest extends SurveyRequest {
   /** If this is set, the user has chosen the aim. */

@@ -25,7 +25,7 @@ import {
   TESTS_VARIABLE,
   type TestId,
 } from '../../../src/verify/explore/adapters/protocol.js';
-import { withoutTaskCaches } from '../../../src/verify/explore/task-caches.js';
+import { withoutTaskCaches } from '../../../src/verify/explore/running/task-caches.js';
 import { CURRENT_PYTHON, NPM_INSTALL, NPM_PACKAGES } from '../../applications/programs.js';
 import { hasProgram } from '../../process/cluster.js';
 import { temporaryFolder } from '../../temporary-folder.js';

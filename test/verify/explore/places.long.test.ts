@@ -7,7 +7,7 @@ import { controlOf } from '../../../src/cluster/api/backend.js';
 import { beginFault } from '../../../src/cluster/api/faults/begin-fault.js';
 import { adapterEnvironment } from '../../../src/verify/explore/adapters/environment.js';
 import { PLACES_VARIABLE } from '../../../src/verify/explore/adapters/protocol.js';
-import { type Frame, placesIn } from '../../../src/verify/explore/places.js';
+import { type Frame, placesIn } from '../../../src/verify/explore/running/places.js';
 import { CURRENT_PYTHON, NPM_INSTALL, NPM_PACKAGES } from '../../applications/programs.js';
 import { Cluster, hasProgram } from '../../process/cluster.js';
 import { temporaryFolder } from '../../temporary-folder.js';

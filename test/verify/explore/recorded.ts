@@ -1,7 +1,7 @@
 /** Requests as nodes record them. */
 import type { Answered, RecordedRequest } from '../../../src/contracts/recording/recording.js';
-import { baselineOf, type KnownTest } from '../../../src/verify/explore/baseline.js';
-import type { TestRun } from '../../../src/verify/explore/suite-run.js';
+import { baselineOf, type KnownTest } from '../../../src/verify/explore/planning/baseline.js';
+import type { TestRun } from '../../../src/verify/explore/running/suite-run.js';
 
 export const LOSE_REPLY = { words: ['lose-reply'], strikesReply: true, needsWrite: false, delayMs: 0 };
 export const LOSE_REQUEST = { ...LOSE_REPLY, words: ['lose-request'], strikesReply: false };

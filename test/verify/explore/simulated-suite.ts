@@ -1,6 +1,11 @@
 /** Runs the explorer in this process, on a command that is described by what its tests send. */
 import { type ExploreRequest, Explorer } from '../../../src/verify/explore/explorer.js';
-import { keyOf, type Run, type RunOrder, type TestRun } from '../../../src/verify/explore/suite-run.js';
+import {
+  keyOf,
+  type Run,
+  type RunOrder,
+  type TestRun,
+} from '../../../src/verify/explore/running/suite-run.js';
 import { LOSE_REPLY, testRun } from './recorded.js';
 
 /** Gets the words of its fault, or '', and how often it has run before. */

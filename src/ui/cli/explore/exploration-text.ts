@@ -12,8 +12,8 @@ import {
   type Untried,
 } from '../../../verify/explore/exploration.js';
 import type { ExploreEvent } from '../../../verify/explore/explorer.js';
-import { lastLinesOf, readOutput } from '../../../verify/explore/output.js';
 import { groupBy } from '../../../verify/explore/requests.js';
+import { lastLinesOf, readOutput } from '../../../verify/explore/running/output.js';
 import {
   briefLines,
   COLUMNS,

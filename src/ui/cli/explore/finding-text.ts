@@ -10,7 +10,7 @@ import {
   type TracedRequest,
   testText,
 } from '../../../verify/explore/exploration.js';
-import type { Frame } from '../../../verify/explore/places.js';
+import type { Frame } from '../../../verify/explore/running/places.js';
 
 export const COLUMNS = 80;
 const LABEL_COLUMNS = 12;

@@ -15,8 +15,6 @@ import {
   repeatingCommand,
   type TrialSetup,
 } from '../../../verify/chaos/trial.js';
-import { NOTHING_ACCEPTED, readAccepted, writeAccepted } from '../../../verify/explore/accepted-file.js';
-import { filesChangedSince } from '../../../verify/explore/changed-files.js';
 import {
   type Exploration,
   hasFailed,
@@ -24,8 +22,14 @@ import {
   testText,
 } from '../../../verify/explore/exploration.js';
 import { type ExploreEvent, type ExploreRequest, Explorer } from '../../../verify/explore/explorer.js';
-import { ReusedCluster } from '../../../verify/explore/reused-cluster.js';
-import { SuiteRun } from '../../../verify/explore/suite-run.js';
+import {
+  NOTHING_ACCEPTED,
+  readAccepted,
+  writeAccepted,
+} from '../../../verify/explore/reporting/accepted-file.js';
+import { filesChangedSince } from '../../../verify/explore/running/changed-files.js';
+import { ReusedCluster } from '../../../verify/explore/running/reused-cluster.js';
+import { SuiteRun } from '../../../verify/explore/running/suite-run.js';
 import type { CommandContext } from '../command-context.js';
 import { eventText, formatExploration, incompleteText, wholeReport } from './exploration-text.js';
 import {

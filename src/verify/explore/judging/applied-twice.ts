@@ -1,0 +1,154 @@
+/**
+ * Tells a retry from an application that sends the same request several times by design. Nodes cannot: both look alike. But a retry
+ * makes one request more than a run without faults has, provided that those runs agree with each other.
+ */
+
+import { describedWrite } from '../../../base/resp/catalog/catalog.js';
+import {
+  kindOfRequest,
+  type NotedCommand,
+  type RecordedRequest,
+} from '../../../contracts/recording/recording.js';
+import type { AppliedTwice } from '../exploration.js';
+import type { Shaper } from '../planning/key-shaper.js';
+import {
+  adds,
+  claims,
+  groupBy,
+  hasEffect,
+  isIdempotent,
+  isSameBatch,
+  pushes,
+  wasCarriedOut,
+} from '../requests.js';
+
+type Requests = readonly RecordedRequest[];
+
+export interface Retry {
+  readonly appliedTwice: AppliedTwice;
+  /** The write that did the harm, if there was any. It may be another one of the struck batch or operation. */
+  readonly write: RecordedRequest;
+  /** The next sending of `write` that was carried out. */
+  readonly repeat: RecordedRequest | undefined;
+  /** One more write of the struck kind followed than without faults, with other arguments. */
+  readonly isRewritten: boolean;
+  /** The writes that came again, and may have changed data again. */
+  readonly resent: Requests;
+}
+
+export interface StruckTest {
+  readonly requests: Requests;
+  readonly struck: RecordedRequest;
+  /** Nodes watch only the struck write: see `Observation`. */
+  readonly hasChangedTwice: boolean;
+  /** The requests of each run without faults. */
+  readonly usual: readonly Requests[];
+  readonly shaper: Shaper;
+}
+
+/** An operation that is retried as a whole has at most this many writes before the struck one, as far as they are examined. */
+const EARLIER_WRITES_MAX = 50;
+
+export function retryIn({ hasChangedTwice, requests, shaper, struck, usual }: StruckTest): Retry {
+  const isWritten = (request: RecordedRequest): boolean => request.isWrite && wasCarriedOut(request);
+  const kindOf = (request: RecordedRequest): string => kindOfRequest(request, shaper);
+  const end = requests.findLastIndex((request) => isSameBatch(request, struck)) + 1;
+  const [before, after] = [requests.slice(0, end).filter(isWritten), requests.slice(end).filter(isWritten)];
+  const written = [...before, ...after];
+  const usualByKind = usual.map((run) => groupBy(run.filter(isWritten), kindOf));
+  const usualLike = (write: RecordedRequest): readonly Requests[] =>
+    usualByKind.map((run) => run.get(kindOf(write)) ?? []);
+  const repeatOf = (write: RecordedRequest): RecordedRequest | undefined =>
+    after.find(({ digest }) => digest === write.digest);
+  const twice = (write: RecordedRequest): AppliedTwice => {
+    const repeat = repeatOf(write);
+    if (repeat === undefined || beginsAfresh(written, write, repeat)) return 'no';
+    // A set has each member once, so this one was added again in between.
+    if (takesFrom(write.commands[0], 'set', 'sorted-set') && repeat.answer?.text === write.answer?.text)
+      return 'no';
+    const identical = written.filter(({ digest }) => digest === write.digest).length;
+    return compareCounts(
+      identical,
+      usualLike(write).map((alike) => usualCount(alike, write)),
+    );
+  };
+
+  const alike = written.filter((request) => kindOf(request) === kindOf(struck));
+  const next = after.find((request) => alike.includes(request));
+  const own = hasChangedTwice ? twice(struck) : 'no';
+  const others = next === undefined ? [] : before.slice(-EARLIER_WRITES_MAX).filter((one) => one !== struck);
+  const extra = others.filter((one) => one.digest !== struck.digest && twice(one) === 'yes');
+  const other = own === 'yes' ? undefined : extra.findLast(({ commands }) => commands.some(adds));
+  const isRewritten =
+    alike.includes(struck) &&
+    next !== undefined &&
+    repeatOf(struck) === undefined &&
+    usualLike(struck).every(({ length }) => alike.length === length + 1);
+  // A job that is pushed again under a new ID is in the queue twice all the same.
+  const isPushedAgain = isRewritten && struck.commands.some(pushes) && !beginsAfresh(written, struck, next);
+  const hasOtherReply = (one: RecordedRequest): boolean =>
+    (repeatOf(one) ?? one).answer?.text !== one.answer?.text;
+  // The whole batch has lost its replies, and the one that matters is one that did not come again.
+  const misanswered =
+    own === 'yes' || hasOtherReply(struck)
+      ? undefined
+      : others.find((one) => isSameBatch(one, struck) && hasOtherReply(one));
+  const write = other ?? misanswered ?? struck;
+  return {
+    appliedTwice: other !== undefined || isPushedAgain ? 'yes' : own,
+    write,
+    repeat: repeatOf(write) ?? (isRewritten ? next : undefined),
+    isRewritten,
+    resent: [...(hasChangedTwice ? [struck] : []), ...extra],
+  };
+}
+
+function compareCounts(identical: number, usual: readonly number[]): AppliedTwice {
+  const most = Math.max(...usual);
+  if (most <= 1) return 'yes';
+  if (identical < most || usual.some((count) => count !== most)) return 'unclear';
+  return identical === most ? 'no' : 'yes';
+}
+
+/**
+ * How often a run without faults carried out the write; infinite if too often to count. `alike`: its writes of that kind.
+ * If this one is not among them, as with random IDs, the most frequent one stands in for it.
+ */
+function usualCount(alike: Requests, write: RecordedRequest): number {
+  const groups = groupBy(alike, ({ digest }) => digest);
+  const count =
+    groups.get(write.digest)?.length ?? Math.max(0, ...[...groups.values()].map(({ length }) => length));
+  return count > 1 && alike.some(({ isLastNoted }) => isLastNoted) ? Number.POSITIVE_INFINITY : count;
+}
+
+/** Whether all that the write had added was gone again when its repeat took effect, as in a retry of `SET c 0`, `INCR c`. */
+function beginsAfresh(written: Requests, write: RecordedRequest, repeat: RecordedRequest): boolean {
+  const since = written
+    .slice(written.indexOf(write) + 1, written.indexOf(repeat) + 1)
+    .flatMap(({ commands }) => commands);
+  return write.commands.every(
+    (one) => isIdempotent(one) || since.some((later) => later !== one && undoes(later, one)),
+  );
+}
+
+function undoes(later: NotedCommand, write: NotedCommand): boolean {
+  const { keys, words } = later;
+  if (hasEffect(later, 'flushes')) return true;
+  if (
+    write.keys.length === 0 ||
+    !write.keys.every((key) => keys.includes(key)) ||
+    claims(later) ||
+    adds(later)
+  )
+    return false;
+  if (hasEffect(later, 'deletes', 'replaces') || takesFrom(later, 'string')) return true;
+  const member = describedWrite(write.name)?.group === 'hash' ? write.words[1] : write.words.at(-1);
+  return (
+    hasEffect(later, 'sets-members', 'removes-members') && adds(write) && words.includes(member ?? '', 1)
+  );
+}
+
+function takesFrom(command: NotedCommand | undefined, ...groups: readonly string[]): boolean {
+  const write = describedWrite(command?.name ?? '');
+  return write?.effect === 'takes' && groups.includes(write.group);
+}

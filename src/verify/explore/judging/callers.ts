@@ -1,0 +1,72 @@
+/** Tells from the places of requests whether the application has sent them, or the test itself. Without places, it assumes the application. */
+import type { RecordedRequest } from '../../../contracts/recording/recording.js';
+import type { KnownTest } from '../planning/baseline.js';
+import type { Frame } from '../running/places.js';
+import type { TestRun } from '../running/suite-run.js';
+
+const TEST_FOLDER = /(?:^|\/)(?:tests?|__tests__|spec)\//;
+
+export class Callers {
+  constructor(
+    private readonly test: KnownTest,
+    private readonly run: TestRun,
+  ) {}
+
+  framesOf(request: RecordedRequest): readonly Frame[] {
+    return this.run.places?.calls.get(request)?.frames ?? [];
+  }
+
+  /** A small program may have its code and its tests in one file. So this holds only if other requests show that the code is elsewhere. */
+  isOfTest(request: RecordedRequest): boolean {
+    return this.isInTests(this.framesOf(request)[0]) && this.hasApplication;
+  }
+
+  /** Whether the test sent the request, if only directly from its body. */
+  isOfBody(request: RecordedRequest): boolean {
+    const frames = this.framesOf(request);
+    return (
+      this.isOfTest(request) ||
+      (frames.length === 1 && this.isInTests(frames[0]) && !/^(?!test)\w+$/.test(frames[0]?.function ?? ''))
+    );
+  }
+
+  /** Whether two requests belong to different calls that the test has made. */
+  areApart(one: RecordedRequest, other: RecordedRequest): boolean {
+    const [ours, theirs] = [this.framesOf(one).toReversed(), this.framesOf(other).toReversed()];
+    const depth = ours.findIndex(
+      (frame, at) => frame.line !== theirs[at]?.line || frame.file !== theirs[at]?.file,
+    );
+    const [own, foreign] = [ours[depth], theirs[depth]];
+    if (!this.isInTests(own) || !this.isInTests(foreign)) return false;
+    return (
+      this.hasApplication ||
+      (depth === 0 && own?.function === foreign?.function && ours.length + theirs.length > 2)
+    );
+  }
+
+  /** Returns the innermost frame of `one` in a function that also leads to `other`. */
+  commonFrame(one: RecordedRequest, other: RecordedRequest): Frame | undefined {
+    const frames = this.framesOf(one);
+    const isShared = (frame: Frame): boolean =>
+      this.framesOf(other).some((each) => each.file === frame.file && each.function === frame.function);
+    return frames.find(isShared) ?? frames[0];
+  }
+
+  get waitsInApplication(): boolean {
+    const [frame] = this.run.places?.waiting ?? [];
+    return frame !== undefined && !this.isInTests(frame);
+  }
+
+  private get hasApplication(): boolean {
+    return [...(this.run.places?.calls.values() ?? [])].some(
+      ({ frames: [top] }) => top && !this.isInTests(top),
+    );
+  }
+
+  private isInTests(frame: Frame | undefined): boolean {
+    const { named } = this.test;
+    return (
+      frame !== undefined && named !== null && (frame.file === named.file || TEST_FOLDER.test(frame.file))
+    );
+  }
+}

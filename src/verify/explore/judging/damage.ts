@@ -1,0 +1,52 @@
+/** The harm that one fault has done in one test, and the usual remedies. The suites in test/commands/fixtures try them. */
+import type { BinaryString } from '../../../base/resp/reply.js';
+import type { RecordedRequest } from '../../../contracts/recording/recording.js';
+import type { Behaviour, Harm } from '../exploration.js';
+import type { Frame } from '../running/places.js';
+import type { Retry } from './applied-twice.js';
+
+export interface Damage extends Pick<Retry, 'repeat' | 'resent' | 'write'> {
+  readonly harm: Harm;
+  readonly struck: RecordedRequest;
+  readonly remedy: keyof typeof REMEDIES;
+  /** What the client library did, if that alone is the cause. Without places, a resend cannot be told from a retry of the application. */
+  readonly client: Behaviour | 'may have resent' | null;
+  /** The line that damage of one cause has in common, if it is known. */
+  readonly origin: Frame | undefined;
+  readonly window?: {
+    readonly key: BinaryString;
+    /** With `write`, this request forms the window. */
+    readonly partner: RecordedRequest;
+    /** The requests to show, in the order in which they took effect. */
+    readonly story: readonly RecordedRequest[];
+  };
+}
+
+export const REMEDIES = {
+  together:
+    'Give the key its time to live in the same request: with SET and EX, or with both commands in one MULTI or script.',
+  renew:
+    'Read and write in one script, during which no key expires. Or send the write in one MULTI with EXPIRE and its option NX.',
+  move: 'Take and store the value in one request: with LMOVE between lists, or else in one script.',
+  owner: 'Renew and delete the lock in a script that first compares its value with your own.',
+  atomic:
+    'Let Redis make the change in one request, such as HINCRBY or a script. Or WATCH the key before the read, and retry if EXEC fails.',
+  once: 'Choose an ID for the operation before the first try. In one script, store that ID with SET NX, and write only if it was new. Most job queues do this for a job with an ID.',
+  reserve:
+    'Move the element to a list of this worker with LMOVE, and do not let the client resend that. After an error, look in that list before you take another.',
+  token:
+    'Store a token that only this caller has. If the key is taken, compare it with your own token, which means that your first try succeeded.',
+  reply:
+    'The repeat gets another reply than the first try. In one script, store the reply under an ID of the operation, and give a repeat the stored reply.',
+  unchanged:
+    'If that other write is a retry, the first try has changed its input. Let each try work on a copy.',
+  retry: 'If the application catches this error, pass it on, or make the write safe to repeat and try again.',
+  wake: 'If the error ends a thread or a loop, catch it there. Then reconnect and continue, or pass it on to whoever waits.',
+  reconnect:
+    'After READONLY, close the connection, and send the refused write on a new one. ioredis has reconnectOnError for that.',
+  script: 'A new master knows no scripts. After NOSCRIPT, send the text of the script with EVAL.',
+  timeout:
+    'Give the client a timeout for replies that closes the connection: socketTimeout in ioredis, socket_timeout in redis-py.',
+  resend:
+    'Make these writes safe to repeat, or get an error instead: with maxRetriesPerRequest: 0 in ioredis, retry=Retry(NoBackoff(), 0) in redis-py, or reconnect_attempts: 0 in Ruby.',
+} as const;

@@ -1,0 +1,253 @@
+/** Decides what harm a fault has done in a test, whether the application or its client library is the cause, and which remedy fits. */
+import { kindOfRequest, type RecordedRequest } from '../../../contracts/recording/recording.js';
+import type { Attempt, Effect, Harm } from '../exploration.js';
+import type { Reaction } from '../planning/habits.js';
+import type { Step } from '../planning/plan.js';
+import { type Aim, struckIn } from '../planning/targets.js';
+import {
+  claims,
+  claimsKey,
+  commandsOf,
+  describeRequest,
+  hasEffect,
+  hasResult,
+  isSameBatch,
+  isScript,
+  reserves,
+  takes,
+  wasCarriedOut,
+} from '../requests.js';
+import type { TestRun } from '../running/suite-run.js';
+import { type Retry, retryIn } from './applied-twice.js';
+import { Callers } from './callers.js';
+import type { Damage } from './damage.js';
+import { ASSERTION, hasPassedOn, hasPrinted, REFUSAL } from './reported.js';
+import { judgeWindow } from './window-judge.js';
+
+export interface Judgement extends Pick<Attempt, 'appliedTwice' | 'note' | 'outcome' | 'passedOnError'> {
+  readonly damage: Damage | null;
+  /** Whether there was harm, but only to what the test does by itself. */
+  readonly isDismissed: boolean;
+  readonly reaction: Reaction | null;
+}
+
+type Requests = readonly RecordedRequest[];
+
+/** What happened around a struck request. */
+interface Strike extends Retry {
+  readonly step: Step;
+  readonly run: TestRun;
+  readonly struck: RecordedRequest;
+  /** The requests after its batch. */
+  readonly later: Requests;
+  readonly usual: readonly Requests[];
+}
+
+const NO_SCRIPT = /NOSCRIPT|No matching script/;
+/** Only the adapters of these languages can show where a thread waits. */
+const HAS_THREADS = /\.(?:py|rb)$/;
+
+const TAKEN = 'The lost reply had an element that is now gone.';
+const REWRITTEN =
+  'One more such write followed than without faults, with other arguments. If that was a retry, both took effect.';
+const OF_TEST = 'The test sends these requests itself, so they show nothing about the application.';
+
+/** `usual` has the requests of the test in comparable runs without faults. */
+export function judge(step: Step, aim: Aim, run: TestRun, usual: readonly Requests[]): Judgement {
+  const { effect, test, window } = step;
+  const { requests } = run.recording;
+  const outcome = run.result === 'skipped' ? 'passed' : run.result;
+  const struck = run.hasStruck ? struckIn(requests, aim, effect) : undefined;
+  const harmless = {
+    outcome,
+    appliedTwice: 'no',
+    passedOnError: false,
+    note: null,
+    damage: null,
+    isDismissed: false,
+    reaction: null,
+  } as const;
+  if (struck === undefined) {
+    if (outcome !== 'passed')
+      return { ...harmless, note: run.hasStruck ? null : 'No fault struck, so the cause is another.' };
+    return run.hasStruck
+      ? harmless
+      : { ...harmless, outcome: 'never struck', note: 'The command did not send it in this run.' };
+  }
+  const miss = missOf(step, struck);
+  if (miss !== null && (outcome === 'passed' || window))
+    return { ...harmless, outcome: 'never struck', note: miss };
+  const dismissed = { ...harmless, isDismissed: true, note: OF_TEST };
+  if (window !== undefined) {
+    const judged = judgeWindow(window, test, run, struck);
+    return judged === 'dismissed' ? dismissed : { ...harmless, ...judged };
+  }
+
+  const retry = retryIn({
+    requests,
+    struck,
+    hasChangedTwice: run.hasChangedTwice,
+    usual,
+    shaper: test.shaper,
+  });
+  const { appliedTwice, write } = retry;
+  const later = requests.slice(requests.indexOf(struck) + 1).filter((one) => !isSameBatch(one, struck));
+  const strike = { ...retry, step, run, struck, later, usual };
+  const callers = new Callers(test, run);
+  const passedOnError = outcome !== 'passed' && appliedTwice !== 'yes' && isReported(strike, callers);
+  const failure = outcome === 'passed' || passedOnError ? null : outcome === 'hung' ? 'hung' : 'wrong result';
+  const harm = appliedTwice === 'yes' ? 'applied twice' : failure;
+  const reaction = passedOnError ? 'passes on' : resendIn(strike) ? 'resends' : 'other';
+  const judged = {
+    ...harmless,
+    appliedTwice,
+    passedOnError,
+    reaction,
+    note: miss ?? noteOn(strike),
+  } as const;
+  if (harm === null) return judged;
+  const remedy = remedyFor(harm, strike);
+  const client = clientsPartIn(strike, remedy);
+  // What the library does to a write of the test, it would do to those of the application too.
+  const isOfTest = onlyReadsBack(strike)
+    ? callers.isOfBody(write)
+    : client === null && callers.isOfTest(write);
+  if (isOfTest) return { ...dismissed, appliedTwice, reaction };
+  return {
+    ...judged,
+    damage: { ...retry, harm, struck, remedy, client, origin: callers.framesOf(write)[0] },
+  };
+}
+
+/** If the client's retry seems to have hidden the fault, all that is left of it is this delay. Otherwise null. */
+export function mereDelayIn({ harm, repeat, struck, write }: Damage): Effect | null {
+  if (harm === 'applied twice' || repeat === undefined) return null;
+  if (wasCarriedOut(write) && repeat.answer?.text !== write.answer?.text) return null;
+  const delayMs = Math.ceil(repeat.atMs - struck.atMs);
+  return { words: ['delay', `${delayMs}ms`], strikesReply: true, needsWrite: false, delayMs };
+}
+
+/** Null if the fault struck what it was meant for. A kind that the test never had differs only in an ID that looks like a word. */
+function missOf({ target, test }: Step, struck: RecordedRequest): string | null {
+  const kind = kindOfRequest(struck, test.shaper);
+  if (kind !== target.kind && test.targets.some((other) => other.kind === kind))
+    return `The fault struck ${describeRequest(struck, test.shaper)} instead.`;
+  const isInVain = struck.answer?.how === 'empty' && target.request.answer?.how === 'served';
+  return isInVain ? 'The fault struck when there was nothing to take.' : null;
+}
+
+function isReported(strike: Strike, callers: Callers): boolean {
+  const { later, repeat, run, step, struck, usual } = strike;
+  if (run.result === 'failed' && hasPassedOn(step, run, struck, later)) return true;
+  // An application that logs the error and tries again claims to have recovered. Without an adapter, the same write may be of the next test.
+  const sendings = (all: Requests): number => all.filter(({ digest }) => digest === struck.digest).length;
+  const isRetried =
+    repeat !== undefined &&
+    (run.id !== null || sendings(run.recording.requests) > Math.max(1, ...usual.map(sendings)));
+  if (isRetried || !hasPrinted(step, run, struck)) return false;
+  if (run.result === 'failed') return true;
+  // An error in the log does not help a caller that the application keeps waiting.
+  const mayWait =
+    run.id === null || (run.places === null ? HAS_THREADS.test(run.id.file) : callers.waitsInApplication);
+  return !mayWait && !isRefusedAgain(strike);
+}
+
+/** The second sending may be refused because of the first, like an XADD with a given ID. */
+function resendIn({ later, repeat, write }: Strike): RecordedRequest | undefined {
+  const again = repeat ?? later.find(({ digest }) => digest === write.digest);
+  return again?.digest === write.digest && again.connection !== write.connection ? again : undefined;
+}
+
+/** A script first gets NOSCRIPT, and a transaction is refused in several parts. So it counts the batches that got READONLY. */
+function isRefusedAgain({ later, step, struck }: Strike): boolean {
+  const refused = [struck, ...later].filter(
+    (one) => one.connection === struck.connection && REFUSAL.test(one.answer?.text ?? ''),
+  );
+  return step.effect.words[0] === 'failover' && new Set(refused.map(({ batch }) => batch)).size > 1;
+}
+
+function onlyReadsBack({ step: { target, test }, write }: Strike): boolean {
+  const [requests] = test.usual;
+  const next = requests[requests.indexOf(target.request) + 1];
+  return write.commands.every(takes) && (next === undefined || !next.isWrite || next.commands.every(takes));
+}
+
+function clientsPartIn(strike: Strike, remedy: Damage['remedy']): Damage['client'] {
+  const { run, struck, write } = strike;
+  const repeat = resendIn(strike);
+  if (remedy === 'reconnect') return 'stays with a former master';
+  if (remedy === 'timeout') return 'has no timeout';
+  if (repeat === undefined || !wasCarriedOut(write) || !isSameBatch(write, struck) || misleads(strike))
+    return null;
+  const [first, second] = [write, repeat].map((one) => run.places?.calls.get(one));
+  if (first === undefined || second === undefined) return 'may have resent';
+  return first === second ? 'resends' : null;
+}
+
+/** Whether the application has acted on the reply of a repeat, like a lock that waits for itself. It may also just return that reply. */
+function misleads({ appliedTwice, later, repeat, run, step, struck, usual, write }: Strike): boolean {
+  if (repeat === undefined || appliedTwice === 'yes' || (write === struck && run.hasChangedTwice))
+    return false;
+  if (
+    repeat.answer?.text === write.answer?.text ||
+    write.commands.every((one) => takes(one) || reserves(one))
+  )
+    return false;
+  if (run.result === 'hung' || claimsKey(write) || !ASSERTION.test(run.message ?? '')) return true;
+  const nextIn = (requests: Requests, after: RecordedRequest): string | undefined => {
+    const next = requests
+      .slice(requests.indexOf(after) + 1)
+      .find((one) => !isSameBatch(one, after) && wasCarriedOut(one));
+    return next && commandsOf(next);
+  };
+  const next = nextIn(later, repeat);
+  return next !== undefined && next !== nextIn(usual[0] ?? [], step.target.request);
+}
+
+/** Returns a write that took the place of the struck one, and that the test does not send so often without faults. */
+function substituteIn({ later, repeat, run, struck, usual }: Strike): RecordedRequest | undefined {
+  if (later.some(({ digest }) => digest === struck.digest)) return undefined;
+  const next = later.find(wasCarriedOut);
+  if (repeat !== undefined || !next?.isWrite || next.connection === struck.connection) return undefined;
+  const countIn = (all: Requests): number => all.filter((one) => commandsOf(one) === commandsOf(next)).length;
+  return usual.every((all) => countIn(all) < countIn(run.recording.requests)) ? next : undefined;
+}
+
+/** The reply of a transaction does not show which of its commands found something. */
+function hasTaken({ answer, commands, isTransaction }: RecordedRequest, test = takes): boolean {
+  return answer?.how === 'served' && !isTransaction && commands.some(test);
+}
+
+function noteOn(strike: Strike): string | null {
+  const { appliedTwice, isRewritten, step, struck, write } = strike;
+  const { shaper } = step.test;
+  if (write !== struck && appliedTwice === 'yes')
+    return `Other writes were sent again too, which applied ${describeRequest(write, shaper)} twice.`;
+  const substitute = substituteIn(strike);
+  if (substitute)
+    return `The write was not sent again. ${describeRequest(substitute, shaper)} followed instead.`;
+  return step.effect.strikesReply && hasTaken(struck) ? TAKEN : isRewritten ? REWRITTEN : null;
+}
+
+function remedyFor(harm: Harm, strike: Strike): Damage['remedy'] {
+  const { later, repeat, run, step, write } = strike;
+  const hasElement = hasTaken(write) || hasTaken(write, reserves);
+  if (harm === 'applied twice') return hasElement ? 'reserve' : 'once';
+  if (step.effect.words[0] === 'silence' && harm === 'hung' && repeat === undefined) return 'timeout';
+  if (NO_SCRIPT.test(run.message ?? '')) return 'script';
+  if (isRefusedAgain(strike)) return 'reconnect';
+  if (hasElement) return 'reserve';
+  const substitute = substituteIn(strike);
+  // A retry that begins by taking the value out again does not find it any more.
+  if (substitute)
+    return substitute.commands.every((one) => hasEffect(one, 'takes', 'removes-members'))
+      ? 'move'
+      : 'unchanged';
+  const again = repeat ?? later.find(({ digest }) => digest === write.digest);
+  if (again === undefined || !wasCarriedOut(write)) return harm === 'hung' ? 'wake' : 'retry';
+  // A script that succeeds once, and that the caller then keeps asking in vain, takes a lock.
+  const refusals = later.filter((one) => commandsOf(one) === commandsOf(write) && !hasResult(one));
+  if (write.commands.some(claims) || (isScript(write) && hasResult(write) && refusals.length > 1))
+    return 'token';
+  return again.answer?.text === write.answer?.text ? 'once' : 'reply';
+}

@@ -1,0 +1,129 @@
+/** Decides whether the fault in a window has done its harm. A test that merely fails proves nothing here, except in a race. */
+import type { BinaryString } from '../../../base/resp/reply.js';
+import { toPrintable } from '../../../base/text/printable.js';
+import { kindOfRequest, type RecordedRequest } from '../../../contracts/recording/recording.js';
+import type { KnownTest } from '../planning/baseline.js';
+import { lifetimesLike, RULES, stores, valuesTakenBy, type Window } from '../planning/windows.js';
+import { commandsOf, commandsOn, hasEffect, hasResult, wasCarriedOut } from '../requests.js';
+import type { TestRun } from '../running/suite-run.js';
+import { Callers } from './callers.js';
+import type { Damage } from './damage.js';
+
+const SHOWN_BYTES_MAX = 30;
+
+/** The window as it was in the run with the fault. */
+interface Struck extends Window {
+  readonly test: KnownTest;
+  readonly run: TestRun;
+  readonly later: readonly RecordedRequest[];
+}
+
+interface Harmed {
+  /** The request that the finding is named after, and the other one of its window. */
+  readonly write: RecordedRequest;
+  readonly partner: RecordedRequest;
+  readonly story: readonly RecordedRequest[];
+  readonly note: string;
+}
+
+const JUDGES: Readonly<Record<Window['rule'], (struck: Struck) => Harmed | null>> = {
+  together: ({ key, opener, run, struck, test }) => {
+    const note = `The client stopped between these requests, and ${toPrintable(key)} was left without a time to live.`;
+    return stays(key, run, test) ? { write: opener, partner: struck, story: [opener, struck], note } : null;
+  },
+  renew: ({ key, opener, run, struck, test }) => {
+    const note = `${toPrintable(key)} expired between these requests, and the write brought it back without a time to live.`;
+    return stays(key, run, test) ? { write: struck, partner: opener, story: [opener, struck], note } : null;
+  },
+  move: ({ later, opener, struck }) => {
+    const values = valuesTakenBy(opener).filter((value) =>
+      struck.commands.some((one) => stores(one, [value])),
+    );
+    const [value] = values;
+    if (value === undefined || later.some(({ commands }) => commands.some((one) => stores(one, values))))
+      return null;
+    const shown = toPrintable(
+      value.length > SHOWN_BYTES_MAX ? `${value.slice(0, SHOWN_BYTES_MAX)}...` : value,
+    );
+    const note = `The client had taken out ${shown}, and stopped before it had stored it again.`;
+    return { write: opener, partner: struck, story: [opener, struck], note };
+  },
+  owner: ({ key, opener, struck }) => {
+    const has = (effect: 'deletes' | 'replaces'): boolean =>
+      commandsOn(struck, key).some((one) => hasEffect(one, effect));
+    const action = has('deletes') ? 'deleted' : has('replaces') ? 'overwrote' : 'renewed';
+    const note = `The lock expired and got another owner. Its former holder then ${action} it.`;
+    return hasResult(struck) ? { write: struck, partner: opener, story: [opener, struck], note } : null;
+  },
+  atomic: ({ key, later, opener, run, struck }) => {
+    const { requests } = run.recording;
+    const isOnKey = (one: RecordedRequest): boolean => commandsOn(one, key).length > 0;
+    const read = requests.slice(0, requests.indexOf(opener)).findLast(isOnKey);
+    const write = later.find(isOnKey);
+    if (
+      run.result !== 'failed' ||
+      read === undefined ||
+      write === undefined ||
+      commandsOf(write) !== commandsOf(opener)
+    )
+      return null;
+    const note = 'The test makes two calls in turn. When both read before either writes, it fails.';
+    return { write, partner: struck, story: [read, struck, opener, write], note };
+  },
+};
+
+/** `dismissed` means that the harm happened, but the test itself has put the two requests together, and not the application. */
+export function judgeWindow(
+  usual: Window,
+  test: KnownTest,
+  run: TestRun,
+  struck: RecordedRequest,
+): { damage: Damage; note: string } | 'dismissed' | null {
+  const { rule } = usual;
+  const { requests } = run.recording;
+  const keysOf = ({ commands }: RecordedRequest): BinaryString[] => commands.flatMap(({ keys }) => keys);
+  const key = keysOf(struck)[keysOf(usual.struck).indexOf(usual.key)] ?? '';
+  const kind = kindOfRequest(usual.opener, test.shaper);
+  const at = requests.indexOf(struck);
+  const opener = requests
+    .slice(0, at)
+    .filter((one) => (rule === 'move' ? one.connection === struck.connection : keysOf(one).includes(key)))
+    .findLast(
+      (one) =>
+        kindOfRequest(one, test.shaper) === kind &&
+        commandsOf(one) === commandsOf(usual.opener) &&
+        (hasResult(one) || !hasResult(usual.opener)),
+    );
+  const later = requests.slice(at + 1).filter(wasCarriedOut);
+  const harmed = opener && JUDGES[rule]({ rule, opener, struck, key, test, run, later });
+  if (!harmed) return null;
+  const { note, partner, story, write } = harmed;
+  const callers = new Callers(test, run);
+  // A lock is taken and released by different calls.
+  const isOfTest =
+    story.some((one) => callers.isOfTest(one)) || (rule !== 'owner' && callers.areApart(write, partner));
+  if (isOfTest) return 'dismissed';
+  const origin = rule === 'owner' ? callers.framesOf(partner)[0] : callers.commonFrame(write, partner);
+  const found = {
+    harm: RULES[rule].harm,
+    remedy: rule,
+    struck,
+    write,
+    origin,
+    window: { key, partner, story },
+  };
+  return { damage: { ...found, repeat: undefined, resent: [], client: null }, note };
+}
+
+/** `run` began with the key as the fault had left it. A test that begins by deleting the key says nothing about the application. */
+export function hasHealed(key: BinaryString, { lifetimes, recording }: TestRun): boolean {
+  const first = recording.requests
+    .flatMap(({ commands }) => commands)
+    .find((one) => one.keys.includes(key) || hasEffect(one, 'flushes'));
+  if (first === undefined || hasEffect(first, 'deletes', 'flushes')) return false;
+  return lifetimes.get(key) === 'expires' || lifetimes.get(key) === 'missing';
+}
+
+function stays(key: BinaryString, run: TestRun, test: KnownTest): boolean {
+  return run.lifetimes.get(key) === 'stays' && !lifetimesLike(test, key).includes('stays');
+}

@@ -1,0 +1,76 @@
+/** What two runs without faults show: the tests that can be trusted, and what each of them sends. */
+import { relative } from 'node:path';
+import type { BinaryString } from '../../../base/resp/reply.js';
+import { kindOfRequest, type RecordedRequest } from '../../../contracts/recording/recording.js';
+import type { TestId } from '../adapters/protocol.js';
+import type { NamedTest, SetAsideTest } from '../exploration.js';
+import { groupBy } from '../requests.js';
+import { keyOf, type TestRun } from '../running/suite-run.js';
+import { KeyShaper, type Shaper } from './key-shaper.js';
+import { type Target, targetsOf } from './targets.js';
+
+export interface KnownTest {
+  /** Both are null for the whole command, or for the scripts beside its runners. */
+  readonly id: TestId | null;
+  readonly named: NamedTest | null;
+  readonly durationMs: number;
+  /** The requests of its body in each of the runs. */
+  readonly usual: readonly [readonly RecordedRequest[], ...(readonly RecordedRequest[])[]];
+  readonly titles: ReadonlyMap<string, BinaryString>;
+  readonly printed: string;
+  readonly lifetimes: TestRun['lifetimes'];
+  readonly shaper: Shaper;
+  /** Of the kinds that both runs have. */
+  readonly targets: readonly Target[];
+}
+
+export interface Baseline {
+  /** Sorted by file and name, so that the plan does not depend on the order of the tests. */
+  readonly tests: readonly KnownTest[];
+  readonly setAside: readonly SetAsideTest[];
+}
+
+/** The first two results of each test count. */
+export function baselineOf(results: readonly TestRun[]): Baseline {
+  const tests: KnownTest[] = [];
+  const setAside: SetAsideTest[] = [];
+  const byKey = groupBy(results, ({ id }) => keyOf(id));
+  for (const key of [...byKey.keys()].sort()) {
+    const [one, second] = byKey.get(key) ?? [];
+    // A test that sends nothing has nothing to compare.
+    const other = second ?? (one?.recording.commands === 0 ? one : undefined);
+    if (one === undefined || one.result === 'skipped') continue;
+    const passes = [one, other].filter((run) => run?.result === 'passed').length;
+    const known = other !== undefined && passes === 2 ? knownTest(one, other) : null;
+    const writes = one.recording.requests.some(({ isWrite }) => isWrite);
+    const isSteady = !writes || one.id === null || known?.targets.some(({ request }) => request.isWrite);
+    if (known !== null && isSteady) tests.push(known);
+    else if (one.id !== null) {
+      const reason = passes === 0 ? 'fails without faults' : 'varies without faults';
+      setAside.push({ test: named(one.id), reason, message: one.message ?? other?.message ?? null });
+    }
+  }
+  return { tests, setAside };
+}
+
+function knownTest(one: TestRun, other: TestRun): KnownTest {
+  const usual = [one.recording.requests, other.recording.requests] as const;
+  const keys = new KeyShaper(usual[0]);
+  keys.learn(usual[1]);
+  const kinds = new Set(usual[1].map((request) => kindOfRequest(request, keys.shape)));
+  return {
+    id: one.id,
+    named: one.id && named(one.id),
+    durationMs: Math.max(one.durationMs, other.durationMs),
+    usual,
+    titles: one.recording.titles,
+    printed: one.printed,
+    lifetimes: other.lifetimes,
+    shaper: keys.shape,
+    targets: targetsOf(usual[0], keys.shape).filter(({ kind }) => kinds.has(kind)),
+  };
+}
+
+export function named({ file, name }: TestId): NamedTest {
+  return { file: relative('.', file), name };
+}

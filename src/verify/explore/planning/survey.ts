@@ -1,0 +1,152 @@
+/**
+ * Makes the runs without faults, until every test has failed once or passed twice. Two runs are usually enough. But in `unit && integration`,
+ * a failing test hides the second runner, so each further run leaves out the tests that have failed.
+ */
+import type { TestId } from '../adapters/protocol.js';
+import { type ExploreChoices, timeLimitOf } from '../exploration.js';
+import { keyOf, type Run, type RunOrder, type TestRun } from '../running/suite-run.js';
+
+/** A suite in which other tests fail each time would never settle. */
+const RUNS_MAX = 6;
+
+export interface SurveyRequest extends ExploreChoices {
+  /** Null: all that the command runs. */
+  readonly tests: readonly TestId[] | null;
+  readonly usesAdapters: boolean;
+  readonly signal: AbortSignal;
+  run(order: RunOrder): Promise<Run>;
+  notify(event: SurveyEvent): void;
+}
+
+export interface SurveyEvent {
+  readonly type: 'baseline';
+  readonly run: number;
+  readonly tests: number;
+}
+
+export class Survey {
+  readonly runs: Run[] = [];
+  /** In these runs no test is selected, so only the scripts beside the runners send requests. */
+  readonly scriptRuns: Run[] = [];
+  /** The run with adapters, if the command only passes without them. */
+  brokenRun: Run | null = null;
+  /** The time of day until which the project's files were as a plain run leaves them. */
+  plainUntilMs = Date.now();
+  private count = 0;
+
+  constructor(private readonly request: SurveyRequest) {}
+
+  get usesAdapters(): boolean {
+    return this.request.usesAdapters && this.brokenRun === null;
+  }
+
+  get hasRunners(): boolean {
+    return this.runs.some(({ runners }) => runners.length > 0);
+  }
+
+  /** What a run takes besides its tests. */
+  get idleMs(): number {
+    const idleMsOf = (run: Run): number =>
+      testsOf([run]).reduce((ms, test) => ms - test.durationMs, run.summary.durationMs);
+    return Math.max(0, ...this.runs.map(idleMsOf));
+  }
+
+  /** Whether a client has reached the cluster, in a test or outside. */
+  get hasTraffic(): boolean {
+    return this.runs.some(({ hasTraffic }) => hasTraffic);
+  }
+
+  async complete(): Promise<void> {
+    const { runs, scriptRuns } = this;
+    runs.push(await this.runFirst());
+    if (this.request.tests === null) this.plainUntilMs = Date.now();
+    while (runs.length < RUNS_MAX && this.needsAnotherRun()) {
+      // Tests that have not reached this cluster may be using another server, and must not run again.
+      const skipped = testsOf(runs).flatMap((test) =>
+        isFailure(test) || !this.hasTraffic ? (test.id ?? []) : [],
+      );
+      runs.push(await this.run({ skipped, readsData: runs[0]?.tests.size === 1 }));
+    }
+    const hasScripts = runs.some(({ strays }) => strays.some(({ place }) => place === 'script'));
+    while (hasScripts && scriptRuns.length < 2 && scriptRuns.every((run) => hasPassed(run) && run.hasTraffic))
+      scriptRuns.push(await this.run({ tests: [], readsData: true }));
+  }
+
+  /** Runs the whole command like the first time, so that it writes its reports and snapshots again. */
+  async runPlainly(): Promise<void> {
+    const unlimited = { orderFor: () => ({ fault: null, timeLimitMs: this.request.timeLimitMs }) };
+    await this.run({ tests: null, isRerun: false, ...(this.request.tests !== null && unlimited) });
+  }
+
+  private async runFirst(): Promise<Run> {
+    const { tests, usesAdapters } = this.request;
+    const first = await this.run({ isRerun: tests !== null });
+    const works = hasPassed(first) || testsOf([first]).some(({ result }) => result === 'passed');
+    if (works || !usesAdapters || tests !== null) return first;
+    const plain = await this.run({ isRerun: false, usesAdapters: false });
+    if (!hasPassed(plain)) return first;
+    this.brokenRun = first;
+    return plain;
+  }
+
+  private needsAnotherRun(): boolean {
+    const { runs } = this;
+    const earlier = new Map(testsOf(runs.slice(0, -1)).map((test) => [keyOf(test.id), test]));
+    const latest = testsOf(runs.slice(-1));
+    const hasNewPass = latest.some(({ id, result }) => result === 'passed' && !earlier.has(keyOf(id)));
+    if (hasNewPass && this.hasTraffic) return true;
+    const hasNewFailure = latest.some(
+      (test) => test.id && isFailure(test) && !isFailure(earlier.get(keyOf(test.id))),
+    );
+    if (!hasNewFailure || this.request.tests !== null) return false;
+    const lacksSecondRun = [...earlier].some(
+      ([key, { result }]) => result === 'passed' && runs.filter(({ tests }) => tests.has(key)).length < 2,
+    );
+    return lacksSecondRun || !runs.some(hasPassed);
+  }
+
+  private async run(order: Partial<RunOrder>): Promise<Run> {
+    const { request, runs } = this;
+    const event = { type: 'baseline' as const, run: ++this.count, tests: 0 };
+    request.notify(event);
+    const run = await request.run({
+      tests: request.tests,
+      skipped: [],
+      usesAdapters: this.usesAdapters,
+      isRerun: true,
+      findsStrays: request.tests === null,
+      orderFor: (key) => {
+        const usual = runs.find((one) => one.tests.has(key) || hasPassed(one));
+        return {
+          fault: null,
+          readsLifetimes: runs.length > 0,
+          timeLimitMs: usual ? timeLimitOf(usual.summary, request) : request.timeLimitMs,
+        };
+      },
+      findsPlaces: false,
+      timeLeftMs: Number.POSITIVE_INFINITY,
+      idleLimitsMs: null,
+      readsData: false,
+      ended: () => {
+        event.tests += 1;
+        request.notify(event);
+        return true;
+      },
+      ...order,
+    });
+    request.signal.throwIfAborted();
+    return run;
+  }
+}
+
+export function hasPassed({ summary }: Run): boolean {
+  return summary.exitCode === 0;
+}
+
+export function testsOf(runs: readonly Run[]): readonly TestRun[] {
+  return runs.flatMap(({ tests }) => [...tests.values()]);
+}
+
+function isFailure(test: TestRun | undefined): boolean {
+  return test?.result === 'failed' || test?.result === 'hung';
+}

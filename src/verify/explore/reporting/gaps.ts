@@ -1,0 +1,60 @@
+/** Says which writes of the command no fault can reach, and why. Ordinary set-up and clean-up are left alone on purpose, and are no gap. */
+import { shapeOf } from '../../../contracts/recording/key-shape.js';
+import { kindOfRequest, type RecordedRequest } from '../../../contracts/recording/recording.js';
+import type { Gap, NamedTest } from '../exploration.js';
+import { type KnownTest, named } from '../planning/baseline.js';
+import { hasPassed, type Survey, testsOf } from '../planning/survey.js';
+import { describeRequest, groupBy } from '../requests.js';
+import type { Stray } from '../running/strays.js';
+import { keyOf } from '../running/suite-run.js';
+
+const REASONS: Readonly<Record<Stray['place'], string>> = {
+  script:
+    'They were sent outside the test runners, and the command fails if no test is selected. Explore that script on its own.',
+  'no test': 'Their process reported no test. Explore it with --no-adapters.',
+  'no body': 'The adapter did not see the body of the test. Explore it with --no-adapters.',
+  again:
+    'The command runs the test more than once, and only the first time gets faults. Explore each configuration on its own.',
+};
+
+export function gapsIn({ runs, scriptRuns }: Survey, tests: readonly KnownTest[]): readonly Gap[] {
+  const last = runs.at(-1);
+  if (last === undefined || tests.length === 0) return [];
+  const gaps: Gap[] = [];
+  const add = (test: NamedTest | null, requests: readonly RecordedRequest[], reason: string): void => {
+    const writes = requests.filter(({ isWrite }) => isWrite).map((one) => describeRequest(one, shapeOf));
+    if (writes.length > 0) gaps.push({ test, writes: [...new Set(writes)], reason });
+  };
+
+  // A run that leaves out tests can leave a process with nothing but its set-up.
+  const strays = runs.flatMap((run, at) => run.strays.filter(({ place }) => at === 0 || place !== 'no test'));
+  for (const alike of groupBy(strays, ({ id, place }) => `${place} ${keyOf(id)}`).values()) {
+    const [{ id, place }] = alike;
+    if (place === 'script' && scriptRuns.every(hasPassed)) continue;
+    add(
+      id && named(id),
+      alike.flatMap(({ writes }) => writes),
+      REASONS[place],
+    );
+  }
+  for (const [{ id, recording, result }] of groupBy(testsOf(runs), (test) => keyOf(test.id)).values()) {
+    if (result === 'skipped')
+      add(id && named(id), recording.requests, 'The test skips itself, or is expected to fail.');
+  }
+  for (const test of tests) {
+    const kinds = new Set(test.targets.map(({ kind }) => kind));
+    const unsteady = test.usual.flat().filter((request) => !kinds.has(kindOfRequest(request, test.shaper)));
+    add(test.named, unsteady, 'Only one of two runs without faults sent them.');
+  }
+
+  if (testsOf([...runs, ...scriptRuns]).some(({ recording }) => recording.isPartial)) {
+    const reason =
+      'There were too many distinct requests to record. The later ones are neither tried nor named.';
+    gaps.push({ test: null, writes: [], reason });
+  }
+  if (!runs.some(hasPassed)) {
+    const reason = `The command did not end well without faults, so some tests may not have run. See ${last.summary.output}`;
+    gaps.push({ test: null, writes: [], reason });
+  }
+  return gaps;
+}

@@ -1,0 +1,109 @@
+/** The explorer's end of the protocol in docs/ADAPTERS.md, for one run of a command. */
+import { once } from 'node:events';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { createServer, type Socket } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { createInterface } from 'node:readline';
+import * as v from 'valibot';
+import { withFileErrors } from '../../../base/errors/user-error.js';
+import { parseJson } from '../../../base/input/json-file.js';
+import { checkShape } from '../../../base/input/schema.js';
+import {
+  type AdapterMessage,
+  PROTOCOL_VERSION,
+  SKIP_VARIABLE,
+  SOCKET_VARIABLE,
+  TESTS_VARIABLE,
+  type TestId,
+} from '../adapters/protocol.js';
+
+const MESSAGE = v.variant('type', [
+  v.object({ type: v.literal('hello'), version: v.literal(PROTOCOL_VERSION), runner: v.string() }),
+  v.object({ type: v.literal('decline'), runner: v.string(), reason: v.string() }),
+  v.object({ type: v.literal('setup'), file: v.string(), name: v.string() }),
+  v.object({ type: v.literal('body') }),
+  v.object({ type: v.literal('teardown') }),
+  v.object({
+    type: v.literal('end'),
+    result: v.picklist(['passed', 'failed', 'timeout', 'skipped']),
+    message: v.nullish(v.string(), ''),
+    reported: v.nullish(v.string(), ''),
+  }),
+]);
+const SOURCE = {
+  name: 'A message of the adapter',
+  code: 'MALFORMED_ADAPTER_MESSAGE',
+  hint: 'docs/ADAPTERS.md describes the messages.',
+};
+/** The whole path of a Unix socket has about 100 bytes at most. */
+const PARENT_BYTES_MAX = 60;
+
+export interface AdapterListener {
+  /** The adapter waits until this has resolved. */
+  received(message: AdapterMessage): Promise<void>;
+  disconnected(): Promise<void>;
+  failed(error: unknown): void;
+}
+
+export interface AdapterServer {
+  readonly variables: NodeJS.ProcessEnv;
+  /** Resolves once the listener has heard everything. */
+  close(): Promise<void>;
+}
+
+export interface TestChoice {
+  /** Null selects all tests. With an empty list, the runners exit at once, and only the rest of the command runs. */
+  readonly tests: readonly TestId[] | null;
+  /** These tests are left out if all are selected. */
+  readonly skipped: readonly TestId[];
+}
+
+export async function serveAdapters(
+  { skipped, tests }: TestChoice,
+  listener: AdapterListener,
+): Promise<AdapterServer> {
+  const parent = Buffer.byteLength(tmpdir()) > PARENT_BYTES_MAX ? '/tmp' : tmpdir();
+  const folder = withFileErrors(parent, () => mkdtempSync(join(parent, 'conclave-explore-')));
+  const [path, file] = [join(folder, 'socket'), join(folder, 'tests.json')];
+  withFileErrors(file, () => writeFileSync(file, JSON.stringify(tests ?? skipped)));
+  const sockets = new Set<Socket>();
+  // Requests cannot be told apart by test, so parallel workers take turns.
+  let turn = Promise.resolve();
+  const server = createServer((socket) => {
+    sockets.add(socket);
+    socket.on('error', () => undefined).on('close', () => sockets.delete(socket));
+    turn = turn.then(() => converse(socket, listener)).catch((error: unknown) => listener.failed(error));
+  });
+  await once(server.listen(path), 'listening');
+  return {
+    variables: {
+      [SOCKET_VARIABLE]: path,
+      [TESTS_VARIABLE]: tests === null ? undefined : file,
+      [SKIP_VARIABLE]: tests === null && skipped.length > 0 ? file : undefined,
+    },
+    close: async () => {
+      server.close();
+      for (const socket of sockets) socket.destroy();
+      await turn;
+      rmSync(folder, { recursive: true, force: true });
+    },
+  };
+}
+
+async function converse(socket: Socket, listener: AdapterListener): Promise<void> {
+  if (socket.destroyed) return;
+  let handled = Promise.resolve();
+  const answer = async (line: string): Promise<void> => {
+    await listener.received(checkShape(MESSAGE, parseJson(line, SOURCE), SOURCE));
+    socket.write('{}\n');
+  };
+  createInterface({ input: socket })
+    .on('error', () => undefined)
+    .on('line', (line) => {
+      handled = handled.then(() => answer(line)).catch((error: unknown) => listener.failed(error));
+    });
+  await new Promise((resolve) => socket.once('close', resolve));
+  await handled;
+  await listener.disconnected();
+}

@@ -1,0 +1,63 @@
+/** Finds out which keys a test has left without a time to live, and copies them, so that the test can run again from that state. */
+import { flatReply } from '../../../base/resp/flat-reply.js';
+import type { BinaryString } from '../../../base/resp/reply.js';
+import { replyText } from '../../../base/resp/reply-text.js';
+import type { Keys } from '../../../cluster/api/keys.js';
+import type { RecordedRequest } from '../../../contracts/recording/recording.js';
+import { groupBy } from '../requests.js';
+
+export type Lifetimes = ReadonlyMap<BinaryString, 'expires' | 'stays' | 'missing'>;
+
+export interface KeyCopy {
+  readonly database: number;
+  readonly key: BinaryString;
+  /** It creates the key again. */
+  readonly command: readonly BinaryString[];
+}
+
+const KEYS_MAX = 50;
+/** For each type: the command that writes it, and the one that reads it, with the words after the key. */
+const COPIERS: Readonly<Record<string, readonly string[]>> = {
+  string: ['SET', 'GET'],
+  list: ['RPUSH', 'LRANGE', '0', '-1'],
+  set: ['SADD', 'SMEMBERS'],
+  hash: ['HSET', 'HGETALL'],
+  zset: ['ZADD', 'ZRANGE', '0', '-1', 'WITHSCORES'],
+};
+
+/** A key can be in a window only if a write and another request name it. Those that got a time to live come first. */
+export function keysInWindows(requests: readonly RecordedRequest[]): readonly BinaryString[] {
+  const uses = requests.flatMap(({ commands, isWrite }) =>
+    commands.flatMap(({ keys, setsExpiry }) => keys.map((key) => ({ key, isWrite, setsExpiry }))),
+  );
+  uses.sort((one, other) => Number(other.setsExpiry) - Number(one.setsExpiry));
+  return [...groupBy(uses, ({ key }) => key)]
+    .flatMap(([key, all]) => (all.length > 1 && all.some(({ isWrite }) => isWrite) ? key : []))
+    .slice(0, KEYS_MAX);
+}
+
+export async function readLifetimes(keys: Keys, names: readonly BinaryString[]): Promise<Lifetimes> {
+  const replies = await Promise.all(names.map(async (key) => Number(await keys.send(['PTTL', key]))));
+  return new Map(
+    names.map((key, at) => [key, replies[at] === -1 ? 'stays' : replies[at] === -2 ? 'missing' : 'expires']),
+  );
+}
+
+/** Streams are not copied. */
+export async function copyStayingKeys(
+  keys: Keys,
+  lifetimes: Lifetimes,
+  database: number,
+): Promise<readonly KeyCopy[]> {
+  const copies: KeyCopy[] = [];
+  for (const [key, lifetime] of lifetimes) {
+    const type = lifetime === 'stays' ? replyText(await keys.send(['TYPE', key])) : '';
+    const [writer, reader, ...rest] = COPIERS[type] ?? [];
+    if (writer === undefined || reader === undefined) continue;
+    const reply = flatReply(await keys.send([reader, key, ...rest]));
+    const words = Array.isArray(reply) ? reply.flat().map(replyText) : [replyText(reply)];
+    // ZADD takes the score before the member.
+    copies.push({ database, key, command: [writer, key, ...(type === 'zset' ? words.reverse() : words)] });
+  }
+  return copies;
+}

@@ -1,0 +1,298 @@
+/**
+ * One run of the user's command. It follows the tests as their adapter reports them, and has each one's fault in force during its body.
+ * If no adapter reports a test, the whole command is the body of the only one.
+ */
+import { closeSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { withFileErrors } from '../../../base/errors/user-error.js';
+import type { ProgramOrder } from '../../../base/process/program-thread.js';
+import { runProgram } from '../../../base/process/run-program.js';
+import { GRACE_MS, type Supervisor } from '../../../base/process/supervisor.js';
+import { durationText, WAIT_MS_MAX } from '../../../base/text/duration.js';
+import { adapterEnvironment } from '../adapters/environment.js';
+import { type AdapterMessage, PLACES_VARIABLE, RERUN_VARIABLE, type TestId } from '../adapters/protocol.js';
+import { type RunSummary, testText } from '../exploration.js';
+import { type AdapterListener, serveAdapters, type TestChoice } from './adapter-server.js';
+import { lastLinesOf, lostAdaptersIn, readOutput } from './output.js';
+import { type Places, placesIn } from './places.js';
+import {
+  type BodyOrder,
+  type EmptyCluster,
+  type EndBody,
+  NOT_READ,
+  type Observation,
+} from './reused-cluster.js';
+import { type Stray, StrayFinder } from './strays.js';
+import { withoutTaskCaches } from './task-caches.js';
+
+const NO_BODY: Observation = {
+  recording: { commands: 0, requests: [], titles: new Map(), isPartial: false },
+  hasStruck: false,
+  hasChangedTwice: false,
+  ...NOT_READ,
+};
+
+export interface Program extends Omit<ProgramOrder, 'environment'> {
+  readonly supervisor: Supervisor;
+  readonly signal: AbortSignal;
+}
+
+export interface TestOrder extends BodyOrder {
+  readonly timeLimitMs: number | null;
+}
+
+export interface RunOrder extends TestChoice {
+  readonly usesAdapters: boolean;
+  /** See `RERUN_VARIABLE`. */
+  readonly isRerun: boolean;
+  /** Whether to look at the requests outside the bodies of tests too. */
+  readonly findsStrays: boolean;
+  readonly findsPlaces: boolean;
+  /** After this time the run ends, and the running test does not count. */
+  readonly timeLeftMs: number;
+  /** By `keyOf`. */
+  orderFor(key: string): TestOrder;
+  /** How long the command may take between two tests, and after the last of `tests`. */
+  readonly idleLimitsMs: { readonly between: number; readonly after: number } | null;
+  readonly readsData: boolean;
+  /** Returns whether the run is to continue. */
+  ended(test: TestRun): boolean;
+}
+
+export interface TestRun extends Observation {
+  /** Null for the whole command. */
+  readonly id: TestId | null;
+  readonly result: 'passed' | 'failed' | 'hung' | 'skipped';
+  readonly message: string | null;
+  readonly durationMs: number;
+  /** The end of what the whole command has printed. For a test of a runner, it is what that has reported besides `message`. */
+  readonly printed: string;
+  /** This is null without `findsPlaces`. */
+  readonly places: Places | null;
+}
+
+export interface Run {
+  readonly summary: RunSummary;
+  /** By `keyOf`, in the order in which they ran. After an interruption, those that had ended before. */
+  readonly tests: ReadonlyMap<string, TestRun>;
+  readonly runners: readonly string[];
+  /** From the end of the last test to that of the command. */
+  readonly afterMs: number;
+  readonly strays: readonly Stray[];
+  /** Whether any command was seen. Those outside the bodies of tests are seen only with `findsStrays`. */
+  readonly hasTraffic: boolean;
+  /** They name the runners whose adapters were lost or did not fit. */
+  readonly warnings: readonly string[];
+  /** The end of the command's output. */
+  readonly printed: string;
+}
+
+interface RunningTest {
+  readonly id: TestId | null;
+  readonly startedMs: number;
+  endBody: EndBody | null;
+  observation: Observation;
+  places?: Places;
+}
+
+export function keyOf(id: TestId | null): string {
+  return id === null ? '' : testText(id);
+}
+
+export class SuiteRun implements AdapterListener {
+  private readonly tests = new Map<string, TestRun>();
+  private readonly runners = new Set<string>();
+  /** The runners whose adapters have spoken, even if they reported no test. */
+  private readonly connected = new Set<string>();
+  private readonly warnings = new Set<string>();
+  private readonly outside = new StrayFinder(() => (this.order.findsStrays ? this.cluster.recorded() : null));
+  private runner = '';
+  private running: RunningTest | null = null;
+  private timer: NodeJS.Timeout | undefined;
+  /** Why conclave has ended the command, if it has. */
+  private ending: { readonly hungAfterMs: number } | { readonly error: unknown } | 'enough' | null = null;
+  private lastEndMs = 0;
+
+  /** `output` is the file that gets the standard output and the standard error of the command. */
+  constructor(
+    private readonly program: Program,
+    private readonly cluster: EmptyCluster,
+    private readonly order: RunOrder,
+    private readonly output: string,
+  ) {}
+
+  async run(): Promise<Run> {
+    const { cluster, order, output, program, tests } = this;
+    await program.supervisor.ready;
+    program.signal.throwIfAborted();
+    const endBody = await this.beginBody(null);
+    const startedMs = performance.now();
+    if ((order.tests ?? order.skipped).length === 0)
+      this.running = { id: null, startedMs, endBody, observation: NO_BODY };
+    const server = order.usesAdapters ? await serveAdapters(order, this) : null;
+    const exitCode = await this.runCommand({
+      ...withoutTaskCaches(order.usesAdapters ? adapterEnvironment(process.env) : process.env),
+      [RERUN_VARIABLE]: order.isRerun ? '1' : undefined,
+      [PLACES_VARIABLE]: order.findsPlaces ? this.placesFile : undefined,
+      ...cluster.environment,
+      ...server?.variables,
+    }).finally(() => server?.close());
+    const endedMs = performance.now();
+    const { ending } = this;
+    this.outside.disconnected();
+    if (exitCode === 0 && ending === null) await this.endTest('passed', null);
+    else await this.endUnreported();
+    clearTimeout(this.timer);
+    rmSync(this.placesFile, { force: true });
+    if (ending instanceof Object && 'error' in ending) throw ending.error;
+    const commands = [...tests.values()].reduce((sum, { recording }) => sum + recording.commands, 0);
+    const durationMs = Math.round(endedMs - startedMs);
+    const printed = readOutput(output);
+    return {
+      summary: { exitCode: ending === null ? exitCode : null, durationMs, commands, output },
+      tests,
+      runners: [...this.runners],
+      afterMs: Math.max(0, endedMs - this.lastEndMs),
+      strays: tests.has(keyOf(null)) ? [] : this.outside.strays,
+      hasTraffic: this.outside.hasTraffic || commands > 0,
+      warnings: [...this.warnings, ...(order.usesAdapters ? lostAdaptersIn(printed, this.connected) : [])],
+      printed,
+    };
+  }
+
+  async received(message: AdapterMessage): Promise<void> {
+    if (this.ending !== null) return;
+    const { running } = this;
+    this.outside.received(message);
+    if ('runner' in message) this.connected.add(message.runner);
+    if (message.type === 'hello') this.runner = message.runner;
+    else if (message.type === 'decline')
+      this.warnings.add(
+        `${message.runner} ran without its adapter, so its tests count as one. ${message.reason}`,
+      );
+    else if (message.type === 'setup') await this.beginTest({ file: message.file, name: message.name });
+    else if (running?.id == null) return;
+    else if (message.type === 'teardown') await this.endBody(running);
+    else if (message.type === 'end')
+      await this.endTest(
+        message.result === 'timeout' ? 'hung' : message.result,
+        message.message || null,
+        message.reported,
+      );
+    else running.endBody ??= await this.beginBody(running.id);
+  }
+
+  async disconnected(): Promise<void> {
+    this.outside.disconnected();
+    if (this.running?.id) await this.endUnreported();
+  }
+
+  failed(error: unknown): void {
+    this.end({ error });
+  }
+
+  private async beginTest(id: TestId): Promise<void> {
+    if (this.running?.id) await this.endUnreported();
+    this.runners.add(this.runner);
+    // A command may run a test again, as in a second configuration. Its first run counts.
+    const isKnown = this.tests.has(keyOf(id));
+    this.running = isKnown ? null : { id, startedMs: performance.now(), endBody: null, observation: NO_BODY };
+    this.allow(this.order.orderFor(keyOf(id)).timeLimitMs);
+  }
+
+  private get placesFile(): string {
+    return `${this.output}.places`;
+  }
+
+  private beginBody(id: TestId | null): Promise<EndBody> {
+    const { cluster, order, placesFile } = this;
+    if (order.findsPlaces) withFileErrors(placesFile, () => writeFileSync(placesFile, ''));
+    return cluster.beginBody(order.orderFor(keyOf(id)));
+  }
+
+  private async endBody(running: RunningTest): Promise<void> {
+    const { endBody } = running;
+    running.endBody = null;
+    if (endBody === null) return;
+    const { order, placesFile } = this;
+    const lines = order.findsPlaces
+      ? withFileErrors(placesFile, () => readFileSync(placesFile, 'utf8'))
+      : null;
+    running.observation = await endBody(order.readsData);
+    if (lines !== null) running.places = placesIn(lines, running.observation.recording.requests);
+  }
+
+  /** The process of the running test has ended without a result. */
+  private endUnreported(): Promise<void> {
+    const { ending } = this;
+    if (ending instanceof Object && 'hungAfterMs' in ending)
+      return this.endTest('hung', `It had not ended after ${durationText(ending.hungAfterMs)}.`);
+    const crash = this.running?.id ? ['The process ended during the test.'] : [];
+    return this.endTest('failed', [...crash, ...lastLinesOf(readOutput(this.output))].join('\n'));
+  }
+
+  private async endTest(result: TestRun['result'], message: string | null, reported = ''): Promise<void> {
+    const { order, running, tests } = this;
+    this.running = null;
+    if (running === null) return;
+    const durationMs = Math.round(performance.now() - running.startedMs);
+    clearTimeout(this.timer);
+    await this.endBody(running);
+    // Ctrl-C reaches the command too, so this result says nothing about the test.
+    if (this.program.signal.aborted || this.ending === 'enough') return;
+    const printed = running.id === null ? readOutput(this.output) : reported;
+    const test = {
+      ...running.observation,
+      id: running.id,
+      result,
+      message,
+      durationMs,
+      printed,
+      places: running.places ?? null,
+    };
+    tests.set(keyOf(test.id), test);
+    this.lastEndMs = performance.now();
+    const isLast = tests.size === order.tests?.length;
+    this.allow(order.idleLimitsMs?.[isLast ? 'after' : 'between'] ?? null);
+    if (!order.ended(test) && !isLast && test.id !== null) this.end('enough');
+  }
+
+  /** Replaces the earlier limit. */
+  private allow(limitMs: number | null): void {
+    clearTimeout(this.timer);
+    if (limitMs !== null)
+      this.timer = setTimeout(() => this.end({ hungAfterMs: limitMs }), Math.min(limitMs, WAIT_MS_MAX));
+  }
+
+  private end(reason: SuiteRun['ending']): void {
+    this.ending ??= reason;
+    void this.program.supervisor.end(GRACE_MS);
+  }
+
+  private async runCommand(environment: NodeJS.ProcessEnv): Promise<number> {
+    const { order, output } = this;
+    const { command, signal, stdio, supervisor } = this.program;
+    const descriptor = withFileErrors(output, () => openSync(output, 'w'));
+    // The command may ignore the signal that has interrupted conclave.
+    const interrupt = (): void => this.end('enough');
+    let budgetTimer: NodeJS.Timeout | undefined;
+    const started = (): void => {
+      budgetTimer = setTimeout(interrupt, Math.min(Math.max(0, order.timeLeftMs), WAIT_MS_MAX));
+      this.allow(order.idleLimitsMs?.between ?? order.orderFor(keyOf(null)).timeLimitMs);
+      if (signal.aborted) interrupt();
+      else signal.addEventListener('abort', interrupt);
+    };
+    const exited = (): void => clearTimeout(this.timer);
+    try {
+      const program = {
+        command,
+        environment,
+        stdio: stdio.toSpliced(0, 3, 'ignore', descriptor, descriptor),
+      };
+      return (await runProgram(program, supervisor, { started, exited, endsChildren: true })).exitCode;
+    } finally {
+      signal.removeEventListener('abort', interrupt);
+      clearTimeout(budgetTimer);
+      closeSync(descriptor);
+    }
+  }
+}

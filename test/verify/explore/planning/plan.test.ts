@@ -1,0 +1,64 @@
+import { expect, test } from 'vitest';
+import { Plan, type Step, stepsOf } from '../../../../src/verify/explore/planning/plan.js';
+import { knownTest, LOSE_REPLY, LOSE_REQUEST } from '../recorded.js';
+
+function planOf(tests: readonly string[], isExhaustive = false): Plan {
+  return new Plan(
+    stepsOf(
+      tests.map((text) => knownTest(text)),
+      [LOSE_REPLY, LOSE_REQUEST],
+    ),
+    isExhaustive,
+  );
+}
+
+function runsOf(plan: Plan): (readonly Step[])[] {
+  const runs = [];
+  while (!plan.isEmpty) {
+    runs.push(plan.take(Number.POSITIVE_INFINITY));
+    plan.noteStruck(runs.at(-1)!, () => true);
+  }
+  return runs;
+}
+
+const textOf = ({ effect, target }: Step): string => `${target.request.digest} ${effect.words}`;
+
+test('what is unsafe to repeat comes first, with every effect', () => {
+  expect(
+    runsOf(planOf(['SET a 1; INCR b; SET c 1 NX']))
+      .flat()
+      .map(textOf),
+  ).toEqual(
+    ['INCR b', 'SET c 1 NX', 'SET a 1'].flatMap((write) => [`${write} lose-reply`, `${write} lose-request`]),
+  );
+});
+
+test('of a loop, it tries the start, the end, and a write with other neighbours', () => {
+  const loop = Array(20).fill('INCR c').join('; ');
+  const { targets } = knownTest(`${loop}; GET c; INCR c; GET c; ${loop}`);
+  expect(targets.flatMap(({ occurrence, request }) => (request.isWrite ? occurrence : []))).toEqual([
+    0, 1, 2, 19, 20, 40,
+  ]);
+});
+
+test('a run has one fault for each of many tests', () => {
+  const runs = runsOf(planOf(Array(200).fill('SET a 1; INCR b'), true));
+  expect(runs.flat()).toHaveLength(800);
+  expect(runs.length).toBeLessThan(10);
+  for (const steps of runs) expect(new Set(steps.map((step) => step.test)).size).toBe(steps.length);
+});
+
+test('a large plan is sampled, but every test loses the reply of its unsafe write', () => {
+  const plan = planOf(Array(200).fill('SET a 1; INCR b'));
+  const tried = runsOf(plan).flat().map(textOf);
+  expect(tried.filter((text) => text === 'INCR b lose-reply')).toHaveLength(200);
+  expect([tried.length, new Set(tried).size, plan.skipped]).toEqual([206, 4, 594]);
+});
+
+test('a finding spares further tries of its write, but not of the same command on another key', () => {
+  const plan = planOf(['INCR app:next-id', 'INCR app:next-id', 'INCR app:charged']);
+  plan.skipLike(plan.take(1)[0]!, 'family');
+  expect(plan.steps.filter(({ effect }) => effect === LOSE_REPLY).map(textOf)).toEqual([
+    'INCR app:charged lose-reply',
+  ]);
+});
