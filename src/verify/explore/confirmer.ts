@@ -6,7 +6,8 @@
 import type { Attempt, Finding } from './exploration.js';
 import { mereDelayIn } from './judging/judge.js';
 import { hasHealed } from './judging/window-judge.js';
-import type { Plan, Step } from './planning/plan.js';
+import type { Plan } from './planning/plan.js';
+import type { Step } from './planning/steps.js';
 import { evidenceOf } from './reporting/evidence.js';
 import { type Findings, type Sighting, worstFirst } from './reporting/findings.js';
 import type { Results } from './reporting/results.js';

@@ -3,7 +3,7 @@
 import { type Attempt, type NamedTest, type SetAsideTest, TIME_LIMIT, timeLimitOf } from './exploration.js';
 import { type Judgement, judge } from './judging/judge.js';
 import type { KnownTest } from './planning/baseline.js';
-import { type Step, subjectOf } from './planning/plan.js';
+import { type Step, subjectOf } from './planning/steps.js';
 import type { SurveyRequest } from './planning/survey.js';
 import { type Aim, aimIn, faultWords } from './planning/targets.js';
 import type { Results } from './reporting/results.js';

@@ -2,7 +2,7 @@
 import { kindOfRequest, type RecordedRequest } from '../../../contracts/recording/recording.js';
 import type { Attempt, Effect, Harm } from '../exploration.js';
 import type { Reaction } from '../planning/habits.js';
-import type { Step } from '../planning/plan.js';
+import type { Step } from '../planning/steps.js';
 import { type Aim, struckIn } from '../planning/targets.js';
 import {
   claims,

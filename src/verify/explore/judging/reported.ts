@@ -1,6 +1,6 @@
 /** Decides whether a test has failed only because the injected error was reported, which is no bug. */
 import type { RecordedRequest } from '../../../contracts/recording/recording.js';
-import type { Step } from '../planning/plan.js';
+import type { Step } from '../planning/steps.js';
 import { onlyDeletes, wasCarriedOut } from '../requests.js';
 import type { TestRun } from '../running/suite-run.js';
 

@@ -5,7 +5,7 @@
 
 import { claimsKey, hasEffect, isScript, isUnsafe, mainKeyOf } from '../requests.js';
 import type { KnownTest } from './baseline.js';
-import type { Step } from './plan.js';
+import type { Step } from './steps.js';
 
 const REACTIONS = ['passes on', 'resends', 'other'] as const;
 export type Reaction = (typeof REACTIONS)[number];

@@ -3,7 +3,7 @@ import { toPrintable, toReadable } from '../../../base/text/printable.js';
 import type { RecordedRequest } from '../../../contracts/recording/recording.js';
 import type { DataChange, Evidence, TracedRequest } from '../exploration.js';
 import { type Damage, REMEDIES } from '../judging/damage.js';
-import { type Step, subjectOf } from '../planning/plan.js';
+import { type Step, subjectOf } from '../planning/steps.js';
 import { describeRequest, isSameBatch, isScript, shortName, wasCarriedOut } from '../requests.js';
 import { changesBetween } from '../running/stored-data.js';
 import type { TestRun } from '../running/suite-run.js';

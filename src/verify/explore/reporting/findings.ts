@@ -18,7 +18,7 @@ import {
   HARMS,
 } from '../exploration.js';
 import { type Damage, REMEDIES } from '../judging/damage.js';
-import type { Step } from '../planning/plan.js';
+import type { Step } from '../planning/steps.js';
 import { keyPatternOf } from '../planning/targets.js';
 import { commandsOf, describeRequest, groupBy, mainKeyOf, wasCarriedOut } from '../requests.js';
 

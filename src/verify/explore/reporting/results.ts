@@ -9,7 +9,8 @@ import {
   type Untried,
 } from '../exploration.js';
 import type { KnownTest } from '../planning/baseline.js';
-import { isChosen, needsWindow, type Plan, type Step, stepsOf, subjectOf } from '../planning/plan.js';
+import type { Plan } from '../planning/plan.js';
+import { isChosen, needsWindow, type Step, stepsOf, subjectOf } from '../planning/steps.js';
 import { hasPassed, type Survey, testsOf } from '../planning/survey.js';
 import type { Target } from '../planning/targets.js';
 import { showsFailedConnection } from '../running/output.js';

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
-import { Plan, type Step, stepsOf } from '../../../../src/verify/explore/planning/plan.js';
+import { Plan } from '../../../../src/verify/explore/planning/plan.js';
+import { type Step, stepsOf } from '../../../../src/verify/explore/planning/steps.js';
 import { knownTest, LOSE_REPLY, LOSE_REQUEST } from '../recorded.js';
 
 function planOf(tests: readonly string[], isExhaustive = false): Plan {
