@@ -35,4 +35,5 @@ async function sell(till) {
 
 await Promise.all(Array.from({ length: 20 }, (_, number) => sell(`till:${number}`)));
 console.log(`${taken} cents taken, ${recorded} recorded`);
-if (taken !== recorded) process.exitCode = 1;
+// The timeout of a connection that broke would keep the program waiting.
+process.exit(taken === recorded ? 0 : 1);

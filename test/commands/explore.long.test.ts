@@ -99,7 +99,9 @@ test('tests that cannot be trusted are set aside, and a finding can be repeated 
     }).outcome;
   };
   const accepting = await repeat('--accept Harmless.');
-  expect(accepting.stdout).toMatch(/^1\. applied twice: RPUSH <jobs>:\*.*1 fault struck in 1 of 1 test/s);
+  expect(accepting.stdout).toMatch(
+    /^1\. the client \(ioredis\) resends.*applied twice: RPUSH <jobs>:\*.*1 fault struck in 1 of 1 test/s,
+  );
   expect(accepting.stdout + accepting.stderr).not.toContain('\u001b');
   expect(JSON.parse(readFileSync(file, 'utf8')).accepted).toMatchObject([other, { reason: 'Harmless.' }]);
   expect(await repeat('')).toMatchObject({

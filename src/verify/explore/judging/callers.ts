@@ -32,7 +32,7 @@ export class Callers {
 
   /** Whether two requests belong to different calls that the test has made. */
   areApart(one: RecordedRequest, other: RecordedRequest): boolean {
-    const [ours, theirs] = [this.framesOf(one).toReversed(), this.framesOf(other).toReversed()];
+    const [ours, theirs] = [this.fromOutside(one, other), this.fromOutside(other, one)];
     const depth = ours.findIndex(
       (frame, at) => frame.line !== theirs[at]?.line || frame.file !== theirs[at]?.file,
     );
@@ -55,6 +55,13 @@ export class Callers {
   get waitsInApplication(): boolean {
     const [frame] = this.run.places?.waiting ?? [];
     return frame !== undefined && !this.isInTests(frame);
+  }
+
+  /** An asynchronous stack may lack its outer frames. So this begins where the stack of `other` does, if it has that frame. */
+  private fromOutside(request: RecordedRequest, other: RecordedRequest): readonly Frame[] {
+    const [frames, outermost] = [this.framesOf(request).toReversed(), this.framesOf(other).at(-1)];
+    const start = frames.findIndex(({ file, line }) => file === outermost?.file && line === outermost.line);
+    return frames.slice(Math.max(0, start));
   }
 
   private get hasApplication(): boolean {

@@ -1,3 +1,4 @@
+/** Which faults are left to try, and which of them go into the next run. */
 import { commandsOf, isCompound, isUnsafe } from '../requests.js';
 import type { KnownTest } from './baseline.js';
 import { Habits } from './habits.js';

@@ -118,7 +118,7 @@ export class Findings {
     };
     const { window, write } = sighting.damage;
     const origin = sighting.damage.origin ?? this.confirmed.find(isTwin)?.damage.origin;
-    if (origin === undefined) return `${ruleOf(sighting)} ${commands}`;
+    if (origin === undefined) return `${ruleOf(sighting)} ${window ? keys : commands}`;
     // One line of a wrapper sends many commands, whereas one transaction has different commands from time to time.
     return `${origin.file}:${origin.line} ${ruleOf(sighting)} ${window || write.isTransaction ? '' : commands}`;
   }
