@@ -76,6 +76,7 @@ test.each([
   ['', { ...HUNG, printed: 'ReplyError: READONLY' }, undefined],
   ['', { ...HUNG, printed: '  7 | if (isError("READONLY"))' }, REMEDIES.wake],
   ['; GET a', FAILED, REMEDIES.retry],
+  [' | GET a; SET b', HUNG, REMEDIES.retry],
   [' | LPUSH b; GET a', FAILED, REMEDIES.unchanged],
   ['; SET a = error READONLY', FAILED, REMEDIES.reconnect],
 ])('a refused write followed by "%s" and %j gets its remedy, if any', async (later, outcome, remedy) => {

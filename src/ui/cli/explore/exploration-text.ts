@@ -109,7 +109,7 @@ function reportText(exploration: Exploration, paint: Paint, listsErrors: boolean
     listLines(heading, items, countMax, ' in report.txt');
   const sections = [
     ...findings.map((finding, at) => [
-      ...wrapped(`${at + 1}. ${titleOf(finding)}`).map((line) => paint('red', line)),
+      paint('red', cut(`${at + 1}. ${titleOf(finding)}`, COLUMNS)),
       ...(at < limits.whole ? findingLines(finding, limits.listed) : briefLines(finding)),
     ]),
     list('Seen once, but not confirmed', unconfirmed.map(attemptLines)),

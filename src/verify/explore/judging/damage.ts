@@ -1,4 +1,4 @@
-/** The harm that one fault has done in one test, and the usual remedies. The suites in test/commands/fixtures try them. */
+/** The harm that one fault has done in one test, and the usual remedies. The suites in test/commands/fixtures try most of them. */
 import type { BinaryString } from '../../../base/resp/reply.js';
 import type { RecordedRequest } from '../../../contracts/recording/recording.js';
 import type { Behaviour, Harm } from '../exploration.js';

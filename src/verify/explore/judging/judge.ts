@@ -208,7 +208,13 @@ function misleads({ appliedTwice, later, repeat, run, step, struck, usual, write
 function substituteIn({ later, repeat, run, struck, usual }: Strike): RecordedRequest | undefined {
   if (later.some(({ digest }) => digest === struck.digest)) return undefined;
   const next = later.find(wasCarriedOut);
-  if (repeat !== undefined || !next?.isWrite || next.connection === struck.connection) return undefined;
+  if (
+    repeat !== undefined ||
+    !next?.isWrite ||
+    next.answer?.how === 'empty' ||
+    next.connection === struck.connection
+  )
+    return undefined;
   const countIn = (all: Requests): number => all.filter((one) => commandsOf(one) === commandsOf(next)).length;
   return usual.every((all) => countIn(all) < countIn(run.recording.requests)) ? next : undefined;
 }
@@ -243,11 +249,16 @@ function remedyFor(harm: Harm, strike: Strike): Damage['remedy'] {
     return substitute.commands.every((one) => hasEffect(one, 'takes', 'removes-members'))
       ? 'move'
       : 'unchanged';
+  const hasContinued = later.some((one) => one.isWrite && wasCarriedOut(one));
   const again = repeat ?? later.find(({ digest }) => digest === write.digest);
-  if (again === undefined || !wasCarriedOut(write)) return harm === 'hung' ? 'wake' : 'retry';
+  if (again === undefined || !wasCarriedOut(write))
+    return harm === 'hung' && !hasContinued ? 'wake' : 'retry';
   // A script that succeeds once, and that the caller then keeps asking in vain, takes a lock.
   const refusals = later.filter((one) => commandsOf(one) === commandsOf(write) && !hasResult(one));
-  if (write.commands.some(claims) || (isScript(write) && hasResult(write) && refusals.length > 1))
+  if (
+    write.commands.some(claims) ||
+    (isScript(write) && /^(?:1|OK)$/.test(write.answer?.text ?? '') && refusals.length > 1)
+  )
     return 'token';
   return again.answer?.text === write.answer?.text ? 'once' : 'reply';
 }
