@@ -23,7 +23,7 @@ export interface Frame {
  * One call of the application into its client library, which is the same object for a request that the library repeats. A
  * transaction is one call, and so is each command of a pipeline.
  */
-export interface Call {
+interface Call {
   readonly client: string;
   /** The project's own frames, innermost first. */
   readonly frames: readonly Frame[];
