@@ -1,6 +1,5 @@
 /** Carries out one step of a scenario. */
 import { formatCount } from '../../../base/text/count.js';
-import { toPrintable } from '../../../base/text/printable.js';
 import type { NodeId } from '../../../protocols/consensus/types.js';
 import { addressOf } from '../membership-goal.js';
 import { leaderIn } from './frame.js';
@@ -111,11 +110,9 @@ async function onNodes(cluster: ScenarioCluster, { nodes, type }: Of<'nodes'>): 
   }
 }
 
-async function request(cluster: ScenarioCluster, { at, words }: Of<'words'>): Promise<void> {
+async function request(cluster: ScenarioCluster, { at, label, words }: Of<'words'>): Promise<void> {
   const id = target(cluster, at);
-  const [command = '', ...operands] = words;
-  const verb = command === 'SET' ? 'put' : command.toLowerCase();
-  await cluster.request(id, [verb, ...operands.map(toPrintable)].join(' '), words);
+  await cluster.request(id, label, words);
   noteSent(cluster, id);
   if (cluster.notes.isEmpty) cluster.notes.add('event', `the request waits at ${id}`);
 }

@@ -50,7 +50,10 @@ export function parseStatement(text: string, line: number, engine: OwnEngineName
   const [word, rest] = splitVerb(text.replace(/^(node|fault)\s+/i, ''));
   const verbs = Object.keys(VERBS).filter((name) => (VERBS[name]?.only ?? engine) === engine);
   if (Object.hasOwn(VERBS, word) && !verbs.includes(word))
-    throw badLine(`"${word}" needs the engine raft.`, `Choices under ${engine}: ${verbs.join(', ')}.`);
+    throw badLine(
+      `"${word}" needs the engine ${VERBS[word]?.only}.`,
+      `Choices under ${engine}: ${verbs.join(', ')}.`,
+    );
   const name = Object.hasOwn(ALIASES, word) ? ALIASES[word] : word;
   const verb = VERBS[choose(toBinary(name ?? word), 'a step', [...verbs, 'explain'])];
   if (verb === undefined) return { line, text, type: 'explain', ...parseExplanation(rest) };

@@ -32,11 +32,7 @@ export class ScenarioClients {
   constructor(private readonly notes: Notes) {}
 
   get views(): readonly RequestView[] {
-    return this.requests.map(({ ended, node, text }) => ({
-      text,
-      node,
-      reply: ended === null ? 'waiting' : replyWord(ended.reply),
-    }));
+    return this.requests.map((request) => ({ text: request.text, node: request.node, reply: replyWord(request) }));
   }
 
   /** Returns what to call with the reply. */
@@ -62,11 +58,11 @@ export class ScenarioClients {
     const isError = reply instanceof ErrorReply;
     this.notes.add(
       'reply',
-      `${name}: ${isError ? toReadable(reply.message) : toPrintable(replyWord(reply))}`,
+      `${name}: ${isError ? toReadable(reply.message) : toPrintable(replyWord(request))}`,
     );
     const [command, key] = request.words ?? ['SET'];
     // The reply to a write of a fixed value fits any order.
-    if (isError || command === 'SET') return;
+    if (isError || (command === 'SET' && proposalOf(request) === null)) return;
     const history = this.requests.filter(({ words }) => words?.[1] === key).flatMap(operationOf);
     if (checkHistory(history, BOUNDS).verdict === 'Illegal')
       this.notes.violation(
@@ -89,7 +85,15 @@ function operationOf({ ended, invoked, words }: Request): readonly Operation[] {
   return mayHaveWritten ? [{ ...operation, completed: null, response: null }] : [];
 }
 
-function replyWord(reply: Reply): BinaryString {
+/** The value of a `propose`, which is sent as `SET KEY VALUE NX GET`; null for any other request. */
+function proposalOf({ words }: Request): BinaryString | null {
+  return words?.[3] === 'NX' ? (words[2] ?? null) : null;
+}
+
+function replyWord(request: Request): BinaryString {
+  if (request.ended === null) return 'waiting';
+  // If a proposal has found no earlier value, its own was chosen.
+  const reply = request.ended.reply ?? proposalOf(request);
   if (reply instanceof ErrorReply) return reply.code ?? 'ERR';
   return reply instanceof SimpleString ? reply.text : String(reply ?? 'none');
 }

@@ -26,7 +26,13 @@ export type Action =
       readonly type: 'timeout' | 'heartbeat' | 'kill' | 'start' | 'restart';
       readonly nodes: readonly NodeSelector[];
     }
-  | { readonly type: 'request'; readonly words: readonly BinaryString[]; readonly at: NodeSelector | null }
+  | {
+      readonly type: 'request';
+      /** Such as `put k v`. */
+      readonly label: string;
+      readonly words: readonly BinaryString[];
+      readonly at: NodeSelector | null;
+    }
   | { readonly type: 'deliver' | 'drop' | 'duplicate'; readonly filter: MessageFilter }
   | { readonly type: 'settle'; readonly kinds: readonly MessageKind[] | null }
   /** The nodes that no group names form one more group. Without groups, the network is healed. */

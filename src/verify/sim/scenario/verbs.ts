@@ -1,4 +1,5 @@
 /** The steps and expectations of a scenario: how each is written, and what its words mean. */
+import { toPrintable } from '../../../base/text/printable.js';
 import type { OwnEngineName } from '../../../contracts/report/engines.js';
 import { ROLES } from '../../../protocols/consensus/events.js';
 import { ELECTION_KINDS, MESSAGE_KINDS, type MessageKind } from './message-kinds.js';
@@ -19,6 +20,8 @@ export const VERBS: Readonly<Record<string, Verb>> = {
   put: request('put KEY VALUE', 'SET', ['a key', 'a value']),
   get: request('get KEY', 'GET', ['a key']),
   incr: request('incr KEY', 'INCR', ['a key']),
+  // Classic Paxos is a register with one command: keep the value if there is one, or else take this one.
+  propose: { ...request('propose KEY VALUE', 'SET', ['a key', 'a value'], ['NX', 'GET']), only: 'paxos' },
   deliver: onMessages('deliver'),
   drop: onMessages('drop'),
   duplicate: onMessages('duplicate'),
@@ -50,12 +53,20 @@ function onNodes(type: Extract<Action, { nodes: unknown }>['type']): Verb {
   };
 }
 
-function request(usage: string, command: string, operands: readonly string[]): Verb {
+function request(
+  usage: string,
+  command: string,
+  operands: readonly string[],
+  options: readonly string[] = [],
+): Verb {
+  const [verb = ''] = usage.split(' ');
   return {
     usage: `${usage} [--at NODE]`,
     read: (words) => {
       const at = targetOf(words);
-      return { type: 'request', at, words: [command, ...operands.map((what) => words.next(what))] };
+      const given = operands.map((what) => words.next(what));
+      const label = [verb, ...given.map(toPrintable)].join(' ');
+      return { type: 'request', at, label, words: [command, ...given, ...options] };
     },
   };
 }
