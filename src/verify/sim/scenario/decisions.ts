@@ -15,17 +15,18 @@ import { committedIsKept } from '../invariants/committed-is-kept.js';
 import { ViolationError } from '../violation.js';
 import type { Snapshot } from './frame.js';
 import type { Notes } from './notes.js';
+import type { SingleDecree } from './single-decree.js';
 
 export class Decisions {
   /** In the order of the log, each with the node that committed it first. */
   private readonly committed: { readonly term: Term; readonly by: NodeId }[] = [];
   /** The terms of each node's entries, when it was last looked at. */
   private readonly logs = new Map<NodeId, Term[]>();
-  /** By ballot and key. */
+  /** By ballot, key and value. */
   private readonly acceptors = new Map<string, Set<NodeId>>();
   private readonly newest = new Map<BinaryString, { ballot: Ballot; value: BinaryString | null }>();
 
-  constructor(private readonly notes: Notes) {}
+  constructor(private readonly notes: Notes, private readonly decree: SingleDecree) {}
 
   get chosen(): Snapshot['chosen'] {
     return [...this.newest].map(([key, { value }]) => [key, value]);
@@ -55,16 +56,20 @@ export class Decisions {
     const accepted = core.register(registerOf(0, key))?.accepted ?? null;
     if (accepted === null) return;
     const { ballot } = accepted;
-    const name = `${ballotText(ballot)} ${key}`;
-    const acceptors = (this.acceptors.get(name) ?? new Set<NodeId>()).add(core.id);
-    this.acceptors.set(name, acceptors);
-    const known = this.newest.get(key);
-    if (known !== undefined && !isBefore(known.ballot, ballot)) return;
-    if (!isQuorum(core.configuration, (voter) => acceptors.has(voter))) return;
     const value = accepted.value.state === null ? null : shownContent(accepted.value.state);
+    const name = JSON.stringify([ballotText(ballot), key, value]);
+    const acceptors = this.acceptors.get(name) ?? new Set<NodeId>();
+    const isNew = !acceptors.has(core.id);
+    this.acceptors.set(name, acceptors.add(core.id));
+    if (!isQuorum(core.configuration, (voter) => acceptors.has(voter))) return;
+    const known = this.newest.get(key);
+    if (known === undefined || isBefore(known.ballot, ballot)) {
     this.newest.set(key, { ballot, value });
     const content = `${toPrintable(key)} = ${toPrintable(value ?? 'none')}`;
     this.notes.add('event', `a majority has accepted ${ballotText(ballot)}: ${content} is chosen`);
+    }
+    // Only an acceptance chooses a value. An old minority does not, even if it is a majority of later voters.
+    if (isNew && value !== null) this.decree.chosen(key, value, `ballot ${ballotText(ballot)}`);
   }
 
   private removed(node: NodeId, index: LogIndex, term: Term | undefined): void {

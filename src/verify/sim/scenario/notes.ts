@@ -3,6 +3,7 @@ import { listed } from '../../../base/text/count.js';
 import { eventPredicate } from '../../../contracts/trace/describe-event.js';
 import type { ReplicaEvent } from '../../../contracts/trace/events.js';
 import type { NodeId } from '../../../protocols/consensus/types.js';
+import { ballotText } from '../../../protocols/paxos/ballot.js';
 import type { ViolationError } from '../violation.js';
 import type { Note } from './frame.js';
 
@@ -37,6 +38,7 @@ export class Notes {
 
   event(node: NodeId, event: ReplicaEvent): void {
     if (event.type === 'entriesDiscarded') this.did(node, `cut off the log from entry ${event.fromIndex} on`);
+    else if (event.type === 'ballotConflict') this.did(node, conflictPredicate(node, event));
     else if (isWorthTelling(event)) this.did(node, eventPredicate({ ...event, node, time: 0, sequence: 0 }));
   }
 
@@ -56,7 +58,13 @@ export class Notes {
   }
 }
 
+/** Names whole ballots, because the counters of two rivals are often equal. */
+function conflictPredicate(nodeId: NodeId, { counter, phase, winner }: Extract<ReplicaEvent, { type: 'ballotConflict' }>): string {
+  const reason = winner === null ? '' : `, because ${ballotText(winner)} is higher`;
+  return `abandoned the ballot ${ballotText({ counter, nodeId })}: its ${phase} was rejected${reason}`;
+}
+
 function isWorthTelling(event: ReplicaEvent): boolean {
   if (event.type === 'roleChanged') return event.to !== 'candidate';
-  return ['electionStarted', 'voteAnswered', 'configurationChanged', 'ballotConflict'].includes(event.type);
+  return ['electionStarted', 'voteAnswered', 'configurationChanged'].includes(event.type);
 }

@@ -9,6 +9,7 @@ import { plainReply } from '../../workload/plain-reply.js';
 import { ViolationError } from '../violation.js';
 import type { RequestView } from './frame.js';
 import type { Notes } from './notes.js';
+import type { SingleDecree } from './single-decree.js';
 
 /** In steps, not in time, because the verdict must be the same on every machine. */
 const BOUNDS = { stepsMax: 50_000, timeMs: Number.POSITIVE_INFINITY, elapsedMs: () => 0 };
@@ -29,7 +30,7 @@ export class ScenarioClients {
   /** Counts the beginnings and ends of requests. */
   private time = 0;
 
-  constructor(private readonly notes: Notes) {}
+  constructor(private readonly notes: Notes, private readonly decree: SingleDecree) {}
 
   get views(): readonly RequestView[] {
     return this.requests.map((request) => ({ text: request.text, node: request.node, reply: replyWord(request) }));
@@ -41,6 +42,7 @@ export class ScenarioClients {
     const request: Request = { text, node, words, invoked: this.time, ended: null };
     this.requests.push(request);
     if (words !== null) this.keys.add(words[1] ?? '');
+    if (words !== null && words[0] !== 'GET') this.decree.written(words[1] ?? '', proposalOf(request));
     return (reply) => this.end(request, plainReply(reply));
   }
 
@@ -56,13 +58,12 @@ export class ScenarioClients {
     request.ended = { time: this.time, reply };
     const name = `${request.text} at ${request.node}`;
     const isError = reply instanceof ErrorReply;
-    this.notes.add(
-      'reply',
-      `${name}: ${isError ? toReadable(reply.message) : toPrintable(replyWord(request))}`,
-    );
-    const [command, key] = request.words ?? ['SET'];
+    this.notes.add('reply', `${name}: ${isError ? toReadable(reply.message) : replyText(request)}`);
+    if (isError) return;
+    const [command, key = ''] = request.words ?? ['SET'];
+    if (proposalOf(request) !== null) this.decree.chosen(key, replyWord(request), `as ${request.node} told its client`);
     // The reply to a write of a fixed value fits any order.
-    if (isError || (command === 'SET' && proposalOf(request) === null)) return;
+    else if (command === 'SET') return;
     const history = this.requests.filter(({ words }) => words?.[1] === key).flatMap(operationOf);
     if (checkHistory(history, BOUNDS).verdict === 'Illegal')
       this.notes.violation(
@@ -88,6 +89,12 @@ function operationOf({ ended, invoked, words }: Request): readonly Operation[] {
 /** The value of a `propose`, which is sent as `SET KEY VALUE NX GET`; null for any other request. */
 function proposalOf({ words }: Request): BinaryString | null {
   return words?.[3] === 'NX' ? (words[2] ?? null) : null;
+}
+
+function replyText(request: Request): string {
+  const [word, proposal] = [replyWord(request), proposalOf(request)];
+  if (proposal === null) return toPrintable(word);
+  return `${toPrintable(word)} was chosen${word === proposal ? '' : ' instead'}`;
 }
 
 function replyWord(request: Request): BinaryString {

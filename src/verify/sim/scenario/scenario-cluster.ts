@@ -34,6 +34,7 @@ import { kindOf } from './message-kinds.js';
 import { Notes } from './notes.js';
 import { ScenarioClients } from './scenario-clients.js';
 import { openReplica, REPEAT_MS } from './settings.js';
+import { SingleDecree } from './single-decree.js';
 import { NODE_NAMES } from './words.js';
 
 export interface Flight extends Omit<MessageView, 'isHeld'> {
@@ -42,7 +43,8 @@ export interface Flight extends Omit<MessageView, 'isHeld'> {
 
 export class ScenarioCluster extends ScriptedCluster {
   readonly notes = new Notes();
-  readonly clients = new ScenarioClients(this.notes);
+  private readonly decree = new SingleDecree(this.notes);
+  readonly clients = new ScenarioClients(this.notes, this.decree);
   readonly rules = { 'pre-vote': true, 'check-quorum': true };
   /** The oldest first. */
   flights: Flight[] = [];
@@ -51,7 +53,7 @@ export class ScenarioCluster extends ScriptedCluster {
   /** The nodes that are in none of these groups form one more. */
   groups: readonly (readonly NodeId[])[] = [];
   private readonly checker: EngineChecker;
-  private readonly decisions = new Decisions(this.notes);
+  private readonly decisions = new Decisions(this.notes, this.decree);
   private readonly ticks = new Map<NodeId, () => void>();
   private readonly frontEnds = new Map<NodeId, FrontEnd>();
   private readonly views = new Map<NodeId, NodeView>();

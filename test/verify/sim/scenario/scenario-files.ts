@@ -21,7 +21,7 @@ export const VIOLATIONS: Readonly<Record<string, readonly string[]>> = {
   'commit-beyond-verified': ['state machine safety'],
   // The checker reports the commit, and the scenario itself reports the overwritten entry.
   'commit-old-term': ['committed entries are kept', 'committed entries are kept'],
-  'highest-ballot-ignored': ['chosen values stay chosen'],
+  'highest-ballot-ignored': ['chosen values stay chosen', 'only one value is chosen', 'linearizability'],
   // It breaks liveness, which only a run with a clock can check.
   'late-votes-dropped': [],
   'learner-counted': ['committed entries are on a majority', 'committed entries are kept'],
@@ -30,7 +30,7 @@ export const VIOLATIONS: Readonly<Record<string, readonly string[]>> = {
   'old-majority-decides': ['committed entries are on a majority'],
   'old-term-vote-counted': ['election safety'],
   'pre-vote-resets-vote': ['one vote per term', 'election safety'],
-  'promise-not-kept': ['promises are kept', 'chosen values stay chosen'],
+  'promise-not-kept': ['promises are kept', 'chosen values stay chosen', 'only one value is chosen', 'linearizability'],
   'promise-not-persisted': ['promises are kept'],
   'quorum-of-others': ['chosen by a majority'],
   'read-from-any-node': ['linearizability'],
