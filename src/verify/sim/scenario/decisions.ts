@@ -26,7 +26,10 @@ export class Decisions {
   private readonly acceptors = new Map<string, Set<NodeId>>();
   private readonly newest = new Map<BinaryString, { ballot: Ballot; value: BinaryString | null }>();
 
-  constructor(private readonly notes: Notes, private readonly decree: SingleDecree) {}
+  constructor(
+    private readonly notes: Notes,
+    private readonly decree: SingleDecree,
+  ) {}
 
   get chosen(): Snapshot['chosen'] {
     return [...this.newest].map(([key, { value }]) => [key, value]);
@@ -64,9 +67,9 @@ export class Decisions {
     if (!isQuorum(core.configuration, (voter) => acceptors.has(voter))) return;
     const known = this.newest.get(key);
     if (known === undefined || isBefore(known.ballot, ballot)) {
-    this.newest.set(key, { ballot, value });
-    const content = `${toPrintable(key)} = ${toPrintable(value ?? 'none')}`;
-    this.notes.add('event', `a majority has accepted ${ballotText(ballot)}: ${content} is chosen`);
+      this.newest.set(key, { ballot, value });
+      const content = `${toPrintable(key)} = ${toPrintable(value ?? 'none')}`;
+      this.notes.add('event', `a majority has accepted ${ballotText(ballot)}: ${content} is chosen`);
     }
     // Only an acceptance chooses a value. An old minority does not, even if it is a majority of later voters.
     if (isNew && value !== null) this.decree.chosen(key, value, `ballot ${ballotText(ballot)}`);

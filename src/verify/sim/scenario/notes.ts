@@ -59,7 +59,10 @@ export class Notes {
 }
 
 /** Names whole ballots, because the counters of two rivals are often equal. */
-function conflictPredicate(nodeId: NodeId, { counter, phase, winner }: Extract<ReplicaEvent, { type: 'ballotConflict' }>): string {
+function conflictPredicate(
+  nodeId: NodeId,
+  { counter, phase, winner }: Extract<ReplicaEvent, { type: 'ballotConflict' }>,
+): string {
   const reason = winner === null ? '' : `, because ${ballotText(winner)} is higher`;
   return `abandoned the ballot ${ballotText({ counter, nodeId })}: its ${phase} was rejected${reason}`;
 }

@@ -30,10 +30,24 @@ export class ScenarioClients {
   /** Counts the beginnings and ends of requests. */
   private time = 0;
 
-  constructor(private readonly notes: Notes, private readonly decree: SingleDecree) {}
+  constructor(
+    private readonly notes: Notes,
+    private readonly decree: SingleDecree,
+  ) {}
 
   get views(): readonly RequestView[] {
-    return this.requests.map((request) => ({ text: request.text, node: request.node, reply: replyWord(request) }));
+    return this.requests.map((request) => ({
+      text: request.text,
+      node: request.node,
+      reply: replyWord(request),
+    }));
+  }
+
+  /** The requests for a key that have no reply yet. */
+  get waiting(): readonly { readonly node: NodeId; readonly key: BinaryString }[] {
+    return this.requests.flatMap(({ ended, node, words }) =>
+      ended === null && words !== null ? { node, key: words[1] ?? '' } : [],
+    );
   }
 
   /** Returns what to call with the reply. */
@@ -61,7 +75,8 @@ export class ScenarioClients {
     this.notes.add('reply', `${name}: ${isError ? toReadable(reply.message) : replyText(request)}`);
     if (isError) return;
     const [command, key = ''] = request.words ?? ['SET'];
-    if (proposalOf(request) !== null) this.decree.chosen(key, replyWord(request), `as ${request.node} told its client`);
+    if (proposalOf(request) !== null)
+      this.decree.chosen(key, replyWord(request), `as ${request.node} told its client`);
     // The reply to a write of a fixed value fits any order.
     else if (command === 'SET') return;
     const history = this.requests.filter(({ words }) => words?.[1] === key).flatMap(operationOf);

@@ -2,6 +2,8 @@
 import { formatCount, formatNumber } from '../../../base/text/count.js';
 import type { NodeId } from '../../../protocols/consensus/types.js';
 import type { RaftCore } from '../../../protocols/raft/core.js';
+import { PaxosReplica } from '../../../server/replica/engines/paxos/paxos-replica.js';
+import { registerOf } from '../../../server/replica/engines/paxos/register-table.js';
 import { fingerprintOf } from './frame.js';
 import type { MessageKind } from './message-kinds.js';
 import type { ScenarioCluster } from './scenario-cluster.js';
@@ -61,7 +63,8 @@ export async function settle(cluster: ScenarioCluster, kinds: readonly MessageKi
   if (kinds === null) await cluster.pass(REPEAT_MS);
   for (let before = ''; kinds === null && delivered < limit; ) {
     const state = fingerprintOf(cluster.nodeViews()) + JSON.stringify(cluster.clients.views);
-    if (state === before) break;
+    if (state === before && !(await retryRejected(cluster))) break;
+    await deliverAll();
     before = state;
     for (const { id, raft } of cluster.deployed) {
       await (raft === null ? cluster.tick(id) : cluster.inNode(id, () => raft.repeatMessages()));
@@ -97,6 +100,20 @@ async function forgetSilentLeaders(cluster: ScenarioCluster, waiting: NodeId): P
     if (raft === null || id === waiting || !hasSilentLeader(cluster, raft.core)) continue;
     await tickUntil(cluster, id, () => raft.core.electionElapsedTicks >= raft.core.electionTimeoutTicks - 1);
   }
+}
+
+/**
+ * A rejected proposer waits before it tries again, and changes nothing meanwhile. Lets the first such wait pass, and returns whether there
+ * was one.
+ */
+async function retryRejected(cluster: ScenarioCluster): Promise<boolean> {
+  for (const { key, node } of cluster.clients.waiting) {
+    const { replica } = cluster.node(node);
+    if (!(replica instanceof PaxosReplica)) continue;
+    const isTrying = (): boolean => replica.core.round(registerOf(0, key))?.rejected === 0;
+    if (!isTrying() && (await tickUntil(cluster, node, isTrying))) return true;
+  }
+  return false;
 }
 
 function hasSilentLeader(cluster: ScenarioCluster, { id, leader, term }: RaftCore): boolean {

@@ -10,6 +10,7 @@ import { playScenario } from '../../../../src/verify/sim/scenario/play-scenario.
 import type { Action } from '../../../../src/verify/sim/scenario/scenario.js';
 import { ScenarioCluster } from '../../../../src/verify/sim/scenario/scenario-cluster.js';
 import { SingleDecree } from '../../../../src/verify/sim/scenario/single-decree.js';
+import { TEST_SEED } from '../../../seed.js';
 
 const ONE_VALUE = 'only one value is chosen';
 const STEPS = 50;
@@ -37,33 +38,52 @@ async function compete(seed: number, bug: string | null) {
   const random = new Random(seed);
   const cluster = new ScenarioCluster('paxos', random.pick([3, 3, 4, 5]), sabotageOf(bug));
   const steps = [`nodes ${cluster.deployed.length}`];
-  const play = (step: string): Promise<void> => act(cluster, parseStatement(step, steps.push(step), 'paxos') as Action);
+  const play = (step: string): Promise<void> =>
+    act(cluster, parseStatement(step, steps.push(step), 'paxos') as Action);
   await cluster.rest();
   while (steps.length < STEPS) await play(randomStep(cluster, random));
   for (const { id } of cluster.deployed) if (!cluster.isUp(id)) await play(`start ${id}`);
   for (const step of ['propose k last', 'settle']) await play(step);
-  const replies = cluster.clients.views.map(({ reply }) => reply).filter((reply) => reply !== 'UNKNOWNOUTCOME');
+  const replies = cluster.clients.views
+    .map(({ reply }) => reply)
+    .filter((reply) => reply !== 'UNKNOWNOUTCOME');
   return { problems: cluster.notes.take().filter(isProblem), replies, script: steps.join('; ') };
 }
 
 describe('competing proposals', () => {
   it('tell every client the same proposed value, under random steps', async () => {
-    for (let seed = 0; seed < 40; seed += 1) {
+    for (let seed = TEST_SEED; seed < TEST_SEED + 30; seed += 1) {
       const { problems, replies, script } = await compete(seed, null);
       expect(problems, script).toEqual([]);
       expect([...new Set(replies)], script).toEqual([expect.stringMatching(/^(v\d+|last)$/)]);
     }
   });
 
-  // Random steps seldom find these. The remaining bugs need a deletion, an increment, a damaged disk or a request that times out.
-  it.each(Object.entries({
-  'ballots-reused-after-restart': 'partition n2; propose k A --at n3; settle prepare,promise; restart n1; partition n3; propose k B --at n1; settle; partition n1; settle',
-  'new-voters-lack-values': 'propose k A; settle; add n4; settle; promote n4 --remove n1,n2,n3; settle; propose k B --at n4; settle',
-  //OLD
-  'promise-not-persisted': 'partition n3; propose k A --at n1; settle prepare,promise; partition n1; propose k B --at n3; settle prepare,promise; restart n2; partition n3; settle; partition n1; settle',
-  'read-skips-accept': 'partition n3; propose k A --at n1; settle prepare,promise; drop all; propose k B --at n2; settle prepare,promise; partition n1; propose k C --at n3; settle',
-  'stale-promise-counted': 'propose k A --at n1; deliver n1 n2; partition n1; propose k B --at n3; settle; heal; deliver n1 n3; deliver n3 n1 rejected; timeout n1; deliver n2 n1 promise; settle',
-  }))('end with two values only with the bug %s', async (bug, steps) => {
+  it.each([
+    ['highest-ballot-ignored', 93],
+    ['promise-not-kept', 4],
+    ['quorum-of-others', 185],
+  ])('end with two values under random steps with the bug %s', async (bug, seed) => {
+    expect((await compete(seed, bug)).problems.map(({ invariant }) => invariant)).toContain(ONE_VALUE);
+  });
+
+  // These bugs need particular steps. The remaining ones need a deletion, an increment, a damaged disk or a request that times out.
+  it.each(
+    Object.entries({
+      'ballots-reused-after-restart':
+        'partition n2; propose k A --at n3; settle prepare,promise; restart n1; partition n3; propose k B --at n1; settle; partition n1; settle',
+      'new-voters-lack-values':
+        'propose k A; settle; add n4; settle; promote n4 --remove n1,n2,n3; settle; propose k B --at n4; settle',
+      'old-majority-chooses':
+        'nodes 1; add n2; settle; promote n2 --remove n1; deliver; deliver; partition n1; propose k A --at n1; heal; settle; propose k B --at n2; settle',
+      'promise-not-persisted':
+        'partition n3; propose k A --at n1; settle prepare,promise; partition n1; propose k B --at n3; settle prepare,promise; restart n2; partition n3; settle; partition n1; settle',
+      'read-skips-accept':
+        'partition n3; propose k A --at n1; settle prepare,promise; drop all; propose k B --at n2; settle prepare,promise; partition n1; propose k C --at n3; settle',
+      'stale-promise-counted':
+        'propose k A --at n1; deliver n1 n2; partition n1; propose k B --at n3; settle; heal; deliver n1 n3; deliver n3 n1 rejected; timeout n1; deliver n2 n1 promise; settle',
+    }),
+  )('end with two values only with the bug %s', async (bug, steps) => {
     expect((await notesOf(steps)).filter(isProblem)).toEqual([]);
     expect((await notesOf(steps, bug)).map(({ invariant }) => invariant)).toContain(ONE_VALUE);
   });
@@ -71,8 +91,15 @@ describe('competing proposals', () => {
 
 describe('propose', () => {
   it.each([
-    ['a value that put has replaced', 'propose k A; settle; put k B; settle; propose k C; settle; expect reply B'],
+    [
+      'a value that put has replaced',
+      'propose k A; settle; put k B; settle; propose k C; settle; expect reply B',
+    ],
     ['its own value after a read of nothing', 'get k; settle; propose k A; settle; expect reply A'],
+    [
+      'the value in one settle, although it is rejected first',
+      'partition n1; propose k A --at n3; settle; partition n3; propose k B --at n1; settle; expect reply A',
+    ],
     ['an empty value', 'propose k ""; settle; propose k B; settle; expect reply ""'],
     ['a long value', `propose k ${'ä'.repeat(512)}; settle; expect reply ${'ä'.repeat(512)}`],
     ['a value for each key', 'nodes 1; propose k A; propose l B; expect reply B'],

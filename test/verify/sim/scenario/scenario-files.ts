@@ -30,7 +30,12 @@ export const VIOLATIONS: Readonly<Record<string, readonly string[]>> = {
   'old-majority-decides': ['committed entries are on a majority'],
   'old-term-vote-counted': ['election safety'],
   'pre-vote-resets-vote': ['one vote per term', 'election safety'],
-  'promise-not-kept': ['promises are kept', 'chosen values stay chosen', 'only one value is chosen', 'linearizability'],
+  'promise-not-kept': [
+    'promises are kept',
+    'chosen values stay chosen',
+    'only one value is chosen',
+    'linearizability',
+  ],
   'promise-not-persisted': ['promises are kept'],
   'quorum-of-others': ['chosen by a majority'],
   'read-from-any-node': ['linearizability'],
