@@ -12,8 +12,18 @@ export interface RaftView {
   readonly term: Term;
   readonly votedFor: NodeId | null;
   readonly commitIndex: LogIndex;
-  /** The term of each entry. */
+  /** The term of each entry from index 1 on, including those that a snapshot has replaced. */
   readonly log: readonly Term[];
+  /** For each entry of `log`, such as `x=1`, `no-op` or `Cold,new`. Empty for an entry that the node has discarded. */
+  readonly commands: readonly string[];
+  /** The last entry that the node's snapshot covers, or 0. */
+  readonly snapshotIndex: LogIndex;
+  /** Empty unless this node leads. */
+  readonly followers: readonly {
+    readonly id: NodeId;
+    readonly nextIndex: LogIndex;
+    readonly matchIndex: LogIndex;
+  }[];
   /** Of the keys that the scenario has used, as far as this node has applied them. */
   readonly values: readonly (readonly [key: BinaryString, value: BinaryString])[];
 }
@@ -24,6 +34,10 @@ export interface NodeView {
   readonly isUp: boolean;
   /** While the voters change, the old and the new ones. */
   readonly voters: readonly NodeId[];
+  /** Null unless this node uses a joint configuration. */
+  readonly joint: { readonly oldVoters: readonly NodeId[]; readonly newVoters: readonly NodeId[] } | null;
+  /** A node whose removal is committed is `removed`, even if it has not heard of that. */
+  readonly membership: 'voter' | 'learner' | 'removed';
   /** Null under Paxos. */
   readonly raft: RaftView | null;
   /** Empty under Raft. */
@@ -87,7 +101,15 @@ export function leaderIn(nodes: readonly NodeView[]): NodeId | null {
   return leaders.sort((one, other) => (other.raft?.term ?? 0) - (one.raft?.term ?? 0))[0]?.id ?? null;
 }
 
-/** Equal for two nodes that a viewer cannot tell apart. */
+/** Equal for nodes in the same state. It leaves out bookkeeping such as `nextIndex`, which can change without any progress. */
 export function fingerprintOf(nodes: readonly NodeView[]): string {
-  return JSON.stringify(nodes.map(({ report: _, ...node }) => node));
+  return JSON.stringify(
+    nodes.map(({ id, isUp, raft, registers, voters }) => [
+      id,
+      isUp,
+      voters,
+      registers,
+      raft && [raft.role, raft.term, raft.votedFor, raft.commitIndex, raft.log, raft.values],
+    ]),
+  );
 }

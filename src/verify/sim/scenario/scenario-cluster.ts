@@ -5,17 +5,11 @@
 import type { BinaryString } from '../../../base/resp/reply.js';
 import type { OwnEngineName } from '../../../contracts/report/engines.js';
 import type { ReplicaEvent } from '../../../contracts/trace/events.js';
-import { votersOf } from '../../../protocols/consensus/quorum.js';
 import type { NodeId } from '../../../protocols/consensus/types.js';
-import { ballotText } from '../../../protocols/paxos/ballot.js';
 import type { Host } from '../../../server/replica/contract/host.js';
 import { peerMessage } from '../../../server/replica/contract/peer-message.js';
 import type { ReplicaMessage } from '../../../server/replica/contract/replica-message.js';
 import { PaxosReplica } from '../../../server/replica/engines/paxos/paxos-replica.js';
-import { registerOf } from '../../../server/replica/engines/paxos/register-table.js';
-import type { RaftReplica } from '../../../server/replica/engines/raft/raft-replica.js';
-import { shownContent } from '../../../server/store/single-key.js';
-import { plainReply } from '../../workload/plain-reply.js';
 import type { NodeClock } from '../clock.js';
 import { copyOf } from '../copy-message.js';
 import type { EngineChecker } from '../engines/engine.js';
@@ -26,11 +20,11 @@ import { PaxosInvariants } from '../invariants/paxos/invariants.js';
 import { ScriptedCluster } from '../scripted-cluster.js';
 import type { ProcessChange, SimulatedNode } from '../simulated-node.js';
 import { messageLabel } from '../transcript/message-label.js';
-import { reportOf } from '../transcript/node-report.js';
 import { ViolationError } from '../violation.js';
 import { Decisions } from './decisions.js';
-import type { MessageView, NodeView, RaftView, Snapshot } from './frame.js';
+import type { MessageView, NodeView, Snapshot } from './frame.js';
 import { kindOf } from './message-kinds.js';
+import { NodeViews } from './node-views.js';
 import { Notes } from './notes.js';
 import { ScenarioClients } from './scenario-clients.js';
 import { openReplica, REPEAT_MS } from './settings.js';
@@ -56,9 +50,9 @@ export class ScenarioCluster extends ScriptedCluster {
   private readonly decisions = new Decisions(this.notes, this.decree);
   private readonly ticks = new Map<NodeId, () => void>();
   private readonly frontEnds = new Map<NodeId, FrontEnd>();
-  private readonly views = new Map<NodeId, NodeView>();
   /** The nodes whose newest campaign is a PreVote. */
   private readonly preVoting = new Set<NodeId>();
+  private readonly views: NodeViews = new NodeViews(this, this.decisions, this.preVoting);
 
   constructor(
     readonly engine: OwnEngineName,
@@ -123,11 +117,7 @@ export class ScenarioCluster extends ScriptedCluster {
   }
 
   nodeViews(): readonly NodeView[] {
-    return this.deployed.flatMap((node) => {
-      if (node.replica !== null) this.views.set(node.id, this.viewOf(node, node.replica));
-      const view = this.views.get(node.id);
-      return view === undefined ? [] : { ...view, isUp: node.replica !== null };
-    });
+    return this.views.current();
   }
 
   protected async open(id: NodeId, host: Host, clock: NodeClock): Promise<SimulatedReplica> {
@@ -191,48 +181,5 @@ export class ScenarioCluster extends ScriptedCluster {
       if (!(error instanceof ViolationError)) throw error;
       this.notes.violation(error);
     }
-  }
-
-  private viewOf(node: SimulatedNode, replica: SimulatedReplica): NodeView {
-    const { id, raft } = node;
-    const ids = this.deployed.map((each) => each.id);
-    const report = reportOf(node, ids, (to) => {
-      const isCut = this.isCut({ from: id, to });
-      return { connected: !isCut && this.isUp(to), condition: isCut ? 'cut' : 'ok' };
-    });
-    const voters = votersOf(replica.engine.configuration).toSorted();
-    const registers = replica instanceof PaxosReplica ? this.registersOf(replica) : [];
-    return { id, isUp: true, voters, raft: raft && this.raftViewOf(raft), registers, report };
-  }
-
-  private raftViewOf({ core, engine }: RaftReplica): RaftView {
-    const { commitIndex, id, term, votedFor } = core;
-    const role = core.role === 'candidate' && this.preVoting.has(id) ? 'pre-candidate' : core.role;
-    const values: [BinaryString, BinaryString][] = [];
-    for (const key of this.clients.keys) {
-      engine.read({ kind: 'single', database: 0, arguments: ['GET', key] }, 'stale', (reply) => {
-        const value = plainReply(reply);
-        if (typeof value === 'string') values.push([key, value]);
-      });
-    }
-    return { role, term, votedFor, commitIndex, log: this.decisions.logOf(id), values };
-  }
-
-  private registersOf({ core }: PaxosReplica): NodeView['registers'] {
-    return [...this.clients.keys].map((key) => {
-      const register = core.register(registerOf(0, key));
-      const accepted = register?.accepted ?? null;
-      const state = accepted?.value.state ?? null;
-      return {
-        key,
-        node: core.id,
-        hasAnswered: true,
-        promised: register && ballotText(register.promised),
-        accepted: accepted && ballotText(accepted.ballot),
-        isChosen: register?.isChosen ?? false,
-        isTombstone: accepted !== null && state === null,
-        value: state === null ? null : shownContent(state),
-      };
-    });
   }
 }
