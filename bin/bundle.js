@@ -1,7 +1,7 @@
 /**
  * Bundles the commands with their libraries into a few files in dist/cli, the node process into one file in
  * dist/node, the libraries that programs import into dist/library, the adapters for test runners into dist/adapters,
- * and the script of the page that shows a torture run into dist/timeline.
+ * and the scripts of the pages that show a torture run and a scenario into dist/timeline and dist/slides.
  * Loading about two hundred small modules took longer than everything else in `conclave get`,
  * and half of a node's startup time.
  */
@@ -222,6 +222,9 @@ const modules = [
   })),
   ...(await bundle('timeline', [{ page: 'src/verify/torture/timeline/page/main.ts' }], { format: 'iife' }, [
     copying('src/verify/torture/timeline/page', ['style.css']),
+  ])),
+  ...(await bundle('slides', [{ page: 'src/ui/learn/play/page/browser/main.ts' }], { format: 'iife' }, [
+    copying('src/ui/learn/play/page/browser', ['style.css']),
   ])),
   ...(await bundle('adapters', adapters, formatByExtension, [
     copying(ADAPTERS, [

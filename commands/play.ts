@@ -2,7 +2,7 @@
 import { boolean, option } from '@oclif/core/flags';
 import { OWN_ENGINE_NAMES } from '../src/contracts/report/engines.js';
 import { BaseCommand } from '../src/ui/cli/base-command.js';
-import { fileArgument, wholeFlag } from '../src/ui/cli/flags/value-flags.js';
+import { fileArgument, fileFlag, wholeFlag } from '../src/ui/cli/flags/value-flags.js';
 import { planFlags } from '../src/ui/cli/sim/plan-flags.js';
 
 export default class Play extends BaseCommand {
@@ -19,6 +19,7 @@ Exits with code 1 if an invariant or an expectation is broken. docs/SCENARIOS.md
     '<%= config.bin %> play figure-8 --bug commit-old-term',
     '<%= config.bin %> play --engine paxos --nodes 5',
     '<%= config.bin %> play my-scenario.txt --text',
+    '<%= config.bin %> play figure-8 --html figure-8.html',
   ];
 
   static override args = {
@@ -28,6 +29,10 @@ Exits with code 1 if an invariant or an expectation is broken. docs/SCENARIOS.md
   static override flags = {
     bug: planFlags.bug,
     text: boolean({ description: 'Print a transcript on a terminal too.' }),
+    html: fileFlag({
+      description: 'Save the steps as one web page for a projector, instead of showing them.',
+      helpValue: 'FILE',
+    }),
     engine: option({ options: OWN_ENGINE_NAMES })({
       description: 'Open an empty cluster with this engine, instead of a scenario.',
       helpValue: 'ENGINE',

@@ -3,6 +3,7 @@ import { constants } from 'node:os';
 import { setImmediate } from 'node:timers/promises';
 import { usageError } from '../../../base/errors/user-error.js';
 import { withSource } from '../../../base/errors/wrong-value.js';
+import { writeUserFile } from '../../../base/input/user-file.js';
 import { toText } from '../../../base/text/binary-text.js';
 import { formatCount } from '../../../base/text/count.js';
 import { toPrintable } from '../../../base/text/printable.js';
@@ -17,6 +18,7 @@ import type { CommandContext } from '../../cli/command-context.js';
 import { EXIT_REFUSED } from '../../cli/error-report.js';
 import { findBug } from '../../cli/sim/find-bug.js';
 import { isTerminal } from '../../dashboard/plain/print-dashboard.js';
+import { checkPageFile, scenarioPage } from './page/scenario-page.js';
 import { PlaySession } from './play-session.js';
 import { findScenario, type NamedScenario, shippedScenarios } from './scenario-files.js';
 import { LEGENDS, noteText, transcriptLines, wrapped } from './transcript.js';
@@ -32,17 +34,20 @@ interface PlayRequest {
   readonly bug?: string | undefined;
   readonly engine?: OwnEngineName | undefined;
   readonly nodes?: number | undefined;
+  readonly html?: string | undefined;
   readonly text: boolean;
   readonly isJson: boolean;
 }
 
 export async function runPlay(request: PlayRequest, context: CommandContext): Promise<void> {
   const bug = request.bug === undefined ? null : findBug(request.bug);
+  if (request.html !== undefined) checkPageFile(request.html, request.name);
   const isText = request.isJson || request.text || !context.ownsTerminal || !isTerminal(process);
   const chosen = chosenScenario(request, bug, isText);
   if (chosen !== null && bug !== null) checkBug(bug, chosen);
-  if (!isText) await showOnScreen(chosen, bug?.name ?? null, context);
-  else if (chosen !== null) await printTranscript(chosen, bug?.name ?? null, request.isJson, context);
+  if (chosen !== null && (isText || request.html !== undefined))
+    await playThrough(chosen, bug?.name ?? null, request, context);
+  else if (!isText) await showOnScreen(chosen, bug?.name ?? null, context);
   else printList(request.isJson, context);
 }
 
@@ -110,10 +115,11 @@ async function showOnScreen(
   else if (problems.length > 0) context.setExitCode(EXIT_REFUSED);
 }
 
-async function printTranscript(
+/** A page takes the place of the transcript, unless --text or --json asks for that too. */
+async function playThrough(
   named: NamedScenario,
   bug: string | null,
-  isJson: boolean,
+  { html, isJson, text }: PlayRequest,
   context: CommandContext,
 ): Promise<void> {
   const { name, scenario } = named;
@@ -123,8 +129,13 @@ async function printTranscript(
   const problems = frames.flatMap(({ notes }) => notes.filter(isProblem));
   const print = (lines: readonly Line[]): void =>
     context.write(`${printedLines(lines, context.paint).join('\n')}\n`);
-  if (!isJson) print([...headingLines(named, bug), ...transcriptLines(frames, WIDTH)]);
+  if (!isJson && (text || html === undefined))
+    print([...headingLines(named, bug), ...transcriptLines(frames, WIDTH)]);
   if (stop !== null) throw withSource(`${name}, line ${stop.line}`, stop.error);
+  if (html !== undefined) {
+    writeUserFile(html, scenarioPage(named, bug, frames));
+    context.writeMessage(`Saved ${html}. Open it in a browser, and step with the arrow keys.\n`);
+  }
   if (problems.length > 0) context.setExitCode(EXIT_REFUSED);
   if (isJson) {
     const { engine, source, title } = scenario;

@@ -1,5 +1,6 @@
 /** Explains a finding: what happened, what should have happened, and the operations that show it. */
 
+import { type Html, html } from '../../../base/text/html.js';
 import { toPrintableText } from '../../../base/text/printable.js';
 import { formatReply } from '../../../base/text/reply-text.js';
 import { clipped, formatCommand, formatResponse, formatValue } from '../../check/operation-text.js';
@@ -7,7 +8,6 @@ import type { LastOperation } from '../../check/possible-states.js';
 import { faultsAround, formatFault } from '../fault-text.js';
 import type { Finding, RunOperation, TortureRun } from '../run.js';
 import type { Explanation } from './explanation.js';
-import { type Html, html } from './html.js';
 import { incidentTitle } from './incident-title.js';
 import type { Incident } from './incidents.js';
 import { orderSection } from './order-section.js';

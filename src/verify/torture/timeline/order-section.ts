@@ -1,12 +1,12 @@
 /** The order that explains most responses of a violation, and the operations that do not fit into it. */
 
 import { formatCount, formatNumber } from '../../../base/text/count.js';
+import { type Html, html } from '../../../base/text/html.js';
 import { toPrintableText } from '../../../base/text/printable.js';
 import { formatReply } from '../../../base/text/reply-text.js';
 import type { Operation } from '../../check/history.js';
 import { clipped, formatCommand, formatKeys, formatResponse } from '../../check/operation-text.js';
 import type { Violation } from '../../check/verdict.js';
-import { type Html, html } from './html.js';
 import type { Incident } from './incidents.js';
 import { type Row, remarkOnMore, tableOf } from './table.js';
 import { lengthText, momentText } from './time-text.js';

@@ -1,6 +1,7 @@
 /** The faults and leaders of a run as text, for those who cannot see the picture or want to search it. */
+
+import { type Html, html } from '../../../base/text/html.js';
 import type { TortureRun } from '../run.js';
-import { type Html, html } from './html.js';
 import { type Row, remarkOnMore, tableOf } from './table.js';
 import { lengthText, momentText } from './time-text.js';
 

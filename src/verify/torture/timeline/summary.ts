@@ -2,9 +2,9 @@
 
 import { formatCount, formatNumber } from '../../../base/text/count.js';
 import { durationText } from '../../../base/text/duration.js';
+import { type Html, html } from '../../../base/text/html.js';
 import { figuresOf, type Leadership } from '../figures.js';
 import { shardingText, type TortureRun } from '../run.js';
-import { type Html, html } from './html.js';
 import { OUTCOMES } from './picture.js';
 import { latencyOf } from './slices.js';
 

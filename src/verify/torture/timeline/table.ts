@@ -1,6 +1,6 @@
 /** Tables of the page. */
 import { formatNumber } from '../../../base/text/count.js';
-import { type Html, html } from './html.js';
+import { type Html, html } from '../../../base/text/html.js';
 
 export interface Row {
   readonly cells: readonly string[];

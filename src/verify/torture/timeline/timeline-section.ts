@@ -1,7 +1,7 @@
 /** The part of the page in which the script draws: controls, and one canvas for each track. */
 import { formatCount, formatNumber } from '../../../base/text/count.js';
+import { type Html, html } from '../../../base/text/html.js';
 import type { TortureRun } from '../run.js';
-import { type Html, html } from './html.js';
 import type { Picture } from './picture.js';
 import { PERIODS_MAX } from './picture-of-run.js';
 

@@ -1,12 +1,8 @@
 /** The page of a run in a real browser. */
-import { writeFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { pathToFileURL } from 'node:url';
-import { type Browser, type BrowserContextOptions, chromium, type Page } from 'playwright-core';
-import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import type { BrowserContextOptions, Page } from 'playwright-core';
+import { describe, expect, it } from 'vitest';
 import { timelineHtml } from '../../../../src/verify/torture/timeline/timeline-html.js';
-import { findProgram } from '../../../process/cluster.js';
-import { temporaryFolder } from '../../../temporary-folder.js';
+import { hasBrowser, useBrowser } from '../../../browser.js';
 import { violatedRun } from './sample-run.js';
 
 /** Scripts for the browser, as text because its types are not known here. */
@@ -30,41 +26,12 @@ function luminance(colour = ''): number {
   return 0.2126 * red + 0.7152 * green + 0.0722 * blue;
 }
 
-const executablePath = findProgram('chromium');
-
-describe.skipIf(executablePath === null)('in chromium, the page', () => {
+describe.skipIf(!hasBrowser)('in chromium, the page', () => {
   const run = violatedRun();
   const html = timelineHtml(run);
-  let browser: Browser;
-
-  beforeAll(async () => {
-    const isRoot = process.getuid?.() === 0;
-    browser = await chromium.launch({
-      executablePath: executablePath ?? '',
-      args: isRoot ? ['--no-sandbox'] : [],
-    });
-  });
-
-  afterAll(() => browser.close());
-
-  /** Opens the page of a run. The test fails if the page reports an error or requests anything. */
-  async function open(options: BrowserContextOptions = {}, content = html): Promise<Page> {
-    const file = join(temporaryFolder(), 'timeline.html');
-    writeFileSync(file, content);
-    const context = await browser.newContext({ reducedMotion: 'reduce', ...options });
-    const page = await context.newPage();
-    const complaints: string[] = [];
-    page.on('console', (message) => complaints.push(message.text()));
-    page.on('pageerror', ({ message }) => complaints.push(message));
-    page.on('request', (request) => complaints.push(request.url()));
-    const url = pathToFileURL(file).href;
-    await page.goto(url);
-    onTestFinished(async () => {
-      await context.close();
-      expect(complaints).toEqual([url]);
-    });
-    return page;
-  }
+  const openPage = useBrowser();
+  const open = (options: BrowserContextOptions = {}, content = html): Promise<Page> =>
+    openPage(content, options);
 
   /** The visible part of the run, in seconds. */
   async function rangeOf(page: Page): Promise<readonly [from: number, until: number]> {

@@ -1,5 +1,5 @@
 /** Builds HTML from templates. Every value is escaped, unless it was built the same way. */
-import { escapeMarkup } from '../../../base/text/markup.js';
+import { escapeMarkup } from './markup.js';
 
 export class Html {
   constructor(readonly markup: string) {}

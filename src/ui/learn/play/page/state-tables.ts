@@ -1,0 +1,72 @@
+/** The state of the nodes, laid out as in the papers: logs under Raft, and acceptors under Paxos. */
+import { type Html, html } from '../../../../base/text/html.js';
+import { toPrintable } from '../../../../base/text/printable.js';
+import type { Frame, NodeView, RaftView } from '../../../../verify/sim/scenario/frame.js';
+
+const ENTRIES_MAX = 16;
+/** Logs up to this length leave room for wide entries. */
+const SHORT_LOG = 4;
+const TERM_COLOURS = 6;
+const NOTHING = '–';
+
+/** What differs from `before` is highlighted. `longestLog`: of all frames, so that columns stay in place. */
+export function stateTables(frame: Frame, before: Frame, longestLog: number): Html {
+  if (frame.nodes[0]?.raft) return logTable(frame, before, longestLog);
+  const keys = new Set(frame.nodes.flatMap(({ registers }) => registers.map(({ key }) => key)));
+  return html`${(keys.size === 0 ? [null] : [...keys]).map((key) => registerTable(frame, before, key))}`;
+}
+
+function logTable(frame: Frame, before: Frame, longestLog: number): Html {
+  const hidden = Math.max(0, ...frame.nodes.map(({ raft }) => (raft?.log.length ?? 0) - ENTRIES_MAX));
+  const indexes = Array.from({ length: Math.min(longestLog, ENTRIES_MAX) }, (_, at) => hidden + at + 1);
+  const rows = frame.nodes.map((node) =>
+    row(node, [
+      ...cells(raftFields(frame, node.id), raftFields(before, node.id)),
+      ...indexes.map((index) => entry(node.raft, index)),
+    ]),
+  );
+  return html`<table class="logs ${longestLog <= SHORT_LOG ? 'roomy' : ''}">${head(['term', 'votedFor', ...indexes])}${rows}</table>
+<small>Each entry shows its term. It is filled once the node knows that it is committed.</small>`;
+}
+
+function raftFields({ nodes }: Frame, id: string): readonly string[] {
+  const raft = nodes.find((node) => node.id === id)?.raft;
+  return [raft?.term, raft?.votedFor].map((value) => String(value ?? NOTHING));
+}
+
+function entry(raft: RaftView | null, index: number): Html {
+  const term = raft?.log[index - 1];
+  if (raft === null || term === undefined) return html`<td class="slot"></td>`;
+  return html`<td class="slot entry term-${term % TERM_COLOURS} ${index <= raft.commitIndex ? 'committed' : ''}"><b>${term}</b></td>`;
+}
+
+/** `key` is null until the scenario uses one. */
+function registerTable(frame: Frame, before: Frame, key: string | null): Html {
+  const fields = ({ nodes }: Frame, id: string): readonly string[] => {
+    const held = nodes.find((node) => node.id === id)?.registers.find((each) => each.key === key);
+    return [
+      held?.promised ?? NOTHING,
+      held?.accepted ?? NOTHING,
+      held?.accepted ? toPrintable(held.value ?? 'none') : NOTHING,
+    ];
+  };
+  const rows = frame.nodes.map((node) => row(node, cells(fields(frame, node.id), fields(before, node.id))));
+  const chosen = frame.chosen.find(([each]) => each === key);
+  const caption =
+    chosen === undefined
+      ? html`<caption>Nothing is chosen${key === null ? '' : ` for ${toPrintable(key)}`}</caption>`
+      : html`<caption class="chosen">Chosen: ${toPrintable(chosen[0])} = ${toPrintable(chosen[1] ?? 'none')}</caption>`;
+  return html`<table class="registers">${caption}${head(['promised ballot', 'accepted ballot', 'accepted value'])}${rows}</table>`;
+}
+
+function head(names: readonly (string | number | Html)[]): Html {
+  return html`<thead><tr><td></td>${names.map((name) => html`<th>${name}</th>`)}</tr></thead>`;
+}
+
+function row({ id, isUp }: NodeView, content: readonly Html[]): Html {
+  return html`<tr class="${isUp ? '' : 'down'}"><th>${id}</th>${content}</tr>`;
+}
+
+function cells(now: readonly string[], before: readonly string[]): readonly Html[] {
+  return now.map((text, at) => html`<td class="${text === before[at] ? '' : 'changed'}">${text}</td>`);
+}

@@ -1,0 +1,72 @@
+/** `play --html`, as far as it needs no browser. */
+import { linkSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, it } from 'vitest';
+import { LocalClusters } from '../../../../src/cluster/machine/local-clusters.js';
+import { scenarioPage } from '../../../../src/ui/learn/play/page/scenario-page.js';
+import { runPlay } from '../../../../src/ui/learn/play/run-play.js';
+import { findScenario } from '../../../../src/ui/learn/play/scenario-files.js';
+import { playScenario } from '../../../../src/verify/sim/scenario/play-scenario.js';
+import { temporaryFolder } from '../../../temporary-folder.js';
+import { collectingContext } from '../../cli/commands-in-process.js';
+
+async function play(name: string | undefined, html: string, bug?: string) {
+  const { context, outcome } = collectingContext(LocalClusters.of({ CONCLAVE_HOME: temporaryFolder() }));
+  await runPlay({ name, html, bug, text: false, isJson: true }, context);
+  return { ...outcome(), page: readFileSync(html, 'utf8') };
+}
+
+function scenarioFile(text: string): string {
+  const file = join(temporaryFolder(), 'mine.txt');
+  writeFileSync(file, text);
+  return file;
+}
+
+describe('the page of a scenario', () => {
+  it('has the steps of the JSON, and the violation of a bug', async () => {
+    const { code, page, stdout } = await play(
+      'figure-8',
+      join(temporaryFolder(), 'page.html'),
+      'commit-old-term',
+    );
+    const steps: { step: string | null }[] = JSON.parse(String(stdout)).steps;
+    expect(page.match(/(?<=<h2>)[^<]*/g)).toEqual(steps.map(({ step }) => step ?? 'Start'));
+    expect(page).toContain('VIOLATED');
+    expect(code).toBe(1);
+  });
+
+  it.each(['engine raft\ntimeout n1\nsettle', 'engine paxos'])('keeps text as text: %j', async (start) => {
+    const file = scenarioFile(
+      `title <u>title\nsource <u>source\n${start}\nput <u>k <u>v --at n1\nexplain <u>why\nsettle\n`,
+    );
+    const { page } = await play(file, `${file}.html`);
+    expect(page).not.toContain('<u>');
+    for (const text of ['title', 'source', 'k', 'v', 'why']) expect(page).toContain(`&lt;u&gt;${text}`);
+  });
+
+  it('never overwrites the scenario', async () => {
+    const file = scenarioFile('timeout n1\n');
+    symlinkSync(file, `${file}.soft`);
+    linkSync(file, `${file}.hard`);
+    for (const suffix of ['', '.soft', '.hard'])
+      await expect(play(file, file + suffix)).rejects.toThrow('would overwrite');
+    expect(readFileSync(file, 'utf8')).toBe('timeout n1\n');
+  });
+
+  it.each([
+    [undefined, 'page.html', 'needs a scenario'],
+    ['election', '.', 'is a folder'],
+    ['election', 'missing/page.html', 'Cannot write'],
+  ])('refuses %s --html %s', async (name, file, message) => {
+    const folder = temporaryFolder();
+    await expect(play(name, join(folder, file))).rejects.toThrow(message);
+    expect(readdirSync(folder)).toEqual([]);
+  });
+
+  it('has a limited size', async () => {
+    const named = findScenario(scenarioFile('timeout n1\n'));
+    const { frames } = await playScenario(named.scenario, null, async () => undefined);
+    const wordy = frames.map((frame) => ({ ...frame, explanation: 'x'.repeat(1e7) }));
+    expect(() => scenarioPage(named, null, wordy)).toThrow('more than 20 MB');
+  });
+});
