@@ -4,7 +4,7 @@ import Module, { findSourceMap } from 'node:module';
 import { dirname, isAbsolute } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { SourceFrame } from './protocol.js';
-import { realPath } from './selection.js';
+import { isInstalled, realPath } from './selection.js';
 
 export type Stack = readonly NodeJS.CallSite[];
 type Position = Omit<SourceFrame, 'function'>;
@@ -40,7 +40,7 @@ export function projectFrames(stack: Stack): SourceFrame[] {
 
 const pathOf = (name: string): string => (name.startsWith('file:') ? fileURLToPath(name) : name);
 const isOwn = (file: string): boolean =>
-  isAbsolute(file) && !file.includes('/node_modules/') && dirname(file) !== ADAPTERS && existsSync(file);
+  isAbsolute(file) && !isInstalled(file) && dirname(file) !== ADAPTERS && existsSync(file);
 
 function positionOf(site: NodeJS.CallSite): Position | null {
   if (!isOwn(pathOf(site.getFileName() ?? ''))) return null;

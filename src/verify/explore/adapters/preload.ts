@@ -8,7 +8,7 @@ import { CommandLine } from './command-line.js';
 import { Connection } from './connection.js';
 import { PLACES_VARIABLE, SOCKET_VARIABLE } from './protocol.js';
 import { RUNNERS, type Runner, sibling } from './runner-flags.js';
-import { isRerun, realPath, Selection } from './selection.js';
+import { isInstalled, isRerun, realPath, Selection } from './selection.js';
 import { adaptWrapper } from './wrappers.js';
 
 const { argv, env, execArgv } = process;
@@ -38,7 +38,7 @@ function adaptRunner(runner: Runner, program: string): string[] {
 }
 
 function importsNodeTest(program: string): boolean {
-  if (program.includes('/node_modules/') || !existsSync(program) || !statSync(program).isFile()) return false;
+  if (isInstalled(program) || !existsSync(program) || !statSync(program).isFile()) return false;
   return /['"]node:test['"]/.test(readFileSync(program, 'utf8'));
 }
 

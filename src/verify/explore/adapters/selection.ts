@@ -15,6 +15,10 @@ function namesByFile(path: string | undefined): Map<string, Set<string>> | null 
   return names;
 }
 
+/** The project may itself lie in node_modules, as conclave's examples do. */
+export const isInstalled = (file: string): boolean =>
+  file.includes('/node_modules/', file.startsWith(`${process.cwd()}/`) ? process.cwd().length : 0);
+
 export class Selection {
   /** Null if all tests run. */
   readonly #wanted = namesByFile(process.env[TESTS_VARIABLE]);

@@ -47,9 +47,11 @@ export function hasPrinted({ test }: Step, { printed }: TestRun, struck: Recorde
 
 /** Counts the lines that name an error which a fault can cause. */
 function errorsIn(text: string, { answer }: RecordedRequest): number {
-  // Some clients show the text of an error without its code.
+  // Some clients show the text of an error without its code. Its end may be the SHA1 of a script, which proves nothing.
   const refusal =
-    answer?.how === 'refused' && !answer.text.includes('NOSCRIPT') ? answer.text.slice(-20) : '';
+    answer?.how === 'refused' && !answer.text.includes('NOSCRIPT')
+      ? answer.text.replace(/^error \w+ /, '').slice(0, 20)
+      : '';
   const namesError = (line: string): boolean =>
     CONNECTION_ERROR.test(line) || REFUSAL.test(line) || (refusal.length === 20 && line.includes(refusal));
   return text.split('\n').filter((line) => !SOURCE_LINE.test(line) && namesError(line)).length;
