@@ -19,6 +19,7 @@ export async function act(cluster: ScenarioCluster, action: Action): Promise<voi
   else if ('nodes' in action) await onNodes(cluster, action);
   else if (action.type === 'request') await request(cluster, action);
   else if (action.type === 'members') await changeMembers(cluster, action);
+  else if (action.type === 'transfer') await transfer(cluster, action);
   else if (action.type === 'partition') partition(cluster, action);
   else if (action.type === 'switch') cluster.rules[action.rule] = action.isOn;
   else await settle(cluster, action.kinds);
@@ -33,13 +34,11 @@ async function onMessages(cluster: ScenarioCluster, { filter, type }: Of<'filter
     // A node may have failed meanwhile, and its messages are gone then.
     else if (cluster.flights.includes(flight)) await cluster.deliver(flight);
   }
-  const [{ from, kind, label, to }] = flights;
+  const [{ from, label, to }] = flights;
   const { notes, sent } = cluster;
   const outcome = { deliver: 'arrived', drop: 'lost', duplicate: 'duplicated' }[type];
   if (flights.length > 1) notes.lead(`${formatCount(flights.length, 'message')} ${outcome}`);
   else if (type !== 'deliver') notes.lead(`${outcome}: ${label} from ${from} to ${to}`);
-  else if ((kind === 'vote' || kind === 'pre-vote') && sent.length === 0 && notes.isEmpty)
-    notes.lead(`${to} ignored ${label}, because it has a leader`);
   else notes.lead(`${to} got ${label}${sent.length === 0 ? '' : `, and sent ${sentText(cluster, from)}`}`);
 }
 
@@ -103,6 +102,7 @@ async function onNodes(cluster: ScenarioCluster, { nodes, type }: Of<'nodes'>): 
     const node = cluster.node(id);
     if (type === 'timeout') await timeOut(cluster, id);
     if (type === 'heartbeat') await cluster.inNode(id, () => node.raft?.repeatMessages());
+    if (type === 'snapshot') await takeSnapshot(cluster, id);
     if (type === 'kill' || type === 'restart') node.kill();
     if (type === 'start' || type === 'restart') node.start();
     await cluster.rest();
@@ -141,6 +141,24 @@ async function changeMembers(cluster: ScenarioCluster, { at, change }: Of<'chang
     for (let ticks = 0; ticks < 2; ticks += 1) await cluster.tick(id);
   const answer = cluster.clients.begin(text.join(', '), id, null);
   await cluster.inNode(id, () => cluster.node(id).replica?.engine.changeMembers?.(changed, answer));
+}
+
+async function takeSnapshot(cluster: ScenarioCluster, id: NodeId): Promise<void> {
+  const { raft } = cluster.node(id);
+  if (raft === null) return;
+  const { core, keeper } = raft;
+  if (core.appliedIndex <= core.snapshotIndex)
+    cluster.notes.did(id, 'had applied nothing new to take a snapshot of');
+  await cluster.inNode(id, () => void keeper.writeIfNew());
+  await cluster.inNode(id, () => keeper.compact());
+}
+
+async function transfer(cluster: ScenarioCluster, { at, to }: Of<'to'>): Promise<void> {
+  const id = target(cluster, at ?? 'leader');
+  const [successor = to] = select(cluster, [to]);
+  const answer = cluster.clients.begin(`transfer ${successor}`, id, null);
+  await cluster.inNode(id, () => cluster.node(id).raft?.engine.transferLeadership(successor, answer));
+  noteSent(cluster, id);
 }
 
 function partition(cluster: ScenarioCluster, action: Of<'groups'>): void {

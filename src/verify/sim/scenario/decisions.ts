@@ -44,9 +44,11 @@ export class Decisions {
     const { committed } = this;
     const log = this.logs.get(core.id) ?? [];
     this.logs.set(core.id, log);
-    while (log.length > 0 && core.termAt(log.length) !== log.at(-1))
-      this.removed(core.id, log.length, log.pop());
-    while (log.length < core.lastLogIndex) log.push(core.termAt(log.length + 1) ?? 0);
+    // A snapshot has no terms, but it covers only committed entries.
+    const termAt = (index: LogIndex): Term | null =>
+      core.termAt(index) ?? (index < core.firstLogIndex ? (committed[index - 1]?.term ?? null) : null);
+    while (log.length > 0 && termAt(log.length) !== log.at(-1)) this.removed(core.id, log.length, log.pop());
+    while (log.length < core.lastLogIndex) log.push(termAt(log.length + 1) ?? 0);
     const first = committed.length + 1;
     for (const term of log.slice(committed.length, core.commitIndex)) committed.push({ term, by: core.id });
     if (committed.length < first) return;

@@ -11,6 +11,7 @@ export const MESSAGE_KINDS = {
     'heartbeat',
     'ack',
     'no-match',
+    'snapshot',
     'read-index',
     'forward',
     'reply',
@@ -38,6 +39,7 @@ export function kindOf(message: PeerMessage | null): MessageKind {
       return 'reply';
     case 'installSnapshot':
     case 'installSnapshotResponse':
+      return 'snapshot';
     case 'timeoutNow':
     case undefined:
       return 'other';

@@ -69,5 +69,13 @@ function conflictPredicate(
 
 function isWorthTelling(event: ReplicaEvent): boolean {
   if (event.type === 'roleChanged') return event.to !== 'candidate';
-  return ['electionStarted', 'voteAnswered', 'configurationChanged'].includes(event.type);
+  return [
+    'electionStarted',
+    'voteAnswered',
+    'configurationChanged',
+    'snapshotTaken',
+    'snapshotSendStarted',
+    'snapshotInstalled',
+    'transferStarted',
+  ].includes(event.type);
 }

@@ -1,16 +1,18 @@
 /** Reads the text of a scenario. */
+
 import { withSource } from '../../../base/errors/wrong-value.js';
 import { splitArguments } from '../../../base/resp/split-arguments.js';
 import { toBinary, toText } from '../../../base/text/binary-text.js';
 import type { OwnEngineName } from '../../../contracts/report/engines.js';
 import { plantedBugs } from '../bugs/bugs.js';
+import { checkElections, checkLog, LOG_USAGE, readLogs } from './initial-logs.js';
 import { emptyScenario, NODES_MAX, type Scenario, type Statement } from './scenario.js';
 import { VERBS } from './verbs.js';
 import { badLine, choose, Words } from './words.js';
 
 const STATEMENTS_MAX = 2000;
 const LINE_LENGTH_MAX = 4096;
-const HEADINGS = ['title', 'source', 'exposes', 'engine', 'nodes'];
+const HEADINGS = ['title', 'source', 'exposes', 'engine', 'nodes', 'log'];
 const ALIASES: Readonly<Record<string, string>> = { crash: 'kill', set: 'put' };
 
 /** `name` is that of the file. Throws a usage error with the number of the first wrong line. */
@@ -29,13 +31,27 @@ export function parseScenario(text: string, name: string): Scenario {
       checkRoomAfter(statements);
       if (!HEADINGS.includes(verb)) statements.push(parseStatement(line, at + 1, scenario.engine));
       else if (statements.every(({ type }) => type === 'explain'))
-        scenario = { ...scenario, ...parseHeading(verb, rest) };
+        scenario = { ...scenario, ...parseHeading(verb, rest, at + 1, scenario) };
       else throw badLine(`"${verb}" comes after a step.`, 'Move it to the top of the file.');
     } catch (error) {
       throw withSource(`${name}, line ${at + 1}`, error);
     }
   }
+  checkLogs(scenario, name);
   return { ...scenario, statements };
+}
+
+/** Headings come in any order, so the logs can be judged only when all are read. */
+function checkLogs(scenario: Scenario, name: string): void {
+  for (const check of [checkLog, checkElections]) {
+    for (const heading of scenario.logs) {
+      try {
+        check(heading, scenario);
+      } catch (error) {
+        throw withSource(`${name}, line ${heading.line}`, error);
+      }
+    }
+  }
 }
 
 /** Throws a usage error if no further line is allowed. */
@@ -48,6 +64,8 @@ export function checkRoomAfter(statements: readonly Statement[]): void {
 export function parseStatement(text: string, line: number, engine: OwnEngineName): Statement {
   // The REPL has these words before its commands for nodes and faults.
   const [word, rest] = splitVerb(text.replace(/^(node|fault)\s+/i, ''));
+  if (HEADINGS.includes(word))
+    throw badLine(`"${word}" is a heading, not a step.`, 'Write it at the top of a file.');
   const verbs = Object.keys(VERBS).filter((name) => (VERBS[name]?.only ?? engine) === engine);
   if (Object.hasOwn(VERBS, word) && !verbs.includes(word))
     throw badLine(
@@ -84,7 +102,16 @@ function wordsOf(text: string, usage: string): { readonly words: Words; readonly
   return { words: new Words(words, usage), comment };
 }
 
-function parseHeading(verb: string, rest: string): Partial<Scenario> {
+function parseHeading(verb: string, rest: string, line: number, { logs }: Scenario): Partial<Scenario> {
+  if (verb === 'log') {
+    const all = [...logs];
+    for (const heading of readLogs(wordsOf(rest, LOG_USAGE).words, line)) {
+      if (all.some(({ node }) => node === heading.node))
+        throw badLine(`${heading.node} already has a log.`, 'Give each node one log.');
+      all.push(heading);
+    }
+    return { logs: all };
+  }
   if (verb === 'title' || verb === 'source') return { [verb]: rest === '' ? null : rest };
   const usage = { exposes: 'exposes BUG...', engine: 'engine raft|paxos' }[verb] ?? 'nodes COUNT';
   const { words } = wordsOf(rest, usage);

@@ -4,18 +4,22 @@
  * An explanation describes the correct code, unless it names a bug. So with a bug, the scenario is played twice, and the general
  * explanations end where the two runs first differ.
  */
+
 import { UserError } from '../../../base/errors/user-error.js';
-import { formatNumber } from '../../../base/text/count.js';
+import { formatCount, formatNumber } from '../../../base/text/count.js';
 import { sabotageOf } from '../bugs/bugs.js';
 import { act } from './act.js';
 import { unexpected } from './expectations.js';
 import { type Frame, fingerprintOf, type Note } from './frame.js';
-import { isAction, type Scenario, type Statement } from './scenario.js';
+import { initialStates } from './initial-logs.js';
+import { type Action, isAction, type Scenario, type Statement } from './scenario.js';
 import { ScenarioCluster } from './scenario-cluster.js';
 import { badLine } from './words.js';
 
 /** Each frame lists them all. One step can only multiply them by a little, so a check after it is early enough. */
 const FLIGHTS_MAX = 1000;
+/** Each plays the scenario again from its start. */
+const REWINDS_MAX = 10;
 const DIFFERS = 'From here on, this run differs from that of the correct code.';
 
 export interface Played {
@@ -36,8 +40,9 @@ export async function playScenario(
   newLine: number | null = null,
 ): Promise<Played> {
   const correct = bug === null ? null : (await playScenario(scenario, null, pause)).frames;
-  const cluster = new ScenarioCluster(scenario.engine, scenario.nodeCount, sabotageOf(bug));
-  await cluster.rest();
+  const actions: Action[] = [];
+  let rewinds = 0;
+  let cluster = await clusterAfter(actions, scenario, bug, pause);
   const frames: Frame[] = [];
   let differsFrom = Number.POSITIVE_INFINITY;
   for (const [at, [first, ...others]] of stepsOf(scenario).entries()) {
@@ -46,8 +51,15 @@ export async function playScenario(
     try {
       // A step that the correct code can play may be impossible only because of the bug. The run continues, so that its harm can show.
       const maySkip = at > differsFrom && correct?.[at] !== undefined && line !== newLine;
-      if (first !== null && isAction(first))
+      if (first?.type === 'rewind') {
+        rewinds += 1;
+        checkRewind(first.count, actions.length, rewinds);
+        actions.length -= first.count;
+        cluster = await clusterAfter(actions, scenario, bug, pause);
+      } else if (first !== null && isAction(first)) {
+        actions.push(first);
         await act(cluster, first).catch((error) => skip(cluster, error, maySkip));
+      }
       checkFlights(cluster);
       const snapshot = cluster.snapshot();
       const notes: Note[] = [...cluster.notes.take()];
@@ -73,6 +85,40 @@ export async function playScenario(
     }
   }
   return { frames, stop: null };
+}
+
+/** The actions have been played before, so their notes are dropped, and one that is impossible was skipped then too. */
+async function clusterAfter(
+  actions: readonly Action[],
+  scenario: Scenario,
+  bug: string | null,
+  pause: () => Promise<void>,
+): Promise<ScenarioCluster> {
+  const cluster = new ScenarioCluster(
+    scenario.engine,
+    scenario.nodeCount,
+    sabotageOf(bug),
+    initialStates(scenario),
+  );
+  await cluster.rest();
+  for (const action of actions) {
+    await pause();
+    // A node that goes down keeps the view that was last taken of it.
+    cluster.snapshot();
+    await act(cluster, action).catch((error) => skip(cluster, error, true));
+    cluster.notes.take();
+  }
+  return cluster;
+}
+
+function checkRewind(count: number, played: number, rewinds: number): void {
+  if (count > played)
+    throw badLine(
+      `Cannot undo ${formatCount(count, 'step')} of ${played}.`,
+      'Count only the steps that are not undone yet.',
+    );
+  if (rewinds > REWINDS_MAX)
+    throw badLine(`A scenario may rewind at most ${REWINDS_MAX} times.`, 'Split it into several files.');
 }
 
 /** Each step with the lines that follow it. The first has no step. */

@@ -2,10 +2,12 @@
  * The cluster of a scenario. Nothing happens by itself: each message stays in flight until it is delivered, and a node ticks only when it
  * is told to. A broken invariant is noted and the run continues, so that the viewer can see the harm.
  */
+
 import type { BinaryString } from '../../../base/resp/reply.js';
 import type { OwnEngineName } from '../../../contracts/report/engines.js';
 import type { ReplicaEvent } from '../../../contracts/trace/events.js';
 import type { NodeId } from '../../../protocols/consensus/types.js';
+import type { RaftMessage } from '../../../protocols/raft/messages.js';
 import type { Host } from '../../../server/replica/contract/host.js';
 import { peerMessage } from '../../../server/replica/contract/peer-message.js';
 import type { ReplicaMessage } from '../../../server/replica/contract/replica-message.js';
@@ -22,7 +24,9 @@ import type { ProcessChange, SimulatedNode } from '../simulated-node.js';
 import { messageLabel } from '../transcript/message-label.js';
 import { ViolationError } from '../violation.js';
 import { Decisions } from './decisions.js';
+import { electionPredicate, ignoredPredicate } from './election-notes.js';
 import type { MessageView, NodeView, Snapshot } from './frame.js';
+import type { InitialState } from './initial-logs.js';
 import { kindOf } from './message-kinds.js';
 import { NodeViews } from './node-views.js';
 import { Notes } from './notes.js';
@@ -53,11 +57,15 @@ export class ScenarioCluster extends ScriptedCluster {
   /** The nodes whose newest campaign is a PreVote. */
   private readonly preVoting = new Set<NodeId>();
   private readonly views: NodeViews = new NodeViews(this, this.decisions, this.preVoting);
+  /** The message that a node is handling. */
+  private arriving: RaftMessage | null = null;
 
   constructor(
     readonly engine: OwnEngineName,
     nodeCount: number,
     private readonly sabotage: Sabotage,
+    /** The states of the nodes that have not started yet. */
+    private initialStates: readonly InitialState[] = [],
   ) {
     super(NODE_NAMES, nodeCount, sabotage);
     this.checker =
@@ -98,10 +106,17 @@ export class ScenarioCluster extends ScriptedCluster {
     return this.inNode(id, () => this.frontEnds.get(id)?.run({ kind: 'single', words }, answer));
   }
 
-  deliver(flight: Flight): Promise<void> {
+  async deliver(flight: Flight): Promise<void> {
     this.drop(flight);
-    this.node(flight.to).receive(flight.from, copyOf(flight.message));
-    return this.rest();
+    const node = this.node(flight.to);
+    const message = flight.message.type === 'raft' ? flight.message.message : null;
+    const sentBefore = this.sent.length;
+    this.arriving = message;
+    node.receive(flight.from, copyOf(flight.message));
+    await this.rest();
+    this.arriving = null;
+    if (message?.type === 'requestVote' && node.raft?.core.leader != null && this.sent.length === sentBefore)
+      this.notes.did(node.id, ignoredPredicate(message, node.raft.core));
   }
 
   drop(flight: Flight): void {
@@ -124,7 +139,18 @@ export class ScenarioCluster extends ScriptedCluster {
     const { engine, founders, rules } = this;
     const { makeCore, makePaxosCore } = this.sabotage;
     const keepTick = (tick: () => void): void => void this.ticks.set(id, tick);
-    const choices = { engine, founders, id, rules, keepTick, makePaxosCore, makeCore: makeCore?.(clock) };
+    const initial = this.initialStates.find(({ node }) => node === id);
+    this.initialStates = this.initialStates.filter((each) => each !== initial);
+    const choices = {
+      initial,
+      engine,
+      founders,
+      id,
+      rules,
+      keepTick,
+      makePaxosCore,
+      makeCore: makeCore?.(clock),
+    };
     const replica = await openReplica(choices, host);
     this.frontEnds.set(id, new FrontEnd(replica.engine, host, { requestTimeoutMs: REPEAT_MS }));
     return replica;
@@ -145,7 +171,10 @@ export class ScenarioCluster extends ScriptedCluster {
   protected override recorded(node: NodeId, event: ReplicaEvent): void {
     if (event.type === 'electionStarted' && event.preVote) this.preVoting.add(node);
     else if (event.type === 'electionStarted') this.preVoting.delete(node);
-    this.notes.event(node, event);
+    const { raft } = this.node(node);
+    const predicate = this.arriving && raft && electionPredicate(event, this.arriving, raft.core);
+    if (predicate === null) this.notes.event(node, event);
+    else this.notes.did(node, predicate);
   }
 
   protected override stepped({ id, raft, replica }: SimulatedNode): void {

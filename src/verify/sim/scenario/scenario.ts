@@ -4,7 +4,7 @@
  */
 import type { BinaryString } from '../../../base/resp/reply.js';
 import type { OwnEngineName } from '../../../contracts/report/engines.js';
-import type { NodeId } from '../../../protocols/consensus/types.js';
+import type { NodeId, Term } from '../../../protocols/consensus/types.js';
 import type { MessageKind } from './message-kinds.js';
 
 export const NODES_MAX = 9;
@@ -23,7 +23,7 @@ export interface MessageFilter {
 
 export type Action =
   | {
-      readonly type: 'timeout' | 'heartbeat' | 'kill' | 'start' | 'restart';
+      readonly type: 'timeout' | 'heartbeat' | 'kill' | 'start' | 'restart' | 'snapshot';
       readonly nodes: readonly NodeSelector[];
     }
   | {
@@ -37,6 +37,7 @@ export type Action =
   | { readonly type: 'settle'; readonly kinds: readonly MessageKind[] | null }
   /** The nodes that no group names form one more group. Without groups, the network is healed. */
   | { readonly type: 'partition'; readonly groups: readonly (readonly NodeSelector[])[] }
+  | { readonly type: 'transfer'; readonly to: NodeId; readonly at: NodeSelector | null }
   | { readonly type: 'switch'; readonly rule: 'pre-vote' | 'check-quorum'; readonly isOn: boolean }
   | {
       readonly type: 'members';
@@ -63,6 +64,12 @@ export interface Expectation {
   readonly wanted: BinaryString;
 }
 
+/** Undoes steps, so that one scenario can show two endings. */
+export interface Rewind {
+  readonly type: 'rewind';
+  readonly count: number;
+}
+
 interface Explanation {
   readonly type: 'explain';
   readonly prose: string;
@@ -70,17 +77,26 @@ interface Explanation {
   readonly bug: string | null;
 }
 
-export type Statement = (Action | Expectation | Explanation) & {
+export type Statement = (Action | Rewind | Expectation | Explanation) & {
   /** Counted from 1. */
   readonly line: number;
   /** As it was written, without a comment. */
   readonly text: string;
 };
 
+export interface LogHeading {
+  readonly node: NodeId;
+  readonly log: readonly Term[];
+  /** The node's current term; null for the newest term in any log. */
+  readonly term: Term | null;
+  readonly line: number;
+}
+
 export interface Scenario {
   readonly engine: OwnEngineName;
   /** The nodes at the start are n1 and those after it. */
   readonly nodeCount: number;
+  readonly logs: readonly LogHeading[];
   readonly title: string | null;
   /** The paper and its section. */
   readonly source: string | null;
@@ -90,28 +106,40 @@ export interface Scenario {
 }
 
 export function emptyScenario(engine: OwnEngineName, nodeCount = 3): Scenario {
-  return { engine, nodeCount, title: null, source: null, exposes: [], statements: [] };
+  return { engine, nodeCount, logs: [], title: null, source: null, exposes: [], statements: [] };
 }
 
-export function isAction(statement: Statement): statement is Statement & Action {
+export function isAction(statement: Statement): statement is Statement & (Action | Rewind) {
   return statement.type !== 'explain' && statement.type !== 'expect';
 }
 
-/** The first `actions` steps, with what explains and checks them. The headings describe the whole, so they are dropped. */
-export function beginningOf({ engine, nodeCount, statements }: Scenario, actions: number): Scenario {
+/** The first `actions` steps, with what explains and checks them. The headings that describe the whole are dropped. */
+export function beginningOf({ engine, logs, nodeCount, statements }: Scenario, actions: number): Scenario {
   const next = statements.filter(isAction)[actions];
   const kept = next === undefined ? statements : statements.slice(0, statements.indexOf(next));
-  return { ...emptyScenario(engine, nodeCount), statements: kept };
+  return { ...emptyScenario(engine, nodeCount), logs, statements: kept };
 }
 
 /** A file that `parseScenario` reads as the same scenario. */
-export function scenarioText({ engine, exposes, nodeCount, source, statements, title }: Scenario): string {
+export function scenarioText({
+  engine,
+  exposes,
+  logs,
+  nodeCount,
+  source,
+  statements,
+  title,
+}: Scenario): string {
   const headings = [
     ...(title === null ? [] : [`title ${title}`]),
     ...(source === null ? [] : [`source ${source}`]),
     ...(exposes.length === 0 ? [] : [`exposes ${exposes.join(' ')}`]),
     `engine ${engine}`,
     `nodes ${nodeCount}`,
+    ...logs.map(
+      ({ log, node, term }) =>
+        `log ${node} ${log.join(' ') || 'none'}${term === null ? '' : ` --term ${term}`}`,
+    ),
   ];
   return `${[...headings, '', ...statements.map(({ text }) => text)].join('\n')}\n`;
 }

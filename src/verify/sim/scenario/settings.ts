@@ -2,17 +2,22 @@
  * Opens the replicas of a scenario. Their settings take all chance and all timing out of a run: a timer fires only when a step says
  * so, a request waits for as long as it takes, and a message has at most one entry.
  */
+
 import type { OwnEngineName } from '../../../contracts/report/engines.js';
-import type { Configuration, NodeId } from '../../../protocols/consensus/types.js';
+import { type Configuration, EntryKind, LogEntry, type NodeId } from '../../../protocols/consensus/types.js';
 import type { Host } from '../../../server/replica/contract/host.js';
 import { type MakePaxosCore, PaxosReplica } from '../../../server/replica/engines/paxos/paxos-replica.js';
+import type { RaftReplicaSettings } from '../../../server/replica/engines/raft/raft-parts.js';
 import { type MakeRaftCore, RaftReplica } from '../../../server/replica/engines/raft/raft-replica.js';
+import { recoverMachine } from '../../../server/replica/engines/raft/recover-machine.js';
+import { appendDurably } from '../../../server/replica/shared/data-folder.js';
 import { SEGMENT_BYTES, type SimulatedReplica } from '../engines/open-replica.js';
+import type { InitialState } from './initial-logs.js';
 
 const NEVER = 2 ** 40;
 const TICK_MS = 1000;
 /** With `FIXED_CHANCE`, a follower times out after three ticks. After two, it no longer relies on its leader. */
-const ELECTION_TICKS = { electionTimeoutTicksMin: 2, electionTimeoutTicksMax: 4 };
+export const ELECTION_TICKS = { electionTimeoutTicksMin: 2, electionTimeoutTicksMax: 4 };
 const FIXED_CHANCE = 0.5;
 /** After this time, a node asks again for what it has not got. */
 export const REPEAT_MS = ELECTION_TICKS.electionTimeoutTicksMin * TICK_MS;
@@ -46,6 +51,8 @@ export interface ReplicaChoices {
   readonly engine: OwnEngineName;
   readonly id: NodeId;
   readonly founders: Configuration;
+  /** Only for the first start of a node. */
+  readonly initial: InitialState | undefined;
   /** They may change at any step. */
   readonly rules: Readonly<Record<'pre-vote' | 'check-quorum', boolean>>;
   readonly makeCore: MakeRaftCore | undefined;
@@ -84,5 +91,19 @@ export function openReplica(choices: ReplicaChoices, simulated: Host): Promise<S
     usesPreVote: () => rules['pre-vote'],
     usesCheckQuorum: () => rules['check-quorum'],
   };
-  return RaftReplica.open({ ...common, bootstrap: founders, raft }, host, choices.makeCore);
+  const settings = { ...common, bootstrap: founders, raft };
+  const open = (): Promise<RaftReplica> => RaftReplica.open(settings, host, choices.makeCore);
+  return choices.initial === undefined ? open() : writeState(choices.initial, settings, host).then(open);
+}
+
+async function writeState(
+  { currentTerm, log, votedFor }: InitialState,
+  settings: RaftReplicaSettings,
+  host: Host,
+): Promise<void> {
+  const { snapshots, wal } = await recoverMachine(settings, host);
+  const entries = log.map((term, at) => new LogEntry(at + 1, term, EntryKind.Noop, new Uint8Array()));
+  await appendDurably(wal, { hardState: { currentTerm, votedFor }, entries });
+  await wal.close();
+  await snapshots.close();
 }

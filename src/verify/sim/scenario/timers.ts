@@ -7,7 +7,7 @@ import { registerOf } from '../../../server/replica/engines/paxos/register-table
 import { fingerprintOf } from './frame.js';
 import type { MessageKind } from './message-kinds.js';
 import type { ScenarioCluster } from './scenario-cluster.js';
-import { REPEAT_MS } from './settings.js';
+import { ELECTION_TICKS, REPEAT_MS } from './settings.js';
 
 /** More than any timer of a node takes, with all that it adds to a timeout. */
 const TICKS_MAX = 100;
@@ -67,6 +67,7 @@ export async function settle(cluster: ScenarioCluster, kinds: readonly MessageKi
     await deliverAll();
     before = state;
     for (const { id, raft } of cluster.deployed) {
+      if (raft !== null) await repeatSnapshots(cluster, raft.core);
       await (raft === null ? cluster.tick(id) : cluster.inNode(id, () => raft.repeatMessages()));
       await deliverAll();
     }
@@ -81,6 +82,22 @@ export async function settle(cluster: ScenarioCluster, kinds: readonly MessageKi
     cluster.notes.add('event', `${formatCount(waiting, 'request')} cannot be answered in this state`);
   const held = cluster.flights.filter((each) => cluster.isCut(each)).length;
   if (held > 0) cluster.notes.add('event', `the partition holds ${formatCount(held, 'message')} back`);
+}
+
+/** A leader repeats a lost snapshot only after an election timeout. That wait must not make it step down. */
+async function repeatSnapshots(cluster: ScenarioCluster, core: RaftCore): Promise<void> {
+  const isMissed = core
+    .followers()
+    .some(
+      ({ id, state }) =>
+        state === 'snapshot' && cluster.isUp(id) && !cluster.isCut({ from: core.id, to: id }),
+    );
+  if (!isMissed) return;
+  const { rules } = cluster;
+  const checksQuorum = rules['check-quorum'];
+  rules['check-quorum'] = false;
+  for (let ticks = 0; ticks < ELECTION_TICKS.electionTimeoutTicksMin; ticks += 1) await cluster.tick(core.id);
+  rules['check-quorum'] = checksQuorum;
 }
 
 async function tickUntil(cluster: ScenarioCluster, id: NodeId, isDone: () => boolean): Promise<boolean> {

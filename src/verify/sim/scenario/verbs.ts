@@ -3,7 +3,7 @@ import { toPrintable } from '../../../base/text/printable.js';
 import type { OwnEngineName } from '../../../contracts/report/engines.js';
 import { ROLES } from '../../../protocols/consensus/events.js';
 import { ELECTION_KINDS, MESSAGE_KINDS, type MessageKind } from './message-kinds.js';
-import type { Action, Expectation, NodeSelector } from './scenario.js';
+import type { Action, Expectation, NodeSelector, Rewind } from './scenario.js';
 import { choose, NODE_NAMES, selectorsIn, type Words } from './words.js';
 
 const NUMBER_MAX = 1_000_000;
@@ -11,7 +11,7 @@ const NUMBER_MAX = 1_000_000;
 export interface Verb {
   readonly usage: string;
   readonly only?: OwnEngineName;
-  read(words: Words, engine: OwnEngineName): Action | Expectation;
+  read(words: Words, engine: OwnEngineName): Action | Rewind | Expectation;
 }
 
 export const VERBS: Readonly<Record<string, Verb>> = {
@@ -41,6 +41,19 @@ export const VERBS: Readonly<Record<string, Verb>> = {
   promote: onMembers('promote'),
   demote: { ...onMembers('demote'), only: 'raft' },
   remove: onMembers('remove'),
+  snapshot: { ...onNodes('snapshot'), only: 'raft' },
+  transfer: {
+    usage: 'transfer NODE [--at NODE]',
+    only: 'raft',
+    read: (words) => ({ type: 'transfer', at: targetOf(words), to: words.choice('a node', NODE_NAMES) }),
+  },
+  rewind: {
+    usage: 'rewind COUNT',
+    read: (words) => ({
+      type: 'rewind',
+      count: words.number(words.next('a number of steps'), 1, NUMBER_MAX),
+    }),
+  },
   'pre-vote': onRule('pre-vote'),
   'check-quorum': onRule('check-quorum'),
   expect: { usage: 'expect SUBJECT ...', read: readExpectation },

@@ -99,7 +99,8 @@ describe('a viewer', () => {
       const { lines, playing, press, screen } = await open(named, named.scenario.exposes[0]);
       for (const _ of playing().frames) {
         expect(lines()).toHaveLength(23);
-        expect(screen()).toMatch(/[⠁-⣿]/);
+        // Seven nodes leave no room for the picture, so their logs take its place.
+        expect(screen()).toMatch(named.name === 'figure-7' ? /n7 +(aaa|1 +1 +1)/i : /[⠁-⣿]/);
         expect(widthOf(lines()[0] ?? [])).toBeLessThanOrEqual(80);
         await press('return');
       }

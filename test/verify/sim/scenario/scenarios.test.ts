@@ -49,8 +49,8 @@ describe('the lessons', () => {
       .flat()
       .map((span) => span.text)
       .join('\n');
-    expect(text).toContain('entry 2 of term 1, which n1 committed, was overwritten');
-    expect(text).toContain('A committed write is lost');
+    expect(text).toContain('entry 2 of term 2, which n1 committed, was overwritten');
+    expect(text).toContain('A committed entry is lost');
     expect(text).not.toMatch(/does not commit it|harmless/);
   });
 });
