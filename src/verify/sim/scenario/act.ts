@@ -149,7 +149,7 @@ async function takeSnapshot(cluster: ScenarioCluster, id: NodeId): Promise<void>
   const { core, keeper } = raft;
   if (core.appliedIndex <= core.snapshotIndex)
     cluster.notes.did(id, 'had applied nothing new to take a snapshot of');
-  await cluster.inNode(id, () => void keeper.writeIfNew());
+  await cluster.finish(id, keeper.writeIfNew());
   await cluster.inNode(id, () => keeper.compact());
 }
 

@@ -91,6 +91,18 @@ export class ScenarioCluster extends ScriptedCluster {
     return this.until(() => this.queue.isEmpty);
   }
 
+  /** Rests until `work` is done or its node has failed. A snapshot advances through promises even while no event is planned. */
+  async finish(id: NodeId, work: Promise<void>): Promise<void> {
+    let isDone = false;
+    const end = (): void => {
+      isDone = true;
+    };
+    work.then(end, end);
+    while (!isDone && this.isUp(id)) await this.rest();
+    if (isDone) await work;
+    await this.rest();
+  }
+
   /** Does nothing if the node is down. */
   inNode(id: NodeId, action: () => void): Promise<void> {
     this.node(id).plan(0, action);
@@ -115,6 +127,8 @@ export class ScenarioCluster extends ScriptedCluster {
     node.receive(flight.from, copyOf(flight.message));
     await this.rest();
     this.arriving = null;
+    if (message?.type === 'installSnapshot' && node.raft !== null)
+      await this.finish(node.id, node.raft.keeper.installed());
     if (message?.type === 'requestVote' && node.raft?.core.leader != null && this.sent.length === sentBefore)
       this.notes.did(node.id, ignoredPredicate(message, node.raft.core));
   }
