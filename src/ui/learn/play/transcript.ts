@@ -19,7 +19,9 @@ export function transcriptLines(frames: readonly Frame[], width: number): readon
   return frames.flatMap((frame, at) => {
     const [before, now] = [frames[at - 1], frame].map((each) => stateOf(each?.nodes ?? []));
     const isEmptyStart = frame.step === null && !frame.nodes.some(({ raft }) => raft?.log.length);
-    const changed = isEmptyStart ? [] : (now ?? []).filter((row, place) => row.data !== before?.[place]?.data);
+    const changed = isEmptyStart
+      ? []
+      : (now ?? []).filter((row, place) => row.data !== before?.[place]?.data);
     const rows = changed.flatMap(({ cells }) => packed(cells, width - STEP_COLUMNS));
     return [...stepLines(frame, width, rows), ...explanationLines(frame.explanation, width)];
   });

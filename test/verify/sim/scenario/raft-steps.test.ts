@@ -22,6 +22,7 @@ it.each([
   'log n1 1 1 1 4 4; expect term n3 4; timeout n1; settle; restart all; expect log n1 1 1 1 4 4 5',
   'log n1 1; log n2 none --term 0; pre-vote off; timeout n2; settle; expect leader none',
   `nodes 9; log n1${' 1000'.repeat(50)}; ${LED}; expect commit n9 51`,
+  `${LED}; kill n3; ${Array.from({ length: 20 }, (_, key) => `put ${key} v`).join('; ')}; settle; snapshot n1; start n3; settle; expect commit n3 21`,
   `${BEHIND}; settle; restart all; expect log n3 1 1; timeout n3; settle; expect value k v --at n3`,
   `${BEHIND}; heartbeat n1; settle heartbeat,append,no-match; drop snapshot; settle; expect value k v --at n3`,
   `${LED}; put k v; snapshot all; snapshot all; settle; expect reply OK`,
