@@ -82,6 +82,8 @@ export interface NodeState {
   readonly proposals: ProposalHistory;
   /** Its newest campaign is a PreVote. Reports call such a node a candidate, too. */
   readonly isPreCandidate?: boolean;
+  /** Set in a scenario for a node without a vote, whose own report may not say so. */
+  readonly standing?: 'learner' | 'removed' | undefined;
   /** The picture shows its role even while it is cut off, because what it believes is the point of a scenario. */
   readonly showsRole?: boolean;
   /** Paxos only: what it has promised and accepted for the key that the picture shows. */

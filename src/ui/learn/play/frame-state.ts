@@ -19,12 +19,13 @@ const FIRST_SHARE = 0.6;
 
 export function stateOf(frame: Frame, engine: OwnEngineName, selectedMessage: number): ClusterState {
   const nodes = frame.nodes.map(
-    ({ id, isUp, raft, report }): NodeState => ({
+    ({ id, isUp, membership, raft, report }): NodeState => ({
       ...unknownNode(id, null),
       process: isUp ? 'running' : 'crashed',
       isReachable: isUp,
       showsRole: true,
       isPreCandidate: raft?.role === 'pre-candidate',
+      standing: membership === 'voter' || raft?.role === 'leader' ? undefined : membership,
       report,
     }),
   );

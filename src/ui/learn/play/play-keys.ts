@@ -13,9 +13,11 @@ export const KEY_HELP: readonly (readonly [keys: string, effect: string])[] = [
   ['1 to 9', 'select a node'],
   ['t  b', 'time that node out, or have it send heartbeats'],
   ['p  g', 'put or get at that node'],
+  ['o', 'propose a value at that node, as in classic Paxos'],
   ['k', 'kill that node, or start it again'],
   ['i  h', 'cut that node off from the others; heal the network'],
   [':', 'type any line of a scenario, such as "pre-vote off"'],
+  ['!', "switch the lesson's bug on or off, and stay at this step"],
   ['w', 'save the steps as a scenario'],
   ['r', 'drop your own steps, and return to the script'],
   ['Tab', 'switch between the picture and the transcript'],
@@ -31,6 +33,7 @@ const MOVES: Readonly<Record<string, number>> = {
   home: -Infinity,
   end: Infinity,
 };
+const REQUEST_VERBS: Readonly<Record<string, string>> = { p: 'put', g: 'get', o: 'propose' };
 const MESSAGE_VERBS: Readonly<Record<string, string>> = { d: 'deliver', x: 'drop', u: 'duplicate' };
 
 export class PlayKeys {
@@ -62,6 +65,7 @@ export class PlayKeys {
       else if (this.prompt !== null) await this.inPrompt(key, this.prompt);
       else if (this.view === 'help') this.view = 'picture';
       else if (['q', 'l', 'r'].includes(key)) this.leave(key, playing.isSaved || isConfirmed);
+      else if (key === '!') await this.session.switchBug();
       else await this.inScenario(key, playing);
     } catch (error) {
       if (!(error instanceof UserError)) throw error;
@@ -121,7 +125,7 @@ export class PlayKeys {
     const ask = (asks: ':' | 'Save as:', before: string, after = ''): void => {
       this.prompt = { asks, line: { text: before + after, cursor: before.length } };
     };
-    if (key === 'p' || key === 'g') ask(':', key === 'p' ? 'put ' : 'get ', ` --at ${this.node}`);
+    if (key in REQUEST_VERBS) ask(':', `${REQUEST_VERBS[key]} `, ` --at ${this.node}`);
     else if (key === ':') ask(':', '');
     else if (key === 'w') ask('Save as:', '');
     else if (key === '?') this.view = 'help';

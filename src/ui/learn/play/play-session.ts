@@ -31,12 +31,21 @@ export interface Playing extends Timeline {
 export class PlaySession {
   /** Null while the viewer chooses from the list. */
   playing: Playing | null = null;
+  /** The planted bug that is switched on. */
+  bug: string | null;
   private readonly savedFiles = new Set<string>();
 
   constructor(
     readonly choices: readonly NamedScenario[],
-    readonly bug: string | null,
-  ) {}
+    private readonly givenBug: string | null,
+  ) {
+    this.bug = givenBug;
+  }
+
+  /** The bug from the command line, or else the first that the scenario exposes. */
+  get switchableBug(): string | null {
+    return this.givenBug ?? this.playing?.script.scenario.exposes[0] ?? null;
+  }
 
   /** Up to the step that is shown. */
   get seenProblems(): readonly Note[] {
@@ -46,8 +55,8 @@ export class PlaySession {
 
   /** Throws a usage error if one of its lines cannot be played. */
   async open({ name, scenario }: NamedScenario): Promise<void> {
-    const { frames, stop } = await playScenario(scenario, this.bug);
-    if (stop !== null) throw withSource(`${name}, line ${stop.line}`, stop.error);
+    const frames = await framesOf(name, scenario, this.givenBug);
+    this.bug = this.givenBug;
     this.playing = {
       name,
       scenario,
@@ -57,6 +66,20 @@ export class PlaySession {
       leftAt: null,
       isSaved: true,
     };
+  }
+
+  /** Plays the same steps again, with the bug or without it. Throws a usage error and changes nothing if one is then impossible. */
+  async switchBug(): Promise<void> {
+    const { playing, switchableBug } = this;
+    if (playing === null) return;
+    if (switchableBug === null)
+      throw usageError('USAGE', 'This scenario has no bug to switch on.', 'Choose one with --bug NAME.');
+    const bug = this.bug === null ? switchableBug : null;
+    const source = bug === null ? 'Without the bug' : 'With the bug';
+    const script = { ...playing.script, frames: await framesOf(source, playing.script.scenario, bug) };
+    const frames = playing.leftAt === null ? script.frames : await framesOf(source, playing.scenario, bug);
+    this.bug = bug;
+    this.playing = { ...playing, script, frames };
   }
 
   /** Returns false if there is no frame in that direction. */
@@ -114,4 +137,10 @@ export class PlaySession {
     this.playing = { ...playing, isSaved: true };
     return `conclave play ${shellWord(/^\/|^[^-].*[./]/.test(file) ? file : `./${file}`)}${flag}`;
   }
+}
+
+async function framesOf(source: string, scenario: Scenario, bug: string | null): Promise<readonly Frame[]> {
+  const { frames, stop } = await playScenario(scenario, bug);
+  if (stop !== null) throw withSource(`${source}, line ${stop.line}`, stop.error);
+  return frames;
 }

@@ -1,13 +1,13 @@
 /** The screen of `conclave play`: the explanation, the picture beside the logs and the messages in flight, and what the last step did. */
 import { BLANK, beside, fitted, type Line, type Span, spread } from '../../../base/text/span.js';
-import { type Frame, isProblem, type NodeView } from '../../../verify/sim/scenario/frame.js';
+import { type Frame, isProblem } from '../../../verify/sim/scenario/frame.js';
 import type { ClusterState } from '../../dashboard/model/cluster-state.js';
 import { editedLine } from '../../dashboard/view/panels/console-lines.js';
-import { laneLines, laneName } from '../../dashboard/view/panels/lane-lines.js';
 import { pictureLines } from '../../dashboard/view/picture/picture-lines.js';
-import { ROLE_COLOURS, type Theme } from '../../dashboard/view/theme.js';
+import type { Theme } from '../../dashboard/view/theme.js';
 import { hintsOf } from '../../ring/scene-lines.js';
-import { registersOf, STILL_MOMENT, stateOf } from './frame-state.js';
+import { STILL_MOMENT, stateOf } from './frame-state.js';
+import { logPlace, nodeTable, type Size } from './node-table.js';
 import { KEY_HELP, type PlayKeys } from './play-keys.js';
 import type { Playing } from './play-session.js';
 import { LEGENDS, stepLines, transcriptLines, wrapped } from './transcript.js';
@@ -22,13 +22,10 @@ const PICTURE_ROWS = { few: 13, many: 15 };
 const SIDE_COLUMNS_MIN = 33;
 const SIDE_COLUMNS_MAX = 60;
 const SIDE_SHARE = 0.4;
-const ROLE_COLUMNS = 17;
+/** Raft's variables and logs take up to this many columns, as long as the picture keeps its own. */
+const TABLE_COLUMNS_MAX = 120;
+const PICTURE_COLUMNS_MIN = 51;
 const NAME_COLUMNS = 17;
-
-interface Size {
-  readonly width: number;
-  readonly height: number;
-}
 
 export function screenLines(keys: PlayKeys, theme: Theme, { height, width }: Size): readonly Line[] {
   const { playing } = keys.session;
@@ -66,7 +63,8 @@ function footerLines({ prompt, remark, session }: PlayKeys, width: number): read
     ['d', 'deliver'],
     ['s', 'settle'],
   ] as const;
-  return [hintsOf([onward, ['Left', 'back'], ...acting, ['?', 'keys, quit']])];
+  const hints = session.switchableBug === null ? acting : [['!', 'bug'] as const, ...acting.slice(0, -1)];
+  return [hintsOf([onward, ['Left', 'back'], ...hints, ['?', 'keys, quit']])];
 }
 
 function listLines({ choice, session }: PlayKeys, { glyphs }: Theme): readonly Line[] {
@@ -145,8 +143,7 @@ function explanationLines({ frames, leftAt, position, script }: Playing, width: 
   const isEmpty = script.frames.length === 1;
   let text = frames[position]?.explanation ?? '';
   if (text === '' && isEmpty && position === 0)
-    text =
-      'Nothing happens by itself here. Select a node with its number, and press t to time it out or p to put a value. Then press d to deliver one message, or s to deliver all.';
+    text = `Nothing happens by itself here. Select a node with its number, and press ${script.scenario.engine === 'raft' ? 't to time it out' : 'o to propose'} or p to put a value. Then press d to deliver one message, or s to deliver all.`;
   else if (text === '' && leftAt !== null && position > leftAt && !isEmpty)
     text = 'You have left the script, so its explanations have stopped. Press r to return to it.';
   const lines = wrapped(text, width).map((row): Line => [{ text: row, colour: 'cyan' }]);
@@ -171,72 +168,57 @@ function bodyLines(
   theme: Theme,
   { height, width }: Size,
 ): readonly Line[] {
-  const sideWidth = Math.min(SIDE_COLUMNS_MAX, Math.max(SIDE_COLUMNS_MIN, Math.floor(width * SIDE_SHARE)));
+  const tableWidth = Math.min(TABLE_COLUMNS_MAX, width - PICTURE_COLUMNS_MIN);
+  const hasTable =
+    state.engine === 'raft' && logPlace(frame.nodes.length, { width: tableWidth, height }) !== null;
+  const sideWidth = hasTable
+    ? tableWidth
+    : Math.min(SIDE_COLUMNS_MAX, Math.max(SIDE_COLUMNS_MIN, Math.floor(width * SIDE_SHARE)));
   const size = { width: width - sideWidth - 1, height };
   const picture = pictureLines(state, { selected: keys.node, group: null }, STILL_MOMENT, theme, size);
-  // Without room for the picture, the nodes take its place.
-  const nodeWidth = picture === null ? size.width : sideWidth;
-  const nodes =
-    state.engine === 'raft'
-      ? logLines(frame, state, keys.node, theme, nodeWidth)
-      : acceptorLines(frame, state, keys.node, theme);
-  const above = picture === null ? [] : [...nodes, BLANK];
-  const side = [...above, ...flightLines(frame, keys.message, theme, height - above.length)];
-  const left = exactly(picture ?? nodes, height).map((line) =>
-    fitted(line, size.width, theme.glyphs.ellipsis),
-  );
-  return beside(left, exactly(side, height), size.width + 1);
-}
-
-function logLines(
-  { nodes }: Frame,
-  state: ClusterState,
-  selected: string,
-  theme: Theme,
-  width: number,
-): readonly Line[] {
-  const [ruler = BLANK, ...lanes] = laneLines(state, selected, theme, width - ROLE_COLUMNS, false);
-  return [ruler, ...lanes.map((lane, at) => spread(lane, [roleSpan(nodes[at])], width))];
-}
-
-function roleSpan(node: NodeView | undefined): Span {
-  if (!node?.raft || !node.isUp) return { text: 'down', dim: true };
-  const { role, term } = node.raft;
-  const colour = role === 'leader' || role === 'candidate' ? ROLE_COLOURS[role] : undefined;
-  return { text: `${role} t${term}`, colour };
-}
-
-/** Of the key that the picture shows. */
-function acceptorLines(frame: Frame, state: ClusterState, selected: string, theme: Theme): readonly Line[] {
-  const key = state.nodes.find(({ register }) => register)?.register?.key ?? null;
-  const others = registersOf(frame).length - 1;
-  const rows = state.nodes.map(({ id, isReachable, register }): Line => {
-    const accepted = register?.accepted ? `${register.accepted} ${register.value ?? 'none'}` : '-';
-    return [
-      laneName(id, selected, !isReachable, theme),
-      { text: `${(register?.promised ?? '-').padEnd(10)}${accepted}`, dim: !isReachable },
-    ];
+  // Without room for the picture, the nodes take its place, and the wider part of the screen.
+  const leftWidth = picture === null ? Math.max(size.width, sideWidth) : size.width;
+  const nodes = nodeTable(frame, state, keys.node, theme, {
+    width: picture === null ? leftWidth : sideWidth,
+    height,
   });
-  const subject = key === null ? '' : ` ${key}${others > 0 ? ` (+${others})` : ''}`;
-  return [[{ text: `       PROMISED  ACCEPTED${subject}`, dim: true }], ...rows];
+  const above = picture === null ? [] : [...nodes, BLANK];
+  const side = [
+    ...above,
+    ...flightLines(frame, keys.message, theme, {
+      width: width - leftWidth - 1,
+      height: height - above.length,
+    }),
+  ];
+  const left = exactly(picture ?? nodes, height).map((line) =>
+    fitted(line, leftWidth, theme.glyphs.ellipsis),
+  );
+  return beside(left, exactly(side, height), leftWidth + 1);
 }
 
 function flightLines(
   { messages, requests }: Frame,
   selected: number,
   { glyphs }: Theme,
-  rows: number,
+  { height, width }: Size,
 ): readonly Line[] {
   const waiting = requests
     .filter(({ reply }) => reply === 'waiting')
     .slice(-2)
     .map(({ node, text }): Line => [{ text: `waits at ${node}: ${text}`, colour: 'yellow' }]);
-  const room = Math.max(1, rows - 1 - waiting.length);
-  const first = Math.max(0, selected - room + 1);
-  const shown = messages.slice(first, first + room).map(({ from, isHeld, label, to }, at): Line => {
-    const isSelected = first + at === selected;
+  const room = Math.max(1, height - 1 - waiting.length);
+  // A label is wrapped, not cut, since the value of a Paxos message comes last.
+  const blocks = messages.map(({ from, isHeld, label, to }, at) => {
     const way = `${from} ${isHeld ? glyphs.cut : glyphs.arrows[0]} ${to}`;
-    return [{ text: `${isSelected ? glyphs.selected : ' '} ${way} ${label}`, bold: isSelected, dim: isHeld }];
+    const mark = at === selected ? `${glyphs.selected} ` : '  ';
+    return wrapped(`${way} ${label}`, width - 3).map(
+      (text, row): Line => [
+        { text: `${row === 0 ? mark : '   '}${text}`, bold: at === selected, dim: isHeld },
+      ],
+    );
   });
+  let first = Math.max(0, selected - room + 1);
+  while (first < selected && blocks.slice(first, selected + 1).flat().length > room) first += 1;
+  const shown = blocks.slice(first).flat().slice(0, room);
   return [[{ text: `IN FLIGHT: ${messages.length || 'none'}`, dim: true }], ...shown, ...waiting];
 }

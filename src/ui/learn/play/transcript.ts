@@ -87,7 +87,12 @@ function stateOf(nodes: readonly NodeView[]): readonly StateRow[] {
 function raftCell(node: NodeView): string {
   const { id, isUp, raft } = node;
   const role = isUp && raft !== null ? `${ROLE_LETTERS[raft.role]}${raft.term}` : 'down';
-  return `[${[id, role, logText(node)].join(' ').trim()}]`;
+  return `[${[id, role, logText(node), membershipText(node)].filter(Boolean).join(' ')}]`;
+}
+
+function membershipText({ joint, membership }: NodeView): string {
+  if (membership !== 'voter') return membership;
+  return joint === null ? '' : 'joint';
 }
 
 function logText({ raft }: NodeView): string {

@@ -18,6 +18,7 @@ import type { EngineChecker } from '../engines/engine.js';
 import type { Sabotage, SimulatedReplica } from '../engines/open-replica.js';
 import { RaftChecker } from '../engines/raft.js';
 import { FrontEnd } from '../front-end.js';
+import { MissingMajorityError } from '../invariants/missing-majority.js';
 import { PaxosInvariants } from '../invariants/paxos/invariants.js';
 import { ScriptedCluster } from '../scripted-cluster.js';
 import type { ProcessChange, SimulatedNode } from '../simulated-node.js';
@@ -222,7 +223,9 @@ export class ScenarioCluster extends ScriptedCluster {
       invariants();
     } catch (error) {
       if (!(error instanceof ViolationError)) throw error;
-      this.notes.violation(error);
+      this.notes.violation(
+        error instanceof MissingMajorityError ? new ViolationError(error.invariant, error.account) : error,
+      );
     }
   }
 }

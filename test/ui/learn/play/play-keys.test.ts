@@ -14,14 +14,18 @@ import { emptyScenario } from '../../../../src/verify/sim/scenario/scenario.js';
 import { TEST_SEED } from '../../../seed.js';
 import { temporaryFolder, temporaryUserFolder } from '../../../temporary-folder.js';
 
-async function open(named: ReturnType<typeof findScenario>, bug: string | null = null) {
+async function open(
+  named: ReturnType<typeof findScenario>,
+  bug: string | null = null,
+  size = { width: 80, height: 23 },
+) {
   const session = new PlaySession([], bug);
   await session.open(named);
   const keys = new PlayKeys(session, () => {});
   const press = async (...names: string[]) => {
     for (const name of names) await keys.press(name);
   };
-  const lines = () => screenLines(keys, { hasColours: false, glyphs: UNICODE }, { width: 80, height: 23 });
+  const lines = () => screenLines(keys, { hasColours: false, glyphs: UNICODE }, size);
   return {
     session,
     keys,
@@ -91,6 +95,59 @@ describe('a viewer', () => {
     await press('return', 'return', 'return');
     expect(screen()).toMatch(/▲1\.n3/);
     expect(screen()).toMatch(/n3 +1\.n3 +1\.n3 red/);
+  });
+
+  it.each([80, 160])(
+    'recognizes learners, a joint configuration and removed nodes on %i columns',
+    async (width) => {
+      const { press, screen } = await open(findScenario('joint-consensus'), null, { width, height: 23 });
+      await press(...Array(6).fill('return'));
+      expect(screen()).toMatch(/n4 .*learner/);
+      expect(screen()).toContain('old n1 n2 n3, new n1 n4 n5');
+      await press('end');
+      expect(screen()).toMatch(/n2 .*removed/);
+      expect(screen()).not.toContain('JOINT');
+    },
+  );
+
+  it.each([23, 44])(
+    "sees the paper's variables and the commands on 160 columns and %i rows",
+    async (height) => {
+      const { press, screen, type } = await open({ name: 'raft', scenario: emptyScenario('raft') }, null, {
+        width: 160,
+        height,
+      });
+      await press('t', 's');
+      expect(screen()).toMatch(/n2 +follower +1 +n1 +2 +1 /);
+      await type('p', 'x 7');
+      expect(screen()).toContain('[1 no-op](1 x=7)');
+    },
+  );
+
+  it('switches the bug at a step, and reads which majority is missing', async () => {
+    const { press, screen, session } = await open(findScenario('joint-consensus'));
+    await press(...Array(8).fill('return'));
+    const correct = screen();
+    await press('!');
+    expect(screen().replace(/\s+/g, ' ')).toContain(
+      'without a majority of the new voters n1, n4, n5 (it has only n1)',
+    );
+    await press('h', '!');
+    expect(session.playing?.frames.at(-1)?.step).toBe('heal');
+    await press('r', 'r');
+    expect(screen()).toBe(correct);
+    await press('!');
+    await session.open(findScenario('paxos-adoption'));
+    expect(session.bug).toBeNull();
+  });
+
+  it('proposes a value, and can read it in a message on 80 columns', async () => {
+    const { press, screen, type } = await open({ name: 'paxos', scenario: emptyScenario('paxos') });
+    await type('o', 'color turquoise');
+    await press('d', 'd', 'd');
+    expect(screen()).toMatch(/n1 . n2 accept.*\n.*turquoise/);
+    await press('!');
+    expect(screen()).toContain('no bug to switch on');
   });
 
   it.each(shippedScenarios())(

@@ -60,11 +60,15 @@ function cellSpan(cell: Cell, { isPast }: Lane, { glyphs }: Theme): Span {
     default: {
       const letter = letterOf(cell.term);
       const text = cell.kind === 'uncommitted' ? letter.toLowerCase() : letter;
-      const colour = cell.term === null ? undefined : TERM_COLOURS[(cell.term - 1) % TERM_COLOURS.length];
+      const colour = cell.term === null ? undefined : colourOfTerm(cell.term);
       const isFilled = cell.kind === 'applied' && !isPast;
       return { text, colour, inverse: isFilled, dim: isPast, underline: cell.isReplaced };
     }
   }
+}
+
+export function colourOfTerm(term: number): Colour | undefined {
+  return TERM_COLOURS[(term - 1) % TERM_COLOURS.length];
 }
 
 /** Term 1 is A; after Z, the letters start again at A. */

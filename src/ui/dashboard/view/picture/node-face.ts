@@ -102,7 +102,7 @@ function roleLines(node: NodeState, state: ClusterState, glyphs: Glyphs, isSmall
   const isCounting = role !== 'leader' && votesGranted.length > 0;
   const colour = role === 'leader' || role === 'candidate' ? ROLE_COLOURS[role] : undefined;
   const what: Span = {
-    text: role === 'candidate' && node.isPreCandidate ? 'pre-vote' : role,
+    text: node.standing ?? (role === 'candidate' && node.isPreCandidate ? 'pre-vote' : role),
     colour,
     bold: colour !== undefined,
   };

@@ -1,0 +1,163 @@
+/** The state of the nodes, beside the picture. With enough room, it has the names and numbers of the Raft paper. */
+import { BLANK, beside, cut, type Line, type Span, spread, widthOf } from '../../../base/text/span.js';
+import { padText, textWidth } from '../../../base/text/text-width.js';
+import { type Frame, leaderIn, type NodeView } from '../../../verify/sim/scenario/frame.js';
+import type { ClusterState } from '../../dashboard/model/cluster-state.js';
+import {
+  colourOfTerm,
+  LANE_NAME_COLUMNS,
+  laneLines,
+  laneName,
+} from '../../dashboard/view/panels/lane-lines.js';
+import { ROLE_COLOURS, type Theme } from '../../dashboard/view/theme.js';
+import { registersOf } from './frame-state.js';
+import { wrapped } from './transcript.js';
+
+const HEADINGS = ['role'.padEnd('pre-candidate'.length), 'term', 'votedFor', 'nextIndex', 'matchIndex'];
+const VARIABLE_COLUMNS = LANE_NAME_COLUMNS + HEADINGS.join(' ').length + 1;
+const LOG_COLUMNS_MIN = 30;
+/** The headings, the voters and a few messages in flight need these rows. */
+const OTHER_ROWS = 10;
+/** Commands get the first of these widths with which the logs fit. */
+const COMMAND_COLUMNS = [24, 12, 10, 8, 6, 0];
+
+export interface Size {
+  readonly width: number;
+  readonly height: number;
+}
+
+/** Where the logs go in relation to Raft's variables; null if there is only room for a letter for each entry. */
+export function logPlace(nodeCount: number, { height, width }: Size): 'below' | 'beside' | null {
+  if (width >= VARIABLE_COLUMNS && height >= 2 * nodeCount + OTHER_ROWS) return 'below';
+  return width >= VARIABLE_COLUMNS + LOG_COLUMNS_MIN ? 'beside' : null;
+}
+
+export function nodeTable(
+  frame: Frame,
+  state: ClusterState,
+  selected: string,
+  theme: Theme,
+  size: Size,
+): readonly Line[] {
+  const rows =
+    state.engine === 'raft'
+      ? raftLines(frame, state, selected, theme, size)
+      : acceptorLines(frame, state, selected, theme);
+  return [...rows, ...jointLines(frame.nodes, size.width)];
+}
+
+function raftLines(
+  { nodes }: Frame,
+  state: ClusterState,
+  selected: string,
+  theme: Theme,
+  size: Size,
+): readonly Line[] {
+  const { width } = size;
+  const place = logPlace(nodes.length, size);
+  if (place === null) {
+    const roles = nodes.map(
+      (node): Line => [roleSpan(node), { text: node.isUp ? ` t${node.raft?.term}` : '' }],
+    );
+    const [ruler = BLANK, ...lanes] = laneLines(
+      state,
+      selected,
+      theme,
+      width - Math.max(...roles.map(widthOf)) - 2,
+      false,
+    );
+    return [ruler, ...lanes.map((lane, at) => spread(lane, roles[at] ?? BLANK, width))];
+  }
+  const names = [BLANK, ...nodes.map(({ id, isUp }) => [laneName(id, selected, !isUp, theme)])];
+  const variables = beside(names, variableLines(nodes), LANE_NAME_COLUMNS);
+  const indent = place === 'below' ? LANE_NAME_COLUMNS : VARIABLE_COLUMNS;
+  const logs = beside(place === 'below' ? names : variables, logLines(nodes, theme, width - indent), indent);
+  const snapshot = nodes.some(({ raft }) => raft?.snapshotIndex) ? ' {snapshot}' : '';
+  const legend = { text: `${' '.repeat(indent)}[committed] (uncommitted)${snapshot}`, dim: true };
+  return [...(place === 'below' ? [...variables, BLANK] : []), ...logs, [legend]];
+}
+
+function roleSpan({ isUp, membership, raft }: NodeView): Span {
+  if (!isUp || raft === null)
+    return { text: membership === 'voter' ? 'down' : `${membership}, down`, dim: true };
+  const { role } = raft;
+  if (membership !== 'voter' && role !== 'leader') return { text: membership, colour: 'yellow' };
+  return { text: role, colour: role === 'leader' || role === 'candidate' ? ROLE_COLOURS[role] : undefined };
+}
+
+/** `nextIndex` and `matchIndex` are what the newest leader holds for the node of that row. */
+function variableLines(nodes: readonly NodeView[]): readonly Line[] {
+  const leader = leaderIn(nodes);
+  const followers = nodes.find(({ id }) => id === leader)?.raft?.followers ?? [];
+  const rows = nodes.map((node): Line => {
+    const progress = followers.find(({ id }) => id === node.id);
+    const values = [node.raft?.term, node.raft?.votedFor, progress?.nextIndex, progress?.matchIndex];
+    const cells = [roleSpan(node), ...values.map((value) => ({ text: `${value ?? '-'}`, dim: !node.isUp }))];
+    return cells.map((cell, at) => ({ ...cell, text: cell.text.padEnd((HEADINGS[at]?.length ?? 0) + 1) }));
+  });
+  return [[{ text: HEADINGS.join(' '), dim: true }], ...rows];
+}
+
+/** The indexes, then a row for each node. Logs that are too long lose their commands first, and then their oldest entries. */
+function logLines(nodes: readonly NodeView[], theme: Theme, width: number): readonly Line[] {
+  const length = Math.max(1, ...nodes.map(({ raft }) => raft?.log.length ?? 0));
+  let columns: Span[][] = [];
+  const fits = (): boolean => widthOf(columns.flatMap((cells) => cells.slice(0, 1))) <= width;
+  for (const commandColumns of COMMAND_COLUMNS) {
+    columns = Array.from({ length }, (_, at) => {
+      const cells = [
+        { text: ` ${at + 1}`, dim: true },
+        ...nodes.map((node) => entrySpan(node, at, commandColumns, theme)),
+      ];
+      const widest = Math.max(...cells.map(({ text }) => textWidth(text)));
+      return cells.map((cell) => ({ ...cell, text: padText(cell.text, widest) }));
+    });
+    if (fits()) break;
+  }
+  while (!fits()) columns.shift();
+  return Array.from({ length: nodes.length + 1 }, (_, row) => columns.flatMap((cells) => cells[row] ?? []));
+}
+
+function entrySpan({ isUp, raft }: NodeView, at: number, commandColumns: number, { glyphs }: Theme): Span {
+  const term = raft?.log[at];
+  if (raft === null || term === undefined) return { text: '' };
+  if (at < raft.snapshotIndex) return { text: `{${term}}`, dim: true };
+  const command =
+    commandColumns === 0 ? '' : ` ${cut(raft.commands[at] ?? '', commandColumns, glyphs.ellipsis)}`;
+  const text = at < raft.commitIndex ? `[${term}${command}]` : `(${term}${command})`;
+  return { text, colour: colourOfTerm(term), dim: !isUp };
+}
+
+/** Each joint configuration, with the members that use it. */
+function jointLines(nodes: readonly NodeView[], width: number): readonly Line[] {
+  const users = new Map<string, string[]>();
+  for (const { id, joint, membership } of nodes) {
+    if (joint === null || membership === 'removed') continue;
+    const halves = `old ${joint.oldVoters.join(' ')}, new ${joint.newVoters.join(' ')}`;
+    users.set(halves, [...(users.get(halves) ?? []), id]);
+  }
+  return [...users]
+    .flatMap(([halves, ids]) => {
+      const heading = `JOINT on ${ids.join(' ')}:`;
+      return heading.length + halves.length < width
+        ? `${heading} ${halves}`
+        : [heading, ...wrapped(halves, width)];
+    })
+    .map((text): Line => [{ text, colour: 'yellow' }]);
+}
+
+/** Of the key that the picture shows. */
+function acceptorLines(frame: Frame, state: ClusterState, selected: string, theme: Theme): readonly Line[] {
+  const key = state.nodes.find(({ register }) => register)?.register?.key ?? null;
+  const others = registersOf(frame).length - 1;
+  const rows = state.nodes.map(({ id, isReachable, register, standing }): Line => {
+    const accepted = register?.accepted ? `${register.accepted} ${register.value ?? 'none'}` : '-';
+    return [
+      laneName(id, selected, !isReachable, theme),
+      { text: standing ? `${standing} ` : '', colour: 'yellow' },
+      { text: `${(register?.promised ?? '-').padEnd(10)}${accepted}`, dim: !isReachable },
+    ];
+  });
+  const subject = key === null ? '' : ` ${key}${others > 0 ? ` (+${others})` : ''}`;
+  return [[{ text: `       PROMISED  ACCEPTED${subject}`, dim: true }], ...rows];
+}

@@ -1,0 +1,29 @@
+/** A decision without a quorum. Its message is part of a run's digest, so the account that a scenario shows is kept apart from it. */
+import { majorityOf } from '../../../protocols/consensus/quorum.js';
+import type { Configuration, NodeId } from '../../../protocols/consensus/types.js';
+import { ViolationError } from '../violation.js';
+
+export class MissingMajorityError extends ViolationError {
+  constructor(
+    invariant: string,
+    message: string,
+    readonly account: string,
+  ) {
+    super(invariant, message);
+  }
+}
+
+/** For example `without a majority of the new voters n1, n4, n5 (it has only n1)`. */
+export function withoutMajority(
+  { voters, votersOutgoing }: Configuration,
+  holds: (voter: NodeId) => boolean,
+): string {
+  const halves: Record<string, readonly NodeId[]> =
+    votersOutgoing.length === 0 ? { voters } : { 'old voters': votersOutgoing, 'new voters': voters };
+  const missing = Object.entries(halves).flatMap(([name, half]) => {
+    const holders = half.filter(holds);
+    if (holders.length >= majorityOf(half.length)) return [];
+    return `the ${name} ${half.join(', ')} (it has ${holders.length === 0 ? 'none' : `only ${holders.join(', ')}`})`;
+  });
+  return `without a majority of ${missing.join(' or of ')}`;
+}
