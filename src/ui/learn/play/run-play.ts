@@ -213,10 +213,12 @@ function frameToJson({ explanation, line, messages, nodes, notes, requests, step
     step,
     notes,
     explanation,
-    nodes: nodes.map(({ id, isUp, raft, registers, voters }) => ({
+    nodes: nodes.map(({ id, isUp, joint, membership, raft, registers, voters }) => ({
       id,
       running: isUp,
       voters,
+      joint,
+      membership,
       ...(raft === null
         ? {
             registers: registers.map(({ accepted, key, promised, value }) => ({
