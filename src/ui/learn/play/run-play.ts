@@ -11,7 +11,7 @@ import { type Line, printedLines } from '../../../base/text/span.js';
 import type { OwnEngineName } from '../../../contracts/report/engines.js';
 import { engineOf } from '../../../verify/sim/bugs/bugs.js';
 import type { PlantedBug } from '../../../verify/sim/bugs/planted-bug.js';
-import { type Frame, isProblem } from '../../../verify/sim/scenario/frame.js';
+import { type Frame, isProblem, type Note } from '../../../verify/sim/scenario/frame.js';
 import { playScenario } from '../../../verify/sim/scenario/play-scenario.js';
 import { emptyScenario } from '../../../verify/sim/scenario/scenario.js';
 import type { CommandContext } from '../../cli/command-context.js';
@@ -110,7 +110,7 @@ async function showOnScreen(
     return openPlayScreen(session, signal);
   });
   const problems = session.seenProblems;
-  context.write(problems.map((note) => `${wrapped(noteText(note), WIDTH).join('\n')}\n`).join(''));
+  context.write(problemsText(problems));
   if (endedBy !== null) context.setExitCode(128 + constants.signals[endedBy]);
   else if (problems.length > 0) context.setExitCode(EXIT_REFUSED);
 }
@@ -131,6 +131,7 @@ async function playThrough(
     context.write(`${printedLines(lines, context.paint).join('\n')}\n`);
   if (!isJson && (text || html === undefined))
     print([...headingLines(named, bug), ...transcriptLines(frames, WIDTH)]);
+  else if (!isJson) context.write(problemsText(problems));
   if (stop !== null) throw withSource(`${name}, line ${stop.line}`, stop.error);
   if (html !== undefined) {
     writeUserFile(html, scenarioPage(named, bug, frames));
@@ -158,6 +159,10 @@ async function playThrough(
   if (problems.length > 0)
     print([[{ text: `Failed: ${formatCount(problems.length, 'problem')}.`, colour: 'red' }]]);
   else print([[{ text: `Passed: all invariants and ${checked}.`, colour: 'green' }]]);
+}
+
+function problemsText(problems: readonly Note[]): string {
+  return problems.map((note) => `${wrapped(noteText(note), WIDTH).join('\n')}\n`).join('');
 }
 
 function headingLines({ name, scenario }: NamedScenario, bug: string | null): readonly Line[] {

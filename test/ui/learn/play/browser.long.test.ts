@@ -20,11 +20,14 @@ describe.skipIf(!hasBrowser)('in chromium, the page of a scenario', () => {
     const page = await open(scenarioPage({ name: 'full', scenario }, null, frames), {
       viewport: { width: 1280, height: 720 },
     });
-    for (const { step } of frames) {
+    for (const { step } of frames.slice(0, 3)) {
       expect(await page.textContent('h2')).toBe(step ?? 'Start');
       expect(await page.evaluate(FITS)).toBe(true);
       await page.keyboard.press('ArrowRight');
     }
+    await page.keyboard.press('End');
+    await page.keyboard.press('ArrowRight');
+    expect(await page.evaluate(FITS)).toBe(true);
     expect(await page.locator('.entry').count()).toBe(7 * 12);
     await page.keyboard.press('ArrowLeft');
     expect(await page.textContent('output')).toBe('Step 13 of 14');

@@ -44,6 +44,15 @@ describe('the page of a scenario', () => {
     for (const text of ['title', 'source', 'k', 'v', 'why']) expect(page).toContain(`&lt;u&gt;${text}`);
   });
 
+  it('shows commands, progress, cut links and a change of voters', async () => {
+    const file = scenarioFile('timeout n1\nsettle\nput x 1\nsettle\npartition n1\nremove n3\n');
+    const slide = (await play(file, `${file}.html`)).page.split('<template>').at(-1) ?? '';
+    const text = slide.replaceAll(/(<[^>]*>)+/g, ' ');
+    expect(text).toMatch(/n2 1 n1 \d 2 1 no-op 1 x=1 n3/);
+    expect(text).toContain('old n1 n2 n3 and new n1 n2 (joint)');
+    expect(slide.match(/class="cut"/g)).toHaveLength(2);
+  });
+
   it('never overwrites the scenario', async () => {
     const file = scenarioFile('timeout n1\n');
     symlinkSync(file, `${file}.soft`);

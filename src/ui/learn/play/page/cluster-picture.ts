@@ -5,6 +5,8 @@ import type { Frame, MessageView, NodeView } from '../../../../verify/sim/scenar
 const NODE_RADIUS = 50;
 /** More labels than these would cover each other. */
 const LABELS_MAX = 8;
+/** A label would hide a shorter arrow. */
+const LABELLED_LENGTH_MIN = 90;
 
 interface Point {
   readonly x: number;
@@ -43,14 +45,16 @@ function isCut(from: NodeView, to: NodeView): boolean {
   return from.isUp && to.isUp && from.report?.peers.find(({ id }) => id === to.id)?.sending === 'cut';
 }
 
-function roleOf({ id, isUp, raft }: NodeView, { requests }: Frame): string {
+function roleOf({ id, isUp, membership, raft }: NodeView, { requests }: Frame): string {
   if (!isUp) return 'down';
+  // A removed node may still lead or campaign, which matters more. The table names its membership too.
+  if (membership !== 'voter' && (raft === null || raft.role === 'follower')) return membership;
   if (raft !== null) return raft.role;
   return requests.some(({ node, reply }) => node === id && reply === 'waiting') ? 'proposer' : 'acceptor';
 }
 
 function disc(id: string, role: string, { x, y }: Point): Html {
-  return html`<g class="node ${role}" transform="translate(${x} ${y})"><circle r="${NODE_RADIUS}"/><text class="name">${id}</text><text y="23">${role}</text></g>`;
+  return html`<g class="node ${role}" transform="translate(${x} ${y})"><circle r="${NODE_RADIUS}"/><text class="name" y="-2">${id}</text><text y="20">${role}</text></g>`;
 }
 
 function arrow(start: Point, end: Point, first: MessageView, more: number): { line: Html; label: Html } {
@@ -62,6 +66,9 @@ function arrow(start: Point, end: Point, first: MessageView, more: number): { li
   const [from, to] = [NODE_RADIUS + 4, length - NODE_RADIUS - 8];
   return {
     line: html`<path class="arrow ${first.isHeld ? 'held' : ''}" d="M${at(from)}L${at(to)}" marker-end="url(#tip)"/>`,
-    label: html`<text class="label" y="6" transform="translate(${at(from + (to - from) * 0.62)})">${first.kind}${more > 0 ? ` +${more}` : ''}</text>`,
+    label:
+      to - from < LABELLED_LENGTH_MIN
+        ? html``
+        : html`<text class="label" y="6" transform="translate(${at(from + (to - from) * 0.4)})">${first.kind}${more > 0 ? ` +${more}` : ''}</text>`,
   };
 }

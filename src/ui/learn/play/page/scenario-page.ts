@@ -1,5 +1,6 @@
 /** A scenario as a web page with one slide for each frame. The slides are drawn here, and the browser only switches between them. */
 import { existsSync, statSync } from 'node:fs';
+import { basename } from 'node:path';
 import { usageError } from '../../../../base/errors/user-error.js';
 import { checkWritable } from '../../../../base/input/user-file.js';
 import { htmlPage } from '../../../../base/system/html-page.js';
@@ -32,7 +33,7 @@ export function scenarioPage(
   bug: string | null,
   frames: readonly Frame[],
 ): string {
-  const title = scenario.title ?? name;
+  const title = scenario.title ?? basename(name);
   const longestLog = frames
     .flatMap(({ nodes }) => nodes)
     .reduce((most, { raft }) => Math.max(most, raft?.log.length ?? 0), 0);

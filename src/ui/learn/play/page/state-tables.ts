@@ -1,13 +1,14 @@
 /** The state of the nodes, laid out as in the papers: logs under Raft, and acceptors under Paxos. */
 import { type Html, html } from '../../../../base/text/html.js';
 import { toPrintable } from '../../../../base/text/printable.js';
-import type { Frame, NodeView, RaftView } from '../../../../verify/sim/scenario/frame.js';
+import { type Frame, leaderIn, type NodeView, type RaftView } from '../../../../verify/sim/scenario/frame.js';
 
 const ENTRIES_MAX = 16;
 /** Logs up to this length leave room for wide entries. */
 const SHORT_LOG = 4;
 const TERM_COLOURS = 6;
 const NOTHING = '–';
+const RAFT_FIELDS = ['term', html`voted<br>For`, html`next<br>Index`, html`match<br>Index`];
 
 /** What differs from `before` is highlighted. `longestLog`: of all frames, so that columns stay in place. */
 export function stateTables(frame: Frame, before: Frame, longestLog: number): Html {
@@ -25,19 +26,38 @@ function logTable(frame: Frame, before: Frame, longestLog: number): Html {
       ...indexes.map((index) => entry(node.raft, index)),
     ]),
   );
-  return html`<table class="logs ${longestLog <= SHORT_LOG ? 'roomy' : ''}">${head(['term', 'votedFor', ...indexes])}${rows}</table>
-<small>Each entry shows its term. It is filled once the node knows that it is committed.</small>`;
+  return html`<table class="logs ${longestLog <= SHORT_LOG ? 'roomy' : ''}">${head([...RAFT_FIELDS, ...indexes])}${rows}</table>
+${configurations(frame.nodes)}<small>Entries show their term. Filled: known as committed. The leader keeps nextIndex and matchIndex.</small>`;
+}
+
+/** Who uses which voters. Empty while all nodes vote. */
+function configurations(nodes: readonly NodeView[]): readonly Html[] {
+  if (nodes.every(({ joint, voters }) => joint === null && voters.length === nodes.length)) return [];
+  const texts = nodes.map(({ joint, voters }) =>
+    joint === null
+      ? voters.join(' ') || 'none'
+      : `old ${joint.oldVoters.join(' ')} and new ${joint.newVoters.join(' ')} (joint)`,
+  );
+  return [...new Set(texts)].map((text) => {
+    const users = nodes.filter((_, at) => texts[at] === text).map(({ id }) => id);
+    return html`<p>Voters known to ${users.join(', ')}: <b>${text}</b></p>`;
+  });
 }
 
 function raftFields({ nodes }: Frame, id: string): readonly string[] {
   const raft = nodes.find((node) => node.id === id)?.raft;
-  return [raft?.term, raft?.votedFor].map((value) => String(value ?? NOTHING));
+  const leader = leaderIn(nodes);
+  const progress = nodes.find((node) => node.id === leader)?.raft?.followers.find((each) => each.id === id);
+  return [raft?.term, raft?.votedFor, progress?.nextIndex, progress?.matchIndex].map((value) =>
+    String(value ?? NOTHING),
+  );
 }
 
 function entry(raft: RaftView | null, index: number): Html {
   const term = raft?.log[index - 1];
   if (raft === null || term === undefined) return html`<td class="slot"></td>`;
-  return html`<td class="slot entry term-${term % TERM_COLOURS} ${index <= raft.commitIndex ? 'committed' : ''}"><b>${term}</b></td>`;
+  const command = index <= raft.snapshotIndex ? 'snapshot' : (raft.commands[index - 1] ?? '');
+  return html`<td class="slot entry term-${term % TERM_COLOURS} ${index <= raft.commitIndex ? 'committed' : ''}"><b>${term}</b><small title="${command}">${command}</small></td>`;
 }
 
 /** `key` is null until the scenario uses one. */
@@ -63,8 +83,8 @@ function head(names: readonly (string | number | Html)[]): Html {
   return html`<thead><tr><td></td>${names.map((name) => html`<th>${name}</th>`)}</tr></thead>`;
 }
 
-function row({ id, isUp }: NodeView, content: readonly Html[]): Html {
-  return html`<tr class="${isUp ? '' : 'down'}"><th>${id}</th>${content}</tr>`;
+function row({ id, isUp, membership }: NodeView, content: readonly Html[]): Html {
+  return html`<tr class="${isUp ? '' : 'down'}"><th>${id}${membership === 'voter' ? '' : html`<small>${membership}</small>`}</th>${content}</tr>`;
 }
 
 function cells(now: readonly string[], before: readonly string[]): readonly Html[] {
