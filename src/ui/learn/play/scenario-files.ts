@@ -29,6 +29,12 @@ export function shippedScenarios(): readonly NamedScenario[] {
     });
 }
 
+/** The file that `findScenario` reads. */
+export function scenarioPath(name: string): string {
+  const lesson = readdirSync(FOLDER).find((file) => LESSON_FILE.exec(file)?.[1] === name);
+  return lesson === undefined ? name : join(FOLDER, lesson);
+}
+
 /** Throws a usage error. */
 export function findScenario(name: string): NamedScenario {
   const shipped = shippedScenarios();

@@ -3,9 +3,9 @@ import { linkSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { LocalClusters } from '../../../../src/cluster/machine/local-clusters.js';
-import { scenarioPage } from '../../../../src/ui/learn/play/page/scenario-page.js';
+import { checkPageFile, scenarioPage } from '../../../../src/ui/learn/play/page/scenario-page.js';
 import { runPlay } from '../../../../src/ui/learn/play/run-play.js';
-import { findScenario } from '../../../../src/ui/learn/play/scenario-files.js';
+import { findScenario, scenarioPath } from '../../../../src/ui/learn/play/scenario-files.js';
 import { playScenario } from '../../../../src/verify/sim/scenario/play-scenario.js';
 import { temporaryFolder } from '../../../temporary-folder.js';
 import { collectingContext } from '../../cli/commands-in-process.js';
@@ -60,6 +60,7 @@ describe('the page of a scenario', () => {
     for (const suffix of ['', '.soft', '.hard'])
       await expect(play(file, file + suffix)).rejects.toThrow('would overwrite');
     expect(readFileSync(file, 'utf8')).toBe('timeout n1\n');
+    expect(() => checkPageFile(scenarioPath('election'), 'election')).toThrow('would overwrite');
   });
 
   it.each([

@@ -7,7 +7,7 @@ import { htmlPage } from '../../../../base/system/html-page.js';
 import { type Html, html } from '../../../../base/text/html.js';
 import { toPrintable } from '../../../../base/text/printable.js';
 import { type Frame, isProblem } from '../../../../verify/sim/scenario/frame.js';
-import type { NamedScenario } from '../scenario-files.js';
+import { type NamedScenario, scenarioPath } from '../scenario-files.js';
 import { noteText } from '../transcript.js';
 import { clusterPicture } from './cluster-picture.js';
 import { stateTables } from './state-tables.js';
@@ -21,7 +21,9 @@ export function checkPageFile(file: string, name: string | undefined): void {
   const example = 'Example: conclave play figure-8 --html figure-8.html';
   if (name === undefined) throw usageError('USAGE', '--html needs a scenario to show.', example);
   checkWritable(file);
-  const [page, scenario] = [file, name].map((path) => (existsSync(path) ? statSync(path) : null));
+  const [page, scenario] = [file, scenarioPath(name)].map((path) =>
+    existsSync(path) ? statSync(path) : null,
+  );
   if (page?.isDirectory()) throw usageError('BAD_PATH', `${file} is a folder, not a file.`, example);
   // Comparing the paths would miss links.
   if (page && page.dev === scenario?.dev && page.ino === scenario.ino)
