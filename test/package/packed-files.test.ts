@@ -74,6 +74,7 @@ const entries = [
   ...targetsOf(exports).filter((file) => file.endsWith('js')),
   ...targetsOf(imports),
   ...started,
+  'dist/slides/page.js',
   'dist/timeline/page.js',
   ...commands,
 ].map((file) => posix.normalize(file));
@@ -92,6 +93,7 @@ test('types, licences, styles and the manifest of the commands are packed', () =
     'LICENSE',
     'dist/LICENSES.txt',
     'oclif.manifest.json',
+    'dist/slides/style.css',
     'dist/timeline/style.css',
   ];
   expect([...types, ...others].filter((file) => !packed.has(file))).toEqual([]);

@@ -48,7 +48,7 @@ describe('the page of a scenario', () => {
     const file = scenarioFile('timeout n1\nsettle\nput x 1\nsettle\npartition n1\nremove n3\n');
     const slide = (await play(file, `${file}.html`)).page.split('<template>').at(-1) ?? '';
     const text = slide.replaceAll(/(<[^>]*>)+/g, ' ');
-    expect(text).toMatch(/n2 1 n1 \d 2 1 no-op 1 x=1 n3/);
+    expect(text).toMatch(/n2 1 n1 \d 2 1 1 x=1 n3/);
     expect(text).toContain('old n1 n2 n3 and new n1 n2 (joint)');
     expect(slide.match(/class="cut"/g)).toHaveLength(2);
   });

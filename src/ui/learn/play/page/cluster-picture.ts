@@ -7,6 +7,8 @@ const NODE_RADIUS = 50;
 const LABELS_MAX = 8;
 /** A label would hide a shorter arrow. */
 const LABELLED_LENGTH_MIN = 90;
+/** Measured from the tip, where the arrows of one sender are furthest apart. */
+const LABEL_DISTANCE = 58;
 
 interface Point {
   readonly x: number;
@@ -69,6 +71,6 @@ function arrow(start: Point, end: Point, first: MessageView, more: number): { li
     label:
       to - from < LABELLED_LENGTH_MIN
         ? html``
-        : html`<text class="label" y="6" transform="translate(${at(from + (to - from) * 0.4)})">${first.kind}${more > 0 ? ` +${more}` : ''}</text>`,
+        : html`<text class="label" y="6" transform="translate(${at(to - LABEL_DISTANCE)})">${first.kind}${more > 0 ? ` +${more}` : ''}</text>`,
   };
 }

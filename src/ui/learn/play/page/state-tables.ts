@@ -5,7 +5,7 @@ import { type Frame, leaderIn, type NodeView, type RaftView } from '../../../../
 
 const ENTRIES_MAX = 16;
 /** Logs up to this length leave room for wide entries. */
-const SHORT_LOG = 4;
+const SHORT_LOG = 6;
 const TERM_COLOURS = 6;
 const NOTHING = '–';
 const RAFT_FIELDS = ['term', html`voted<br>For`, html`next<br>Index`, html`match<br>Index`];
@@ -57,7 +57,9 @@ function entry(raft: RaftView | null, index: number): Html {
   const term = raft?.log[index - 1];
   if (raft === null || term === undefined) return html`<td class="slot"></td>`;
   const command = index <= raft.snapshotIndex ? 'snapshot' : (raft.commands[index - 1] ?? '');
-  return html`<td class="slot entry term-${term % TERM_COLOURS} ${index <= raft.commitIndex ? 'committed' : ''}"><b>${term}</b><small title="${command}">${command}</small></td>`;
+  // Without a command, an entry shows only its term, as in the figures of the paper.
+  const caption = command === 'no-op' ? '' : html`<small title="${command}">${command}</small>`;
+  return html`<td class="slot entry term-${term % TERM_COLOURS} ${index <= raft.commitIndex ? 'committed' : ''}"><b>${term}</b>${caption}</td>`;
 }
 
 /** `key` is null until the scenario uses one. */
