@@ -10,8 +10,8 @@ import { parseScenario } from '../../../verify/sim/scenario/parse-scenario.js';
 import type { Scenario } from '../../../verify/sim/scenario/scenario.js';
 
 const FOLDER = builtFile('..', 'examples', 'scenarios');
-/** Lessons are numbered in the order in which to take them. */
-const LESSON_FILE = /^\d+-(.*)\.txt$/;
+/** Lessons are numbered in the order in which to take them. A letter inserts one, so that the others keep their paths. */
+const LESSON_FILE = /^\d+[a-z]?-(.*)\.txt$/;
 
 export interface NamedScenario {
   readonly name: string;

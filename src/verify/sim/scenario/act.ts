@@ -71,14 +71,17 @@ function pick(
 
 /** As in `append 2 t1 to n2, n3`. An answer to `asker` needs no address. */
 function sentText(cluster: ScenarioCluster, asker: NodeId | null): string {
-  const receivers = new Map<string, string[]>();
-  for (const flight of cluster.sent) {
-    const to = cluster.isCut(flight) ? `${flight.to} (lost)` : flight.to;
-    receivers.set(flight.label, [...(receivers.get(flight.label) ?? []), to]);
-  }
-  return [...receivers]
-    .map(([label, to]) => (to.join() === asker ? label : `${label} to ${to.join(', ')}`))
-    .join('; ');
+  const texts = [...new Set(cluster.sent.map(({ label }) => label))].map((label) => {
+    const flights = cluster.sent.filter((flight) => flight.label === label);
+    const to = flights.map((flight) => flight.to).join(', ');
+    const lost = flights
+      .filter((flight) => cluster.isCut(flight))
+      .map((flight) => flight.to)
+      .join(', ');
+    if (lost === '') return to === asker ? label : `${label} to ${to}`;
+    return `${label} to ${to} (${flights.length === 1 ? 'lost' : `lost on the way to ${lost}`})`;
+  });
+  return texts.join('; ');
 }
 
 function noteSent(cluster: ScenarioCluster, node: NodeId): void {
