@@ -1,9 +1,17 @@
 /** Describes an event in one sentence, in the standard terms of Raft and Paxos, for every log, timeline and diagram. */
 
 import { formatCount, listed } from '../../base/text/count.js';
+import type { LogEnd } from '../../protocols/consensus/events.js';
 import type { Configuration } from '../../protocols/consensus/types.js';
 import type { ClusterEvent } from './events.js';
 import { registerText } from './register-text.js';
+
+/** Programs may compare the `reason` of an event, so those that would be misread in a sentence are reworded here. */
+const REWORDED_REASONS: ReadonlyMap<string, string> = new Map([
+  ['is no longer a voter', 'lost the right to vote'],
+  ['voted for no one in this term', 'this term already has a leader'],
+  ['this node lost data it had acknowledged', 'the voter has lost data that it had acknowledged'],
+]);
 
 /**
  * Has no full stop: `n3 started an election for term 4`. `nodes`: all that reported the same leader, connection or faults.
@@ -17,7 +25,7 @@ export function describeEvent(event: ClusterEvent, nodes: readonly string[] = [e
 export function eventPredicate(event: ClusterEvent, isPlural = false): string {
   switch (event.type) {
     case 'roleChanged':
-      return `became ${event.to} in term ${event.term}: ${event.reason}`;
+      return `became ${event.to} in term ${event.term}: ${REWORDED_REASONS.get(event.reason) ?? event.reason}`;
     case 'termAdvanced':
       return `advanced from term ${event.from} to term ${event.term}`;
     case 'leaderChanged':
@@ -120,11 +128,23 @@ function describeConflict({ counter, key, phase, winner }: EventOf<'ballotConfli
 }
 
 function describeVoteAnswered(event: EventOf<'voteAnswered'>): string {
-  const { candidate, granted, preVote, reason, term } = event;
+  const { candidate, granted, preVote, term } = event;
+  const reason = voteReason(event);
   if (preVote) return `${granted ? 'granted' : 'refused'} ${candidate} a pre-vote: ${reason}`;
   return granted
     ? `voted for ${candidate} in term ${term}`
     : `refused to vote for ${candidate} in term ${term}: ${reason}`;
+}
+
+/** Names the candidate, because "its log" would read as that of the voter, who is the subject of the sentence. */
+function voteReason({ candidate, logs, reason }: EventOf<'voteAnswered'>): string {
+  if (logs !== undefined)
+    return `${candidate}'s log (${describeLogEnd(logs.candidate)}) is behind the voter's (${describeLogEnd(logs.voter)})`;
+  return REWORDED_REASONS.get(reason) ?? reason.replace(/^its /, () => `${candidate}'s `);
+}
+
+function describeLogEnd({ lastLogIndex, lastLogTerm }: LogEnd): string {
+  return lastLogIndex === 0 ? 'empty' : `last term ${lastLogTerm}, index ${lastLogIndex}`;
 }
 
 function describeVoteReceived({ granted, node, preVote, term, voter }: EventOf<'voteReceived'>): string {
@@ -149,8 +169,10 @@ function describeMembers(event: EventOf<'configurationChanged' | 'configurationC
 }
 
 export function describeConfiguration({ learners, voters, votersOutgoing }: Configuration): string {
-  const parts = [`voters ${voters.join(', ')}`];
-  if (votersOutgoing.length > 0) parts.push(`outgoing voters ${votersOutgoing.join(', ')}`);
+  const parts =
+    votersOutgoing.length === 0
+      ? [`voters ${voters.join(', ')}`]
+      : [`old voters ${votersOutgoing.join(', ')}`, `new voters ${voters.join(', ')}`];
   if (learners.length > 0) parts.push(`learners ${learners.join(', ')}`);
   return parts.join('; ');
 }

@@ -24,6 +24,8 @@ export type RaftEvent =
       readonly preVote: boolean;
       readonly granted: boolean;
       readonly reason: string;
+      /** Only if the vote was refused because the candidate's log is behind. */
+      readonly logs?: { readonly candidate: LogEnd; readonly voter: LogEnd };
     }
   | {
       readonly type: 'voteReceived';
@@ -97,3 +99,9 @@ export type PaxosEvent =
   /** Tombstones are being collected, or that has ended: with success if every node removed them. */
   | { readonly type: 'collectionStarted'; readonly tombstones: number }
   | { readonly type: 'collectionEnded'; readonly tombstones: number; readonly succeeded: boolean };
+
+/** What a voter compares to decide which of two logs is more up to date. Both are 0 for an empty log. */
+export interface LogEnd {
+  readonly lastLogTerm: Term;
+  readonly lastLogIndex: LogIndex;
+}

@@ -15,6 +15,8 @@ import {
 import { allowForFirstAnswers, deferToRival, isDeferring } from './slow-elections.js';
 import type { Campaign, RaftState } from './state.js';
 
+const LOG_IS_BEHIND = 'its log is behind';
+
 /**
  * Every campaign has to pass this check: those started by the timer, by a won PreVote and by TimeoutNow. A
  * node must not campaign with a configuration that is committed but not applied. It might be the second of
@@ -65,7 +67,12 @@ export function handleRequestVote(state: RaftState, message: RequestVote): void 
   if (granted && preVote) deferToRival(state, message);
   const reason = refusal ?? 'its log is up to date';
   const term = state.currentTerm;
-  state.events.push({ type: 'voteAnswered', term, candidate: from, preVote, granted, reason });
+  const event = { type: 'voteAnswered', term, candidate: from, preVote, granted, reason } as const;
+  const logs = {
+    candidate: { lastLogTerm: message.lastLogTerm, lastLogIndex: message.lastLogIndex },
+    voter: { lastLogTerm: state.log.lastTerm, lastLogIndex: state.log.lastIndex },
+  };
+  state.events.push(refusal === LOG_IS_BEHIND ? { ...event, logs } : event);
   const response: RequestVoteResponse = {
     groupId: state.options.groupId,
     from: state.id,
@@ -156,7 +163,7 @@ function reasonToRefuse(state: RaftState, message: RequestVote): string | null {
   if (message.term < state.currentTerm) return 'its term is out of date';
   if (hasForgotten(state)) return 'this node lost data it had acknowledged';
   if (!hasVoteFor(state, message)) return `voted for ${state.votedFor ?? 'no one'} in this term`;
-  return isUpToDate(state, message) ? null : 'its log is behind';
+  return isUpToDate(state, message) ? null : LOG_IS_BEHIND;
 }
 
 /** "If votedFor is null or candidateId" (Figure 2). In a later term, the vote is not given yet. */

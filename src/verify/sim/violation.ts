@@ -7,6 +7,8 @@ export class ViolationError extends Error {
     /** The name of the invariant, as printed by `conclave sim`. */
     readonly invariant: string,
     message: string,
+    /** What a scenario shows instead of `message`, which cannot be reworded because it is part of the digests of saved runs. */
+    readonly explanation: string = message,
   ) {
     super(message);
   }

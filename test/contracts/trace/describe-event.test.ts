@@ -45,7 +45,7 @@ const EXAMPLES: {
         granted: false,
         reason: 'its log is behind',
       },
-      'n3 refused to vote for n1 in term 4: its log is behind',
+      "n3 refused to vote for n1 in term 4: n1's log is behind",
     ],
     [
       {
@@ -56,7 +56,7 @@ const EXAMPLES: {
         granted: true,
         reason: 'its log is up to date',
       },
-      'n3 granted n1 a pre-vote: its log is up to date',
+      "n3 granted n1 a pre-vote: n1's log is up to date",
     ],
     [
       {
@@ -125,7 +125,7 @@ const EXAMPLES: {
           addresses: [],
         },
       },
-      'n3 switched to the configuration in entry 9: voters n1, n2; outgoing voters n1, n3; learners n4',
+      'n3 switched to the configuration in entry 9: old voters n1, n3; new voters n1, n2; learners n4',
     ],
   ],
   configurationCommitted: [

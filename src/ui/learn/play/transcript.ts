@@ -11,8 +11,9 @@ import { letterOf } from '../../dashboard/view/panels/lane-lines.js';
 const STEP_COLUMNS = 22;
 
 export const LEGENDS: Readonly<Record<OwnEngineName, string>> = {
-  raft: '[n1 L2 Ab] leads term 2; its log has a committed entry of term 1 (A) and an uncommitted one of term 2 (b). F follows, C campaigns, Q asks for pre-votes.',
-  paxos: '[n1 2.n3 1.n1=x] has promised the ballot 2.n3, and has accepted the value x with the ballot 1.n1.',
+  raft: 'Notation: [n1 L2 Ab] means that n1 leads term 2, and has an entry of term 1 that it knows as committed (A), then one of term 2 (b). F is a follower, C a candidate, Q a pre-candidate and N a learner. {A} is in a snapshot. In "append 3 t2", 3 is the index and 2 the term of the sender.',
+  paxos:
+    'Notation: [n1 2.n3 1.n1=x] means that n1 has promised the ballot 2.n3, and has accepted the value x with the ballot 1.n1.',
 };
 
 export function transcriptLines(frames: readonly Frame[], width: number): readonly Line[] {
@@ -96,10 +97,14 @@ function membershipText({ joint, membership }: NodeView): string {
 }
 
 function logText({ raft }: NodeView): string {
-  const letters = raft?.log.map((term, at) =>
-    at < raft.commitIndex ? letterOf(term) : letterOf(term).toLowerCase(),
-  );
-  return letters?.join('') ?? '';
+  if (raft === null) return '';
+  const { commitIndex, log, snapshotIndex } = raft;
+  const letters = log
+    .map((term, at) => (at < commitIndex ? letterOf(term) : letterOf(term).toLowerCase()))
+    .join('');
+  return snapshotIndex === 0
+    ? letters
+    : `{${letters.slice(0, snapshotIndex)}}${letters.slice(snapshotIndex)}`;
 }
 
 function paxosCell({ id, registers }: NodeView, key: string): string {

@@ -8,7 +8,7 @@ import type { RaftMessage } from '../../../protocols/raft/messages.js';
 import type { NodeState, Observation } from '../observation.js';
 import { ViolationError } from '../violation.js';
 import type { Checker, Invariant, Knowledge } from './invariant.js';
-import { MissingMajorityError, withoutMajority } from './missing-majority.js';
+import { withoutMajority } from './missing-majority.js';
 
 const NAME = 'committed entries are on a majority';
 
@@ -60,7 +60,7 @@ class Acknowledgements implements Checker {
     if (isQuorum(configuration, holds)) return;
     const voters = votersOf(configuration);
     const holders = voters.filter(holds);
-    throw new MissingMajorityError(
+    throw new ViolationError(
       NAME,
       `${node} commits entry ${now.commitIndex} in term ${now.term}, which ${holders.length === 0 ? 'no voter' : `only ${holders.join(', ')}`} can have on disk; the voters are ${voters.join(', ')}`,
       `${node} commits entry ${now.commitIndex} in term ${now.term} ${withoutMajority(configuration, holds)}`,

@@ -3,7 +3,7 @@ import { isQuorum } from '../../../protocols/consensus/quorum.js';
 import type { Configuration, NodeId, Term } from '../../../protocols/consensus/types.js';
 import { ViolationError } from '../violation.js';
 import type { Invariant } from './invariant.js';
-import { MissingMajorityError, withoutMajority } from './missing-majority.js';
+import { withoutMajority } from './missing-majority.js';
 
 const NAME = 'election safety';
 
@@ -32,7 +32,7 @@ export const electionSafety: Invariant = {
         const election = elections.get(`${now.term} ${node}`);
         elections.delete(`${now.term} ${node}`);
         if (election !== undefined && !isQuorum(election.configuration, (id) => election.voters.has(id)))
-          throw new MissingMajorityError(
+          throw new ViolationError(
             NAME,
             `${node} leads term ${now.term} with votes only from ${[...election.voters].join(', ')}`,
             `${node} leads term ${now.term} ${withoutMajority(election.configuration, (id) => election.voters.has(id))}`,

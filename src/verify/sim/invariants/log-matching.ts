@@ -32,6 +32,7 @@ export const logMatching: Invariant = {
             throw new ViolationError(
               NAME,
               `entry ${entry.index} of term ${entry.term} on ${node} differs from the same entry on another node`,
+              `${node} and another node both have an entry ${entry.index} of term ${entry.term}, but ${same.fingerprint === fingerprint ? 'different entries before it' : 'with different commands'}`,
             );
           }
         }

@@ -1,17 +1,6 @@
-/** A decision without a quorum. Its message is part of a run's digest, so the account that a scenario shows is kept apart from it. */
+/** Names the majority that a decision lacks. */
 import { majorityOf } from '../../../protocols/consensus/quorum.js';
 import type { Configuration, NodeId } from '../../../protocols/consensus/types.js';
-import { ViolationError } from '../violation.js';
-
-export class MissingMajorityError extends ViolationError {
-  constructor(
-    invariant: string,
-    message: string,
-    readonly account: string,
-  ) {
-    super(invariant, message);
-  }
-}
 
 /** For example `without a majority of the new voters n1, n4, n5 (it has only n1)`. */
 export function withoutMajority(

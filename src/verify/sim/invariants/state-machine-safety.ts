@@ -18,6 +18,7 @@ export const stateMachineSafety: Invariant = {
         throw new ViolationError(
           NAME,
           `${node} commits entry ${index} of term ${term}, but another node committed it with term ${known}`,
+          `${node} commits entry ${index} of term ${term}, but the committed entry ${index} is of term ${known}`,
         );
       }
     },

@@ -22,8 +22,26 @@ export async function act(cluster: ScenarioCluster, action: Action): Promise<voi
   else if (action.type === 'transfer') await transfer(cluster, action);
   else if (action.type === 'partition') partition(cluster, action);
   else if (action.type === 'switch') cluster.rules[action.rule] = action.isOn;
-  else await settle(cluster, action.kinds);
+  else await settleAndTell(cluster, action);
   await cluster.rest();
+}
+
+/** If no event tells what the step did, its messages do. */
+async function settleAndTell(cluster: ScenarioCluster, { kinds }: Of<'kinds'>): Promise<void> {
+  const before = [...cluster.flights];
+  await settle(cluster, kinds);
+  const { flights, notes, sent } = cluster;
+  if (!notes.isEmpty) return;
+  const arrived = [...before, ...sent].filter((each) => !flights.includes(each) && !cluster.isCut(each));
+  const names = [...new Set(arrived.map(({ kind }) => kind))].join(', ');
+  notes.add(
+    'event',
+    names === '' ? 'no message arrived' : `${formatCount(arrived.length, 'message')} arrived: ${names}`,
+  );
+  for (const { id } of cluster.deployed) {
+    cluster.sent = sent.filter((each) => each.from === id && flights.includes(each));
+    noteSent(cluster, id);
+  }
 }
 
 async function onMessages(cluster: ScenarioCluster, { filter, type }: Of<'filter'>): Promise<void> {

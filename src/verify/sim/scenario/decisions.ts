@@ -22,6 +22,7 @@ export class Decisions {
   private readonly committed: { readonly term: Term; readonly by: NodeId }[] = [];
   /** The terms of each node's entries, when it was last looked at. */
   private readonly logs = new Map<NodeId, Term[]>();
+  private readonly commitIndexes = new Map<NodeId, LogIndex>();
   /** By ballot, key and value. */
   private readonly acceptors = new Map<string, Set<NodeId>>();
   private readonly newest = new Map<BinaryString, { ballot: Ballot; value: BinaryString | null }>();
@@ -49,11 +50,8 @@ export class Decisions {
       core.termAt(index) ?? (index < core.firstLogIndex ? (committed[index - 1]?.term ?? null) : null);
     while (log.length > 0 && termAt(log.length) !== log.at(-1)) this.removed(core.id, log.length, log.pop());
     while (log.length < core.lastLogIndex) log.push(termAt(log.length + 1) ?? 0);
-    const first = committed.length + 1;
+    this.noteCommit(core);
     for (const term of log.slice(committed.length, core.commitIndex)) committed.push({ term, by: core.id });
-    if (committed.length < first) return;
-    const entries = committed.length === first ? `entry ${first}` : `entries ${first} to ${committed.length}`;
-    this.notes.did(core.id, `committed ${entries}`);
   }
 
   /** Call it after each step of a Paxos node. */
@@ -75,6 +73,18 @@ export class Decisions {
     }
     // Only an acceptance chooses a value. An old minority does not, even if it is a majority of later voters.
     if (isNew && value !== null) this.decree.chosen(key, value, `ballot ${ballotText(ballot)}`);
+  }
+
+  /** A follower that merely learns of a commit is not worth a note. */
+  private noteCommit({ commitIndex, id, role }: RaftCore): void {
+    const before = this.commitIndexes.get(id) ?? 0;
+    this.commitIndexes.set(id, commitIndex);
+    const known = this.committed.length;
+    if (commitIndex <= before || (role !== 'leader' && commitIndex <= known)) return;
+    if (commitIndex === before + 1) this.notes.did(id, `committed entry ${commitIndex}`);
+    else if (before >= known) this.notes.did(id, `committed entries ${before + 1} to ${commitIndex}`);
+    // An earlier leader has committed some of these indexes already.
+    else this.notes.did(id, `raised the commit index from ${before} to ${commitIndex}`);
   }
 
   private removed(node: NodeId, index: LogIndex, term: Term | undefined): void {

@@ -37,16 +37,19 @@ export class Notes {
   }
 
   event(node: NodeId, event: ReplicaEvent): void {
-    if (event.type === 'entriesDiscarded') this.did(node, `cut off the log from entry ${event.fromIndex} on`);
+    if (event.type === 'entriesDiscarded')
+      this.did(node, `deleted the entries from index ${event.fromIndex} on`);
+    // The event counts only the data, so its size would contradict that of the file which is sent.
+    else if (event.type === 'snapshotTaken') this.did(node, `took a snapshot through entry ${event.index}`);
     else if (event.type === 'ballotConflict') this.did(node, conflictPredicate(node, event));
     else if (isWorthTelling(event)) this.did(node, eventPredicate({ ...event, node, time: 0, sequence: 0 }));
   }
 
   /** Only the first of each `kind` is told. */
-  violation({ invariant, message }: ViolationError, kind = invariant): void {
+  violation({ explanation, invariant }: ViolationError, kind = invariant): void {
     if (this.reported.has(kind)) return;
     this.reported.add(kind);
-    this.open.push({ kind: 'violation', text: message, invariant, subjects: [] });
+    this.open.push({ kind: 'violation', text: explanation, invariant, subjects: [] });
   }
 
   take(): readonly Note[] {
@@ -73,7 +76,6 @@ function isWorthTelling(event: ReplicaEvent): boolean {
     'electionStarted',
     'voteAnswered',
     'configurationChanged',
-    'snapshotTaken',
     'snapshotSendStarted',
     'snapshotInstalled',
     'transferStarted',

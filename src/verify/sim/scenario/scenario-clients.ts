@@ -1,5 +1,6 @@
 /** The requests of a scenario, each from a client of its own. Checks that their replies are linearizable. */
 import { type BinaryString, ErrorReply, type Reply, SimpleString } from '../../../base/resp/reply.js';
+import { formatCount } from '../../../base/text/count.js';
 import { toPrintable, toReadable } from '../../../base/text/printable.js';
 import type { NodeId } from '../../../protocols/consensus/types.js';
 import type { Answer } from '../../../server/replica/contract/engine.js';
@@ -14,6 +15,7 @@ import type { SingleDecree } from './single-decree.js';
 /** In steps, not in time, because the verdict must be the same on every machine. */
 const BOUNDS = { stepsMax: 50_000, timeMs: Number.POSITIVE_INFINITY, elapsedMs: () => 0 };
 const UNKNOWN = 'UNKNOWNOUTCOME';
+const NAMED_MAX = 3;
 
 interface Request {
   readonly text: string;
@@ -66,11 +68,22 @@ export class ScenarioClients {
     for (const request of this.requests) if (request.node === node) this.end(request, lost);
   }
 
+  /** Call it when the nodes have done all that they can. */
+  noteUnanswered(): void {
+    const names = this.requests.filter(({ ended }) => ended === null).map(nameOf);
+    if (names.length === 0) return;
+    const list = `${names.slice(0, NAMED_MAX).join('; ')}${names.length > NAMED_MAX ? '; and more' : ''}`;
+    this.notes.add(
+      'event',
+      `${formatCount(names.length, 'request')} cannot be answered in this state: ${list}`,
+    );
+  }
+
   private end(request: Request, reply: Reply): void {
     if (request.ended !== null) return;
     this.time += 1;
     request.ended = { time: this.time, reply };
-    const name = `${request.text} at ${request.node}`;
+    const name = nameOf(request);
     const isError = reply instanceof ErrorReply;
     this.notes.add('reply', `${name}: ${isError ? toReadable(reply.message) : replyText(request)}`);
     if (isError) return;
@@ -85,6 +98,10 @@ export class ScenarioClients {
         new ViolationError('linearizability', `no order of the requests explains the reply to ${name}`),
       );
   }
+}
+
+function nameOf({ node, text }: Request): string {
+  return `${text} at ${node}`;
 }
 
 /** None for a request that has certainly changed nothing and shown nothing. */

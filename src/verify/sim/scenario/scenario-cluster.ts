@@ -18,19 +18,18 @@ import type { EngineChecker } from '../engines/engine.js';
 import type { Sabotage, SimulatedReplica } from '../engines/open-replica.js';
 import { RaftChecker } from '../engines/raft.js';
 import { FrontEnd } from '../front-end.js';
-import { MissingMajorityError } from '../invariants/missing-majority.js';
 import { PaxosInvariants } from '../invariants/paxos/invariants.js';
 import { ScriptedCluster } from '../scripted-cluster.js';
 import type { ProcessChange, SimulatedNode } from '../simulated-node.js';
 import { messageLabel } from '../transcript/message-label.js';
 import { ViolationError } from '../violation.js';
 import { Decisions } from './decisions.js';
-import { electionPredicate, ignoredPredicate } from './election-notes.js';
 import type { MessageView, NodeView, Snapshot } from './frame.js';
 import type { InitialState } from './initial-logs.js';
 import { kindOf } from './message-kinds.js';
 import { NodeViews } from './node-views.js';
 import { Notes } from './notes.js';
+import { causedPredicate, refusalPredicate } from './raft-reasons.js';
 import { ScenarioClients } from './scenario-clients.js';
 import { openReplica, REPEAT_MS } from './settings.js';
 import { SingleDecree } from './single-decree.js';
@@ -127,11 +126,12 @@ export class ScenarioCluster extends ScriptedCluster {
     this.arriving = message;
     node.receive(flight.from, copyOf(flight.message));
     await this.rest();
-    this.arriving = null;
     if (message?.type === 'installSnapshot' && node.raft !== null)
       await this.finish(node.id, node.raft.keeper.installed());
-    if (message?.type === 'requestVote' && node.raft?.core.leader != null && this.sent.length === sentBefore)
-      this.notes.did(node.id, ignoredPredicate(message, node.raft.core));
+    this.arriving = null;
+    const answers = this.sent.slice(sentBefore).map(({ kind }) => kind);
+    const refusal = message && node.raft && refusalPredicate(message, answers, node.raft.core);
+    if (refusal !== null) this.notes.did(node.id, refusal);
   }
 
   drop(flight: Flight): void {
@@ -187,7 +187,7 @@ export class ScenarioCluster extends ScriptedCluster {
     if (event.type === 'electionStarted' && event.preVote) this.preVoting.add(node);
     else if (event.type === 'electionStarted') this.preVoting.delete(node);
     const { raft } = this.node(node);
-    const predicate = this.arriving && raft && electionPredicate(event, this.arriving, raft.core);
+    const predicate = this.arriving && raft && causedPredicate(event, this.arriving, raft.core);
     if (predicate === null) this.notes.event(node, event);
     else this.notes.did(node, predicate);
   }
@@ -223,9 +223,7 @@ export class ScenarioCluster extends ScriptedCluster {
       invariants();
     } catch (error) {
       if (!(error instanceof ViolationError)) throw error;
-      this.notes.violation(
-        error instanceof MissingMajorityError ? new ViolationError(error.invariant, error.account) : error,
-      );
+      this.notes.violation(error);
     }
   }
 }

@@ -77,9 +77,7 @@ export async function settle(cluster: ScenarioCluster, kinds: readonly MessageKi
       'failure',
       `settle cannot end: the nodes still answer one another after ${formatNumber(limit)} messages`,
     );
-  const waiting = cluster.clients.views.filter(({ reply }) => reply === 'waiting').length;
-  if (kinds === null && waiting > 0)
-    cluster.notes.add('event', `${formatCount(waiting, 'request')} cannot be answered in this state`);
+  if (kinds === null) cluster.clients.noteUnanswered();
   const held = cluster.flights.filter((each) => cluster.isCut(each)).length;
   if (held > 0) cluster.notes.add('event', `the partition holds ${formatCount(held, 'message')} back`);
 }

@@ -84,8 +84,13 @@ function raftDetails(message: RaftMessage, isDelivered: boolean): string {
         : ` (last entry ${message.lastLogIndex} t${message.lastLogTerm})`;
     case 'requestVoteResponse':
       return ` (${message.preVote ? 'pre-vote' : 'vote'}${term})`;
-    case 'appendEntries':
-      return message.entries.length === 0 ? `${term}, commit ${message.leaderCommit}` : term;
+    case 'appendEntries': {
+      const [first] = message.entries;
+      if (first === undefined) return `${term}, commit ${message.leaderCommit}`;
+      // The sender's term would otherwise be taken for that of the entry.
+      const isOlder = isDelivered && first.term < message.term;
+      return isOlder ? `${term} (entry ${first.index} is of term ${first.term})` : term;
+    }
     case 'appendEntriesResponse':
       // No entry precedes the first, so only a later term can be the reason for such a refusal.
       if (!message.success && message.rejectedIndex === 0) return ` (the term is ${message.term})`;

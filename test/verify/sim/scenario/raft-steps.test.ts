@@ -35,10 +35,18 @@ it.each([
 
 it.each([
   [`${LED}; remove n1; settle`, 'n2 started an election for term 2, because n1 handed over its leadership'],
+  [`pre-vote off; ${LED}; timeout n2; settle votes`, 'n3 ignored the vote request of n2, still following n1'],
+  [`${LED}; timeout n2; settle votes`, 'n1 ignored the pre-vote request of n2, being the leader'],
+  [`${LED}; remove n1; settle`, 'n1 became follower in term 1: lost the right to vote'],
+  [`log n1 1 2; ${LED}`, 'n2 and n3 refused an append from n1, having no entry 2 of term 2'],
   [
-    `pre-vote off; ${LED}; timeout n2; settle votes`,
-    'n1 and n3 ignored the vote request of n2, still taking n1 for the leader',
+    `${LED}; partition n1; timeout n2; settle; heal; heartbeat n1; deliver n1 n3`,
+    'n3 refused a heartbeat from n1: term 2 has already begun',
   ],
+  [`${LED}; restart all; ${LED}`, 'n1 raised the commit index from 0 to 2'],
+  [`${BEHIND}; settle`, 'n3 took the configuration from the snapshot: voters n1, n2, n3'],
+  [`${LED}; put k v; settle append`, 'n2 and n3 sent ack 2 t1 to n1'],
+  [`${LED}; put k v; settle ack`, 'no message arrived'],
   [
     'log n1 1 1; log n2 1 2; timeout n1; settle',
     "n2 refused n1 a pre-vote: n1's log (last term 1, index 2) is behind the voter's (last term 2, index 2)",

@@ -1,7 +1,7 @@
 /** Every scenario passes on the correct code and breaks the right invariants with the bugs that it names. */
 import { describe, expect, it } from 'vitest';
 import type { ReplicaMessage } from '../../../../src/server/replica/contract/replica-message.js';
-import { shippedScenarios } from '../../../../src/ui/learn/play/scenario-files.js';
+import { findScenario, shippedScenarios } from '../../../../src/ui/learn/play/scenario-files.js';
 import { transcriptLines } from '../../../../src/ui/learn/play/transcript.js';
 import { act } from '../../../../src/verify/sim/scenario/act.js';
 import { isProblem } from '../../../../src/verify/sim/scenario/frame.js';
@@ -15,6 +15,14 @@ async function play(text: string, bug: string | null = null) {
   const { frames, stop } = await playScenario(parseScenario(text.replaceAll('; ', '\n'), 'file'), bug);
   const notes = frames.flatMap((frame) => frame.notes);
   return { frames, stop, texts: notes.map((note) => note.text), problems: notes.filter(isProblem) };
+}
+
+async function transcriptOf(lesson: string, bug: string | null) {
+  const { frames } = await playScenario(findScenario(lesson).scenario, bug);
+  return transcriptLines(frames, 300)
+    .flat()
+    .map((span) => span.text)
+    .join('\n');
 }
 
 describe.each(ALL_SCENARIOS)('$name', ({ scenario }) => {
@@ -34,21 +42,37 @@ it('has a scenario for each bug in the table of violations', () => {
 });
 
 describe('the lessons', () => {
-  it.each(shippedScenarios())('$name explains each step in three lines', async ({ scenario }) => {
-    for (const { explanation, step } of (await playScenario(scenario, null)).frames) {
-      expect(explanation, `${step}`).not.toBe('');
-      expect(explanation.length, explanation).toBeLessThanOrEqual(225);
-    }
+  it.each(shippedScenarios())(
+    '$name explains each step in three lines, also with its bug',
+    async ({ scenario }) => {
+      const runs = [];
+      for (const bug of [null, ...scenario.exposes]) runs.push(await playScenario(scenario, bug));
+      for (const { explanation, step } of runs.flatMap(({ frames }) => frames)) {
+        expect(explanation, `${step}`).not.toBe('');
+        expect(explanation.length, explanation).toBeLessThanOrEqual(225);
+      }
+    },
+  );
+
+  it.each([
+    ['snapshot', null, 'took a snapshot through entry 3\n'],
+    ['snapshot', null, '[n1 L1 {AAA}a][n2 F1 AAA][n3 F1 {AAA}]'],
+    ['figure-8', null, 'n3 got append 2 t4 (entry 2 is of term 2)'],
+    ['two-leaders', 'majority-of-others', 'n1 and n3 committed entry 2'],
+    ['two-leaders', 'majority-of-others', 'entry 2 of term 1, but with different commands'],
+    ['log-repair', 'append-without-consistency-check', 'entry 3 of term 3, but different entries before it'],
+    ['paxos-livelock', 'promise-not-kept', 'has gone back to the lower ballot 1.n1'],
+    [
+      'paxos-livelock',
+      'promise-not-kept',
+      'is chosen, but the proposer of the higher ballot 1.n3 adopted no value',
+    ],
+  ])('%s with the bug %s says %j', async (lesson, bug, text) => {
+    expect(await transcriptOf(lesson, bug)).toContain(text);
   });
 
   it('show a committed entry being overwritten in Figure 8, and end the explanations that no longer hold', async () => {
-    const [{ scenario }] = shippedScenarios().filter(({ name }) => name === 'figure-8') as [
-      (typeof ALL_SCENARIOS)[0],
-    ];
-    const text = transcriptLines((await playScenario(scenario, 'commit-old-term')).frames, 300)
-      .flat()
-      .map((span) => span.text)
-      .join('\n');
+    const text = await transcriptOf('figure-8', 'commit-old-term');
     expect(text).toContain('entry 2 of term 2, which n1 committed, was overwritten');
     expect(text).toContain('A committed entry is lost');
     expect(text).not.toMatch(/does not commit it|harmless/);
@@ -117,7 +141,9 @@ describe('steps', () => {
   });
 
   it('say when settling leaves a request without an answer', async () => {
-    expect((await play('put k v; settle')).texts).toContain('1 request cannot be answered in this state');
+    expect((await play('put k v; settle')).texts).toContain(
+      '1 request cannot be answered in this state: put k v at n1',
+    );
   });
 
   it('report an expectation that fails, with what was found', async () => {

@@ -41,9 +41,11 @@ class ChosenValues implements PaxosChecker {
     const collected = this.knowledge.collected(key);
     if (collected !== null && compareBallots(collected, chosen) >= 0) return;
     const source = basis === null ? 'no value' : `ballot ${ballotText(basis)}`;
+    const adopted = basis === null ? source : `the value of ${source}`;
     throw new ViolationError(
       NAME,
       `ballot ${ballotText(ballot)} for ${registerText(key)} builds on ${source}, although ballot ${ballotText(chosen)} was already chosen`,
+      `ballot ${ballotText(chosen)} for ${registerText(key)} is chosen, but the proposer of the higher ballot ${ballotText(ballot)} adopted ${adopted}`,
     );
   }
 }

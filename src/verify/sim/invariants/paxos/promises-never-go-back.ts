@@ -52,6 +52,7 @@ class BallotChecker implements PaxosChecker {
     throw new ViolationError(
       NAME,
       `${node} promised ${ballotText(ballot)} for ${registerText(key)}, but now has ${now}`,
+      `${node} promised ${ballotText(ballot)} for ${registerText(key)}, but has ${promised === null ? 'forgotten that' : `gone back to the lower ballot ${now}`}`,
     );
   }
 }

@@ -346,7 +346,7 @@ it('reports each configuration once, with the nodes that have it', () => {
       members('configurationCommitted', 'n2', 5, final),
     ),
   ).toEqual([
-    'voters n1, n2; outgoing voters n1; learners n3: in force on n1 and n2',
+    'old voters n1; new voters n1, n2; learners n3: in force on n1 and n2',
     'voters n1, n2; learners n3: in force on n1',
     'voters n1, n2; learners n3: committed by n1 and n2',
   ]);
