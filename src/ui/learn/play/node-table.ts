@@ -13,8 +13,9 @@ import { ROLE_COLOURS, type Theme } from '../../dashboard/view/theme.js';
 import { registersOf } from './frame-state.js';
 import { wrapped } from './transcript.js';
 
-const HEADINGS = ['role'.padEnd('pre-candidate'.length), 'term', 'votedFor', 'nextIndex', 'matchIndex'];
-const VARIABLE_COLUMNS = LANE_NAME_COLUMNS + HEADINGS.join(' ').length + 1;
+const ROLE_COLUMNS = 'pre-candidate '.length;
+const VARIABLES = ['term', 'votedFor', 'nextIndex', 'matchIndex'] as const;
+const FEW_VARIABLES = ['term', 'nextIndex'] as const;
 const LOG_COLUMNS_MIN = 30;
 /** The headings, the voters and a few messages in flight need these rows. */
 const OTHER_ROWS = 10;
@@ -26,10 +27,24 @@ export interface Size {
   readonly height: number;
 }
 
-/** Where the logs go in relation to Raft's variables; null if there is only room for a letter for each entry. */
-export function logPlace(nodeCount: number, { height, width }: Size): 'below' | 'beside' | null {
-  if (width >= VARIABLE_COLUMNS && height >= 2 * nodeCount + OTHER_ROWS) return 'below';
-  return width >= VARIABLE_COLUMNS + LOG_COLUMNS_MIN ? 'beside' : null;
+type Variables = readonly (typeof VARIABLES)[number][];
+
+interface TableLayout {
+  readonly variables: Variables;
+  /** Where the logs go in relation to the variables. */
+  readonly place: 'below' | 'beside';
+}
+
+/** Null if there is only room for a letter for each entry. */
+export function tableLayout(nodeCount: number, { height, width }: Size): TableLayout | null {
+  if (width >= columnsOf(VARIABLES) && height >= 2 * nodeCount + OTHER_ROWS)
+    return { variables: VARIABLES, place: 'below' };
+  const variables = [VARIABLES, FEW_VARIABLES].find((each) => width >= columnsOf(each) + LOG_COLUMNS_MIN);
+  return variables === undefined ? null : { variables, place: 'beside' };
+}
+
+function columnsOf(variables: Variables): number {
+  return LANE_NAME_COLUMNS + ROLE_COLUMNS + variables.join(' ').length + 1;
 }
 
 export function nodeTable(
@@ -54,8 +69,8 @@ function raftLines(
   size: Size,
 ): readonly Line[] {
   const { width } = size;
-  const place = logPlace(nodes.length, size);
-  if (place === null) {
+  const layout = tableLayout(nodes.length, size);
+  if (layout === null) {
     const roles = nodes.map(
       (node): Line => [roleSpan(node), { text: node.isUp ? ` t${node.raft?.term}` : '' }],
     );
@@ -68,13 +83,21 @@ function raftLines(
     );
     return [ruler, ...lanes.map((lane, at) => spread(lane, roles[at] ?? BLANK, width))];
   }
+  const { place } = layout;
   const names = [BLANK, ...nodes.map(({ id, isUp }) => [laneName(id, selected, !isUp, theme)])];
-  const variables = beside(names, variableLines(nodes), LANE_NAME_COLUMNS);
-  const indent = place === 'below' ? LANE_NAME_COLUMNS : VARIABLE_COLUMNS;
+  const variables = beside(names, variableLines(nodes, layout.variables), LANE_NAME_COLUMNS);
+  const indent = place === 'below' ? LANE_NAME_COLUMNS : columnsOf(layout.variables);
   const logs = beside(place === 'below' ? names : variables, logLines(nodes, theme, width - indent), indent);
   const snapshot = nodes.some(({ raft }) => raft?.snapshotIndex) ? ' {snapshot}' : '';
   const legend = { text: `${' '.repeat(indent)}[committed] (uncommitted)${snapshot}`, dim: true };
-  return [...(place === 'below' ? [...variables, BLANK] : []), ...logs, [legend]];
+  const leaders = nodes.filter(({ isUp, raft }) => isUp && raft?.role === 'leader');
+  const owner =
+    leaders.length > 1
+      ? [[{ text: `The table has the indexes that ${leaderIn(nodes)} keeps as leader.`, dim: true }]]
+      : [];
+  return place === 'below'
+    ? [...variables, owner[0] ?? BLANK, ...logs, [legend]]
+    : [...logs, [legend], ...owner];
 }
 
 function roleSpan({ isUp, membership, raft }: NodeView): Span {
@@ -86,16 +109,21 @@ function roleSpan({ isUp, membership, raft }: NodeView): Span {
 }
 
 /** `nextIndex` and `matchIndex` are what the newest leader holds for the node of that row. */
-function variableLines(nodes: readonly NodeView[]): readonly Line[] {
+function variableLines(nodes: readonly NodeView[], variables: Variables): readonly Line[] {
   const leader = leaderIn(nodes);
   const followers = nodes.find(({ id }) => id === leader)?.raft?.followers ?? [];
   const rows = nodes.map((node): Line => {
-    const progress = followers.find(({ id }) => id === node.id);
-    const values = [node.raft?.term, node.raft?.votedFor, progress?.nextIndex, progress?.matchIndex];
-    const cells = [roleSpan(node), ...values.map((value) => ({ text: `${value ?? '-'}`, dim: !node.isUp }))];
-    return cells.map((cell, at) => ({ ...cell, text: cell.text.padEnd((HEADINGS[at]?.length ?? 0) + 1) }));
+    const values = { ...node.raft, ...followers.find(({ id }) => id === node.id) };
+    const role = roleSpan(node);
+    return [
+      { ...role, text: role.text.padEnd(ROLE_COLUMNS) },
+      ...variables.map((name) => ({
+        text: `${values[name] ?? '-'}`.padEnd(name.length + 1),
+        dim: !node.isUp,
+      })),
+    ];
   });
-  return [[{ text: HEADINGS.join(' '), dim: true }], ...rows];
+  return [[{ text: 'role'.padEnd(ROLE_COLUMNS) + variables.join(' '), dim: true }], ...rows];
 }
 
 /** The indexes, then a row for each node. Logs that are too long lose their commands first, and then their oldest entries. */

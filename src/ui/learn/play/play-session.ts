@@ -73,7 +73,11 @@ export class PlaySession {
     const { playing, switchableBug } = this;
     if (playing === null) return;
     if (switchableBug === null)
-      throw usageError('USAGE', 'This scenario has no bug to switch on.', 'Choose one with --bug NAME.');
+      throw usageError(
+        'USAGE',
+        'This scenario has no bug to switch on.',
+        'Start play with --bug NAME; "conclave sim bugs" lists the names.',
+      );
     const bug = this.bug === null ? switchableBug : null;
     const source = bug === null ? 'Without the bug' : 'With the bug';
     const script = { ...playing.script, frames: await framesOf(source, playing.script.scenario, bug) };

@@ -7,7 +7,7 @@ import { pictureLines } from '../../dashboard/view/picture/picture-lines.js';
 import type { Theme } from '../../dashboard/view/theme.js';
 import { hintsOf } from '../../ring/scene-lines.js';
 import { STILL_MOMENT, stateOf } from './frame-state.js';
-import { logPlace, nodeTable, type Size } from './node-table.js';
+import { nodeTable, type Size, tableLayout } from './node-table.js';
 import { KEY_HELP, type PlayKeys } from './play-keys.js';
 import type { Playing } from './play-session.js';
 import { LEGENDS, stepLines, transcriptLines, wrapped } from './transcript.js';
@@ -25,6 +25,7 @@ const SIDE_SHARE = 0.4;
 /** Raft's variables and logs take up to this many columns, as long as the picture keeps its own. */
 const TABLE_COLUMNS_MAX = 120;
 const PICTURE_COLUMNS_MIN = 51;
+const FLIGHT_ROWS_MIN = 4;
 const NAME_COLUMNS = 17;
 
 export function screenLines(keys: PlayKeys, theme: Theme, { height, width }: Size): readonly Line[] {
@@ -101,7 +102,7 @@ function playingLines(
     const rows = KEY_HELP.map(
       ([names, effect]): Line => [{ text: names.padEnd(NAME_COLUMNS), bold: true }, { text: effect }],
     );
-    const legend = wrapped(`In the transcript, ${LEGENDS[scenario.engine]}`, textWidth);
+    const legend = wrapped(LEGENDS[scenario.engine], textWidth);
     return [heading, BLANK, ...rows, BLANK, ...legend.map((text): Line => [{ text, dim: true }])];
   }
   if (keys.view === 'transcript')
@@ -170,13 +171,19 @@ function bodyLines(
 ): readonly Line[] {
   const tableWidth = Math.min(TABLE_COLUMNS_MAX, width - PICTURE_COLUMNS_MIN);
   const hasTable =
-    state.engine === 'raft' && logPlace(frame.nodes.length, { width: tableWidth, height }) !== null;
+    state.engine === 'raft' && tableLayout(frame.nodes.length, { width: tableWidth, height }) !== null;
   const sideWidth = hasTable
     ? tableWidth
     : Math.min(SIDE_COLUMNS_MAX, Math.max(SIDE_COLUMNS_MIN, Math.floor(width * SIDE_SHARE)));
   const size = { width: width - sideWidth - 1, height };
   const picture = pictureLines(state, { selected: keys.node, group: null }, STILL_MOMENT, theme, size);
-  // Without room for the picture, the nodes take its place, and the wider part of the screen.
+  // Without room for the picture, the nodes take the whole width if the messages fit below them, and otherwise the wider part.
+  if (picture === null && !hasTable) {
+    const table = nodeTable(frame, state, keys.node, theme, { width, height });
+    const below = { width, height: height - table.length };
+    if (below.height >= FLIGHT_ROWS_MIN)
+      return exactly([...table, ...flightLines(frame, keys.message, theme, below)], height);
+  }
   const leftWidth = picture === null ? Math.max(size.width, sideWidth) : size.width;
   const nodes = nodeTable(frame, state, keys.node, theme, {
     width: picture === null ? leftWidth : sideWidth,
@@ -219,6 +226,9 @@ function flightLines(
   });
   let first = Math.max(0, selected - room + 1);
   while (first < selected && blocks.slice(first, selected + 1).flat().length > room) first += 1;
-  const shown = blocks.slice(first).flat().slice(0, room);
-  return [[{ text: `IN FLIGHT: ${messages.length || 'none'}`, dim: true }], ...shown, ...waiting];
+  let end = first + 1;
+  while (end < blocks.length && blocks.slice(first, end + 1).flat().length <= room) end += 1;
+  const part = end - first < blocks.length ? ` (${end - first} shown; Up Down)` : '';
+  const shown = blocks.slice(first, end).flat().slice(0, room);
+  return [[{ text: `IN FLIGHT: ${messages.length || 'none'}${part}`, dim: true }], ...shown, ...waiting];
 }

@@ -150,6 +150,29 @@ describe('a viewer', () => {
     expect(screen()).toContain('no bug to switch on');
   });
 
+  it('sees only whole messages, and is told if some do not fit', async () => {
+    const { press, screen } = await open(findScenario('paxos-livelock'));
+    await press(...Array(6).fill('return'));
+    expect(screen()).toContain('IN FLIGHT: 4 (2 shown');
+    expect(screen()).not.toMatch(/n3 . n1 accept/);
+    await press('down', 'down');
+    expect(screen()).toMatch(/n3 . n1 accept.*\n.*"blue"/);
+  });
+
+  it('sees nextIndex go back in Figure 7 on 80 columns', async () => {
+    const { press, screen } = await open(findScenario('figure-7'));
+    await press(...Array(4).fill('return'));
+    expect(screen()).toMatch(/n7 +follower +8 +11 /);
+    await press('return');
+    expect(screen()).toMatch(/n7 +follower +8 +4 +\(1\)\(1\)\(1\)\(2\)/);
+  });
+
+  it('is told whose indexes the table has while two nodes lead', async () => {
+    const { press, screen } = await open(findScenario('deposed-leader'), null, { width: 160, height: 39 });
+    await press(...Array(6).fill('return'));
+    expect(screen()).toContain('the indexes that n2 keeps');
+  });
+
   it.each(shippedScenarios())(
     'sees the picture at every step of $name, on 80 columns and 24 rows',
     async (named) => {
@@ -157,7 +180,7 @@ describe('a viewer', () => {
       for (const _ of playing().frames) {
         expect(lines()).toHaveLength(23);
         // Seven nodes leave no room for the picture, so their logs take its place.
-        expect(screen()).toMatch(named.name === 'figure-7' ? /n7 +(aaa|1 +1 +1)/i : /[⠁-⣿]/);
+        expect(screen()).toMatch(named.name === 'figure-7' ? /n7 +follower .*(.1.){3}/ : /[⠁-⣿]/);
         expect(widthOf(lines()[0] ?? [])).toBeLessThanOrEqual(80);
         await press('return');
       }

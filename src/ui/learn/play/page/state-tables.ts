@@ -27,7 +27,7 @@ function logTable(frame: Frame, before: Frame, longestLog: number): Html {
     ]),
   );
   return html`<table class="logs ${longestLog <= SHORT_LOG ? 'roomy' : ''}">${head([...RAFT_FIELDS, ...indexes])}${rows}</table>
-${configurations(frame.nodes)}<small>Entries show their term. Filled: known as committed. The leader keeps nextIndex and matchIndex.</small>`;
+${configurations(frame.nodes)}<small>Entries show their term. Filled: known as committed. ${leaderIn(frame.nodes) ?? 'A leader'} keeps nextIndex and matchIndex.</small>`;
 }
 
 /** Who uses which voters. Empty while all nodes vote. */
