@@ -13,10 +13,12 @@ import { ROLE_COLOURS, type Theme } from '../../dashboard/view/theme.js';
 import { registersOf } from './frame-state.js';
 import { wrapped } from './transcript.js';
 
-const ROLE_COLUMNS = 'pre-candidate '.length;
+/** `beside` puts at least one space after a name. */
+const NAME_COLUMNS = LANE_NAME_COLUMNS + 1;
+const ROLE_COLUMNS = 'pre-candidate'.length;
 const VARIABLES = ['term', 'votedFor', 'nextIndex', 'matchIndex'] as const;
 const FEW_VARIABLES = ['term', 'nextIndex'] as const;
-const LOG_COLUMNS_MIN = 30;
+const LOG_COLUMNS_MIN = 31;
 /** The headings, the voters and a few messages in flight need these rows. */
 const OTHER_ROWS = 10;
 /** Commands get the first of these widths with which the logs fit. */
@@ -44,7 +46,11 @@ export function tableLayout(nodeCount: number, { height, width }: Size): TableLa
 }
 
 function columnsOf(variables: Variables): number {
-  return LANE_NAME_COLUMNS + ROLE_COLUMNS + variables.join(' ').length + 1;
+  return NAME_COLUMNS + headingOf(variables).length + 1;
+}
+
+function headingOf(variables: Variables): string {
+  return ['role'.padEnd(ROLE_COLUMNS), ...variables].join(' ');
 }
 
 export function nodeTable(
@@ -85,11 +91,11 @@ function raftLines(
   }
   const { place } = layout;
   const names = [BLANK, ...nodes.map(({ id, isUp }) => [laneName(id, selected, !isUp, theme)])];
-  const variables = beside(names, variableLines(nodes, layout.variables), LANE_NAME_COLUMNS);
-  const indent = place === 'below' ? LANE_NAME_COLUMNS : columnsOf(layout.variables);
+  const variables = beside(names, variableLines(nodes, layout.variables), NAME_COLUMNS);
+  const indent = place === 'below' ? NAME_COLUMNS : columnsOf(layout.variables);
   const logs = beside(place === 'below' ? names : variables, logLines(nodes, theme, width - indent), indent);
   const snapshot = nodes.some(({ raft }) => raft?.snapshotIndex) ? ' {snapshot}' : '';
-  const legend = { text: `${' '.repeat(indent)}[committed] (uncommitted)${snapshot}`, dim: true };
+  const legend = { text: `${' '.repeat(indent)}[known as committed]${snapshot}`, dim: true };
   const leaders = nodes.filter(({ isUp, raft }) => isUp && raft?.role === 'leader');
   const owner =
     leaders.length > 1
@@ -118,12 +124,12 @@ function variableLines(nodes: readonly NodeView[], variables: Variables): readon
     return [
       { ...role, text: role.text.padEnd(ROLE_COLUMNS) },
       ...variables.map((name) => ({
-        text: `${values[name] ?? '-'}`.padEnd(name.length + 1),
+        text: ` ${values[name] ?? '-'}`.padEnd(name.length + 1),
         dim: !node.isUp,
       })),
     ];
   });
-  return [[{ text: 'role'.padEnd(ROLE_COLUMNS) + variables.join(' '), dim: true }], ...rows];
+  return [[{ text: headingOf(variables), dim: true }], ...rows];
 }
 
 /** The indexes, then a row for each node. Logs that are too long lose their commands first, and then their oldest entries. */

@@ -103,7 +103,7 @@ function playingLines(
       ([names, effect]): Line => [{ text: names.padEnd(NAME_COLUMNS), bold: true }, { text: effect }],
     );
     const legend = wrapped(LEGENDS[scenario.engine], textWidth);
-    return [heading, BLANK, ...rows, BLANK, ...legend.map((text): Line => [{ text, dim: true }])];
+    return [heading, ...rows, ...legend.map((text): Line => [{ text, dim: true }])];
   }
   if (keys.view === 'transcript')
     return [heading, ...transcriptLines(frames.slice(0, position + 1), textWidth).slice(1 - height)];

@@ -72,6 +72,8 @@ export interface Snapshot {
   readonly requests: readonly RequestView[];
   /** Under Paxos: for each key, the newest value that a majority has accepted. */
   readonly chosen: readonly (readonly [key: BinaryString, value: BinaryString | null])[];
+  /** The keys for which classic Paxos has chosen more than one value, which takes a bug. */
+  readonly conflicts: readonly (readonly [key: BinaryString, values: readonly BinaryString[]])[];
 }
 
 /** A `violation` is of an invariant. A `failure` is an expectation that does not hold, or a `settle` that cannot end. */

@@ -143,7 +143,13 @@ export class ScenarioCluster extends ScriptedCluster {
       ...flight,
       isHeld: this.isCut(flight),
     }));
-    return { nodes: this.nodeViews(), messages, requests: this.clients.views, chosen: this.decisions.chosen };
+    return {
+      nodes: this.nodeViews(),
+      messages,
+      requests: this.clients.views,
+      chosen: this.decisions.chosen,
+      conflicts: this.decree.conflicts,
+    };
   }
 
   nodeViews(): readonly NodeView[] {

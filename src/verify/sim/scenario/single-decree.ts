@@ -5,14 +5,22 @@
 import type { BinaryString } from '../../../base/resp/reply.js';
 import { toPrintable } from '../../../base/text/printable.js';
 import { ViolationError } from '../violation.js';
+import type { Snapshot } from './frame.js';
 import type { Notes } from './notes.js';
 
 export class SingleDecree {
   private readonly proposals = new Map<BinaryString, Set<BinaryString>>();
   private readonly exempt = new Set<BinaryString>();
-  private readonly first = new Map<BinaryString, { readonly value: BinaryString; readonly text: string }>();
+  /** For each key, the values in the order in which they were chosen, each with its description. */
+  private readonly values = new Map<BinaryString, Map<BinaryString, string>>();
 
   constructor(private readonly notes: Notes) {}
+
+  get conflicts(): Snapshot['conflicts'] {
+    return [...this.values]
+      .filter(([, { size }]) => size > 1)
+      .map(([key, values]) => [key, [...values.keys()]]);
+  }
 
   /** `proposal` is null for a write that may replace the value, such as `put`. */
   written(key: BinaryString, proposal: BinaryString | null): void {
@@ -25,14 +33,16 @@ export class SingleDecree {
     const proposals = this.proposals.get(key);
     if (proposals === undefined || this.exempt.has(key)) return;
     const text = `${toPrintable(value)} (${evidence})`;
-    const first = this.first.get(key) ?? { value, text };
-    this.first.set(key, first);
+    const values = this.values.get(key) ?? new Map<BinaryString, string>();
+    if (values.has(value)) return;
+    const [first] = values.values();
+    this.values.set(key, values.set(value, text));
     if (!proposals.has(value)) {
       const message = `${text} is chosen for ${toPrintable(key)}, but nobody proposed it`;
       this.notes.violation(new ViolationError('only a proposed value is chosen', message));
     }
-    if (value !== first.value) {
-      const message = `two values are chosen for ${toPrintable(key)}: ${first.text} and ${text}`;
+    if (first !== undefined) {
+      const message = `two values are chosen for ${toPrintable(key)}: ${first} and ${text}`;
       this.notes.violation(new ViolationError('only one value is chosen', message));
     }
   }

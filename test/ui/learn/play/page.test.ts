@@ -44,6 +44,14 @@ describe('the page of a scenario', () => {
     for (const text of ['title', 'source', 'k', 'v', 'why']) expect(page).toContain(`&lt;u&gt;${text}`);
   });
 
+  it.each([
+    [undefined, 'Chosen: color = blue'],
+    ['promise-not-kept', '2 values are chosen for color: red and blue'],
+  ])('ends with all that is chosen, with the bug %s', async (bug, caption) => {
+    const { page } = await play('paxos-livelock', join(temporaryFolder(), 'page.html'), bug);
+    expect(page.split('<template>').at(-1)).toContain(caption);
+  });
+
   it('shows commands, progress, cut links and a change of voters', async () => {
     const file = scenarioFile('timeout n1\nsettle\nput x 1\nsettle\npartition n1\nremove n3\n');
     const slide = (await play(file, `${file}.html`)).page.split('<template>').at(-1) ?? '';

@@ -8,6 +8,7 @@ import { PlayKeys } from '../../../../src/ui/learn/play/play-keys.js';
 import { type Playing, PlaySession } from '../../../../src/ui/learn/play/play-session.js';
 import { findScenario, shippedScenarios } from '../../../../src/ui/learn/play/scenario-files.js';
 import { screenLines } from '../../../../src/ui/learn/play/screen-lines.js';
+import { LEGENDS } from '../../../../src/ui/learn/play/transcript.js';
 import { UNICODE } from '../../../../src/ui/terminal/glyphs.js';
 import { playScenario } from '../../../../src/verify/sim/scenario/play-scenario.js';
 import { emptyScenario } from '../../../../src/verify/sim/scenario/scenario.js';
@@ -165,6 +166,27 @@ describe('a viewer', () => {
     expect(screen()).toMatch(/n7 +follower +8 +11 /);
     await press('return');
     expect(screen()).toMatch(/n7 +follower +8 +4 +\(1\)\(1\)\(1\)\(2\)/);
+  });
+
+  it.each([
+    [80, 23],
+    [160, 23],
+    [160, 39],
+  ])('finds each value below its heading at %ix%i', async (width, height) => {
+    const { screen } = await open(findScenario('figure-7'), null, { width, height });
+    const columnOf = (pattern: RegExp) =>
+      screen()
+        .split('\n')
+        .map((row) => row.search(pattern))
+        .find((at) => at >= 0);
+    expect(columnOf(/(?<=follower +)7/)).toBe(columnOf(/(?<=role +)term/) ?? -1);
+    expect(columnOf(/(?<=\()4/)).toBe(columnOf(/(?<= 3 +)4/) ?? -1);
+  });
+
+  it('can read all of the help on 24 rows', async () => {
+    const { press, screen } = await open(findScenario('election'));
+    await press('?');
+    expect(screen().replaceAll('\n', ' ')).toContain(LEGENDS.raft);
   });
 
   it('is told whose indexes the table has while two nodes lead', async () => {

@@ -66,11 +66,13 @@ function arrow(start: Point, end: Point, first: MessageView, more: number): { li
   const at = (distance: number): string =>
     `${Math.round(start.x + dx * distance - dy * 13)} ${Math.round(start.y + dy * distance + dx * 13)}`;
   const [from, to] = [NODE_RADIUS + 4, length - NODE_RADIUS - 8];
+  // Without the question mark, a request for a vote would look like the vote itself.
+  const name = first.kind.endsWith('vote') ? `${first.kind}?` : first.kind;
   return {
     line: html`<path class="arrow ${first.isHeld ? 'held' : ''}" d="M${at(from)}L${at(to)}" marker-end="url(#tip)"/>`,
     label:
       to - from < LABELLED_LENGTH_MIN
         ? html``
-        : html`<text class="label" y="6" transform="translate(${at(to - LABEL_DISTANCE)})">${first.kind}${more > 0 ? ` +${more}` : ''}</text>`,
+        : html`<text class="label" y="6" transform="translate(${at(to - LABEL_DISTANCE)})">${name}${more > 0 ? ` +${more}` : ''}</text>`,
   };
 }

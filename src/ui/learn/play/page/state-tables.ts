@@ -1,4 +1,5 @@
 /** The state of the nodes, laid out as in the papers: logs under Raft, and acceptors under Paxos. */
+import { listed } from '../../../../base/text/count.js';
 import { type Html, html } from '../../../../base/text/html.js';
 import { toPrintable } from '../../../../base/text/printable.js';
 import { type Frame, leaderIn, type NodeView, type RaftView } from '../../../../verify/sim/scenario/frame.js';
@@ -73,12 +74,19 @@ function registerTable(frame: Frame, before: Frame, key: string | null): Html {
     ];
   };
   const rows = frame.nodes.map((node) => row(node, cells(fields(frame, node.id), fields(before, node.id))));
-  const chosen = frame.chosen.find(([each]) => each === key);
-  const caption =
-    chosen === undefined
-      ? html`<caption>Nothing is chosen${key === null ? '' : ` for ${toPrintable(key)}`}</caption>`
-      : html`<caption class="chosen">Chosen: ${toPrintable(chosen[0])} = ${toPrintable(chosen[1] ?? 'none')}</caption>`;
-  return html`<table class="registers">${caption}${head(['promised ballot', 'accepted ballot', 'accepted value'])}${rows}</table>`;
+  return html`<table class="registers">${chosenCaption(frame, key)}${head(['promised ballot', 'accepted ballot', 'accepted value'])}${rows}</table>`;
+}
+
+function chosenCaption(frame: Frame, key: string | null): Html {
+  if (key === null) return html`<caption>Nothing is chosen</caption>`;
+  const name = toPrintable(key);
+  const values = new Map(frame.conflicts).get(key)?.map((value) => toPrintable(value));
+  if (values !== undefined)
+    return html`<caption class="problem">${values.length} values are chosen for ${name}: ${listed(values)}</caption>`;
+  const value = new Map(frame.chosen).get(key);
+  return value === undefined
+    ? html`<caption>Nothing is chosen for ${name}</caption>`
+    : html`<caption class="chosen">Chosen: ${name} = ${toPrintable(value ?? 'none')}</caption>`;
 }
 
 function head(names: readonly (string | number | Html)[]): Html {
