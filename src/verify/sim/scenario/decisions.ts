@@ -69,7 +69,8 @@ export class Decisions {
     if (known === undefined || isBefore(known.ballot, ballot)) {
       this.newest.set(key, { ballot, value });
       const content = `${toPrintable(key)} = ${toPrintable(value ?? 'none')}`;
-      this.notes.add('event', `a majority has accepted ${ballotText(ballot)}: ${content} is chosen`);
+      const again = known?.value === value ? ' again' : '';
+      this.notes.add('event', `a majority has accepted ${ballotText(ballot)}: ${content} is chosen${again}`);
     }
     // Only an acceptance chooses a value. An old minority does not, even if it is a majority of later voters.
     if (isNew && value !== null) this.decree.chosen(key, value, `ballot ${ballotText(ballot)}`);
