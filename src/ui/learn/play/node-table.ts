@@ -94,8 +94,8 @@ function raftLines(
   const variables = beside(names, variableLines(nodes, layout.variables), NAME_COLUMNS);
   const indent = place === 'below' ? NAME_COLUMNS : columnsOf(layout.variables);
   const logs = beside(place === 'below' ? names : variables, logLines(nodes, theme, width - indent), indent);
-  const snapshot = nodes.some(({ raft }) => raft?.snapshotIndex) ? ' {snapshot}' : '';
-  const legend = { text: `${' '.repeat(indent)}[known as committed]${snapshot}`, dim: true };
+  const snapshot = nodes.some(({ raft }) => raft?.snapshotIndex) ? ', { } snapshot' : '';
+  const legend = { text: `${' '.repeat(indent)}[ ] known as committed, ( ) not${snapshot}`, dim: true };
   const leaders = nodes.filter(({ isUp, raft }) => isUp && raft?.role === 'leader');
   const owner =
     leaders.length > 1
