@@ -227,6 +227,11 @@ export class PaxosCore<Reply> {
     return this.proposer.round(key);
   }
 
+  /** The ticks until this node tries again after losing a round for the key; 0 if it is not waiting for that. */
+  retryTicks(key: string): number {
+    return this.proposer.retryTicks(key);
+  }
+
   /** The request for which this node is using the ballot now, or null. */
   requestOf(ballot: RegisterBallot): number | null {
     return this.proposer.requestOf(ballot);

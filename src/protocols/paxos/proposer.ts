@@ -43,6 +43,11 @@ export class Proposer<Reply> {
     return this.requests.active(key)?.round ?? null;
   }
 
+  retryTicks(key: string): number {
+    const operation = this.requests.active(key);
+    return operation?.round === null ? Math.max(0, operation.retryTick - this.state.nowTick) : 0;
+  }
+
   /** The driver's name for the request that is using this ballot now, or null. */
   requestOf({ ballot, key }: RegisterBallot): number | null {
     const operation = this.requests.active(key);

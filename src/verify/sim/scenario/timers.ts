@@ -9,7 +9,7 @@ import type { MessageKind } from './message-kinds.js';
 import type { ScenarioCluster } from './scenario-cluster.js';
 import { ELECTION_TICKS, REPEAT_MS } from './settings.js';
 
-/** More than any timer of a node takes, with all that it adds to a timeout. */
+/** More than any timer of a node takes, with all that it adds to a timeout. Only the backoff of a proposer can be longer. */
 const TICKS_MAX = 100;
 /** A cluster at rest needs a few messages for each entry and node. Far more show that it goes round in circles. */
 const MESSAGES_MIN = 2000;
@@ -25,7 +25,9 @@ export async function timeOut(cluster: ScenarioCluster, id: NodeId): Promise<voi
     const hasActed = await tickUntil(cluster, id, () =>
       cluster.sent.slice(length).some(({ kind }) => kind !== 'chosen'),
     );
-    if (!hasActed) notes.did(id, 'had no request to try again');
+    const hasRequest = cluster.clients.views.some(({ node, reply }) => node === id && reply === 'waiting');
+    if (!hasActed)
+      notes.did(id, hasRequest ? 'had no running node left to ask' : 'had no request to try again');
   } else if (core.role === 'leader') {
     if (!(await tickUntil(cluster, id, () => core.role !== 'leader'))) notes.did(id, 'kept leading');
   } else {
@@ -99,11 +101,18 @@ async function repeatSnapshots(cluster: ScenarioCluster, core: RaftCore): Promis
 }
 
 async function tickUntil(cluster: ScenarioCluster, id: NodeId, isDone: () => boolean): Promise<boolean> {
-  for (let ticks = 0; ticks < TICKS_MAX; ticks += 1) {
-    if (isDone()) return true;
+  for (let ticks = 0; !isDone(); ticks += 1) {
+    if (ticks >= TICKS_MAX && !isBackingOff(cluster, id)) return false;
     await cluster.tick(id);
   }
-  return false;
+  return true;
+}
+
+/** A backoff lasts about as long as the lost round did, and a scenario can keep a round open for any number of ticks. */
+function isBackingOff(cluster: ScenarioCluster, id: NodeId): boolean {
+  const { replica } = cluster.node(id);
+  if (!(replica instanceof PaxosReplica)) return false;
+  return [...cluster.clients.keys].some((key) => replica.core.retryTicks(registerOf(0, key)) > 0);
 }
 
 /**

@@ -60,6 +60,8 @@ describe('competing proposals', () => {
   });
 
   it.each([
+    // This bug also skips the check by which an acceptor keeps its promises after a restart.
+    ['age-ignored', 377],
     ['highest-ballot-ignored', 93],
     ['promise-not-kept', 4],
     ['quorum-of-others', 185],
@@ -111,6 +113,18 @@ describe('propose', () => {
     const texts = (await notesOf('propose k A --at n1; propose k B --at n3; settle')).map(({ text }) => text);
     expect(texts).toContain('n1 abandoned the ballot 1.n1: its accept was rejected, because 1.n3 is higher');
     expect(texts).toContain('propose k A at n1: B was chosen instead');
+  });
+
+  it.each([
+    'settle',
+    'timeout n1; settle prepare,rejected; timeout n1; settle prepare,promise,accept,accepted',
+  ])('waits out the backoff after a long round: %s', async (ending) => {
+    const notes = await notesOf(
+      `partition n1; propose k A --at n1; propose k B --at n3; settle; kill n2,n3; timeout n1; timeout n1; start all; heal; ${ending}`,
+    );
+    const texts = notes.map(({ text }) => text);
+    expect(texts).toContain('propose k A at n1: B was chosen instead');
+    expect(texts).toContain('n1 had no running node left to ask');
   });
 
   it('is refused under Raft', () => {
