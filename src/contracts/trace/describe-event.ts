@@ -131,6 +131,8 @@ function describeVoteAnswered(event: EventOf<'voteAnswered'>): string {
   const { candidate, granted, preVote, term } = event;
   const reason = voteReason(event);
   if (preVote) return `${granted ? 'granted' : 'refused'} ${candidate} a pre-vote: ${reason}`;
+  // The reason names two terms already, and that of the election plays no part in it.
+  if (event.logs !== undefined) return `refused to vote for ${candidate}: ${reason}`;
   return granted
     ? `voted for ${candidate} in term ${term}`
     : `refused to vote for ${candidate} in term ${term}: ${reason}`;

@@ -11,7 +11,7 @@ import { letterOf } from '../../dashboard/view/panels/lane-lines.js';
 const STEP_COLUMNS = 22;
 
 export const LEGENDS: Readonly<Record<OwnEngineName, string>> = {
-  raft: 'Notation: [n1 L2 Ab] means that n1 leads term 2, and has an entry of term 1 that it knows as committed (A), then one of term 2 (b). F is a follower, C a candidate, Q a pre-candidate and N a learner. {A} is in a snapshot. In "append 3 t2", 3 is the index and 2 the term of the sender.',
+  raft: 'Notation: [n1 L2 Ab] means that n1 leads term 2, and has an entry of term 1 that it knows as committed (A), then one of term 2 (b). F is a follower, C a candidate, Q a pre-candidate and N a learner. {A} is in a snapshot.',
   paxos:
     'Notation: [n1 2.n3 1.n1=x] means that n1 has promised the ballot 2.n3, and has accepted the value x with the ballot 1.n1.',
 };

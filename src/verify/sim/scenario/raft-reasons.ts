@@ -38,5 +38,5 @@ export function refusalPredicate(
   const refused = `refused ${request.entries.length === 0 ? 'a heartbeat' : 'an append'} from ${from}`;
   return request.term < core.term
     ? `${refused}: term ${core.term} has already begun`
-    : `${refused}, having no entry ${request.prevLogIndex} of term ${request.prevLogTerm}`;
+    : `${refused}, lacking entry ${request.prevLogIndex} of term ${request.prevLogTerm}`;
 }

@@ -118,7 +118,8 @@ export class ScenarioCluster extends ScriptedCluster {
     return this.inNode(id, () => this.frontEnds.get(id)?.run({ kind: 'single', words }, answer));
   }
 
-  async deliver(flight: Flight): Promise<void> {
+  /** `isBrief` leaves out the note on a refused append, which is routine while a leader repairs logs. */
+  async deliver(flight: Flight, isBrief = false): Promise<void> {
     this.drop(flight);
     const node = this.node(flight.to);
     const message = flight.message.type === 'raft' ? flight.message.message : null;
@@ -129,6 +130,7 @@ export class ScenarioCluster extends ScriptedCluster {
     if (message?.type === 'installSnapshot' && node.raft !== null)
       await this.finish(node.id, node.raft.keeper.installed());
     this.arriving = null;
+    if (isBrief && message?.type === 'appendEntries') return;
     const answers = this.sent.slice(sentBefore).map(({ kind }) => kind);
     const refusal = message && node.raft && refusalPredicate(message, answers, node.raft.core);
     if (refusal !== null) this.notes.did(node.id, refusal);

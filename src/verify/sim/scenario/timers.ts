@@ -58,7 +58,7 @@ export async function settle(cluster: ScenarioCluster, kinds: readonly MessageKi
         (each) => !cluster.isCut(each) && (kinds?.includes(each.kind) ?? true),
       );
       if (flight === undefined) return;
-      await cluster.deliver(flight);
+      await cluster.deliver(flight, kinds === null);
     }
   };
   await deliverAll();

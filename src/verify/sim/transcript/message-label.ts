@@ -89,7 +89,9 @@ function raftDetails(message: RaftMessage, isDelivered: boolean): string {
       if (first === undefined) return `${term}, commit ${message.leaderCommit}`;
       // The sender's term would otherwise be taken for that of the entry.
       const isOlder = isDelivered && first.term < message.term;
-      return isOlder ? `${term} (entry ${first.index} is of term ${first.term})` : term;
+      return isOlder
+        ? `${term} (${message.entries.length === 1 ? 'entry' : 'first entry'} of term ${first.term})`
+        : term;
     }
     case 'appendEntriesResponse':
       // No entry precedes the first, so only a later term can be the reason for such a refusal.

@@ -38,7 +38,10 @@ it.each([
   [`pre-vote off; ${LED}; timeout n2; settle votes`, 'n3 ignored the vote request of n2, still following n1'],
   [`${LED}; timeout n2; settle votes`, 'n1 ignored the pre-vote request of n2, being the leader'],
   [`${LED}; remove n1; settle`, 'n1 became follower in term 1: lost the right to vote'],
-  [`log n1 1 2; ${LED}`, 'n2 and n3 refused an append from n1, having no entry 2 of term 2'],
+  [
+    'log n1 1 2; timeout n1; settle votes,append',
+    'n2 and n3 refused an append from n1, lacking entry 2 of term 2',
+  ],
   [
     `${LED}; partition n1; timeout n2; settle; heal; heartbeat n1; deliver n1 n3`,
     'n3 refused a heartbeat from n1: term 2 has already begun',

@@ -58,7 +58,12 @@ describe('the lessons', () => {
     ['snapshot', null, 'took a snapshot through entry 3\n'],
     ['snapshot', null, '[n1 L1 {AAA}a][n2 F1 AAA][n3 F1 {AAA}]'],
     ['paxos-adoption', null, '12.n3: color = blue is chosen again'],
-    ['figure-8', null, 'n3 got append 2 t4 (entry 2 is of term 2)'],
+    [
+      'figure-8',
+      null,
+      "refused to vote for n5: n5's log (last term 1, index 1) is behind the voter's (last term 2, index 2)",
+    ],
+    ['figure-8', null, 'n3 got append 2 t4 (entry of term 2)'],
     ['two-leaders', 'majority-of-others', 'n1 and n3 committed entry 2'],
     ['two-leaders', 'majority-of-others', 'entry 2 of term 1, but with different commands'],
     ['log-repair', 'append-without-consistency-check', 'entry 3 of term 3, but different entries before it'],
