@@ -3,13 +3,12 @@ import { isIP, SocketAddress } from 'node:net';
 import { usageError } from '../errors/user-error.js';
 import { isLoopback } from './loopback.js';
 
-export const LOOPBACK = '127.0.0.1';
 export const ALL_IPV4_ADDRESSES = '0.0.0.0';
 export const ALL_ADDRESSES = '::';
 
 /** Returns the usual spelling of the address. Host names are refused, because what they mean can change. */
 export function parseBindAddress(text: string): string {
-  if (text === 'localhost') return LOOPBACK;
+  if (text === 'localhost') return '127.0.0.1';
   const address = text.replace(/^\[(.*)\]$/, '$1');
   const family = isIP(address);
   if (family !== 0 && !address.includes('%')) {

@@ -1,5 +1,4 @@
 /** The environment variables through which programs in any language find a cluster. */
-import { bracketed } from '../../base/text/bracketed.js';
 import type { Backend } from './backend.js';
 
 /** `home`: the folder of conclave, for commands that the program runs. */
@@ -29,6 +28,11 @@ export function urlOf({ endpointHost, endpointPort, nodes: [first], password }: 
   // Without the user, redis-cli sends an empty name, which is rejected.
   const access = password === null ? '' : `default:${percentEncoded(password)}@`;
   return `redis://${access}${bracketed(endpointHost ?? first?.host ?? '')}:${endpointPort ?? first?.clientPort}`;
+}
+
+/** A host as it is written before a port. */
+export function bracketed(host: string): string {
+  return host.includes(':') ? `[${host}]` : host;
 }
 
 /** `bytes` has one character per byte. */

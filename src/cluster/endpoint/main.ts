@@ -2,13 +2,11 @@
  * The process of an endpoint, one address for a whole cluster: `main.js HOME/clusters/CLUSTER/.endpoint/endpoint.json`. It
  * prints `LISTENING`, or the code of the error that prevents that, and logs to standard error.
  */
-
 import { createServer, type Server } from 'node:net';
 import { basename, resolve } from 'node:path';
 import { systemErrorCode, UserError } from '../../base/errors/user-error.js';
 import { isExposed } from '../../base/system/bind-address.js';
-import { listenAt } from '../../base/system/listeners.js';
-import { endHosting } from '../local/endpoint/hosting-node.js';
+import { listenAt } from '../local/endpoint/listeners.js';
 import { requireClusterRecord, settledMembersOf } from '../local/registry/cluster-record.js';
 import { LISTENING, readEndpoint } from '../local/registry/endpoint-file.js';
 import { Home } from '../local/registry/home.js';
@@ -34,22 +32,19 @@ let clients = 0;
 // Neither a full disk nor the end of the command that started it may stop the endpoint.
 for (const stream of [process.stdout, process.stderr]) stream.on('error', () => undefined);
 
-// A node that has the port keeps it until now, so that it is closed only for a moment.
-endHosting(home, name, 'draining')
-  .then(() => listenAt(settings, newServer))
-  .then(
-    (servers) => {
-      for (const server of servers) server.on('error', (error) => log(error.message));
-      log(`listening on port ${port} of localhost${bind === undefined ? '' : ` and ${bind}`}`);
-      process.stdout.write(LISTENING);
-      setInterval(refresh, REFRESH_MS);
-      setInterval(() => clients > 0 && router.tick(), TICK_MS);
-    },
-    (error: Error) => {
-      log(error.message);
-      process.stdout.write(`${systemErrorCode(error)}`);
-    },
-  );
+listenAt(settings, newServer).then(
+  (servers) => {
+    for (const server of servers) server.on('error', (error) => log(error.message));
+    log(`listening on port ${port} of localhost${bind === undefined ? '' : ` and ${bind}`}`);
+    process.stdout.write(LISTENING);
+    setInterval(refresh, REFRESH_MS);
+    setInterval(() => clients > 0 && router.tick(), TICK_MS);
+  },
+  (error: Error) => {
+    log(error.message);
+    process.stdout.write(`${systemErrorCode(error)}`);
+  },
+);
 
 function newServer(): Server {
   return createServer({ allowHalfOpen: true, noDelay: true }, (client) => {

@@ -55,7 +55,7 @@ async function start(
 ): Promise<Backend> {
   const defaults = { nodes: shape.nodes, engine: shape.engine, tempo, firstPort };
   const request = { ...shape, name, ephemeral: true, defaults, rollback: true };
-  const options = { timeoutMs: START_MS_MAX, isPatient: true, isTemporary: true, signal };
+  const options = { timeoutMs: START_MS_MAX, isPatient: true, signal };
   const { record } = await bringUp({ home, entryFile: nodeEntryFile() }, request, options);
   return new LocalBackend(home, record);
 }

@@ -48,11 +48,6 @@ const ELECTIONS_MAX = 4;
 /** Nodes that are rolled back have nothing to lose, so they get little time to exit. */
 const ROLLBACK_GRACE_MS = 1000;
 
-interface StartOptions extends UpOptions {
-  /** The cluster ends with the program that starts it. */
-  readonly isTemporary?: boolean;
-}
-
 export interface StartedCluster extends Omit<UpResult, 'ephemeral'> {
   readonly record: ClusterRecord;
 }
@@ -65,7 +60,7 @@ export interface StartedCluster extends Omit<UpResult, 'ephemeral'> {
 export function bringUp(
   context: ClusterContext,
   request: UpRequest,
-  options: StartOptions,
+  options: UpOptions,
 ): Promise<StartedCluster> {
   checkClusterName(request.name);
   const { home } = context;
@@ -85,10 +80,9 @@ async function completeStart(
   home: Home,
   started: StartedCluster,
   request: UpRequest,
-  isHosted = false,
 ): Promise<StartedCluster> {
   if (request.standalone === true) requireUpgraded(started.status);
-  await arrangeEndpoint(home, started.record, request, isHosted);
+  await arrangeEndpoint(home, started.record, request);
   return { ...started, status: withEndpoint(home, started.status) };
 }
 
@@ -106,7 +100,7 @@ function requireUpgraded({ cluster, otherVersions = [] }: ClusterStatus): void {
 async function createCluster(
   context: ClusterContext,
   request: UpRequest,
-  options: StartOptions,
+  options: UpOptions,
 ): Promise<StartedCluster> {
   const timing = chooseTiming(
     request.tempo ?? request.defaults.tempo,
@@ -136,19 +130,16 @@ async function createCluster(
   const record =
     operation === undefined ? planned : withOperation(planned, { ...operation, worker: ownIdentity() });
   const allIds = record.members.map((member) => member.id);
-  // A node listens only on loopback, and selects all shards only for clients that the process of the endpoint announces.
-  const canHost = nodes === 1 && request.bind === undefined && record.sharding === undefined;
-  const isHosted = options.isTemporary === true && request.wait && canHost;
   try {
     const starting = startNodes(context, record, allIds, request, options, throwFirst);
     // No client knows a port that conclave chooses, so such an endpoint can start beside the nodes. `completeStart` reports a failure.
-    if (!isHosted && request.port === undefined && readClusterRecord(context.home, record.name) !== null)
+    if (request.port === undefined && readClusterRecord(context.home, record.name) !== null)
       await Promise.allSettled([starting, arrangeEndpoint(context.home, record, request)]);
     const ready = await starting;
     // The nodes have moved to other ports, which the endpoint must know before its first client.
     if (connectionKeyOf(ready.record) !== connectionKeyOf(record))
       await stopEndpoint(context.home, record.name);
-    return await completeStart(context.home, { outcome: 'created', ...ready }, request, isHosted);
+    return await completeStart(context.home, { outcome: 'created', ...ready }, request);
   } catch (error) {
     if (!request.rollback) throw error;
     await stopEndpoint(context.home, record.name);

@@ -145,10 +145,9 @@ export class ClusterNode {
     });
   }
 
-  /** Reads the injected faults again, whether to record, and whether to host the endpoint. */
+  /** Reads the injected faults again, and whether to record. */
   updateFaults(): void {
     this.faults.update();
-    this.parts?.clients.hostedEndpoint.update(this.folder);
     this.updateRecording();
   }
 

@@ -6,7 +6,6 @@ import { UserError, withFileErrors } from '../../../base/errors/user-error.js';
 import { identityOf, signalProcess } from '../../../base/process/process-identity.js';
 import { checkProtected } from '../../../base/system/bind-address.js';
 import { builtFile } from '../../../base/system/built-file.js';
-import { IN_USE, NO_SUCH_ADDRESS, obstacleAt } from '../../../base/system/listeners.js';
 import { clusterOption, type UpRequest } from '../../api/clusters.js';
 import { asksForEndpoint, type EndpointChoice } from '../../api/endpoint.js';
 import { portsOfOthers } from '../new-cluster.js';
@@ -28,7 +27,7 @@ import type { Home } from '../registry/home.js';
 import { LOOPBACK, nextFreePorts, portsOf } from '../registry/ports.js';
 import { remove } from '../registry/remove.js';
 import { endpointStatus } from './endpoint-status.js';
-import { beginHosting, endHosting, HOSTING_NODE, hostingOf } from './hosting-node.js';
+import { IN_USE, NO_SUCH_ADDRESS, obstacleAt } from './listeners.js';
 
 const START_MS_MAX = 30_000;
 const GRACE_MS = 1000;
@@ -80,12 +79,11 @@ function noSuchAddress(bind: string | undefined, hint: string): UserError {
   );
 }
 
-/** What is not chosen stays as it is. If the endpoint cannot start with a change, it keeps its settings. `isHosted`: by the only node. */
+/** What is not chosen stays as it is. If the endpoint cannot start with a change, it keeps its settings. */
 export async function arrangeEndpoint(
   home: Home,
   record: ClusterRecord,
   choice: EndpointChoice,
-  isHosted = false,
 ): Promise<void> {
   const { name } = record;
   if (choice.endpoint === false) return removeEndpoint(home, name);
@@ -97,10 +95,10 @@ export async function arrangeEndpoint(
     return startEndpoint(home, name);
   // Clients ask what the server is when they connect, so they must connect again. The endpoint of a deleted folder may still run too.
   await stopEndpoint(home, name);
-  if (port === undefined) return addEndpoint(home, record, { bind, standalone }, isHosted);
+  if (port === undefined) return addEndpoint(home, record, { bind, standalone });
   try {
     writeEndpoint(home, name, { bind, port, standalone });
-    await startEndpoint(home, name, isHosted);
+    await startEndpoint(home, name);
   } catch (error) {
     if (present !== null) {
       writeEndpoint(home, name, present);
@@ -111,15 +109,13 @@ export async function arrangeEndpoint(
 }
 
 /** Resolves once the endpoint accepts connections, or at once if the cluster has none. */
-export async function startEndpoint(home: Home, cluster: string, isHosted = false): Promise<void> {
+export async function startEndpoint(home: Home, cluster: string): Promise<void> {
   const settings = readEndpoint(home, cluster);
   if (settings === null) return;
   const { bind, port } = settings;
   const alive = (await settledProcessesOf(home, cluster, [ENDPOINT])).get(ENDPOINT)?.[0];
   if (alive !== undefined && signalProcess(alive, 'SIGCONT')) return;
-  const obstacle = hostingOf(home, cluster)?.isListening ? null : await obstacleAt(settings);
-  if (obstacle === null && isHosted && (await beginHosting(home, cluster, settings))) return;
-  const answer = obstacle ?? (await launch(home, cluster));
+  const answer = (await obstacleAt(settings)) ?? (await launch(home, cluster));
   if (answer === LISTENING) return;
   await stopEndpoint(home, cluster);
   if (NO_SUCH_ADDRESS.includes(answer))
@@ -145,21 +141,7 @@ export async function tryStartEndpoint(home: Home, cluster: string): Promise<voi
   });
 }
 
-/**
- * Gives a hosted endpoint a process of its own. Call it before the node fails or gets peers. `stalling`: the nodes that may stop
- * serving and yet stay alive. The process cannot close connections that bypass it, so they are closed now if other nodes can take them.
- */
-export async function separateEndpoint(
-  home: Home,
-  { members, name }: ClusterRecord,
-  stalling: readonly string[] = [],
-): Promise<void> {
-  if (hostingOf(home, name)?.isListening) await tryStartEndpoint(home, name);
-  if (members.length > 1 && stalling.includes(HOSTING_NODE)) await endHosting(home, name, 'closed');
-}
-
 export async function stopEndpoint(home: Home, cluster: string): Promise<void> {
-  await endHosting(home, cluster, 'closed');
   await stopNodes(home, cluster, [ENDPOINT], GRACE_MS);
 }
 
@@ -168,7 +150,6 @@ async function addEndpoint(
   home: Home,
   { members, name }: ClusterRecord,
   settings: Omit<EndpointSettings, 'port'>,
-  isHosted: boolean,
 ): Promise<void> {
   const taken = new Set([...portsOfOthers(home, name), ...members.flatMap(portsOf)]);
   for (let attempt = 1; ; attempt += 1) {
@@ -179,7 +160,7 @@ async function addEndpoint(
     );
     writeEndpoint(home, name, { ...settings, port });
     try {
-      return await startEndpoint(home, name, isHosted);
+      return await startEndpoint(home, name);
     } catch (error) {
       if (!(error instanceof UserError) || error.code !== 'PORT_TAKEN' || attempt === PORT_ATTEMPTS_MAX)
         throw error;

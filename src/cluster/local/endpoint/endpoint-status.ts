@@ -1,20 +1,22 @@
 /** The state of the endpoint of a cluster. */
-
 import type { ClusterStatus, EndpointStatus } from '../../api/status.js';
 import { processesOf, readIfAllowed } from '../processes/stop-nodes.js';
 import { ENDPOINT, hostOf, knownEndpoint } from '../registry/endpoint-file.js';
 import type { Home } from '../registry/home.js';
 import { nodeProcessStateNow } from '../state/status.js';
-import { HOSTING_NODE, hostingOf } from './hosting-node.js';
 
 /** Null if the cluster has no endpoint. */
 export function endpointStatus(home: Home, cluster: string): EndpointStatus | null {
   const settings = knownEndpoint(home, cluster);
   if (settings === null) return null;
   const { bind, port, standalone } = settings;
-  const owner = hostingOf(home, cluster)?.isListening ? HOSTING_NODE : ENDPOINT;
-  const alive = processesOf(home, cluster, [owner]).get(owner)?.[0];
-  const process = nodeProcessStateNow(home, cluster, owner, alive ?? readIfAllowed(home, cluster, owner));
+  const alive = processesOf(home, cluster, [ENDPOINT]).get(ENDPOINT)?.[0];
+  const process = nodeProcessStateNow(
+    home,
+    cluster,
+    ENDPOINT,
+    alive ?? readIfAllowed(home, cluster, ENDPOINT),
+  );
   return {
     host: hostOf(settings),
     port,

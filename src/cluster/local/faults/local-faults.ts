@@ -21,7 +21,6 @@ import type { SavedFault } from '../../../contracts/faults/saved-fault.js';
 import { ENGINES } from '../../../contracts/report/engines.js';
 import { clusterOption } from '../../api/clusters.js';
 import type { ClusterFault, FaultControl, HealChoice } from '../../api/faults/fault-control.js';
-import { separateEndpoint } from '../endpoint/endpoint-process.js';
 import { processesOf } from '../processes/stop-nodes.js';
 import { type ClusterRecord, upgradeCommand } from '../registry/cluster-record.js';
 import {
@@ -58,11 +57,6 @@ export class LocalFaults implements FaultControl {
     const shared = [...parts.values()][0]?.filter(isForEveryNode) ?? [];
     const partsAt = (node: string): readonly NodeFault[] => parts.get(node) ?? shared;
     return this.change('fault', async () => {
-      const stalling = [...parts.keys()].filter((node) =>
-        partsAt(node).some(({ of }) => of === 'links' || of === 'disk'),
-      );
-      if (stalling.length > 0 || all.some(({ of }) => of === 'clients'))
-        await separateEndpoint(this.home, this.record, stalling);
       const before = this.read();
       const replaced = before.filter((fault) => fault.slot === slot);
       const id = newId(before.map((fault) => fault.id));

@@ -11,7 +11,6 @@ import { clusterOption, NODES_MAX } from '../../api/clusters.js';
 import type { AddRequest, NodeActionResult } from '../../api/control.js';
 import type { MemberChange } from '../../api/operation.js';
 import { addCommand } from '../../api/operation-commands.js';
-import { separateEndpoint } from '../endpoint/endpoint-process.js';
 import type { ClusterContext } from '../processes/launch.js';
 import { type ClusterRecord, requireClusterRecord } from '../registry/cluster-record.js';
 import { withOperationLock } from '../registry/operation-lock.js';
@@ -40,7 +39,6 @@ export function addNodes(
 ): Promise<readonly NodeActionResult[]> {
   const { home } = context;
   return withOperationLock(home, cluster, 'node add', options, async () => {
-    await separateEndpoint(home, requireClusterRecord(home, cluster));
     const record = requireClusterRecord(home, cluster);
     if (request.asLearners) checkLearners(record);
     checkWeight(record, request);

@@ -10,7 +10,6 @@ import { clusterOption } from '../../api/clusters.js';
 import type { NodeActionResult } from '../../api/control.js';
 import type { MemberChange } from '../../api/operation.js';
 import { checkSelector } from '../../api/selectors.js';
-import { separateEndpoint } from '../endpoint/endpoint-process.js';
 import type { ClusterContext } from '../processes/launch.js';
 import { stopGraceMs, stopNodes } from '../processes/stop-nodes.js';
 import { type ClusterRecord, requireClusterRecord } from '../registry/cluster-record.js';
@@ -33,7 +32,6 @@ export function replaceNode(
 ): Promise<readonly NodeActionResult[]> {
   const { home } = context;
   return withOperationLock(home, cluster, 'node replace', options, async () => {
-    await separateEndpoint(home, requireClusterRecord(home, cluster));
     const record = requireClusterRecord(home, cluster);
     const members = record.members.map(({ id }) => id);
     const earlier = earlierChange(

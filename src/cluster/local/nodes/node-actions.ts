@@ -7,7 +7,6 @@ import { pollUntil } from '../../../base/system/poll.js';
 import { wipeLastBatch } from '../../../server/wal/wipe-last-batch.js';
 import type { ActionPatience, NodeAction, NodeActionResult } from '../../api/control.js';
 import { resolveSelector } from '../../api/selectors.js';
-import { separateEndpoint } from '../endpoint/endpoint-process.js';
 import { awaitWholeShards } from '../members/whole-shards.js';
 import type { ClusterContext } from '../processes/launch.js';
 import {
@@ -85,7 +84,6 @@ function actUnderLock(
       engine: record.engine,
       random: Math.random,
     });
-    await separateEndpoint(home, record, action === 'pause' ? chosen : []);
     return carryOut(action, { ...context, record, processes, wait }, chosen);
   };
   if (action === 'kill' && wait.ignoresLock) return act();

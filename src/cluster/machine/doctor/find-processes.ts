@@ -1,9 +1,9 @@
 /** Finds processes that do not match their files, and endpoints that do not run. */
 
 import { identityOf, sameProcess, stateOf } from '../../../base/process/process-identity.js';
-import { IN_USE, obstacleAt } from '../../../base/system/listeners.js';
 import { startEndpoint } from '../../local/endpoint/endpoint-process.js';
 import { endpointStatus } from '../../local/endpoint/endpoint-status.js';
+import { IN_USE, obstacleAt } from '../../local/endpoint/listeners.js';
 import { recordProcess } from '../../local/processes/launch.js';
 import { forgetNodeProcess, readNodeProcess } from '../../local/processes/node-files.js';
 import { findNodeProcesses } from '../../local/processes/process-table.js';

@@ -1,10 +1,10 @@
 /** The output of `status`. */
 
-import { bracketed } from '../../../base/text/bracketed.js';
 import { formatCount, megabytes } from '../../../base/text/count.js';
 import { durationText, formatUptime } from '../../../base/text/duration.js';
 import type { Paint, Style } from '../../../base/text/paint.js';
 import { type Column, formatTable } from '../../../base/text/table.js';
+import { bracketed } from '../../../cluster/api/environment.js';
 import { describeUnfinished } from '../../../cluster/api/operation.js';
 import { describeSharding } from '../../../cluster/api/sharding.js';
 import {

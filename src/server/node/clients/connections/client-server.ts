@@ -14,7 +14,6 @@ import { CommandStatistics } from '../context/command-statistics.js';
 import { KeyLookups } from '../context/key-lookups.js';
 import type { ClientServerOptions, ServerContext } from '../context/server-context.js';
 import { ServerStatistics } from '../context/server-statistics.js';
-import { HostedEndpoint } from '../endpoint/hosted-endpoint.js';
 import { Interceptor } from '../interception/interceptor.js';
 import { TrafficRecorder } from '../interception/traffic-recorder.js';
 import { ClientMemory } from '../limits/client-memory.js';
@@ -61,13 +60,8 @@ export class ClientServer {
   private sweepTimer: NodeJS.Timeout | null = null;
   private accepted = 0;
   private readonly recorder: TrafficRecorder;
-  readonly hostedEndpoint: HostedEndpoint;
 
   constructor(options: ClientServerOptions) {
-    this.hostedEndpoint = new HostedEndpoint(
-      (socket, endpoint) => this.accept(socket, endpoint),
-      options.log,
-    );
     const subscriptions = new Subscriptions(options.log);
     const notes = new SharedNotes(options);
     this.recorder = new TrafficRecorder(options.log, (keepsClients) => {
@@ -126,7 +120,6 @@ export class ClientServer {
   stopListening(): void {
     this.port?.close();
     this.port = null;
-    this.hostedEndpoint.stopListening();
     if (this.sweepTimer !== null) clearInterval(this.sweepTimer);
   }
 
@@ -179,7 +172,7 @@ export class ClientServer {
     return session.interceptor;
   }
 
-  private accept(socket: Socket, endpoint: Session['endpoint'] = null): void {
+  private accept(socket: Socket): void {
     const { statistics, configuration } = this.context;
     statistics.connectionsReceived += 1;
     if (this.sessions.size >= configuration.limits.connectionsMax) {
@@ -198,7 +191,6 @@ export class ClientServer {
       this.sessions.delete(session);
       this.recorder.closed(session);
     });
-    session.endpoint = endpoint;
     this.sessions.add(session);
     this.intercept(session);
   }

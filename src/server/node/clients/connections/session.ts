@@ -8,7 +8,6 @@ import { ProtocolError } from '../../../../base/resp/protocol-error.js';
 import { type BinaryString, ErrorReply, PushReply, type Reply } from '../../../../base/resp/reply.js';
 import type { ProtocolVersion } from '../../../../base/resp/reply-writer.js';
 import { RequestDecoder } from '../../../../base/resp/request-decoder.js';
-import { bracketed } from '../../../../base/text/bracketed.js';
 import { requestFailed } from '../../../store/request-bugs.js';
 import { ClientCache } from '../context/client-cache.js';
 import { FollowedFeeds } from '../context/followed-feeds.js';
@@ -101,8 +100,8 @@ export class Session implements Client, MemoryHolder {
       this.output.replies.push(new PushReply(items), this.protocol);
       this.output.flushSoon();
     });
-    this.address = `${bracketed(socket.remoteAddress ?? '')}:${socket.remotePort}`;
-    this.localAddress = `${bracketed(socket.localAddress ?? '')}:${socket.localPort}`;
+    this.address = `${socket.remoteAddress}:${socket.remotePort}`;
+    this.localAddress = `${socket.localAddress}:${socket.localPort}`;
     socket.on('data', (chunk: Buffer) => this.receive(chunk));
     socket.on('end', () => {
       this.inputEnded = true;
@@ -354,9 +353,7 @@ export class Session implements Client, MemoryHolder {
   }
 
   reset(): void {
-    // The process of an endpoint passes a reset on as an ordinary close, so a hosted endpoint does the same.
-    if (this.endpoint !== null && this.endpoint.port === this.socket.localPort) this.socket.destroy();
-    else this.socket.resetAndDestroy();
+    this.socket.resetAndDestroy();
     this.cleanUp();
   }
 

@@ -1,8 +1,10 @@
 /** Where an endpoint listens: on both addresses that `localhost` can mean, and on the one that the user has added. */
 import { once } from 'node:events';
 import { connect, createServer, type Server } from 'node:net';
-import { systemErrorCode } from '../errors/user-error.js';
-import { ALL_ADDRESSES, ALL_IPV4_ADDRESSES, LOOPBACK } from './bind-address.js';
+import { systemErrorCode } from '../../../base/errors/user-error.js';
+import { ALL_ADDRESSES, ALL_IPV4_ADDRESSES } from '../../../base/system/bind-address.js';
+import type { EndpointSettings } from '../registry/endpoint-file.js';
+import { LOOPBACK } from '../registry/ports.js';
 
 const IPV6_LOOPBACK = '::1';
 const CONNECT_MS_MAX = 1000;
@@ -10,10 +12,7 @@ export const IN_USE = 'EADDRINUSE';
 /** The system errors for an address, or a family of addresses, that this machine does not have. */
 export const NO_SUCH_ADDRESS: readonly (string | null)[] = ['EADDRNOTAVAIL', 'EAFNOSUPPORT', 'EINVAL'];
 
-interface Place {
-  readonly port: number;
-  readonly bind?: string | undefined;
-}
+type Place = Pick<EndpointSettings, 'bind' | 'port'>;
 
 /** Listens on every address or on none. Throws the errors of the system. */
 export async function listenAt({ bind, port }: Place, newServer: () => Server): Promise<readonly Server[]> {

@@ -1,4 +1,0 @@
-/** A host as it is written before a port. */
-export function bracketed(host: string): string {
-  return host.includes(':') ? `[${host}]` : host;
-}
