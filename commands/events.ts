@@ -59,14 +59,28 @@ With shards, an event names its shard. Elections and commits without one are tho
     const backend = this.backend(flags);
     const timeoutMs = this.timeoutMs(flags);
     const shard = shardOf(flags.shard, backend);
+    if (backend.isAttached && args.nodes !== undefined)
+      this.warning('The nodes are ignored: an attached cluster has only the events of its gateway.');
     const nodes = args.nodes === undefined ? null : await backend.resolve(args.nodes, timeoutMs);
     const isText = flags.text && !this.jsonEnabled();
     const format = (event: ClusterEvent): string =>
       `${isText ? formatEvent(event, this.paint) : formatJson(event)}\n`;
     if (!flags.follow) {
       const choose = (all: readonly ClusterEvent[]): readonly ClusterEvent[] => chooseEvents(all, types);
-      const events = await backend.watch.recentEvents({ nodes, shard, count, timeoutMs, choose });
+      const onMissing = (node: string): void =>
+        this.warning(`${node} does not answer, so its events are missing.`);
+      const all = await backend.watch.recentEvents({
+        nodes,
+        shard,
+        count: Number.POSITIVE_INFINITY,
+        timeoutMs,
+        choose,
+        onMissing,
+      });
+      const events = all.slice(Math.max(0, all.length - count));
       this.print(events.map(format).join(''));
+      if (events.length < all.length)
+        this.warning(`These are the last ${count} of ${all.length} events. Raise --count to see more.`);
       return events;
     }
     const show = (event: ClusterEvent): void => this.context.write(format(event));

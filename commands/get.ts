@@ -55,7 +55,7 @@ Exits with code 1 if the key does not exist.`;
     this.print(table ?? elements.map((element) => `${elementText(element)}\n`).join(''));
     if (elements.length < size) {
       const remedy = elements.length === limit ? 'raise --limit' : 'use a Redis client';
-      this.remark(
+      this.context.writeMessage(
         `These are ${formatNumber(elements.length)} of the ${formatNumber(size)} elements of the ${type}; ${remedy} to see more.\n`,
       );
     }

@@ -44,9 +44,12 @@ export default class Locks extends KeyCommand {
       name === null ? locks.list() : [await locks.info(name)],
     );
     this.print(found.length === 0 ? 'No lock is held.\n' : formatLocks(found));
-    if (found.length >= LOCKS_LISTED_MAX)
-      this.remark(`These are the first ${found.length}. For another: conclave locks NAME\n`);
-    return { locks: found.map(lockToJson) };
+    const complete = found.length < LOCKS_LISTED_MAX;
+    if (!complete)
+      this.warning(
+        `These are the first ${found.length} locks, and there may be more. For another: conclave locks NAME`,
+      );
+    return { locks: found.map(lockToJson), complete };
   }
 
   private async breakLock(access: Access, name: BinaryString): Promise<unknown> {

@@ -40,7 +40,10 @@ export default class Logs extends BaseCommand {
     const filter: LogFilter = {
       pattern: flags.grep,
       sinceMs: flags.since,
+      onOmitted: (node, file) => this.warning(`Older lines of ${node} are left out. They are in ${file}`),
     };
+    if (backend.isAttached && args.nodes !== undefined)
+      this.warning('The nodes are ignored: an attached cluster has only the logs of its gateway.');
     const nodes = args.nodes === undefined ? null : await backend.resolve(args.nodes, this.timeoutMs(flags));
     if (!flags.follow) {
       const lines = await backend.watch.readLogs(nodes, filter);

@@ -34,12 +34,12 @@ Either side may be a URL of Redis 7 or later, or of any node of a Redis Cluster:
   ];
 
   static override flags = {
-    from: sideFlag({
+    from: sideFlag('from')({
       required: true,
       description: 'Cluster, or URL of Redis, to copy from.',
       helpValue: 'CLUSTER',
     }),
-    to: sideFlag({
+    to: sideFlag('to')({
       required: true,
       description: 'Cluster, or URL of Redis, to copy to.',
       helpValue: 'CLUSTER',

@@ -4,8 +4,9 @@ import { string } from '@oclif/core/args';
 import { boolean, custom } from '@oclif/core/flags';
 import { usageError } from '../src/base/errors/user-error.js';
 import { toBinary, toJsonField } from '../src/base/text/binary-text.js';
-import { toPrintable } from '../src/base/text/printable.js';
-import type { Keys, ReadKey } from '../src/cluster/api/keys.js';
+import { formatNumber } from '../src/base/text/count.js';
+import { formatJson, toPrintable } from '../src/base/text/printable.js';
+import type { KeyChoice, Keys, ReadKey } from '../src/cluster/api/keys.js';
 import { patternBytes } from '../src/contracts/faults/command-rule.js';
 import { parseKeyPattern } from '../src/contracts/faults/kinds/command.js';
 import { withKeys } from '../src/ui/cli/cluster-access.js';
@@ -18,24 +19,35 @@ import {
   readCollection,
   type ShownCollection,
 } from '../src/ui/cli/keys/shown-collection.js';
+import { outputDrained } from '../src/ui/terminal/standard-streams.js';
 
 /** Of each collection. */
 const ELEMENTS_MAX = 10;
 const COLLECTIONS_AT_ONCE = 50;
+/** With --all, no more values than this are in memory. */
+const STREAMED_AT_ONCE = 100;
 
 interface Item extends ReadKey {
   readonly collection?: ShownCollection | null;
 }
 
+interface Listing {
+  readonly count: number;
+  readonly complete: boolean;
+  /** As JSON, unless they have been streamed. */
+  readonly items: readonly unknown[];
+}
+
 export default class Scan extends KeyCommand {
   static override summary = 'List keys.';
   static override description =
-    'Prints sorted keys, one per line, and quotes those with unprintable bytes. With --values, a tab and the value follow; for a collection, its type, its size and up to 10 elements, each after a tab. With --json, bytes that are not UTF-8 are in "keyBase64" and "valueBase64".';
+    'Prints sorted keys, one per line, and quotes those with unprintable bytes. With --values, a tab and the value follow; for a collection, its type, its size and up to 10 elements, each after a tab. With --json, bytes that are not UTF-8 are in "keyBase64" and "valueBase64", and "complete" is false if keys were left out.';
   static override examples = [
     '<%= config.bin %> scan',
     '<%= config.bin %> scan user: --values',
     "<%= config.bin %> scan --match 'user:*:name'",
     '<%= config.bin %> scan --limit 10 --json',
+    '<%= config.bin %> scan --all --json > keys.json',
   ];
 
   static override args = {
@@ -53,12 +65,16 @@ export default class Scan extends KeyCommand {
       description: 'Maximum number of keys; if there are more, the selection is arbitrary.',
       helpValue: 'COUNT',
     }),
+    all: boolean({ description: 'List all keys as they arrive, unsorted.', exclusive: ['limit'] }),
     match: custom<string>({ parse: reading(parseKeyPattern) })({
       description: 'List only keys that match this pattern: * is any text, ? one byte, [a-c] one of these.',
       helpValue: 'GLOB',
     }),
     values: boolean({ description: 'Include the values.' }),
   };
+
+  /** Items have been streamed, and the JSON object still needs its end. */
+  private isJsonOpen = false;
 
   async run(): Promise<unknown> {
     const { args, flags } = await this.parse(Scan);
@@ -69,14 +85,15 @@ export default class Scan extends KeyCommand {
         'A prefix and --match cannot be combined.',
         'Begin the pattern with the prefix.',
       );
-    const found = await withKeys(this.access(flags), async (cluster): Promise<readonly Item[]> => {
-      const keys = await (flags.match === undefined
-        ? cluster.scan(toBinary(prefix), flags.limit)
-        : cluster.scanMatching(patternBytes(flags.match), flags.limit));
-      return flags.values ? readItems(cluster, keys) : keys.map((key) => ({ key, value: null }));
-    });
-    for (const item of found) this.print(`${formatLine(item)}\n`);
-    if (found.length === 0)
+    const choice =
+      flags.match === undefined ? { prefix: toBinary(prefix) } : { pattern: patternBytes(flags.match) };
+    const limit = flags.all ? Number.POSITIVE_INFINITY : flags.limit;
+    const { complete, count, items } = await withKeys(this.access(flags), (cluster) =>
+      flags.all && !this.context.embedsJson
+        ? this.stream(cluster, choice, flags.values)
+        : this.list(cluster, choice, flags.values, limit),
+    );
+    if (count === 0)
       this.remark(
         literalRemark(
           prefix,
@@ -84,7 +101,7 @@ export default class Scan extends KeyCommand {
           (pattern) => `Run: conclave scan --match ${pattern}${clusterWords(flags)}`,
         ),
       );
-    if (prefix === '0' || (found.length === 0 && /^\d+$/.test(prefix))) {
+    if (prefix === '0' || (count === 0 && /^\d+$/.test(prefix))) {
       const [all, redis] = this.context.ownsTerminal
         ? [`conclave scan${clusterWords(flags)}`, `conclave exec SCAN ${prefix}${clusterWords(flags)}`]
         : ['scan', `SCAN ${prefix}`];
@@ -92,15 +109,71 @@ export default class Scan extends KeyCommand {
         `${prefix} is taken as a prefix, not as a cursor.\nTo list all keys: ${all}\nFor the Redis command: ${redis}\n`,
       );
     }
-    if (found.length === flags.limit)
-      this.remark(
-        `Stopped at --limit ${flags.limit}. If there are more keys, these are an arbitrary selection; raise --limit to see all.\n`,
+    return { items, complete };
+  }
+
+  /** Ends streamed JSON with the result or the error, so that the output is one value in either case. */
+  override logJson(json: { readonly complete?: boolean; readonly error?: unknown }): void {
+    const { complete = false, error } = json;
+    if (this.isJsonOpen)
+      this.context.write(`${this.lineBreak}],${formatJson({ complete, error }).slice(1)}\n`);
+    else super.logJson(json);
+  }
+
+  /** Programs read one answer of the REPL from each line. */
+  private get lineBreak(): string {
+    return this.context.ownsTerminal ? '\n' : '';
+  }
+
+  private async list(cluster: Keys, choice: KeyChoice, withValues: boolean, limit: number): Promise<Listing> {
+    const keys = new Set<string>();
+    for await (const page of cluster.scanPages(choice)) {
+      for (const key of page) keys.add(key);
+      // Only a key beyond the limit proves that there are more.
+      if (keys.size > limit) break;
+    }
+    const found = await readItems(cluster, [...keys].slice(0, limit).sort(), withValues);
+    for (const item of found) this.print(`${formatLine(item)}\n`);
+    const complete = keys.size <= limit;
+    if (!complete)
+      this.warning(
+        `There are more keys than this arbitrary selection of ${formatNumber(limit)}. Use --all, or raise --limit.`,
       );
-    return { items: found.map((item) => toJson(item, flags.values)) };
+    return { count: found.length, complete, items: found.map((item) => toJson(item, withValues)) };
+  }
+
+  private async stream(cluster: Keys, choice: KeyChoice, withValues: boolean): Promise<Listing> {
+    let [count, complete] = [0, false];
+    await this.follow(async (signal) => {
+      for await (const page of cluster.scanPages(choice)) {
+        for (let start = 0; start < page.length && !signal.aborted; start += STREAMED_AT_ONCE) {
+          const items = await readItems(cluster, page.slice(start, start + STREAMED_AT_ONCE), withValues);
+          for (const item of items) this.writeItem(item, withValues);
+          count += items.length;
+          await outputDrained(signal);
+        }
+        if (signal.aborted) return;
+      }
+      complete = true;
+    });
+    return { count, complete, items: [] };
+  }
+
+  private writeItem(item: Item, withValue: boolean): void {
+    if (this.jsonEnabled()) {
+      const before = this.isJsonOpen ? ',' : '{"items":[';
+      this.context.write(before + this.lineBreak + formatJson(toJson(item, withValue)));
+      this.isJsonOpen = true;
+    } else this.print(`${formatLine(item)}\n`);
   }
 }
 
-async function readItems(cluster: Keys, keys: readonly string[]): Promise<readonly Item[]> {
+async function readItems(
+  cluster: Keys,
+  keys: readonly string[],
+  withValues: boolean,
+): Promise<readonly Item[]> {
+  if (!withValues) return keys.map((key) => ({ key, value: null }));
   const found = await cluster.read(keys);
   const complete = async (item: ReadKey): Promise<Item> =>
     item.value === null

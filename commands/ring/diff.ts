@@ -62,8 +62,7 @@ On a cluster with shards, --add and --remove list the replicas that "node add" a
       this.print(formatShardChange(moving, this.paint));
       return moving;
     }
-    // Also with --json, where the figures alone would not show the mistake.
-    const warn = (sentence: string): void => this.context.writeMessage(`Warning: ${sentence}\n`);
+    const warn = (sentence: string): void => this.warning(sentence);
     const change = changeBetween(
       ring,
       to === undefined ? changedRing(ring, add ?? [], remove ?? []) : readRing(to, ring, warn),

@@ -14,6 +14,7 @@ import { RingCommand, ringFlags } from '../../src/ui/cli/ring/ring-command.js';
 import { ShardLookup } from '../../src/ui/cli/ring/shard-lookup.js';
 
 const STANDARD_INPUT = '-';
+const HASH_TAG = /^[^{]*\{[^}]+\}/;
 
 export default class RingLookup extends RingCommand {
   static override summary = 'Show which node owns a key.';
@@ -52,6 +53,8 @@ With -, reads keys from standard input, one per line, and prints one line for ea
     }),
   };
 
+  private hasSeenHashTag = false;
+
   async run(): Promise<void> {
     const { args, flags, raw } = await this.parse(RingLookup);
     const status = await this.shardedStatus(flags);
@@ -59,10 +62,7 @@ With -, reads keys from standard input, one per line, and prints one line for ea
       status === null ? this.ring(flags) : new ShardLookup(status, givenFlags(flags, raw).replicas);
     if (!args.keys.includes(STANDARD_INPUT)) {
       this.lookUp(source, args.keys.map(toBinary), flags.replicas);
-      if (flags.nodes === undefined && this.context.showsTables && this.backend(flags).sharding === null)
-        this.remark(
-          'This cluster has no shards, so every node stores every key. The ring only shows where a key would go.\n',
-        );
+      if (status === null) for (const key of args.keys) this.checkHashTag(key);
       return;
     }
     if (args.keys.length > 1) {
@@ -78,8 +78,20 @@ With -, reads keys from standard input, one per line, and prints one line for ea
       source instanceof ShardLookup
         ? source.formatter(format)
         : new LineFormatter(source, flags.replicas, format);
+    const line = (key: string): string => {
+      if (status === null) this.checkHashTag(key);
+      return formatter.line(key);
+    };
     await this.follow((signal) =>
-      lookupStandardInput(formatter, flags.raw, (text) => this.context.writeMessage(text), signal),
+      lookupStandardInput({ line }, flags.raw, (text) => this.context.writeMessage(text), signal),
+    );
+  }
+
+  private checkHashTag(key: string): void {
+    if (this.hasSeenHashTag || !HASH_TAG.test(key)) return;
+    this.hasSeenHashTag = true;
+    this.warning(
+      'This ring hashes the whole key. Hash tags such as {user} keep keys together only in a cluster with shards.',
     );
   }
 

@@ -68,6 +68,8 @@ export interface Backend {
   readonly watch: Watch;
   /** Removes the cluster from this machine. */
   readonly removalCommand: string;
+  /** Its members run elsewhere, and conclave has only a gateway to them. */
+  readonly isAttached?: true;
   /** Its addresses answer only while conclave or another client uses the cluster. */
   readonly stopsWhenIdle: boolean;
   /** Operations of several steps that have begun and not ended. */

@@ -97,8 +97,8 @@ export interface Keys {
    * exactly once; one that is created or deleted during the scan may be missing.
    */
   scan(prefix: BinaryString, limit: number, signal?: AbortSignal): Promise<readonly BinaryString[]>;
-  /** Like `scan`, for the keys that match a pattern of Redis's SCAN. */
-  scanMatching(pattern: BinaryString, limit: number, signal?: AbortSignal): Promise<readonly BinaryString[]>;
+  /** All chosen keys, unsorted. A page may be empty, and on etcd a scan that outlasts a compaction may repeat keys. */
+  scanPages(choice: KeyChoice): AsyncIterable<readonly BinaryString[]>;
   /** The values of the keys, in the same order. */
   read(keys: readonly BinaryString[]): Promise<readonly ReadKey[]>;
   /** Sends a command unchanged. */
@@ -119,3 +119,6 @@ export interface Keys {
   /** Rejects pending operations and all later ones. */
   close(): void;
 }
+
+/** The keys that start with a text, or that match a pattern of Redis's SCAN. */
+export type KeyChoice = { readonly prefix: BinaryString } | { readonly pattern: BinaryString };

@@ -26,6 +26,8 @@ export interface NodeLogLine extends LogLine {
 }
 
 export interface LogFilter {
+  /** Called with a file whose older lines are not read, although they may match. */
+  readonly onOmitted?: (node: string, file: string) => void;
   /** Leaves out earlier lines. Milliseconds since the epoch. */
   readonly sinceMs?: number | undefined;
   /** Leaves out lines whose raw text does not match. */
@@ -45,6 +47,8 @@ export interface RecentEvents extends EventScope {
   readonly nodes: readonly string[] | null;
   readonly count: number;
   readonly timeoutMs: number;
+  /** Called for each node that does not answer, if another one does. */
+  readonly onMissing?: (node: string) => void;
   /** Chooses from all events that the nodes remember, ordered by time; by default all. */
   readonly choose?: (events: readonly ClusterEvent[]) => readonly ClusterEvent[];
 }

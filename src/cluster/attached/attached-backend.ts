@@ -20,6 +20,7 @@ import { AttachedWatch } from './attached-watch.js';
 import { ensureGateway } from './gateway.js';
 
 export class AttachedBackend extends LocalBackend {
+  readonly isAttached = true;
   override readonly control: Control;
   override readonly watch: Watch;
 

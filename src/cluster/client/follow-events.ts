@@ -99,6 +99,7 @@ export async function recentEvents(options: {
   readonly shard?: ShardId | undefined;
   readonly count: number;
   readonly timeoutMs: number;
+  readonly onMissing?: (node: string) => void;
   readonly choose?: (events: readonly ClusterEvent[]) => readonly ClusterEvent[];
 }): Promise<readonly ClusterEvent[]> {
   const { count, choose = (events) => events } = options;
@@ -109,6 +110,8 @@ export async function recentEvents(options: {
   if (lists.length === 0 && results.length > 0) {
     throw results.find((result) => result.status === 'rejected')?.reason;
   }
+  for (const [at, { id }] of options.members.entries())
+    if (results[at]?.status === 'rejected') options.onMissing?.(id);
   const chosen = choose(mergeRecent(lists, Number.POSITIVE_INFINITY));
   return count <= 0 ? [] : chosen.slice(-count);
 }

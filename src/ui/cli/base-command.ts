@@ -12,6 +12,8 @@ import type { Backend } from '../../cluster/api/backend.js';
 import { type Clusters, checkClusterName } from '../../cluster/api/clusters.js';
 import { type CommandContext, processContext } from './command-context.js';
 import { FoldedArguments } from './flags/folded-arguments.js';
+import { givenFlags } from './flags/given-flags.js';
+import { ignoredFlagWarnings } from './flags/ignored-flags.js';
 import type { Usage } from './flags/usage-errors.js';
 import { durationFlag, reading, withLenientOptions } from './flags/value-flags.js';
 
@@ -56,6 +58,9 @@ export abstract class BaseCommand extends Command {
 
   /** The process, unless the command runs in the REPL. */
   protected context: CommandContext = processContext;
+
+  /** The names of the flags that the user typed for this command. Known after `parse`. */
+  protected typedFlags: readonly string[] = [];
 
   /** Runs the command in another context than its own process. Returns what `--json` would print. */
   async runWithin(context: CommandContext): Promise<unknown> {
@@ -111,6 +116,11 @@ export abstract class BaseCommand extends Command {
     if (!this.jsonEnabled()) this.context.writeMessage(text);
   }
 
+  /** Writes to standard error, also with `--json`, where the result alone would mislead. */
+  protected warning(sentence: string): void {
+    this.context.writeMessage(`Warning: ${sentence}\n`);
+  }
+
   /**
    * A progress line that is updated in place; shows nothing with `--json`. `lineMs`: how often to write a line if there is no
    * terminal; by default never.
@@ -149,6 +159,18 @@ export abstract class BaseCommand extends Command {
     const parsed = await super.parse(lenient as Input<F, B, A>, folded.argv);
     this.argv = argv;
     for (const values of [parsed.args, parsed.flags]) folded.unfold(values);
+    const { args, flags, raw } = parsed;
+    const { presetFlags = [] } = this.context;
+    this.typedFlags = Object.keys(givenFlags(flags, raw)).filter(
+      (name) => !presetFlags.includes(`--${name}`),
+    );
+    const clusters = (): Clusters => this.clusters;
+    for (const sentence of await ignoredFlagWarnings(this.id ?? '', this.typedFlags, {
+      args,
+      flags,
+      clusters,
+    }))
+      this.warning(sentence);
     return parsed;
   }
 

@@ -21,6 +21,10 @@ export interface CommandContext {
   writeMessage(text: string): void;
   /** Writes the result of a command with `--json`. */
   writeJson(value: unknown): void;
+  /** The value of `writeJson` becomes part of another result, so JSON cannot be streamed with `write`. */
+  readonly embedsJson?: boolean;
+  /** The words that the REPL added to the command line for its settings. */
+  readonly presetFlags?: readonly string[];
   /** Colours data. */
   readonly paint: Paint;
   /** Colours messages. */

@@ -1,4 +1,5 @@
 /** Writes to standard output and error, and handles closed pipes and full disks. */
+import { once } from 'node:events';
 import { fstatSync, type Stats, writeSync } from 'node:fs';
 import { errorMessage, systemErrorCode } from '../../base/errors/user-error.js';
 import { Interruption } from '../../base/system/interruption.js';
@@ -43,6 +44,13 @@ export function writeOutput(chunk: string | Uint8Array): void {
   } catch (error) {
     endOutput(error);
   }
+}
+
+/** Waits until a slow reader has caught up, so that output does not pile up in memory. */
+export async function outputDrained(signal: AbortSignal): Promise<void> {
+  if (ended.signal.aborted || !process.stdout.writableNeedDrain) return;
+  // `endOutput` reports a failure, and the caller sees the signal.
+  await once(process.stdout, 'drain', { signal }).catch(() => undefined);
 }
 
 /** On a nearly full disk, a single write may be partial, which Node's own stream ignores. */

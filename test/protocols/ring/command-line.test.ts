@@ -49,11 +49,21 @@ describe('nodes', () => {
     ['a:', 'BAD_WEIGHT'],
     ['a:x', 'BAD_WEIGHT'],
     ['a:NaN', 'BAD_WEIGHT'],
-    ['10.0.0.1:11211', 'AMBIGUOUS_NODE'],
+    ['10.0.0.1:1000', 'AMBIGUOUS_NODE'],
+    ['a:500,b:2000', 'BAD_WEIGHT'],
+    ['a:65536', 'BAD_WEIGHT'],
+    ['a=6379', 'BAD_WEIGHT'],
     ['a:Infinity', 'BAD_WEIGHT'],
   ])('%j is rejected', (text, code) => {
     expect(() => parseNodes(text)).toThrow(usage(code));
   });
+
+  test.each(['redis1:6379,redis2:6379', '10.0.0.1:11211,b', '[::1]:7000,localhost:7001'])(
+    'the numbers in %s are ports',
+    (text) => {
+      expect(parseNodes(text)).toEqual(text.split(',').map((name) => ({ name, weight: 1 })));
+    },
+  );
 
   test('a count is expanded to numbered nodes', () => {
     const names = (text: string) => parseNodesOrCount(text).map((node) => node.name);

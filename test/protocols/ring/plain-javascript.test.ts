@@ -129,7 +129,7 @@ test.each([
 
 test('a weight that is too high is treated as a port only if it could be one', () => {
   const hint = (text: string): unknown => expect.objectContaining({ hint: expect.stringContaining(text) });
-  expect(() => parseNodes('host:6379')).toThrow(hint('host:6379:1'));
+  expect(() => parseNodes('a:2,host:6379')).toThrow(hint('host:6379:1'));
   for (const text of ['a=6379', 'a:1e300', 'a:Infinity']) {
     expect(() => parseNodes(text)).toThrow(hint('Write nodes like'));
   }

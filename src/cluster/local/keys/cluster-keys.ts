@@ -7,7 +7,15 @@ import { toPrintable } from '../../../base/text/printable.js';
 import { isCollectionType } from '../../../contracts/archive/elements.js';
 import type { EngineTraits } from '../../../contracts/report/engines.js';
 import type { ChangesRequest, KeyChange } from '../../api/changes.js';
-import type { CallOptions, CallWatcher, Following, Keys, PutOptions, ReadKey } from '../../api/keys.js';
+import type {
+  CallOptions,
+  CallWatcher,
+  Following,
+  KeyChoice,
+  Keys,
+  PutOptions,
+  ReadKey,
+} from '../../api/keys.js';
 import type { Fence } from '../../api/locks.js';
 import { ClusterClient } from '../../client/cluster-client.js';
 import type { ClusterClientOptions } from '../../client/failover.js';
@@ -70,16 +78,17 @@ export class ClusterKeys implements Keys {
     return String(await this.sendForString(['INCRBY', key, by], fence));
   }
 
-  scan(prefix: BinaryString, limit: number, signal?: AbortSignal): Promise<readonly BinaryString[]> {
-    return this.scanMatching(`${escapeGlob(prefix)}*`, limit, signal);
+  async scan(prefix: BinaryString, limit: number, signal?: AbortSignal): Promise<readonly BinaryString[]> {
+    const keys = new Set<BinaryString>();
+    for await (const page of this.scanPages({ prefix })) {
+      for (const key of page) keys.add(key);
+      if (keys.size >= limit || signal?.aborted) break;
+    }
+    return [...keys].slice(0, limit).sort();
   }
 
-  async scanMatching(
-    pattern: BinaryString,
-    limit: number,
-    signal?: AbortSignal,
-  ): Promise<readonly BinaryString[]> {
-    const keys = new Set<BinaryString>();
+  async *scanPages(choice: KeyChoice): AsyncIterable<readonly BinaryString[]> {
+    const pattern = 'pattern' in choice ? choice.pattern : `${escapeGlob(choice.prefix)}*`;
     let cursor = '0';
     do {
       const reply = await this.send(['SCAN', cursor, 'MATCH', pattern, 'COUNT', String(KEYS_AT_ONCE)]);
@@ -87,10 +96,9 @@ export class ClusterKeys implements Keys {
       if (typeof next !== 'string' || !Array.isArray(batch)) {
         throw new UserError('PROTOCOL', 'The cluster sent an invalid reply to SCAN.');
       }
-      for (const key of batch) if (typeof key === 'string') keys.add(key);
+      yield batch.filter((key) => typeof key === 'string');
       cursor = next;
-    } while (cursor !== '0' && keys.size < limit && signal?.aborted !== true);
-    return [...keys].slice(0, limit).sort();
+    } while (cursor !== '0');
   }
 
   async read(keys: readonly BinaryString[]): Promise<readonly ReadKey[]> {

@@ -186,17 +186,23 @@ export function requireClusterRecord(home: Home, name: string): ClusterRecord {
   const record = readClusterRecord(home, name);
   if (record !== null) return record;
   const known = listClusterNames(home);
-  const meant = closest(name, known);
-  const start =
-    meant === null ? `Start it with: conclave up${clusterOption(name)}` : `Did you mean --cluster ${meant}?`;
   throw new UserError(
     'UNKNOWN_CLUSTER',
     known.length === 0
       ? `There is no cluster "${name}". No clusters exist yet.`
       : `There is no cluster "${name}". Known: ${known.join(', ')}.`,
-    start,
+    missingClusterHint(name, known),
     'usage',
   );
+}
+
+function missingClusterHint(name: string, known: readonly string[]): string {
+  const meant = closest(name, known);
+  if (meant !== null) return `Did you mean --cluster ${meant}?`;
+  if (name !== 'default' || known.length === 0) return `Start it with: conclave up${clusterOption(name)}`;
+  // Whoever has clusters and names none has most likely forgotten the flag.
+  const choice = known.length === 1 ? `"${known[0]}", add: -c ${known[0]}` : 'one of them, add: -c NAME';
+  return `To use ${choice}\nOr start a new cluster with: conclave up`;
 }
 
 /** Names of all clusters, sorted. Includes those whose file is lost or not readable. */

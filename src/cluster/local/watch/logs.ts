@@ -1,8 +1,10 @@
 /** Merges the log files of several nodes into one stream, ordered by time. */
+import { statSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { LogFilter, LogLine, NodeLogLine } from '../../api/watch.js';
 import type { Home } from '../registry/home.js';
 import { LogFileReader } from '../registry/node-log.js';
+import { ifPresent } from '../registry/presence.js';
 
 /** At first only the end of each file is read, at most this much. */
 const FIRST_BYTES_MAX = 32 * 1024 * 1024;
@@ -55,6 +57,10 @@ class NodeLog {
     private readonly filter: LogFilter,
   ) {
     this.reader = new LogFileReader(path, null, FIRST_BYTES_MAX);
+    const rotated = `${path}.1`;
+    const [older, current] = [rotated, path].map((file) => ifPresent(file, () => statSync(file)));
+    if (older && older.mtimeMs >= (filter.sinceMs ?? 0)) filter.onOmitted?.(node, rotated);
+    if (current && current.size > FIRST_BYTES_MAX) filter.onOmitted?.(node, path);
   }
 
   next(): NodeLogLine[] {

@@ -30,6 +30,7 @@ export function violationToJson(
 ): unknown {
   const toJson = (operation: Operation): Record<string, unknown> => operationToJson(operation, exact);
   return {
+    keyCount: keys.length,
     keys: keys.slice(0, OPERATIONS_MAX).map(replyToJson),
     ...timeToJson('prefixEnd', prefixEnd, exact),
     isShortest,
@@ -37,6 +38,7 @@ export function violationToJson(
     prefix: prefix.slice(-OPERATIONS_MAX).map(toJson),
     placedOperations: placed.length,
     placed: placed.slice(-OPERATIONS_MAX).map(toJson),
+    unplacedOperations: unplaced.length,
     unplaced: unplaced
       .slice(0, OPERATIONS_MAX)
       .map(({ operation, expected }) => ({ ...toJson(operation), expected: replyToJson(expected) })),

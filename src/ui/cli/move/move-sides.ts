@@ -1,9 +1,11 @@
 /** The two sides of `move`, from its flags. */
+import { existsSync, statSync } from 'node:fs';
 import { custom } from '@oclif/core/flags';
-import { usageError } from '../../../base/errors/user-error.js';
+import { closest } from '../../../base/errors/did-you-mean.js';
+import { UserError, usageError } from '../../../base/errors/user-error.js';
 import { readNamedFile } from '../../../base/input/read-failure.js';
 import { shellWord } from '../../../base/text/shell-word.js';
-import { type Clusters, checkClusterName } from '../../../cluster/api/clusters.js';
+import { type Clusters, checkClusterName, clusterOption } from '../../../cluster/api/clusters.js';
 import type { MoveRequest, MoveSide } from '../../../cluster/transfer/move/move-side.js';
 import {
   type Certificates,
@@ -17,19 +19,61 @@ import { reading } from '../flags/value-flags.js';
 
 const FILE_FLAGS = ['from-password-file', 'to-password-file', 'cacert', 'cert', 'key'] as const;
 
+type Side = 'from' | 'to';
+
 type SideFlags = Readonly<
-  Record<'from' | 'to', RedisAddress | string> &
-    Partial<Record<(typeof FILE_FLAGS)[number], string | undefined>>
+  Record<Side, RedisAddress | string> & Partial<Record<(typeof FILE_FLAGS)[number], string | undefined>>
 >;
 
 /** The name of a cluster, or a URL of Redis. */
-export const sideFlag = custom<RedisAddress | string>({
-  parse: reading((text) => {
-    if (looksLikeUrl(text)) return parseRedisUrl(text);
-    checkClusterName(text);
-    return text;
-  }),
-});
+export function sideFlag(side: Side) {
+  return custom<RedisAddress | string>({
+    parse: reading((text) => {
+      try {
+        if (looksLikeUrl(text)) return parseRedisUrl(text);
+        checkClusterName(text);
+        return text;
+      } catch (error) {
+        throw withHint(error, fileHint(side, text));
+      }
+    }),
+  });
+}
+
+/** Null unless the text seems to name a file. A URL is never repeated, because it may have a password. */
+function fileHint(side: Side, text: string): string | null {
+  const isFile = existsSync(text) && statSync(text).isFile();
+  if (!isFile && (looksLikeUrl(text) || !/^-$|\/|\.[a-z]+$/i.test(text))) return null;
+  const advice =
+    side === 'from'
+      ? 'To start a cluster from a backup: conclave restore'
+      : 'To save a cluster: conclave backup';
+  return `--${side} takes a cluster or a URL of Redis, not a file. ${advice} ${shellWord(text)} -c NAME`;
+}
+
+function withHint(error: unknown, hint: string | null): unknown {
+  return hint !== null && error instanceof UserError
+    ? new UserError(error.code, error.message, hint, error.kind)
+    : error;
+}
+
+/** The usual advice for a missing cluster names --cluster, which `move` ignores. */
+function openCluster(side: Side, name: string, clusters: Clusters): MoveSide {
+  try {
+    return clusters.open(name);
+  } catch (error) {
+    if (!(error instanceof UserError) || error.code !== 'UNKNOWN_CLUSTER') throw error;
+    const meant = closest(name, clusters.names());
+    const usual =
+      side === 'from'
+        ? 'Name a cluster that exists, or a URL such as redis://localhost:6379.'
+        : `Start it with: conclave up${clusterOption(name)}`;
+    throw withHint(
+      error,
+      fileHint(side, name) ?? (meant === null ? usual : `Did you mean --${side} ${meant}?`),
+    );
+  }
+}
 
 export async function moveSides(
   flags: SideFlags,
@@ -42,8 +86,8 @@ export async function moveSides(
     throw usageError('USAGE', 'Certificates need a URL that starts with rediss://.');
   }
   const certificates = certificatesOf(flags);
-  const open = async (address: RedisAddress | string): Promise<MoveSide> => {
-    if (typeof address === 'string') return clusters.open(address);
+  const open = async (side: Side, address: RedisAddress | string): Promise<MoveSide> => {
+    if (typeof address === 'string') return openCluster(side, address, clusters);
     const { id, name } = address;
     return {
       ...(await clusters.outsideMoves(id)),
@@ -57,12 +101,12 @@ export async function moveSides(
   const redisFlags = FILE_FLAGS.map((flag) =>
     flags[flag] === undefined ? '' : ` --${flag} ${shellWord(flags[flag])}`,
   );
-  return { from: await open(from), to: await open(to), redisFlags: redisFlags.join('') };
+  return { from: await open('from', from), to: await open('to', to), redisFlags: redisFlags.join('') };
 }
 
 /** The address of Redis with its password, or the name of a cluster. */
 async function placeOf(
-  side: 'from' | 'to',
+  side: Side,
   flags: SideFlags,
   context: CommandContext,
 ): Promise<RedisAddress | string> {

@@ -3,6 +3,7 @@
 import { usageError } from '../../../base/errors/user-error.js';
 import { quoted } from '../../../base/errors/wrong-value.js';
 import { splitList } from '../../../base/text/list.js';
+import { PORT_MAX } from '../../../cluster/api/clusters.js';
 
 export interface NamedNode {
   readonly name: string;
@@ -10,20 +11,33 @@ export interface NamedNode {
 }
 
 const WEIGHT_MAX = 1000;
+const HOST_AND_NUMBER = /^(?:[\w.-]+|\[[^\]]+\]):(\d+)$/;
 const HINT = 'Write nodes like a,b,c:2. The number after a colon is a weight.';
 
-/** Parses `a,b,c:2` or `a,b,c=2`. The ring checks the names and weights. Throws a usage error. */
+/** Parses `a,b,c:2`, `a,b,c=2` or `a:6379,b:6379`. The ring checks the names and weights. Throws a usage error. */
 export function parseNodes(text: string): readonly NamedNode[] {
   const items = splitList(text);
   const joined = items.find(
     (item) => (items.length === 1 ? /;|[^\s:]\s+[^\s:]/ : /\t/).test(item) && item.split('=', 3).length !== 2,
   );
-  if (joined === undefined) return items.map(parseNode);
+  if (joined === undefined) {
+    // In a:500,b:2000, the second number is more likely a weight that is too large.
+    const hasPorts = items.filter((item) => HOST_AND_NUMBER.test(item)).every(endsWithPort);
+    return items.map((item) =>
+      hasPorts && endsWithPort(item) ? { name: item, weight: 1 } : parseNode(item),
+    );
+  }
   throw usageError(
     'AMBIGUOUS_NODE',
     `${quoted(joined)} could be one node or several.`,
     `${HINT} If it is one name, add a weight: NAME=1`,
   );
+}
+
+/** A number that is too large for a weight can only be a port. */
+function endsWithPort(text: string): boolean {
+  const number = Number(HOST_AND_NUMBER.exec(text)?.[1]);
+  return number > WEIGHT_MAX && number <= PORT_MAX;
 }
 
 function parseNode(text: string): NamedNode {

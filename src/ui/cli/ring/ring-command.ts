@@ -33,7 +33,7 @@ export const ringFlags = {
   nodes: custom<readonly NamedNode[]>({ parse: reading(parseNodesOrCount) })({
     char: 'n',
     description:
-      'List such as a,b,c:2, where c has weight 2, or a number of nodes (default: those of the cluster).',
+      'List such as a,b,c:2, where c has weight 2, or a:6379,b:6379, or a number of nodes (default: those of the cluster).',
     helpValue: 'LIST|COUNT',
   }),
   ...ringOptionFlags,
@@ -49,6 +49,10 @@ export abstract class RingCommand extends BaseCommand {
   /** Uses `--nodes`, or the nodes of the cluster, which does not have to run. Throws a `UserError`. */
   protected ring(flags: RingFlags): Ring {
     const nodes = flags.nodes ?? this.cluster(flags).nodes.map(({ id }) => id);
+    if (flags.nodes === undefined && this.cluster(flags).sharding === null)
+      this.context.writeMessage(
+        'This cluster has no shards, so every node stores every key. The ring only shows where a key would go, and ignores hash tags.\n',
+      );
     return withRingErrors(() => Ring.of(nodes, ringOptions(flags)));
   }
 
@@ -58,22 +62,18 @@ export abstract class RingCommand extends BaseCommand {
     const backend = this.cluster(flags);
     if (backend.sharding === null) return null;
     if (flags.hash !== undefined || flags['virtual-nodes'] !== undefined) {
-      this.warnOf(
+      this.warning(
         `With --hash or --virtual-nodes, this is not the ring that places the shards of "${backend.name}".`,
       );
       return null;
     }
     const status = await backend.describe(Math.min(this.timeoutMs(flags), backend.answerTimeoutMs));
     if (status.holders === undefined) {
-      this.warnOf(
+      this.warning(
         `No node of "${backend.name}" answers, so this assumes equal weights and no unfinished move.`,
       );
     }
     return status;
-  }
-
-  private warnOf(text: string): void {
-    this.context.writeMessage(`Warning: ${text}\n`);
   }
 
   private cluster(flags: RingFlags): Backend {

@@ -40,7 +40,8 @@ export async function printTrace(request: TraceRequest): Promise<object> {
     writeUserFile(svgFile, drawTrace(diagramOf(run.trace), words.join(' ')));
   }
   if (exitCode !== 0) context.setExitCode(exitCode);
-  if (!isJson) printAsText(run, request);
+  if (isJson) context.writeMessage(run.outcome.messages);
+  else printAsText(run, request);
   return toJson(run, request);
 }
 

@@ -19,6 +19,7 @@ export class WatchedContext implements CommandContext {
   readonly paintMessage: CommandContext['paintMessage'];
   readonly showsValues = true;
   readonly showsTables: boolean;
+  readonly embedsJson = true;
   readonly endsValues = true;
   readonly ownsTerminal: boolean;
   readonly database: number;

@@ -126,7 +126,8 @@ export class LineRunner {
         const { entry, argv } = request;
         const remark = otherMeaning(entry, argv);
         if (remark !== null) run.remark(remark);
-        await table.run(entry.name, [...flagsOf(settings, entry, argv), ...argv], run);
+        run.presetFlags = flagsOf(settings, entry, argv);
+        await table.run(entry.name, [...run.presetFlags, ...argv], run);
         return;
       }
       case 'redis':

@@ -42,6 +42,7 @@ const NO_CLUSTER: SeenLeader = { leader: null, term: null, quorum: false, engine
 
 export class Run implements CommandContext {
   exitCode = 0;
+  presetFlags: readonly string[] = [];
   readonly clusters: Clusters;
   readonly paint: Paint;
   readonly showsValues: boolean;

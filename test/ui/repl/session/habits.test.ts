@@ -20,7 +20,13 @@ test('flags may come first, patterns need --match, and words of other tools get 
   const { ask } = await openTestSession();
   for (const key of ['user:1', 'user:22', 'other']) await ask(`-cdefault put ${key} 1`);
   expect(await ask('scan --match user:?')).toBe('user:1\n');
-  expect(JSON.parse(await ask('--json scan --match *r'))).toEqual({ items: [{ key: 'other' }] });
+  expect(JSON.parse(await ask('--json scan --match *r'))).toEqual({
+    items: [{ key: 'other' }],
+    complete: true,
+  });
+  expect((await ask('--json scan --all --match *r')).trim()).toBe(
+    '{"items":[{"key":"other"}],"complete":true}',
+  );
   for (const line of ['scan user:*', 'del user:*'])
     expect(await ask(line)).toContain("scan --match 'user:*'");
   expect(await ask('top')).toContain('"conclave dash"');
