@@ -13,13 +13,13 @@ const conditionFlag = custom<Condition>({ parse: reading(parseCondition) });
 export default class Wait extends BaseCommand {
   static override summary = 'Wait until a cluster reaches a given state.';
   static override description = `leader: a majority confirms the leader.
-healthy: every node answers, can serve requests, and agrees on the leader.
+healthy: every node answers, can serve requests, and agrees on the leader. If the cluster has an endpoint, that answers too.
 converged: healthy, and every node has applied the same log to the same state. Writes must have stopped.
 commit>=N: log index N is committed.
 
 With shards, the first three cover every shard, and commit>=N is about the metadata group. A number or key after a colon limits a condition to that shard: leader:3, healthy:key=user:1001, commit:3>=N.
 
-A Paxos cluster supports only healthy: every node answers and is connected to every other.
+A Paxos cluster supports only healthy: every node answers and is connected to every other, and any endpoint answers.
 
 Exits with code 1 if the cluster does not reach the state within --timeout. Without that flag, the wait continues while nodes load their data or apply their logs.`;
 

@@ -10,7 +10,7 @@ import type { EndpointChoice } from './endpoint.js';
 import type { Operation } from './operation.js';
 import type { Settings, Tempo } from './settings.js';
 import type { ShardingChoice } from './sharding.js';
-import type { ClusterStatus } from './status.js';
+import type { ClusterStatus, EndpointStatus } from './status.js';
 
 export interface ListedCluster {
   readonly name: string;
@@ -26,6 +26,8 @@ export interface ListedCluster {
   readonly sharding?: Sharding;
   /** Client ports, in the order of the nodes. */
   readonly ports: readonly number[];
+  /** Present if the cluster has an endpoint. */
+  readonly endpoint?: EndpointStatus;
   readonly problem: string | null;
 }
 
@@ -83,6 +85,8 @@ export interface UpOptions extends StartPatience {
 
 export interface UpResult {
   readonly outcome: 'created' | 'restarted' | 'completed' | 'already running';
+  /** What was done to the endpoint, if anything. `outcome` is only about the nodes. */
+  readonly endpointChange?: 'started' | 'resumed' | 'restarted' | 'removed' | undefined;
   readonly started: readonly string[];
   /** Nodes that failed to start; the others are a quorum. */
   readonly failed: readonly NodeFailure[];

@@ -7,6 +7,7 @@ import type { ObservedEtcd, ObservedPaxos, ObservedRaft } from '../../contracts/
 import type { HeldRegister } from '../../contracts/report/paxos-report.js';
 import type { ClusterEvent } from '../../contracts/trace/events.js';
 import type { SentMessage } from '../../contracts/trace/peer-message.js';
+import type { EndpointStatus } from './status.js';
 
 /** `unknown`: not checked yet. */
 export type ProcessState = 'running' | 'paused' | 'stopped' | 'crashed' | 'unknown';
@@ -35,6 +36,8 @@ export type Observation =
       /** It is a member of etcd that the gateway has no address for. */
       readonly isHidden?: boolean;
     }
+  /** The state of the endpoint has changed. It is null if the endpoint was removed. */
+  | { readonly type: 'endpoint'; readonly timeMs: number; readonly endpoint: EndpointStatus | null }
   /** The membership has changed: the nodes moved to other ports, or the cluster was recreated. */
   | { readonly type: 'membership'; readonly timeMs: number; readonly membership: Membership }
   /** The cluster does not exist or cannot be read, until the next `membership`. */

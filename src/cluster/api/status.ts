@@ -72,7 +72,7 @@ export interface NodeStatus extends Reported {
 }
 
 /** The process that passes connections to a node that can serve. */
-export type EndpointStatus = Pick<NodeStatus, 'host' | 'port' | 'process' | 'pid'> & {
+export type EndpointStatus = Pick<NodeStatus, 'host' | 'port' | 'process' | 'reachable' | 'pid'> & {
   /** Present if it answers as one Redis without cluster support. */
   readonly standalone?: true;
   /** Present if it listens on this address as well as on loopback. Unlike `host`, it can be a wildcard. */
@@ -117,6 +117,23 @@ export interface ClusterStatus {
   readonly shards: readonly ShardStatus[];
   /** Present if faults for single commands are in force; each has its number of strikes. */
   readonly commandFaults?: readonly ClusterFault[];
+}
+
+/** The state of an endpoint in a word or two, for tables. */
+export function endpointState({ process, reachable }: EndpointStatus): NodeProcessState | 'no answer' {
+  return process === 'running' && !reachable ? 'no answer' : process;
+}
+
+const ENDPOINT_TROUBLES: Readonly<Record<NodeProcessState, string>> = {
+  running: 'does not answer',
+  paused: 'is paused',
+  stopped: 'is stopped',
+  crashed: 'has crashed',
+};
+
+/** Such as `the endpoint on port 7404 has crashed`. */
+export function describeEndpoint({ port, process, reachable }: EndpointStatus): string {
+  return `the endpoint on port ${port} ${reachable ? 'answers' : ENDPOINT_TROUBLES[process]}`;
 }
 
 /** Without nodes that are not members, or not for certain. */

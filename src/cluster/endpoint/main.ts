@@ -2,13 +2,13 @@
  * The process of an endpoint, one address for a whole cluster: `main.js HOME/clusters/CLUSTER/.endpoint/endpoint.json`. It
  * prints `LISTENING`, or the code of the error that prevents that, and logs to standard error.
  */
-import { createServer, type Server } from 'node:net';
+import { createServer, type Server, type Socket } from 'node:net';
 import { basename, resolve } from 'node:path';
 import { systemErrorCode, UserError } from '../../base/errors/user-error.js';
 import { isExposed } from '../../base/system/bind-address.js';
 import { listenAt } from '../local/endpoint/listeners.js';
 import { requireClusterRecord, settledMembersOf } from '../local/registry/cluster-record.js';
-import { LISTENING, readEndpoint } from '../local/registry/endpoint-file.js';
+import { HEALTH_CHECK, healthReply, LISTENING, readEndpoint } from '../local/registry/endpoint-file.js';
 import { Home } from '../local/registry/home.js';
 import { nodeLimits } from '../local/registry/node-limits.js';
 import { clientPassword } from '../local/registry/password.js';
@@ -19,6 +19,8 @@ import { relay } from './relay.js';
 import { Router, TICK_MS } from './router.js';
 
 const REFRESH_MS = 250;
+/** A client that is silent for this long is no health check, and gets its node. */
+const FIRST_BYTES_MS = 50;
 
 const clusterFolder = resolve(process.argv[2] ?? '', '../..');
 const name = basename(clusterFolder);
@@ -47,12 +49,35 @@ listenAt(settings, newServer).then(
 );
 
 function newServer(): Server {
-  return createServer({ allowHalfOpen: true, noDelay: true }, (client) => {
-    clients += 1;
-    client.on('close', () => {
-      clients -= 1;
-    });
-    void relay(client, router, greetingOf(settings, cluster.sharding !== undefined, client.localAddress));
+  return createServer({ allowHalfOpen: true, noDelay: true }, (client) => void serve(client));
+}
+
+/** A health check does not count as a client, so that watching a cluster causes no reads in it. */
+async function serve(client: Socket): Promise<void> {
+  // The socket closes after an error, and that is handled.
+  client.on('error', () => undefined);
+  const first = await peek(client);
+  if (client.destroyed) return;
+  if (first?.toString('latin1') === HEALTH_CHECK)
+    return void client.end(healthReply(process.pid), () => client.destroy());
+  clients += 1;
+  client.on('close', () => {
+    clients -= 1;
+  });
+  await relay(client, router, greetingOf(settings, cluster.sharding !== undefined, client.localAddress));
+}
+
+/** Resolves with the first bytes, if they come soon. They stay in the socket, which is paused. */
+function peek(client: Socket): Promise<Buffer | undefined> {
+  return new Promise((resolve) => {
+    const finish = (bytes?: Buffer): void => {
+      clearTimeout(timer);
+      client.pause().off('data', finish);
+      if (bytes !== undefined) client.unshift(bytes);
+      resolve(bytes);
+    };
+    const timer = setTimeout(finish, FIRST_BYTES_MS);
+    client.on('data', finish);
   });
 }
 

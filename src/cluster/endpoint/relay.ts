@@ -18,10 +18,8 @@ const TEXT_BYTES_MAX = 16 * 1024;
 /** The client that the latest bytes came from or went to. */
 let lastClient: Socket | null = null;
 
-/** `client` must allow half-open connections: it may end its requests and still wait for the replies. */
+/** `client` must allow half-open connections: it may end its requests and still wait for the replies. The caller handles its errors. */
 export async function relay(client: Socket, router: Router, greeting: readonly Buffer[]): Promise<void> {
-  // The socket closes after an error, and that is handled.
-  client.on('error', () => undefined);
   const refused = new Set<Route>();
   for (;;) {
     const route = await router.choose(refused);

@@ -39,8 +39,9 @@ export interface ClusterOptions {
 export type Selector = string | readonly string[];
 
 /**
- * `leader`: a majority confirms the leader. `healthy`: every node answers and can serve. `converged`: healthy, and every node has
- * applied the same log to the same data. `commit>=N`: log index N is committed. Only `healthy` exists under Paxos.
+ * `leader`: a majority confirms the leader. `healthy`: every node can serve, and any endpoint answers. `converged`: healthy, and
+ * every node has applied the same log to the same data. `commit>=N`: log index N is committed.
+ * Only `healthy` exists under Paxos.
  * With shards, the first three cover every shard, unless a number or a key follows: `leader:3`, `healthy:key=user:1001`.
  */
 export type WaitCondition =

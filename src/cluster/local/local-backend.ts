@@ -80,13 +80,14 @@ export class LocalBackend implements Backend {
    */
   async describe(timeoutMs?: number, isPolling?: boolean): Promise<ClusterStatus> {
     const { clusterStatus } = await import('./state/status.js');
-    const { withEndpoint } = await import('./endpoint/endpoint-status.js');
+    const { endpointStatus, withEndpoint } = await import('./endpoint/endpoint-status.js');
     const record = readClusterRecord(this.home, this.name) ?? this.record;
     const { LocalFaults } = await import('./faults/local-faults.js');
-    const status = await withEndpoint(
-      this.home,
-      await clusterStatus(this.home, record, timeoutMs, isPolling),
-    );
+    const [ofNodes, endpoint] = await Promise.all([
+      clusterStatus(this.home, record, timeoutMs, isPolling),
+      endpointStatus(this.home, record, timeoutMs),
+    ]);
+    const status = withEndpoint(ofNodes, endpoint);
     if (status.nodes.every(({ faults }) => faults.length === 0)) return status;
     const commandFaults = (await new LocalFaults(this.home, record).list()).filter(
       ({ strikes }) => strikes !== undefined,

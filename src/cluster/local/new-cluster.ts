@@ -6,6 +6,7 @@ import type { EngineName } from '../../contracts/report/engines.js';
 import type { Sharding } from '../../contracts/shards/slots.js';
 import { versionFor } from '../../contracts/versions/formats.js';
 import type { Timing } from './election-timing.js';
+import { describeReservation } from './processes/port-users.js';
 import { type ClusterRecord, listClusterNames, readClusterRecord } from './registry/cluster-record.js';
 import { knownEndpoint } from './registry/endpoint-file.js';
 import type { Home } from './registry/home.js';
@@ -37,10 +38,12 @@ export async function planCluster(home: Home, plan: ClusterPlan): Promise<Cluste
   const { endpointPort } = plan;
   if (endpointPort !== undefined && plan.basePort === undefined) reserved.add(endpointPort);
   const needs = { forEtcd: plan.etcdProgram !== undefined };
+  const reservationOf = (port: number): string | null =>
+    reserved.has(port) ? describeReservation(home, port) : null;
   const ports =
     plan.basePort === undefined
       ? await chooseFreePorts(plan.nodes, plan.firstPort ?? findBasePort(home, process.env), reserved, needs)
-      : await requirePorts(plan.nodes, plan.basePort, reserved, needs);
+      : await requirePorts(plan.nodes, plan.basePort, reservationOf, needs);
   if (ports.flatMap(portsOf).some((port) => port === endpointPort)) {
     throw usageError(
       'BAD_PORT',

@@ -8,10 +8,15 @@ import { checkClusterName, clusterExists, notStartedHere } from '../api/clusters
 import { NodesFailedError } from '../api/control.js';
 import { checkEndpointChoice } from '../api/endpoint.js';
 import { operationOf } from '../api/operation.js';
-import type { ClusterStatus } from '../api/status.js';
+import type { ClusterStatus, EndpointStatus } from '../api/status.js';
 import { chooseTiming } from './election-timing.js';
-import { arrangeEndpoint, checkEndpointPlace, stopEndpoint } from './endpoint/endpoint-process.js';
-import { withEndpoint } from './endpoint/endpoint-status.js';
+import {
+  arrangeEndpoint,
+  checkEndpointPlace,
+  stopEndpoint,
+  stopHungEndpoint,
+} from './endpoint/endpoint-process.js';
+import { endpointStatus, withEndpoint } from './endpoint/endpoint-status.js';
 import { type ClusterPlan, moveToFreePorts, planCluster } from './new-cluster.js';
 import { findEtcd } from './processes/etcd-settings.js';
 import type { ClusterContext } from './processes/launch.js';
@@ -75,15 +80,31 @@ export function bringUp(
   });
 }
 
-/** Starts the endpoint, unless it runs already. */
+/** Starts the endpoint, unless it answers already. */
 async function completeStart(
   home: Home,
   started: StartedCluster,
   request: UpRequest,
 ): Promise<StartedCluster> {
   if (request.standalone === true) requireUpgraded(started.status);
+  const before = started.outcome === 'created' ? null : await stopHungEndpoint(home, started.record);
   await arrangeEndpoint(home, started.record, request);
-  return { ...started, status: withEndpoint(home, started.status) };
+  const after = await endpointStatus(home, started.record);
+  return {
+    ...started,
+    endpointChange: changeBetween(before, after),
+    status: withEndpoint(started.status, after),
+  };
+}
+
+function changeBetween(
+  before: EndpointStatus | null,
+  after: EndpointStatus | null,
+): UpResult['endpointChange'] {
+  if (after === null) return before === null ? undefined : 'removed';
+  if (before === null || before.pid === null) return 'started';
+  if (before.pid !== after.pid) return 'restarted';
+  return before.process === 'paused' ? 'resumed' : undefined;
 }
 
 /** It is the node that answers a client of the endpoint, and one of an earlier release always calls itself a cluster. */

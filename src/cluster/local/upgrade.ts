@@ -167,7 +167,12 @@ class Upgrade {
     const { home, options, record } = this;
     if (record.attached !== undefined) return null;
     const hint = `An upgrade needs every node. Faults end with: conclave fault heal${clusterOption(record.name)}.`;
-    const healthy = { ...requirementOf({ type: 'healthy', text: 'healthy' }, record.engine), hint };
+    // The upgrade restarts the endpoint itself, so one that is down is no obstacle.
+    const healthy = {
+      ...requirementOf({ type: 'healthy', text: 'healthy' }, record.engine),
+      hint,
+      needsEndpoint: false,
+    };
     // Slow clusters need time for an election.
     const timeoutMs = options.timeoutMs + electionMsMax(record);
     const { leader } = await waitFor(home, record, healthy, timeoutMs, options.signal);

@@ -44,7 +44,7 @@ export async function freeBasePort(count: number): Promise<number> {
     const base = ownBlock() + FIXED_PORTS + (fixedCount % FIXED_COUNT) * FIXED_STEP;
     fixedCount += 1;
     // The ports of etcd are among those for other programs, which a test may have started first.
-    const isFree = await requirePorts(count, base, new Set(), { forEtcd: true }).then(
+    const isFree = await requirePorts(count, base, () => null, { forEtcd: true }).then(
       () => true,
       () => false,
     );

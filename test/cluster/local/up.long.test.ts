@@ -296,14 +296,14 @@ test('the list of clusters distinguishes paused nodes from running ones', async 
   await world.up();
   const { listClusters } = await import('../../../src/cluster/local/processes/list-clusters.js');
   const { formatClusters } = await import('../../../src/ui/cli/clusters/cluster-list-text.js');
-  const list = (): string => formatClusters(listClusters(world.home), (_, text) => text);
+  const list = async (): Promise<string> => formatClusters(await listClusters(world.home), (_, text) => text);
   const identities = ['n1', 'n2', 'n3'].map((id) => readNodeProcess(world.home, 'default', id));
   process.kill(identities[0]?.pid ?? 0, 'SIGSTOP');
   await expect.poll(() => listClusters(world.home)).toMatchObject([{ running: 2, paused: 1, nodes: 3 }]);
-  expect(list()).toMatch(/default +1 paused +2\/3/);
+  expect(await list()).toMatch(/default +1 paused +2\/3/);
   for (const identity of identities) process.kill(identity?.pid ?? 0, 'SIGSTOP');
   await expect.poll(() => listClusters(world.home)).toMatchObject([{ running: 0, paused: 3 }]);
-  expect(list()).toMatch(/default +paused +0\/3/);
+  expect(await list()).toMatch(/default +paused +0\/3/);
 });
 
 test('an orderly stop may take longer if the election timeout is longer', async () => {

@@ -8,9 +8,16 @@ import { checkProtected } from '../../../base/system/bind-address.js';
 import { builtFile } from '../../../base/system/built-file.js';
 import { clusterOption, type UpRequest } from '../../api/clusters.js';
 import { asksForEndpoint, type EndpointChoice } from '../../api/endpoint.js';
+import { type EndpointStatus, endpointState } from '../../api/status.js';
 import { portsOfOthers } from '../new-cluster.js';
 import { recordProcess } from '../processes/launch.js';
 import { ownEnvironment } from '../processes/own-environment.js';
+import {
+  clusterListeningOn,
+  describeReservation,
+  nameListener,
+  stopAdvice,
+} from '../processes/port-users.js';
 import { settledProcessesOf, stopNodes } from '../processes/stop-nodes.js';
 import { type ClusterRecord, readableRecords } from '../registry/cluster-record.js';
 import {
@@ -59,15 +66,15 @@ export async function checkEndpointPlace(
       `You may not listen on port ${port} (${obstacle}).`,
       'Choose another port.',
     );
-  const served = records.find((one) => {
-    const status = endpointStatus(home, one.name);
-    return status?.port === place.port && status.pid !== null;
-  });
-  const user = owner ?? served;
+  const user = clusterListeningOn(home, place.port, name);
+  const reason =
+    owner === undefined ? `${nameListener(user)} is listening there` : describeReservation(home, place.port);
+  const advice =
+    user === null ? `To see which program it is: lsof -nP -iTCP:${port} -sTCP:LISTEN` : stopAdvice(user);
   throw new UserError(
     'PORT_TAKEN',
-    `Port ${port} is taken: ${user === undefined ? 'another program is listening there' : `it belongs to your cluster "${user.name}"`}. Nothing was started.`,
-    `Choose another port${user === undefined ? `, or see which program it is: lsof -nP -iTCP:${port} -sTCP:LISTEN` : '.'}`,
+    `Port ${port} is taken: ${reason}. Nothing was started.`,
+    owner === undefined ? `Choose another port, or free this one. ${advice}` : 'Choose another port.',
   );
 }
 
@@ -127,11 +134,19 @@ export async function startEndpoint(home: Home, cluster: string): Promise<void> 
   if (answer !== IN_USE) {
     throw new UserError('ENDPOINT_FAILED', `${problem}.`, `See ${home.nodeLogFile(cluster, ENDPOINT)}`);
   }
+  const user = clusterListeningOn(home, port, cluster);
   throw new UserError(
     'PORT_TAKEN',
-    `${problem}: another program uses port ${port}.`,
-    newPortHint(cluster, settings),
+    `${problem}: ${nameListener(user)} uses port ${port}.`,
+    `${user === null ? '' : `${stopAdvice(user)}\n`}${newPortHint(cluster, settings)}`,
   );
+}
+
+/** Stops an endpoint that runs but does not answer, so that it can be started again. Resolves with its status before that. */
+export async function stopHungEndpoint(home: Home, record: ClusterRecord): Promise<EndpointStatus | null> {
+  const status = await endpointStatus(home, record);
+  if (status !== null && endpointState(status) === 'no answer') await stopEndpoint(home, record.name);
+  return status;
 }
 
 /** For work on nodes, which must not fail because of the endpoint. `status` and `doctor` report one that did not start. */

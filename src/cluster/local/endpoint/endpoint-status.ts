@@ -1,33 +1,56 @@
-/** The state of the endpoint of a cluster. */
+/** Finds out whether the endpoint of a cluster works. Every tool that reports on it asks here. */
+
+import { connect } from 'node:net';
+import { stateOf } from '../../../base/process/process-identity.js';
 import type { ClusterStatus, EndpointStatus } from '../../api/status.js';
+import { answerTimeoutMs } from '../../api/timeouts.js';
 import { processesOf, readIfAllowed } from '../processes/stop-nodes.js';
-import { ENDPOINT, hostOf, knownEndpoint } from '../registry/endpoint-file.js';
+import type { ClusterRecord } from '../registry/cluster-record.js';
+import { ENDPOINT, HEALTH_CHECK, healthReply, hostOf, knownEndpoint } from '../registry/endpoint-file.js';
 import type { Home } from '../registry/home.js';
 import { nodeProcessStateNow } from '../state/status.js';
 
 /** Null if the cluster has no endpoint. */
-export function endpointStatus(home: Home, cluster: string): EndpointStatus | null {
-  const settings = knownEndpoint(home, cluster);
+export async function endpointStatus(
+  home: Home,
+  record: ClusterRecord,
+  timeoutMs: number = answerTimeoutMs(record),
+): Promise<EndpointStatus | null> {
+  const { name } = record;
+  const settings = knownEndpoint(home, name);
   if (settings === null) return null;
   const { bind, port, standalone } = settings;
-  const alive = processesOf(home, cluster, [ENDPOINT]).get(ENDPOINT)?.[0];
-  const process = nodeProcessStateNow(
-    home,
-    cluster,
-    ENDPOINT,
-    alive ?? readIfAllowed(home, cluster, ENDPOINT),
-  );
+  const host = hostOf(settings);
+  const onFile = readIfAllowed(home, name, ENDPOINT);
+  const alive =
+    onFile !== null && stateOf(onFile) !== 'ended'
+      ? onFile
+      : processesOf(home, name, [ENDPOINT]).get(ENDPOINT)?.[0];
+  // Without the process, whatever listens on the port is another server, which must get no request.
+  const reachable =
+    alive !== undefined && stateOf(alive) === 'running' && (await answers(host, port, alive.pid, timeoutMs));
+  const process = reachable ? 'running' : nodeProcessStateNow(home, name, ENDPOINT, alive ?? onFile);
   return {
-    host: hostOf(settings),
+    host,
     port,
     process,
-    pid: alive?.pid ?? null,
+    reachable,
+    pid: process === 'running' || process === 'paused' ? (alive?.pid ?? null) : null,
     ...(standalone ? { standalone } : {}),
     ...(bind === undefined ? {} : { bind }),
   };
 }
 
-export function withEndpoint(home: Home, status: ClusterStatus): ClusterStatus {
-  const endpoint = endpointStatus(home, status.cluster);
+export function withEndpoint(status: ClusterStatus, endpoint: EndpointStatus | null): ClusterStatus {
   return endpoint === null ? status : { ...status, endpoint };
+}
+
+function answers(host: string, port: number, pid: number, timeoutMs: number): Promise<boolean> {
+  const socket = connect({ host, port, timeout: Math.max(1, timeoutMs) }).setEncoding('latin1');
+  socket.write(HEALTH_CHECK);
+  return new Promise<boolean>((resolve) => {
+    // An endpoint of an earlier release passes the request to a node, and returns its error.
+    socket.on('data', (reply: string) => resolve(reply === healthReply(pid) || reply.startsWith('-')));
+    for (const event of ['error', 'close', 'timeout']) socket.on(event, () => resolve(false));
+  }).finally(() => socket.destroy());
 }

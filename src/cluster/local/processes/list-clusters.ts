@@ -3,25 +3,28 @@
 import { errorMessage } from '../../../base/errors/user-error.js';
 import { stateOf } from '../../../base/process/process-identity.js';
 import type { ListedCluster } from '../../api/clusters.js';
+import { endpointStatus } from '../endpoint/endpoint-status.js';
 import { listClusterNames, requireClusterRecord } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
 import { processesOf } from './stop-nodes.js';
 
-export function listClusters(home: Home): readonly ListedCluster[] {
-  return listClusterNames(home).map((name) => {
+export function listClusters(home: Home): Promise<readonly ListedCluster[]> {
+  const listed = listClusterNames(home).map(async (name) => {
     try {
-      return describe(home, name);
+      return await describe(home, name);
     } catch (error) {
       const problem = errorMessage(error);
       return { name, engine: null, nodes: 0, running: 0, paused: 0, ephemeral: false, ports: [], problem };
     }
   });
+  return Promise.all(listed);
 }
 
-function describe(home: Home, name: string): ListedCluster {
+async function describe(home: Home, name: string): Promise<ListedCluster> {
   const record = requireClusterRecord(home, name);
   const ids = record.members.map((member) => member.id);
   const states = [...processesOf(home, name, ids).values()].map((processes) => processes.map(stateOf));
+  const endpoint = await endpointStatus(home, record);
   return {
     name,
     engine: record.engine,
@@ -31,6 +34,7 @@ function describe(home: Home, name: string): ListedCluster {
     ephemeral: record.ephemeral,
     ...(record.sharding === undefined ? {} : { sharding: record.sharding }),
     ports: record.members.map((member) => member.clientPort),
+    ...(endpoint === null ? {} : { endpoint }),
     problem: null,
   };
 }

@@ -8,7 +8,9 @@ import { clusterOption } from '../../api/clusters.js';
 import { type ClusterRecord, votingMembersOf } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
 import { findFatal, LogFileReader } from '../registry/node-log.js';
+import { portsOf } from '../registry/ports.js';
 import type { LaunchedNode } from './launch.js';
+import { clusterListeningOn, nameListener, stopAdvice } from './port-users.js';
 
 const LINES_SHOWN = 10;
 const LOG_BYTES_MAX = 256 * 1024;
@@ -51,6 +53,14 @@ export function explainEnd(home: Home, record: ClusterRecord, launched: Launched
       ? `End the fault first: conclave fault heal ${id}${clusterOption(record.name)}`
       : (remedyFor(record, id, fatal?.code ?? null) ?? `See its log: ${logFile}`);
   const start = `Node ${launched.id} exited during startup (${end})`;
+  if (fatal?.code === 'PORT_TAKEN') {
+    for (const port of record.members.filter((member) => member.id === id).flatMap(portsOf)) {
+      const user = clusterListeningOn(home, port, record.name);
+      if (user === null) continue;
+      const message = `${start}: ${nameListener(user)} uses port ${port}.`;
+      return new NodeEndedError(id, fatal.code, fatal.code, message, stopAdvice(user));
+    }
+  }
   if (fatal !== null) {
     return new NodeEndedError(launched.id, fatal.code, fatal.code, `${start}: ${fatal.message}`, hint);
   }

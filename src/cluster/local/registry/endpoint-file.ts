@@ -17,6 +17,12 @@ export const ENDPOINT = '.endpoint';
 export const ENDPOINT_FILE = 'endpoint.json';
 /** What its process prints once it accepts connections. */
 export const LISTENING = 'listening';
+/** As the first bytes of a connection, this request is answered by the endpoint itself, whatever state the nodes are in. */
+export const HEALTH_CHECK = 'ENDPOINT PID\r\n';
+
+export function healthReply(pid: number): string {
+  return `:${pid}\r\n`;
+}
 
 export interface EndpointSettings {
   readonly port: number;

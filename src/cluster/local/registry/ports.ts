@@ -58,11 +58,11 @@ export async function chooseFreePorts(
   });
 }
 
-/** Exactly the ports that start at `basePort`; throws if one of them is taken. */
+/** Exactly the ports that start at `basePort`; throws if one of them is taken. `reservationOf` says why a port is reserved, or returns null. */
 export async function requirePorts(
   count: number,
   basePort: number,
-  reserved: ReadonlySet<number>,
+  reservationOf: (port: number) => string | null,
   { forEtcd }: PortNeeds,
 ): Promise<NodePorts[]> {
   const most = PORT_MAX - (forEtcd ? 2 : 1) * PORT_DISTANCE - count + 1;
@@ -78,7 +78,8 @@ export async function requirePorts(
     ...(forEtcd ? { etcdPort: basePort + 2 * PORT_DISTANCE + position } : {}),
   }));
   for (const port of ofNodes.flatMap(portsOf)) {
-    if (reserved.has(port)) throw portTakenError(port, 'it belongs to another of your clusters');
+    const reservation = reservationOf(port);
+    if (reservation !== null) throw portTakenError(port, reservation);
     if (!(await isPortFree(port))) throw portTakenError(port, 'another program is listening there');
   }
   return ofNodes;

@@ -18,6 +18,8 @@ export interface Requirement {
   readonly coversShards?: boolean;
   /** Whether the nodes must have the same data. Compared last, since they have to read all of it. */
   readonly sameData?: true;
+  /** Whether the endpoint must answer, if the cluster has one. */
+  readonly needsEndpoint?: boolean;
   /** What a round has to confirm once nothing is missing, since the reports may already be out of date. */
   readonly round?: RoundScope;
   /** What to do after a time-out, if no node has a problem. */
@@ -32,7 +34,8 @@ export function requirementOf(condition: Condition, engine: EngineName): Require
   if (ENGINES[engine].hasLeader) {
     return { ...sharedLogRequirement(condition), shard: condition.shard, coversShards: type !== 'commit' };
   }
-  if (type === 'healthy') return { name, round: 'every node', missing: missingConnections };
+  if (type === 'healthy')
+    return { name, round: 'every node', needsEndpoint: true, missing: missingConnections };
   throw usageError(
     'BAD_CONDITION',
     `Cannot wait for "${name}": a Paxos cluster has no leader, no shared log and no commit index.`,
@@ -48,12 +51,13 @@ function sharedLogRequirement(condition: Condition): Requirement {
     case 'leader':
       return { name, round: 'leader', missing: missingLeader };
     case 'healthy':
-      return { name, round: 'every node', missing: missingHealth };
+      return { name, round: 'every node', needsEndpoint: true, missing: missingHealth };
     case 'converged':
       return {
         name,
         sameData: true,
         round: 'every node',
+        needsEndpoint: true,
         missing: missingConvergence,
         hint: 'Nodes converge only after the last write. If clients are still writing, wait for "healthy" instead.',
       };

@@ -8,8 +8,9 @@ import { chooseShard } from '../../../contracts/shards/shard-choice.js';
 import { clusterOption } from '../../api/clusters.js';
 import { operationOf } from '../../api/operation.js';
 import { nameShards } from '../../api/sharding.js';
-import { type ClusterStatus, describeApplyingNodes } from '../../api/status.js';
+import { type ClusterStatus, describeApplyingNodes, describeEndpoint } from '../../api/status.js';
 import { answerTimeoutMs } from '../../api/timeouts.js';
+import { endpointStatus, withEndpoint } from '../endpoint/endpoint-status.js';
 import type { ClusterRecord } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
 import { presentRecord } from '../registry/present-record.js';
@@ -52,16 +53,22 @@ export async function waitFor(
   return poll({ signal, timeoutMs }, async (deadline) => {
     // A node that was removed meanwhile will never answer.
     const record = presentRecord(home, opened);
-    const nodes = await observeNodes(home, record, Math.min(timeoutMs, answerTimeoutMs(record)));
+    const answerMs = Math.min(timeoutMs, answerTimeoutMs(record));
+    const [nodes, endpoint] = await Promise.all([
+      observeNodes(home, record, answerMs),
+      requirement.needsEndpoint ? endpointStatus(home, record, answerMs) : null,
+    ]);
+    const ofEndpoint = endpoint?.reachable === false ? describeEndpoint(endpoint) : null;
     if (!isStrict) progress.extend(deadline, nodes);
     const context = contextOf(home, record, nodes, requirement);
     const restore = requirement.round === 'every node' ? operationOf(record, 'restore') : undefined;
     const missing =
       missingNow(context, requirement) ??
+      ofEndpoint ??
       (restore === undefined ? null : 'the restore is not finished') ??
       (requirement.sameData ? await missingSameData(context, requirement, deadline, signal) : null) ??
       (await missingByRound(context, requirement));
-    if (missing === null) return summarize(record, nodes);
+    if (missing === null) return withEndpoint(summarize(record, nodes), endpoint);
     if (deadline.isOver) {
       const isSilent = missing === missingAnswers(settledAmong(nodes));
       const diagnosis = isSilent
@@ -70,10 +77,12 @@ export async function waitFor(
           diagnoseShards(home, record, context.shards));
       // The diagnosis already names the nodes that do not answer.
       const reasons = [...(isSilent ? [] : [missing]), ...(diagnosis === null ? [] : [diagnosis.problem])];
+      if (ofEndpoint !== null && ofEndpoint !== missing) reasons.push(ofEndpoint);
       throw new UserError(
         'TIMEOUT',
         `Timed out after ${durationText(timeoutMs)} waiting for "${requirement.name}": ${reasons.join('; ')}.`,
         diagnosis?.hint ??
+          (ofEndpoint === null ? null : `Run: conclave up${clusterOption(record.name)}`) ??
           (restore === undefined ? generalHint(record, requirement) : `To finish it: ${restore.command}`),
       );
     }

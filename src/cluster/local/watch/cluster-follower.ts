@@ -3,10 +3,14 @@
  * ports, or given another password.
  */
 
-import { errorMessage } from '../../../base/errors/user-error.js';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { isDeepStrictEqual } from 'node:util';
+import { errorMessage, UserError } from '../../../base/errors/user-error.js';
 import type { ShardId } from '../../../contracts/shards/slots.js';
 import type { Membership, Observation } from '../../api/observation.js';
+import type { EndpointStatus } from '../../api/status.js';
 import type { Observing } from '../../api/watch.js';
+import { endpointStatus } from '../endpoint/endpoint-status.js';
 import { type ClusterRecord, connectionKeyOf, readClusterRecord } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
 import { isSameCluster } from '../registry/present-record.js';
@@ -14,6 +18,8 @@ import { ClusterWatch } from './cluster-watch.js';
 
 /** How often the registry is checked. */
 const CHECK_MS = 200;
+/** The pause between two health checks of the endpoint. */
+const ENDPOINT_CHECK_MS = 1000;
 
 export class ClusterFollower implements Observing {
   private watch: ClusterWatch;
@@ -21,6 +27,7 @@ export class ClusterFollower implements Observing {
   /** Why the cluster does not exist right now; null if it does. */
   private problem: string | null = null;
   private showsMessages = false;
+  private isClosed = false;
   /** How many watches were started; only the last one counts. */
   private watches = 0;
   /** The ID of the cluster when it was first seen: a recovered cluster has another one, but is the same to a viewer. */
@@ -37,6 +44,7 @@ export class ClusterFollower implements Observing {
     this.identity = record.clusterId;
     this.watch = this.watchNow();
     this.timer = setInterval(() => this.check(), CHECK_MS);
+    if (shard === undefined) void this.followEndpoint();
   }
 
   showMessages(isShown: boolean): void {
@@ -45,8 +53,25 @@ export class ClusterFollower implements Observing {
   }
 
   close(): void {
+    this.isClosed = true;
     clearInterval(this.timer);
     this.watch.close();
+  }
+
+  private async followEndpoint(): Promise<void> {
+    let known: EndpointStatus | null = null;
+    while (!this.isClosed) {
+      try {
+        const endpoint = await endpointStatus(this.home, this.record);
+        if (!this.isClosed && !isDeepStrictEqual(endpoint, known))
+          this.observe({ type: 'endpoint', timeMs: Date.now(), endpoint });
+        known = endpoint;
+      } catch (error) {
+        // The last known state stays while the files cannot be read.
+        if (!(error instanceof UserError)) throw error;
+      }
+      await sleep(ENDPOINT_CHECK_MS, undefined, { ref: false });
+    }
   }
 
   private watchNow(): ClusterWatch {

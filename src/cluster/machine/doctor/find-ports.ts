@@ -1,7 +1,9 @@
-/** Finds ports of stopped nodes that another program uses. */
+/** Finds ports of stopped nodes that another program or cluster uses. */
 
+import { listed } from '../../../base/text/count.js';
 import { clusterOption } from '../../api/clusters.js';
 import { moveToFreePorts } from '../../local/new-cluster.js';
+import { clusterListeningOn, nameListener, stopAdvice } from '../../local/processes/port-users.js';
 import { processesOf } from '../../local/processes/stop-nodes.js';
 import type { ClusterRecord } from '../../local/registry/cluster-record.js';
 import { readableRecords } from '../../local/registry/cluster-record.js';
@@ -37,13 +39,17 @@ export async function findTakenPorts(home: Home): Promise<readonly Problem[]> {
  */
 function describe(home: Home, record: ClusterRecord, taken: readonly number[], allDown: boolean): Problem {
   const which = taken.length === 1 ? `port ${taken[0]}` : `ports ${taken.join(', ')}`;
-  const message = `"${record.name}" needs ${which}, but another program is listening there.`;
+  const users = taken.map((port) => clusterListeningOn(home, port, record.name));
+  const names = [...new Set(users.map(nameListener))];
+  const stops = [...new Set(users.flatMap((user) => (user === null ? [] : ` (${stopAdvice(user)})`)))];
+  const message = `"${record.name}" needs ${which}, but ${listed(names)} ${names.length === 1 ? 'is' : 'are'} listening there.${stops.join('')}`;
+  const stop = `Stop that ${users.includes(null) ? 'program' : 'cluster'}`;
   const finding = { kind: 'taken port', cluster: record.name, message } as const;
   if (record.etcdProgram !== undefined) {
-    return { finding: { ...finding, message: `${message} Stop that program.`, remedy: null }, repair: null };
+    return { finding: { ...finding, message: `${message} ${stop}.`, remedy: null }, repair: null };
   }
   if (!allDown) {
-    const advice = 'Stop that program, or move the cluster to free ports.';
+    const advice = `${stop}, or move ${stops.length === 0 ? 'the cluster' : `"${record.name}"`} to free ports.`;
     const command = `conclave down${clusterOption(record.name)} ; conclave doctor --fix`;
     return {
       finding: { ...finding, message: `${message} ${advice}`, remedy: null, command },

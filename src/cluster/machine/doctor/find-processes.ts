@@ -1,14 +1,20 @@
-/** Finds processes that do not match their files, and endpoints that do not run. */
+/** Finds processes that do not match their files, and endpoints that do not answer. */
 
 import { identityOf, sameProcess, stateOf } from '../../../base/process/process-identity.js';
-import { startEndpoint } from '../../local/endpoint/endpoint-process.js';
+import { describeEndpoint } from '../../api/status.js';
+import { startEndpoint, stopHungEndpoint } from '../../local/endpoint/endpoint-process.js';
 import { endpointStatus } from '../../local/endpoint/endpoint-status.js';
 import { IN_USE, obstacleAt } from '../../local/endpoint/listeners.js';
 import { recordProcess } from '../../local/processes/launch.js';
 import { forgetNodeProcess, readNodeProcess } from '../../local/processes/node-files.js';
+import { clusterListeningOn, nameListener, stopAdvice } from '../../local/processes/port-users.js';
 import { findNodeProcesses } from '../../local/processes/process-table.js';
 import { endProcess } from '../../local/processes/stop-nodes.js';
-import { listClusterNames, readableRecords } from '../../local/registry/cluster-record.js';
+import {
+  type ClusterRecord,
+  listClusterNames,
+  readableRecords,
+} from '../../local/registry/cluster-record.js';
 import { ENDPOINT, newPortHint, readEndpoint } from '../../local/registry/endpoint-file.js';
 import type { Home } from '../../local/registry/home.js';
 import { type Examination, type Problem, problemOfError, underLock } from './findings.js';
@@ -93,25 +99,31 @@ export function findForeignPids(home: Home): readonly Problem[] {
 }
 
 export async function findFailedEndpoints(home: Home): Promise<readonly Problem[]> {
-  const problems = readableRecords(home).map(({ name }) =>
-    examineEndpoint(home, name).catch((error: unknown) => problemOfError(error, name)),
+  const problems = readableRecords(home).map((record) =>
+    examineEndpoint(home, record).catch((error: unknown) => problemOfError(error, record.name)),
   );
   return (await Promise.all(problems)).filter((problem) => problem !== null);
 }
 
-async function examineEndpoint(home: Home, cluster: string): Promise<Problem | null> {
+async function examineEndpoint(home: Home, record: ClusterRecord): Promise<Problem | null> {
+  const { name: cluster } = record;
   const settings = readEndpoint(home, cluster);
-  const state = endpointStatus(home, cluster)?.process;
-  if (settings === null || state === 'running') return null;
+  const status = await endpointStatus(home, record);
+  if (settings === null || status === null || status.reachable) return null;
   const { port } = settings;
-  if (state !== 'paused' && (await obstacleAt(settings)) === IN_USE) {
-    const message = `The endpoint of "${cluster}" needs port ${port}, but another program is listening there. ${newPortHint(cluster, settings)}`;
+  if (status.pid === null && (await obstacleAt(settings)) === IN_USE) {
+    const user = clusterListeningOn(home, port, cluster);
+    const stop = user === null ? '' : ` (${stopAdvice(user)})`;
+    const message = `The endpoint of "${cluster}" needs port ${port}, but ${nameListener(user)} is listening there.${stop} ${newPortHint(cluster, settings)}`;
     return { finding: { kind: 'taken port', cluster, message, remedy: null }, repair: null };
   }
   if (!findNodeProcesses(home).some((found) => found.cluster === cluster)) return null;
-  const message = `The endpoint of "${cluster}" is not running (${state}), so port ${port} does not answer.`;
+  const message = `In "${cluster}", ${describeEndpoint(status)}.`;
   return {
     finding: { kind: 'failed endpoint', cluster, message, remedy: 'start the endpoint' },
-    repair: underLock(home, cluster, () => startEndpoint(home, cluster)),
+    repair: underLock(home, cluster, async () => {
+      await stopHungEndpoint(home, record);
+      await startEndpoint(home, cluster);
+    }),
   };
 }

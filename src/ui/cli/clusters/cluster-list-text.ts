@@ -4,15 +4,18 @@ import { formatCount } from '../../../base/text/count.js';
 import type { Paint } from '../../../base/text/paint.js';
 import { formatTable } from '../../../base/text/table.js';
 import type { ListedCluster } from '../../../cluster/api/clusters.js';
+import { endpointState } from '../../../cluster/api/status.js';
 
 export function formatClusters(clusters: readonly ListedCluster[], paint: Paint): string {
   if (clusters.length === 0) return 'There are no clusters. Start one with: conclave up\n';
+  const hasEndpoints = clusters.some(({ endpoint }) => endpoint !== undefined);
   const columns = [
     { title: 'CLUSTER' },
     { title: 'STATE' },
     { title: 'NODES', alignRight: true },
     { title: 'ENGINE' },
     { title: 'PORTS' },
+    ...(hasEndpoints ? [{ title: 'ENDPOINT' }] : []),
     { title: 'KIND' },
   ];
   return formatTable(
@@ -23,6 +26,7 @@ export function formatClusters(clusters: readonly ListedCluster[], paint: Paint)
       `${cluster.running}/${cluster.nodes}`,
       cluster.engine ?? '-',
       formatPorts(cluster.ports),
+      ...(hasEndpoints ? [String(cluster.endpoint?.port ?? '-')] : []),
       [
         ...(cluster.sharding ? [formatCount(cluster.sharding.shards, 'shard')] : []),
         ...(cluster.ephemeral ? ['ephemeral'] : []),
@@ -31,8 +35,10 @@ export function formatClusters(clusters: readonly ListedCluster[], paint: Paint)
   );
 }
 
-function formatState({ nodes, paused, problem, running }: ListedCluster, paint: Paint): string {
+function formatState({ endpoint, nodes, paused, problem, running }: ListedCluster, paint: Paint): string {
   if (problem !== null) return paint('red', problem);
+  if (running > 0 && endpoint?.reachable === false)
+    return paint('red', `endpoint: ${endpointState(endpoint)}`);
   if (paused > 0) return paint('yellow', paused === nodes ? 'paused' : `${paused} paused`);
   if (running === 0) return paint('dim', 'stopped');
   return running === nodes ? paint('green', 'running') : paint('yellow', 'partly running');

@@ -4,12 +4,15 @@ import { formatCount, megabytes } from '../../../base/text/count.js';
 import { durationText, formatUptime } from '../../../base/text/duration.js';
 import type { Paint, Style } from '../../../base/text/paint.js';
 import { type Column, formatTable } from '../../../base/text/table.js';
+import { clusterOption } from '../../../cluster/api/clusters.js';
 import { bracketed } from '../../../cluster/api/environment.js';
 import { describeUnfinished } from '../../../cluster/api/operation.js';
 import { describeSharding } from '../../../cluster/api/sharding.js';
 import {
   type ClusterStatus,
   describeApplyingNodes,
+  describeEndpoint,
+  endpointState,
   type NodeProcessState,
   type NodeStatus,
   type PartialMembership,
@@ -105,6 +108,10 @@ export function formatStatus(status: ClusterStatus, paint: Paint): string {
     const advice = other.command === null ? '' : ` Run: ${other.command}`;
     notes.push(`${describeOtherVersion(status.cluster, other)}${advice}`);
   }
+  if (status.endpoint?.reachable === false && status.nodes.some(({ reachable }) => reachable))
+    notes.push(
+      `Applications are not served: ${describeEndpoint(status.endpoint)}. Run: conclave up${clusterOption(status.cluster)}`,
+    );
   notes.push(...(status.warnings ?? []));
   const paragraph =
     notes.length === 0 ? '' : `\n${notes.map((text) => `${paint('yellow', text)}\n`).join('')}`;
@@ -122,9 +129,10 @@ function shardColumns({ shards }: ClusterStatus): readonly EngineColumn[] {
 
 function formatEndpoint({ endpoint }: ClusterStatus, paint: Paint): string {
   if (endpoint === undefined) return '';
-  const { bind, host, pid, port, process, standalone } = endpoint;
+  const { bind, host, pid, port, standalone } = endpoint;
+  const state = endpointState(endpoint);
   const wildcard = bind === undefined || bind === host ? '' : `bound to ${bind}   `;
-  return `endpoint ${bracketed(host)}:${port}   ${wildcard}${standalone ? 'standalone   ' : ''}${paint(PROCESS_COLOURS[process], process)}${pid === null ? '' : `   pid ${pid}`}\n`;
+  return `endpoint ${bracketed(host)}:${port}   ${wildcard}${standalone ? 'standalone   ' : ''}${paint(state === 'no answer' ? 'yellow' : PROCESS_COLOURS[state], state)}${pid === null ? '' : `   pid ${pid}`}\n`;
 }
 
 function notesOn({ faults, id, longestPauseMs }: NodeStatus, electionTimeoutMs: number): readonly string[] {

@@ -55,7 +55,10 @@ export async function runUp(
 }
 
 /** The outcome, the status and commands to try next. */
-export function formatUpResult({ outcome, started, ephemeral, status }: UpResult, paint: Paint): string {
+export function formatUpResult(
+  { outcome, endpointChange, started, ephemeral, status }: UpResult,
+  paint: Paint,
+): string {
   const { cluster, engine } = status;
   const { hasLeader } = ENGINES[engine];
   const option = clusterOption(cluster);
@@ -70,14 +73,16 @@ export function formatUpResult({ outcome, started, ephemeral, status }: UpResult
     // The kill comes last, since it may end the node that redis-cli connects to. With a node down already, it could end the quorum.
     ...(nodes.every((node) => node.process === 'running') ? [`conclave node kill ${victim}${option}`] : []),
   ];
+  const alsoEndpoint = endpointChange === undefined ? '' : ` and ${endpointChange} the endpoint`;
+  const ofEndpoint = endpointChange && `The endpoint of cluster "${cluster}" was ${endpointChange}.`;
   const sentences = {
     created: `Cluster "${cluster}" is up: ${formatCount(started.length, 'new node')}.`,
     restarted: `Cluster "${cluster}" is up again, with its data.`,
     completed:
       started.length === 0
-        ? `No node could be started; the rest of cluster "${cluster}" is already running.`
-        : `Started ${started.join(', ')}; the rest of cluster "${cluster}" was already running.`,
-    'already running': `Cluster "${cluster}" is already running.`,
+        ? `No node could be started${ofEndpoint ? `. ${ofEndpoint}` : `; the rest of cluster "${cluster}" is already running.`}`
+        : `Started ${started.join(', ')}${alsoEndpoint}; the rest of cluster "${cluster}" was already running.`,
+    'already running': ofEndpoint ?? `Cluster "${cluster}" is already running.`,
   };
   const data = ephemeral ? '"conclave down" will delete its data.\n' : '';
   const hint =

@@ -2,7 +2,7 @@
 
 import type { Backend } from '../../../cluster/api/backend.js';
 import { clusterOption } from '../../../cluster/api/clusters.js';
-import type { ClusterStatus } from '../../../cluster/api/status.js';
+import { type ClusterStatus, describeEndpoint } from '../../../cluster/api/status.js';
 
 export const SHELLS = ['sh', 'fish', 'powershell'] as const;
 export type Shell = (typeof SHELLS)[number];
@@ -12,10 +12,11 @@ export function idleWarning({ name, removalCommand }: Pick<Backend, 'name' | 're
   return `Warning: the gateway to "${name}" stops after a minute without clients.\nTo keep it running for applications: ${removalCommand} ; then attach it again with --gateway.\n`;
 }
 
-/** Empty while the endpoint holds its port. */
+/** Empty while the endpoint answers. */
 export function stoppedWarning({ cluster, endpoint }: ClusterStatus): string {
-  if (endpoint?.pid !== null) return '';
-  return `Warning: the endpoint is not running, so port ${endpoint.port} may lead to another server.\nTo start it: conclave up${clusterOption(cluster)}\n`;
+  if (endpoint === undefined || endpoint.reachable) return '';
+  const risk = endpoint.pid === null ? ', so that port may lead to another server' : '';
+  return `Warning: ${describeEndpoint(endpoint)}${risk}.\nTo start it: conclave up${clusterOption(cluster)}\n`;
 }
 
 /** One line for each variable. No value can end its quotes. */

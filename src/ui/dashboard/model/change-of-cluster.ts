@@ -1,6 +1,7 @@
-/** Updates the state when the cluster is deleted, replaced by a new one, or moved to other ports. */
+/** Updates the state when the cluster is deleted, replaced by a new one, or moved to other ports, and when its endpoint changes. */
 
 import { listed } from '../../../base/text/count.js';
+import { describeEndpoint, type EndpointStatus } from '../../../cluster/api/status.js';
 import { type ClusterState, emptyState, type NodeState, unknownNode } from './cluster-state.js';
 import type { Membership } from './observation.js';
 import { noted } from './timeline/notes.js';
@@ -11,6 +12,17 @@ export function clusterAbsent(state: ClusterState, timeMs: number, text: string)
   return { ...state, absent: text, timeline: addAccount(state.timeline, account) };
 }
 
+export function endpointChanged(
+  state: ClusterState,
+  timeMs: number,
+  endpoint: EndpointStatus | null,
+): ClusterState {
+  if (state.endpoint === null) return { ...state, endpoint };
+  const text = endpoint === null ? 'the endpoint was removed' : describeEndpoint(endpoint);
+  const account = noted('cluster', null, timeMs, endpoint?.reachable ? 'good' : 'trouble', text);
+  return { ...state, endpoint, timeline: addAccount(state.timeline, account) };
+}
+
 /**
  * Nodes that are no members any more are forgotten. A new cluster starts with an empty state, but the timeline keeps the
  * entries of the old one.
@@ -18,7 +30,7 @@ export function clusterAbsent(state: ClusterState, timeMs: number, text: string)
 export function membershipChanged(state: ClusterState, timeMs: number, membership: Membership): ClusterState {
   const { cluster, engine, identity = null, nodes } = membership;
   const isAnother = identity !== state.identity;
-  const kept = isAnother ? emptyState(membership) : moved(state, membership);
+  const kept = isAnother ? { ...emptyState(membership), endpoint: state.endpoint } : moved(state, membership);
   // The nodes of an attached cluster are known only once its gateway has answered, so nothing has changed.
   if (!isAnother && state.nodes.every(isUnseen)) return kept;
   const size = `${nodes.length} ${engine} ${nodes.length === 1 ? 'node' : 'nodes'}`;

@@ -1,5 +1,6 @@
 /** The state of a cluster at one moment, as immutable data. Every observation creates a new state. */
 
+import type { EndpointStatus } from '../../../cluster/api/status.js';
 import { describesLinks } from '../../../contracts/faults/node-fault.js';
 import type { EngineName } from '../../../contracts/report/engines.js';
 import {
@@ -106,6 +107,8 @@ export interface ClusterState {
   /** The latest time that was observed. */
   readonly nowMs: number;
   readonly nodes: readonly NodeState[];
+  /** Null if the cluster has none. */
+  readonly endpoint: EndpointStatus | null;
   readonly timeline: Timeline;
   readonly decisions: DecisionHistory;
   readonly traffic: Traffic;
@@ -125,6 +128,7 @@ export function emptyState(membership: Membership): ClusterState {
     absent: null,
     nowMs: 0,
     nodes: nodes.map(({ id, port }) => unknownNode(id, port)),
+    endpoint: null,
     timeline: { entries: [] },
     decisions: NO_DECISIONS,
     traffic: NO_TRAFFIC,

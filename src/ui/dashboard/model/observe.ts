@@ -2,7 +2,7 @@
 
 import { ENGINES } from '../../../contracts/report/engines.js';
 import type { ClusterEvent } from '../../../contracts/trace/events.js';
-import { clusterAbsent, membershipChanged } from './change-of-cluster.js';
+import { clusterAbsent, endpointChanged, membershipChanged } from './change-of-cluster.js';
 import { type ClusterState, highestCommit, type NodeState } from './cluster-state.js';
 import { recordDecisions } from './decision-history.js';
 import { withKnownLogs } from './known-logs.js';
@@ -28,6 +28,7 @@ export function observe(state: ClusterState, observation: Observation): ClusterS
   const isNews = observation.type === 'message' && !isRepetition(state.traffic, observation);
   const isChange =
     isNews ||
+    seen.endpoint !== state.endpoint ||
     hasShardChanged(state.opened, opened) ||
     seen.timeline !== state.timeline ||
     isWorthAStep(state.nodes, seen.nodes);
@@ -63,6 +64,8 @@ function take(state: ClusterState, observation: Observation): ClusterState {
       return { ...state, traffic: trafficAfterMessage(state.traffic, observation) };
     case 'membership':
       return membershipChanged(state, observation.timeMs, observation.membership);
+    case 'endpoint':
+      return endpointChanged(state, observation.timeMs, observation.endpoint);
     case 'absent':
       return clusterAbsent(state, observation.timeMs, observation.text);
     case 'opened':

@@ -1,6 +1,7 @@
 /** The lines under the header: a warning, such as no leader or no quorum, and the caption of a tour. */
 
 import { BLANK, cut, type Line } from '../../../../base/text/span.js';
+import { describeEndpoint } from '../../../../cluster/api/status.js';
 import { ENGINES } from '../../../../contracts/report/engines.js';
 import {
   type ClusterState,
@@ -47,6 +48,8 @@ function troubleOf(state: ClusterState): string | null {
   // A narrow screen may cut off the lost quorum, but the header shows it as well.
   const missing = state.shards === null ? missingText(state) : shardTrouble(state);
   const troubles = [...faultSentences(state), ...(missing === null ? [] : [missing])];
+  if (state.endpoint?.reachable === false)
+    troubles.unshift(`Applications are not served: ${describeEndpoint(state.endpoint)}.`);
   return troubles.length === 0 ? null : troubles.join(' ');
 }
 

@@ -29,6 +29,7 @@ export function headerLine(state: ClusterState, theme: Theme, width: number, sho
   const group = showsGroup ? 'all nodes' : state.shard && `shard ${state.shard.id}`;
   const name: Line = [
     { text: state.cluster, bold: true },
+    ...endpointPort(state),
     ...(group === null
       ? [{ text: ` ${state.engine}`, dim: true }]
       : [{ text: ' ' }, { text: ` ${group} `, bold: true, inverse: true }]),
@@ -45,6 +46,13 @@ export function headerLine(state: ClusterState, theme: Theme, width: number, sho
     theme.glyphs,
   );
   return spread(left, [{ text: spark, colour: 'cyan' }, { text: ' ' }, ...rate], width);
+}
+
+/** It follows the name, as in `default :7404`, which fits on a narrow screen too. */
+function endpointPort({ endpoint }: ClusterState): Line {
+  return endpoint === null
+    ? []
+    : [{ text: ` :${endpoint.port}`, colour: endpoint.reachable ? 'green' : 'red' }];
 }
 
 function facts(state: ClusterState, glyphs: Glyphs, showsGroup: boolean): readonly Line[] {

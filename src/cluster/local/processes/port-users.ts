@@ -1,0 +1,37 @@
+/** Tells which of the user's clusters has a port, so that an error does not blame another program for it. */
+import { type ClusterRecord, readableRecords, removalCommand } from '../registry/cluster-record.js';
+import { ENDPOINT, knownEndpoint } from '../registry/endpoint-file.js';
+import type { Home } from '../registry/home.js';
+import { portsOf } from '../registry/ports.js';
+import { findNodeProcesses } from './process-table.js';
+
+/** Several clusters can have a port in their files, so only a living process counts. Null if none but `except` has one. */
+export function clusterListeningOn(home: Home, port: number, except: string): ClusterRecord | null {
+  const processes = findNodeProcesses(home);
+  const listens = (record: ClusterRecord): boolean =>
+    processes.some(({ cluster, node }) => cluster === record.name && node === partWith(home, record, port));
+  return readableRecords(home).find((record) => record.name !== except && listens(record)) ?? null;
+}
+
+/** Why a new node cannot have a port that is in the files of a cluster. Stopping that cluster would not help. */
+export function describeReservation(home: Home, port: number): string {
+  const owner = readableRecords(home).find((record) => partWith(home, record, port) !== undefined);
+  return `it belongs to ${owner === undefined ? 'another of your clusters' : nameListener(owner)}, which keeps it even while stopped`;
+}
+
+export function nameListener(cluster: ClusterRecord | null): string {
+  return cluster === null ? 'another program' : `your cluster "${cluster.name}"`;
+}
+
+/** It names even the cluster `default`, because the user's environment may select the one that needs the port. */
+export function stopAdvice(cluster: ClusterRecord): string {
+  if (cluster.attached !== undefined) return `To stop its gateway: ${removalCommand(cluster)}`;
+  const loss = cluster.ephemeral ? ', which is ephemeral and would lose its data' : '';
+  return `To stop "${cluster.name}"${loss}: conclave down -c ${cluster.name}`;
+}
+
+/** The name of a node, or `ENDPOINT`. */
+function partWith(home: Home, { members, name }: ClusterRecord, port: number): string | undefined {
+  if (knownEndpoint(home, name)?.port === port) return ENDPOINT;
+  return members.find((member) => portsOf(member).includes(port))?.id;
+}
