@@ -80,7 +80,7 @@ export class LocalBackend implements Backend {
    */
   async describe(timeoutMs?: number, isPolling?: boolean): Promise<ClusterStatus> {
     const { clusterStatus } = await import('./state/status.js');
-    const { endpointStatus, withEndpoint } = await import('./endpoint/endpoint-status.js');
+    const { endpointStatus, withEndpoint } = await import('./state/endpoint-status.js');
     const record = readClusterRecord(this.home, this.name) ?? this.record;
     const { LocalFaults } = await import('./faults/local-faults.js');
     const [ofNodes, endpoint] = await Promise.all([

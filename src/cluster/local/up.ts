@@ -16,7 +16,6 @@ import {
   stopEndpoint,
   stopHungEndpoint,
 } from './endpoint/endpoint-process.js';
-import { endpointStatus, withEndpoint } from './endpoint/endpoint-status.js';
 import { type ClusterPlan, moveToFreePorts, planCluster } from './new-cluster.js';
 import { findEtcd } from './processes/etcd-settings.js';
 import type { ClusterContext } from './processes/launch.js';
@@ -43,6 +42,7 @@ import { portsOf } from './registry/ports.js';
 import { removeCluster, saveClusterRecord } from './registry/registry.js';
 import { awaitApplied } from './state/await-applied.js';
 import { awaitUsable, findEnded, type Judge } from './state/await-cluster.js';
+import { endpointStatus, withEndpoint } from './state/endpoint-status.js';
 import { clusterStatus, observeNodes, withUnfinished } from './state/status.js';
 import { describeProblem, groupTroubles } from './state/trouble.js';
 import { checkSameShape, newSharding, withEtcdProgram, withMemoryLimit, withTiming } from './up-request.js';

@@ -48,7 +48,7 @@ export class LocalClusters implements Clusters {
   }
 
   async list(): Promise<readonly ListedCluster[]> {
-    const { listClusters } = await import('../local/processes/list-clusters.js');
+    const { listClusters } = await import('../local/state/list-clusters.js');
     return listClusters(this.home);
   }
 

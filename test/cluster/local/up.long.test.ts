@@ -294,7 +294,7 @@ test('a stopped node never appears as crashed, not even for a moment', async () 
 
 test('the list of clusters distinguishes paused nodes from running ones', async () => {
   await world.up();
-  const { listClusters } = await import('../../../src/cluster/local/processes/list-clusters.js');
+  const { listClusters } = await import('../../../src/cluster/local/state/list-clusters.js');
   const { formatClusters } = await import('../../../src/ui/cli/clusters/cluster-list-text.js');
   const list = async (): Promise<string> => formatClusters(await listClusters(world.home), (_, text) => text);
   const identities = ['n1', 'n2', 'n3'].map((id) => readNodeProcess(world.home, 'default', id));

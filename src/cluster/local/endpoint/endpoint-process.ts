@@ -33,7 +33,7 @@ import {
 import type { Home } from '../registry/home.js';
 import { LOOPBACK, nextFreePorts, portsOf } from '../registry/ports.js';
 import { remove } from '../registry/remove.js';
-import { endpointStatus } from './endpoint-status.js';
+import { endpointStatus } from '../state/endpoint-status.js';
 import { IN_USE, NO_SUCH_ADDRESS, obstacleAt } from './listeners.js';
 
 const START_MS_MAX = 30_000;

@@ -10,10 +10,10 @@ import type { ShardId } from '../../../contracts/shards/slots.js';
 import type { Membership, Observation } from '../../api/observation.js';
 import type { EndpointStatus } from '../../api/status.js';
 import type { Observing } from '../../api/watch.js';
-import { endpointStatus } from '../endpoint/endpoint-status.js';
 import { type ClusterRecord, connectionKeyOf, readClusterRecord } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
 import { isSameCluster } from '../registry/present-record.js';
+import { endpointStatus } from '../state/endpoint-status.js';
 import { ClusterWatch } from './cluster-watch.js';
 
 /** How often the registry is checked. */

@@ -3,7 +3,6 @@
 import { identityOf, sameProcess, stateOf } from '../../../base/process/process-identity.js';
 import { describeEndpoint } from '../../api/status.js';
 import { startEndpoint, stopHungEndpoint } from '../../local/endpoint/endpoint-process.js';
-import { endpointStatus } from '../../local/endpoint/endpoint-status.js';
 import { IN_USE, obstacleAt } from '../../local/endpoint/listeners.js';
 import { recordProcess } from '../../local/processes/launch.js';
 import { forgetNodeProcess, readNodeProcess } from '../../local/processes/node-files.js';
@@ -17,6 +16,7 @@ import {
 } from '../../local/registry/cluster-record.js';
 import { ENDPOINT, newPortHint, readEndpoint } from '../../local/registry/endpoint-file.js';
 import type { Home } from '../../local/registry/home.js';
+import { endpointStatus } from '../../local/state/endpoint-status.js';
 import { type Examination, type Problem, problemOfError, underLock } from './findings.js';
 
 const GRACE_MS = 2000;

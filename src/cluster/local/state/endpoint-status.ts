@@ -8,7 +8,7 @@ import { processesOf, readIfAllowed } from '../processes/stop-nodes.js';
 import type { ClusterRecord } from '../registry/cluster-record.js';
 import { ENDPOINT, HEALTH_CHECK, healthReply, hostOf, knownEndpoint } from '../registry/endpoint-file.js';
 import type { Home } from '../registry/home.js';
-import { nodeProcessStateNow } from '../state/status.js';
+import { nodeProcessStateNow } from './status.js';
 
 /** Null if the cluster has no endpoint. */
 export async function endpointStatus(

@@ -3,10 +3,10 @@
 import { errorMessage } from '../../../base/errors/user-error.js';
 import { stateOf } from '../../../base/process/process-identity.js';
 import type { ListedCluster } from '../../api/clusters.js';
-import { endpointStatus } from '../endpoint/endpoint-status.js';
+import { processesOf } from '../processes/stop-nodes.js';
 import { listClusterNames, requireClusterRecord } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
-import { processesOf } from './stop-nodes.js';
+import { endpointStatus } from './endpoint-status.js';
 
 export function listClusters(home: Home): Promise<readonly ListedCluster[]> {
   const listed = listClusterNames(home).map(async (name) => {
