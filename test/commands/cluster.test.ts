@@ -139,6 +139,7 @@ test('scan lists keys with a literal prefix', async () => {
   expect(await conclave.output('scan', 'user:')).toBe('user:1\nuser:2\n');
   expect(await conclave.output('scan', 'user*')).toBe('user*\n');
   expect(await conclave.json('scan', 'user:', '--values')).toEqual({
+    complete: true,
     items: [
       { key: 'user:1', value: 'a' },
       { key: 'user:2', value: 'b' },

@@ -55,7 +55,7 @@ test.each([
   ['yes PING | conclave repl --json | head -1', '{"reply":"PONG"}'],
   ['seq 1000000 | conclave ring lookup - --nodes a,b | head -1 | cut -f 1', '1'],
   ['conclave sim replay 1 --all | head -1 | wc -l', '1'],
-  ['conclave events | head -1 | wc -l', '1'],
+  ['conclave events --count 10000 | head -1 | wc -l', '1'],
   ['conclave scan | head -c 0', ''],
 ])('%s: a closed pipe is not an error', async (line, first) => {
   const { stdout, stderr } = await shell(`${line}; echo "exit codes \${PIPESTATUS[@]}"`);
@@ -82,7 +82,7 @@ test.each([
   'nothing --json',
   'get nothing --json',
   'ring show --nodes 3',
-  'events',
+  'events --count 10000',
   'events --follow',
   'logs --follow',
   'status --watch',

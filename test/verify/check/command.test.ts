@@ -154,6 +154,8 @@ describe('--json', () => {
         prefixEnd: 3,
         isShortest: true,
         prefixOperations: 2,
+        keyCount: 1,
+        unplacedOperations: 1,
         placedOperations: 1,
         prefix: [set, get],
         placed: [set],
