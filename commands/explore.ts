@@ -17,12 +17,15 @@ The report has one entry for each cause, with its line: a race, a key that never
 
 It works test by test with pytest, Vitest, Jest, Mocha, node:test and Minitest, also behind a script, and needs no change to your project. Any other command counts as one test. The command gets no input, and its output goes into a file for each run. Ctrl-C prints the report so far.
 
+The command runs many times, with every step that a plain run reaches. Steps behind a failing test runner run only with --keep-going.
+
 Exits with code 1 if there is a finding that is not accepted, or if nothing was tested. If anything was left out, the last line says so, and --strict makes that code 1 too.`;
   static override examples = [
     '<%= config.bin %> explore -- npm test',
     '<%= config.bin %> explore --port 6379 --budget 5m -- pytest tests/test_orders.py',
     '<%= config.bin %> explore --effects "silence,error OOM" --commands @script -- npm test',
     '<%= config.bin %> explore --accept "Gaps between IDs do no harm." -- npm test',
+    '<%= config.bin %> explore --keep-going -- sh -c "npm run unit && npm run integration"',
     '<%= config.bin %> explore --strict --junit explore.xml -- bundle exec rake test',
   ];
 

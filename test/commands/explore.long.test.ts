@@ -85,7 +85,7 @@ test('tests that cannot be trusted are set aside, and a finding can be repeated 
   ]);
   expect(found).toMatchObject({ code: 1, faultsStruck: 3, findings: [{ commands: 'RPUSH', message: null }] });
   const xml = readFileSync(inHome('report.xml'), 'utf8');
-  expect(xml).toContain('tests="6" failures="1" errors="0" skipped="3"');
+  expect(xml).toContain('tests="7" failures="1" errors="0" skipped="4"');
   expect(xml).toContain('pushes &lt;a> &amp; &quot;b&quot; \\x1b[2J');
   expect(xml).not.toContain('<jobs>');
 
@@ -110,7 +110,7 @@ test('tests that cannot be trusted are set aside, and a finding can be repeated 
   });
 });
 
-test('a script behind a failing runner is explored, and its report is that of a plain run', async () => {
+test('with --keep-going, a script behind a failing runner is explored, and its report is that of a plain run', async () => {
   const project = temporaryFolder();
   writeFileSync(join(project, 'unit.cjs'), "require('node:test')('broken', () => { throw new Error(); });");
   const pay = 'redis-cli -u $REDIS_URL incr paid';
@@ -119,6 +119,7 @@ test('a script behind a failing runner is explored, and its report is that of a 
     'explore',
     '--json',
     '--strict',
+    '--keep-going',
     '--accept',
     'Seen.',
     '--effects',
@@ -132,9 +133,46 @@ test('a script behind a failing runner is explored, and its report is that of a 
   expect({ code, ...JSON.parse(stdout) }).toMatchObject({
     code: 1,
     isComplete: false,
-    findings: [{ harm: 'applied twice', request: 'INCR paid', test: null }],
+    findings: [
+      {
+        harm: 'applied twice',
+        request: 'INCR paid',
+        test: null,
+        repeat: expect.stringContaining(' --keep-going '),
+      },
+    ],
   });
   expect(readFileSync(join(project, 'report'), 'utf8')).toBe('1\n');
+});
+
+test('neither an exploration nor the repeat of its finding runs the posttest of a failing suite', async () => {
+  const cwd = temporaryFolder();
+  const pay = 'redis-cli -u $REDIS_URL incr paid';
+  const suite = `const test = require('node:test');
+    test('pays', () => { require('node:child_process').execSync('${pay} || ${pay}'); });
+    test('broken', () => { throw new Error(); });`;
+  writeFileSync(join(cwd, 'unit.cjs'), suite);
+  const scripts = { test: 'node unit.cjs', posttest: 'touch published' };
+  writeFileSync(join(cwd, 'package.json'), JSON.stringify({ scripts }));
+  const exploreWith = async (...flags: string[]): Promise<Exploration> => {
+    const words = ['explore', '--json', ...flags, '--', 'npm', 'test', '--no-update-notifier'];
+    const { stdout } = await conclave.start(words, { cwd }).outcome;
+    expect(existsSync(join(cwd, 'published'))).toBe(false);
+    return JSON.parse(stdout);
+  };
+  const findings = [{ harm: 'applied twice' }];
+  const found = await exploreWith('--effects', 'lose-reply');
+  expect(found).toMatchObject({ findings, warnings: [expect.stringContaining('nothing behind it')] });
+  const repeated = await exploreWith('--test', 'unit.cjs::pays', '--repeat', found.findings[0]!.fault);
+  expect(repeated).toMatchObject({ findings, isComplete: true });
+});
+
+test('an adapter that cannot ask for its exit code is ended with its last test', async () => {
+  const cwd = temporaryFolder();
+  const script = `node '${resolve('test/commands/fixtures/own-adapter.js')}' && touch published`;
+  const words = ['explore', '--json', '--effects', 'lose-reply', '--', 'sh', '-c', script];
+  const { stdout } = await conclave.start(words, { cwd }).outcome;
+  expect([JSON.parse(stdout).faultsStruck, existsSync(join(cwd, 'published'))]).toEqual([1, false]);
 });
 
 test('it never passes if nothing was tested', async () => {
@@ -145,6 +183,7 @@ test.each([
   ['--accepted @wrong.json', 'accepted.0.reason'],
   ['--accepted @missing.json', 'missing.json'],
   ['--junit @missing/report.xml', 'report.xml', 1],
+  ['--keep-going --no-adapters', 'Only an adapter'],
   ['--test name', 'FILE::NAME'],
   ['--repeat failover', 'one named command'],
 ])('%s is refused before any run', async (flags, message, exitCode = 2) => {

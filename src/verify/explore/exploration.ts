@@ -74,7 +74,7 @@ export interface Subject {
 }
 
 export interface RunSummary {
-  /** Null if conclave has ended the command. */
+  /** Null if conclave has cut the tests short. Exit codes that it has imposed on runners do not count. */
   readonly exitCode: number | null;
   readonly durationMs: number;
   /** How many the bodies of the tests sent. */

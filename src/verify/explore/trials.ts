@@ -152,6 +152,7 @@ export class Trials {
       tests: hasRunners ? ids : null,
       skipped: [],
       usesAdapters,
+      gates: this.results.survey.gatesFor(true),
       isRerun: true,
       findsStrays: false,
       findsPlaces: usesAdapters && purpose !== 'look',

@@ -19,6 +19,7 @@ import { describe, expect, test } from 'vitest';
 import { adapterEnvironment } from '../../../src/verify/explore/adapters/environment.js';
 import {
   type AdapterMessage,
+  GATE_VARIABLE,
   RERUN_VARIABLE,
   SKIP_VARIABLE,
   SOCKET_VARIABLE,
@@ -46,6 +47,8 @@ function newProject(fixture = ''): string {
 
 interface Options {
   readonly closeAt?: string;
+  /** The answer when the runner asks for its exit code. */
+  readonly gate?: number;
   readonly project?: string;
   /** The variable that names the list of tests. */
   readonly list?: string;
@@ -55,7 +58,7 @@ interface Options {
 async function run(
   [program, ...words]: string[],
   selected?: TestId[],
-  { closeAt, project = newProject(), list = TESTS_VARIABLE }: Options = {},
+  { closeAt, gate, project = newProject(), list = TESTS_VARIABLE }: Options = {},
 ) {
   const folder = temporaryFolder();
   const [steps, path, tests] = [join(folder, 'steps'), join(folder, 'socket'), join(folder, 'tests')];
@@ -79,15 +82,23 @@ async function run(
       else socket.write('{}\n');
     });
   }).listen(path);
+  const asked: (number | 'start')[] = [];
+  const gateServer = createServer((socket) => {
+    createInterface(socket).on('line', (line) => {
+      asked.push(JSON.parse(line).code ?? 'start');
+      socket.write(`${gate}\n`);
+    });
+  }).listen(join(folder, 'gate'));
   const env = adapterEnvironment({
     PATH: process.env.PATH,
     TMPDIR: folder,
     STEPS: steps,
     [SOCKET_VARIABLE]: path,
+    [GATE_VARIABLE]: gate === undefined ? undefined : join(folder, 'gate'),
     [list]: selected && tests,
     [RERUN_VARIABLE]: selected && '1',
   });
-  const { failed, all, timedOut } = await execa(program!, words, {
+  const { exitCode, failed, all, timedOut } = await execa(program!, words, {
     cwd: project,
     env,
     extendEnv: false,
@@ -96,8 +107,10 @@ async function run(
     timeout: 150_000,
   });
   server.close();
+  gateServer.close();
   expect(timedOut, all).toBe(false);
   return {
+    ...(gate !== undefined && { asked, exitCode }),
     failed,
     output: all,
     reported,
@@ -170,7 +183,12 @@ for (const [runner, { file, command, needs, isInstalled, alone, tests }] of Obje
     const expected = tests.map((line) => `${file} ${line}`);
 
     test('runs each test once and in turn, with only its body between "body" and "teardown"', async () => {
-      const { lines, output } = await run(command);
+      const { asked, exitCode, lines, output } = await run(command, undefined, { gate: 0 });
+      expect([exitCode, asked?.lastIndexOf('start'), Number(asked?.at(-1)) > 0], output).toEqual([
+        0,
+        0,
+        true,
+      ]);
       expect(lines.filter((line) => line.startsWith(file)).sort(), output).toEqual(expected.toSorted());
     });
 
@@ -184,6 +202,13 @@ for (const [runner, { file, command, needs, isInstalled, alone, tests }] of Obje
       const { failed, lines, output } = await run(command, [{ file: 'elsewhere', name: alone }]);
       expect(failed, output).toBe(false);
       expect(lines.filter((line) => !line.startsWith('hello'))).toEqual([]);
+    });
+
+    test('fails if the explorer says so, although its tests pass or none is selected', async () => {
+      for (const selected of [[{ file, name: alone }], []]) {
+        const { asked, exitCode, output } = await run(command, selected, { gate: 3 });
+        expect([exitCode, asked?.at(-1)], output).toEqual([3, 0]);
+      }
     });
 
     // The JavaScript adapters share this code.
@@ -304,6 +329,29 @@ test('a failed subtest of node:test fails its parent, and what it leaves open do
     'subtests.cjs parent: body teardown failed Error: inner',
     'subtests.cjs next: body teardown passed',
   ]);
+});
+
+for (const [runner, flags] of [
+  ['jest', 'nothing'],
+  ['mocha', 'other.cjs --fail-zero --grep nothing'],
+  ['vitest', 'nothing'],
+] as const) {
+  const { command, isInstalled } = RUNNERS[runner];
+  test.skipIf(!isInstalled)(`a first run of ${runner} without tests fails like a plain one`, async () => {
+    const { failed, output } = await run([...command.slice(0, 2), ...flags.split(' ')]);
+    expect(failed, output).toBe(true);
+  });
+}
+
+test('an exit code that a late listener sets is reported, and is not the last word', async () => {
+  const project = newProject();
+  const text =
+    "require('node:test')('passes', () => {}); process.on('exit', () => { process.exitCode = 4; });";
+  writeFileSync(join(project, 'sets.cjs'), text);
+  expect(await run([process.execPath, 'sets.cjs'], undefined, { gate: 3, project })).toMatchObject({
+    asked: ['start', 0, 4],
+    exitCode: 3,
+  });
 });
 
 test('a program that is no test runner says nothing', async () => {

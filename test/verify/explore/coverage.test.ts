@@ -27,9 +27,9 @@ test('a suite that was explored in full is complete, and only its first run may 
 });
 
 test.each<Record<string, Body>[]>([[{ safe, broken }], [{ flaky }], [{ broken }, { other: broken }]])(
-  'failing tests do not hide the runner after them (%#)',
+  'with --keep-going, failing tests do not hide the runner after them (%#)',
   async (...before) => {
-    const found = await exploreSuite([...before, { unsafe }]);
+    const found = await exploreSuite([...before, { unsafe }], { keepsGoing: true });
     expect(found).toMatchObject({ findings: [{ request: 'INCR paid' }], isComplete: false, notCovered: [] });
   },
 );
@@ -41,7 +41,7 @@ test('tests that have not reached the cluster run only once', async () => {
 
 test.each<[string, Parameters<typeof exploreSuite>]>([
   ['1 fault left out', [[{ safe, other: safe }], { budget: { faults: 1 } }]],
-  ['1 test left out', [[{ safe, broken }]]],
+  ['1 test left out', [[{ safe, broken }], { keepsGoing: true }]],
   ['1 write left out', [[{ safe, skips: () => testRun('INCR a', { result: 'skipped' }) }]]],
   ['1 write left out', [[{ varies: (_, runs) => testRun(runs === 0 ? 'SET a; INCR b' : 'SET a') }]]],
   [

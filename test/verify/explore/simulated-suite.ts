@@ -1,5 +1,6 @@
 /** Runs the explorer in this process, on a command that is described by what its tests send. */
 import { type ExploreRequest, Explorer } from '../../../src/verify/explore/explorer.js';
+import { Gates } from '../../../src/verify/explore/running/gates.js';
 import {
   keyOf,
   type Run,
@@ -16,21 +17,23 @@ export const unsafe: Body = (fault) =>
   testRun(fault ? 'INCR paid | INCR paid' : 'INCR paid', { hasChangedTwice: true });
 export const broken: Body = () => testRun('GET a', { result: 'failed', message: 'broken' });
 
-/** The runners are joined as by `&&`. `change` overrides parts of a run. */
+/** The runners are joined as by `&&`. `change` overrides parts of a run. `endings` has the real exit code of each run. */
 export async function exploreSuite(
   runners: Record<string, Body>[],
   choices: Partial<ExploreRequest> = {},
   change: (order: RunOrder) => Partial<Run> = () => ({}),
 ) {
   const orders: RunOrder[] = [];
+  const endings: (number | null)[] = [];
   const counts = new Map<string, number>();
   const run = async (order: RunOrder): Promise<Run> => {
     orders.push(order);
     const tests = new Map<string, TestRun>();
-    const hasFailed = () =>
-      [...tests.values()].some(({ result }) => result === 'failed' || result === 'hung');
-    for (const bodies of runners) {
-      if (hasFailed()) break;
+    const gates = order.gates && new Gates(order.gates);
+    let code: number | null = 0;
+    for (const [at, bodies] of runners.entries()) {
+      if (code !== 0) break;
+      const codeFor = gates?.started({ runner: 'mocha', command: String(at) });
       for (const [name, body] of Object.entries(bodies)) {
         const isListed = (order.tests ?? order.skipped).some((one) => one.name === name);
         if (isListed === (order.tests === null)) continue;
@@ -41,10 +44,13 @@ export async function exploreSuite(
         counts.set(name, (counts.get(name) ?? 0) + 1);
         tests.set(keyOf(id), test);
         order.ended(test);
+        if (test.result === 'failed' || test.result === 'hung') code = 1;
       }
+      if (codeFor) code = codeFor(code);
     }
+    endings.push(code);
     const summary = {
-      exitCode: Number(hasFailed()),
+      exitCode: gates?.ownExitCode(code) ?? code,
       durationMs: 1,
       commands: tests.size,
       output: '/dev/null',
@@ -53,6 +59,7 @@ export async function exploreSuite(
       summary,
       tests,
       runners: ['mocha'],
+      exits: gates?.exits ?? [],
       afterMs: 0,
       strays: [],
       hasTraffic: true,
@@ -65,10 +72,11 @@ export async function exploreSuite(
     ...{ effects: [LOSE_REPLY], commands: null, reads: false, budget: null, timeLimitMs: null, tests: null },
     ...{ only: null, isExhaustive: false, accepted: [], acceptsAll: false, folder: 'runs' },
     ...{ usesAdapters: true, hasChosenPort: false, signal: new AbortController().signal, run },
+    keepsGoing: false,
     changedFiles: () => [],
     repeatLine: (_, fault) => fault,
     notify: () => {},
     ...choices,
   }).explore();
-  return { ...found, orders, counts };
+  return { ...found, orders, counts, endings };
 }

@@ -41,6 +41,8 @@ export function eventText(event: ExploreEvent): string {
   switch (event.type) {
     case 'baseline':
       return `Run ${event.run} without faults: ${formatCount(event.tests, 'test')} so far`;
+    case 'searching':
+      return 'Running all tests once, to see whether the command reaches the chosen ones.';
     case 'restoring':
       return listLines(
         'Running the command once more without faults, since these files have changed',

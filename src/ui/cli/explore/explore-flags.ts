@@ -62,7 +62,8 @@ export const exploreFlags = {
   test: custom<TestId>({ parse: reading(parseTest) })({
     multiple: true,
     multipleNonGreedy: true,
-    description: 'Run only this test, named as in the report. Can be repeated.',
+    description:
+      'Explore only this test, named as in the report. Can be repeated. The command is ended after its first test runner. If that lacks the test, all tests run once, to see how far the command gets.',
     helpValue: 'FILE::NAME',
     helpGroup: 'EXPLORE',
   }),
@@ -73,6 +74,11 @@ export const exploreFlags = {
   }),
   exhaustive: boolean({
     description: 'Skip no fault, even if the same write has already had it in other tests.',
+    helpGroup: 'EXPLORE',
+  }),
+  'keep-going': boolean({
+    description:
+      'Let a test runner pass without its failing or unselected tests, so that the steps behind it run, even a deployment.',
     helpGroup: 'EXPLORE',
   }),
   adapters: boolean({
@@ -161,6 +167,12 @@ export function checkExploreFlags(flags: ExploreFlags): void {
     throw usageError('USAGE', '--repeat names the only fault to try.', `Use either --repeat or --${choice}.`);
   if (flags.test !== undefined && flags.adapters === false)
     throw usageError('USAGE', 'Only an adapter can select tests.', 'Use either --test or --no-adapters.');
+  if (flags['keep-going'] && flags.adapters === false)
+    throw usageError(
+      'USAGE',
+      'Only an adapter can leave out failing tests.',
+      'Use either --keep-going or --no-adapters.',
+    );
 }
 
 export function choicesOf(flags: InferredFlags<typeof choiceFlags>): ExploreChoices {

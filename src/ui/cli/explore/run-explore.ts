@@ -72,6 +72,7 @@ export async function exploreTests(setup: Setup, flags: ExploreFlags, asJson: bo
     accepted: causes,
     acceptsAll: reason !== undefined,
     usesAdapters: flags.adapters !== false,
+    keepsGoing: flags['keep-going'] === true,
     output: flags.output,
     repeatLine: (test, fault) => repeatLine(setup, flags, test, fault),
   });
@@ -98,6 +99,7 @@ export async function exploreWhole(setup: Setup, flags: RunExploreFlags, asJson:
     accepted: [],
     acceptsAll: false,
     usesAdapters: false,
+    keepsGoing: false,
     output: flags.output,
     repeatLine: (_, fault) => repeatingCommand(setup, `--fault ${shellWord(fault)}`),
   });
@@ -170,6 +172,7 @@ function repeatLine(setup: Setup, flags: ExploreFlags, test: NamedTest | null, f
     'conclave explore',
     ...clusterWords(setup).filter((words) => words !== '--nodes 1 --engine raft' && words !== '--standalone'),
     ...(flags.adapters === false ? ['--no-adapters'] : []),
+    ...(flags['keep-going'] ? ['--keep-going'] : []),
     ...(flags['time-limit'] === undefined ? [] : ['--time-limit', formatDuration(flags['time-limit'])]),
     ...(test === null ? [] : ['--test', shellWord(isPlain ? name : formatJson(name))]),
     ...['--repeat', fault, '--', ...setup.command].map(shellWord),

@@ -4,6 +4,7 @@ require_relative "conclave_places" if ENV["CONCLAVE_EXPLORE_PLACES"]
 
 module ConclaveMinitest
   SOCKET_VARIABLE = "CONCLAVE_EXPLORE_SOCKET".freeze
+  GATE_VARIABLE = "CONCLAVE_EXPLORE_GATE".freeze
   TESTS_VARIABLE = "CONCLAVE_EXPLORE_TESTS".freeze
   SKIP_VARIABLE = "CONCLAVE_EXPLORE_SKIP".freeze
   RERUN_VARIABLE = "CONCLAVE_EXPLORE_RERUN".freeze
@@ -14,6 +15,7 @@ module ConclaveMinitest
 
     # Returns whether the adapter takes part in this run.
     def connect
+      open_gate
       path = ENV.delete(SOCKET_VARIABLE) or return false
       require "json"
       require "socket"
@@ -38,10 +40,28 @@ module ConclaveMinitest
       exit if !File.binread(ENV[TESTS_VARIABLE]).include?("{") && connect
     end
 
+    # This comes before the test files load, since one of them may fail to. It is too early to load JSON then.
+    def open_gate
+      return if defined?(@gate) || !ENV[SOCKET_VARIABLE] || !ENV[GATE_VARIABLE]
+      require "socket"
+      @gate_pid, @gate = Process.pid, UNIXSocket.new(ENV[GATE_VARIABLE])
+      ask @gate, %({"type":"start","runner":"minitest","command":"#{[Dir.pwd, $0, ARGV].inspect.unpack1("H*")}"})
+    end
+
+    def choose_exit_code(error)
+      return if !defined?(@gate) || Process.pid != @gate_pid || error.is_a?(SignalException)
+      own = error.is_a?(SystemExit) ? error.status : (error ? 1 : 0)
+      chosen = ask(@gate, %({"type":"exit","code":#{own}})).to_i
+      exit chosen if chosen != own
+    end
+
     def tell(type, **fields)
-      return if Process.pid != @pid
-      @socket.puts JSON.generate({ type: type, **fields })
-      @socket.readline
+      ask @socket, JSON.generate({ type: type, **fields }) if Process.pid == @pid
+    end
+
+    def ask(socket, line)
+      socket.puts line
+      socket.readline
     rescue EOFError, SystemCallError
       STDERR.puts "The connection to conclave explore has closed, so the tests stop."
       exit! 1
@@ -87,6 +107,7 @@ module ConclaveMinitest
 
   module Run
     def autorun
+      ConclaveMinitest.open_gate
       ConclaveMinitest.exit_if_unwanted
       super
     end
@@ -163,6 +184,9 @@ module ConclaveMinitest
       super
     end
   end
+
+  # The first handler runs last, after those of Minitest and SimpleCov.
+  at_exit { choose_exit_code($!) } if ENV[GATE_VARIABLE]
 
   if ENV[SOCKET_VARIABLE] && defined?(Minitest::Test)
     Minitest.singleton_class.prepend Run

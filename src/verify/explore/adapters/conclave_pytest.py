@@ -21,11 +21,13 @@ import conclave_places
 import pytest
 
 SOCKET_VARIABLE = "CONCLAVE_EXPLORE_SOCKET"
+GATE_VARIABLE = "CONCLAVE_EXPLORE_GATE"
 TESTS_VARIABLE = "CONCLAVE_EXPLORE_TESTS"
 SKIP_VARIABLE = "CONCLAVE_EXPLORE_SKIP"
 RERUN_VARIABLE = "CONCLAVE_EXPLORE_RERUN"
 # pytest 7 added this attribute.
 IS_TOO_OLD = not hasattr(pytest, "version_tuple")
+GATE = None if IS_TOO_OLD else pytest.StashKey()
 COLOR = re.compile(r"\x1b\[[0-9;]*m")
 # A frame of a traceback, or the place of a warning, with the source code below it.
 FRAME = re.compile(r'^([ |]*)File ".*", line \d+.*\n?(\1 .*\n?)*|^.*:\d+: \w*Warning: .*\n  .*\n?', re.MULTILINE)
@@ -56,6 +58,8 @@ SELECTION_OPTIONS = dict(splits=None, group=None)
 def pytest_load_initial_conftests(early_config, args):
     if os.environ.get(SOCKET_VARIABLE) and not IS_TOO_OLD:
         conclave_places.pause_tracing()
+        # A conftest.py that does not load ends pytest before the next hook.
+        open_gate(early_config)
         if os.environ.get(RERUN_VARIABLE):
             stop_coverage(early_config)
         if listed_tests(TESTS_VARIABLE) == set():
@@ -78,12 +82,36 @@ def pytest_cmdline_main(config):
             connection.send("decline", runner="pytest", reason=reason)
         yield
     else:
+        gate = open_gate(config)
         with closing(Connection(path)) as connection:
             connection.send("hello", version=1, runner="pytest")
             adapt(config, connection)
-            yield
+            outcome = yield
+        if gate:
+            with closing(gate):
+                choose_exit_code(gate, outcome)
     os.environ[SOCKET_VARIABLE] = path
     conclave_places.start_tracing()
+
+
+def open_gate(config):
+    """Returns the connection on which this session asks for its exit code, if it has to ask."""
+    if os.environ.get(GATE_VARIABLE) and GATE not in config.stash:
+        config.stash[GATE] = Connection(os.environ[GATE_VARIABLE])
+        config.stash[GATE].send("start", runner="pytest", command=repr((os.getcwd(), config.invocation_params.args)))
+    return config.stash.get(GATE, None)
+
+
+def choose_exit_code(gate, outcome):
+    if outcome.excinfo or getpid() != gate.owner_pid:
+        return
+    # The explorer may end the command instead of answering.
+    with suppress(OSError, ValueError):
+        sys.stdout.flush()
+    own = int(outcome.get_result() or 0)
+    chosen = int(gate.send("exit", code=own))
+    if chosen != own:
+        outcome.force_result(chosen)
 
 
 def adapt(config, connection):
@@ -152,8 +180,9 @@ class Connection:
     def send(self, kind, **fields):
         with suppress(ConnectionError):
             self.write(dumps({"type": kind, **fields}).encode() + b"\n")
-            if self.answers.readline():
-                return
+            answer = self.answers.readline()
+            if answer:
+                return answer
         os.write(2, b"The connection to conclave explore has closed, so the tests stop.\n")
         os._exit(1)
 

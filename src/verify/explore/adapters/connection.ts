@@ -2,11 +2,14 @@
  * The JavaScript adapters' side of the protocol. A thread owns the socket and every call blocks, so that it works in synchronous
  * hooks and under fake timers, and does not change the order of a test's callbacks.
  */
+import { createHash } from 'node:crypto';
 import { writeSync } from 'node:fs';
 import { inspect, stripVTControlCharacters } from 'node:util';
 import { Worker } from 'node:worker_threads';
 import {
   type AdapterMessage,
+  GATE_VARIABLE,
+  type GateMessage,
   PROTOCOL_VERSION,
   SOCKET_VARIABLE,
   type TestId,
@@ -22,29 +25,95 @@ const THREAD = `
   const { parentPort, workerData: { path, state } } = require('node:worker_threads');
   const wake = (value) => { Atomics.store(state, 0, value); Atomics.notify(state, 0); };
   const socket = require('node:net').connect(path);
-  socket.on('data', (data) => data.includes(10) && wake(${ANSWERED}));
+  let answer = '';
+  socket.on('data', (data) => {
+    answer += data;
+    if (!data.includes(10)) return;
+    Atomics.store(state, 1, Number(answer));
+    answer = '';
+    wake(${ANSWERED});
+  });
   socket.on('error', () => {}).on('close', () => { wake(${CLOSED}); parentPort.close(); });
   parentPort.on('message', (line) => line === null ? socket.destroy() : socket.write(line));
 `;
 
 // A test may replace these.
 const { stringify } = JSON;
+const exit = process.exit.bind(process);
 const kill = process.kill.bind(process);
+
+class Channel {
+  /** The second element holds the last answer. */
+  readonly #state = new Int32Array(new SharedArrayBuffer(8));
+  readonly #thread: Worker;
+
+  constructor(path: string | undefined) {
+    const workerData = { path, state: this.#state };
+    this.#thread = new Worker(THREAD, { eval: true, workerData, env: {}, execArgv: [] });
+    this.#thread.unref();
+  }
+
+  /** Returns the answer if it is a number, and otherwise 0. */
+  ask(message: AdapterMessage | GateMessage): number {
+    Atomics.compareExchange(this.#state, 0, ANSWERED, WAITING);
+    this.#thread.postMessage(`${stringify(message)}\n`);
+    // The notification of the previous answer can come this late.
+    while (Atomics.load(this.#state, 0) === WAITING) Atomics.wait(this.#state, 0, WAITING);
+    if (Atomics.load(this.#state, 0) === ANSWERED) return Atomics.load(this.#state, 1);
+    writeSync(2, 'The connection to conclave explore has closed, so the tests stop.\n');
+    // Runners catch errors and replace `process.exit`.
+    kill(process.pid, 'SIGKILL');
+    return 1;
+  }
+
+  close(): void {
+    this.#thread.postMessage(null);
+  }
+}
+
+/** Identifies this process among the runners of the command. Call it before the arguments are changed. */
+export function commandDigest(): string {
+  return createHash('sha256')
+    .update(stringify([process.cwd(), process.execArgv, process.argv]))
+    .digest('hex');
+}
+
+/** Lets the explorer choose the exit code of this process. */
+export function gateExit(runner: string, command = commandDigest()): void {
+  const path = process.env[GATE_VARIABLE];
+  if (!path) return;
+  const channel = new Channel(path);
+  channel.ask({ type: 'start', runner, command });
+  let chosen: number | undefined;
+  const ask = (given: number): void => {
+    const code = Number(process.exitCode ?? given);
+    if (code === chosen) return;
+    // The explorer may end the command instead of answering, and no listener could run by now.
+    process.removeAllListeners('SIGTERM');
+    chosen = channel.ask({ type: 'exit', code });
+    process.exitCode = chosen;
+  };
+  // A later listener may exit at once or change the code, and Node.js has no hook behind them. So they run here, between two questions.
+  process.on('exit', function last(code) {
+    ask(code);
+    const listeners = process.listeners('exit');
+    for (const listener of listeners.slice(listeners.indexOf(last) + 1))
+      listener.call(process, chosen ?? code);
+    ask(code);
+    exit(chosen);
+  });
+}
 
 /** Calls that do not fit the current phase do nothing, so an adapter may end a phase from every hook that can follow it. */
 export class Connection {
   readonly #path = process.env[SOCKET_VARIABLE];
-  readonly #state = new Int32Array(new SharedArrayBuffer(4));
-  readonly #thread: Worker;
+  readonly #channel = new Channel(this.#path);
   #last: AdapterMessage['type'] = 'hello';
   #outcome: { result: TestResult; message?: string } | undefined;
   readonly #reported = new Set<string>();
 
   /** Returns once it is this process's turn. With a `reason`, the adapter declines, and can only close. */
   constructor(runner: string, reason?: string) {
-    const workerData = { path: this.#path, state: this.#state };
-    this.#thread = new Worker(THREAD, { eval: true, workerData, env: {}, execArgv: [] });
-    this.#thread.unref();
     delete process.env[SOCKET_VARIABLE];
     this.#send(
       reason ? { type: 'decline', runner, reason } : { type: 'hello', version: PROTOCOL_VERSION, runner },
@@ -97,20 +166,13 @@ export class Connection {
 
   close(): void {
     this.end();
-    this.#thread.postMessage(null);
+    this.#channel.close();
     process.env[SOCKET_VARIABLE] = this.#path;
   }
 
   #send(message: AdapterMessage): void {
     this.#last = message.type;
-    Atomics.compareExchange(this.#state, 0, ANSWERED, WAITING);
-    this.#thread.postMessage(`${stringify(message)}\n`);
-    // The notification of the previous answer can come this late.
-    while (Atomics.load(this.#state, 0) === WAITING) Atomics.wait(this.#state, 0, WAITING);
-    if (Atomics.load(this.#state, 0) === ANSWERED) return;
-    writeSync(2, 'The connection to conclave explore has closed, so the tests stop.\n');
-    // Runners catch errors and replace `process.exit`.
-    kill(process.pid, 'SIGKILL');
+    this.#channel.ask(message);
   }
 }
 

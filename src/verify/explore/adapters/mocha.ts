@@ -1,7 +1,7 @@
 /** The adapter for Mocha: a global fixture that follows the runner's events. */
 import type { EventEmitter } from 'node:events';
 import { existsSync, readFileSync } from 'node:fs';
-import { Connection } from './connection.js';
+import { Connection, gateExit } from './connection.js';
 import type { TestId } from './protocol.js';
 import { Selection } from './selection.js';
 
@@ -71,6 +71,9 @@ class Tests {
     });
   }
 }
+
+// A test file that does not load ends Mocha before its global fixtures.
+gateExit('mocha', process.env.CONCLAVE_EXPLORE_COMMAND);
 
 export function mochaGlobalSetup(this: EventEmitter & { suite: Suite }): void {
   const root = this.suite;

@@ -87,7 +87,8 @@ function addHooks(): void {
     if (isSubtest) current?.contexts.push(context);
     if (id) begin(id, context);
   });
-  process.on('exit', () => current?.contexts[0]?.signal.aborted && end());
+  // The result must be reported before `gateExit` asks, since the command may end there.
+  process.prependListener('exit', () => current?.contexts[0]?.signal.aborted && end());
 }
 
 function observed(id: TestId, options: Options, body: Body): Body {

@@ -5,8 +5,8 @@ import Module, { createRequire } from 'node:module';
 import { delimiter, join } from 'node:path';
 import { isMainThread } from 'node:worker_threads';
 import { CommandLine } from './command-line.js';
-import { Connection } from './connection.js';
-import { PLACES_VARIABLE, SOCKET_VARIABLE } from './protocol.js';
+import { Connection, commandDigest, gateExit } from './connection.js';
+import { GATE_VARIABLE, PLACES_VARIABLE, SOCKET_VARIABLE } from './protocol.js';
 import { RUNNERS, type Runner, sibling } from './runner-flags.js';
 import { isInstalled, isRerun, realPath, Selection } from './selection.js';
 import { adaptWrapper } from './wrappers.js';
@@ -20,8 +20,19 @@ function admit(runner: string, misfit: string | undefined): boolean {
   if (misfit) {
     new Connection(runner, misfit).close();
     delete env[SOCKET_VARIABLE];
-  } else if (new Selection().isEmpty) process.exit(0);
-  return !misfit;
+    return false;
+  }
+  const { isEmpty } = new Selection();
+  // Mocha's program may start a child, and then insists on the exit code of that. So mocha.ts asks from the process with the tests.
+  if (runner === 'mocha' && !isEmpty) {
+    env.CONCLAVE_EXPLORE_COMMAND = commandDigest();
+    return true;
+  }
+  gateExit(runner);
+  // A runner that starts itself again is still one step of the command.
+  delete env[GATE_VARIABLE];
+  if (isEmpty) process.exit(0);
+  return true;
 }
 
 function adaptRunner(runner: Runner, program: string): string[] {
@@ -82,6 +93,8 @@ function adapt(program: string): void {
   if (execArgv.includes('--test')) admitNodeTest();
   else if (runner) argv.splice(2, argv.length, ...adaptRunner(runner, program));
   else if (program && (env.NODE_TEST_CONTEXT || importsNodeTest(program))) {
+    // The variable of the gate is still set if a tool without an adapter has started this file through `run()`.
+    if (env.NODE_TEST_CONTEXT) gateExit('node:test');
     if (env.NODE_TEST_CONTEXT || admitNodeTest()) createRequire(import.meta.url)('./node-test.cjs');
   } else {
     argv.splice(2, argv.length, ...adaptWrapper(program, argv.slice(2)));

@@ -5,6 +5,9 @@ export const PROTOCOL_VERSION = 1;
 /** Holds the path of the explorer's Unix socket. Without it, an adapter does nothing. */
 export const SOCKET_VARIABLE = 'CONCLAVE_EXPLORE_SOCKET';
 
+/** Holds the path of a second socket, on which a runner asks for its exit code. It is not set under `--keep-going`. */
+export const GATE_VARIABLE = 'CONCLAVE_EXPLORE_GATE';
+
 /** Holds the path of a JSON file with the `TestId`s to run. Without it, all tests run. */
 export const TESTS_VARIABLE = 'CONCLAVE_EXPLORE_TESTS';
 
@@ -39,6 +42,21 @@ export type AdapterMessage =
       readonly message?: string;
       readonly reported?: string;
     };
+
+/** Tells apart the runners of one command. */
+export interface RunnerId {
+  readonly runner: string;
+  /** Any text that follows from the working directory and the arguments. */
+  readonly command: string;
+}
+
+/** Stands for nyc and c8, which run no tests themselves, but can fail for a threshold. */
+export const COVERAGE_RUNNER = 'coverage';
+
+/** Each is one line of JSON on the socket of `GATE_VARIABLE`. The answer to `exit` is the code to exit with. */
+export type GateMessage =
+  | ({ readonly type: 'start' } & RunnerId)
+  | { readonly type: 'exit'; readonly code: number };
 
 /** Adapters note only the start of a long command, and of a long word. */
 export const SENT_WORDS_MAX = 32;

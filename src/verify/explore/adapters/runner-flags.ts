@@ -56,11 +56,12 @@ function ignoreMochaFiles(program: string, line: CommandLine): void {
 }
 
 function adaptMocha(line: CommandLine, program: string): void {
-  line.remove('parallel|p|watch|w|failzero|exit', 'switch');
-  line.add('--require', sibling('mocha.cjs'), '--no-parallel', '--no-watch', '--no-fail-zero', '--exit');
+  line.remove('parallel|p|watch|w|exit', 'switch');
+  line.add('--require', sibling('mocha.cjs'), '--no-parallel', '--no-watch', '--exit');
   if (isRerun()) {
     line.remove('reporter|R', 'value');
-    line.add('--reporter=spec');
+    line.remove('failzero', 'switch');
+    line.add('--reporter=spec', '--no-fail-zero');
   }
   ignoreMochaFiles(program, line);
 }
@@ -77,22 +78,26 @@ function adaptVitest(line: CommandLine): void {
 
 function adaptJest(line: CommandLine): void {
   const filler = '--runInBand';
-  line.remove('i|w|b|bail|forceexit|runinband|maxworkers|watch(all)?|passwithnotests', 'switch', filler);
+  line.remove('i|w|b|bail|forceexit|runinband|maxworkers|watch(all)?', 'switch', filler);
   line.remove(process.env[TESTS_VARIABLE] ? 'testrunner|testsequencer' : 'testrunner', 'value', filler);
   if (isRerun()) {
     // The first run has changed what `--onlyFailures` selects.
-    line.remove('u|updatesnapshot|ci|(collect)?coverage|json|f|onlyfailures', 'switch', filler);
+    line.remove(
+      'u|updatesnapshot|ci|(collect)?coverage|json|f|onlyfailures|passwithnotests',
+      'switch',
+      filler,
+    );
     line.remove('outputfile|testresultsprocessor', 'value', filler);
     line.remove('reporters', 'list', filler);
-    line.add('--reporters=default', '--testResultsProcessor=', '--ci', '--coverage=false');
+    line.add(
+      '--reporters=default',
+      '--testResultsProcessor=',
+      '--ci',
+      '--coverage=false',
+      '--passWithNoTests',
+    );
   }
-  line.add(
-    '--runInBand',
-    '--bail=0',
-    '--passWithNoTests',
-    '--forceExit',
-    `--testRunner=${sibling('jest-runner.cjs')}`,
-  );
+  line.add('--runInBand', '--bail=0', '--forceExit', `--testRunner=${sibling('jest-runner.cjs')}`);
   if (!line.get('testsequencer')) line.add(`--testSequencer=${sibling('jest-sequencer.cjs')}`);
 }
 

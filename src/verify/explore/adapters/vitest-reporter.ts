@@ -83,7 +83,7 @@ export default class Reporter {
       config.bail = 0;
       config.maxWorkers = config.minWorkers = 1;
       config.fileParallelism = false;
-      config.passWithNoTests = true;
+      if (isRerun()) config.passWithNoTests = true;
       if (isRerun()) config.snapshotOptions.updateSnapshot = 'none';
       // Without a seed from the user, Vitest has taken the time.
       const { seed } = config.sequence;

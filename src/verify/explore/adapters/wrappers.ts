@@ -2,7 +2,8 @@
 import { randomUUID } from 'node:crypto';
 import { dirname, join } from 'node:path';
 import { CommandLine } from './command-line.js';
-import { SOCKET_VARIABLE } from './protocol.js';
+import { gateExit } from './connection.js';
+import { COVERAGE_RUNNER, SOCKET_VARIABLE } from './protocol.js';
 import { isRerun } from './selection.js';
 
 /** The flags of nyc and c8 that may be followed by the command, since they take no value. */
@@ -32,7 +33,10 @@ function withoutCoverage(tool: string, words: string[]): string[] {
 /** Returns the arguments that the program is to get. */
 export function adaptWrapper(program: string, words: string[]): string[] {
   const tool = /\/(nyc|c8|turbo|wireit)\/bin\/\1(\.js)?$/.exec(program)?.[1];
-  if ((tool === 'nyc' || tool === 'c8') && isRerun()) return withoutCoverage(tool, words);
+  if (tool === 'nyc' || tool === 'c8') {
+    gateExit(COVERAGE_RUNNER);
+    return isRerun() ? withoutCoverage(tool, words) : words;
+  }
   // No setting makes Wireit run a script whose fingerprint is unchanged, but the version of Node.js is a part of that.
   if (tool === 'wireit')
     Object.defineProperty(process, 'version', { value: `${process.version}+${randomUUID()}` });

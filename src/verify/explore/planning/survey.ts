@@ -1,9 +1,10 @@
 /**
- * Makes the runs without faults, until every test has failed once or passed twice. Two runs are usually enough. But in `unit && integration`,
- * a failing test hides the second runner, so each further run leaves out the tests that have failed.
+ * Makes the runs without faults, until every test has failed once or passed twice. Two runs are usually enough. But a failing test can hide
+ * others, so each further run leaves out the tests that have failed. The first whole run shows the route that all later ones must keep to.
  */
-import type { TestId } from '../adapters/protocol.js';
+import { COVERAGE_RUNNER, type TestId } from '../adapters/protocol.js';
 import { type ExploreChoices, timeLimitOf } from '../exploration.js';
+import { failsElsewhere, type GateOrder, type Route, UNKNOWN_ROUTE } from '../running/gates.js';
 import { keyOf, type Run, type RunOrder, type TestRun } from '../running/suite-run.js';
 
 /** A suite in which other tests fail each time would never settle. */
@@ -13,16 +14,16 @@ export interface SurveyRequest extends ExploreChoices {
   /** Null: all that the command runs. */
   readonly tests: readonly TestId[] | null;
   readonly usesAdapters: boolean;
+  /** Whether reruns may reach steps of the command that a plain run would not. */
+  readonly keepsGoing: boolean;
   readonly signal: AbortSignal;
   run(order: RunOrder): Promise<Run>;
   notify(event: SurveyEvent): void;
 }
 
-export interface SurveyEvent {
-  readonly type: 'baseline';
-  readonly run: number;
-  readonly tests: number;
-}
+export type SurveyEvent =
+  | { readonly type: 'baseline'; readonly run: number; readonly tests: number }
+  | { readonly type: 'searching' };
 
 export class Survey {
   readonly runs: Run[] = [];
@@ -32,6 +33,8 @@ export class Survey {
   brokenRun: Run | null = null;
   /** The time of day until which the project's files were as a plain run leaves them. */
   plainUntilMs = Date.now();
+  /** The run that has shown the route. With `keepsGoing` there is none, and chosen tests may need none. */
+  plainRun: Run | null = null;
   private count = 0;
 
   constructor(private readonly request: SurveyRequest) {}
@@ -56,6 +59,22 @@ export class Survey {
     return this.runs.some(({ hasTraffic }) => hasTraffic);
   }
 
+  /** Whether the runs have shown all tests that the user has named. It is false if there are no names. */
+  get hasChosenTests(): boolean {
+    return this.runs.some((run) => this.showsChosenTests(run));
+  }
+
+  private get route(): Route | null {
+    const run = this.plainRun;
+    return run && { exits: run.exits, exitCode: run.summary.exitCode, tests: run.tests.size };
+  }
+
+  /** A run `isAltered` if it has faults or a selection of tests. */
+  gatesFor(isAltered: boolean): GateOrder | null {
+    if (this.request.keepsGoing || !this.usesAdapters) return null;
+    return { route: this.route ?? (isAltered ? UNKNOWN_ROUTE : null), hidesFailures: isAltered };
+  }
+
   async complete(): Promise<void> {
     const { runs, scriptRuns } = this;
     runs.push(await this.runFirst());
@@ -67,26 +86,45 @@ export class Survey {
       );
       runs.push(await this.run({ skipped, readsData: runs[0]?.tests.size === 1 }));
     }
+    if (this.route !== null && failsElsewhere(this.route)) return;
     const hasScripts = runs.some(({ strays }) => strays.some(({ place }) => place === 'script'));
     while (hasScripts && scriptRuns.length < 2 && scriptRuns.every((run) => hasPassed(run) && run.hasTraffic))
       scriptRuns.push(await this.run({ tests: [], readsData: true }));
   }
 
   /** Runs the whole command like the first time, so that it writes its reports and snapshots again. */
-  async runPlainly(): Promise<void> {
+  runPlainly(): Promise<Run> {
     const unlimited = { orderFor: () => ({ fault: null, timeLimitMs: this.request.timeLimitMs }) };
-    await this.run({ tests: null, isRerun: false, ...(this.request.tests !== null && unlimited) });
+    return this.run({ tests: null, isRerun: false, ...(this.request.tests !== null && unlimited) });
   }
 
   private async runFirst(): Promise<Run> {
-    const { tests, usesAdapters } = this.request;
-    const first = await this.run({ isRerun: tests !== null });
+    const { keepsGoing, tests, usesAdapters } = this.request;
+    if (tests !== null) return this.runChosen();
+    const first = await this.run({ isRerun: false });
+    if (!keepsGoing) this.plainRun = first;
     const works = hasPassed(first) || testsOf([first]).some(({ result }) => result === 'passed');
-    if (works || !usesAdapters || tests !== null) return first;
-    const plain = await this.run({ isRerun: false, usesAdapters: false });
+    if (works || !usesAdapters) return first;
+    const plain = await this.run({ isRerun: false, usesAdapters: false, gates: null });
     if (!hasPassed(plain)) return first;
     this.brokenRun = first;
+    this.plainRun = null;
     return plain;
+  }
+
+  /** This run ends at the first runner. If the tests belong to another one, only a plain run can tell whether the command gets there. */
+  private async runChosen(): Promise<Run> {
+    const first = await this.run({});
+    const runners = first.exits.filter(({ runner }) => runner !== COVERAGE_RUNNER);
+    if (first.exits.length === 0 || (runners.length <= 1 && this.showsChosenTests(first))) return first;
+    this.request.notify({ type: 'searching' });
+    this.plainRun = await this.runPlainly();
+    this.plainUntilMs = Date.now();
+    return this.run({});
+  }
+
+  private showsChosenTests({ tests }: Run): boolean {
+    return this.request.tests?.every((id) => tests.has(keyOf(id))) ?? false;
   }
 
   private needsAnotherRun(): boolean {
@@ -102,15 +140,18 @@ export class Survey {
     const lacksSecondRun = [...earlier].some(
       ([key, { result }]) => result === 'passed' && runs.filter(({ tests }) => tests.has(key)).length < 2,
     );
-    return lacksSecondRun || !runs.some(hasPassed);
+    // If no runner has reported its exit, nothing would hold back a run in which no test is left.
+    return lacksSecondRun || (!runs.some(hasPassed) && this.plainRun?.exits.length !== 0);
   }
 
   private async run(order: Partial<RunOrder>): Promise<Run> {
     const { request, runs } = this;
     const event = { type: 'baseline' as const, run: ++this.count, tests: 0 };
     request.notify(event);
+    const { tests = request.tests } = order;
     const run = await request.run({
-      tests: request.tests,
+      tests,
+      gates: this.gatesFor(tests !== null),
       skipped: [],
       usesAdapters: this.usesAdapters,
       isRerun: true,
@@ -147,6 +188,6 @@ export function testsOf(runs: readonly Run[]): readonly TestRun[] {
   return runs.flatMap(({ tests }) => [...tests.values()]);
 }
 
-function isFailure(test: TestRun | undefined): boolean {
+export function isFailure(test: TestRun | undefined): boolean {
   return test?.result === 'failed' || test?.result === 'hung';
 }

@@ -1,25 +1,28 @@
 /** Says which writes of the command no fault can reach, and why. Ordinary set-up and clean-up are left alone on purpose, and are no gap. */
 import { shapeOf } from '../../../contracts/recording/key-shape.js';
 import { kindOfRequest, type RecordedRequest } from '../../../contracts/recording/recording.js';
+import { COVERAGE_RUNNER } from '../adapters/protocol.js';
 import type { Gap, NamedTest } from '../exploration.js';
 import { type KnownTest, named } from '../planning/baseline.js';
-import { hasPassed, type Survey, testsOf } from '../planning/survey.js';
+import { hasPassed, isFailure, type Survey, testsOf } from '../planning/survey.js';
 import { describeRequest, groupBy } from '../requests.js';
 import type { Stray } from '../running/strays.js';
 import { keyOf } from '../running/suite-run.js';
 
 const REASONS: Readonly<Record<Stray['place'], string>> = {
   script:
-    'They were sent outside the test runners, and the command fails if no test is selected. Explore that script on its own.',
+    'They were sent outside the test runners, and the command fails even without faults, or if no test is selected. Explore that script on its own.',
   'no test': 'Their process reported no test. Explore it with --no-adapters.',
   'no body': 'The adapter did not see the body of the test. Explore it with --no-adapters.',
   again:
     'The command runs the test more than once, and only the first time gets faults. Explore each configuration on its own.',
 };
 
-export function gapsIn({ runs, scriptRuns }: Survey, tests: readonly KnownTest[]): readonly Gap[] {
+export function gapsIn(survey: Survey, tests: readonly KnownTest[]): readonly Gap[] {
+  const { runs, scriptRuns } = survey;
+  const unreached = unreachedIn(survey);
   const last = runs.at(-1);
-  if (last === undefined || tests.length === 0) return [];
+  if (last === undefined || tests.length === 0) return unreached;
   const gaps: Gap[] = [];
   const add = (test: NamedTest | null, requests: readonly RecordedRequest[], reason: string): void => {
     const writes = requests.filter(({ isWrite }) => isWrite).map((one) => describeRequest(one, shapeOf));
@@ -30,7 +33,7 @@ export function gapsIn({ runs, scriptRuns }: Survey, tests: readonly KnownTest[]
   const strays = runs.flatMap((run, at) => run.strays.filter(({ place }) => at === 0 || place !== 'no test'));
   for (const alike of groupBy(strays, ({ id, place }) => `${place} ${keyOf(id)}`).values()) {
     const [{ id, place }] = alike;
-    if (place === 'script' && scriptRuns.every(hasPassed)) continue;
+    if (place === 'script' && scriptRuns.length > 0 && scriptRuns.every(hasPassed)) continue;
     add(
       id && named(id),
       alike.flatMap(({ writes }) => writes),
@@ -52,9 +55,25 @@ export function gapsIn({ runs, scriptRuns }: Survey, tests: readonly KnownTest[]
       'There were too many distinct requests to record. The later ones are neither tried nor named.';
     gaps.push({ test: null, writes: [], reason });
   }
-  if (!runs.some(hasPassed)) {
+  if (unreached.length === 0 && !runs.some(hasPassed)) {
     const reason = `The command did not end well without faults, so some tests may not have run. See ${last.summary.output}`;
     gaps.push({ test: null, writes: [], reason });
   }
-  return gaps;
+  return [...gaps, ...unreached];
+}
+
+/** The command is opaque, so there may or may not be steps behind the one that failed. */
+function unreachedIn({ hasChosenTests, plainRun }: Survey): readonly Gap[] {
+  if (plainRun === null || plainRun.runners.length === 0 || hasChosenTests) return [];
+  const failed = plainRun.exits.find(({ code }) => code !== 0);
+  if (failed === undefined && hasPassed(plainRun)) return [];
+  const step =
+    failed?.runner === COVERAGE_RUNNER
+      ? 'The run with coverage'
+      : (failed?.runner ?? 'A step of the command');
+  const advice = testsOf([plainRun]).some(isFailure)
+    ? ' --keep-going leaves out failing tests and runs such steps, even a deployment.'
+    : '';
+  const reason = `${step} fails without faults, so nothing behind it that needs it to pass was run or explored.${advice} See ${plainRun.summary.output}`;
+  return [{ test: null, writes: [], reason }];
 }

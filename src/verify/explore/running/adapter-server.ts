@@ -11,12 +11,14 @@ import { parseJson } from '../../../base/input/json-file.js';
 import { checkShape } from '../../../base/input/schema.js';
 import {
   type AdapterMessage,
+  GATE_VARIABLE,
   PROTOCOL_VERSION,
   SKIP_VARIABLE,
   SOCKET_VARIABLE,
   TESTS_VARIABLE,
   type TestId,
 } from '../adapters/protocol.js';
+import type { Gates } from './gates.js';
 
 const MESSAGE = v.variant('type', [
   v.object({ type: v.literal('hello'), version: v.literal(PROTOCOL_VERSION), runner: v.string() }),
@@ -31,6 +33,10 @@ const MESSAGE = v.variant('type', [
     reported: v.nullish(v.string(), ''),
   }),
 ]);
+const GATE_MESSAGE = v.variant('type', [
+  v.object({ type: v.literal('start'), runner: v.string(), command: v.string() }),
+  v.object({ type: v.literal('exit'), code: v.pipe(v.number(), v.integer()) }),
+]);
 const SOURCE = {
   name: 'A message of the adapter',
   code: 'MALFORMED_ADAPTER_MESSAGE',
@@ -43,6 +49,8 @@ export interface AdapterListener {
   /** The adapter waits until this has resolved. */
   received(message: AdapterMessage): Promise<void>;
   disconnected(): Promise<void>;
+  /** A runner waits at its exit, and the command must not go on. */
+  endAtGate(): void;
   failed(error: unknown): void;
 }
 
@@ -62,6 +70,7 @@ export interface TestChoice {
 export async function serveAdapters(
   { skipped, tests }: TestChoice,
   listener: AdapterListener,
+  gates: Gates | null,
 ): Promise<AdapterServer> {
   const parent = Buffer.byteLength(tmpdir()) > PARENT_BYTES_MAX ? '/tmp' : tmpdir();
   const folder = withFileErrors(parent, () => mkdtempSync(join(parent, 'conclave-explore-')));
@@ -70,25 +79,56 @@ export async function serveAdapters(
   const sockets = new Set<Socket>();
   // Requests cannot be told apart by test, so parallel workers take turns.
   let turn = Promise.resolve();
-  const server = createServer((socket) => {
+  const track = (socket: Socket): void => {
     sockets.add(socket);
     socket.on('error', () => undefined).on('close', () => sockets.delete(socket));
+  };
+  const server = createServer((socket) => {
+    track(socket);
     turn = turn.then(() => converse(socket, listener)).catch((error: unknown) => listener.failed(error));
   });
   await once(server.listen(path), 'listening');
+  // A runner stays connected while its workers take turns, so it needs another socket.
+  const gatePath = join(folder, 'gate');
+  const gateServer =
+    gates &&
+    createServer((socket) => {
+      track(socket);
+      answerRunner(socket, gates, listener);
+    });
+  if (gateServer) await once(gateServer.listen(gatePath), 'listening');
   return {
     variables: {
+      [GATE_VARIABLE]: gateServer ? gatePath : undefined,
       [SOCKET_VARIABLE]: path,
       [TESTS_VARIABLE]: tests === null ? undefined : file,
       [SKIP_VARIABLE]: tests === null && skipped.length > 0 ? file : undefined,
     },
     close: async () => {
       server.close();
+      gateServer?.close();
       for (const socket of sockets) socket.destroy();
       await turn;
       rmSync(folder, { recursive: true, force: true });
     },
   };
+}
+
+function answerRunner(socket: Socket, gates: Gates, listener: AdapterListener): void {
+  let codeFor: ReturnType<Gates['started']> = () => null;
+  createInterface({ input: socket })
+    .on('error', () => undefined)
+    .on('line', (line) => {
+      try {
+        const message = checkShape(GATE_MESSAGE, parseJson(line, SOURCE), SOURCE);
+        if (message.type === 'start') codeFor = gates.started(message);
+        const answer = message.type === 'start' ? '{}' : codeFor(message.code);
+        if (answer === null) listener.endAtGate();
+        else socket.write(`${answer}\n`);
+      } catch (error) {
+        listener.failed(error);
+      }
+    });
 }
 
 async function converse(socket: Socket, listener: AdapterListener): Promise<void> {

@@ -12,6 +12,7 @@ import { adapterEnvironment } from '../adapters/environment.js';
 import { type AdapterMessage, PLACES_VARIABLE, RERUN_VARIABLE, type TestId } from '../adapters/protocol.js';
 import { type RunSummary, testText } from '../exploration.js';
 import { type AdapterListener, serveAdapters, type TestChoice } from './adapter-server.js';
+import { type GateOrder, Gates, type RunnerExit } from './gates.js';
 import { lastLinesOf, lostAdaptersIn, readOutput } from './output.js';
 import { type Places, placesIn } from './places.js';
 import {
@@ -42,6 +43,8 @@ export interface TestOrder extends BodyOrder {
 
 export interface RunOrder extends TestChoice {
   readonly usesAdapters: boolean;
+  /** If this is null, the runners choose their own exit codes. */
+  readonly gates: GateOrder | null;
   /** See `RERUN_VARIABLE`. */
   readonly isRerun: boolean;
   /** Whether to look at the requests outside the bodies of tests too. */
@@ -75,6 +78,7 @@ export interface Run {
   /** By `keyOf`, in the order in which they ran. After an interruption, those that had ended before. */
   readonly tests: ReadonlyMap<string, TestRun>;
   readonly runners: readonly string[];
+  readonly exits: readonly RunnerExit[];
   /** From the end of the last test to that of the command. */
   readonly afterMs: number;
   readonly strays: readonly Stray[];
@@ -109,7 +113,9 @@ export class SuiteRun implements AdapterListener {
   private running: RunningTest | null = null;
   private timer: NodeJS.Timeout | undefined;
   /** Why conclave has ended the command, if it has. */
-  private ending: { readonly hungAfterMs: number } | { readonly error: unknown } | 'enough' | null = null;
+  private ending: { readonly hungAfterMs: number } | { readonly error: unknown } | 'enough' | 'gate' | null =
+    null;
+  private readonly gates: Gates | null;
   private lastEndMs = 0;
 
   /** `output` is the file that gets the standard output and the standard error of the command. */
@@ -118,7 +124,9 @@ export class SuiteRun implements AdapterListener {
     private readonly cluster: EmptyCluster,
     private readonly order: RunOrder,
     private readonly output: string,
-  ) {}
+  ) {
+    this.gates = order.gates && new Gates(order.gates);
+  }
 
   async run(): Promise<Run> {
     const { cluster, order, output, program, tests } = this;
@@ -128,8 +136,8 @@ export class SuiteRun implements AdapterListener {
     const startedMs = performance.now();
     if ((order.tests ?? order.skipped).length === 0)
       this.running = { id: null, startedMs, endBody, observation: NO_BODY };
-    const server = order.usesAdapters ? await serveAdapters(order, this) : null;
-    const exitCode = await this.runCommand({
+    const server = order.usesAdapters ? await serveAdapters(order, this, this.gates) : null;
+    const commandCode = await this.runCommand({
       ...withoutTaskCaches(order.usesAdapters ? adapterEnvironment(process.env) : process.env),
       [RERUN_VARIABLE]: order.isRerun ? '1' : undefined,
       [PLACES_VARIABLE]: order.findsPlaces ? this.placesFile : undefined,
@@ -139,7 +147,8 @@ export class SuiteRun implements AdapterListener {
     const endedMs = performance.now();
     const { ending } = this;
     this.outside.disconnected();
-    if (exitCode === 0 && ending === null) await this.endTest('passed', null);
+    const exitCode = this.exitCodeFor(commandCode);
+    if (exitCode === 0) await this.endTest('passed', null);
     else await this.endUnreported();
     clearTimeout(this.timer);
     rmSync(this.placesFile, { force: true });
@@ -148,9 +157,10 @@ export class SuiteRun implements AdapterListener {
     const durationMs = Math.round(endedMs - startedMs);
     const printed = readOutput(output);
     return {
-      summary: { exitCode: ending === null ? exitCode : null, durationMs, commands, output },
+      summary: { exitCode, durationMs, commands, output },
       tests,
       runners: [...this.runners],
+      exits: this.gates?.exits ?? [],
       afterMs: Math.max(0, endedMs - this.lastEndMs),
       strays: tests.has(keyOf(null)) ? [] : this.outside.strays,
       hasTraffic: this.outside.hasTraffic || commands > 0,
@@ -188,6 +198,16 @@ export class SuiteRun implements AdapterListener {
 
   failed(error: unknown): void {
     this.end({ error });
+  }
+
+  endAtGate(): void {
+    this.end('gate');
+  }
+
+  private exitCodeFor(commandCode: number): number | null {
+    const { ending, gates } = this;
+    if (ending !== null && ending !== 'gate') return null;
+    return gates?.ownExitCode(ending === 'gate' ? null : commandCode) ?? commandCode;
   }
 
   private async beginTest(id: TestId): Promise<void> {
@@ -254,6 +274,12 @@ export class SuiteRun implements AdapterListener {
     const isLast = tests.size === order.tests?.length;
     this.allow(order.idleLimitsMs?.[isLast ? 'after' : 'between'] ?? null);
     if (!order.ended(test) && !isLast && test.id !== null) this.end('enough');
+    const expected = order.tests?.length ?? (order.gates?.route?.tests ?? 0) - order.skipped.length;
+    if (order.isRerun && test.id !== null && tests.size >= expected && this.gates?.endsWithTests) {
+      this.endAtGate();
+      // The adapter would take an answer as leave to go on.
+      await this.program.supervisor.end(GRACE_MS);
+    }
   }
 
   /** Replaces the earlier limit. */
