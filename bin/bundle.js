@@ -48,6 +48,8 @@ const INPUT = {
   external: ['./devtools.js', 'typescript', ...installed],
   // The development build of React runs extra checks and keeps every measurement in memory.
   transform: { define: { 'process.env.NODE_ENV': '"production"' } },
+  // Its main file is a UMD module, whose imports a bundler cannot follow. This is the file that its `module` field names.
+  resolve: { alias: { 'jsonc-parser': fileURLToPath(import.meta.resolve('jsonc-parser/lib/esm/main.js')) } },
   checks: { eval: false },
   onwarn: () => undefined,
 };

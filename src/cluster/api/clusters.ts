@@ -8,7 +8,7 @@ import type { Backend } from './backend.js';
 import type { NodeFailure, Patience, StartPatience } from './control.js';
 import type { EndpointChoice } from './endpoint.js';
 import type { Operation } from './operation.js';
-import type { Settings, Tempo } from './settings.js';
+import type { Project, Settings, Tempo } from './settings.js';
 import type { ShardingChoice } from './sharding.js';
 import type { ClusterStatus, EndpointStatus } from './status.js';
 
@@ -192,6 +192,8 @@ export interface Clusters {
   readonly settings: Settings;
   names(): readonly string[];
   list(): Promise<readonly ListedCluster[]>;
+  /** Whether `withEphemeral` has started the cluster, in any process. */
+  isTemporary(name: string): boolean;
   /** Throws if the cluster does not exist, and lists those that do. */
   open(name: string): Backend;
   /** Null if the cluster does not exist. */
@@ -225,9 +227,16 @@ export function checkNewName(name: string, taken: readonly string[] = []): void 
   );
 }
 
+let isDefaultImplied = true;
+
+/** Within a project, advice about the cluster `default` must name it. Otherwise it would stop or delete the project's cluster. */
+export function adviseWithin(project: Project | null): void {
+  isDefaultImplied = project === null;
+}
+
 /** The option that selects this cluster on a command line. */
 export function clusterOption(name: string): string {
-  return name === 'default' ? '' : ` -c ${name}`;
+  return name === 'default' && isDefaultImplied ? '' : ` -c ${name}`;
 }
 
 /** For clusters whose nodes cannot change. */

@@ -40,9 +40,24 @@ export interface SettingState {
   readonly description: string;
 }
 
+export const PROJECT_FILE = 'conclave.config.json';
+
+/** A checkout that has `PROJECT_FILE`. */
+export interface Project {
+  /** The real path of the folder that has the file. */
+  readonly folder: string;
+  readonly file: string;
+  /** The name of its cluster, which need not exist yet. */
+  readonly cluster: string;
+}
+
 /** All methods throw a usage error for an unknown name, and list the known ones. */
 export interface Settings {
-  /** The value from the configuration, else the built-in default; ignores the environment. */
+  /** The project that the working directory is in. */
+  readonly project: Project | null;
+  /** The file of a project that is not used, because it belongs to another user. */
+  readonly foreignFile: string | null;
+  /** The value from the configuration, else the built-in default; ignores the environment. A project chooses `cluster`. */
   value<Name extends SettingName>(name: Name): SettingValues[Name];
   /** Every setting with the value that applies if no flag is given. */
   list(): readonly SettingState[];

@@ -9,7 +9,7 @@ import { takePortBlock } from './ephemeral/port-block.js';
 import { LocalBackend } from './local-backend.js';
 import { nodeEntryFile } from './processes/launch.js';
 import { listClusterNames } from './registry/cluster-record.js';
-import type { Home } from './registry/home.js';
+import { type Home, temporaryNameLock } from './registry/home.js';
 import { ownIdentity, releaseLock, takeFreeLock } from './registry/operation-lock.js';
 import { removeIfEmpty } from './registry/registry.js';
 import { bringUp } from './up.js';
@@ -66,20 +66,15 @@ export async function removeEphemeral(home: Home, cluster: string): Promise<void
     // The data is deleted, so the nodes need no time to save it.
     await takeDown(home, cluster, true, { timeoutMs: LOCK_WAIT_MS }, 0);
   }
-  releaseLock(home, nameLock(cluster));
+  releaseLock(home, temporaryNameLock(cluster));
 }
 
 /** `holder`: no other process can choose the name while this one runs. */
 function takeName(home: Home, purpose: string, holder: ProcessIdentity): string {
   for (let number = 1; ; number += 1) {
     const cluster = number === 1 ? purpose : `${purpose}-${number}`;
-    if (!takeFreeLock(home, nameLock(cluster), { process: holder, operation: purpose })) continue;
+    if (!takeFreeLock(home, temporaryNameLock(cluster), { process: holder, operation: purpose })) continue;
     if (!listClusterNames(home).includes(cluster)) return cluster;
-    releaseLock(home, nameLock(cluster));
+    releaseLock(home, temporaryNameLock(cluster));
   }
-}
-
-/** No cluster can have this name. */
-function nameLock(cluster: string): string {
-  return `.ephemeral-${cluster}`;
 }

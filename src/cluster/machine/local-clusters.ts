@@ -2,6 +2,8 @@
  * The clusters on this machine, kept in one home folder. Modules that only some commands need are loaded on
  * demand.
  */
+
+import { usageError } from '../../base/errors/user-error.js';
 import type { Backend } from '../api/backend.js';
 import type {
   AttachRequest,
@@ -25,17 +27,21 @@ import {
   readClusterRecord,
   requireClusterRecord,
 } from '../local/registry/cluster-record.js';
-import { type Home, resolveHome } from '../local/registry/home.js';
+import { type Home, resolveHome, temporaryNameLock } from '../local/registry/home.js';
+import { isThere } from '../local/registry/presence.js';
 import { LocalSettings } from '../local/settings/local-settings.js';
 
 export class LocalClusters implements Clusters {
   readonly files: Clusters['files'];
   readonly settings: Settings;
 
-  constructor(private readonly home: Home) {
+  constructor(
+    private readonly home: Home,
+    workingDirectory = '.',
+  ) {
     const { folder, historyFile, settingsFile } = home;
     this.files = { folder, settings: settingsFile, history: historyFile };
-    this.settings = new LocalSettings(home);
+    this.settings = new LocalSettings(home, workingDirectory);
   }
 
   /** The clusters in the home folder that the environment sets. */
@@ -52,7 +58,17 @@ export class LocalClusters implements Clusters {
     return listClusters(this.home);
   }
 
+  isTemporary(name: string): boolean {
+    return isThere(this.home.lockFile(temporaryNameLock(name)));
+  }
+
   open(name: string): Backend {
+    const { project } = this.settings;
+    // The usual error would suggest a similar name, which is that of another checkout.
+    if (name === project?.cluster && readClusterRecord(this.home, name) === null) {
+      const message = `The project in ${project.folder} has no cluster yet.`;
+      throw usageError('UNKNOWN_CLUSTER', message, 'Start it with: conclave up');
+    }
     return this.backendOf(requireClusterRecord(this.home, name));
   }
 

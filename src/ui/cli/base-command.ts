@@ -7,6 +7,7 @@ import { usageError } from '../../base/errors/user-error.js';
 import { Progress } from '../../base/system/progress.js';
 import { parseDuration, WAIT_MS_MAX } from '../../base/text/duration.js';
 import type { Paint } from '../../base/text/paint.js';
+import { visible } from '../../base/text/printable.js';
 import { withoutPasswords } from '../../base/text/url-passwords.js';
 import type { Backend } from '../../cluster/api/backend.js';
 import { type Clusters, checkClusterName } from '../../cluster/api/clusters.js';
@@ -16,6 +17,7 @@ import { givenFlags } from './flags/given-flags.js';
 import { ignoredFlagWarnings } from './flags/ignored-flags.js';
 import type { Usage } from './flags/usage-errors.js';
 import { durationFlag, reading, withLenientOptions } from './flags/value-flags.js';
+import type { DescribedProject } from './project/project-keys.js';
 
 /** Values of the global flags; undefined if neither the command line nor the environment sets them. */
 export interface GlobalFlags {
@@ -44,7 +46,7 @@ export abstract class BaseCommand extends Command {
     cluster: clusterFlag({
       char: 'c',
       env: 'CONCLAVE_CLUSTER',
-      description: 'Cluster to use (default: "default").',
+      description: 'Cluster to use (default: that of the project, or "default").',
       helpGroup: 'GLOBAL',
       helpValue: 'NAME',
     }),
@@ -61,6 +63,9 @@ export abstract class BaseCommand extends Command {
 
   /** The names of the flags that the user typed for this command. Known after `parse`. */
   protected typedFlags: readonly string[] = [];
+
+  /** The command line names the cluster, or the user has already been told why it is not that of the project. */
+  private isChoiceClear = false;
 
   /** Runs the command in another context than its own process. Returns what `--json` would print. */
   async runWithin(context: CommandContext): Promise<unknown> {
@@ -83,9 +88,33 @@ export abstract class BaseCommand extends Command {
     return this.context.paint;
   }
 
-  /** The name of the chosen cluster: the flag overrides the environment, which overrides the settings. */
+  /** The name of the chosen cluster: the flag overrides the environment, then come the project and the settings. */
   protected clusterName(flags: GlobalFlags): string {
-    return flags.cluster ?? this.clusters.settings.value('cluster');
+    const name = flags.cluster ?? this.clusters.settings.value('cluster');
+    if (!this.isChoiceClear) this.warnOfUnusedProject(name);
+    this.isChoiceClear = true;
+    return name;
+  }
+
+  /** The project and the content of its file. Null unless the chosen cluster is that of a project. */
+  protected async project(flags: GlobalFlags): Promise<DescribedProject | null> {
+    const { project } = this.clusters.settings;
+    if (this.clusterName(flags) !== project?.cluster) return null;
+    const { readProject } = await import('./project/read-project.js');
+    return { ...project, settings: await readProject(project) };
+  }
+
+  private warnOfUnusedProject(chosen: string): void {
+    const { clusters } = this;
+    const { foreignFile, project } = clusters.settings;
+    const file = foreignFile ?? project?.file;
+    // Under `run` and `explore`, the temporary cluster is the one that is meant.
+    if (file === undefined || chosen === project?.cluster || clusters.isTemporary(chosen)) return;
+    this.warning(
+      project === null
+        ? `${visible(file)} is not used, because it belongs to another user. This command uses the cluster "${chosen}".`
+        : `CONCLAVE_CLUSTER overrides ${visible(file)}, so this command uses the cluster "${chosen}". To use that of the project: unset CONCLAVE_CLUSTER`,
+    );
   }
 
   /** The chosen cluster. Throws if it does not exist, and lists those that do. */
@@ -160,6 +189,7 @@ export abstract class BaseCommand extends Command {
     this.argv = argv;
     for (const values of [parsed.args, parsed.flags]) folded.unfold(values);
     const { args, flags, raw } = parsed;
+    this.isChoiceClear = 'cluster' in givenFlags(flags, raw);
     const { presetFlags = [] } = this.context;
     this.typedFlags = Object.keys(givenFlags(flags, raw)).filter(
       (name) => !presetFlags.includes(`--${name}`),

@@ -6,7 +6,7 @@ import type { Interruption } from '../../base/system/interruption.js';
 import { type Paint, painterFor } from '../../base/text/paint.js';
 import { formatJson } from '../../base/text/printable.js';
 import type { Backend } from '../../cluster/api/backend.js';
-import type { Clusters } from '../../cluster/api/clusters.js';
+import { adviseWithin, type Clusters } from '../../cluster/api/clusters.js';
 import type { Keys, KeysOptions } from '../../cluster/api/keys.js';
 import { LocalClusters } from '../../cluster/machine/local-clusters.js';
 import { lastInterruption, withInterrupt } from '../terminal/interrupt.js';
@@ -54,7 +54,9 @@ export interface CommandContext {
 export const processContext: CommandContext = {
   /** The only place that chooses the backend. */
   get clusters() {
-    return LocalClusters.of(process.env);
+    const clusters = LocalClusters.of(process.env);
+    adviseWithin(clusters.settings.project);
+    return clusters;
   },
   write: writeOutput,
   writeMessage: (text) => void process.stderr.write(text),

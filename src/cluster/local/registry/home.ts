@@ -130,3 +130,8 @@ function userFolder(): string {
 export function temporaryHome(): Home {
   return new Home(join(realpathSync(tmpdir()), `conclave-${randomUUID()}`));
 }
+
+/** The lock that reserves the name of a temporary cluster. No cluster can have this name. */
+export function temporaryNameLock(cluster: string): string {
+  return `.ephemeral-${cluster}`;
+}

@@ -1,14 +1,35 @@
-/** The settings of a home folder. */
-import type { SettingName, SettingState, Settings, SettingValue, SettingValues } from '../../api/settings.js';
+/** The settings of a home folder, and the project of a working directory. */
+import type {
+  Project,
+  SettingName,
+  SettingState,
+  Settings,
+  SettingValue,
+  SettingValues,
+} from '../../api/settings.js';
 import type { Home } from '../registry/home.js';
+import { findProject } from './find-project.js';
 import { readSettings, SETTINGS } from './settings.js';
 import { findSetting, listSettings } from './settings-sources.js';
 
 export class LocalSettings implements Settings {
-  constructor(private readonly home: Home) {}
+  readonly project: Project | null;
+  readonly foreignFile: string | null;
+
+  constructor(
+    private readonly home: Home,
+    workingDirectory: string,
+  ) {
+    const found = findProject(workingDirectory);
+    this.project = found.project;
+    this.foreignFile = found.foreignFile;
+  }
 
   value<Name extends SettingName>(name: Name): SettingValues[Name] {
-    const stored: Partial<SettingValues> = readSettings(this.home);
+    const stored: Partial<SettingValues> = {
+      ...readSettings(this.home),
+      ...(this.project && { cluster: this.project.cluster }),
+    };
     return stored[name] ?? SETTINGS[name].builtIn;
   }
 

@@ -13,7 +13,7 @@ import { type ShardingChoice, shardingOf } from '../../../cluster/api/sharding.j
 import type { EngineName } from '../../../contracts/report/engines.js';
 import type { CommandContext } from '../command-context.js';
 import { flagSource } from '../flags/flag-source.js';
-import { fileFlag, reading, wholeFlag } from '../flags/value-flags.js';
+import { fileFlag, reading, type ValueKind, wholeFlag } from '../flags/value-flags.js';
 import { engineFlag } from './engine-flag.js';
 import { readGivenPassword, warnOfSpace } from './given-password.js';
 import { shardFlags } from './shard-flags.js';
@@ -21,7 +21,8 @@ import { shardFlags } from './shard-flags.js';
 const millisecondsOf = (text: string): number => durationOf(text, 1);
 const readNodes = reading((text) => parseWhole(text, 1, NODES_MAX));
 
-export const nodesFlag = custom<number | undefined>({
+export const nodesFlag = custom<number | undefined, ValueKind>({
+  range: { minimum: 1, maximum: NODES_MAX },
   parse: async (text, context, flag) => {
     const isFromEnvironment = flagSource(flag, context.argv) === flag.env;
     return isFromEnvironment && isAddressList(text) ? undefined : readNodes(text, context, flag);
@@ -32,7 +33,7 @@ export const nodesFlag = custom<number | undefined>({
   helpValue: 'COUNT',
 });
 
-export const maxMemoryFlag = custom<number>({ parse: reading(parseMemoryLimit) })({
+export const maxMemoryFlag = custom<number, ValueKind>({ hasUnit: true, parse: reading(parseMemoryLimit) })({
   description:
     'Memory for the keys and values of each node, such as 512mb; beyond it, writes that add data are rejected (default: a share of the memory of this machine or container).',
   helpValue: 'SIZE',
@@ -113,10 +114,10 @@ export const creationFlags = {
   }),
 };
 
-interface CreationFlags extends ShardingChoice, EndpointChoice {
+export interface CreationFlags extends ShardingChoice, EndpointChoice {
   readonly nodes?: number | undefined;
   readonly engine?: EngineName | undefined;
-  readonly ephemeral: boolean;
+  readonly ephemeral?: boolean | undefined;
   readonly 'base-port'?: number | undefined;
   readonly heartbeat?: number | undefined;
   readonly 'election-timeout'?: number | undefined;

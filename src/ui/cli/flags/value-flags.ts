@@ -13,6 +13,13 @@ import { flagSource, type SourceFlag } from './flag-source.js';
 /** Throws usage errors. They need not name the flag. */
 type Read<Value> = (text: string) => Value | Promise<Value>;
 
+/** What a flag says about its values, for the key of the same name in a project's file. */
+export type ValueKind = {
+  readonly range?: { readonly minimum: number; readonly maximum: number };
+  readonly hasUnit?: boolean;
+  readonly isFile?: boolean;
+};
+
 /** A `parse` function for oclif's `custom`: converts the text with `read`. */
 export function reading<Value>(read: Read<Value>) {
   return async (text: string, { argv }: Pick<Command, 'argv'>, flag: SourceFlag): Promise<Value> => {
@@ -49,7 +56,8 @@ export const commandArgument = textArgument({
 export const fileArgument = customArgument<string>({ parse: async (text) => expandHome(text) });
 
 /** A file name. */
-export const fileFlag = custom<string>({
+export const fileFlag = custom<string, ValueKind>({
+  isFile: true,
   parse: reading((text) => {
     if (text.trim() !== '') return expandHome(text);
     throw usageError('BAD_PATH', `"${text}" is not a file name.`);
@@ -68,5 +76,9 @@ export function nodeFlag(hint: string) {
 
 /** A whole number within bounds. `read`: for a number that may have a unit. */
 export function wholeFlag(least: number, most = Number.MAX_SAFE_INTEGER, read?: (text: string) => number) {
-  return custom<number>({ parse: reading((text) => parseWhole(text, least, most, read)) });
+  return custom<number, ValueKind>({
+    range: { minimum: least, maximum: most },
+    hasUnit: read !== undefined,
+    parse: reading((text) => parseWhole(text, least, most, read)),
+  });
 }

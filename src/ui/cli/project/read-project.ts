@@ -1,0 +1,171 @@
+/** Reads and checks a project's file. It is not trusted, so nothing in it may lead out of the project or beyond loopback. */
+import { realpathSync, statSync } from 'node:fs';
+import { isAbsolute, relative, resolve } from 'node:path';
+import { type Node, type ParseError, parseTree, printParseErrorCode } from 'jsonc-parser';
+import { parseChoice, suggest } from '../../../base/errors/did-you-mean.js';
+import { UserError, usageError } from '../../../base/errors/user-error.js';
+import { quoted, withSource } from '../../../base/errors/wrong-value.js';
+import { readFailure } from '../../../base/input/read-failure.js';
+import { lineAt } from '../../../base/input/text-encoding.js';
+import { readUserFile } from '../../../base/input/user-file.js';
+import { isLoopback } from '../../../base/system/loopback.js';
+import { checkEndpointChoice } from '../../../cluster/api/endpoint.js';
+import type { Project } from '../../../cluster/api/settings.js';
+import { shardingOf } from '../../../cluster/api/sharding.js';
+import { type KeyDeclaration, PROJECT_KEYS, type ProjectSettings, REFUSED_KEYS } from './project-keys.js';
+
+const CODE = 'BAD_PROJECT_FILE';
+const FILE_BYTES_MAX = 64 * 1024;
+const EXAMPLE = 'Example: { "nodes": 3, "standalone": true }';
+const PATH_HINT = 'Name a file within the project, relative to its folder.';
+const SPELLING = {
+  standalone: '"standalone"',
+  endpoint: '"endpoint"',
+  noEndpoint: '"endpoint": false',
+  port: '"port"',
+  bind: '"bind"',
+};
+
+/** Throws a usage error that names the line of the first mistake. */
+export async function readProject({ file, folder }: Project): Promise<ProjectSettings> {
+  const real = fileWithin(folder, file);
+  if (statSync(real).size > FILE_BYTES_MAX)
+    throw usageError(
+      CODE,
+      `${file} is longer than ${FILE_BYTES_MAX / 1024} KiB.`,
+      'Keep only settings in it.',
+    );
+  const text = readUserFile(real, CODE);
+  const at = async <Value>(node: Node | undefined, read: () => Value): Promise<Awaited<Value>> => {
+    try {
+      return await read();
+    } catch (error) {
+      if (!(error instanceof UserError)) throw error;
+      throw withSource(
+        `${file}, line ${lineAt(text, node?.offset ?? 0)}`,
+        usageError(CODE, error.message, error.hint),
+      );
+    }
+  };
+  const places = new Map<string, Node>();
+  const entries: [string, unknown][] = [];
+  for (const { children: [name, value] = [] } of propertiesOf(text, file)) {
+    if (name === undefined || value === undefined || name.value === '$schema') continue;
+    const key: string = name.value;
+    const declaration = await at(name, () => declarationOf(key, places.has(key)));
+    places.set(key, name);
+    const values: unknown[] = [];
+    for (const item of declaration.multiple && value.type === 'array' ? (value.children ?? []) : [value])
+      values.push(await at(item, () => readValue(key, declaration, item, folder)));
+    entries.push([key, declaration.multiple ? values : values[0]]);
+  }
+  const settings: ProjectSettings = Object.fromEntries(entries);
+  await at(places.get('shards') ?? places.get('replicas') ?? places.get('redirects'), () =>
+    shardingOf(settings, settings, asKey),
+  );
+  await at(places.get('standalone') ?? places.get('endpoint'), () =>
+    checkEndpointChoice(settings, settings.shards !== undefined, SPELLING),
+  );
+  return settings;
+}
+
+function propertiesOf(text: string, file: string): readonly Node[] {
+  const errors: ParseError[] = [];
+  let root: Node | undefined;
+  try {
+    root = parseTree(text, errors, { allowTrailingComma: true, allowEmptyContent: true });
+  } catch (error) {
+    // The parser is recursive.
+    throw error instanceof RangeError ? usageError(CODE, `${file} is nested too deeply.`, EXAMPLE) : error;
+  }
+  const [first] = errors;
+  if (first !== undefined) {
+    const problem = printParseErrorCode(first.error)
+      .replaceAll(/\B[A-Z]/g, ' $&')
+      .toLowerCase();
+    const found =
+      first.length === 0
+        ? 'the end'
+        : quoted(text.slice(first.offset, first.offset + first.length).replace(/^"(.*)"$/, '$1'));
+    throw usageError(
+      CODE,
+      `${file}, line ${lineAt(text, first.offset)}: ${problem} at ${found}.`,
+      `Write JSON, with straight double quotes and plain spaces. Comments start with //. ${EXAMPLE}`,
+    );
+  }
+  if (root?.type === 'object') return root.children ?? [];
+  throw usageError(CODE, `${file} does not contain an object with settings.`, EXAMPLE);
+}
+
+function declarationOf(key: string, isRepeated: boolean): KeyDeclaration {
+  if (isRepeated) throw usageError(CODE, `"${key}" is set twice.`, 'Remove one of them.');
+  const declaration = PROJECT_KEYS.get(key);
+  if (declaration !== undefined) return declaration;
+  const reason = REFUSED_KEYS.get(key);
+  if (reason === undefined)
+    throw usageError(CODE, `There is no key ${quoted(key)}.`, suggest(key, [...PROJECT_KEYS.keys()]));
+  throw usageError(
+    CODE,
+    `This file cannot set "${key}", because ${reason}.`,
+    `Remove the key. If you need it, pass --${key} to "conclave up".`,
+  );
+}
+
+async function readValue(
+  key: string,
+  declaration: KeyDeclaration,
+  { type, value }: Node,
+  folder: string,
+): Promise<unknown> {
+  if (declaration.type === 'boolean') {
+    if (type === 'boolean') return value;
+    throw usageError(CODE, `"${key}" must be true or false.`, `Example: "${key}": true`);
+  }
+  if (type !== 'string' && type !== 'number')
+    throw usageError(
+      CODE,
+      `"${key}" must be ${declaration.range ? 'a number' : 'text'}.`,
+      declaration.description,
+    );
+  const text = String(value);
+  if (declaration.options !== undefined) return parseChoice(text, declaration.options);
+  if (declaration.isFile) {
+    if (isAbsolute(text) || /^~\/|\0/.test(text))
+      throw usageError(CODE, `${quoted(text)} is not a relative path.`, PATH_HINT);
+    return fileWithin(folder, text);
+  }
+  const parsed = await declaration.parse(text, { argv: [] }, { name: key }).catch((error: unknown) => {
+    if (!(error instanceof UserError)) throw error;
+    throw usageError(
+      CODE,
+      error.message.replace(`--${key}`, `"${key}"`),
+      error.hint ?? declaration.description,
+    );
+  });
+  if (key !== 'bind' || isLoopback(String(parsed))) return parsed;
+  throw usageError(
+    CODE,
+    `This file cannot set "bind" to ${parsed}, because a project must not open a port to other machines.`,
+    'Remove the key. If you need it, pass --bind to "conclave up".',
+  );
+}
+
+/** Returns the real path. Only a regular file is accepted, because reading a pipe or a device might never end. */
+function fileWithin(folder: string, path: string): string {
+  const isOutside = (target: string): boolean => relative(folder, target).split('/')[0] === '..';
+  const refusal = (problem: string): UserError => usageError(CODE, `"${path}" ${problem}.`, PATH_HINT);
+  const named = resolve(folder, path);
+  if (isOutside(named)) throw refusal('is outside the project');
+  try {
+    const real = realpathSync.native(named);
+    if (isOutside(real)) throw refusal('leads outside the project through a symbolic link');
+    if (!statSync(real).isFile()) throw refusal('is not a regular file');
+    return real;
+  } catch (error) {
+    throw readFailure(error, `"${path}"`, CODE, PATH_HINT);
+  }
+}
+
+function asKey(name: string, value?: number | string): string {
+  return value === undefined ? `"${name}"` : `"${name}": ${JSON.stringify(value)}`;
+}
