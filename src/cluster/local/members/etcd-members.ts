@@ -64,7 +64,8 @@ async function call(url: string, action: string, request: object): Promise<unkno
     body: JSON.stringify(request),
     signal: AbortSignal.timeout(CHANGE_MS_MAX),
   });
-  const answer = (await response.json()) as { readonly error?: string };
+  const answer = (await response.json()) as { readonly error?: string; readonly message?: string };
   if (response.ok) return answer;
-  throw new Error(answer.error ?? `status ${response.status}`);
+  // Since etcd 3.6, the text is only in `message`.
+  throw new Error(answer.message ?? answer.error ?? `status ${response.status}`);
 }
