@@ -7,12 +7,15 @@ import { type GuardOrder, machineTimeMs } from './supervisor.js';
 
 let order: GuardOrder | null = null;
 let timer: NodeJS.Timeout | undefined;
+let isStriking = false;
 
-function strike(reason: string): never {
+async function strike(reason: string): Promise<void> {
+  if (isStriking) return;
+  isStriking = true;
   if (order === null) process.exit();
   const family = new ProcessFamily(order.mark);
   if (order.pid !== null) family.add(order.pid);
-  if (family.kill()) writeSync(2, `Killed the command, because ${reason}.\n`);
+  if (await family.kill()) writeSync(2, `Killed the command, because ${reason}.\n`);
   process.exit();
 }
 
@@ -20,9 +23,9 @@ function check(): void {
   clearTimeout(timer);
   if (order === null || order.killAtMs === null) return;
   const leftMs = order.killAtMs - machineTimeMs();
-  if (leftMs <= 0) strike('the lease of its lock was not renewed');
+  if (leftMs <= 0) void strike('the lease of its lock was not renewed');
   // If this process was held up, a later order may be waiting. Input is read between timers and immediates.
-  timer = setTimeout(() => setImmediate(check), leftMs);
+  else timer = setTimeout(() => setImmediate(check), leftMs);
 }
 
 // A signal to all children of conclave must not end the guard first.

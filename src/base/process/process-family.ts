@@ -2,9 +2,10 @@
  * Ends a command with all that it has started. The command shares the process group of conclave, and so its terminal: a signal to
  * the group would hit others too. So its processes are found by their parents, and orphans by a mark in their environment.
  */
-import { execFileSync } from 'node:child_process';
+import { execFile } from 'node:child_process';
 import { readdirSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { promisify } from 'node:util';
 import { environmentOf } from '../system/process-texts.js';
 import { factsOf } from './proc-files.js';
 
@@ -37,8 +38,8 @@ export class ProcessFamily {
   }
 
   /** Sends SIGTERM. Returns whether anything was running. */
-  terminate(): boolean {
-    const running = this.find();
+  async terminate(): Promise<boolean> {
+    const running = await this.find();
     send('SIGTERM', running);
     return running.length > 0;
   }
@@ -46,17 +47,17 @@ export class ProcessFamily {
   /** Sends SIGTERM, and SIGKILL after `graceMs`. Returns whether anything was running. */
   async end(graceMs: number): Promise<boolean> {
     const killAtMs = performance.now() + graceMs;
-    if (!this.terminate()) return false;
-    while (performance.now() + POLL_MS < killAtMs && this.find().length > 0) await sleep(POLL_MS);
-    this.kill();
+    if (!(await this.terminate())) return false;
+    while (performance.now() + POLL_MS < killAtMs && (await this.find()).length > 0) await sleep(POLL_MS);
+    await this.kill();
     return true;
   }
 
   /** Returns whether anything was running. Suspends all first, so that none starts another in between. */
-  kill(): boolean {
+  async kill(): Promise<boolean> {
     const suspended = new Set<number>();
     for (let round = 0; round < ROUNDS_MAX; round += 1) {
-      const found = this.find().filter((pid) => !suspended.has(pid));
+      const found = (await this.find()).filter((pid) => !suspended.has(pid));
       if (found.length === 0) break;
       send('SIGSTOP', found);
       for (const pid of found) suspended.add(pid);
@@ -65,8 +66,8 @@ export class ProcessFamily {
     return suspended.size > 0;
   }
 
-  private find(): readonly number[] {
-    const listed = process.platform === 'linux' ? listFromProc() : listFromPs();
+  private async find(): Promise<readonly number[]> {
+    const listed = process.platform === 'linux' ? listFromProc() : await listFromPs();
     const all = listed.filter(({ environment }) => !environment.includes(`${SPARED_VARIABLE}=`));
     const roots = all.filter(
       ({ environment, pid }) => this.known.has(pid) || environment.includes(this.mark),
@@ -109,9 +110,13 @@ function visibleEnvironmentOf(pid: number): string {
 }
 
 /** On macOS, -E appends the environment to the command line. */
-function listFromPs(): readonly Running[] {
+async function listFromPs(): Promise<readonly Running[]> {
   const options = { encoding: 'latin1', maxBuffer: Number.POSITIVE_INFINITY } as const;
-  const table = execFileSync('/bin/ps', ['-axEww', '-o', 'pid=,ppid=,stat=,command='], options);
+  const { stdout: table } = await promisify(execFile)(
+    '/bin/ps',
+    ['-axEww', '-o', 'pid=,ppid=,stat=,command='],
+    options,
+  );
   return [...table.matchAll(/^ *(\d+) +(\d+) +[^Z ](.*)$/gm)].map(([, pid, parent, environment = '']) => ({
     pid: Number(pid),
     parent: Number(parent),

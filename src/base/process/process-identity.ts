@@ -2,9 +2,9 @@
  * Identifies a process. A pid alone is not enough, since the system reuses the pids of dead processes. So a
  * pid is trusted only together with the start time of its process.
  */
-import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { systemErrorCode, UserError } from '../errors/user-error.js';
+import { psTable } from './ps-table.js';
 
 export interface ProcessIdentity {
   readonly pid: number;
@@ -48,6 +48,13 @@ export function stateOf(identity: ProcessIdentity): ProcessState {
   const observed = observe(identity.pid);
   if (observed === 'hidden') return 'running';
   return observed !== null && isSameStart(observed.startTime, identity.startTime) ? observed.state : 'ended';
+}
+
+/** Without /proc, `stateOf` may block or be slightly out of date. Right after this call, it does neither for these processes. */
+export async function refreshStates(identities: Iterable<ProcessIdentity | null>): Promise<void> {
+  if (process.platform === 'linux') return;
+  const pids = [...identities].flatMap((identity) => identity?.pid ?? []).filter(exists);
+  if (pids.length > 0) await psTable.renew(pids);
 }
 
 /** Whether the process is exiting: it still exists, but only until its files and sockets are closed. */
@@ -110,13 +117,19 @@ export function isProcessIdentity(value: unknown): value is ProcessIdentity {
 function observe(pid: number): Observation | 'hidden' | null {
   const observed = process.platform === 'linux' ? observeByProc(pid) : observeByPs(pid);
   if (observed !== null) return observed;
-  return trySignal(pid, 0) === 'no such process' ? null : 'hidden';
+  return exists(pid) ? 'hidden' : null;
 }
 
-/** A process that does not lead a group gets the signal alone. */
+function exists(pid: number): boolean {
+  return trySignal(pid, 0) !== 'no such process';
+}
+
+/**
+ * A process that does not lead a group gets the signal alone. So does one whose group refuses it: macOS answers `EPERM` for a group
+ * that has only zombies, so only the process itself shows whether it belongs to another user.
+ */
 function signalGroup(pid: number, signal: NodeJS.Signals): ReturnType<typeof trySignal> {
-  const reaction = trySignal(-pid, signal);
-  return reaction === 'no such process' ? trySignal(pid, signal) : reaction;
+  return trySignal(-pid, signal) === 'sent' ? 'sent' : trySignal(pid, signal);
 }
 
 /** Signal 0 is never delivered; it only checks whether a signal could be. */
@@ -152,24 +165,18 @@ export function parseStat(text: string): Observation {
 }
 
 function observeByPs(pid: number): Observation | null {
-  try {
-    const text = execFileSync('ps', ['-o', 'state=,lstart=', '-p', String(pid)], {
-      encoding: 'utf8',
-      env: { ...process.env, LC_ALL: 'C', TZ: 'UTC0' },
-      stdio: ['ignore', 'pipe', 'ignore'],
-    }).trim();
-    const space = text.search(/\s/);
-    if (space < 0) return null;
-    const letters = text.slice(0, space);
-    // The first letter is the state; an E among the others means that it is trying to exit.
-    return {
-      state: stateOfLetter(letters.slice(0, 1)),
-      isEnding: letters.includes('E', 1),
-      startTime: text.slice(space).trim() + UTC,
-    };
-  } catch {
+  if (!exists(pid)) {
+    psTable.forget(pid);
     return null;
   }
+  const row = psTable.rowOf(pid);
+  if (row === null) return null;
+  return {
+    state: stateOfLetter(row.letters.slice(0, 1)),
+    // The flag E means that it is trying to exit.
+    isEnding: row.letters.includes('E', 1),
+    startTime: row.startTime + UTC,
+  };
 }
 
 function stateOfLetter(letter: string): ProcessState {

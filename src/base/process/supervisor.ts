@@ -98,7 +98,7 @@ export class Supervisor {
 
   /** Sends SIGTERM to the command and its children, and leaves them as much time as they need. */
   terminate(): void {
-    this.command?.family.terminate();
+    void this.command?.family.terminate();
   }
 
   /** Sends SIGTERM to the command and its children, and SIGKILL after `graceMs`. Returns whether anything was running. */

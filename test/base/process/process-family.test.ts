@@ -13,6 +13,6 @@ it.runIf(process.platform === 'linux')('kills an orphan whose environment is not
     stdio: ['pipe', 'ignore', 'ignore'],
   });
   onTestFinished(() => void orphan.kill('SIGKILL'));
-  expect(whileStarting(orphan.pid, () => new ProcessFamily(mark).kill())).toBe(true);
+  expect(await whileStarting(orphan.pid, () => new ProcessFamily(mark).kill())).toBe(true);
   expect(await once(orphan, 'exit')).toEqual([null, 'SIGKILL']);
 });

@@ -1,4 +1,4 @@
-import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir, userInfo } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
@@ -23,7 +23,7 @@ const handlersAtFirst = process.listenerCount('SIGINT');
 let home: Home;
 
 beforeEach(() => {
-  home = new Home(mkdtempSync(join(tmpdir(), 'conclave-test-')));
+  home = new Home(realpathSync(mkdtempSync(join(tmpdir(), 'conclave-test-'))));
 });
 
 afterEach(() => rmSync(home.folder, { recursive: true, force: true }));

@@ -1,7 +1,7 @@
 /** Commands read histories, rings and settings as people and other programs write them. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import fc from 'fast-check';
@@ -16,7 +16,7 @@ const commands = await commandsInProcess();
 let folder = '';
 
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'conclave-files-'));
+  folder = realpathSync(mkdtempSync(join(tmpdir(), 'conclave-files-')));
 });
 
 afterEach(() => {

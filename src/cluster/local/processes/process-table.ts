@@ -1,9 +1,9 @@
 /** Finds node processes by their command line. Unlike files, the process table is always right. */
 
-import { execFileSync } from 'node:child_process';
 import { readdirSync } from 'node:fs';
 import { sep } from 'node:path';
 import { identityOf, type ProcessIdentity } from '../../../base/process/process-identity.js';
+import { psTable } from '../../../base/process/ps-table.js';
 import { commandLineOf } from '../../../base/system/process-texts.js';
 import { ENDPOINT, ENDPOINT_FILE } from '../registry/endpoint-file.js';
 import type { Home } from '../registry/home.js';
@@ -16,7 +16,7 @@ export interface NodeProcess {
 
 /** Every process that was started as a node of a cluster in this home folder, or as its `ENDPOINT`. */
 export function findNodeProcesses(home: Home): readonly NodeProcess[] {
-  const commandLines = process.platform === 'linux' ? commandLinesByProc() : commandLinesByPs();
+  const commandLines = process.platform === 'linux' ? commandLinesByProc() : psTable.all();
   const found: NodeProcess[] = [];
   for (const { pid, line } of commandLines) {
     const place = parsePlace(home, line);
@@ -54,12 +54,4 @@ function commandLinesByProc(): CommandLine[] {
     }
   }
   return lines;
-}
-
-function commandLinesByPs(): CommandLine[] {
-  const text = execFileSync('ps', ['-axww', '-o', 'pid=,command='], { encoding: 'utf8', maxBuffer: 2 ** 28 });
-  return text.split('\n').flatMap((row) => {
-    const match = /^\s*(\d+)\s+(.*)$/.exec(row);
-    return match === null ? [] : [{ pid: Number(match[1]), line: match[2] ?? '' }];
-  });
 }

@@ -1,6 +1,6 @@
 /** The current status of a cluster. Always queried live; nothing is cached. */
 
-import { type ProcessIdentity, stateOf } from '../../../base/process/process-identity.js';
+import { type ProcessIdentity, refreshStates, stateOf } from '../../../base/process/process-identity.js';
 import type { EngineName } from '../../../contracts/report/engines.js';
 import type { EtcdReport } from '../../../contracts/report/etcd-report.js';
 import { countVotes, leadershipOf, shortfallOf } from '../../../contracts/report/leadership.js';
@@ -52,14 +52,14 @@ export async function observeNodes(
 }
 
 /** Like `observeNodes`, but only what runs on this machine: of an attached cluster, the gateway to it. */
-export function observeLocalNodes(
+export async function observeLocalNodes(
   home: Home,
   record: ClusterRecord,
   timeoutMs?: number,
   detail?: ReportDetail,
   isPolling?: boolean,
 ): Promise<readonly ObservedNode[]> {
-  const identities = identitiesOf(home, record);
+  const identities = await identitiesOf(home, record);
   return Promise.all(
     record.members.map((member) =>
       observeNode(home, record, member, identities.get(member.id) ?? null, { timeoutMs, detail, isPolling }),
@@ -210,9 +210,13 @@ export function summarize(record: ClusterRecord, nodes: readonly ObservedNode[])
  * The process of each node: the recorded one if it runs, else any other that was started for the node.
  * Searches the process table only if a recorded process does not run.
  */
-function identitiesOf(home: Home, record: ClusterRecord): ReadonlyMap<string, ProcessIdentity | null> {
+async function identitiesOf(
+  home: Home,
+  record: ClusterRecord,
+): Promise<ReadonlyMap<string, ProcessIdentity | null>> {
   const ids = record.members.map((member) => member.id);
   const onFile = new Map(ids.map((id) => [id, readIfAllowed(home, record.name, id)]));
+  await refreshStates(onFile.values());
   const allRun = [...onFile.values()].every((identity) => identity !== null && stateOf(identity) !== 'ended');
   if (allRun) return onFile;
   const found = processesOf(home, record.name, ids);

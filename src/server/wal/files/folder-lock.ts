@@ -7,13 +7,14 @@
 import { createHash } from 'node:crypto';
 import { realpath, rename, stat, unlink } from 'node:fs/promises';
 import { createConnection, createServer, type Server } from 'node:net';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { temporaryFolderForSocket } from '../../../base/system/socket-path.js';
 import { FolderLockedError } from '../errors.js';
 
 const ANSWER_MS = 500;
-/** The shortest path limit for sockets on the supported systems is 104 bytes, terminator included. */
-const SOCKET_PATH_BYTES_MAX = 100;
+/** Earlier releases look for the socket file in the folder up to this length of its path. */
+const INSIDE_PATH_BYTES_MAX = 100;
+const PID_DIGITS_MAX = 7;
 
 export interface FolderLock {
   release(): Promise<void>;
@@ -48,7 +49,8 @@ export async function lockBySocketFile(folder: string): Promise<FolderLock> {
 async function replaceLeftOver(folder: string, path: string): Promise<Server> {
   const holder = await askHolder(path);
   if (holder.alive) throw new FolderLockedError(folder, holder.pid);
-  const aside = `${path}.${process.pid}`;
+  // The new path is a socket's address too, so it must not be longer.
+  const aside = path.slice(0, -PID_DIGITS_MAX) + String(process.pid).padStart(PID_DIGITS_MAX, '-');
   try {
     await rename(path, aside);
   } catch {
@@ -83,8 +85,9 @@ async function abstractAddress(folder: string): Promise<string> {
 
 function socketFile(folder: string): string {
   const inside = join(folder, 'lock.socket');
-  const fits = Buffer.byteLength(inside) <= SOCKET_PATH_BYTES_MAX;
-  return fits ? inside : join(tmpdir(), `conclave-${digest(folder)}.lock`);
+  const name = `conclave-${digest(folder)}.lock`;
+  const fits = Buffer.byteLength(inside) <= INSIDE_PATH_BYTES_MAX;
+  return fits ? inside : join(temporaryFolderForSocket(name), name);
 }
 
 function digest(text: string): string {

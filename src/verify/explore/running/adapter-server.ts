@@ -2,13 +2,13 @@
 import { once } from 'node:events';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer, type Socket } from 'node:net';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import * as v from 'valibot';
 import { withFileErrors } from '../../../base/errors/user-error.js';
 import { parseJson } from '../../../base/input/json-file.js';
 import { checkShape } from '../../../base/input/schema.js';
+import { temporaryFolderForSocket } from '../../../base/system/socket-path.js';
 import {
   type AdapterMessage,
   GATE_VARIABLE,
@@ -42,8 +42,6 @@ const SOURCE = {
   code: 'MALFORMED_ADAPTER_MESSAGE',
   hint: 'docs/ADAPTERS.md describes the messages.',
 };
-/** The whole path of a Unix socket has about 100 bytes at most. */
-const PARENT_BYTES_MAX = 60;
 
 export interface AdapterListener {
   /** The adapter waits until this has resolved. */
@@ -72,7 +70,7 @@ export async function serveAdapters(
   listener: AdapterListener,
   gates: Gates | null,
 ): Promise<AdapterServer> {
-  const parent = Buffer.byteLength(tmpdir()) > PARENT_BYTES_MAX ? '/tmp' : tmpdir();
+  const parent = temporaryFolderForSocket('conclave-explore-XXXXXX/socket');
   const folder = withFileErrors(parent, () => mkdtempSync(join(parent, 'conclave-explore-')));
   const [path, file] = [join(folder, 'socket'), join(folder, 'tests.json')];
   withFileErrors(file, () => writeFileSync(file, JSON.stringify(tests ?? skipped)));

@@ -1,7 +1,7 @@
 /** Only one process can use a data folder, no matter how earlier processes ended. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdir, mkdtemp, rm, symlink } from 'node:fs/promises';
+import { mkdir, mkdtemp, realpath, rm, symlink } from 'node:fs/promises';
 import { createServer, Server, Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -21,7 +21,7 @@ let folder: string;
 const children: ChildProcess[] = [];
 
 beforeEach(async () => {
-  folder = await mkdtemp(join(tmpdir(), 'conclave-lock-'));
+  folder = await realpath(await mkdtemp(join(tmpdir(), 'conclave-lock-')));
 });
 
 afterEach(async () => {
@@ -149,6 +149,29 @@ describe('the lock by a socket file', () => {
     await expect(lockBySocketFile(deep)).rejects.toThrow(FolderLockedError);
     await lock.release();
   });
+
+  test.each([100, 150])(
+    'keeps to the 103 bytes of macOS in a takeover, if its path would have %i',
+    async (bytes) => {
+      const short = await mkdtemp('/tmp/conclave-lock-');
+      const deep = join(short, 'a').padEnd(bytes - '/lock.socket'.length, 'a');
+      await mkdir(deep);
+      vi.stubEnv('TMPDIR', deep);
+      const listen = vi.spyOn(Server.prototype, 'listen');
+      const connect = vi.spyOn(Socket.prototype, 'connect');
+      onTestFinished(async () => {
+        vi.restoreAllMocks();
+        vi.unstubAllEnvs();
+        await rm(short, { recursive: true });
+      });
+      await (await lockBySocketFile(deep)).release();
+      await end(await hold(listen.mock.calls[0][0]), 'SIGKILL');
+      await (await lockBySocketFile(deep)).release();
+      const asked = connect.mock.calls.map(([[{ path }]]) => path);
+      expect(new Set(asked).size).toBe(2);
+      expect(asked.filter((path) => path.length > 103)).toEqual([]);
+    },
+  );
 
   test('is not taken from a holder that accepts connections but does not answer', async () => {
     const silent = createServer(() => {});

@@ -1,0 +1,11 @@
+/** Keeps the paths of Unix sockets short enough for every supported system. */
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+
+/** macOS has 104 bytes for such a path, with its terminator. Node.js 20 cuts a longer one without an error. */
+const SOCKET_PATH_BYTES_MAX = 103;
+
+/** The user's temporary folder if a socket can have `relativePath` in it, and otherwise that of the system. */
+export function temporaryFolderForSocket(relativePath: string): string {
+  return Buffer.byteLength(join(tmpdir(), relativePath)) <= SOCKET_PATH_BYTES_MAX ? tmpdir() : '/tmp';
+}
