@@ -1,4 +1,5 @@
 /** `conclave up`. */
+
 import { boolean } from '@oclif/core/flags';
 import type { UpRequest } from '../src/cluster/api/clusters.js';
 import type { NodeFailure } from '../src/cluster/api/control.js';
@@ -10,6 +11,7 @@ import { warnOfReaders } from '../src/ui/cli/clusters/given-password.js';
 import { START_PROGRESS_LINE_MS } from '../src/ui/cli/clusters/start-progress.js';
 import { formatUpResult, runUp } from '../src/ui/cli/clusters/up-command.js';
 import { givenFlags } from '../src/ui/cli/flags/given-flags.js';
+import { dataFlag } from '../src/ui/cli/flags/value-flags.js';
 
 export default class Up extends BaseCommand {
   static override summary = 'Start a cluster.';
@@ -24,6 +26,7 @@ Nodes that cannot start are reported, and the others keep running. Exits with co
     '<%= config.bin %> up --standalone',
     '<%= config.bin %> up',
     '<%= config.bin %> up --standalone --port 6379',
+    '<%= config.bin %> up --standalone --data fixtures/keys.redis',
     '<%= config.bin %> up --standalone --bind 0.0.0.0 --password-file secret.txt',
     '<%= config.bin %> up --nodes 5 --cluster big',
     '<%= config.bin %> up --nodes 5 --shards 16 --endpoint',
@@ -36,6 +39,7 @@ Nodes that cannot start are reported, and the others keep running. Exits with co
 
   static override flags = {
     ...creationFlags,
+    data: dataFlag,
     wait: boolean({ allowNo: true, default: true, description: 'Wait until the cluster is ready.' }),
     rollback: boolean({ allowNo: true, default: true, description: 'Undo everything on failure.' }),
   };
@@ -45,6 +49,7 @@ Nodes that cannot start are reported, and the others keep running. Exits with co
     const request: UpRequest = {
       ...(await creationRequest(flags, givenFlags(flags, raw), this.context)),
       name: this.clusterName(flags),
+      data: flags.data,
       wait: flags.wait,
       rollback: flags.rollback,
     };

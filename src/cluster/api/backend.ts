@@ -72,9 +72,11 @@ export interface Backend {
   readonly isAttached?: true;
   /** Its addresses answer only while conclave or another client uses the cluster. */
   readonly stopsWhenIdle: boolean;
+  /** The files with which `up` filled the cluster, if any. */
+  readonly dataFiles?: readonly string[] | undefined;
   /** Operations of several steps that have begun and not ended. */
   readonly operations: readonly Operation[];
-  /** Saves the state of a restore or a move. Throws `CLUSTER_BUSY` if another process is working on it. */
+  /** Saves the state of an operation that copies keys. Throws `CLUSTER_BUSY` if another process is working on it. */
   markOperation(operation: Operation, state: OperationState, patience: Patience): Promise<void>;
   /** Where moves note what they write into this cluster. It is deleted when the last one ends. */
   readonly moveJournalFile: string;

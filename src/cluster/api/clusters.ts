@@ -57,6 +57,8 @@ export interface UpRequest extends EndpointChoice {
   readonly password?: string | undefined;
   /** The path of the etcd program, for the engine `etcd`; undefined: the one on the path. */
   readonly etcdProgram?: string | undefined;
+  /** Absolute paths of the files that fill a new cluster before its endpoint starts. Loading them implies `wait`. */
+  readonly data?: readonly string[] | undefined;
   /** Refuse an existing cluster instead of starting it. */
   readonly isNew?: true;
   /** Saved with a new cluster, as an operation that this process is working on. */
@@ -79,6 +81,8 @@ export interface UpRequest extends EndpointChoice {
 export interface UpOptions extends StartPatience {
   /** Wait longer than `timeoutMs` if the cluster's election timeout requires it. */
   readonly isPatient: boolean;
+  /** Gets a line of progress while `data` is checked and loaded. */
+  readonly onData?: ((text: string) => void) | undefined;
   /** Called once, if another operation on the cluster has to finish first. */
   readonly onWait?: ((operation: string, pid: number) => void) | undefined;
 }
@@ -87,6 +91,8 @@ export interface UpResult {
   readonly outcome: 'created' | 'restarted' | 'completed' | 'already running';
   /** What was done to the endpoint, if anything. `outcome` is only about the nodes. */
   readonly endpointChange?: 'started' | 'resumed' | 'restarted' | 'removed' | undefined;
+  /** The files of `data`, if this call has loaded them. */
+  readonly loaded?: readonly string[] | undefined;
   readonly started: readonly string[];
   /** Nodes that failed to start; the others are a quorum. */
   readonly failed: readonly NodeFailure[];
@@ -170,7 +176,7 @@ export interface Finding {
 
 export interface EphemeralRequest
   extends EndpointChoice,
-    Pick<UpRequest, 'dataBytesMax' | 'password' | 'skipsSync'> {
+    Pick<UpRequest, 'data' | 'dataBytesMax' | 'password' | 'skipsSync'> {
   /** Where `password` came from, for the command that repeats a run. */
   readonly passwordFile?: string | undefined;
   readonly sharding?: Sharding | undefined;

@@ -1,8 +1,10 @@
 /** The keys of a cluster: typed reads and writes, and any command of the Redis protocol. */
 
+import type { UserError } from '../../base/errors/user-error.js';
 import type { BinaryString, Reply } from '../../base/resp/reply.js';
 import type { Consistency } from '../../contracts/report/engines.js';
 import type { ChangesRequest, KeyChange } from './changes.js';
+import type { ClientError } from './client-error.js';
 import type { ConnectionSettings } from './connection-commands.js';
 import type { Fence, Locks } from './locks.js';
 
@@ -44,6 +46,9 @@ export interface CallOptions {
    */
   readonly isBound: boolean;
 }
+
+/** The reply to a command, or the error with which `Keys.send` would reject. */
+export type Outcome = Reply | ClientError | UserError;
 
 /** A command as it is sent to one node. */
 interface SentCall {
@@ -103,6 +108,11 @@ export interface Keys {
   read(keys: readonly BinaryString[]): Promise<readonly ReadKey[]>;
   /** Sends a command unchanged. */
   send(command: readonly BinaryString[], options?: CallOptions): Promise<Reply>;
+  /**
+   * Sends commands together on the connection of the previous call, at far less cost than `send`, and never repeats one. A failure
+   * does not stop those behind it. The commands must not block, and `watcher` and `settings` do not see them.
+   */
+  pipeline(commands: readonly (readonly BinaryString[])[]): Promise<readonly Outcome[]>;
   /** Runs a command only if the fence holds. Otherwise it does nothing, and rejects with FENCED. */
   fenced(fence: Fence, command: readonly BinaryString[]): Promise<Reply>;
   /**

@@ -5,6 +5,7 @@
 
 import { UserError } from '../../base/errors/user-error.js';
 import type { BinaryString } from '../../base/resp/reply.js';
+import type { EndpointChoice } from './endpoint.js';
 
 interface Intent {
   /** The command line that finishes it. */
@@ -23,6 +24,17 @@ interface Move extends Intent {
   /** The `clusterId` of the source. */
   readonly from: string;
   readonly prefix: BinaryString;
+}
+
+/** `up` fills a new cluster with its `data`. */
+interface Load extends Intent {
+  readonly kind: 'load';
+  /** The endpoint that starts afterwards. */
+  readonly endpoint: EndpointChoice;
+}
+
+interface DataChange extends Intent {
+  readonly kind: 'import' | 'reset';
 }
 
 interface Recovery extends Intent {
@@ -50,7 +62,7 @@ export interface MemberChange extends Intent {
   readonly asLearners?: boolean;
 }
 
-export type Operation = Restore | Move | Recovery | Upgrade | MemberChange;
+export type Operation = Restore | Move | Load | DataChange | Recovery | Upgrade | MemberChange;
 
 /** `stopped`: unfinished, and no one is working on it. */
 export type OperationState = 'running' | 'stopped' | 'ended';
@@ -72,30 +84,44 @@ export function operationOf<Kind extends Operation['kind']>(
 /** Whether one continues or supersedes the other. Different operations may be unfinished at the same time. */
 export function isSameOperation(one: Operation, other: Operation): boolean {
   if (one.kind === 'move' && other.kind === 'move') return one.prefix === other.prefix;
-  return 'joining' in one ? one.command === other.command : one.kind === other.kind;
+  return 'joining' in one || one.kind === 'import' ? one.command === other.command : one.kind === other.kind;
 }
 
 export function copiesKeys({ kind }: Pick<Operation, 'kind'>): boolean {
-  return kind === 'restore' || kind === 'move';
+  return kind === 'restore' || kind === 'move' || loadsFiles({ kind });
+}
+
+export function loadsFiles({ kind }: Pick<Operation, 'kind'>): boolean {
+  return kind === 'load' || kind === 'import' || kind === 'reset';
+}
+
+/** Finds an unfinished operation that gives the cluster all its keys. */
+export function fillingOf({
+  operations = [],
+}: {
+  readonly operations?: readonly Operation[];
+}): Operation | undefined {
+  return operations.find(({ kind }) => kind === 'restore' || kind === 'load' || kind === 'reset');
 }
 
 /** One sentence. */
 export function describeUnfinished(cluster: string, { kind, pid }: UnfinishedOperation): string {
   const state = pid === null ? 'did not finish' : `is in progress (process ${pid})`;
   const effect = copiesKeys({ kind }) ? ', so keys may be missing' : '';
-  return `"${kind}" ${state} in "${cluster}"${effect}.`;
+  const subject = kind === 'load' ? 'The load of the initial data' : `"${kind}"`;
+  return `${subject} ${state} in "${cluster}"${effect}.`;
 }
 
-/** A copy of a cluster that has only some keys of its backup would pass for a whole one. */
+/** A copy of a cluster that has only some keys of its backup or its data would pass for a whole one. */
 export function requireRestored(cluster: {
   readonly name: string;
   readonly operations: readonly Operation[];
 }): void {
-  const restore = operationOf(cluster, 'restore');
-  if (restore === undefined) return;
+  const filling = fillingOf(cluster);
+  if (filling === undefined) return;
   throw new UserError(
     'UNFINISHED_OPERATION',
-    `The restore of "${cluster.name}" is not finished, so keys may be missing. Nothing was done.`,
-    `To finish it: ${restore.command}`,
+    `The ${filling.kind} of "${cluster.name}" is not finished, so keys may be missing. Nothing was done.`,
+    `To finish it: ${filling.command}`,
   );
 }

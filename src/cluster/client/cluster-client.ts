@@ -8,20 +8,20 @@ import { blockingMsOf } from '../../base/resp/blocking-time.js';
 import { describedCommand } from '../../base/resp/catalog/catalog.js';
 import { keysOf } from '../../base/resp/catalog/command-keys.js';
 import { changesNothing, readsKeys } from '../../base/resp/catalog/read-commands.js';
-import type { BinaryString, Reply } from '../../base/resp/reply.js';
+import { type BinaryString, ErrorReply, type Reply } from '../../base/resp/reply.js';
 import { TOOL_NAME } from '../../contracts/faults/tool-commands.js';
 import { shardOfKey } from '../../contracts/shards/slots.js';
 import type { NodeAddress } from '../api/backend.js';
 import type { ChangesRequest, KeyChange } from '../api/changes.js';
 import { ClientError } from '../api/client-error.js';
 import { isReset } from '../api/connection-commands.js';
-import type { CallOptions, CallWatcher, Following } from '../api/keys.js';
+import type { CallOptions, CallWatcher, Following, Outcome } from '../api/keys.js';
 import { connectToAny } from './connect-to-any.js';
 import { Attempt, type ClusterClientOptions, clientClosed, databaseOf, handshakeOf } from './failover.js';
 import { followCommand } from './follow-command.js';
 import type { NodeConnection } from './node-connection.js';
 import { quorumRead } from './quorum-read.js';
-import { clusterError } from './translate-errors.js';
+import { clusterError, refusedBy } from './translate-errors.js';
 import { watchChanges } from './watch/watch-changes.js';
 
 /** After this long without data on a connection, its node may have been paused. */
@@ -116,6 +116,18 @@ export class ClusterClient {
     const read = sharding ? shardRead : quorumRead(cluster?.().engine);
     const outcome = read && (await ask(connection, read, attempt.remainingMs()));
     return outcome instanceof ClientError ? outcome : null;
+  }
+
+  /** See `Keys.pipeline`. */
+  async pipeline(commands: readonly (readonly BinaryString[])[]): Promise<readonly Outcome[]> {
+    const { connection } = this;
+    if (connection?.isOpen !== true) return commands.map(connectionGone);
+    const replies = await connection.callAll(commands, Math.min(this.options.timeoutMs, TIMER_MS_MAX));
+    return replies.map((reply, place) =>
+      reply instanceof ErrorReply
+        ? (clusterError(reply, connection.address) ?? refusedBy(reply, commands[place]?.[0] ?? ''))
+        : reply,
+    );
   }
 
   /** See `Keys.follow`. */

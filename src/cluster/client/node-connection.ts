@@ -4,7 +4,7 @@
  */
 import { connect as connectSocket, type Socket } from 'node:net';
 import { changesNothing } from '../../base/resp/catalog/read-commands.js';
-import { encodeRequest } from '../../base/resp/encode-request.js';
+import { encodeRequest, requestText } from '../../base/resp/encode-request.js';
 import { REQUEST_BYTES_MAX } from '../../base/resp/limits.js';
 import { ProtocolError } from '../../base/resp/protocol-error.js';
 import { type BinaryString, PushReply, type Reply } from '../../base/resp/reply.js';
@@ -25,7 +25,7 @@ export interface ConnectionHandlers {
 /** A call waiting for its answer. Answers arrive in the order of the calls. */
 interface PendingCall {
   readonly isRead: boolean;
-  readonly timer: NodeJS.Timeout;
+  readonly timer: NodeJS.Timeout | undefined;
   resolve(reply: Reply): void;
   reject(error: ClientError): void;
 }
@@ -118,6 +118,26 @@ export class NodeConnection {
       };
       this.pending.push(call);
       this.write(request);
+    });
+  }
+
+  /** Like `call` for each command on an open connection, with one write and one timer. A timeout ends the connection. */
+  callAll(
+    commands: readonly (readonly BinaryString[])[],
+    timeoutMs: number,
+  ): Promise<readonly (Reply | ClientError)[]> {
+    if (commands.length === 0) return Promise.resolve([]);
+    return new Promise((resolve) => {
+      const timer = setTimeout(() => this.endWith((isRead) => this.late(isRead, timeoutMs)), timeoutMs);
+      const outcomes: (Reply | ClientError)[] = [];
+      const take = (outcome: Reply | ClientError): void => {
+        if (outcomes.push(outcome) < commands.length) return;
+        clearTimeout(timer);
+        resolve(outcomes);
+      };
+      const call: PendingCall = { isRead: false, timer: undefined, resolve: take, reject: take };
+      for (const _ of commands) this.pending.push(call);
+      this.write(Buffer.from(commands.map(requestText).join(''), 'latin1'));
     });
   }
 

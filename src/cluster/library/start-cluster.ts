@@ -1,5 +1,6 @@
 /** Starts clusters for tests. */
 
+import { resolve as resolvePath } from 'node:path';
 import { usageError } from '../../base/errors/user-error.js';
 import { parsePassword } from '../../base/input/password-file.js';
 import { checkProtected, parseBindAddress } from '../../base/system/bind-address.js';
@@ -45,6 +46,7 @@ export function startLocalCluster(options: ClusterOptions = {}): Promise<LocalTe
     checkProtected(bind, password !== undefined, ENDPOINT_OPTIONS);
     const dataBytesMax =
       options.maxMemory === undefined ? undefined : parseMemoryLimit(String(options.maxMemory));
+    const data = dataFilesOf(options);
     const home = temporaryHome();
     const removed = withEphemeralCluster(home, 'default', async (start) => {
       const request = {
@@ -56,6 +58,7 @@ export function startLocalCluster(options: ClusterOptions = {}): Promise<LocalTe
         engine,
         nodes,
         sharding,
+        data,
         dataBytesMax,
         skipsSync: !options.sync,
         tempo: 'normal',
@@ -104,6 +107,13 @@ function checkOptions({
   if (!ENGINE_NAMES.includes(engine)) {
     throw usageError('USAGE', `engine must be ${alternatives(ENGINE_NAMES)}, not ${engine}.`);
   }
+}
+
+function dataFilesOf({ data = [] }: ClusterOptions): readonly string[] {
+  return [data].flat().map((file) => {
+    if (typeof file === 'string' && file !== '') return resolvePath(file);
+    throw usageError('USAGE', `data must be a path or a list of paths, not ${JSON.stringify(data)}.`);
+  });
 }
 
 function checkCount(name: string, count: number | undefined, most: number, least = 1): void {

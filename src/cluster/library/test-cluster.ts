@@ -16,6 +16,8 @@ export interface ClusterOptions {
   readonly bind?: string | undefined;
   /** What clients must send; `url` and `environment` contain it. By default there is none. */
   readonly password?: string | undefined;
+  /** Files that fill the cluster before it is returned, as `conclave import` reads them. Paths are relative to the working directory. */
+  readonly data?: string | readonly string[] | undefined;
   /** 1 to 9; 3 by default. */
   readonly nodes?: number | undefined;
   /** `raft` (the default) has a leader; `paxos` decides each key separately. */

@@ -8,7 +8,7 @@ import { OwnerWatch } from './ephemeral/owner-watch.js';
 import { takePortBlock } from './ephemeral/port-block.js';
 import { LocalBackend } from './local-backend.js';
 import { nodeEntryFile } from './processes/launch.js';
-import { listClusterNames } from './registry/cluster-record.js';
+import { type ClusterRecord, listClusterNames } from './registry/cluster-record.js';
 import { type Home, temporaryNameLock } from './registry/home.js';
 import { ownIdentity, releaseLock, takeFreeLock } from './registry/operation-lock.js';
 import { removeIfEmpty } from './registry/registry.js';
@@ -56,8 +56,9 @@ async function start(
   const defaults = { nodes: shape.nodes, engine: shape.engine, tempo, firstPort };
   const request = { ...shape, name, ephemeral: true, defaults, rollback: true };
   const options = { timeoutMs: START_MS_MAX, isPatient: true, signal };
-  const { record } = await bringUp({ home, entryFile: nodeEntryFile() }, request, options);
-  return new LocalBackend(home, record);
+  const backendOf = (record: ClusterRecord): Backend => new LocalBackend(home, record);
+  const { record } = await bringUp({ home, backendOf, entryFile: nodeEntryFile() }, request, options);
+  return backendOf(record);
 }
 
 /** Removes the cluster, if it exists, and gives up its name. */

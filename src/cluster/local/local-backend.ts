@@ -149,6 +149,10 @@ export class LocalBackend implements Backend {
     return this.opened.attached?.isGatewayKept === false;
   }
 
+  get dataFiles(): readonly string[] | undefined {
+    return this.record.data;
+  }
+
   get operations(): readonly Operation[] {
     return this.record.operations ?? [];
   }

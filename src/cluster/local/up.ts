@@ -16,6 +16,7 @@ import {
   stopEndpoint,
   stopHungEndpoint,
 } from './endpoint/endpoint-process.js';
+import { type DataContext, type Fill, withInitialData } from './initial-data.js';
 import { type ClusterPlan, moveToFreePorts, planCluster } from './new-cluster.js';
 import { findEtcd } from './processes/etcd-settings.js';
 import type { ClusterContext } from './processes/launch.js';
@@ -35,7 +36,7 @@ import {
 } from './registry/cluster-record.js';
 import type { Home } from './registry/home.js';
 import { withoutRemovedVoters } from './registry/intact-data.js';
-import { ownIdentity, withOperationLock } from './registry/operation-lock.js';
+import { type LockOwner, ownIdentity, withOperationLock } from './registry/operation-lock.js';
 import { endOperation, withOperation } from './registry/operations.js';
 import { withPassword } from './registry/password.js';
 import { portsOf } from './registry/ports.js';
@@ -63,29 +64,45 @@ export interface StartedCluster extends Omit<UpResult, 'ephemeral'> {
  * those that started keep running.
  */
 export function bringUp(
-  context: ClusterContext,
+  context: ClusterContext & DataContext,
   request: UpRequest,
   options: UpOptions,
 ): Promise<StartedCluster> {
   checkClusterName(request.name);
   const { home } = context;
-  return withOperationLock(home, request.name, 'up', options, async () => {
+  // Another `up` may be loading data, which takes as long as the files require.
+  const keepsWaiting = (owner: LockOwner | null): boolean =>
+    options.isPatient &&
+    owner?.operation === 'up' &&
+    (request.data ?? readClusterRecord(home, request.name)?.data ?? []).length > 0;
+  return withOperationLock(home, request.name, 'up', { ...options, keepsWaiting }, async () => {
     const existing = readClusterRecord(home, request.name);
     checkEndpointChoice(request, (existing?.sharding ?? request.sharding?.shards) !== undefined);
-    if (existing === null) return createCluster(context, request, options);
+    if (existing === null)
+      return withInitialData(context, null, request, options, (whole, fill) =>
+        createCluster(context, whole, options, fill),
+      );
     if (existing.attached !== undefined) throw notStartedHere(existing.name);
     if (request.isNew === true) throw clusterExists(request.name, removalCommand(existing));
     await checkEndpointPlace(home, request, Boolean(request.password ?? existing.password));
-    return restartCluster(context, existing, request, options);
+    return withInitialData(context, existing, request, options, (whole, fill) =>
+      restartCluster(context, existing, whole, options, fill),
+    );
   });
 }
 
-/** Starts the endpoint, unless it answers already. */
+/** Loads the data if that is due, and then starts the endpoint, unless it answers already. */
 async function completeStart(
   home: Home,
   started: StartedCluster,
   request: UpRequest,
+  fill?: Fill,
 ): Promise<StartedCluster> {
+  if (fill !== undefined) {
+    const record = await fill(started.record);
+    const status = await clusterStatus(home, record);
+    return completeStart(home, { ...started, record, status, loaded: record.data }, request);
+  }
   if (request.standalone === true) requireUpgraded(started.status);
   const before = started.outcome === 'created' ? null : await stopHungEndpoint(home, started.record);
   await arrangeEndpoint(home, started.record, request);
@@ -122,6 +139,7 @@ async function createCluster(
   context: ClusterContext,
   request: UpRequest,
   options: UpOptions,
+  fill?: Fill,
 ): Promise<StartedCluster> {
   const timing = chooseTiming(
     request.tempo ?? request.defaults.tempo,
@@ -146,7 +164,10 @@ async function createCluster(
     etcdProgram: ENGINES[engine].hasOwnData ? undefined : findEtcd(request.etcdProgram, process.env),
   };
   await checkEndpointPlace(context.home, request, Boolean(plan.password));
-  const planned = withMemoryLimit(await planCluster(context.home, plan), request, true);
+  const planned = {
+    ...withMemoryLimit(await planCluster(context.home, plan), request, true),
+    ...(request.data?.length ? { data: request.data } : {}),
+  };
   const { operation } = request;
   const record =
     operation === undefined ? planned : withOperation(planned, { ...operation, worker: ownIdentity() });
@@ -154,13 +175,17 @@ async function createCluster(
   try {
     const starting = startNodes(context, record, allIds, request, options, throwFirst);
     // No client knows a port that conclave chooses, so such an endpoint can start beside the nodes. `completeStart` reports a failure.
-    if (request.port === undefined && readClusterRecord(context.home, record.name) !== null)
+    if (
+      fill === undefined &&
+      request.port === undefined &&
+      readClusterRecord(context.home, record.name) !== null
+    )
       await Promise.allSettled([starting, arrangeEndpoint(context.home, record, request)]);
     const ready = await starting;
     // The nodes have moved to other ports, which the endpoint must know before its first client.
     if (connectionKeyOf(ready.record) !== connectionKeyOf(record))
       await stopEndpoint(context.home, record.name);
-    return await completeStart(context.home, { outcome: 'created', ...ready }, request);
+    return await completeStart(context.home, { outcome: 'created', ...ready }, request, fill);
   } catch (error) {
     if (!request.rollback) throw error;
     await stopEndpoint(context.home, record.name);
@@ -176,9 +201,15 @@ export async function restartCluster(
   existing: ClusterRecord,
   request: UpRequest,
   options: UpOptions,
+  fill?: Fill,
 ): Promise<StartedCluster> {
   const { home } = context;
-  const started = await completeStart(home, await startMissing(context, existing, request, options), request);
+  const started = await completeStart(
+    home,
+    await startMissing(context, existing, request, options),
+    request,
+    fill,
+  );
   const recovery = request.wait ? operationOf(existing, 'recover') : undefined;
   const record = recovery === undefined ? started.record : endOperation(home, started.record, recovery);
   return { ...started, record, status: withUnfinished(home, record, started.status) };

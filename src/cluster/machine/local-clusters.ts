@@ -82,7 +82,7 @@ export class LocalClusters implements Clusters {
       import('../local/up.js'),
       import('../local/processes/launch.js'),
     ]);
-    const context = { home: this.home, entryFile: nodeEntryFile() };
+    const context = { home: this.home, entryFile: nodeEntryFile(), backendOf: this.backendOf.bind(this) };
     const { record, ...result } = await bringUp(context, request, options);
     return { ...result, ephemeral: record.ephemeral };
   }

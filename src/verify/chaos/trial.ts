@@ -75,6 +75,7 @@ export function clusterWords({ cluster, faults }: Pick<TrialSetup, 'cluster' | '
     ...(cluster.passwordFile === undefined ? [] : [`--password-file ${shellWord(cluster.passwordFile)}`]),
     ...(cluster.sharding === undefined ? [] : [shardingFlags(cluster.sharding)]),
     ...(cluster.dataBytesMax === undefined ? [] : [`--max-memory ${cluster.dataBytesMax}`]),
+    ...(cluster.data ?? []).map((file) => `--data ${shellWord(file)}`),
     ...faults.map((fault) => `--fault ${shellWord(faultValueOf(fault))}`),
   ];
 }

@@ -1,4 +1,5 @@
 /** A separate home folder with fake nodes for each test; `remove` cleans up everything. */
+
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -6,6 +7,7 @@ import { fileURLToPath } from 'node:url';
 import { onTestFinished, vi } from 'vitest';
 import { signalProcess } from '../../../src/base/process/process-identity.js';
 import type { UpOptions, UpRequest } from '../../../src/cluster/api/clusters.js';
+import { LocalBackend } from '../../../src/cluster/local/local-backend.js';
 import type { ClusterContext } from '../../../src/cluster/local/processes/launch.js';
 import { findNodeProcesses } from '../../../src/cluster/local/processes/process-table.js';
 import { Home } from '../../../src/cluster/local/registry/home.js';
@@ -25,7 +27,7 @@ export class World {
 
   up(request: Partial<UpRequest> = {}, options: Partial<UpOptions> = {}): Promise<StartedCluster> {
     return bringUp(
-      this.context,
+      { ...this.context, backendOf: (record) => new LocalBackend(this.home, record) },
       {
         name: 'default',
         defaults: { nodes: 3, engine: 'raft', tempo: 'normal' },

@@ -13,6 +13,7 @@ import type {
   Following,
   KeyChoice,
   Keys,
+  Outcome,
   PutOptions,
   ReadKey,
 } from '../../api/keys.js';
@@ -118,6 +119,10 @@ export class ClusterKeys implements Keys {
     const reply = await this.client.call(command, options);
     if (reply instanceof ErrorReply) throw refusedBy(reply, command[0] ?? '');
     return reply;
+  }
+
+  pipeline(commands: readonly (readonly BinaryString[])[]): Promise<readonly Outcome[]> {
+    return this.client.pipeline(commands);
   }
 
   async fenced(fence: Fence, command: readonly BinaryString[]): Promise<Reply> {

@@ -74,6 +74,8 @@ export interface ClusterRecord {
   readonly portsFixed: boolean;
   /** It has been ready once; from then on it keeps its ports. */
   readonly formed: boolean;
+  /** Absolute paths of the files that filled the new cluster. */
+  readonly data?: readonly string[];
   /** Operations that have begun and not ended, oldest first. */
   readonly operations?: readonly SavedOperation[];
   /** How often each node was started. A node that was started has data that it must not lose. */
@@ -266,7 +268,7 @@ const RECORD = v.object({
   ...v.entriesFromList(['name', 'clusterId', 'clusterSecret'], v.string()),
   ...v.entriesFromList(['heartbeatMs', 'electionTimeoutMs', 'createdMs'], v.number()),
   ...v.entriesFromList(['ephemeral', 'portsFixed', 'formed'], v.boolean()),
-  ...v.entriesFromList(['founders', 'learners', 'joining'], v.optional(texts)),
+  ...v.entriesFromList(['founders', 'learners', 'joining', 'data'], v.optional(texts)),
   ...v.entriesFromList(['password', 'etcdProgram'], v.optional(v.string())),
   ...v.entriesFromList(['dataBytesMax', 'messageDelayMs'], v.optional(v.number())),
   sharding: v.optional(sharding),

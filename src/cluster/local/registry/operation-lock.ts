@@ -41,6 +41,8 @@ export interface LockWait {
   /** How long to wait for another owner. */
   readonly timeoutMs: number;
   readonly signal?: AbortSignal | undefined;
+  /** While it returns true, the wait continues beyond `timeoutMs`. */
+  readonly keepsWaiting?: (owner: LockOwner | null) => boolean;
   /** Continue without a lock if the disk is full or read-only: stopping a cluster must always work. */
   readonly isOptional?: boolean | undefined;
   /** Throws if what the user has confirmed no longer holds. Called once the lock is held. */
@@ -138,7 +140,7 @@ function takeLock(home: Home, cluster: string, operation: string, wait: LockWait
       hasReported = true;
       wait.onWait?.(outcome.heldBy.operation, outcome.heldBy.process.pid);
     }
-    if (deadline.isOver) throw busyError(cluster, outcome.heldBy);
+    if (deadline.isOver && !wait.keepsWaiting?.(outcome.heldBy)) throw busyError(cluster, outcome.heldBy);
     return undefined;
   });
 }

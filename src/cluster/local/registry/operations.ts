@@ -30,10 +30,15 @@ export function saveOperation(home: Home, known: ClusterRecord, operation: Saved
   return record;
 }
 
-/** The operation is complete, or completely undone. */
-export function endOperation(home: Home, known: ClusterRecord, operation: Operation): ClusterRecord {
+/** The operation is complete, or completely undone. `result` is saved in the same step. */
+export function endOperation(
+  home: Home,
+  known: ClusterRecord,
+  operation: Operation,
+  result: Partial<ClusterRecord> = {},
+): ClusterRecord {
   const present = presentRecord(home, known);
-  const record = { ...present, operations: othersThan(present, operation) };
+  const record = { ...present, ...result, operations: othersThan(present, operation) };
   saveClusterRecord(home, record);
   return record;
 }

@@ -6,7 +6,7 @@ import { type Deadline, poll } from '../../../base/system/poll.js';
 import { durationText } from '../../../base/text/duration.js';
 import { chooseShard } from '../../../contracts/shards/shard-choice.js';
 import { clusterOption } from '../../api/clusters.js';
-import { operationOf } from '../../api/operation.js';
+import { fillingOf } from '../../api/operation.js';
 import { nameShards } from '../../api/sharding.js';
 import { type ClusterStatus, describeApplyingNodes, describeEndpoint } from '../../api/status.js';
 import { answerTimeoutMs } from '../../api/timeouts.js';
@@ -61,11 +61,11 @@ export async function waitFor(
     const ofEndpoint = endpoint?.reachable === false ? describeEndpoint(endpoint) : null;
     if (!isStrict) progress.extend(deadline, nodes);
     const context = contextOf(home, record, nodes, requirement);
-    const restore = requirement.round === 'every node' ? operationOf(record, 'restore') : undefined;
+    const filling = requirement.round === 'every node' ? fillingOf(record) : undefined;
     const missing =
       missingNow(context, requirement) ??
       ofEndpoint ??
-      (restore === undefined ? null : 'the restore is not finished') ??
+      (filling === undefined ? null : `the ${filling.kind} is not finished`) ??
       (requirement.sameData ? await missingSameData(context, requirement, deadline, signal) : null) ??
       (await missingByRound(context, requirement));
     if (missing === null) return withEndpoint(summarize(record, nodes), endpoint);
@@ -83,7 +83,7 @@ export async function waitFor(
         `Timed out after ${durationText(timeoutMs)} waiting for "${requirement.name}": ${reasons.join('; ')}.`,
         diagnosis?.hint ??
           (ofEndpoint === null ? null : `Run: conclave up${clusterOption(record.name)}`) ??
-          (restore === undefined ? generalHint(record, requirement) : `To finish it: ${restore.command}`),
+          (filling === undefined ? generalHint(record, requirement) : `To finish it: ${filling.command}`),
       );
     }
     return undefined;

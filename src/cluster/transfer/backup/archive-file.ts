@@ -1,17 +1,17 @@
 /** A backup on disk: checked as a whole before anything is restored from it. */
 
-import { randomUUID } from 'node:crypto';
-import { type FileHandle, open, unlink } from 'node:fs/promises';
+import { type FileHandle, open } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { crc32 } from 'node:zlib';
 import { UserError, usageError } from '../../../base/errors/user-error.js';
 import { readFailure } from '../../../base/input/read-failure.js';
 import { writeFailure } from '../../../base/input/user-file.js';
+import { isAbort } from '../../../base/system/interruption.js';
 import { ArchiveError } from '../../../contracts/archive/archive-error.js';
 import { ArchiveReader } from '../../../contracts/archive/archive-reader.js';
 import type { ArchiveDescription } from '../../../contracts/archive/description.js';
 import type { ArchivedKey } from '../../../contracts/archive/record.js';
+import { openUnnamedFile } from './new-file.js';
 
 /** What a file that passed the check contains. */
 export interface CheckedArchive extends ArchiveDescription {
@@ -51,20 +51,19 @@ export class ArchiveFile {
     );
   }
 
-  /** Copies a stream to a temporary file. That has no name, so it disappears however the process ends. */
+  /** Copies a stream to a temporary file. */
   static async receive(name: string, stream: AsyncIterable<Buffer>): Promise<ArchiveFile> {
-    const path = join(tmpdir(), `conclave-restore-${randomUUID()}`);
-    let file: FileHandle | undefined;
+    const file = await openUnnamedFile();
     try {
-      file = await open(path, 'wx+', 0o600);
-      await unlink(path);
       for await (const chunk of stream) {
         await file.writeFile(chunk);
       }
       return new ArchiveFile(name, file, (await file.stat()).size);
     } catch (error) {
-      await file?.close();
-      throw error instanceof UserError ? error : writeFailure(error, path);
+      await file.close();
+      throw error instanceof UserError || isAbort(error)
+        ? error
+        : writeFailure(error, `a temporary file in ${tmpdir()}`);
     }
   }
 

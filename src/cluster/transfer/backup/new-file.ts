@@ -1,7 +1,9 @@
 /** A file that gets its name only once it is complete and on disk, so a half-written one is never mistaken for it. */
+import { randomUUID } from 'node:crypto';
 import { realpathSync, statSync } from 'node:fs';
 import { type FileHandle, open, rename, rm } from 'node:fs/promises';
-import { dirname } from 'node:path';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
 import { usageError } from '../../../base/errors/user-error.js';
 import { writeFailure } from '../../../base/input/user-file.js';
 
@@ -71,5 +73,17 @@ export class NewFile {
     } catch (error) {
       throw writeFailure(error, this.name);
     }
+  }
+}
+
+/** Opens a temporary file for reading and writing. It has no name, so it disappears however the process ends. */
+export async function openUnnamedFile(): Promise<FileHandle> {
+  const path = join(tmpdir(), `conclave-copy-${randomUUID()}`);
+  try {
+    const file = await open(path, 'wx+', MODE);
+    await rm(path);
+    return file;
+  } catch (error) {
+    throw writeFailure(error, path);
   }
 }

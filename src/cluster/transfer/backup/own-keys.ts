@@ -2,6 +2,9 @@
 import type { Backend } from '../../api/backend.js';
 import type { Keys, KeysOptions } from '../../api/keys.js';
 
+/** Writes wait behind many others. If nodes fail, the cluster says so long before. */
+export const WRITE_MS_MIN = 60_000;
+
 /** Errors of the cluster are explained by the state of its nodes. Aborting `signal` ends all operations. */
 export async function withOwnKeys<T>(
   backend: Backend,

@@ -21,14 +21,12 @@ import type { Patience } from '../../api/control.js';
 import { type Operation, operationOf } from '../../api/operation.js';
 import { ArchiveFile, type CheckedArchive } from './archive-file.js';
 import { KeyLoader, LoadCounts, loadTraitsOf } from './key-loader.js';
-import { withOwnKeys } from './own-keys.js';
+import { WRITE_MS_MIN, withOwnKeys } from './own-keys.js';
 import { PartialKeys } from './partial-keys.js';
 import { raiseTokens } from './raise-tokens.js';
 
 /** How long the removal of a cluster waits for another command on it. */
 const REMOVAL_MS_MAX = 10_000;
-/** Writes wait behind many others. If nodes fail, the cluster says so long before. */
-const WRITE_MS_MIN = 60_000;
 
 export interface RestoreRequest {
   readonly file: string;

@@ -4,6 +4,7 @@ import { InterruptedError, isAbort } from '../../../base/system/interruption.js'
 import type { Progress } from '../../../base/system/progress.js';
 import { formatCount } from '../../../base/text/count.js';
 import type { Paint } from '../../../base/text/paint.js';
+import { toPrintableText } from '../../../base/text/printable.js';
 import {
   type Clusters,
   clusterOption,
@@ -38,6 +39,7 @@ export async function runUp(
         isPatient: options.isPatient,
         signal,
         onProgress: (status) => showStart(progress, status),
+        onData: (text) => progress.update(text),
         onWait: (operation, pid) => progress.update(`Waiting for "${operation}" (process ${pid}) …`),
       }),
     );
@@ -56,7 +58,7 @@ export async function runUp(
 
 /** The outcome, the status and commands to try next. */
 export function formatUpResult(
-  { outcome, endpointChange, started, ephemeral, status }: UpResult,
+  { outcome, endpointChange, started, ephemeral, loaded = [], status }: UpResult,
   paint: Paint,
 ): string {
   const { cluster, engine } = status;
@@ -84,10 +86,11 @@ export function formatUpResult(
         : `Started ${started.join(', ')}${alsoEndpoint}; the rest of cluster "${cluster}" was already running.`,
     'already running': ofEndpoint ?? `Cluster "${cluster}" is already running.`,
   };
+  const files = loaded.map((file) => `Loaded ${toPrintableText(file)}.\n`).join('');
   const data = ephemeral ? '"conclave down" will delete its data.\n' : '';
   const hint =
     hasLeader && status.leader === null
       ? ''
       : `\nTry: ${hints.map((one) => paint('cyan', one)).join('\n     ')}\n`;
-  return `${sentences[outcome]}\n${data}\n${formatStatus(status, paint)}${hint}`;
+  return `${sentences[outcome]}\n${files}${data}\n${formatStatus(status, paint)}${hint}`;
 }

@@ -38,6 +38,8 @@ function clusterOf({ clusters, flags }: Invocation): Backend | null {
 }
 
 const hasNoShards = (invocation: Invocation): boolean => clusterOf(invocation)?.sharding === null;
+const awaitsData = (invocation: Invocation): boolean =>
+  clusterOf(invocation)?.operations.some(({ kind }) => kind === 'load') ?? true;
 const readsInput = ({ args }: Invocation): boolean => [args.keys].flat().includes('-');
 const choosesEtcd = ({ clusters, flags }: Invocation): boolean =>
   (flags.engine ?? clusters().settings.value('engine')) === 'etcd';
@@ -173,6 +175,18 @@ export const IGNORED_FLAGS: readonly Rule[] = [
     'etcd-binary',
     'it needs --engine etcd.',
     (line) => clusterOf(line) === null && !choosesEtcd(line),
+  ],
+  [
+    'up',
+    'data',
+    'it fills only a new cluster. To add to this one, use "import"; to start over, use "reset".',
+    (line) => !awaitsData(line),
+  ],
+  [
+    'up',
+    'wait',
+    'loading --data needs a cluster that is ready.',
+    (line) => line.flags.wait === false && withAny('data')(line) && awaitsData(line),
   ],
   ['run explore', 'sync', 'etcd always syncs its writes.', choosesEtcd],
 ];

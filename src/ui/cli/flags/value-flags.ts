@@ -1,4 +1,5 @@
 /** Flags and arguments that are parsed with the command line, so errors can name the flag or variable with the wrong value. */
+import { resolve } from 'node:path';
 import { custom as customArgument, string as textArgument } from '@oclif/core/args';
 import type { Command } from '@oclif/core/command';
 import { custom } from '@oclif/core/flags';
@@ -62,6 +63,23 @@ export const fileFlag = custom<string, ValueKind>({
     if (text.trim() !== '') return expandHome(text);
     throw usageError('BAD_PATH', `"${text}" is not a file name.`);
   }),
+});
+
+/** The files that fill a cluster, as absolute paths. */
+export const dataFlag = custom<string>({
+  parse: reading((text) => {
+    if (text.trim() !== '' && text !== '-') return resolve(expandHome(text));
+    throw usageError(
+      'BAD_PATH',
+      `"${text}" is not a file name.`,
+      'To load standard input: conclave import -',
+    );
+  }),
+})({
+  multiple: true,
+  multipleNonGreedy: true,
+  description: 'File of Redis commands, or a backup, that fills a new cluster. Can be repeated.',
+  helpValue: 'FILE',
 });
 
 /** The name of a node. Checks only the syntax; the cluster checks whether the node exists. `hint`: for the error. */

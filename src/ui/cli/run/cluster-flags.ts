@@ -12,7 +12,7 @@ import { engineFlag } from '../clusters/engine-flag.js';
 import { readGivenPassword, warnOfReaders } from '../clusters/given-password.js';
 import { shardFlags } from '../clusters/shard-flags.js';
 import type { CommandContext } from '../command-context.js';
-import { fileFlag, reading } from '../flags/value-flags.js';
+import { dataFlag, fileFlag, reading } from '../flags/value-flags.js';
 
 /** Checked before the cluster starts, as far as possible without one. */
 const faultFlag = custom<readonly string[]>({
@@ -45,6 +45,7 @@ export const clusterFlags = {
       'File with the password that clients must send; "-" reads standard input. The command finds it in REDIS_URL and REDIS_PASSWORD.',
     helpValue: 'FILE',
   }),
+  data: dataFlag,
   sync: boolean({
     description: 'Sync each write to disk before acknowledging it, as a cluster of "conclave up" does.',
   }),
@@ -59,6 +60,7 @@ export const clusterFlags = {
 interface ClusterFlags extends ShardingChoice, EndpointChoice {
   readonly nodes?: number | undefined;
   readonly engine?: EngineName | undefined;
+  readonly data?: readonly string[] | undefined;
   readonly sync?: boolean | undefined;
   readonly 'max-memory'?: number | undefined;
   readonly 'password-file'?: string | undefined;
@@ -99,6 +101,7 @@ export async function clusterRequestOf(
     bind,
     password,
     passwordFile,
+    data: flags.data,
     dataBytesMax: flags['max-memory'],
     skipsSync: !flags.sync,
     tempo: 'normal',

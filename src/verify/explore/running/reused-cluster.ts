@@ -1,4 +1,5 @@
 /** One temporary cluster for all runs of an exploration. It is emptied in between, because a new one would take a second. */
+
 import { UserError } from '../../../base/errors/user-error.js';
 import { DATABASE_COUNT } from '../../../base/resp/limits.js';
 import { type Backend, controlOf } from '../../../cluster/api/backend.js';
@@ -8,6 +9,7 @@ import { environmentOf } from '../../../cluster/api/environment.js';
 import { beginFault } from '../../../cluster/api/faults/begin-fault.js';
 import type { Keys } from '../../../cluster/api/keys.js';
 import type { Recorder } from '../../../cluster/api/recorder.js';
+import { withCheckedData } from '../../../cluster/transfer/data/data-files.js';
 import type { Recording } from '../../../contracts/recording/recording.js';
 import { copyStayingKeys, type KeyCopy, keysInWindows, type Lifetimes, readLifetimes } from './lifetimes.js';
 import { readData, type StoredData } from './stored-data.js';
@@ -161,7 +163,10 @@ export class ReusedCluster {
         const control = controlOf(held.backend);
         await control.faults.heal({ ids: null, nodes: null });
         held.recorder = await control.record(NEW_RUN, this.setup);
-        if (await this.deleteData(held.backend)) return held;
+        if (await this.deleteData(held.backend)) {
+          await this.loadData(held.backend);
+          return held;
+        }
       }
     } catch (error) {
       if (!(error instanceof UserError || error instanceof ClientError)) throw error;
@@ -169,6 +174,12 @@ export class ReusedCluster {
     await this.close();
     this.held = await this.start();
     return this.held;
+  }
+
+  private async loadData(backend: Backend): Promise<void> {
+    const { cluster, timeoutMs } = this.setup;
+    const options = { cluster: backend.name, timeoutMs, signal: this.signal };
+    await withCheckedData(cluster.data ?? [], options, (load) => load(backend));
   }
 
   /** False if a new cluster would be quicker. */
