@@ -106,6 +106,7 @@ const cli = {
 /** These share no file with the commands, since oclif loads a dependency. */
 const workers = {
   'remove-ephemeral': 'src/cluster/local/ephemeral/remove-ephemeral.ts',
+  'leave-cluster': 'src/cluster/local/development/leave-cluster.ts',
   'library-worker': 'src/cluster/library/worker.ts',
   'simulation-worker': 'src/verify/sim/campaigns/worker.ts',
   'bench-worker': 'src/verify/bench/load/worker.ts',

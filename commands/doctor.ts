@@ -10,7 +10,7 @@ import { EXIT_REFUSED } from '../src/ui/cli/error-report.js';
 export default class Doctor extends BaseCommand {
   static override summary = 'Diagnose and repair clusters.';
   static override description =
-    `Checks all clusters for nodes that crashed, are paused or isolated, do not answer, or recently did not for a while; for orphaned processes, stale locks and process IDs, occupied ports, damaged files, leftover data and unfinished operations. Logs and snapshots of stopped nodes are read, never changed.
+    `Checks all clusters for nodes that crashed, are paused or isolated, do not answer, or recently did not for a while; for orphaned processes, stale locks and process IDs, occupied ports, damaged files, leftover data, unfinished operations, and projects whose folder is gone. Logs and snapshots of stopped nodes are read, never changed.
 
 Exits with code 1 if problems remain.`;
   static override examples = ['<%= config.bin %> doctor', '<%= config.bin %> doctor --fix'];

@@ -12,11 +12,16 @@ export default class Env extends BaseCommand {
     'eval "$(<%= config.bin %> env)"',
     '<%= config.bin %> env --shell fish | source',
     '<%= config.bin %> env --shell powershell | Out-String | Invoke-Expression',
+    '<%= config.bin %> env --shell dotenv > .env.conclave',
     '<%= config.bin %> env --json | jq -r .REDIS_URL',
   ];
 
   static override flags = {
-    shell: option({ options: SHELLS, default: 'sh', description: 'Language of the commands.' })(),
+    shell: option({
+      options: SHELLS,
+      default: 'sh',
+      description: 'Language of the commands; dotenv is for dotenv, Compose and node --env-file.',
+    })(),
   };
 
   async run(): Promise<Readonly<Record<string, string>>> {

@@ -6,7 +6,7 @@ import { formatClusters } from '../src/ui/cli/clusters/cluster-list-text.js';
 export default class Ls extends BaseCommand {
   static override summary = 'List all clusters.';
   static override description =
-    'Lists every cluster, running or not, with the client ports of its nodes and the port of its endpoint. The state shows an endpoint that does not answer.';
+    'Lists every cluster, running or not, with the client ports of its nodes, the port of its endpoint and the folder of its project. The state shows an endpoint that does not answer.';
   static override examples = ['<%= config.bin %> ls', '<%= config.bin %> ls --json'];
 
   async run(): Promise<{ clusters: readonly ListedCluster[] }> {

@@ -7,12 +7,13 @@ import { ArchiveFile } from '../src/cluster/transfer/backup/archive-file.js';
 import { runRestore } from '../src/cluster/transfer/backup/run-restore.js';
 import { formatRestored, restoreWarnings } from '../src/ui/cli/backup/backup-text.js';
 import { BaseCommand } from '../src/ui/cli/base-command.js';
-import { creationFlags, creationRequest } from '../src/ui/cli/clusters/creation-flags.js';
+import { creationFlags } from '../src/ui/cli/clusters/creation-flags.js';
 import { formatFailures } from '../src/ui/cli/clusters/failures-text.js';
 import { warnOfReaders } from '../src/ui/cli/clusters/given-password.js';
 import { formatUpResult, runUp } from '../src/ui/cli/clusters/up-command.js';
 import { givenFlags } from '../src/ui/cli/flags/given-flags.js';
 import { fileArgument } from '../src/ui/cli/flags/value-flags.js';
+import { projectRequest } from '../src/ui/cli/project/project-request.js';
 
 export default class Restore extends BaseCommand {
   static override summary = 'Create a cluster from a backup.';
@@ -51,7 +52,13 @@ Returns when the cluster has all keys; connect applications only then. After a f
         'For example: gunzip < FILE | conclave restore -',
       );
     }
-    const creation = await creationRequest(flags, givenFlags(flags, raw), this.context);
+    // The backup takes the place of the project's data.
+    const { data: _, ...creation } = await projectRequest(
+      await this.project(flags),
+      flags,
+      givenFlags(flags, raw),
+      this.context,
+    );
     const request = {
       file: args.file,
       received: isStreamed ? await ArchiveFile.receive('Standard input', standardInput()) : undefined,

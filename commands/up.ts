@@ -1,24 +1,24 @@
 /** `conclave up`. */
 
 import { boolean } from '@oclif/core/flags';
-import type { UpRequest } from '../src/cluster/api/clusters.js';
-import type { NodeFailure } from '../src/cluster/api/control.js';
+import type { UpRequest, UpResult } from '../src/cluster/api/clusters.js';
 import type { ClusterStatus } from '../src/cluster/api/status.js';
 import { BaseCommand } from '../src/ui/cli/base-command.js';
-import { creationFlags, creationRequest } from '../src/ui/cli/clusters/creation-flags.js';
+import { creationFlags } from '../src/ui/cli/clusters/creation-flags.js';
 import { formatFailures } from '../src/ui/cli/clusters/failures-text.js';
 import { warnOfReaders } from '../src/ui/cli/clusters/given-password.js';
 import { START_PROGRESS_LINE_MS } from '../src/ui/cli/clusters/start-progress.js';
 import { formatUpResult, runUp } from '../src/ui/cli/clusters/up-command.js';
 import { givenFlags } from '../src/ui/cli/flags/given-flags.js';
 import { dataFlag } from '../src/ui/cli/flags/value-flags.js';
+import { describeUnapplied, projectRequest } from '../src/ui/cli/project/project-request.js';
 
 export default class Up extends BaseCommand {
   static override summary = 'Start a cluster.';
   static override description =
     `Creates a cluster, restarts a stopped one with its data, or starts the missing nodes of a running one. The nodes are processes that keep running after this command. Returns when the cluster is ready: it has a leader, with shards one for each, or, under Paxos, every node reaches a majority.
 
-For an application that is written for a single Redis, use --standalone: one port for the whole cluster, which answers as an ordinary Redis.
+For an application that is written for a single Redis, use --standalone: one port for the whole cluster, which answers as an ordinary Redis. In a project, conclave.config.json sets these flags: see "conclave init".
 
 Nodes that cannot start are reported, and the others keep running. Exits with code 1 only if those are not a majority, of the cluster or of a shard. After any other failure or an interruption, everything that was started is rolled back.`;
 
@@ -44,12 +44,12 @@ Nodes that cannot start are reported, and the others keep running. Exits with co
     rollback: boolean({ allowNo: true, default: true, description: 'Undo everything on failure.' }),
   };
 
-  async run(): Promise<ClusterStatus & { readonly failed: readonly NodeFailure[] }> {
+  async run(): Promise<ClusterStatus & Pick<UpResult, 'failed' | 'unapplied'>> {
     const { flags, raw } = await this.parse(Up);
+    const project = await this.project(flags);
     const request: UpRequest = {
-      ...(await creationRequest(flags, givenFlags(flags, raw), this.context)),
+      ...(await projectRequest(project, flags, givenFlags(flags, raw), this.context)),
       name: this.clusterName(flags),
-      data: flags.data,
       wait: flags.wait,
       rollback: flags.rollback,
     };
@@ -59,8 +59,11 @@ Nodes that cannot start are reported, and the others keep running. Exits with co
       progress: this.progress(START_PROGRESS_LINE_MS),
       interruptible: this.context.interruptible,
     });
-    this.print(formatUpResult(result, this.paint));
+    const isImplied = project !== null && flags.cluster === undefined;
+    this.print(formatUpResult(result, this.paint, isImplied ? '' : undefined));
     this.remark(warnOfReaders(request.defaults.passwordFile) + formatFailures(result.failed));
-    return { ...result.status, failed: result.failed };
+    const { failed, status, unapplied = [] } = result;
+    for (const setting of unapplied) this.warning(describeUnapplied(setting));
+    return { ...status, failed, ...(project && { unapplied }) };
   }
 }

@@ -1,7 +1,8 @@
 /** `conclave config get`. */
 import { string } from '@oclif/core/args';
-import type { SettingState } from '../../src/cluster/api/settings.js';
+import { visible } from '../../src/base/text/printable.js';
 import { BaseCommand } from '../../src/ui/cli/base-command.js';
+import { type ListedSetting, settingsWithin } from '../../src/ui/cli/project/project-request.js';
 
 export default class ConfigGet extends BaseCommand {
   static override summary = 'Print a setting.';
@@ -16,10 +17,13 @@ export default class ConfigGet extends BaseCommand {
     }),
   };
 
-  async run(): Promise<SettingState> {
-    const { args } = await this.parse(ConfigGet);
-    const setting = this.clusters.settings.find(args.setting);
-    this.print(`${setting.value}\n`);
+  async run(): Promise<ListedSetting> {
+    const { args, flags } = await this.parse(ConfigGet);
+    const { settings } = this.clusters;
+    const listed = settingsWithin(await this.project(flags), settings);
+    const setting =
+      listed.find(({ name }) => name === args.setting.trim().toLowerCase()) ?? settings.find(args.setting);
+    this.print(`${visible(String(setting.value))}\n`);
     return setting;
   }
 }

@@ -1,22 +1,23 @@
 /** `conclave config list`. */
 
+import { visible } from '../../src/base/text/printable.js';
 import { formatTable } from '../../src/base/text/table.js';
-import type { SettingState } from '../../src/cluster/api/settings.js';
 import { BaseCommand } from '../../src/ui/cli/base-command.js';
+import { type ListedSetting, settingsWithin } from '../../src/ui/cli/project/project-request.js';
 
 export default class ConfigList extends BaseCommand {
   static override summary = 'List all settings.';
   static override description =
-    'Each setting is the default for the flag of the same name. Flags override environment variables such as CONCLAVE_CLUSTER, which override settings.';
+    'Each setting is the default for the flag of the same name. Flags override environment variables such as CONCLAVE_CLUSTER, which override the conclave.config.json of a project, which overrides your settings.';
   static override examples = ['<%= config.bin %> config list'];
 
-  async run(): Promise<{ settings: readonly SettingState[] }> {
-    await this.parse(ConfigList);
-    const settings = this.clusters.settings.list();
+  async run(): Promise<{ settings: readonly ListedSetting[] }> {
+    const { flags } = await this.parse(ConfigList);
+    const settings = settingsWithin(await this.project(flags), this.clusters.settings);
     const columns = [{ title: 'SETTING' }, { title: 'VALUE' }, { title: 'SOURCE' }, { title: 'MEANING' }];
     const rows = settings.map(({ name, value, source, description }) => [
       name,
-      String(value),
+      visible(String(value)),
       source,
       description,
     ]);

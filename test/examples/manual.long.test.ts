@@ -9,8 +9,11 @@ import { expect, onTestFinished, test } from 'vitest';
 import { Conclave } from '../commands/conclave.js';
 import { type CodeBlock, codeBlocksOf, ROOT } from './pages.js';
 
-/** The first lines of the blocks that are left out. `.ci/package` runs the installation lines. */
-const LEFT_OUT = ['npm install --global "$TARBALL"'];
+/** The first lines of the blocks that are left out. `.ci/package` runs the installation lines. `init` would rename the cluster of the later examples. */
+const LEFT_OUT = [
+  'npm install --global "$TARBALL"',
+  'conclave init                # writes conclave.config.json; commit it',
+];
 
 /** The tests of the reader's project. */
 const PROJECT = { scripts: { test: 'node examples/retry/shop.js --short --fixed' } };

@@ -91,6 +91,7 @@ test('types, licences, styles and the manifest of the commands are packed', () =
   const others = [
     'README.md',
     'LICENSE',
+    'conclave.schema.json',
     'dist/LICENSES.txt',
     'oclif.manifest.json',
     'dist/slides/style.css',

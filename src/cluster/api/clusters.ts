@@ -28,6 +28,8 @@ export interface ListedCluster {
   readonly ports: readonly number[];
   /** Present if the cluster has an endpoint. */
   readonly endpoint?: EndpointStatus;
+  /** Present if the cluster belongs to a project. */
+  readonly folder?: string;
   readonly problem: string | null;
 }
 
@@ -37,6 +39,20 @@ export const TIMING_MS_MAX = 600_000;
 /** Lower ports are reserved for root. */
 export const PORT_MIN = 1024;
 export const PORT_MAX = 65_535;
+
+/** What a cluster remembers of its project, to notice changes of the file. */
+export interface ProjectSummary {
+  readonly folder: string;
+  readonly keys: readonly string[];
+  readonly data: readonly string[];
+}
+
+/** A key of the project's file from which the cluster still differs. */
+export interface UnappliedSetting {
+  readonly key: string;
+  readonly reason: string;
+  readonly hint: string;
+}
 
 export interface UpRequest extends EndpointChoice {
   readonly name: string;
@@ -63,6 +79,10 @@ export interface UpRequest extends EndpointChoice {
   readonly isNew?: true;
   /** Saved with a new cluster, as an operation that this process is working on. */
   readonly operation?: Operation;
+  /** The values of `usedKeys` in this request come from the project's file, so an existing cluster need not match them. */
+  readonly project?: { readonly summary: ProjectSummary; readonly usedKeys: readonly string[] };
+  /** This process becomes a user of the cluster, within `whileUsing`. A new cluster gets an endpoint by default. */
+  readonly isForDev?: true;
   /** For new clusters. */
   readonly defaults: {
     readonly nodes: number;
@@ -93,6 +113,7 @@ export interface UpResult {
   readonly endpointChange?: 'started' | 'resumed' | 'restarted' | 'removed' | undefined;
   /** The files of `data`, if this call has loaded them. */
   readonly loaded?: readonly string[] | undefined;
+  readonly unapplied?: readonly UnappliedSetting[];
   readonly started: readonly string[];
   /** Nodes that failed to start; the others are a quorum. */
   readonly failed: readonly NodeFailure[];
@@ -135,6 +156,7 @@ export type FindingKind =
   | 'damaged file'
   | 'newer data'
   | 'leftover data'
+  | 'missing project'
   | 'crashed node'
   | 'out of memory'
   | 'paused node'
@@ -206,6 +228,11 @@ export interface Clusters {
   find(name: string): Backend | null;
   /** Creates the cluster, or starts those nodes of an existing one that are down. */
   up(request: UpRequest, options: UpOptions): Promise<UpResult>;
+  /**
+   * Runs `work`, which calls `up` with `isForDev`. Afterwards, or if this process is killed, the cluster stops, unless it has other
+   * users or a plain `up` has asked for it.
+   */
+  whileUsing<T>(name: string, work: () => Promise<T>, onStop: () => void): Promise<T>;
   /** Registers a running etcd cluster under a new name. */
   attach(request: AttachRequest, patience: Patience): Promise<AttachResult>;
   /** For a server that is not one of these clusters. `id` identifies it, and contains no password. */

@@ -41,15 +41,8 @@ export function takeDown(
   requireClusterRecord(home, name);
   return withOperationLock(home, name, 'down', { ...wait, isOptional: true }, async () => {
     const record = requireClusterRecord(home, name);
-    const strays = findNodeProcesses(home).filter((found) => found.cluster === name);
-    const ids = new Set([
-      ENDPOINT,
-      ...record.members.map((member) => member.id),
-      ...strays.map((found) => found.node),
-    ]);
-    const outcomes = await stopNodes(home, name, [...ids], graceMs ?? stopGraceMs(record));
+    const nodes = await stopCluster(home, record, graceMs);
     const wiped = wipe !== false || record.ephemeral;
-    const nodes = [...outcomes].filter(([id]) => id !== ENDPOINT).map(([id, outcome]) => ({ id, outcome }));
     const result = { cluster: name, nodes, wiped };
     if (!wiped) return result;
     await requireNoAnswers(record);
@@ -57,4 +50,21 @@ export function takeDown(
     removeCluster(home, name);
     return result;
   });
+}
+
+/** Deletes nothing. The caller holds the operation lock. */
+export async function stopCluster(
+  home: Home,
+  record: ClusterRecord,
+  graceMs?: number,
+): Promise<DownResult['nodes']> {
+  const { name } = record;
+  const strays = findNodeProcesses(home).filter((found) => found.cluster === name);
+  const ids = new Set([
+    ENDPOINT,
+    ...record.members.map((member) => member.id),
+    ...strays.map((found) => found.node),
+  ]);
+  const outcomes = await stopNodes(home, name, [...ids], graceMs ?? stopGraceMs(record));
+  return [...outcomes].filter(([id]) => id !== ENDPOINT).map(([id, outcome]) => ({ id, outcome }));
 }

@@ -1,6 +1,7 @@
 /** A temporary cluster that is always removed afterwards, even if its owner is killed. */
 import { existsSync } from 'node:fs';
 import type { ProcessIdentity } from '../../base/process/process-identity.js';
+import { builtFile } from '../../base/system/built-file.js';
 import type { Backend } from '../api/backend.js';
 import type { EphemeralRequest, StartCluster } from '../api/clusters.js';
 import { takeDown } from './down.js';
@@ -30,7 +31,7 @@ export async function withEphemeralCluster<T>(
   const isNewHome = !existsSync(home.folder);
   const ports = await takePortBlock(home);
   try {
-    const watch = new OwnerWatch(home);
+    const watch = new OwnerWatch([builtFile('cli', 'remove-ephemeral.js'), home.folder]);
     const cluster = takeName(home, purpose, watch.process ?? ownIdentity());
     watch.begin(cluster);
     try {

@@ -9,6 +9,8 @@ import { NodesFailedError } from '../api/control.js';
 import { checkEndpointChoice } from '../api/endpoint.js';
 import { operationOf } from '../api/operation.js';
 import type { ClusterStatus, EndpointStatus } from '../api/status.js';
+import { withDevEndpoint, withDevUser } from './development/dev-users.js';
+import { joinExisting } from './development/existing-cluster.js';
 import { chooseTiming } from './election-timing.js';
 import {
   arrangeEndpoint,
@@ -70,24 +72,31 @@ export function bringUp(
 ): Promise<StartedCluster> {
   checkClusterName(request.name);
   const { home } = context;
-  // Another `up` may be loading data, which takes as long as the files require.
+  // Another `up` may be loading data, which takes as long as the files require. The lines of a Procfile always wait for each other.
   const keepsWaiting = (owner: LockOwner | null): boolean =>
     options.isPatient &&
     owner?.operation === 'up' &&
-    (request.data ?? readClusterRecord(home, request.name)?.data ?? []).length > 0;
+    (request.isForDev || (request.data ?? readClusterRecord(home, request.name)?.data ?? []).length > 0);
   return withOperationLock(home, request.name, 'up', { ...options, keepsWaiting }, async () => {
     const existing = readClusterRecord(home, request.name);
-    checkEndpointChoice(request, (existing?.sharding ?? request.sharding?.shards) !== undefined);
+    checkEndpointChoice(request, request.sharding?.shards !== undefined);
     if (existing === null)
-      return withInitialData(context, null, request, options, (whole, fill) =>
-        createCluster(context, whole, options, fill),
+      return withInitialData(
+        context,
+        null,
+        withDevEndpoint(request, request.sharding),
+        options,
+        (whole, fill) => createCluster(context, whole, options, fill),
       );
     if (existing.attached !== undefined) throw notStartedHere(existing.name);
     if (request.isNew === true) throw clusterExists(request.name, removalCommand(existing));
-    await checkEndpointPlace(home, request, Boolean(request.password ?? existing.password));
-    return withInitialData(context, existing, request, options, (whole, fill) =>
-      restartCluster(context, existing, whole, options, fill),
-    );
+    return joinExisting(home, existing, request, async (record, fitted) => {
+      checkEndpointChoice(fitted, record.sharding !== undefined);
+      await checkEndpointPlace(home, fitted, Boolean(fitted.password ?? record.password));
+      return withInitialData(context, record, fitted, options, (whole, fill) =>
+        restartCluster(context, record, whole, options, fill),
+      );
+    });
   });
 }
 
@@ -164,10 +173,12 @@ async function createCluster(
     etcdProgram: ENGINES[engine].hasOwnData ? undefined : findEtcd(request.etcdProgram, process.env),
   };
   await checkEndpointPlace(context.home, request, Boolean(plan.password));
-  const planned = {
+  const described = {
     ...withMemoryLimit(await planCluster(context.home, plan), request, true),
     ...(request.data?.length ? { data: request.data } : {}),
+    ...(request.project && { project: request.project.summary }),
   };
+  const planned = request.isForDev ? withDevUser(context.home, described) : described;
   const { operation } = request;
   const record =
     operation === undefined ? planned : withOperation(planned, { ...operation, worker: ownIdentity() });

@@ -87,6 +87,11 @@ export class LocalClusters implements Clusters {
     return { ...result, ephemeral: record.ephemeral };
   }
 
+  async whileUsing<T>(name: string, work: () => Promise<T>, onStop: () => void): Promise<T> {
+    const { whileUsing } = await import('../local/development/dev-users.js');
+    return whileUsing(this.home, name, work, onStop);
+  }
+
   async attach(request: AttachRequest, patience: Patience): Promise<AttachResult> {
     const { attach } = await import('../attached/attach.js');
     return attach(this.home, request, patience);

@@ -7,10 +7,11 @@ export interface CommandGroup {
 }
 
 export const COMMAND_GROUPS: readonly CommandGroup[] = [
-  { title: 'Start here', names: ['demo', 'up', 'repl'] },
+  { title: 'Start here', names: ['demo', 'up', 'dev', 'repl'] },
   {
     title: 'Clusters and settings',
     names: [
+      'init',
       'status',
       'wait',
       'ls',

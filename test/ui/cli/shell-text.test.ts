@@ -1,5 +1,6 @@
 /** The commands of `conclave env`, read by real shells. */
 import { execFileSync } from 'node:child_process';
+import { parseEnv } from 'node:util';
 import { describe, expect, test } from 'vitest';
 import { exportText, type Shell } from '../../../src/ui/cli/env/shell-text.js';
 import { hasProgram } from '../../process/cluster.js';
@@ -34,3 +35,17 @@ describe.each(PROGRAMS)('%s', (program, shell, args) => {
     expect({ PLAIN, HOSTILE, EMPTY }).toEqual(VARIABLES);
   });
 });
+
+test.each(['', 'redis://[::1]:7401', ' a #b ', '$HOME "x" \\n', "it's #1"])(
+  'Node.js reads %j from a dotenv file unchanged',
+  (A) => {
+    expect({ ...parseEnv(exportText({ A, B: 'next' }, 'dotenv')) }).toEqual({ A, B: 'next' });
+  },
+);
+
+test.each(["it's $HOME", `'"`, 'end\\'])(
+  '%j is refused for dotenv files, whose readers disagree about it',
+  (A) => {
+    expect(() => exportText({ A }, 'dotenv')).toThrow('A has quotes or backslashes');
+  },
+);

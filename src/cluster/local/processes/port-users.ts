@@ -1,4 +1,6 @@
 /** Tells which of the user's clusters has a port, so that an error does not blame another program for it. */
+
+import { visible } from '../../../base/text/printable.js';
 import { type ClusterRecord, readableRecords, removalCommand } from '../registry/cluster-record.js';
 import { ENDPOINT, knownEndpoint } from '../registry/endpoint-file.js';
 import type { Home } from '../registry/home.js';
@@ -20,7 +22,9 @@ export function describeReservation(home: Home, port: number): string {
 }
 
 export function nameListener(cluster: ClusterRecord | null): string {
-  return cluster === null ? 'another program' : `your cluster "${cluster.name}"`;
+  if (cluster === null) return 'another program';
+  const checkout = cluster.project === undefined ? '' : ` of the checkout ${visible(cluster.project.folder)}`;
+  return `your cluster "${cluster.name}"${checkout}`;
 }
 
 /** It names even the cluster `default`, because the user's environment may select the one that needs the port. */

@@ -11,13 +11,13 @@ import { explainReadError, systemErrorCode, UserError } from '../../../base/erro
 import { parseJson } from '../../../base/input/json-file.js';
 import { readBounded } from '../../../base/input/read-failure.js';
 import { decodeText } from '../../../base/input/text-encoding.js';
-import type { ProcessIdentity } from '../../../base/process/process-identity.js';
+import { isProcessIdentity, type ProcessIdentity } from '../../../base/process/process-identity.js';
 import type { MemberAddress as Address, EtcdAccess } from '../../../contracts/configuration/configuration.js';
 import { ENGINE_NAMES, type EngineName } from '../../../contracts/report/engines.js';
 import { SHARDS_MAX, type Sharding } from '../../../contracts/shards/slots.js';
 import { checkFormat } from '../../../contracts/versions/file-format.js';
 import { FORMATS, versionFor } from '../../../contracts/versions/formats.js';
-import { checkClusterName, clusterOption } from '../../api/clusters.js';
+import { checkClusterName, clusterOption, type ProjectSummary } from '../../api/clusters.js';
 import type { Operation } from '../../api/operation.js';
 import { withoutMarks } from './former-marks.js';
 import type { Home } from './home.js';
@@ -80,6 +80,10 @@ export interface ClusterRecord {
   readonly operations?: readonly SavedOperation[];
   /** How often each node was started. A node that was started has data that it must not lose. */
   readonly runs?: Readonly<Record<string, number>>;
+  /** The project that the cluster belongs to, as it was at the last start from there. */
+  readonly project?: ProjectSummary | undefined;
+  /** The processes of `dev` that use the cluster. Some may have ended. */
+  readonly dev?: { readonly users: readonly ProcessIdentity[]; readonly stopsAfterLast: boolean } | undefined;
   readonly createdMs: number;
 }
 
@@ -204,7 +208,7 @@ function missingClusterHint(name: string, known: readonly string[]): string {
   if (name !== 'default' || known.length === 0) return `Start it with: conclave up${clusterOption(name)}`;
   // Whoever has clusters and names none has most likely forgotten the flag.
   const choice = known.length === 1 ? `"${known[0]}", add: -c ${known[0]}` : 'one of them, add: -c NAME';
-  return `To use ${choice}\nOr start a new cluster with: conclave up`;
+  return `To use ${choice}\nOr start a new cluster with: conclave up${clusterOption(name)}`;
 }
 
 /** Names of all clusters, sorted. Includes those whose file is lost or not readable. */
@@ -280,6 +284,8 @@ const RECORD = v.object({
       v.record(v.string(), v.pipe(v.number(), v.safeInteger())),
     ),
   ),
+  project: v.optional(v.object({ folder: v.string(), keys: texts, data: texts })),
+  dev: v.optional(v.object({ users: v.array(v.custom(isProcessIdentity)), stopsAfterLast: v.boolean() })),
   unfinishedMove: v.optional(move),
   // The gateway checks the rest when it starts.
   attached: v.optional(v.object({ access: v.object({ endpoints: texts }) })),

@@ -35,6 +35,7 @@ async function describe(home: Home, name: string): Promise<ListedCluster> {
     ...(record.sharding === undefined ? {} : { sharding: record.sharding }),
     ports: record.members.map((member) => member.clientPort),
     ...(endpoint === null ? {} : { endpoint }),
+    ...(record.project === undefined ? {} : { folder: record.project.folder }),
     problem: null,
   };
 }

@@ -13,6 +13,7 @@ import {
   findUnfinishedRebuilds,
 } from './find-files.js';
 import { findClosedFolder, findForeignOwners } from './find-foreign-owners.js';
+import { findLostProjects } from './find-lost-projects.js';
 import { findTakenPorts } from './find-ports.js';
 import { findFailedEndpoints, findForeignPids, findLostProcesses, findOrphans } from './find-processes.js';
 import { findTroubledNodes } from './find-troubled-nodes.js';
@@ -36,6 +37,7 @@ const SEARCHES: readonly Search[] = [
   findTroubledNodes,
   findFailedEndpoints,
   findUnfinished,
+  findLostProjects,
 ];
 
 /** Empty if everything is fine. With `fix`, repairs what it can and marks those findings as fixed. */

@@ -2,6 +2,7 @@
 
 import { formatCount } from '../../../base/text/count.js';
 import type { Paint } from '../../../base/text/paint.js';
+import { toPrintableText } from '../../../base/text/printable.js';
 import { formatTable } from '../../../base/text/table.js';
 import type { ListedCluster } from '../../../cluster/api/clusters.js';
 import { endpointState } from '../../../cluster/api/status.js';
@@ -9,6 +10,7 @@ import { endpointState } from '../../../cluster/api/status.js';
 export function formatClusters(clusters: readonly ListedCluster[], paint: Paint): string {
   if (clusters.length === 0) return 'There are no clusters. Start one with: conclave up\n';
   const hasEndpoints = clusters.some(({ endpoint }) => endpoint !== undefined);
+  const hasProjects = clusters.some(({ folder }) => folder !== undefined);
   const columns = [
     { title: 'CLUSTER' },
     { title: 'STATE' },
@@ -16,6 +18,7 @@ export function formatClusters(clusters: readonly ListedCluster[], paint: Paint)
     { title: 'ENGINE' },
     { title: 'PORTS' },
     ...(hasEndpoints ? [{ title: 'ENDPOINT' }] : []),
+    ...(hasProjects ? [{ title: 'FOLDER' }] : []),
     { title: 'KIND' },
   ];
   return formatTable(
@@ -27,6 +30,7 @@ export function formatClusters(clusters: readonly ListedCluster[], paint: Paint)
       cluster.engine ?? '-',
       formatPorts(cluster.ports),
       ...(hasEndpoints ? [String(cluster.endpoint?.port ?? '-')] : []),
+      ...(hasProjects ? [toPrintableText(cluster.folder ?? '-')] : []),
       [
         ...(cluster.sharding ? [formatCount(cluster.sharding.shards, 'shard')] : []),
         ...(cluster.ephemeral ? ['ephemeral'] : []),

@@ -21,8 +21,8 @@ import { shardFlags } from './shard-flags.js';
 const millisecondsOf = (text: string): number => durationOf(text, 1);
 const readNodes = reading((text) => parseWhole(text, 1, NODES_MAX));
 
-export const nodesFlag = custom<number | undefined, ValueKind>({
-  range: { minimum: 1, maximum: NODES_MAX },
+export const nodesFlag = custom<number | undefined>({
+  ...({ range: { minimum: 1, maximum: NODES_MAX } } satisfies ValueKind),
   parse: async (text, context, flag) => {
     const isFromEnvironment = flagSource(flag, context.argv) === flag.env;
     return isFromEnvironment && isAddressList(text) ? undefined : readNodes(text, context, flag);
@@ -33,7 +33,10 @@ export const nodesFlag = custom<number | undefined, ValueKind>({
   helpValue: 'COUNT',
 });
 
-export const maxMemoryFlag = custom<number, ValueKind>({ hasUnit: true, parse: reading(parseMemoryLimit) })({
+export const maxMemoryFlag = custom<number>({
+  ...({ hasUnit: true } satisfies ValueKind),
+  parse: reading(parseMemoryLimit),
+})({
   description:
     'Memory for the keys and values of each node, such as 512mb; beyond it, writes that add data are rejected (default: a share of the memory of this machine or container).',
   helpValue: 'SIZE',

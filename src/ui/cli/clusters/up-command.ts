@@ -56,14 +56,14 @@ export async function runUp(
   }
 }
 
-/** The outcome, the status and commands to try next. */
+/** The outcome, the status and commands to try next. `option` selects the cluster in those. */
 export function formatUpResult(
   { outcome, endpointChange, started, ephemeral, loaded = [], status }: UpResult,
   paint: Paint,
+  option: string = clusterOption(status.cluster),
 ): string {
   const { cluster, engine } = status;
   const { hasLeader } = ENGINES[engine];
-  const option = clusterOption(cluster);
   const nodes = settledNodesOf(status);
   // Without --wait, no node may answer yet.
   const { port } = status.endpoint ?? nodes.find((node) => node.reachable) ?? nodes[0] ?? {};
@@ -86,11 +86,15 @@ export function formatUpResult(
         : `Started ${started.join(', ')}${alsoEndpoint}; the rest of cluster "${cluster}" was already running.`,
     'already running': ofEndpoint ?? `Cluster "${cluster}" is already running.`,
   };
-  const files = loaded.map((file) => `Loaded ${toPrintableText(file)}.\n`).join('');
+  const files = formatLoaded(loaded);
   const data = ephemeral ? '"conclave down" will delete its data.\n' : '';
   const hint =
     hasLeader && status.leader === null
       ? ''
       : `\nTry: ${hints.map((one) => paint('cyan', one)).join('\n     ')}\n`;
   return `${sentences[outcome]}\n${files}${data}\n${formatStatus(status, paint)}${hint}`;
+}
+
+export function formatLoaded(files: readonly string[]): string {
+  return files.map((file) => `Loaded ${toPrintableText(file)}.\n`).join('');
 }

@@ -1,10 +1,11 @@
 /** Commands that set environment variables, in the languages of several shells. */
 
+import { usageError } from '../../../base/errors/user-error.js';
 import type { Backend } from '../../../cluster/api/backend.js';
 import { clusterOption } from '../../../cluster/api/clusters.js';
 import { type ClusterStatus, describeEndpoint } from '../../../cluster/api/status.js';
 
-export const SHELLS = ['sh', 'fish', 'powershell'] as const;
+export const SHELLS = ['sh', 'fish', 'powershell', 'dotenv'] as const;
 export type Shell = (typeof SHELLS)[number];
 
 /** For applications that would find no one at the address later. */
@@ -30,7 +31,20 @@ const EXPORTS: Readonly<Record<Shell, (name: string, value: string) => string>> 
   sh: (name, value) => `export ${name}='${value.replaceAll("'", "'\\''")}'`,
   fish: (name, value) => `set -gx ${name} '${value.replaceAll(/[\\']/g, '\\$&')}'`,
   powershell: (name, value) => `$env:${name} = ${powerShellWord(value)}`,
+  dotenv: (name, value) => `${name}=${dotenvWord(name, value)}`,
 };
+
+/** The readers of such files agree on no escape sequence, so the quotes must be ones in which the value needs none. */
+function dotenvWord(name: string, value: string): string {
+  if (/^[\w.,:/@%+-]*$/.test(value)) return value;
+  if (!/['\r]|\\$/.test(value)) return `'${value}'`;
+  if (!/["\\$\r]/.test(value)) return `"${value}"`;
+  throw usageError(
+    'USAGE',
+    `${name} has quotes or backslashes that readers of dotenv files would misread.`,
+    'Pass the variables directly: conclave dev -- COMMAND',
+  );
+}
 
 /** PowerShell takes typographic quotes for straight ones. */
 export function powerShellWord(text: string): string {

@@ -43,6 +43,8 @@ const awaitsData = (invocation: Invocation): boolean =>
 const readsInput = ({ args }: Invocation): boolean => [args.keys].flat().includes('-');
 const choosesEtcd = ({ clusters, flags }: Invocation): boolean =>
   (flags.engine ?? clusters().settings.value('engine')) === 'etcd';
+const mayUseProjectEngine = ({ clusters, flags }: Invocation): boolean =>
+  flags.engine === undefined && clusters().settings.project !== null;
 
 async function sendsWrite({ args }: Invocation): Promise<boolean> {
   const { describedWrite } = await import('../../../base/resp/catalog/catalog.js');
@@ -58,7 +60,7 @@ export const IGNORED_FLAGS: readonly Rule[] = [
   [
     'run',
     'cluster',
-    '"run" starts a temporary cluster, and deletes it with all writes afterwards. To use a cluster that stays, see: conclave env --help',
+    '"run" starts a temporary cluster, and deletes it with all writes afterwards. To use a cluster that stays, see: conclave dev --help',
   ],
   [
     'explore compare demo',
@@ -69,7 +71,14 @@ export const IGNORED_FLAGS: readonly Rule[] = [
   ['move', 'cluster', '--from and --to name the clusters.'],
   ['ls', 'cluster', '"ls" lists all clusters. For one, use "status".'],
   ['doctor', 'cluster', '"doctor" examines all clusters, and --fix repairs all of them.', without('abandon')],
-  [CONFIG, 'cluster', 'all clusters share the settings.'],
+  ['config:path config:reset config:set', 'cluster', 'all clusters share the settings.'],
+  [
+    'config:get config:list',
+    'cluster',
+    'all clusters share the settings.',
+    ({ clusters }) => clusters().settings.project === null,
+  ],
+  [CONFIG, 'timeout', 'this command uses none of your clusters.'],
 
   [
     'run',
@@ -103,7 +112,7 @@ export const IGNORED_FLAGS: readonly Rule[] = [
   ],
 
   [
-    `${CONFIG} ${SIM} sim:bugs play check ring:compare torture:open torture:recheck autocomplete:script`,
+    `${SIM} sim:bugs init play check ring:compare torture:open torture:recheck autocomplete:script`,
     'cluster timeout',
     'this command uses none of your clusters.',
   ],
@@ -171,13 +180,13 @@ export const IGNORED_FLAGS: readonly Rule[] = [
       clusterOf(line)?.traits.hasLeader === false,
   ],
   [
-    'up restore',
+    'up dev restore',
     'etcd-binary',
     'it needs --engine etcd.',
-    (line) => clusterOf(line) === null && !choosesEtcd(line),
+    (line) => clusterOf(line) === null && !choosesEtcd(line) && !mayUseProjectEngine(line),
   ],
   [
-    'up',
+    'up dev',
     'data',
     'it fills only a new cluster. To add to this one, use "import"; to start over, use "reset".',
     (line) => !awaitsData(line),

@@ -57,8 +57,8 @@ export const commandArgument = textArgument({
 export const fileArgument = customArgument<string>({ parse: async (text) => expandHome(text) });
 
 /** A file name. */
-export const fileFlag = custom<string, ValueKind>({
-  isFile: true,
+export const fileFlag = custom<string>({
+  ...({ isFile: true } satisfies ValueKind),
   parse: reading((text) => {
     if (text.trim() !== '') return expandHome(text);
     throw usageError('BAD_PATH', `"${text}" is not a file name.`);
@@ -67,6 +67,7 @@ export const fileFlag = custom<string, ValueKind>({
 
 /** The files that fill a cluster, as absolute paths. */
 export const dataFlag = custom<string>({
+  ...({ isFile: true } satisfies ValueKind),
   parse: reading((text) => {
     if (text.trim() !== '' && text !== '-') return resolve(expandHome(text));
     throw usageError(
@@ -94,9 +95,8 @@ export function nodeFlag(hint: string) {
 
 /** A whole number within bounds. `read`: for a number that may have a unit. */
 export function wholeFlag(least: number, most = Number.MAX_SAFE_INTEGER, read?: (text: string) => number) {
-  return custom<number, ValueKind>({
-    range: { minimum: least, maximum: most },
-    hasUnit: read !== undefined,
+  return custom<number>({
+    ...({ range: { minimum: least, maximum: most }, hasUnit: read !== undefined } satisfies ValueKind),
     parse: reading((text) => parseWhole(text, least, most, read)),
   });
 }

@@ -2,7 +2,7 @@
 import { PROJECT_FILE, type Project } from '../../../cluster/api/settings.js';
 import { type CreationFlags, creationFlags } from '../clusters/creation-flags.js';
 import type { SourceFlag } from '../flags/flag-source.js';
-import { fileFlag, type ValueKind } from '../flags/value-flags.js';
+import { dataFlag, type ValueKind } from '../flags/value-flags.js';
 
 export const SCHEMA_FILE = 'conclave.schema.json';
 
@@ -35,7 +35,7 @@ export const REFUSED_KEYS: ReadonlyMap<string, string> = new Map([
 ]);
 
 export const PROJECT_KEYS: ReadonlyMap<string, KeyDeclaration> = new Map(
-  Object.entries<KeyDeclaration>({ ...creationFlags, data: fileFlag({ multiple: true }) }).filter(
+  Object.entries<KeyDeclaration>({ ...creationFlags, data: dataFlag }).filter(
     ([key]) => !REFUSED_KEYS.has(key),
   ),
 );

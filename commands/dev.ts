@@ -1,0 +1,126 @@
+/** `conclave dev`. */
+import { string } from '@oclif/core/args';
+import { inheritedDescriptors } from '../src/base/process/proc-files.js';
+import type { ProgramOrder } from '../src/base/process/program-thread.js';
+import { checkCommand, ProgramError, runProgram } from '../src/base/process/run-program.js';
+import { Supervisor } from '../src/base/process/supervisor.js';
+import { InterruptedError } from '../src/base/system/interruption.js';
+import { formatJson } from '../src/base/text/printable.js';
+import type { Backend } from '../src/cluster/api/backend.js';
+import type { UpRequest } from '../src/cluster/api/clusters.js';
+import { bracketed, environmentOf } from '../src/cluster/api/environment.js';
+import { type ClusterEvent, isSample } from '../src/contracts/trace/events.js';
+import { BaseCommand, type GlobalFlags } from '../src/ui/cli/base-command.js';
+import { creationFlags } from '../src/ui/cli/clusters/creation-flags.js';
+import { formatFailures } from '../src/ui/cli/clusters/failures-text.js';
+import { warnOfReaders } from '../src/ui/cli/clusters/given-password.js';
+import { START_PROGRESS_LINE_MS } from '../src/ui/cli/clusters/start-progress.js';
+import { formatLoaded, runUp } from '../src/ui/cli/clusters/up-command.js';
+import { givenFlags } from '../src/ui/cli/flags/given-flags.js';
+import { dataFlag } from '../src/ui/cli/flags/value-flags.js';
+import { streamEvents } from '../src/ui/cli/logs/event-stream.js';
+import { formatEvent } from '../src/ui/cli/logs/event-text.js';
+import { describeUnapplied, projectRequest } from '../src/ui/cli/project/project-request.js';
+
+/** After a signal, npm can end before the worker that it started has finished its job. */
+const CHILDREN_GRACE_MS = 10_000;
+
+const { ephemeral: _, ...lastingFlags } = creationFlags;
+
+export default class Dev extends BaseCommand {
+  static override summary = 'Run your application with a cluster that keeps its data.';
+  static override description =
+    `Starts the cluster if needed, and runs everything after "--" with REDIS_URL and the other variables of "conclave env". Without a command, stays in the foreground and prints the events of the cluster, as a Procfile needs it.
+
+A cluster that "dev" started stops when the last "dev" that uses it has ended, even by SIGKILL. After "conclave up", it keeps running. A new cluster gets a standalone endpoint, or a plain one with shards, unless you choose otherwise. "conclave init" gives each checkout a cluster of its own.
+
+Exits with the code of the command, with 128 plus the number of the signal that ended it, or with 127 if it does not exist. With --json, events and errors of conclave are JSON.`;
+  static override examples = [
+    '<%= config.bin %> dev -- npm start',
+    '<%= config.bin %> dev --port 6379 -- bundle exec sidekiq',
+    '<%= config.bin %> dev -- foreman start',
+    '<%= config.bin %> dev',
+  ];
+
+  static override needsProcess = true;
+
+  static override args = {
+    command: string({ multiple: true, ignoreStdin: true, description: 'Command with its arguments.' }),
+  };
+
+  static override flags = { ...lastingFlags, data: dataFlag };
+
+  async run(): Promise<void> {
+    const { args, flags, raw } = await this.parse(Dev);
+    const { command = [] } = args;
+    if (command.length > 0) checkCommand(command);
+    const stdio = inheritedDescriptors();
+    const name = this.clusterName(flags);
+    const shape = await projectRequest(
+      await this.project(flags),
+      flags,
+      givenFlags(flags, raw),
+      this.context,
+    );
+    const work = async (): Promise<void> => {
+      await this.start({ ...shape, name, wait: true, rollback: true, isForDev: true }, flags);
+      const backend = this.backend(flags);
+      const variables = environmentOf(backend, this.clusters.files.folder);
+      this.remark(
+        `Cluster "${name}" is ready at ${bracketed(variables.REDIS_HOST ?? '')}:${variables.REDIS_PORT}.\n`,
+      );
+      if (command.length === 0) await this.printEvents(backend);
+      else await this.runCommand({ command, stdio, environment: { ...process.env, ...variables } });
+    };
+    await this.clusters.whileUsing(name, work, () =>
+      this.remark(`Stopped cluster "${name}". Its data is kept.\n`),
+    );
+  }
+
+  override async catch(error: Error): Promise<void> {
+    await super.catch(error);
+    if (error instanceof ProgramError) this.context.setExitCode(error.exitCode);
+  }
+
+  private async start(request: UpRequest, flags: GlobalFlags): Promise<void> {
+    const {
+      failed,
+      loaded = [],
+      unapplied = [],
+    } = await runUp(this.clusters, request, {
+      timeoutMs: this.timeoutMs(flags),
+      isPatient: flags.timeout === undefined,
+      progress: this.progress(START_PROGRESS_LINE_MS),
+      interruptible: this.context.interruptible,
+    });
+    this.remark(formatLoaded(loaded) + warnOfReaders(request.defaults.passwordFile) + formatFailures(failed));
+    for (const setting of unapplied) this.warning(describeUnapplied(setting));
+    // A signal during the last step of the start must not be lost.
+    if (this.context.interruption !== null) throw new InterruptedError('Interrupted.');
+  }
+
+  private async runCommand(order: ProgramOrder): Promise<void> {
+    const supervisor = new Supervisor();
+    try {
+      await supervisor.ready;
+      const { exitCode } = await runProgram(order, supervisor, {
+        started: () => undefined,
+        graceMs: () => CHILDREN_GRACE_MS,
+      });
+      this.context.setExitCode(exitCode);
+    } finally {
+      supervisor.dismiss();
+    }
+  }
+
+  /** Commits are left out, because they would bury the application's own lines. */
+  private printEvents({ watch }: Backend): Promise<void> {
+    const show = (event: ClusterEvent): void => {
+      if (!isSample(event))
+        this.context.write(`${this.jsonEnabled() ? formatJson(event) : formatEvent(event, this.paint)}\n`);
+    };
+    return this.follow((signal) =>
+      streamEvents(watch, { nodes: null, recentCount: 0, types: [] }, show, signal),
+    );
+  }
+}
