@@ -12,7 +12,7 @@ import { isProblem } from '../../src/verify/sim/scenario/frame.js';
 import { playScenario } from '../../src/verify/sim/scenario/play-scenario.js';
 import type { Conclave } from '../commands/conclave.js';
 import { hasEtcd } from '../server/etcd/etcd-cluster.js';
-import { readAllKeys, SAMPLE_KEYS } from './sample-keys.js';
+import { readAllKeys, SAMPLE_KEYS, withClient } from './sample-keys.js';
 import {
   countVisitors,
   LONG_FAULT_MATCHES,
@@ -31,6 +31,7 @@ const isLater = (name: string): boolean => !name.startsWith('2cb29b9');
 const hasStructures = (name: string): boolean => isLater(name) && !name.startsWith('7a08f8db');
 const hasCommandFaults = (name: string): boolean => hasStructures(name) && !name.startsWith('925ddaf8');
 const hasScenarios = (name: string): boolean => hasCommandFaults(name) && !name.startsWith('39aee077');
+const hasRaces = (name: string): boolean => hasScenarios(name) && !name.startsWith('176a9502');
 
 async function expectFaultContinues(conclave: Conclave, name: string): Promise<void> {
   const { faults } = await conclave.json('fault', 'list');
@@ -44,6 +45,11 @@ async function expectFaultContinues(conclave: Conclave, name: string): Promise<v
     expect(segment.summary.report.matched).toBe(LONG_FAULT_MATCHES);
   }
   expect(await meetCommandFault(conclave.home.folder)).toEqual([true, false]);
+  if (!hasRaces(name)) return;
+  await withClient(conclave.home.folder, async (client) => {
+    await client.set('brief', 'value', 'EX', 3600);
+    expect(await client.getrange('brief', 0, -1)).toBe('');
+  });
 }
 
 async function expectStandalone({ home }: Conclave): Promise<void> {
@@ -165,3 +171,18 @@ describe.each(FILES.filter(hasScenarios))('%s', (name) => {
     });
   });
 });
+
+test.each(FILES.filter(hasRaces))(
+  'a key that never expires is still accepted by the file of %s',
+  async (name) => {
+    const conclave = await storedHome(name);
+    const [file] = filesLike(conclave, /limiter.json/);
+    const [application] = filesLike(conclave, /limiter.cjs/);
+    const flags = ['--json', '--effects', 'cut-off', '--accepted', file];
+    expect(JSON.parse(await conclave.output('explore', ...flags, '--', 'node', application))).toMatchObject({
+      findings: [],
+      accepted: [{ harm: 'never expires', reason: 'Rare.' }],
+      unusedAccepted: [],
+    });
+  },
+);

@@ -27,6 +27,16 @@ const hasStructures = existsSync(join(release, 'commands/lock.ts'));
 const hasCommandFaults = existsSync(join(release, 'commands/fault/command.ts'));
 /** Files of accepted findings, journals in segments, `silence` and `--bind` came with them. */
 const hasScenarios = existsSync(join(release, 'commands/play.ts'));
+/** The harms and effects between two requests came with the lessons that have start states. */
+const hasRaces = existsSync(join(release, 'examples/scenarios/04a-figure-7.txt'));
+
+/** Gives its counter a time to live in a second request, which `explore` finds. */
+const EXPIRING_APPLICATION = `const { hostname, port } = new URL(process.env.REDIS_URL);
+const socket = require('node:net').connect(port, hostname, () => socket.write('INCR visits\\r\\n'));
+socket.once('data', (count) => {
+  if (!count.includes(':1')) process.exit();
+  socket.once('data', () => process.exit()).write('EXPIRE visits 60\\r\\n');
+});`;
 
 /** Sends its write again if the reply is lost, which `explore` finds. */
 const RETRYING_APPLICATION = `const { hostname, port } = new URL(process.env.REDIS_URL);
@@ -105,6 +115,7 @@ async function recordCluster(home: string, engine: string): Promise<void> {
     await run(home, COMMAND_FAULT);
     await meetCommandFault(home);
     if (hasScenarios) await fillJournal(home);
+    if (hasRaces) await run(home, 'fault command GETRANGE expire --times 1');
   }
   if (nodes > 1) await run(home, 'node stop n3');
   await run(home, 'node kill all');
@@ -156,6 +167,10 @@ async function recordFiles(home: string): Promise<void> {
       cpSync(join(release, folder), join(home, 'scenarios'), { recursive: true });
     writeFileSync(join(home, 'application.cjs'), RETRYING_APPLICATION);
     await run(home, 'explore --effects lose-reply --accept Harmless. -- node application.cjs');
+    if (hasRaces) {
+      writeFileSync(join(home, 'limiter.cjs'), EXPIRING_APPLICATION);
+      await run(home, 'explore --effects cut-off --accepted limiter.json --accept Rare. -- node limiter.cjs');
+    }
     rmSync(join(home, 'explorations'), { recursive: true, force: true });
   }
   pack(home, `${commit}-files`);

@@ -20,6 +20,7 @@ const SECOND = '7a08f8db';
 const THIRD = '925ddaf8';
 const FOURTH = '39aee077';
 const FIFTH = '176a9502';
+const SIXTH = '9db13796';
 const SEED = 1;
 const PAUSE_MS = 15;
 const GAP_MS_MAX = 1000;
@@ -52,7 +53,7 @@ async function expectAdvice(conclave: Conclave): Promise<void> {
     otherVersions: [{ nodes: ['n1', 'n2', 'n3'] }],
   });
   for (const command of ['status', 'doctor']) {
-    expect((await conclave.run([command])).stdout).toMatch(/run conclave 0\.[1-4]\.0.*Run: conclave upgrade/);
+    expect((await conclave.run([command])).stdout).toMatch(/run conclave 0\.[1-5]\.0.*Run: conclave upgrade/);
   }
 }
 
@@ -90,10 +91,12 @@ async function interruptUpgrade(conclave: Conclave, signal: NodeJS.Signals): Pro
 describe.skipIf(!hasHistory)('an upgrade (needs the Git history)', BUILDING, () => {
   it.for([
     // Each kind of cluster comes from the oldest and from the newest release that lets it keep serving.
-    ...[SECOND, FIFTH].flatMap((commit) => ENGINE_NAMES.map((engine) => [commit, engine, []] as const)),
-    ...[THIRD, FIFTH].map((commit) => [commit, 'raft', ['--shards', '4']] as const),
+    ...[SECOND, SIXTH].flatMap((commit) => ENGINE_NAMES.map((engine) => [commit, engine, []] as const)),
+    ...[THIRD, SIXTH].map((commit) => [commit, 'raft', ['--shards', '4']] as const),
     // Only this release forwards runs of writes without their order.
     [FOURTH, 'raft', []] as const,
+    // This one lacks only the effects between two requests.
+    [FIFTH, 'raft', []] as const,
   ])(`from %s keeps serving under %s %j (seed ${SEED})`, async ([commit, engine, flags], { skip }) => {
     skip(engine === 'etcd' && !hasEtcd, 'needs etcd');
     const { conclave } = await oldCluster(
@@ -106,7 +109,8 @@ describe.skipIf(!hasHistory)('an upgrade (needs the Git history)', BUILDING, () 
     );
     await expectAdvice(conclave);
     const unknownEffect = commit === FIFTH ? 'cut-off' : commit === FOURTH ? 'silence' : 'lose-reply';
-    expect((await conclave.failure('fault', 'command', 'GET', unknownEffect)).code).toBe('UPGRADE_NEEDED');
+    if (commit !== SIXTH)
+      expect((await conclave.failure('fault', 'command', 'GET', unknownEffect)).code).toBe('UPGRADE_NEEDED');
     const clients = new HistoryClients(
       requireClusterRecord(conclave.home, 'default'),
       engine,
