@@ -24,6 +24,8 @@ import { describeUnapplied, projectRequest } from '../src/ui/cli/project/project
 
 /** After a signal, npm can end before the worker that it started has finished its job. */
 const CHILDREN_GRACE_MS = 10_000;
+/** `dev` waits all day, and this check is all that wakes it. */
+const MEMBERS_CHECK_MS = 5000;
 
 const { ephemeral: _, ...lastingFlags } = creationFlags;
 
@@ -120,7 +122,12 @@ Exits with the code of the command, with 128 plus the number of the signal that 
         this.context.write(`${this.jsonEnabled() ? formatJson(event) : formatEvent(event, this.paint)}\n`);
     };
     return this.follow((signal) =>
-      streamEvents(watch, { nodes: null, recentCount: 0, types: [] }, show, signal),
+      streamEvents(
+        watch,
+        { nodes: null, recentCount: 0, types: [], membersCheckMs: MEMBERS_CHECK_MS },
+        show,
+        signal,
+      ),
     );
   }
 }

@@ -54,6 +54,8 @@ export interface RecentEvents extends EventScope {
 }
 
 export interface FollowedEvents extends EventScope {
+  /** How often to look for new members. Their events are shown later, but not lost. */
+  readonly membersCheckMs?: number;
   /** Null: all nodes, including those that join later. */
   readonly nodes: readonly string[] | null;
   /** How many past events to report first, from all nodes together. */

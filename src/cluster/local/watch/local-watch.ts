@@ -33,10 +33,14 @@ export class LocalWatch implements Watch {
     return recentEvents({ ...options, ...this.access(nodes) });
   }
 
-  async followEvents({ nodes, ...options }: FollowedEvents): Promise<EventStream> {
+  async followEvents({
+    membersCheckMs = MEMBERS_CHECK_MS,
+    nodes,
+    ...options
+  }: FollowedEvents): Promise<EventStream> {
     const { ClusterEvents } = await import('../../client/follow-events.js');
     const stream = new ClusterEvents({ ...options, ...this.access(nodes) });
-    const timer = setInterval(() => stream.change(this.access(nodes).members), MEMBERS_CHECK_MS);
+    const timer = setInterval(() => stream.change(this.access(nodes).members), membersCheckMs);
     const stop = (): void => clearInterval(timer);
     stream.ended.then(stop, stop);
     return stream;

@@ -1,11 +1,11 @@
 /** Follows the events of a cluster until it is interrupted. */
 
-import type { Watch } from '../../../cluster/api/watch.js';
+import type { FollowedEvents, Watch } from '../../../cluster/api/watch.js';
 import type { ShardId } from '../../../contracts/shards/slots.js';
 import type { ClusterEvent } from '../../../contracts/trace/events.js';
 import { EventSieve, type EventTypes, isWanted } from './event-choice.js';
 
-export interface StreamedEvents {
+export interface StreamedEvents extends Pick<FollowedEvents, 'membersCheckMs'> {
   /** Null: all nodes, including those that join later. */
   readonly nodes: readonly string[] | null;
   /** Undefined: all events. */
