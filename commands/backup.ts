@@ -57,6 +57,7 @@ The file appears under its name only once it is complete, and replaces an older 
       });
     if (isStreamed) this.remark(formatSaved(backend, args.file, saved));
     else this.print(formatSaved(backend, args.file, saved));
+    this.warnOfMissingKeys(backend);
     const move = operationOf(backend, 'move');
     if (move !== undefined)
       this.context.writeMessage(`Warning: ${describeUnfinished(backend.name, { ...move, pid: null })}\n`);

@@ -1,36 +1,71 @@
 /** `conclave del`. */
 
 import { string } from '@oclif/core/args';
+import { boolean } from '@oclif/core/flags';
+import { usageError } from '../src/base/errors/user-error.js';
 import { toBinary } from '../src/base/text/binary-text.js';
 import { withKeys } from '../src/ui/cli/cluster-access.js';
+import { deleteByPattern } from '../src/ui/cli/keys/delete-by-pattern.js';
 import { atFlag, KeyCommand } from '../src/ui/cli/keys/key-flags.js';
 import { clusterWords, literalRemark } from '../src/ui/cli/keys/literal-pattern.js';
+import { matchFlag } from '../src/ui/cli/keys/match-flag.js';
 import { fenceFlag } from '../src/ui/cli/locks/fence-flag.js';
 
 export default class Del extends KeyCommand {
   static override summary = 'Delete keys.';
   static override description =
-    'Prints how many keys were deleted; missing keys are not an error. Deleting several keys is not atomic on a Paxos cluster, and with shards only for keys with the same hash tag.';
-  static override examples = ['<%= config.bin %> del greeting', '<%= config.bin %> del a b c'];
+    'Prints how many keys were deleted; missing keys are not an error. Deleting several keys is not atomic on a Paxos cluster, and with shards only for keys with the same hash tag.\n\nWith --match, it says how many keys match and asks first. It then deletes those that match at that time, a few at once.';
+  static override examples = [
+    '<%= config.bin %> del greeting',
+    '<%= config.bin %> del a b c',
+    "<%= config.bin %> del --match 'session:*'",
+  ];
 
   static override args = {
-    keys: string({ required: true, multiple: true, ignoreStdin: true, description: 'Keys to delete.' }),
+    keys: string({ multiple: true, ignoreStdin: true, description: 'Keys to delete.' }),
   };
 
-  static override flags = { ...atFlag, ...fenceFlag };
+  static override flags = {
+    ...atFlag,
+    ...fenceFlag,
+    match: matchFlag('Delete all keys'),
+    yes: boolean({ char: 'y', description: 'Skip the confirmation of --match.' }),
+  };
 
   async run(): Promise<{ deleted: number }> {
     const { args, flags } = await this.parse(Del);
-    const keys = args.keys.map(toBinary);
-    const deleted = await withKeys(this.access(flags), (cluster) => cluster.delete(keys, flags.fence));
+    const { keys = [] } = args;
+    const { fence, match, yes } = flags;
+    if (keys.length === 0 && match === undefined)
+      throw usageError(
+        'USAGE',
+        'The keys to delete are missing.',
+        "Name them, or give a pattern: conclave del --match 'session:*'",
+      );
+    if (keys.length > 0 && match !== undefined)
+      throw usageError(
+        'USAGE',
+        'Keys and --match cannot be combined.',
+        "Quote the pattern, so that the shell does not expand it: --match 'session:*'",
+      );
+    const access = this.access(flags);
+    const deleted =
+      match === undefined
+        ? await withKeys(access, (cluster) => cluster.delete(keys.map(toBinary), fence))
+        : await deleteByPattern(
+            access,
+            { match, fence, isConfirmed: yes, isQuiet: this.jsonEnabled() },
+            this.progress(),
+          );
     this.print(`${deleted}\n`);
-    const [first = ''] = args.keys;
+    const [first = ''] = keys;
     if (deleted === 0)
       this.remark(
         literalRemark(
           first,
           'key',
-          (pattern) => `To list the keys that match: conclave scan --match ${pattern}${clusterWords(flags)}`,
+          (pattern) =>
+            `To list the keys that match: conclave scan --match ${pattern}${clusterWords(flags)}\nTo delete them: conclave del --match ${pattern}${clusterWords(flags)}`,
         ),
       );
     return { deleted };

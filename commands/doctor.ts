@@ -19,7 +19,7 @@ Exits with code 1 if problems remain.`;
     fix: boolean({ description: 'Repair what can be repaired safely.' }),
     abandon: boolean({
       description:
-        'Give up an unfinished move or restore into the chosen cluster, which keeps the keys that it has.',
+        'Give up an unfinished move, restore, import, reset or load of data in the chosen cluster, which keeps the keys that it has.',
     }),
   };
 

@@ -1,18 +1,18 @@
 /** `conclave scan`. */
 
 import { string } from '@oclif/core/args';
-import { boolean, custom } from '@oclif/core/flags';
+import { boolean } from '@oclif/core/flags';
 import { usageError } from '../src/base/errors/user-error.js';
 import { toBinary, toJsonField } from '../src/base/text/binary-text.js';
 import { formatNumber } from '../src/base/text/count.js';
 import { formatJson, toPrintable } from '../src/base/text/printable.js';
 import type { KeyChoice, Keys, ReadKey } from '../src/cluster/api/keys.js';
 import { patternBytes } from '../src/contracts/faults/command-rule.js';
-import { parseKeyPattern } from '../src/contracts/faults/kinds/command.js';
 import { withKeys } from '../src/ui/cli/cluster-access.js';
-import { reading, wholeFlag } from '../src/ui/cli/flags/value-flags.js';
+import { wholeFlag } from '../src/ui/cli/flags/value-flags.js';
 import { atFlag, consistencyFlag, KeyCommand } from '../src/ui/cli/keys/key-flags.js';
 import { clusterWords, literalRemark } from '../src/ui/cli/keys/literal-pattern.js';
+import { matchFlag } from '../src/ui/cli/keys/match-flag.js';
 import {
   collectionToJson,
   elementText,
@@ -66,10 +66,7 @@ export default class Scan extends KeyCommand {
       helpValue: 'COUNT',
     }),
     all: boolean({ description: 'List all keys as they arrive, unsorted.', exclusive: ['limit'] }),
-    match: custom<string>({ parse: reading(parseKeyPattern) })({
-      description: 'List only keys that match this pattern: * is any text, ? one byte, [a-c] one of these.',
-      helpValue: 'GLOB',
-    }),
+    match: matchFlag('List only keys'),
     values: boolean({ description: 'Include the values.' }),
   };
 

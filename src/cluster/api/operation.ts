@@ -112,6 +112,16 @@ export function describeUnfinished(cluster: string, { kind, pid }: UnfinishedOpe
   return `${subject} ${state} in "${cluster}"${effect}.`;
 }
 
+/** Says what finishing costs, if the operation cannot continue where it stopped. */
+export function finishingStep({ kind }: Pick<Operation, 'kind'>): string {
+  if (kind === 'import') return 'Run the whole file again, including what has already run';
+  return loadsFiles({ kind }) ? 'Delete all keys and start it over' : 'Finish it';
+}
+
+export function finishingAdvice(operation: Pick<Operation, 'command' | 'kind'>): string {
+  return `To ${finishingStep(operation).toLowerCase()}: ${operation.command}`;
+}
+
 /** A copy of a cluster that has only some keys of its backup or its data would pass for a whole one. */
 export function requireRestored(cluster: {
   readonly name: string;
@@ -122,6 +132,6 @@ export function requireRestored(cluster: {
   throw new UserError(
     'UNFINISHED_OPERATION',
     `The ${filling.kind} of "${cluster.name}" is not finished, so keys may be missing. Nothing was done.`,
-    `To finish it: ${filling.command}`,
+    finishingAdvice(filling),
   );
 }

@@ -10,7 +10,8 @@ import type { Paint } from '../../base/text/paint.js';
 import { visible } from '../../base/text/printable.js';
 import { withoutPasswords } from '../../base/text/url-passwords.js';
 import type { Backend } from '../../cluster/api/backend.js';
-import { type Clusters, checkClusterName } from '../../cluster/api/clusters.js';
+import { type Clusters, checkClusterName, clusterOption } from '../../cluster/api/clusters.js';
+import { finishingAdvice, loadsFiles } from '../../cluster/api/operation.js';
 import { type CommandContext, processContext } from './command-context.js';
 import { FoldedArguments } from './flags/folded-arguments.js';
 import { givenFlags } from './flags/given-flags.js';
@@ -120,6 +121,15 @@ export abstract class BaseCommand extends Command {
   /** The chosen cluster. Throws if it does not exist, and lists those that do. */
   protected backend(flags: GlobalFlags): Backend {
     return this.clusters.open(this.clusterName(flags));
+  }
+
+  /** Keeps the user from taking a part of the data for all of it. */
+  protected warnOfMissingKeys({ name, operations }: Backend, isMeant = loadsFiles): void {
+    for (const operation of operations.filter(isMeant)) {
+      this.warning(
+        `The ${operation.kind} in "${name}" is still running or did not finish, so keys may be missing.\n${visible(finishingAdvice(operation))}\nTo keep the keys as they are: conclave doctor --abandon${clusterOption(name)}`,
+      );
+    }
   }
 
   /** For a command that writes keys over connections of its own, and so cannot follow SELECT in the REPL. */

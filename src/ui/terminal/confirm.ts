@@ -14,6 +14,7 @@ export async function confirm(
   flag: string,
   isQuiet: boolean,
   { stdin, stderr }: Dialogue = process,
+  signal?: AbortSignal,
 ): Promise<void> {
   if (isQuiet || stdin.isTTY !== true || stderr.isTTY !== true) {
     throw usageError(
@@ -22,7 +23,7 @@ export async function confirm(
       `To confirm, pass ${flag}.`,
     );
   }
-  const dialogue = createInterface({ input: stdin, output: stderr });
+  const dialogue = createInterface({ input: stdin, output: stderr, signal });
   // Ctrl-C and Ctrl-D close the dialogue without answering the question.
   const closed = new AbortController();
   dialogue.once('close', () => closed.abort());

@@ -6,7 +6,7 @@ import { type Deadline, poll } from '../../../base/system/poll.js';
 import { durationText } from '../../../base/text/duration.js';
 import { chooseShard } from '../../../contracts/shards/shard-choice.js';
 import { clusterOption } from '../../api/clusters.js';
-import { fillingOf } from '../../api/operation.js';
+import { fillingOf, finishingAdvice } from '../../api/operation.js';
 import { nameShards } from '../../api/sharding.js';
 import { type ClusterStatus, describeApplyingNodes, describeEndpoint } from '../../api/status.js';
 import { answerTimeoutMs } from '../../api/timeouts.js';
@@ -83,7 +83,7 @@ export async function waitFor(
         `Timed out after ${durationText(timeoutMs)} waiting for "${requirement.name}": ${reasons.join('; ')}.`,
         diagnosis?.hint ??
           (ofEndpoint === null ? null : `Run: conclave up${clusterOption(record.name)}`) ??
-          (filling === undefined ? generalHint(record, requirement) : `To finish it: ${filling.command}`),
+          (filling === undefined ? generalHint(record, requirement) : finishingAdvice(filling)),
       );
     }
     return undefined;

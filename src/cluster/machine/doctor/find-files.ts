@@ -5,7 +5,7 @@ import { UserError, withFileErrors } from '../../../base/errors/user-error.js';
 import { stateOf } from '../../../base/process/process-identity.js';
 import { shellWord } from '../../../base/text/shell-word.js';
 import { clusterOption } from '../../api/clusters.js';
-import { copiesKeys, describeUnfinished, type Operation } from '../../api/operation.js';
+import { copiesKeys, describeUnfinished, finishingStep, type Operation } from '../../api/operation.js';
 import { folderAside } from '../../local/nodes/rebuild-node.js';
 import { readNodeProcess } from '../../local/processes/node-files.js';
 import { findNodeProcesses } from '../../local/processes/process-table.js';
@@ -208,7 +208,7 @@ export function findUnfinished(home: Home): readonly Problem[] {
           message:
             describeUnfinished(record.name, operation) +
             (copiesKeys(operation)
-              ? ` Finish it, or keep the keys as they are with "doctor --abandon${clusterOption(record.name)}".`
+              ? ` ${finishingStep(operation)}, or keep the keys as they are with "doctor --abandon${clusterOption(record.name)}".`
               : ''),
           remedy: null,
           command: operation.command,

@@ -15,22 +15,39 @@ const PLACEHOLDER = ['', ''];
 /** They must run in this order, after those of the earlier parts. */
 export function partCommands(
   { expiresAtMs, key, value }: ArchivedKey,
-  { isFirst, isLast, type }: CollectionPart,
+  part: CollectionPart,
 ): readonly Command[] {
-  const elements = unpackElements(type, value);
   return [
-    ...(isFirst ? [['DEL', key]] : []),
-    ...(isFirst && type === 'stream' ? [['XADD', key, '0-1', ...PLACEHOLDER], ...emptyStream(key)] : []),
-    ...(type === 'stream' ? streamCommands(key, elements) : additions([ADDITIONS[type], key], elements)),
-    ...(isLast && expiresAtMs !== null ? [['PEXPIREAT', key, expiryText(expiresAtMs)]] : []),
+    ...contentCommands(key, part, unpackElements(part.type, value), COMMAND_BYTES),
+    ...(part.isLast && expiresAtMs !== null ? [['PEXPIREAT', key, expiryText(expiresAtMs)]] : []),
   ];
 }
 
-function additions(beginning: Command, elements: readonly Element[]): readonly Command[] {
+/** Like `partCommands`, without the expiry time. A command takes further elements until it has `commandBytes`. */
+export function contentCommands(
+  key: BinaryString,
+  { isFirst, type }: Omit<CollectionPart, 'isLast'>,
+  elements: readonly Element[],
+  commandBytes: number,
+): readonly Command[] {
+  return [
+    ...(isFirst ? [['DEL', key]] : []),
+    ...(isFirst && type === 'stream' ? [['XADD', key, '0-1', ...PLACEHOLDER], ...emptyStream(key)] : []),
+    ...(type === 'stream'
+      ? streamCommands(key, elements)
+      : additions([ADDITIONS[type], key], elements, commandBytes)),
+  ];
+}
+
+function additions(
+  beginning: Command,
+  elements: readonly Element[],
+  commandBytes: number,
+): readonly Command[] {
   const commands: Command[] = [];
-  let bytes = COMMAND_BYTES;
+  let bytes = commandBytes;
   for (const element of elements) {
-    if (bytes >= COMMAND_BYTES) {
+    if (bytes >= commandBytes) {
       commands.push([...beginning]);
       bytes = 0;
     }

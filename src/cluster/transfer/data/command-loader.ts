@@ -27,6 +27,9 @@ interface Batch {
   readonly outcomes: Promise<readonly Outcome[]>;
 }
 
+/** Its message names the line, and says what was loaded. */
+export class FailedCommandError extends UserError {}
+
 export class CommandLoader {
   /** The number of commands that have succeeded. */
   loaded = 0;
@@ -69,7 +72,7 @@ export class CommandLoader {
     const { code, hint, message } = explainClientError(first.error);
     const start = first.words.slice(0, 2).map((word) => toPrintable(word.slice(0, SHOWN_BYTES)));
     const isUncertain = this.failures.some(({ error }) => error.code === 'UNKNOWN_OUTCOME');
-    throw new UserError(
+    throw new FailedCommandError(
       isUncertain ? 'UNKNOWN_OUTCOME' : code,
       `Line ${first.line} of ${this.name} (${start.join(' ')}) failed. ${sentence(message)}\n${this.describeLoaded()}`,
       hint,

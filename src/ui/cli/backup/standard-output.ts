@@ -1,4 +1,4 @@
-/** Standard output as the place of a backup. One that is cut short lacks its last part, so `restore` refuses it. */
+/** Standard output as the place of a backup or an export. A backup that is cut short lacks its last part, so `restore` refuses it. */
 
 import { UserError } from '../../../base/errors/user-error.js';
 import type { BackupSink } from '../../../cluster/transfer/backup/save-keys.js';
@@ -7,6 +7,8 @@ import { outputEnded, writeOutput } from '../../terminal/standard-streams.js';
 export class StandardOutput implements BackupSink {
   length = 0;
 
+  constructor(private readonly what = 'backup') {}
+
   /** Waits for a slow reader, so memory stays bounded. */
   async write(pieces: readonly Buffer[]): Promise<void> {
     for (const piece of pieces) {
@@ -14,7 +16,7 @@ export class StandardOutput implements BackupSink {
       this.length += piece.length;
     }
     const error = await new Promise((resolve) => process.stdout.write('', resolve));
-    if (error || outputEnded.aborted) throw incompleteOutput();
+    if (error || outputEnded.aborted) throw incompleteOutput(this.what);
   }
 
   async finish(): Promise<void> {}
@@ -23,6 +25,6 @@ export class StandardOutput implements BackupSink {
 }
 
 /** Other commands end quietly when their reader is gone, but no script may take this for a whole backup. */
-export function incompleteOutput(): UserError {
-  return new UserError('FILE_FAILED', 'The backup is incomplete: standard output was closed or failed.');
+export function incompleteOutput(what = 'backup'): UserError {
+  return new UserError('FILE_FAILED', `The ${what} is incomplete: standard output was closed or failed.`);
 }

@@ -6,7 +6,7 @@ import type { Paint, Style } from '../../../base/text/paint.js';
 import { type Column, formatTable } from '../../../base/text/table.js';
 import { clusterOption } from '../../../cluster/api/clusters.js';
 import { bracketed } from '../../../cluster/api/environment.js';
-import { describeUnfinished } from '../../../cluster/api/operation.js';
+import { describeUnfinished, finishingAdvice } from '../../../cluster/api/operation.js';
 import { describeSharding } from '../../../cluster/api/sharding.js';
 import {
   type ClusterStatus,
@@ -101,7 +101,7 @@ export function formatStatus(status: ClusterStatus, paint: Paint): string {
     notes.push(`${id} has struck ${formatCount(strikes, 'time')}: ${text}`);
   notes.push(...describeApplyingNodes(status).map((text) => `${text}; its reads wait for that.`));
   for (const operation of status.unfinished ?? []) {
-    const advice = operation.pid === null ? ` To finish it: ${operation.command}` : '';
+    const advice = operation.pid === null ? ` ${finishingAdvice(operation)}` : '';
     notes.push(describeUnfinished(status.cluster, operation) + advice);
   }
   for (const other of status.otherVersions ?? []) {

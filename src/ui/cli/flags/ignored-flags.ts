@@ -135,6 +135,7 @@ export const IGNORED_FLAGS: readonly Rule[] = [
     withAny('ring', 'text', 'json'),
   ],
   ['down', 'yes', 'without --wipe, there is nothing to confirm.', without('wipe', 'all')],
+  ['del', 'yes', 'without --match, there is nothing to confirm.', without('match')],
   ['move', 'yes', 'without --wipe, there is nothing to confirm.', without('wipe')],
   ['node:start', 'yes', 'without --accept-loss, there is nothing to confirm.', without('accept-loss')],
   ['fault:command', 'seed', 'without --probability, nothing is random.', without('probability')],

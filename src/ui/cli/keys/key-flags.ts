@@ -36,8 +36,10 @@ export abstract class KeyCommand extends BaseCommand {
 
   protected access(flags: KeyFlags): Access {
     const { at } = flags;
+    const backend = this.backend(flags);
+    this.warnOfMissingKeys(backend);
     return {
-      backend: this.backend(flags),
+      backend,
       at,
       consistency: this.consistency(flags),
       timeoutMs: this.timeoutMs(flags),

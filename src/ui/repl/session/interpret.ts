@@ -90,7 +90,11 @@ function notAVerb(
   inTransaction: boolean,
 ): Request {
   const [first = ''] = texts;
-  if (verbs.isStandalone(first)) {
+  // `reset` is also a command of Redis, and keeps that meaning here.
+  if (
+    verbs.isStandalone(first) &&
+    (redisSyntax(first) === undefined || (texts.length > 1 && !inTransaction))
+  ) {
     throw usageError(
       'NEEDS_TERMINAL',
       `"${first}" needs the whole terminal.`,

@@ -1,0 +1,78 @@
+/** `conclave export`. */
+
+import { string } from '@oclif/core/flags';
+import { usageError } from '../src/base/errors/user-error.js';
+import { toBinary } from '../src/base/text/binary-text.js';
+import { formatCount } from '../src/base/text/count.js';
+import { toPrintableText } from '../src/base/text/printable.js';
+import { copiesKeys } from '../src/cluster/api/operation.js';
+import { runExport } from '../src/cluster/transfer/data/run-export.js';
+import { patternBytes } from '../src/contracts/faults/command-rule.js';
+import { DataCommand } from '../src/ui/cli/backup/data-command.js';
+import { incompleteOutput, StandardOutput } from '../src/ui/cli/backup/standard-output.js';
+import { fileArgument } from '../src/ui/cli/flags/value-flags.js';
+import { literalRemark } from '../src/ui/cli/keys/literal-pattern.js';
+import { matchFlag } from '../src/ui/cli/keys/match-flag.js';
+import { outputEnded } from '../src/ui/terminal/standard-streams.js';
+
+export default class Export extends DataCommand {
+  static override summary = 'Write keys to a file of Redis commands.';
+  static override description =
+    `Covers all types and databases. Keys, fields and members are sorted, so that git can compare two exports, and times to live count from the moment of loading. Load the file with "conclave import FILE", or into Redis with "redis-cli < FILE". A warning names what commands cannot express, such as locks.
+
+The file appears only once it is complete, and replaces an older one. If its name ends in .gz, it is compressed. For a copy with checksums and exact expiry times, use "conclave backup".`;
+  static override examples = [
+    '<%= config.bin %> export fixtures/keys.redis',
+    '<%= config.bin %> export users.redis --prefix user:',
+    "<%= config.bin %> export - --match 'user:*:name'",
+  ];
+
+  static override args = {
+    file: fileArgument({
+      required: true,
+      ignoreStdin: true,
+      description: 'File to write; "-" is standard output.',
+    }),
+  };
+
+  static override flags = {
+    prefix: string({
+      description: 'Export only keys that start with this text.',
+      helpValue: 'TEXT',
+      exclusive: ['match'],
+    }),
+    match: matchFlag('Export only keys'),
+  };
+
+  async run(): Promise<unknown> {
+    const { args, flags } = await this.parse(Export);
+    const isStreamed = args.file === '-';
+    if (isStreamed && (this.jsonEnabled() || !this.context.ownsTerminal))
+      throw usageError(
+        'FILE_FAILED',
+        'The commands cannot be written beside other output.',
+        'Name a file instead of "-".',
+      );
+    const { match, prefix = '' } = flags;
+    const choice = match === undefined ? { prefix: toBinary(prefix) } : { pattern: patternBytes(match) };
+    const backend = this.backend(flags);
+    const target = isStreamed ? new StandardOutput('export') : args.file;
+    const exported = await this.transfer(flags, (options) =>
+      runExport(
+        backend,
+        target,
+        choice,
+        isStreamed && process.stdout.isTTY ? { ...options, onProgress: undefined } : options,
+      ),
+    ).catch((error: unknown) => {
+      throw isStreamed && outputEnded.aborted ? incompleteOutput('export') : error;
+    });
+    if (!isStreamed)
+      this.print(`Exported ${formatCount(exported.keys, 'key')} to ${toPrintableText(args.file)}.\n`);
+    if (exported.keys === 0)
+      this.remark(literalRemark(prefix, 'prefix', (pattern) => `Use --match ${pattern}`));
+    for (const warning of exported.warnings) this.remark(`Warning: ${warning}\n`);
+    this.warnOfMissingKeys(backend, copiesKeys);
+    return { cluster: backend.name, file: args.file, ...exported };
+  }
+}

@@ -1,0 +1,46 @@
+/** `conclave import`. */
+
+import { usageError } from '../src/base/errors/user-error.js';
+import { requireStandardInput } from '../src/base/input/standard-input.js';
+import { runImport } from '../src/cluster/transfer/data/run-import.js';
+import { DataCommand } from '../src/ui/cli/backup/data-command.js';
+import { fileArgument } from '../src/ui/cli/flags/value-flags.js';
+
+export default class Import extends DataCommand {
+  static override summary = 'Load a file of Redis commands, or a backup, into a cluster.';
+  static override description =
+    `The file has one command on each line, as you type them in redis-cli; a line that begins with # is a comment. It may also be RESP, as for "redis-cli --pipe", or a backup of conclave, whose keys replace those of the same name. Each may be compressed with gzip.
+
+The whole file is checked first, so a syntax error changes nothing. Only commands on data are allowed, with scripts, SELECT and transactions.
+
+If the cluster refuses a command, the import stops and exits with code 1. The error names the line and says what was loaded, which may include later lines that were already on their way.`;
+  static override examples = [
+    '<%= config.bin %> import fixtures/keys.redis',
+    '<%= config.bin %> import monday.backup.gz --cluster test',
+    './make-users | <%= config.bin %> import -',
+  ];
+
+  static override args = {
+    file: fileArgument({
+      required: true,
+      ignoreStdin: true,
+      description: 'File to load; "-" is standard input.',
+    }),
+  };
+
+  async run(): Promise<unknown> {
+    const { args, flags } = await this.parse(Import);
+    this.requireFirstDatabase();
+    if (args.file === '-') requireStandardInput(this.context);
+    if (args.file === '-' && process.stdin.isTTY)
+      throw usageError(
+        'NO_STANDARD_INPUT',
+        'Standard input must be a pipe or a file.',
+        'To type commands: conclave repl',
+      );
+    const backend = this.backend(flags);
+    const loaded = await this.transfer(flags, (options) => runImport(backend, args.file, options));
+    this.printLoaded(loaded);
+    return { cluster: backend.name, ...loaded[0] };
+  }
+}

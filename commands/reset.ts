@@ -1,0 +1,55 @@
+/** `conclave reset`. */
+
+import { boolean } from '@oclif/core/flags';
+import { listed } from '../src/base/text/count.js';
+import { toPrintableText } from '../src/base/text/printable.js';
+import { runReset } from '../src/cluster/transfer/data/run-import.js';
+import { DataCommand } from '../src/ui/cli/backup/data-command.js';
+import { dataFlag } from '../src/ui/cli/flags/value-flags.js';
+import { confirm } from '../src/ui/terminal/confirm.js';
+
+export default class Reset extends DataCommand {
+  static override summary = 'Delete all keys, and load the initial data again.';
+  static override description =
+    `Loads the files that "data" names in conclave.config.json, or, outside a project, those that "up --data" loaded. Without any, the cluster stays empty. The files are checked before anything is deleted.
+
+The cluster keeps running at the same address. Applications stay connected, and see the keys disappear and come back. Locks and cached scripts are kept.
+
+In the REPL, "reset" is Redis's RESET, which resets only the connection.`;
+  static override examples = [
+    '<%= config.bin %> reset',
+    '<%= config.bin %> reset --yes --data fixtures/large-shop.redis',
+  ];
+
+  static override needsProcess = true;
+
+  static override flags = {
+    data: { ...dataFlag, description: 'File to load instead of the usual ones. Can be repeated.' },
+    yes: boolean({ char: 'y', description: 'Skip the confirmation.' }),
+  };
+
+  async run(): Promise<unknown> {
+    const { flags } = await this.parse(Reset);
+    const backend = this.backend(flags);
+    const project = flags.data === undefined ? await this.project(flags) : null;
+    const files = flags.data ?? (project === null ? backend.dataFiles : project.settings.data) ?? [];
+    const loading = files.length === 0 ? '' : `, and load ${listed(files.map(toPrintableText))}`;
+    const loaded = await this.transfer(flags, (options, progress) => {
+      const ask = async (): Promise<void> => {
+        progress.clear();
+        if (!flags.yes)
+          await confirm(
+            `Delete all keys of cluster "${backend.name}"${loading}?`,
+            '--yes',
+            this.jsonEnabled(),
+            process,
+            options.signal,
+          );
+      };
+      return runReset(backend, { files, confirm: ask }, options);
+    });
+    this.print(`Deleted all keys of cluster "${backend.name}".\n`);
+    this.printLoaded(loaded);
+    return { cluster: backend.name, loaded };
+  }
+}

@@ -1,0 +1,154 @@
+/**
+ * Runs `conclave export`. The cluster yields its keys in no order, so their lines go to a temporary file first, and are then copied
+ * in sorted order. Memory holds only the names of the keys and one collection.
+ */
+
+import { readSync } from 'node:fs';
+import type { FileHandle } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { gzipSync } from 'node:zlib';
+import { writeFailure } from '../../../base/input/user-file.js';
+import { compileNameGlob, type Glob } from '../../../base/resp/glob.js';
+import type { BinaryString } from '../../../base/resp/reply.js';
+import { formatNumber } from '../../../base/text/count.js';
+import { toPrintable } from '../../../base/text/printable.js';
+import { type Element, unpackElements } from '../../../contracts/archive/elements.js';
+import { type ArchivedKey, endsKey } from '../../../contracts/archive/record.js';
+import type { Backend } from '../../api/backend.js';
+import type { KeyChoice } from '../../api/keys.js';
+import { requireRestored } from '../../api/operation.js';
+import { NewFile, openUnnamedFile } from '../backup/new-file.js';
+import { withOwnKeys } from '../backup/own-keys.js';
+import type { BackupSink } from '../backup/save-keys.js';
+import { copiesOf } from '../backup/shard-copies.js';
+import { clusterSource } from '../move/live-keys.js';
+import type { DataOptions } from './data-files.js';
+import { compareBytes, keyLines } from './key-lines.js';
+
+const PIECE_BYTES = 2 ** 20;
+const SHOWN_NAMES = 5;
+/** A longer one could overflow when a server adds the present time. */
+const TTL_MS_MAX = Number.MAX_SAFE_INTEGER;
+
+/** As `--json` prints it. */
+export interface Exported {
+  readonly keys: number;
+  readonly bytes: number;
+  /** A sentence for each kind of thing that the file cannot express. */
+  readonly warnings: readonly string[];
+}
+
+/** If this fails or is interrupted, an older file of the same name is unchanged. */
+export async function runExport(
+  backend: Backend,
+  target: string | BackupSink,
+  choice: KeyChoice,
+  { onProgress, signal, timeoutMs }: Omit<DataOptions, 'cluster'>,
+): Promise<Exported> {
+  requireRestored(backend);
+  const matches: Glob =
+    'pattern' in choice ? compileNameGlob(choice.pattern) : (key) => key.startsWith(choice.prefix);
+  const file = typeof target === 'string' ? await NewFile.create(target) : target;
+  let scratch: FileHandle | undefined;
+  try {
+    scratch = await openUnnamedFile();
+    const sorter = new KeySorter(scratch);
+    const access = { nodes: null, timeoutMs, signal };
+    const locks = await withOwnKeys(backend, access, signal, async (keys) => {
+      const reading = clusterSource(copiesOf(backend, keys, access)).read(
+        ({ key }) => matches(key),
+        (read, about) => onProgress?.(`Read ${formatNumber(read)} of about ${formatNumber(about)} keys`),
+      );
+      for await (const records of reading) await sorter.add(records);
+      return (await keys.locks.list()).map(({ name }) => name).filter(matches);
+    });
+    const isCompressed = typeof target === 'string' && target.endsWith('.gz');
+    for (const piece of sorter.sorted()) {
+      signal.throwIfAborted();
+      await file.write([isCompressed ? gzipSync(piece) : piece]);
+    }
+    await file.finish();
+    const warnings = [
+      ...naming('Locks are not keys, so the file leaves them out', locks),
+      ...naming(
+        'No command sets how long a consumer has been idle, so the file lacks that for these streams',
+        sorter.withConsumers,
+      ),
+      ...naming(`The time to live of these keys was shortened to ${TTL_MS_MAX} ms`, sorter.shortened),
+    ];
+    return { keys: sorter.places.length, bytes: file.length, warnings };
+  } finally {
+    await scratch?.close();
+    await file.discard();
+  }
+}
+
+function naming(sentence: string, names: readonly BinaryString[]): readonly string[] {
+  if (names.length === 0) return [];
+  const more = names.length > SHOWN_NAMES ? ` and ${formatNumber(names.length - SHOWN_NAMES)} more` : '';
+  return [`${sentence}: ${names.toSorted().slice(0, SHOWN_NAMES).map(toPrintable).join(', ')}${more}.`];
+}
+
+/** Where the lines of a key are in the temporary file. */
+interface Place extends Pick<ArchivedKey, 'database' | 'key'> {
+  readonly start: number;
+  readonly end: number;
+}
+
+class KeySorter {
+  readonly places: Place[] = [];
+  readonly withConsumers: BinaryString[] = [];
+  readonly shortened: BinaryString[] = [];
+  /** The parts of the collection that has not ended yet. */
+  private readonly parts: (readonly Element[])[] = [];
+  private length = 0;
+
+  constructor(private readonly scratch: FileHandle) {}
+
+  async add(records: readonly ArchivedKey[]): Promise<void> {
+    const lines = records.flatMap((record) => this.linesEndingWith(record));
+    await this.scratch.writeFile(Buffer.concat(lines)).catch((error: unknown) => {
+      throw writeFailure(error, `a temporary file in ${tmpdir()}`);
+    });
+  }
+
+  /** Yields the finished file in pieces, sorted by database and then by the bytes of the keys. */
+  *sorted(): Generator<Buffer> {
+    this.places.sort((one, other) => one.database - other.database || compareBytes(one.key, other.key));
+    const pending: Buffer[] = [];
+    let [selected, bytes] = [0, 0];
+    for (const { database, end, start } of this.places) {
+      if (database !== selected) pending.push(Buffer.from(`SELECT ${database}\n`));
+      selected = database;
+      for (let at = start; at < end; ) {
+        const buffer = Buffer.allocUnsafe(Math.min(end - at, PIECE_BYTES));
+        // Most keys are short, and an asynchronous read would cost many times as much.
+        const count = readSync(this.scratch.fd, buffer, { position: at });
+        pending.push(buffer.subarray(0, count));
+        at += count;
+        bytes += count;
+        if (bytes < PIECE_BYTES) continue;
+        yield Buffer.concat(pending.splice(0));
+        bytes = 0;
+      }
+    }
+    yield Buffer.concat(pending);
+  }
+
+  private linesEndingWith(record: ArchivedKey): readonly Buffer[] {
+    const { database, expiresAtMs, key, part, value } = record;
+    if (part !== undefined) this.parts.push(unpackElements(part.type, value));
+    if (!endsKey(record)) return [];
+    const elements = this.parts.splice(0).flat();
+    const ttlMs = expiresAtMs === null ? null : Math.min(Math.ceil(expiresAtMs - Date.now()), TTL_MS_MAX);
+    if (ttlMs !== null && ttlMs <= 0) return [];
+    if (ttlMs === TTL_MS_MAX) this.shortened.push(key);
+    if (part?.type === 'stream' && elements.some(([kind]) => kind === 'consumer'))
+      this.withConsumers.push(key);
+    const lines = keyLines(record, elements, ttlMs).map((line) => Buffer.from(line));
+    const start = this.length;
+    for (const line of lines) this.length += line.length;
+    this.places.push({ database, key, start, end: this.length });
+    return lines;
+  }
+}

@@ -1,0 +1,102 @@
+/**
+ * Runs `conclave import` and `conclave reset`. Each is saved as an operation while it writes, so that an interruption leaves a trace.
+ * The saved command always names its cluster, because it may be shown in a folder where another one is the default.
+ */
+
+import { resolve } from 'node:path';
+import { UserError } from '../../../base/errors/user-error.js';
+import { InterruptedError, isAbort } from '../../../base/system/interruption.js';
+import { shellWord } from '../../../base/text/shell-word.js';
+import type { Backend } from '../../api/backend.js';
+import {
+  copiesKeys,
+  finishingAdvice,
+  isSameOperation,
+  type Operation,
+  requireRestored,
+} from '../../api/operation.js';
+import { FailedCommandError } from './command-loader.js';
+import {
+  type DataOptions,
+  emptyCluster,
+  type LoadedFile,
+  requireServing,
+  withCheckedData,
+} from './data-files.js';
+
+/** `file` may be `-` for standard input. */
+export function runImport(
+  backend: Backend,
+  file: string,
+  options: DataOptions,
+): Promise<readonly LoadedFile[]> {
+  requireRestored(backend);
+  const path = file === '-' ? file : shellWord(resolve(file));
+  const operation: Operation = {
+    kind: 'import',
+    command: `conclave import ${path} -c ${backend.name}`,
+  };
+  return withCheckedData([file], options, async (load) => {
+    await requireServing(backend, options);
+    const isRepeat = backend.operations.some((one) => isSameOperation(one, operation));
+    // That error says exactly what was loaded, so later commands have nothing to add.
+    const isExplained = (error: unknown): boolean =>
+      !isRepeat && error instanceof FailedCommandError && error.code !== 'UNKNOWN_OUTCOME';
+    return asOperation(backend, operation, options, () => load(backend), isExplained);
+  });
+}
+
+interface ResetRequest {
+  readonly files: readonly string[];
+  /** Called once the files have passed their check. It throws to cancel. */
+  readonly confirm: () => Promise<void>;
+}
+
+export function runReset(
+  backend: Backend,
+  { confirm, files }: ResetRequest,
+  options: DataOptions,
+): Promise<readonly LoadedFile[]> {
+  // Only `up` can finish the first load, because it also starts the endpoint.
+  requireRestored({
+    name: backend.name,
+    operations: backend.operations.filter(({ kind }) => kind === 'load'),
+  });
+  const flags = files.map((file) => ` --data ${shellWord(file)}`).join('');
+  const operation: Operation = {
+    kind: 'reset',
+    command: `conclave reset${flags} -c ${backend.name}`,
+  };
+  return withCheckedData(files, options, async (load) => {
+    await requireServing(backend, options);
+    await confirm();
+    const superseded = backend.operations.filter((one) => copiesKeys(one) && one.kind !== 'reset');
+    // This fails if one of them is still writing.
+    for (const one of superseded) await backend.markOperation(one, 'stopped', options);
+    return asOperation(backend, operation, options, async () => {
+      await emptyCluster(backend, options);
+      for (const one of superseded) await backend.markOperation(one, 'ended', options);
+      return load(backend);
+    });
+  });
+}
+
+async function asOperation<T>(
+  backend: Backend,
+  operation: Operation,
+  { signal, timeoutMs }: DataOptions,
+  work: () => Promise<T>,
+  isExplained: (error: unknown) => boolean = () => false,
+): Promise<T> {
+  await backend.markOperation(operation, 'running', { signal, timeoutMs });
+  const result = await work().catch(async (error: unknown) => {
+    await backend.markOperation(operation, isExplained(error) ? 'ended' : 'stopped', { timeoutMs });
+    const state = `The ${operation.kind} is not finished, so keys may be missing.`;
+    if (isAbort(error)) throw new InterruptedError(`Interrupted. ${state}\n${finishingAdvice(operation)}`);
+    if (!(error instanceof UserError) || isExplained(error)) throw error;
+    const hints = [...(error.hint === null ? [] : [error.hint]), finishingAdvice(operation)];
+    throw new UserError(error.code, `${error.message}\n${state}`, hints.join('\n'));
+  });
+  await backend.markOperation(operation, 'ended', { timeoutMs });
+  return result;
+}

@@ -1,0 +1,66 @@
+/** Runs `del --match`: counts the keys, asks, and deletes them with a progress line. */
+
+import { UserError } from '../../../base/errors/user-error.js';
+import { InterruptedError, isAbort } from '../../../base/system/interruption.js';
+import type { Progress } from '../../../base/system/progress.js';
+import { formatCount } from '../../../base/text/count.js';
+import { quote } from '../../../base/text/printable.js';
+import { ClientError, explainClientError } from '../../../cluster/api/client-error.js';
+import { clusterChanged } from '../../../cluster/api/clusters.js';
+import { countMatching, deleteMatching } from '../../../cluster/api/key-deletion.js';
+import type { Keys } from '../../../cluster/api/keys.js';
+import type { Fence } from '../../../cluster/api/locks.js';
+import { patternBytes } from '../../../contracts/faults/command-rule.js';
+import { confirm } from '../../terminal/confirm.js';
+import { type Access, withKeys } from '../cluster-access.js';
+
+interface Deletion {
+  readonly match: string;
+  readonly fence: Fence | undefined;
+  readonly isConfirmed: boolean;
+  /** No question may be asked. */
+  readonly isQuiet: boolean;
+}
+
+/** Returns how many keys were deleted. */
+export async function deleteByPattern(
+  access: Access,
+  { fence, isConfirmed, isQuiet, match }: Deletion,
+  progress: Progress,
+): Promise<number> {
+  const { backend, context } = access;
+  const { clusterId, name } = backend;
+  const choice = { pattern: patternBytes(match) };
+  const run = (work: (keys: Keys, signal: AbortSignal) => Promise<number>): Promise<number> =>
+    context
+      .interruptible((signal) =>
+        withKeys({ ...access, consistency: 'linearizable' }, (keys) => work(keys, signal)),
+      )
+      .finally(() => progress.clear());
+  if (!isConfirmed) {
+    const onProgress = (count: number): void => progress.update(`Found ${formatCount(count, 'key')}`);
+    const count = await run((keys, signal) => countMatching(keys, choice, { signal, onProgress }));
+    if (count === 0) return 0;
+    const question = `${quote(match)} matches ${formatCount(count, 'key')} in cluster "${name}". Delete ${count === 1 ? 'it' : 'them'}?`;
+    await confirm(question, '--yes', isQuiet || !context.ownsTerminal);
+    if (context.clusters.open(name).clusterId !== clusterId) throw clusterChanged(name);
+  }
+  let deleted = 0;
+  const onProgress = (count: number): void => {
+    deleted = count;
+    progress.update(`Deleted ${formatCount(count, 'key')}`);
+  };
+  return run((keys, signal) =>
+    deleteMatching(keys, choice, { fence, signal, onProgress }).catch((error: unknown) => {
+      throw deleted === 0 ? error : afterDeleting(deleted, error);
+    }),
+  );
+}
+
+/** Without the count, most errors would promise that nothing was done. */
+function afterDeleting(count: number, error: unknown): unknown {
+  if (isAbort(error)) return new InterruptedError(`Interrupted after deleting ${formatCount(count, 'key')}.`);
+  if (!(error instanceof ClientError || error instanceof UserError)) return error;
+  const { code, hint, message } = explainClientError(error);
+  return new UserError(code, `Failed after deleting at least ${formatCount(count, 'key')}. ${message}`, hint);
+}
