@@ -67,6 +67,7 @@ Exits with the code of the command, with 128 plus the number of the signal that 
     const work = async (): Promise<void> => {
       await this.start({ ...shape, name, wait: true, rollback: true, isForDev: true }, flags);
       const backend = this.backend(flags);
+      this.warnOfMissingKeys(backend);
       const variables = environmentOf(backend, this.clusters.files.folder);
       this.remark(
         `Cluster "${name}" is ready at ${bracketed(variables.REDIS_HOST ?? '')}:${variables.REDIS_PORT}.\n`,

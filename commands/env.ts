@@ -27,6 +27,7 @@ export default class Env extends BaseCommand {
   async run(): Promise<Readonly<Record<string, string>>> {
     const { flags } = await this.parse(Env);
     const backend = this.backend(flags);
+    this.warnOfMissingKeys(backend);
     const variables = environmentOf(backend, this.clusters.files.folder);
     this.print(exportText(variables, flags.shell));
     if (backend.stopsWhenIdle) this.remark(idleWarning(backend));

@@ -1,7 +1,7 @@
 /** `import`, `export`, `reset`, `del --match` and `--data` on real clusters. */
 import { execFileSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { Random } from '../../src/base/random/random.js';
@@ -9,7 +9,7 @@ import { requestText } from '../../src/base/resp/encode-request.js';
 import { findProgram } from '../../src/base/system/programs.js';
 import type { ClusterStatus } from '../../src/cluster/api/status.js';
 import { startLocalCluster } from '../../src/cluster/library/start-cluster.js';
-import { randomKeys, viewKeys } from '../cluster/transfer/data/random-keys.js';
+import { inOrder, randomKeys, viewKeys } from '../cluster/transfer/data/random-keys.js';
 import { HOST, senderTo, startServer } from '../cluster/transfer/redis/redis-servers.js';
 import { fillSample, type Send, viewSample } from '../cluster/transfer/sample-keys.js';
 import { Site } from '../process/operations/site.js';
@@ -26,10 +26,12 @@ function fileWith(content: string | Buffer, name = 'keys.redis'): string {
   return file;
 }
 
-/** The sample has absolute expiry times, and an export makes them relative. */
+/** An export makes expiry times relative, and sorts the fields of a hash. */
 function viewRoughly(send: Send): Promise<unknown> {
   return viewSample(async (words) =>
-    words[0] === 'PEXPIRETIME' ? Math.round(Number(await send(words)) / 3_600_000) : send(words),
+    words[0] === 'PEXPIRETIME'
+      ? Math.round(Number(await send(words)) / 3_600_000)
+      : inOrder(words[0], (await send(words)) as string[]),
   );
 }
 
@@ -149,7 +151,7 @@ describe('on one node', () => {
     await conclave.output('backup', backup);
     await conclave.output('put', 'piped', 'changed');
     await conclave.run(['import', '-'], { input: gzipSync(readFileSync(backup)) });
-    expect(await conclave.output('get', 'piped')).toBe('29999\n');
+    expect(await conclave.output('get', 'piped')).toBe('29999');
   });
 
   test('a late syntax error, a missing confirmation and "reset" in the REPL change nothing', async () => {
@@ -159,6 +161,15 @@ describe('on one node', () => {
     expect(await conclave.failure('reset', '--yes', '--data', file)).toMatchObject({ code: 'BAD_DATA' });
     expect(await conclave.failure('reset')).toMatchObject({ code: 'CONFIRMATION_NEEDED' });
     expect(await conclave.output('repl', '-e', 'reset', '-e', 'get kept')).toBe('RESET\n1\n');
+  });
+
+  test('in a project, reset loads the files that its settings name now', async () => {
+    const cwd = dirname(fileWith('SET from project'));
+    writeFileSync(join(cwd, 'conclave.config.json'), '{ "nodes": 1 }');
+    await conclave.run(['up'], { cwd });
+    writeFileSync(join(cwd, 'conclave.config.json'), '{ "nodes": 1, "data": ["keys.redis"] }');
+    await conclave.run(['reset', '--yes'], { cwd });
+    expect((await conclave.run(['get', 'from'], { cwd })).stdout).toBe('project');
   });
 
   test('a cluster whose data is refused is not created', async () => {
@@ -174,7 +185,7 @@ describe('on one node', () => {
       await conclave.start(['up', '-c', 'twice', '--nodes', '1', '--data', file]).outcome;
       return conclave.output('get', 'n', '-c', 'twice');
     };
-    expect(await Promise.all([start(), start()])).toEqual(['20000\n', '20000\n']);
+    expect(await Promise.all([start(), start()])).toEqual(['20000', '20000']);
   });
 
   test.skipIf(!hasRedis)(
@@ -210,7 +221,7 @@ test('after SIGKILL during a load, an import or a reset, the next command explai
   expect(await site.error(`import ${file}`)).toMatchObject({ code: 'UNFINISHED_OPERATION' });
   expect(await site.json('up')).toMatchObject({ endpoint: { standalone: true } });
   expect(await site.run(`up --data ${file}`)).toContain('--data is ignored');
-  expect(await site.run('get n')).toBe('20000\n');
+  expect(await site.run('get n')).toBe('20000');
 
   await killDuring(`import ${file}`, 'import', 40_000);
   expect(await site.advice()).toEqual([`conclave import ${file} -c default`]);
@@ -220,5 +231,5 @@ test('after SIGKILL during a load, an import or a reset, the next command explai
   expect(await site.error('wait --for healthy --timeout 100ms')).toMatchObject({ code: 'TIMEOUT' });
   expect(await site.error(`export ${file}`)).toMatchObject({ code: 'UNFINISHED_OPERATION' });
   expect(await site.killAt(Number.POSITIVE_INFINITY, 'reset --yes')).toBe(false);
-  expect(await site.run('get n')).toBe('20000\n');
+  expect(await site.run('get n')).toBe('20000');
 });

@@ -69,8 +69,8 @@ export async function viewKeys(send: Send, keys: readonly RandomKey[]): Promise<
   return views;
 }
 
-function inOrder(command: string | undefined, words: readonly string[]): unknown {
+export function inOrder(command: string | undefined, words: readonly string[]): readonly string[] {
   if (command === 'SMEMBERS') return words.toSorted();
   if (command !== 'HGETALL') return words;
-  return new Map(words.flatMap((word, at) => (at % 2 === 0 ? [[word, words[at + 1]] as const] : [])));
+  return words.flatMap((word, at) => (at % 2 === 0 ? JSON.stringify([word, words[at + 1]]) : [])).sort();
 }
