@@ -55,4 +55,13 @@ export const COMMAND_GROUPS: readonly CommandGroup[] = [
   },
 ];
 
+/** These neighbours share a line, so that the page fits on one screen. */
+export const SHARED_LINES: readonly (readonly [names: readonly string[], summary: string])[] = [
+  [['attach', 'detach'], 'Use an etcd cluster that is already running, or forget it.'],
+  [['put', 'get', 'del'], 'Set, print or delete keys.'],
+  [['lock', 'locks'], 'Run a command while holding a lock, or list and break locks.'],
+  [['import', 'export'], 'Load or write a file of Redis commands.'],
+  [['events', 'logs'], "Show the events of a cluster, or its nodes' logs."],
+];
+
 export const EXAMPLES: readonly string[] = ['conclave up --nodes 5', 'conclave node kill leader'];

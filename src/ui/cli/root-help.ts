@@ -1,6 +1,6 @@
 /** The page that `conclave --help` shows: every command, by task. */
 import type { Paint } from '../../base/text/paint.js';
-import { COMMAND_GROUPS, EXAMPLES } from './command-groups.js';
+import { COMMAND_GROUPS, EXAMPLES, SHARED_LINES } from './command-groups.js';
 
 /** A command or a topic. */
 interface Listed {
@@ -11,7 +11,7 @@ interface Listed {
 
 const PAGE_COLUMNS = 80;
 const INDENT_COLUMNS = 2;
-const NAME_COLUMNS = 14;
+const NAME_COLUMNS = 15;
 
 /** Without a final line break. */
 export function formatRootHelp(description: string, listed: readonly Listed[], paint: Paint): string {
@@ -33,6 +33,8 @@ export function formatRootHelp(description: string, listed: readonly Listed[], p
 
 /** The summary of a command or topic. The subcommands follow if they fit on the line. */
 function linesOf(name: string, listed: readonly Listed[]): readonly string[] {
+  const [names, shared] = SHARED_LINES.find(([some]) => some.includes(name)) ?? [];
+  if (names !== undefined) return name === names[0] ? [names.join(', ').padEnd(NAME_COLUMNS) + shared] : [];
   const summary = listed.find(({ id }) => id === name)?.summary;
   if (summary === undefined) return [];
   const prefix = `${name}:`;
