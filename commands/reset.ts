@@ -24,7 +24,10 @@ In the REPL, "reset" is Redis's RESET, which resets only the connection.`;
   static override needsProcess = true;
 
   static override flags = {
-    data: { ...dataFlag, description: 'File to load instead of the usual ones. Can be repeated.' },
+    data: {
+      ...dataFlag,
+      description: 'File to load instead of the usual ones. Can be repeated.',
+    } as typeof dataFlag,
     yes: boolean({ char: 'y', description: 'Skip the confirmation.' }),
   };
 

@@ -137,7 +137,12 @@ export class NodeConnection {
       };
       const call: PendingCall = { isRead: false, timer: undefined, resolve: take, reject: take };
       for (const _ of commands) this.pending.push(call);
-      this.write(Buffer.from(commands.map(requestText).join(''), 'latin1'));
+      this.write(
+        Buffer.from(
+          commands.reduce((text, words) => text + requestText(words), ''),
+          'latin1',
+        ),
+      );
     });
   }
 

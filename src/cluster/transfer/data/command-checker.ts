@@ -5,7 +5,7 @@
 
 import { closest } from '../../../base/errors/did-you-mean.js';
 import { blockingMsOf } from '../../../base/resp/blocking-time.js';
-import { COMMAND_NAMES, describedCommand } from '../../../base/resp/catalog/catalog.js';
+import { COMMAND_NAMES, describedCommand, redisSyntax } from '../../../base/resp/catalog/catalog.js';
 import type { CommandDescription } from '../../../base/resp/catalog/description.js';
 import {
   DATABASE_COUNT,
@@ -27,6 +27,13 @@ const FRAMING_BYTES = 16;
 const ENDS_WITH_PAIRS = /^(?:key )?\w+ value …$/;
 /** The required arguments are followed by options that begin with a keyword. */
 const ENDS_WITH_OPTIONS = /^[a-z ]+(?: \[[A-Z][^\]]*\])+$/;
+/** The keywords of each such command. */
+const OPTIONS: ReadonlyMap<string, Words | null> = new Map(
+  COMMAND_NAMES.map((name) => {
+    const syntax = redisSyntax(name) ?? '';
+    return [name, ENDS_WITH_OPTIONS.test(syntax) ? syntax.match(/[A-Z_]+/g) : null];
+  }),
+);
 
 /** No less than the size of the request. */
 export function requestBytes(words: Words): number {
@@ -87,7 +94,7 @@ export class CommandChecker {
     if (surplus < 0 || arity > 0 || (surplus % 2 === 1 && ENDS_WITH_PAIRS.test(syntax)))
       this.fail(`${name} has the wrong number of arguments`, hint);
     const option = words[-arity] ?? '';
-    if (ENDS_WITH_OPTIONS.test(syntax) && !syntax.match(/[A-Z_]+/g)?.includes(option.toUpperCase()))
+    if (OPTIONS.get(name)?.includes(option.toUpperCase()) === false)
       this.fail(`${shown(option)} is not an option of ${name}`, hint);
   }
 

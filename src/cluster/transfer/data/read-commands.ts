@@ -17,7 +17,10 @@ export interface FileCommand {
 
 /** A field and a value of the greatest length fit, even if every byte is escaped. */
 const LINE_BYTES_MAX = 8 * VALUE_BYTES_MAX + 2 ** 20;
-const NEEDS_PARSING = /[^ !$-&(-~]|^ | $| {2}/;
+/** Printable ASCII with single spaces, where a word is plain or in double quotes without escapes. Most lines are like that. */
+const SIMPLE_LINE = /^\w+(?: [!$-&(-~]+| "[ !#-[\]-~]*")*$/;
+/** That expression needs stack for each word. */
+const SIMPLE_LINE_BYTES_MAX = 4096;
 const COMMENT_OR_BLANK = /^[ \t]*(?:#|$)/;
 const NOT_ASCII = /[\x80-\xff]/;
 /** The UTF-8 of a typographic quote at the start of a word, or of a no-break space before any quote. */
@@ -43,13 +46,25 @@ export async function* readTextCommands(
     for (const text of lines) {
       line += 1;
       if (COMMENT_OR_BLANK.test(text)) continue;
-      const words = NEEDS_PARSING.test(text)
-        ? parseWords(text, line, source)
-        : text.split(' ', REQUEST_ARGUMENTS_MAX + 1);
+      const isSimple = text.length <= SIMPLE_LINE_BYTES_MAX && SIMPLE_LINE.test(text);
+      const words = isSimple ? simpleWords(text) : parseWords(text, line, source);
       if (words.length > 0) commands.push({ line, words });
     }
     yield commands;
   }
+}
+
+/** Gives the same words as `parseWords` for a simple line, in much less time. */
+function simpleWords(text: BinaryString): readonly BinaryString[] {
+  const words: BinaryString[] = [];
+  for (let at = 0; at < text.length; ) {
+    const quotes = text[at] === '"' ? 1 : 0;
+    const found = text.indexOf(quotes === 1 ? '"' : ' ', at + 1);
+    const end = found < 0 ? text.length : found;
+    words.push(text.slice(at + quotes, end));
+    at = end + quotes + 1;
+  }
+  return words;
 }
 
 /** Rejects what redis-cli would store as data although the author hardly meant that. */

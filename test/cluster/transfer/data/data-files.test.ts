@@ -3,14 +3,17 @@ import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { gzipSync } from 'node:zlib';
 import { expect, test } from 'vitest';
+import { Random } from '../../../../src/base/random/random.js';
 import { requestText } from '../../../../src/base/resp/encode-request.js';
 import { REQUEST_ARGUMENTS_MAX, VALUE_BYTES_MAX } from '../../../../src/base/resp/limits.js';
+import { splitArguments } from '../../../../src/base/resp/split-arguments.js';
 import { withCheckedData } from '../../../../src/cluster/transfer/data/data-files.js';
 import {
   type FileCommand,
   readRespCommands,
   readTextCommands,
 } from '../../../../src/cluster/transfer/data/read-commands.js';
+import { TEST_SEED } from '../../../seed.js';
 import { temporaryFolder } from '../../../temporary-folder.js';
 
 function check(content: string | Buffer): Promise<string> {
@@ -97,4 +100,16 @@ test('an RDB file gets the commands that load it through Redis', async () => {
     code: 'RDB_FILE',
     hint: expect.stringMatching(/redis-server .* --dbfilename 'my keys'\n.*conclave move .* --to shop$/s),
   });
+});
+
+test('random lines split as in the protocol, also on the quick path', async () => {
+  const random = new Random(TEST_SEED, 'lines');
+  const piece = (): string => random.pick(['a', ' a', ' ', '"', ' "', ' ""', ' "a b"', "'", '\\']);
+  const lines = Array.from({ length: 5000 }, () => `DEL${Array.from({ length: 5 }, piece).join('')}`).filter(
+    (line) => splitArguments(line) !== null,
+  );
+  const found: FileCommand[] = [];
+  for await (const commands of readTextCommands(Readable.from(Buffer.from(lines.join('\n'))), 'file'))
+    found.push(...commands);
+  expect(found.map(({ words }) => words)).toEqual(lines.map((line) => splitArguments(line)));
 });
