@@ -15,7 +15,7 @@ function likeMacos() {
     CONCLAVE_NODE_OPTIONS: PRELOAD,
     PS_CALLS: join(temporaryFolder(), 'calls'),
   };
-  const run = async (...words) => {
+  const run = async (...words: string[]) => {
     const { code, stderr, stdout } = await conclave.run(words, { env });
     expect(code, stderr).toBe(0);
     return stdout;
@@ -50,7 +50,11 @@ describe.runIf(process.platform === 'linux')('with macOS imitated', () => {
     await run('node', 'kill', 'n5');
     await run('wait', '--for', 'leader', '--timeout', '60s');
     const { nodes } = JSON.parse(await run('status', '--json'));
-    expect(nodes.slice(2).map((node) => node.process)).toEqual(['running', 'paused', 'crashed']);
+    expect(nodes.slice(2).map((node: { process: string }) => node.process)).toEqual([
+      'running',
+      'paused',
+      'crashed',
+    ]);
     await run('down');
     expect(conclave.pids()).toEqual([]);
   });

@@ -130,7 +130,6 @@ test('an unknown flag gets a suggestion', async () => {
 test.each([
   [['status']],
   [['get', 'a']],
-  [['down']],
   [['logs']],
   [['events']],
   [['node', 'kill', 'all']],
@@ -142,6 +141,14 @@ test.each([
     exit: 2,
     code: 'UNKNOWN_CLUSTER',
     hint: 'Start it with: conclave up',
+  });
+});
+
+test('down does not advise starting a missing cluster', async () => {
+  expect(await conclave.failure('down')).toMatchObject({
+    exit: 2,
+    code: 'UNKNOWN_CLUSTER',
+    hint: 'Nothing was done. To succeed in this case, add --if-exists.',
   });
 });
 

@@ -13,7 +13,9 @@ test.each([
   const server = createServer((_request, response) => response.writeHead(503).end(JSON.stringify(answer)));
   await once(server.listen(0, '127.0.0.1'), 'listening');
   onTestFinished(() => void server.close());
-  const { port } = server.address();
+  const { port } = server.address() as { port: number };
   const members = ['n1', 'n2'].map((id) => ({ id, host: '127.0.0.1', etcdPort: port, peerPort: port }));
-  await expect(renewEtcdMember({ name: 'default', members }, 'n1', { timeoutMs: 0 })).rejects.toThrow(TEXT);
+  await expect(
+    renewEtcdMember({ name: 'default', members } as never, 'n1', { timeoutMs: 0 }),
+  ).rejects.toThrow(TEXT);
 });

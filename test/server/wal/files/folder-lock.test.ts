@@ -165,9 +165,9 @@ describe('the lock by a socket file', () => {
         await rm(short, { recursive: true });
       });
       await (await lockBySocketFile(deep)).release();
-      await end(await hold(listen.mock.calls[0][0]), 'SIGKILL');
+      await end(await hold(String(listen.mock.calls[0]?.[0])), 'SIGKILL');
       await (await lockBySocketFile(deep)).release();
-      const asked = connect.mock.calls.map(([[{ path }]]) => path);
+      const asked = connect.mock.calls.map(([[options]]) => Object(options).path);
       expect(new Set(asked).size).toBe(2);
       expect(asked.filter((path) => path.length > 103)).toEqual([]);
     },
