@@ -7,6 +7,10 @@ export class Announcements {
   private waiting: RegisterBallot[] = [];
   private mayLeave = false;
 
+  get isEmpty(): boolean {
+    return this.waiting.length === 0;
+  }
+
   get isDue(): boolean {
     return this.mayLeave && this.waiting.length > 0;
   }

@@ -73,6 +73,14 @@ export class Collector<Reply> {
     due.set(key, nowTick + collectAfterTicks + (isOwn ? 0 : STEPS * requestTicks + 3 * collectAfterTicks));
   }
 
+  /** How many ticks pass before there is something to collect. */
+  get quietTicks(): number {
+    if (this.collection !== null) return 0;
+    const [own = Number.POSITIVE_INFINITY] = this.due.values();
+    const [others = Number.POSITIVE_INFINITY] = this.dueOfOthers.values();
+    return Math.max(0, Math.max(this.pausedUntilTick, Math.min(own, others)) - this.state.nowTick - 1);
+  }
+
   tick(): void {
     const { collection } = this;
     const { nowTick, options } = this.state;

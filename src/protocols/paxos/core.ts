@@ -50,6 +50,16 @@ export class PaxosCore<Reply> {
     this.dispatcher = new Dispatcher({ acceptor, changes, collector, exchange, proposer, recovery });
   }
 
+  /**
+   * How many of the next ticks will have no effects, unless another input comes first. A driver may sleep over them, and
+   * call `tick` for each before the next input.
+   */
+  get quietTicks(): number {
+    return this.proposer.isIdle && this.changes.isIdle && !this.state.isRecovering
+      ? this.collector.quietTicks
+      : 0;
+  }
+
   /** Advances time by one tick. */
   tick(): void {
     this.state.nowTick += 1;

@@ -79,6 +79,10 @@ export class Proposer<Reply> {
     else if (active.request.isCollection) this.fail(active, 'contended');
   }
 
+  get isIdle(): boolean {
+    return this.requests.count === 0 && this.announcements.isEmpty;
+  }
+
   tick(): void {
     this.isConflictReported = false;
     this.announcements.tick();

@@ -24,7 +24,7 @@ import { handleInstalled, handleRejected } from './replication/snapshot-receivin
 import { noteLeaderContact, resetElectionTimer } from './roles.js';
 import { RaftState } from './state.js';
 import { step } from './step.js';
-import { sendHeartbeats, tick } from './ticking.js';
+import { quietTicks, sendHeartbeats, tick } from './ticking.js';
 import { transferLeadership } from './transfer.js';
 
 /**
@@ -50,6 +50,14 @@ export class RaftCore extends CoreView {
    */
   tick(passed = 1): void {
     tick(this.state, passed);
+  }
+
+  /**
+   * How many of the next ticks will have no effects, unless another input comes first. A driver may sleep over them, and
+   * call `tick` for each before the next input.
+   */
+  get quietTicks(): number {
+    return quietTicks(this.state);
   }
 
   /**

@@ -36,6 +36,11 @@ export class Patience {
     return Math.min(Math.max(0, extra), extraMax);
   }
 
+  /** A silence of up to this many ticks adds nothing to the wait. */
+  get harmlessTicks(): number {
+    return Math.floor(this.timeoutTicksMin / SAFETY_FACTOR);
+  }
+
   tick(): void {
     this.periodElapsedTicks += 1;
     if (this.periodElapsedTicks < PERIOD_TIMEOUTS * this.timeoutTicksMax) return;

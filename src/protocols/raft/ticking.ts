@@ -17,6 +17,28 @@ export function tick(state: RaftState, passed: number): void {
   else tickElection(state);
 }
 
+/** See `RaftCore.quietTicks`. */
+export function quietTicks(state: RaftState): number {
+  const { electionElapsedTicks, options } = state;
+  if (state.leader === null || state.transfer !== null || state.reads.forwarded.size > 0) return 0;
+  // A follower that sleeps cannot tell a silence of the leader from a stall of its own, so it stays awake for one that counts.
+  if (state.role !== 'leader') return Math.max(0, state.patience.harmlessTicks - electionElapsedTicks);
+  if (state.longWorkTicks > 0) return 0;
+  if (state.progress.size === 0) return Number.POSITIVE_INFINITY;
+  for (const progress of state.progress.values()) {
+    if (progress.snapshot !== null || lacksCommit(state, progress)) return 0;
+  }
+  const untilHeartbeat = options.heartbeatTicks - state.heartbeatElapsedTicks;
+  return Math.max(0, Math.min(untilHeartbeat, quorumTimeoutTicks(state) - electionElapsedTicks) - 1);
+}
+
+/** A driver may hold back the news of a commit until the next tick: see `expectProposals`. */
+function lacksCommit({ commitIndex }: RaftState, progress: Progress): boolean {
+  return (
+    progress.state === 'replicate' && progress.announcedCommit < Math.min(commitIndex, progress.nextIndex - 1)
+  );
+}
+
 /** "If election timeout elapses without receiving AppendEntries or granting vote: convert to candidate". */
 function tickElection(state: RaftState): void {
   state.patience.tick();

@@ -5,6 +5,7 @@
 import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { systemErrorCode } from '../../base/errors/user-error.js';
+import { FileChanges } from '../../base/system/file-changes.js';
 import { FatalError } from './fatal-error.js';
 
 const CHECK_MS = 1000;
@@ -23,6 +24,7 @@ interface FolderContent {
 export async function watchFolder(folder: string, failed: (error: FatalError) => void): Promise<() => void> {
   const contents = new Map<string, FolderContent>();
   for (const name of FOLDERS) contents.set(join(folder, name), await contentOf(join(folder, name)));
+  const changes = new FileChanges([...contents.keys()]);
   let isLooking = false;
   const look = async (): Promise<void> => {
     let gone: string | null = null;
@@ -38,7 +40,7 @@ export async function watchFolder(folder: string, failed: (error: FatalError) =>
   };
   const timer = setInterval(() => {
     // Checks must not overlap, or an older state would be compared with a newer one.
-    if (isLooking) return;
+    if (isLooking || !changes.mayHaveChanged()) return;
     isLooking = true;
     look().then(() => {
       isLooking = false;

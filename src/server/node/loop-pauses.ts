@@ -12,6 +12,9 @@
 const RECENT_MS = 60_000;
 /** Timers are not exact: a tick that is later by less does not count, so an idle node has nothing to record. */
 const PAUSE_MS_MIN = 5;
+/** A pause may have begun at any moment of the sleep before a late tick. Counting a part of the sleep halves the possible error. */
+const UNCOUNTED_SLEEP_MS = 45;
+const COUNTED_SLEEP_MS_MAX = 65;
 
 interface Pause {
   readonly endMs: number;
@@ -22,15 +25,20 @@ export class LoopPauses {
   /** Each is shorter than the one before it: a pause hides earlier ones that were not longer. */
   private readonly recent: Pause[] = [];
   private tickDueMs = Number.POSITIVE_INFINITY;
+  private countedSleepMs = 0;
 
   /** `nowMs`: monotonic milliseconds. */
   constructor(private readonly nowMs: () => number) {}
 
-  /** Call this on every tick. `intervalMs`: the time until the next one. */
+  /** Call this whenever the next tick is planned. `intervalMs`: the time until then. */
   ticked(intervalMs: number): void {
     const endMs = this.nowMs();
     const pauseMs = this.overdueMs(endMs);
     this.tickDueMs = endMs + intervalMs;
+    this.countedSleepMs = Math.min(
+      Math.max(0, Math.ceil(intervalMs) - UNCOUNTED_SLEEP_MS),
+      COUNTED_SLEEP_MS_MAX,
+    );
     if (pauseMs === 0) return;
     this.forgetOld(endMs);
     while ((this.recent.at(-1)?.pauseMs ?? Number.POSITIVE_INFINITY) <= pauseMs) this.recent.pop();
@@ -38,8 +46,8 @@ export class LoopPauses {
   }
 
   /**
-   * The longest pause that ended in the last minute, in whole milliseconds; 0 on an idle node. Up to the
-   * interval of ticks too short: what precedes the time at which a tick is due does not count.
+   * The longest pause that ended in the last minute, in whole milliseconds; 0 on an idle node. With default
+   * timing, it is exact to about one heartbeat.
    */
   longestMs(): number {
     const nowMs = this.nowMs();
@@ -50,7 +58,8 @@ export class LoopPauses {
 
   private overdueMs(nowMs: number): number {
     const overdueMs = Math.floor(nowMs - this.tickDueMs);
-    return overdueMs < PAUSE_MS_MIN ? 0 : overdueMs;
+    // A tick that is only a little late is no sign of a long pause.
+    return overdueMs < PAUSE_MS_MIN ? 0 : overdueMs + Math.min(overdueMs, this.countedSleepMs);
   }
 
   private forgetOld(nowMs: number): void {

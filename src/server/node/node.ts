@@ -235,6 +235,14 @@ export class ClusterNode {
           this.lifeSigns.ticked(intervalMs);
           action();
         }),
+      alarm: (delayMs, action) => {
+        pauses.ticked(delayMs);
+        this.lifeSigns.ticked(delayMs);
+        return clock.alarm(delayMs, () => {
+          this.lifeSigns.ticked(0);
+          action();
+        });
+      },
       send: (to, message) => {
         const left = transport.send(to, message);
         steps.messageSent(to, message, left);

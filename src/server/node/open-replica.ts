@@ -113,7 +113,7 @@ function commonSettings(configuration: NodeConfiguration): Omit<CommonSettings, 
   };
 }
 
-/** Short, so that a proposer that lost does not wait long. An idle tick costs almost nothing. */
+/** Short, so that a proposer that lost does not wait long. An idle node sleeps over its ticks. */
 const PAXOS_TICK_MS = 5;
 
 export function paxosSettings(configuration: NodeConfiguration): PaxosReplicaSettings {

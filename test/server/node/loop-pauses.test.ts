@@ -51,3 +51,12 @@ test('reports the longest pause until a minute after its end, then the longest o
   idle(60_000);
   expect(pauses.longestMs()).toBe(0);
 });
+
+test.each([0, 55, 110])('estimates a pause that began %i ms into a sleep', (beganMs) => {
+  let nowMs = 0;
+  const pauses = new LoopPauses(() => nowMs);
+  pauses.ticked(110);
+  nowMs = beganMs + 300;
+  expect(pauses.longestMs()).toBeGreaterThan(250);
+  expect(pauses.longestMs()).toBeLessThan(370);
+});

@@ -87,6 +87,16 @@ export class MemberChanges<Reply> {
     });
   }
 
+  /** Whether there is no change to continue or to take over. */
+  get isIdle(): boolean {
+    return (
+      this.requested === null &&
+      this.scan === null &&
+      !isJoint(this.state.configuration) &&
+      !this.hasAcceptedNext
+    );
+  }
+
   tick(): void {
     const { nowTick, options } = this.state;
     const { requested, scan } = this;

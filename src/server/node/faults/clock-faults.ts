@@ -38,6 +38,15 @@ export class ClockFaults {
     return () => clearTimeout(timer);
   }
 
+  /** Like `after`, but it starts again when the speed of the clock changes, so that a slow clock has no effect once it is healed. */
+  alarm(delayMs: number, action: () => void): () => void {
+    const cancel = this.every(Math.max(1, Math.ceil(delayMs)), () => {
+      cancel();
+      action();
+    });
+    return cancel;
+  }
+
   /** Runs `action` until the returned function is called. Does not catch up after a stall. */
   every(intervalMs: number, action: () => void): () => void {
     const repeated = new RepeatedAction(this.clock, intervalMs, action);

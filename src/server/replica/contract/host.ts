@@ -42,6 +42,8 @@ export interface Host {
   every(intervalMs: number, action: () => void): () => void;
   /** Runs `action` once after the delay. The returned function cancels it. */
   after(delayMs: number, action: () => void): () => void;
+  /** Like `after`, for the next tick that has work; the delay is negative if that is overdue. Left out: the replica wakes for every tick. */
+  readonly alarm?: ((delayMs: number, action: () => void) => () => void) | undefined;
   /** False if the message was not sent and never will be. True does not guarantee delivery. */
   send(to: NodeId, message: ReplicaMessage): boolean;
   /** The messages that were sent since the last call may go out. */

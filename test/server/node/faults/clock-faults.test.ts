@@ -40,6 +40,18 @@ it('a drift changes the speed of both clocks, and its end sets the wall clock ri
   expect(passed()).toEqual([3500, 3000]);
 });
 
+it('an alarm rings once, and a slow clock that is healed no longer delays it', () => {
+  const clock = new ClockFaults();
+  const ring = vi.fn();
+  clock.set([{ type: 'drift', rate: 0.01 }]);
+  clock.alarm(50, ring);
+  vi.advanceTimersByTime(1000);
+  expect(ring).not.toHaveBeenCalled();
+  clock.set([]);
+  vi.advanceTimersByTime(200);
+  expect(ring).toHaveBeenCalledOnce();
+});
+
 it('a drift changes the speed of timers, also of those that repeat already', () => {
   const clock = new ClockFaults();
   let ticks = 0;

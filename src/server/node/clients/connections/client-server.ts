@@ -28,6 +28,9 @@ import { ClientPort } from './client-port.js';
 import { Session } from './session.js';
 
 const SWEEP_MS = 250;
+const IDLE_SWEEP_MS = 1000;
+/** The endpoint's checks alone stay below this. */
+const IDLE_COMMANDS_PER_SECOND = 5;
 /** How long a stopping node waits for clients to read their replies. */
 const CLOSE_MS = 500;
 const POLL_MS = 5;
@@ -101,10 +104,10 @@ export class ClientServer {
    * Opens the port, unless an injected fault keeps it closed. Rejects with the error of `listen`, such as EADDRINUSE.
    */
   async listen(host: string, port: number): Promise<void> {
-    const { clientFaults, configuration, log } = this.context;
+    const { clientFaults, log } = this.context;
     this.port = new ClientPort({ host, port }, (socket) => this.accept(socket), log);
     if (!clientFaults.refuses) await this.port.open();
-    this.sweepTimer = setInterval(() => this.sweep(), Math.min(SWEEP_MS, configuration.limits.halfRequestMs));
+    this.sweepAfter(SWEEP_MS);
   }
 
   get connections(): number {
@@ -120,7 +123,7 @@ export class ClientServer {
   stopListening(): void {
     this.port?.close();
     this.port = null;
-    if (this.sweepTimer !== null) clearInterval(this.sweepTimer);
+    if (this.sweepTimer !== null) clearTimeout(this.sweepTimer);
   }
 
   /** Ends every connection once its replies are written, and resolves when all are closed. */
@@ -196,10 +199,18 @@ export class ClientServer {
   }
 
   /** Incomplete requests and unread replies hold memory and connections that others may need. */
+  private sweepAfter(delayMs: number): void {
+    const { halfRequestMs } = this.context.configuration.limits;
+    this.sweepTimer = setTimeout(() => this.sweep(), Math.min(delayMs, halfRequestMs));
+  }
+
   private sweep(): void {
     const { halfRequestMs } = this.context.configuration.limits;
-    this.context.memory.sweep();
-    this.context.statistics.sample();
+    const { memory, statistics } = this.context;
+    memory.sweep();
+    statistics.sample();
+    const isIdle = statistics.commandsPerSecond < IDLE_COMMANDS_PER_SECOND && memory.outputBytes === 0;
+    this.sweepAfter(isIdle ? IDLE_SWEEP_MS : SWEEP_MS);
     const sinceMs = performance.now() - halfRequestMs;
     for (const session of this.sessions) {
       if (!session.hasHalfRequestSince(sinceMs)) continue;

@@ -18,7 +18,7 @@ export class ServerStatistics {
   commandsPerSecond = 0;
   private samples = [{ atMs: performance.now(), commands: 0 }];
 
-  /** Call it several times a second. */
+  /** Call it at least once a second. */
   sample(): void {
     const newest = { atMs: performance.now(), commands: this.commandsProcessed };
     const [oldest = newest] = this.samples;

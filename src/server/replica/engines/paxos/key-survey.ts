@@ -130,6 +130,10 @@ export class KeySurvey {
     if (!isRecovering) this.questions.answered(from, request, { keys, nextHash });
   }
 
+  get isIdle(): boolean {
+    return this.questions.isIdle;
+  }
+
   tick(): void {
     this.questions.tick();
   }

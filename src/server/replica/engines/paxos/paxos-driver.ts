@@ -10,15 +10,16 @@ import type { PaxosCore } from '../../../../protocols/paxos/core.js';
 import type { PersistRecords } from '../../../../protocols/paxos/effects.js';
 import type { PaxosMessage } from '../../../../protocols/paxos/messages.js';
 import type { Host } from '../../contract/host.js';
+import { type Ticked, Ticker, ticksWithin } from '../../shared/ticker.js';
 import type { PaxosEngine } from './paxos-engine.js';
 import type { PaxosParts } from './paxos-parts.js';
 import type { RegisterLog } from './register-log.js';
 
-export class PaxosDriver {
+export class PaxosDriver implements Ticked {
   private readonly core: PaxosCore<Reply>;
   private readonly host: Host;
   private announcedChosen = 0;
-  private cancelTick: (() => void) | null = null;
+  readonly ticker: Ticker;
 
   constructor(
     private readonly parts: PaxosParts,
@@ -28,43 +29,58 @@ export class PaxosDriver {
   ) {
     this.core = parts.core;
     this.host = parts.host;
+    this.ticker = new Ticker(parts.host, tickMs, this);
   }
 
   turn(): void {
     const { core } = this;
+    this.ticker.catchUp();
     do {
       while (core.hasEffects()) this.carryOut();
       this.engine.startDue();
     } while (core.hasEffects());
     this.log.takeRequested(core.durable);
+    this.ticker.plan();
   }
 
-  /** Ticks do not catch up after a stall: a late tick must not look like many. */
   start(): void {
-    this.cancelTick = this.host.every(this.tickMs, () => this.tick());
+    this.ticker.start();
     this.parts.turns.wake();
   }
 
   stop(): void {
     this.parts.turns.stop();
-    this.cancelTick?.();
+    this.ticker.stop();
   }
 
   step(message: PaxosMessage): void {
+    this.ticker.catchUp();
     this.core.step(message);
     this.parts.turns.wake();
   }
 
   connected(peer: NodeId): void {
+    this.ticker.catchUp();
     this.core.connected(peer);
     if (this.core.hasEffects()) this.parts.turns.wake();
   }
 
-  private tick(): void {
+  quietTicks(): number {
+    const { core } = this;
+    if (this.log.isSnapshotRequested || core.statistics().chosen !== this.announcedChosen) return 0;
+    return Math.min(core.quietTicks, ticksWithin(this.engine.quietMs, this.tickMs));
+  }
+
+  passQuietly(ticks: number): void {
+    for (let left = ticks; left > 0; left -= 1) this.core.tick();
+  }
+
+  tickDue(): void {
     this.core.tick();
     this.engine.tick();
     this.announceChosen();
     if (this.core.hasEffects() || this.log.isSnapshotRequested) this.parts.turns.wake();
+    this.ticker.plan();
   }
 
   private carryOut(): void {

@@ -221,6 +221,7 @@ export class PaxosEngine implements PaxosNodeEngine {
     }
     this.requests += 1;
     this.memberChanges.set(this.requests, { answer, startedMs: this.parts.host.nowMs() });
+    this.parts.catchUp();
     this.core.changeMembers(this.requests, change);
     this.parts.turns.wake();
   }
@@ -243,6 +244,14 @@ export class PaxosEngine implements PaxosNodeEngine {
 
   inspect(database: number, key: string, answer: (acceptors: readonly InspectedAcceptor[]) => void): void {
     this.parts.surveys.inspect(registerOf(database, key), answer);
+  }
+
+  /** For how long `tick` has nothing to do, unless an input arrives. */
+  get quietMs(): number {
+    const { host, registers, surveys } = this.parts;
+    if (!surveys.isIdle || !this.sweep.isIdle) return 0;
+    // The clock counts whole milliseconds, so up to one more has passed.
+    return Math.min(this.lockRegisters.quietMs, registers.nextExpiryMs - host.wallMs() - 1);
   }
 
   tick(): void {
@@ -380,6 +389,10 @@ class ExpirySweep {
     }
     if (this.deleting.size === 0) this.takesAll = false;
     return due;
+  }
+
+  get isIdle(): boolean {
+    return !this.takesAll;
   }
 
   /** Includes the keys of other nodes, until none is due. */

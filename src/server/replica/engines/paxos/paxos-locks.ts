@@ -67,6 +67,11 @@ export class PaxosLocks {
     for (const key of keys) this.look(key, false);
   }
 
+  /** For how long `tick` has nothing to do. */
+  get quietMs(): number {
+    return Math.min(this.timers.quietMs, this.polledMs + POLL_MS - this.parts.host.nowMs());
+  }
+
   tick(): void {
     for (const words of this.timers.takeDue()) {
       const [, name = ''] = words;

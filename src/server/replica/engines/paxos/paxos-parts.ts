@@ -15,6 +15,8 @@ export interface PaxosParts {
   readonly registers: RegisterTable;
   readonly host: Host;
   readonly turns: Turns;
+  /** See `Ticker.catchUp`. */
+  catchUp(): void;
 }
 
 /** Dependencies for requesting keys from the other nodes. */

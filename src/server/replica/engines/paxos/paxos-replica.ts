@@ -52,6 +52,7 @@ export class PaxosReplica implements NodeReplica {
       registers: recovered.registers,
       host,
       turns: new Turns(host, () => this.driver.turn()),
+      catchUp: () => this.driver.ticker.catchUp(),
     };
     const { dataBytesMax = Number.POSITIVE_INFINITY } = settings;
     const recovery = this.core.isRecovering ? new RegisterRecovery(parts, dataFolder) : null;

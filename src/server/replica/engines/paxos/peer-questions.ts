@@ -49,6 +49,10 @@ export class PeerQuestions<Reply> {
     if (asked.question.isEnough(asked.answers)) this.finish(number, asked);
   }
 
+  get isIdle(): boolean {
+    return this.asked.size === 0;
+  }
+
   tick(): void {
     const nowMs = this.host.nowMs();
     for (const [number, asked] of this.asked) {

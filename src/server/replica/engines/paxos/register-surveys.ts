@@ -79,6 +79,10 @@ export class RegisterSurveys {
     }
   }
 
+  get isIdle(): boolean {
+    return this.keys.isIdle && this.inspections.isIdle;
+  }
+
   tick(): void {
     this.keys.tick();
     this.inspections.tick();

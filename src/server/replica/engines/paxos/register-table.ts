@@ -247,6 +247,13 @@ export class RegisterTable implements Registers {
     return due;
   }
 
+  /** Infinity if no key expires. */
+  get nextExpiryMs(): number {
+    let nextMs = Number.POSITIVE_INFINITY;
+    for (const { table } of this.databases) if (table.isUsed) nextMs = Math.min(nextMs, table.expiry.nextMs);
+    return nextMs;
+  }
+
   private put(database: RegisterDatabase, key: KeyBytes, value: ByteRange, expiresAtMs: number): void {
     if (!hasAccepted(value) || isTombstone(value)) database.withoutKey += 1;
     database.table.put(key, {

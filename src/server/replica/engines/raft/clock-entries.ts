@@ -12,6 +12,16 @@ export class ClockEntries {
 
   constructor(private readonly parts: RaftParts) {}
 
+  /** For how long `proposeDue` has nothing to do. */
+  get quietMs(): number {
+    const { clock, core, store } = this.parts;
+    const expiryMs = core.role === 'leader' ? store.nextExpiryMs : Number.POSITIVE_INFINITY;
+    if (expiryMs === Number.POSITIVE_INFINITY) return expiryMs;
+    const nowMs = clock.nowMs();
+    // The clock counts whole milliseconds, so up to one more has passed.
+    return store.timeMs > nowMs ? 0 : expiryMs - nowMs - 1;
+  }
+
   /** Proposes one if a key is due, or if the machine's clock is ahead. Returns the index that reads wait for, or 0. */
   proposeDue(): LogIndex {
     const { clock, core, store, turns } = this.parts;

@@ -48,6 +48,10 @@ export class DiskWatchdog {
     if (stalledMs > 0) this.sinceMs = Math.min(this.sinceMs + stalledMs, nowMs);
   }
 
+  get isIdle(): boolean {
+    return this.pending.size === 0;
+  }
+
   hangs(nowMs: number): boolean {
     return this.pending.size > 0 && nowMs - this.sinceMs > this.limitMs;
   }

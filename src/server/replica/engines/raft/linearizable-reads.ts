@@ -106,8 +106,13 @@ export class LinearizableReads {
     return reads;
   }
 
+  get isIdle(): boolean {
+    return this.unconfirmed.size + this.confirmed.length === 0;
+  }
+
   /** Answers reads that have timed out by `clockMs`, and repeats refused or lost requests. */
   tick(clockMs: number = this.host.nowMs()): void {
+    if (this.isIdle) return;
     const nowMs = this.host.nowMs();
     for (const batch of this.unconfirmed) {
       if (this.gaveUp(batch, clockMs)) this.forget(batch);

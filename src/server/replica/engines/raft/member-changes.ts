@@ -84,7 +84,12 @@ export class MemberChanges {
     this.answerComplete();
   }
 
+  get isIdle(): boolean {
+    return this.pending.length === 0;
+  }
+
   tick(): void {
+    if (this.isIdle) return;
     const latestMs = timeoutClockMs(this.host) - this.timeoutMs;
     const reply = new ErrorReply(
       `UNKNOWNOUTCOME no majority confirmed the change within ${this.timeoutMs} ms; it may still be completed`,

@@ -11,6 +11,7 @@ import type { GroupLog } from '../../../wal/group-log.js';
 import type { Host } from '../../contract/host.js';
 import type { Turns } from '../../shared/batcher.js';
 import { Queue } from '../../shared/queue.js';
+import { type Ticked, Ticker, ticksWithin } from '../../shared/ticker.js';
 import { DiskWatchdog } from './disk-watchdog.js';
 import type { EngineSettings, RaftEngine } from './raft-engine.js';
 import { APPLY_MS, type NodeShares } from './raft-parts.js';
@@ -29,10 +30,10 @@ export interface DriverParts {
   recoveryEnded(): void;
 }
 
-export class RaftDriver {
+export class RaftDriver implements Ticked {
   /** While this is set, the messages of the core are dropped. */
   isSilent = false;
-  private cancelTick: (() => void) | null = null;
+  readonly ticker: Ticker;
   private announcedCommit = 0;
   private readonly core: RaftCore;
   private readonly engine: RaftEngine;
@@ -57,23 +58,43 @@ export class RaftDriver {
     this.disk = new DiskWatchdog(times.electionMs, times.requestMs);
     this.tickedMs = host.nowMs();
     this.applier = new Applier(host, engine, shares.applyMs);
+    this.ticker = new Ticker(host, times.tickMs, this);
   }
 
   /**
    * A tick is handled at the end of a turn, after all messages that have arrived, so a process that was
    * stalled reads its peers' messages before it can consider them lost.
    */
+  tickDue(): void {
+    this.tickIsDue = true;
+    this.parts.turns.wake();
+  }
+
+  quietTicks(): number {
+    const { core } = this;
+    if (
+      this.tickIsDue ||
+      !this.disk.isIdle ||
+      !this.applier.isDone ||
+      core.commitIndex !== this.announcedCommit
+    )
+      return 0;
+    return Math.min(core.quietTicks, ticksWithin(this.engine.quietMs, this.times.tickMs));
+  }
+
+  passQuietly(ticks: number): void {
+    this.tickedMs += ticks * this.times.tickMs;
+    for (let left = ticks; left > 0; left -= 1) this.core.tick();
+  }
+
   start(): void {
-    this.cancelTick = this.host.every(this.times.tickMs, () => {
-      this.tickIsDue = true;
-      this.parts.turns.wake();
-    });
+    this.ticker.start();
     this.parts.turns.wake();
   }
 
   stop(): void {
     this.parts.turns.stop();
-    this.cancelTick?.();
+    this.ticker.stop();
   }
 
   /** A node whose disk hangs must stop sending, so that the others can replace it. */
@@ -82,6 +103,7 @@ export class RaftDriver {
   }
 
   step(message: RaftMessage): void {
+    this.ticker.catchUp();
     // Like a read on the leader, that of a follower must not see a key whose time was over before it began.
     const index = message.type === 'readIndex' ? this.engine.expireDueKeys() : 0;
     if (index > this.core.commitIndex) this.heldReads.push({ index, term: this.core.term, message });
@@ -124,6 +146,7 @@ export class RaftDriver {
   /** Passes on the ticks and requests that have arrived since the last turn. */
   collect(): void {
     const { locks, reads, router } = this.engine;
+    this.ticker.catchUp();
     if (this.tickIsDue) this.tick();
     this.releaseReads();
     locks.proposeDue();
@@ -137,6 +160,7 @@ export class RaftDriver {
     this.applier.beginTurn();
     this.applyDue();
     while (this.core.hasEffects()) this.carryOut(this.core.takeEffects());
+    this.ticker.plan();
   }
 
   private carryOut(effects: Effects<RaftMessage>): void {

@@ -42,6 +42,7 @@ import { LinearizableReads, type Read } from './linearizable-reads.js';
 import { MemberChanges, notLeader } from './member-changes.js';
 import { RaftLocks } from './raft-locks.js';
 import type { RaftParts } from './raft-parts.js';
+import { raftStatus, type StatusSettings } from './raft-status.js';
 import { countedGroup, ReplicaCounts } from './replica-counts.js';
 import type { SharedMachine } from './shared-machine.js';
 import type { SnapshotKeeper } from './snapshot-keeper.js';
@@ -57,6 +58,8 @@ export interface EngineDependencies extends RaftParts {
   readonly snapshots: Pick<SnapshotKeeper, 'take'>;
   /** A shard's router outlives its replicas. Null for a group that is always on this node, which makes its own. */
   readonly router: WriteRouter | null;
+  /** See `Ticker.catchUp`. */
+  catchUp(): void;
 }
 
 export interface EngineSettings extends StatusSettings {
@@ -184,11 +187,13 @@ export class RaftEngine implements RaftNodeEngine {
   }
 
   changeMembers(change: MemberChange, answer: Answer): void {
+    this.parts.catchUp();
     this.memberChanges.begin(change, answer);
     this.parts.turns.wake();
   }
 
   status(): RaftStatus {
+    this.parts.catchUp();
     return raftStatus(this.core, this.store.lastApplied, this.settings);
   }
 
@@ -220,6 +225,7 @@ export class RaftEngine implements RaftNodeEngine {
       answer(OK);
       return;
     }
+    this.parts.catchUp();
     const refusal = this.core.transferLeadership(target);
     if (refusal !== null) {
       answer(new ErrorReply(`ERR ${refusal}`));
@@ -321,6 +327,14 @@ export class RaftEngine implements RaftNodeEngine {
     if (event.type === 'transferEnded') this.transferEnded(event.target, event.succeeded);
   }
 
+  /** For how long neither `tick` nor the locks have anything to do, unless an input arrives. */
+  get quietMs(): number {
+    const { memberChanges, pending, proposer, reads, replicaCounts, router } = this;
+    const hasWrites = pending.size > 0 || !proposer.isIdle || !router.isIdle || router.mustWait;
+    if (hasWrites || !reads.isIdle || !replicaCounts.isIdle || !memberChanges.isIdle) return 0;
+    return Math.min(this.clockEntries.quietMs, this.locks.quietMs);
+  }
+
   tick(): void {
     const { appliedIndex: applied, commitIndex: committed } = this.parts.core;
     const { host } = this.parts;
@@ -404,49 +418,4 @@ export class RaftEngine implements RaftNodeEngine {
       succeeded ? OK : new ErrorReply(`ERR ${target} did not take over within an election timeout`),
     );
   }
-}
-
-/** More terms than fit on a screen of entries. */
-const TERM_RUNS_MAX = 64;
-
-interface StatusSettings {
-  readonly tickMs: number;
-  readonly heartbeatMs: number;
-  /** What this node may have lost before it started (see `server/wal/loss.ts`); null if nothing. */
-  readonly lossReason: string | null;
-}
-
-/** The status of one Raft group, as this node sees it. */
-function raftStatus(core: RaftCore, lastApplied: LogIndex, settings: StatusSettings): RaftStatus {
-  const { heartbeatMs, lossReason, tickMs } = settings;
-  const votersWho = (granted: boolean): readonly NodeId[] =>
-    core.votes().flatMap((vote) => (vote.granted === granted ? vote.voter : []));
-  return {
-    engine: 'raft',
-    id: core.id,
-    role: core.role,
-    term: core.term,
-    votedFor: core.votedFor,
-    leader: core.leader,
-    commitIndex: core.commitIndex,
-    lastApplied,
-    lastLogIndex: core.lastLogIndex,
-    lastLogTerm: core.lastLogTerm,
-    snapshotIndex: core.snapshotIndex,
-    voters: core.configuration.voters,
-    learners: core.configuration.learners,
-    votersOutgoing: core.configuration.votersOutgoing,
-    recovering: core.lost === null ? null : lossReason,
-    uncommittedBytes: core.uncommittedBytes,
-    firstLogIndex: core.firstLogIndex,
-    termRuns: core.termRuns(TERM_RUNS_MAX),
-    heartbeatMs,
-    electionElapsedMs: core.electionElapsedTicks * tickMs,
-    electionTimeoutMs: core.electionTimeoutTicks * tickMs,
-    votesGranted: votersWho(true),
-    votesRefused: votersWho(false),
-    followers: core.followers(),
-    snapshotsSent: core.snapshotsSent(),
-    sharding: null,
-  };
 }

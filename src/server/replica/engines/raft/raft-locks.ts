@@ -46,6 +46,11 @@ export class RaftLocks extends ReplicatedLocks {
     this.leading = { term, timers };
   }
 
+  /** For how long `proposeDue` has nothing to do. */
+  get quietMs(): number {
+    return this.leading?.timers.quietMs ?? Number.POSITIVE_INFINITY;
+  }
+
   /** Call it before writes are proposed, so that a lease that is over ends before it can be granted or renewed. */
   proposeDue(): void {
     const { leading } = this;

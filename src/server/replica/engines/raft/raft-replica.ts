@@ -91,6 +91,7 @@ export class RaftReplica implements NodeReplica {
         machine: sharedMachine,
         snapshots: keeper,
         router: node?.router ?? null,
+        catchUp: () => this.driver.ticker.catchUp(),
       },
       times,
     );
@@ -169,7 +170,10 @@ export class RaftReplica implements NodeReplica {
         this.driver.step(message.message);
         return;
       case 'forward':
+        this.driver.ticker.catchUp();
         proposer.writeForwarded(from, message);
+        // Writes that have overtaken others cause no turn, and wait for a tick.
+        this.driver.ticker.plan();
         return;
       case 'forwardGap':
         router.resend(from, message);
@@ -187,6 +191,7 @@ export class RaftReplica implements NodeReplica {
   }
 
   noteActivity(peer: NodeId): void {
+    this.driver.ticker.catchUp();
     this.core.noteActivity(peer);
     this.turns.wake();
   }
@@ -196,6 +201,7 @@ export class RaftReplica implements NodeReplica {
   }
 
   noteAlive(peer: NodeId, { leads }: GroupRole): void {
+    this.driver.ticker.catchUp();
     // A leader that has stepped down must not keep its former followers from electing another.
     if (leads === (this.core.leader === peer)) this.core.noteAlive(peer);
   }

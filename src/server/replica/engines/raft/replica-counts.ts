@@ -95,6 +95,10 @@ export class ReplicaCounts {
     for (const followed of this.followed) if (question >= followed.firstQuestion) take(followed, progress);
   }
 
+  get isIdle(): boolean {
+    return this.followed.size === 0 && !this.hasAskedInTick;
+  }
+
   tick(): void {
     this.hasAskedInTick = false;
     if (this.followed.size > 0) this.ask();

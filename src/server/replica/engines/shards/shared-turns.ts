@@ -63,6 +63,8 @@ export class SharedTurns {
       steps: shard === null ? host.steps : host.steps.about(shard),
       defer: (action) => this.defer(action),
       soon: undefined,
+      // The groups tick together, and usually once for each heartbeat, so there is no tick to sleep over.
+      alarm: undefined,
       every: (intervalMs, action) =>
         intervalMs === this.tickMs ? this.onTick(action) : host.every(intervalMs, action),
       send: (to, message) => this.send(to, message, shard),

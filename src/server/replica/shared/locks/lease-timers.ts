@@ -62,6 +62,11 @@ export class LeaseTimers {
     this.dueMs = Math.min(this.dueMs, dueMs);
   }
 
+  /** For how long nothing is due. */
+  get quietMs(): number {
+    return this.dueMs === NEVER ? NEVER : this.dueMs - this.host.nowMs();
+  }
+
   /** The commands to replicate now. */
   takeDue(): readonly (readonly BinaryString[])[] {
     if (this.dueMs === NEVER) return NONE;

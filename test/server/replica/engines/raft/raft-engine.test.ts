@@ -111,6 +111,7 @@ class Rig {
         machine: new SharedMachine(this.store, host),
         snapshots: { take: () => expect.unreachable() },
         router: null,
+        catchUp: () => {},
         turns: { wake: () => this.wake(), send: (to, message) => this.send(to, message) },
       },
       { tickMs: 10, heartbeatMs: 50, requestMs: 1000, electionMs: 300, lossReason: null },

@@ -54,9 +54,13 @@ export class ReorderBuffer {
     this.deliverDue(sequence);
   }
 
+  get isEmpty(): boolean {
+    return this.earlyBytes === 0;
+  }
+
   /** Asks for missing writes after 2, 4, 8, … ticks, because they may only be slow. */
   tick(nowMs: number): void {
-    if (this.earlyBytes === 0) return;
+    if (this.isEmpty) return;
     for (const sequence of this.sequences.values()) {
       const { early } = sequence;
       // The sender has given these up by now.

@@ -56,6 +56,10 @@ export class ScriptedWrites {
     this.lastAttemptMs = Math.min(LAST_ATTEMPT_MS_MAX, Math.ceil((10 * electionMs) / 3));
   }
 
+  get isIdle(): boolean {
+    return this.speculation === null && this.parts.store.lastApplied >= this.slowIndex;
+  }
+
   tick(): void {
     const { core, store } = this.parts;
     if (store.lastApplied >= (this.speculation?.index ?? 0) || core.role !== 'leader')

@@ -179,6 +179,10 @@ export class WriteProposer {
     this.core.expectProposals(this.isWaiting);
   }
 
+  get isIdle(): boolean {
+    return !this.hasWrites && this.scripts.isIdle && this.reordering.isEmpty;
+  }
+
   tick(): void {
     this.commitIsDue();
     this.scripts.tick();
