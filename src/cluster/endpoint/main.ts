@@ -6,9 +6,16 @@ import { createServer, type Server, type Socket } from 'node:net';
 import { basename, resolve } from 'node:path';
 import { systemErrorCode, UserError } from '../../base/errors/user-error.js';
 import { isExposed } from '../../base/system/bind-address.js';
+import { FileChanges } from '../../base/system/file-changes.js';
 import { listenAt } from '../local/endpoint/listeners.js';
 import { requireClusterRecord, settledMembersOf } from '../local/registry/cluster-record.js';
-import { HEALTH_CHECK, healthReply, LISTENING, readEndpoint } from '../local/registry/endpoint-file.js';
+import {
+  endpointFile,
+  HEALTH_CHECK,
+  healthReply,
+  LISTENING,
+  readEndpoint,
+} from '../local/registry/endpoint-file.js';
 import { Home } from '../local/registry/home.js';
 import { nodeLimits } from '../local/registry/node-limits.js';
 import { clientPassword } from '../local/registry/password.js';
@@ -16,9 +23,10 @@ import { progressedAtMs } from '../local/state/node-progress.js';
 import { greetingOf } from './greeting.js';
 import type { ServedCluster } from './node-check.js';
 import { relay } from './relay.js';
-import { Router, TICK_MS } from './router.js';
+import { Router } from './router.js';
 
-const REFRESH_MS = 250;
+/** How often an endpoint without waiting requests looks at its files and nodes. */
+const ROUTINE_MS = 1000;
 /** A client that is silent for this long is no health check, and gets its node. */
 const FIRST_BYTES_MS = 50;
 
@@ -29,7 +37,7 @@ const settings = readEndpoint(home, name) ?? process.exit(1);
 const { bind, port } = settings;
 const cluster = readCluster();
 const router = new Router(cluster, log);
-let clients = 0;
+const files = new FileChanges([endpointFile(home, name), home.recordFile(name)]);
 
 // Neither a full disk nor the end of the command that started it may stop the endpoint.
 for (const stream of [process.stdout, process.stderr]) stream.on('error', () => undefined);
@@ -39,8 +47,10 @@ listenAt(settings, newServer).then(
     for (const server of servers) server.on('error', (error) => log(error.message));
     log(`listening on port ${port} of localhost${bind === undefined ? '' : ` and ${bind}`}`);
     process.stdout.write(LISTENING);
-    setInterval(refresh, REFRESH_MS);
-    setInterval(() => clients > 0 && router.tick(), TICK_MS);
+    setInterval(() => {
+      refresh();
+      router.checkRoutinely();
+    }, ROUTINE_MS);
   },
   (error: Error) => {
     log(error.message);
@@ -60,10 +70,7 @@ async function serve(client: Socket): Promise<void> {
   if (client.destroyed) return;
   if (first?.toString('latin1') === HEALTH_CHECK)
     return void client.end(healthReply(process.pid), () => client.destroy());
-  clients += 1;
-  client.on('close', () => {
-    clients -= 1;
-  });
+  refresh();
   await relay(client, router, greetingOf(settings, cluster.sharding !== undefined, client.localAddress));
 }
 
@@ -83,12 +90,14 @@ function peek(client: Socket): Promise<Buffer | undefined> {
 
 /** Follows the files of the cluster, and ends the process once they are deleted. */
 function refresh(): void {
+  if (!files.mayHaveChanged()) return;
   try {
     if (readEndpoint(home, name)?.port !== port) process.exit(0);
     router.update(readCluster());
   } catch (error) {
     // The nodes keep serving while a file is damaged or cannot be opened, so the endpoint does too.
     if (!(error instanceof UserError) && systemErrorCode(error) === null) throw error;
+    files.forget();
   }
 }
 

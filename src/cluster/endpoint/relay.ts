@@ -33,11 +33,12 @@ export async function relay(client: Socket, router: Router, greeting: readonly B
 /** False if the node did not accept the connection; then it has received nothing. */
 async function join(
   client: Socket,
-  { check: { address }, clients }: Route,
+  { check: { address }, clients, requests }: Route,
   greeting: readonly Buffer[],
 ): Promise<boolean> {
   const hidden = new GreetingReplies(greeting.length);
   const receive = (bytes: number): boolean => {
+    if (hidden.isDone) requests.answered(client, replies);
     if (hidden.isDone && bytes <= TEXT_BYTES_MAX)
       return send(client, client, replies.toString('latin1', 0, bytes));
     const passed = hidden.strip(replies.subarray(0, bytes));
@@ -67,7 +68,10 @@ async function join(
   node.write(Buffer.concat(greeting));
   client.on('drain', () => node.resume());
   node.on('close', () => client.destroySoon());
-  client.on('data', (requests) => send(client, node, requests) || client.pause());
+  client.on('data', (bytes) => {
+    if (!send(client, node, bytes)) client.pause();
+    requests.sent(client, bytes);
+  });
   node.on('drain', () => client.resume());
   if (client.readableEnded) node.end();
   else client.once('end', () => node.end());

@@ -1,13 +1,17 @@
 /**
  * Decides which node gets a new connection, and when a node loses its connections. Nodes are checked only while there are
  * clients, so an unused endpoint causes no messages in the cluster.
+ *
+ * It ticks only while a request waits, a connection needs a node, or a node with clients is in doubt. A node that passes a check after a
+ * request has arrived is expected to keep that waiting, as for BLPOP. Such clients and subscribers rely on the routine checks.
  */
 import { EventEmitter, once } from 'node:events';
 import type { Socket } from 'node:net';
 import type { NodeAddress } from '../api/backend.js';
 import { NodeCheck, type ServedCluster } from './node-check.js';
+import { OpenRequests } from './open-requests.js';
 
-export const TICK_MS = 100;
+const TICK_MS = 100;
 /** A node may fail its checks for this many election timeouts, and on a busy machine for at least `DOUBT_MS_MIN`. */
 const DOUBT_ELECTIONS = 3;
 const DOUBT_MS_MIN = 900;
@@ -21,6 +25,7 @@ const FIRST_CHECK_MS = 500;
 export interface Route {
   readonly check: NodeCheck;
   readonly clients: Set<Socket>;
+  readonly requests: OpenRequests;
   /** The ticks since its last successful check in which another node had one. */
   misses: number;
 }
@@ -33,6 +38,7 @@ export class Router {
   private readonly routes = new Map<string, Route>();
   private readonly news = new EventEmitter().setMaxListeners(0);
   private hasServed = false;
+  private isTickPlanned = false;
 
   constructor(
     private cluster: ServedCluster,
@@ -54,8 +60,37 @@ export class Router {
     for (const [key, node] of nodes) if (!this.routes.has(key)) this.routes.set(key, this.routeTo(node));
   }
 
-  /** Call it every `TICK_MS` while there are clients. */
-  tick(): void {
+  /** Checks the nodes that have clients, and those that may have come back. With shards, each node is judged against all others. */
+  checkRoutinely(): void {
+    const routes = [...this.routes.values()];
+    if (routes.every(({ clients }) => clients.size === 0)) return;
+    // The clients of an only node have nowhere to go, so there is no hurry.
+    if (routes.length === 1 && ageMs(routes[0]?.check.servedMs ?? null) < this.cluster.requestTimeoutMs)
+      return;
+    for (const route of routes) {
+      if (route.clients.size > 0 || route.check.doubtedMs !== null || this.cluster.sharding !== undefined)
+        this.check(route);
+    }
+  }
+
+  private planTick(): void {
+    if (this.isTickPlanned) return;
+    this.isTickPlanned = true;
+    setTimeout(() => this.tick(), TICK_MS);
+  }
+
+  private tick(): void {
+    this.isTickPlanned = false;
+    const routes = [...this.routes.values()];
+    const isChoosing = this.news.listenerCount('news') > 0;
+    const isInDoubt = routes.some(({ check, clients }) => clients.size > 0 && check.doubtedMs !== null);
+    this.judge();
+    this.news.emit('news');
+    for (const route of routes)
+      if (route.requests.takeWaiting() || isChoosing || isInDoubt) this.check(route);
+  }
+
+  private judge(): void {
     for (const route of this.routes.values()) {
       const { doubtedMs, silentMs } = route.check;
       if (doubtedMs !== null && this.hasServed) route.misses += 1;
@@ -71,8 +106,6 @@ export class Router {
       }
     }
     this.hasServed = false;
-    this.news.emit('news');
-    this.checkAll();
   }
 
   /**
@@ -82,8 +115,9 @@ export class Router {
   async choose(refused: ReadonlySet<Route>): Promise<Route | null> {
     const sinceMs = performance.now();
     let deadlineMs = sinceMs + 2 * this.doubtMs;
-    this.checkAll();
+    for (const route of this.routes.values()) this.check(route);
     for (;;) {
+      this.planTick();
       await once(this.news, 'news');
       const routes = this.byPreference().filter((route) => !refused.has(route));
       if (routes.some(({ check }) => check.isFirst && ageMs(check.doubtedMs) < FIRST_CHECK_MS)) continue;
@@ -126,8 +160,10 @@ export class Router {
     );
   }
 
-  private checkAll(): void {
-    for (const { check } of this.routes.values()) void check.request();
+  /** The next tick looks at the result. */
+  private check({ check }: Route): void {
+    void check.request();
+    this.planTick();
   }
 
   private routeTo(node: NodeAddress): Route {
@@ -144,6 +180,7 @@ export class Router {
         () => this.mostSlots(),
       ),
       clients: new Set(),
+      requests: new OpenRequests(() => this.planTick()),
       misses: 0,
     };
     return route;

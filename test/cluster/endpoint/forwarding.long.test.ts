@@ -16,6 +16,18 @@ test('a command to a node that hangs is not repeated, and the next connection ge
   expect(cluster.pids()).toEqual([]);
 });
 
+test('clients that are blocked or subscribed leave a node that hangs', async () => {
+  const cluster = new EndpointCluster();
+  await cluster.up('--endpoint');
+  const subscriber = await cluster.connect();
+  await subscriber.redis.subscribe('news');
+  const { node, redis } = await cluster.connect();
+  const popped = redis.blpop('jobs', 0).catch((error: Error) => error.message);
+  await cluster.output('node', 'pause', [...new Set([node, subscriber.node])].join());
+  expect(await popped).toContain('Connection is closed');
+  await subscriber.closed;
+});
+
 test('a client that has ended its requests still gets all replies, however long', async () => {
   const cluster = new EndpointCluster();
   const { host, port } = await cluster.up('--endpoint', '--nodes', '1');
