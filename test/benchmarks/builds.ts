@@ -2,11 +2,12 @@
  * Compares this build with another one, on clusters of three nodes that sync: rates with 64 clients, memory, failover and the processor
  * time of idle nodes. Both clusters run all the time, and take turns in each round.
  *
- * `npm run benchmark -- builds OTHER/bin/run.js [--rounds 5]`. It needs redis-benchmark.
+ * `npm run benchmark -- builds OTHER/bin/run.js [--rounds 5] [--only TEXT]`, where TEXT is part of a title. It needs redis-benchmark.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { alternately, BenchmarkCluster, program, report, requireProgram } from './harness.js';
+import { longestGap } from './load/endpoint-gap.js';
 import { failoverMs } from './load/failover-time.js';
 import { commandsPerSecond, hasBullMq, jobsPerSecond } from './load/rates.js';
 
@@ -17,10 +18,10 @@ const IDLE_MS = 5000;
 const { positionals, values } = parseArgs({
   args: process.argv.slice(3),
   allowPositionals: true,
-  options: { rounds: { type: 'string', default: '5' } },
+  options: { rounds: { type: 'string', default: '5' }, only: { type: 'string', default: '' } },
 });
 if (positionals.length !== 1) {
-  console.error('Usage: npm run benchmark -- builds OTHER/bin/run.js [--rounds 5]');
+  console.error('Usage: npm run benchmark -- builds OTHER/bin/run.js [--rounds 5] [--only TEXT]');
   process.exit(2);
 }
 
@@ -37,6 +38,7 @@ async function compareAll(own: BenchmarkCluster, other: BenchmarkCluster): Promi
     measure: Measure,
     rounds = Number(values.rounds),
   ) =>
+    title.includes(values.only) &&
     report(
       `${title}, this build and the other`,
       await alternately(
@@ -51,8 +53,12 @@ async function compareAll(own: BenchmarkCluster, other: BenchmarkCluster): Promi
     (command: string, requests: number, pipeline = 1): Measure =>
     async (cluster) =>
       commandsPerSecond(await cluster.leaderPort(), command, { keys: KEYS, pipeline, requests });
-  for (const cluster of [own, other]) await cluster.conclave('up', '--nodes', '3');
+  for (const cluster of [own, other]) await cluster.conclave('up', '--nodes', '3', '--endpoint');
   await compare('failover', 'ms', 'at most 1', (cluster) => failoverMs(cluster, 0));
+  for (const fault of ['kill', 'pause'] as const)
+    await compare(`failover through the endpoint after a ${fault}`, 'ms', 'at most 1', (cluster) =>
+      endpointGap(cluster, fault),
+    );
   await compare('SET in pipelines of 16', 'op/s', 'at least 1', rate(SET, 150_000, 16));
   await compare('SET', 'op/s', 'at least 1', rate(SET, 20_000));
   await compare('GET', 'op/s', 'at least 1', rate('GET key:__rand_int__', 40_000));
@@ -68,6 +74,15 @@ async function compareAll(own: BenchmarkCluster, other: BenchmarkCluster): Promi
     async (cluster) => (await total(cluster, 'used_memory_rss')) / 2 ** 20,
     1,
   );
+}
+
+async function endpointGap(cluster: BenchmarkCluster, fault: 'kill' | 'pause'): Promise<number> {
+  await cluster.conclave('wait', '--for', 'healthy');
+  const { REDIS_URL } = JSON.parse(await cluster.conclave('env', '--json'));
+  const { id } = await cluster.leader();
+  const gapMs = await longestGap(REDIS_URL, () => cluster.conclave('node', fault, id));
+  await cluster.conclave('node', fault === 'kill' ? 'start' : 'resume', id);
+  return gapMs;
 }
 
 async function idleCpu(cluster: BenchmarkCluster): Promise<number> {

@@ -2,13 +2,11 @@
  * Measures the endpoint: `npm run benchmark -- endpoint [ENGINE] [ROUNDS]`. Goals: a client that knows only REDIS_URL writes again
  * within 1 s of a kill and 2 s of a pause or isolation of any one node, and gets 0.6 of the throughput of a direct connection.
  */
-import { setTimeout as sleep } from 'node:timers/promises';
-import { Redis } from 'ioredis';
 import type { ClusterStatus } from '../../src/cluster/api/status.js';
 import { BenchmarkCluster, median, program, requireProgram, summary } from './harness.js';
+import { longestGap } from './load/endpoint-gap.js';
 
 const [engine = 'raft', rounds = '5'] = process.argv.slice(3);
-const FAULT_MS = 2000;
 const FAULTS = [
   { begin: 'node kill', end: 'node start all' },
   { begin: 'node pause', end: 'node resume all' },
@@ -55,27 +53,6 @@ async function nodesOf(cluster: BenchmarkCluster): Promise<ClusterStatus['nodes'
   await cluster.conclave('wait', '--for', 'healthy');
   const { leader, nodes }: ClusterStatus = JSON.parse(await cluster.conclave('status', '--json'));
   return nodes.toSorted((one, other) => Number(other.id === leader) - Number(one.id === leader));
-}
-
-/** The most milliseconds between two acknowledged writes of ioredis with its default settings. */
-async function longestGap(url: string, strike: () => Promise<unknown>): Promise<number> {
-  const redis = new Redis(url).on('error', () => undefined);
-  await redis.set('key', 'before');
-  let [lastMs, longestMs, endMs] = [performance.now(), 0, Number.POSITIVE_INFINITY];
-  const write = async (): Promise<void> => {
-    while (lastMs < endMs) {
-      await sleep(5);
-      if ((await redis.set('key', 'during').catch(() => null)) === null) continue;
-      longestMs = Math.max(longestMs, performance.now() - lastMs);
-      lastMs = performance.now();
-    }
-  };
-  const writing = write();
-  await strike();
-  endMs = performance.now() + FAULT_MS;
-  await writing;
-  redis.disconnect();
-  return longestMs;
 }
 
 async function throughput(port: string, load: string): Promise<number> {
