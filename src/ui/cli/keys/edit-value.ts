@@ -1,0 +1,102 @@
+/** Edits a string in the user's editor, and writes it back unless somebody has changed it meanwhile. */
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join, resolve } from 'node:path';
+import { errorMessage, UserError } from '../../../base/errors/user-error.js';
+import type { BinaryString } from '../../../base/resp/reply.js';
+import { toPrintable } from '../../../base/text/printable.js';
+import { shellWord } from '../../../base/text/shell-word.js';
+import type { Keys } from '../../../cluster/api/keys.js';
+import { type LendTerminal, NOT_STARTED, runUserProgram } from '../../terminal/user-program.js';
+import { describeError } from '../error-report.js';
+
+interface EditContext {
+  /** Called once to read and once to write, since the editor may stay open for hours. */
+  readonly withKeys: <T>(work: (keys: Keys) => Promise<T>) => Promise<T>;
+  readonly lendTerminal: LendTerminal;
+  readonly environment?: NodeJS.ProcessEnv;
+}
+
+/**
+ * Returns false if the user changed nothing. The key keeps its time to live. If a change is not written, the hint of the
+ * `UserError` names the file that still has it.
+ */
+export async function editValue(key: BinaryString, context: EditContext): Promise<boolean> {
+  const { withKeys, lendTerminal, environment = process.env } = context;
+  const original = await withKeys((keys) => keys.get(key));
+  if (original === null)
+    throw new UserError('KEY_NOT_FOUND', `There is no key ${toPrintable(key)}.`, 'Create it with put.');
+  const editor = environment.VISUAL?.trim() || environment.EDITOR?.trim() || 'vi';
+  const file = writeDraft(original);
+  const exitCode = await lendTerminal(() => runUserProgram(editor, { file, environment }));
+  const edited = readDraft(file, original);
+  const isChanged = edited !== original;
+  try {
+    if (exitCode !== 0) throw editorFailed(editor, exitCode);
+    if (isChanged) await withKeys((keys) => writeBack(keys, key, original, edited));
+  } catch (error) {
+    if (isChanged) {
+      const { code, message } = describeError(error);
+      throw new UserError(code, message, `Your version is kept in ${shellWord(file)}`);
+    }
+    removeDraft(file);
+    throw error;
+  }
+  removeDraft(file);
+  return isChanged;
+}
+
+async function writeBack(
+  keys: Keys,
+  key: BinaryString,
+  original: BinaryString,
+  edited: BinaryString,
+): Promise<void> {
+  if ((await keys.send(['SET', key, edited, 'IFEQ', original, 'KEEPTTL'])) !== null) return;
+  throw new UserError(
+    'PRECONDITION_FAILED',
+    `Nothing was written: ${toPrintable(key)} was changed, deleted or expired while you edited it.`,
+  );
+}
+
+/** Only this user can enter the folder. The file's name has nothing of the key, and its ending lets editors colour JSON. */
+function writeDraft(value: BinaryString): string {
+  try {
+    const folder = mkdtempSync(resolve(tmpdir(), 'conclave-edit-'));
+    const file = join(folder, /^\s*[[{]/.test(value) ? 'value.json' : 'value.txt');
+    writeFileSync(file, value, { encoding: 'latin1', mode: 0o600 });
+    return file;
+  } catch (error) {
+    const message = `Cannot write a file for the editor: ${errorMessage(error)}.`;
+    throw new UserError('FILE_NOT_WRITABLE', message, 'Set TMPDIR to another folder.');
+  }
+}
+
+/** Editors end a file with a line break, which would spoil a number or a token that had none. */
+function readDraft(file: string, original: BinaryString): BinaryString {
+  try {
+    const saved = readFileSync(file, 'latin1');
+    if (original.endsWith('\n')) return saved;
+    return saved.replace(original.endsWith('\r') ? /\n$/ : /\r?\n$/, '');
+  } catch (error) {
+    throw new UserError('FILE_NOT_READABLE', `Nothing was written: ${errorMessage(error)}.`);
+  }
+}
+
+function removeDraft(file: string): void {
+  rmSync(dirname(file), { recursive: true, force: true });
+}
+
+function editorFailed(editor: string, exitCode: number | null): UserError {
+  const start = `Nothing was written: the editor "${editor}"`;
+  if (NOT_STARTED.includes(exitCode))
+    return new UserError(
+      'EDITOR_FAILED',
+      `${start} could not be started.`,
+      'Choose another in your shell: export VISUAL=nano',
+    );
+  return new UserError(
+    'EDITOR_FAILED',
+    `${start} ended with ${exitCode === null ? 'a signal' : `code ${exitCode}`}.`,
+  );
+}
