@@ -57,6 +57,11 @@ export class KeyBranch {
     if (this.size > size) this.unsorted.push(segment);
   }
 
+  removeChildFor(name: BinaryString): void {
+    this.sorted = this.segments().toSpliced(this.positionFor(name), 1);
+    this.entries.delete(this.segmentOf(name));
+  }
+
   private segmentOf(name: BinaryString): BinaryString {
     const { length } = this.prefix;
     return name.slice(length, name.indexOf(SEPARATOR, length) + 1 || name.length);
@@ -79,7 +84,7 @@ export class KeyBranch {
 
 export class KeyIndex {
   readonly root = new KeyBranch('');
-  /** Whether `fill` has seen the end of the scan. */
+  /** Whether the scan has reached its end. */
   isComplete = false;
   /** How many keys were only counted, for lack of room. If a scan repeats one of them, it counts twice. */
   missing = 0;
@@ -120,6 +125,15 @@ export class KeyIndex {
     }
     this.bytes = bytes;
     parent.put(neighbour === undefined ? key : fork(neighbour, key));
+  }
+
+  /** Removes a key or a whole branch, and the branches that become empty. That makes no room for others. */
+  remove(name: BinaryString, isBranch: boolean): void {
+    const path = this.pathTo(name).filter(({ prefix }) => !isBranch || prefix !== name);
+    const entry = path.at(-1)?.childFor(name);
+    if (entry === undefined || entryName(entry) !== name) return;
+    for (const branch of path) branch.count -= typeof entry === 'string' ? 1 : entry.count;
+    (path.findLast(({ count }) => count > 0) ?? this.root).removeChildFor(name);
   }
 
   /** The branches whose prefix begins the name, from the root down. */

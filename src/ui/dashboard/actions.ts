@@ -1,5 +1,5 @@
 /** The actions that a dashboard can take on its cluster. A replay has none. */
-import type { BinaryString } from '../../base/resp/reply.js';
+import type { Keys } from '../../cluster/api/keys.js';
 import type { ShardId } from '../../contracts/shards/slots.js';
 
 export type NodeAction =
@@ -27,8 +27,8 @@ export interface DashboardActions {
   addNode(onProgress: (text: string) => void): Promise<string>;
   /** Writes one key, of `shard` if given, through the node, or through the others if it does not run; resolves with the result as a sentence. */
   write(node: string, shard?: ShardId): Promise<string>;
-  /** Resolves with whether the key existed. */
-  deleteKey(database: number, key: BinaryString): Promise<boolean>;
+  /** Lends `work` a client that may change the keys of a database. */
+  withKeys<T>(database: number, work: (keys: Keys) => Promise<T>): Promise<T>;
   /** Starts continuous writes, or stops them (null). `notify` reports failures and recoveries. By default, they go to every shard. */
   setSteadyWrites(
     node: string | null,

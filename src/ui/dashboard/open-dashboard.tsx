@@ -46,7 +46,7 @@ export async function openDashboard(options: DashboardOptions): Promise<NodeJS.S
     const theme = themeFor(process.env);
     const captionText = caption(store);
     const { leave, suspend } = screen;
-    const controller = new Controller({ ...options, store, leave, suspend });
+    const controller = new Controller({ ...options, store, leave, suspend, terminal: screen });
     const stopHolding = captionText.subscribe(() => {
       const note = captionText.takeMoment?.() ?? null;
       if (note !== null) controller.freezeAt(note);

@@ -1,6 +1,7 @@
 /** Turns Ctrl-C, SIGTERM and closed output into an AbortSignal, so that commands can clean up. */
 import { ENDING_SIGNALS, type EndingSignal, Interruption } from '../../base/system/interruption.js';
 import { outputEnded } from './standard-streams.js';
+import { isForUserProgram } from './user-program.js';
 
 /** The last interruption, if there was one. */
 let last: Interruption | null = null;
@@ -24,6 +25,7 @@ export async function withInterrupt<T>(work: (signal: AbortSignal) => Promise<T>
     controller.abort(interruption);
   };
   const onSignal = (signal: EndingSignal): void => {
+    if (isForUserProgram(signal)) return;
     if (controller.signal.aborted) {
       release();
       process.kill(process.pid, signal);

@@ -1,5 +1,4 @@
 /** Runs the user's editor or pager on the terminal. */
-import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 
 /** Restores the terminal's modes and stops reading keys, runs `work`, and takes the terminal back. */
@@ -19,13 +18,23 @@ export const NOT_STARTED: readonly (number | null)[] = [126, 127];
 /** The terminal sends these to conclave too, but the user means the program. */
 const KEYBOARD_SIGNALS = ['SIGINT', 'SIGQUIT'] as const;
 
+let runningPrograms = 0;
+
+/** Whether a signal that has just arrived is meant for the editor or pager. */
+export function isForUserProgram(signal: NodeJS.Signals): boolean {
+  return runningPrograms > 0 && KEYBOARD_SIGNALS.some((name) => name === signal);
+}
+
 /** `command` is a line for the shell, such as `code --wait`. Returns the exit code, or null after a signal. */
 export async function runUserProgram(
   command: string,
   { file, input, environment }: ProgramOptions,
 ): Promise<number | null> {
+  // Every command loads this file, and few start a program.
+  const { spawn } = await import('node:child_process');
   const ignore = (): void => {};
   for (const name of KEYBOARD_SIGNALS) process.on(name, ignore);
+  runningPrograms += 1;
   try {
     const script = `trap : INT QUIT; ${command}`;
     const child = spawn(
@@ -41,6 +50,7 @@ export async function runUserProgram(
     const [code] = await once(child, 'exit');
     return code;
   } finally {
+    runningPrograms -= 1;
     for (const name of KEYBOARD_SIGNALS) process.removeListener(name, ignore);
   }
 }

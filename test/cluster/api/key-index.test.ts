@@ -70,3 +70,13 @@ test('a scan that is cut short leaves it incomplete', async () => {
   await index.fill(pages(['a'], ['b']), AbortSignal.abort());
   expect(index).toMatchObject({ isComplete: false, count: 1 });
 });
+
+test('a removal corrects the counts, and leaves no empty branch', () => {
+  const index = new KeyIndex();
+  for (const key of ['a:b:', 'a:b:1', 'a:c', 'z']) index.add(key);
+  index.remove('a:b:', false);
+  index.remove('a:c', false);
+  expect(listed(index, '')).toEqual(['a: 1', 'z']);
+  index.remove('a:b:', true);
+  expect([listed(index, ''), index.count]).toEqual([['z'], 1]);
+});

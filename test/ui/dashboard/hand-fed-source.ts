@@ -1,4 +1,5 @@
 /** A source that a test feeds by hand, and actions that record their calls. */
+import type { Keys } from '../../../src/cluster/api/keys.js';
 import type { Inspection, RegisterInspection } from '../../../src/cluster/api/observation.js';
 import type { DashboardActions, NodeAction } from '../../../src/ui/dashboard/actions.js';
 import type { CommandLine } from '../../../src/ui/dashboard/command-line.js';
@@ -59,6 +60,7 @@ function placeOf(shard: number | undefined): string {
 class NotedActions implements DashboardActions {
   readonly ownsProcesses = true;
   readonly asked: string[] = [];
+  keysOf?: (database: number) => Keys;
   /** The error of the next actions; null: they succeed. */
   failure: Error | null = null;
   /** Adding a node takes until this resolves. */
@@ -92,10 +94,10 @@ class NotedActions implements DashboardActions {
     return 'wrote a key';
   }
 
-  async deleteKey(database: number, key: string): Promise<boolean> {
-    this.asked.push(`delete ${key} in ${database}`);
-    if (this.failure !== null) throw this.failure;
-    return true;
+  async withKeys<T>(database: number, work: (keys: Keys) => Promise<T>): Promise<T> {
+    this.asked.push(`keys of ${database}`);
+    if (this.keysOf === undefined) throw new Error('This test has no keys.');
+    return work(this.keysOf(database));
   }
 
   setSteadyWrites(node: string | null): void {
@@ -148,6 +150,7 @@ export class Desk {
   readonly actions = new NotedActions();
   readonly commandLine = new EchoingCommands();
   readonly controller: Controller;
+  readonly copied: string[] = [];
   hasLeft = false;
 
   constructor(options: DeskOptions = {}) {
@@ -163,6 +166,7 @@ export class Desk {
       actions: options.canAct === false ? null : this.actions,
       commandLine: options.canAct === false ? null : this.commandLine,
       replay,
+      terminal: { lend: (work) => work(), copy: (bytes) => this.copied.push(bytes) },
       leave: () => {
         this.hasLeft = true;
       },

@@ -1,17 +1,16 @@
 /** Acts on the cluster for the keys of the dashboard, and notes each action and its result in the timeline. */
 
-import { errorMessage } from '../../../base/errors/user-error.js';
-import type { BinaryString } from '../../../base/resp/reply.js';
+import { errorMessage, UserError } from '../../../base/errors/user-error.js';
+import type { Keys } from '../../../cluster/api/keys.js';
 import { ENGINES } from '../../../contracts/report/engines.js';
 import type { ShardId } from '../../../contracts/shards/slots.js';
 import type { DashboardActions, NodeAction } from '../actions.js';
 import type { NodeState } from '../model/cluster-state.js';
-import { shortName } from '../model/keys/key-name.js';
 import type { DashboardStore } from '../store.js';
 import { selectsShards, type ViewState } from './view-state.js';
 
 const NO_LEADERSHIP = 'Paxos has no leader: any node can propose.';
-const REPLACED = 'Nothing was done: another cluster has taken the name since the question.';
+const REPLACED = 'Nothing was done: another cluster has taken the name meanwhile.';
 
 /** The state of the view, which shows questions and progress. */
 export interface ActingView {
@@ -21,6 +20,8 @@ export interface ActingView {
 
 /** Resolves with the result as a sentence. It may replace the text on the screen with its progress. */
 type Work = (onProgress: (text: string) => void) => Promise<string>;
+
+export type WithKeys = <T>(work: (keys: Keys) => Promise<T>) => Promise<T>;
 
 export class Acting {
   /** What to do after a yes to the question on the screen. */
@@ -50,22 +51,13 @@ export class Acting {
     this.ask(`Remove ${node.id} and its data for good?`, () => this.act('remove', node.id));
   }
 
-  /** Deletes the key after a question. `onEnd` gets the result as a sentence. */
-  deleteKey(database: number, key: BinaryString, onEnd: (text: string, failed: boolean) => void): void {
-    const name = shortName(key);
-    const work = async (): Promise<string> => {
-      try {
-        const text = (await this.actions.deleteKey(database, key))
-          ? `deleted ${name}`
-          : `${name} was already gone`;
-        onEnd(text, false);
-        return text;
-      } catch (error) {
-        onEnd(`delete ${name}: ${errorMessage(error)}`, true);
-        throw error;
-      }
-    };
-    this.ask(`Delete ${name} from database ${database}?`, () => this.attempt('delete', work));
+  /** The keys of the present cluster, and never those of a namesake that replaces it while the user types. */
+  keysOf(database: number): WithKeys {
+    const { identity } = this.store.current();
+    return (work) =>
+      this.store.current().identity === identity
+        ? this.actions.withKeys(database, work)
+        : Promise.reject(new UserError('PRECONDITION_FAILED', REPLACED));
   }
 
   /** Only y means yes. */
@@ -108,7 +100,7 @@ export class Acting {
     actions.setSteadyWrites(node, (text, failed) => store.logAction(text, failed), shard);
   }
 
-  private ask(question: string, whenYes: () => void): void {
+  ask(question: string, whenYes: () => void): void {
     const { identity } = this.store.current();
     // The question was about a key or node of this cluster, not about its namesake in a later one.
     this.whenYes = (): void =>
@@ -140,7 +132,7 @@ export class Acting {
     this.attempt(text, work);
   }
 
-  private attempt(busy: string, work: Work): void {
+  attempt(busy: string, work: Work): void {
     const { store, view } = this;
     // A tour froze the screen, and the user has seen enough.
     if ((view.current().frozen?.note ?? null) !== null) view.change({ frozen: null });

@@ -11,6 +11,7 @@ import type { Replay } from '../replay/replay.js';
 import type { DashboardStore } from '../store.js';
 import { Acting } from './acting.js';
 import { Console } from './console.js';
+import type { KeyTerminal } from './keys/key-actions.js';
 import { KeyBrowser } from './keys/key-browser.js';
 import { EMPTY_LINE, edit } from './line-editor.js';
 import { Partitioning } from './partitioning.js';
@@ -30,6 +31,7 @@ export interface ControllerParts {
   /** What quitting does, for the help. */
   readonly leaving?: string;
   readonly leave: () => void;
+  readonly terminal: KeyTerminal;
   /** Suspends the process; omitted if there is no shell to resume it. */
   readonly suspend?: () => void;
 }
@@ -62,6 +64,8 @@ export class Controller extends Observable {
   /** The view of keys; null if the source has none. */
   readonly keys: KeyBrowser | null;
   private state: ViewState;
+  /** Takes the line being typed; null if that is a filter or a key. */
+  private onAnswer: ((text: string) => void) | null = null;
   private readonly stopKeepingSelection: () => void;
 
   constructor(private readonly parts: ControllerParts) {
@@ -79,7 +83,12 @@ export class Controller extends Observable {
     this.keys =
       store.source.readKeys === undefined
         ? null
-        : new KeyBrowser(store.source.readKeys, acting, () => this.change({}));
+        : new KeyBrowser(store.source.readKeys, {
+            acting,
+            terminal: parts.terminal,
+            askLine: (prompt, onAnswer) => this.askLine(prompt, onAnswer),
+            redraw: () => this.change({}),
+          });
     this.commands = commandLine === null ? null : new Console(commandLine, parts.leave);
     this.player = replay === null ? null : new Player(replay, view);
     this.state = {
@@ -119,6 +128,7 @@ export class Controller extends Observable {
 
   /** Handles keys that work everywhere, the answer to a question, and keys for the line being typed. Returns false for all others. */
   takeKey(key: string): boolean {
+    if (this.state.view === 'keys' && this.keys?.actions.interrupt(key) === true) return true;
     if (key === 'ctrl-z') this.parts.suspend?.();
     else if (this.state.question !== null) this.acting?.answer(key);
     else if (this.commands?.current().isOpen === true) this.commands.press(key);
@@ -306,9 +316,19 @@ export class Controller extends Observable {
     return this.state.frozen;
   }
 
+  private askLine(linePrompt: string, onAnswer: (text: string) => void): void {
+    this.onAnswer = onAnswer;
+    this.change({ typedLine: EMPTY_LINE, linePrompt });
+  }
+
   private type(key: string): void {
     const line = this.state.typedLine ?? EMPTY_LINE;
-    if (key === 'escape') this.change({ typedLine: null, ...this.typed('') });
+    const { onAnswer } = this;
+    if (onAnswer !== null && (key === 'escape' || key === 'return')) {
+      this.onAnswer = null;
+      this.change({ typedLine: null, linePrompt: null });
+      if (key === 'return') onAnswer(line.text);
+    } else if (key === 'escape') this.change({ typedLine: null, ...this.typed('') });
     else if (key === 'return') this.change({ typedLine: null });
     else {
       const edited = edit(line, key);
@@ -319,7 +339,7 @@ export class Controller extends Observable {
   /** The input takes effect with every key. */
   private typed(text: string): Partial<ViewState> {
     if (this.state.view === 'keys') {
-      this.keys?.setFilter(text);
+      if (this.onAnswer === null) this.keys?.setFilter(text);
       return {};
     }
     return this.showsKeys ? { key: text, ...this.shards.ofKey(text) } : { filter: text, scroll: 0 };

@@ -83,6 +83,8 @@ export interface ViewState extends Selection {
   readonly playback: Playback | null;
   /** The filter or key being typed; null if neither is. */
   readonly typedLine: EditedLine | null;
+  /** What that line asks for instead, such as a time to live. */
+  readonly linePrompt?: string | null;
   /** A question that the next key answers: y, or anything else for no. */
   readonly question: string | null;
   /** Why the last key did nothing; it replaces the key hints until the next key. */

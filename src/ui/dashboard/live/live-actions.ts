@@ -1,11 +1,11 @@
 /** Performs the actions of the dashboard on a running cluster. */
 
-import type { BinaryString } from '../../../base/resp/reply.js';
 import { type Backend, controlOf } from '../../../cluster/api/backend.js';
 import type { Clusters } from '../../../cluster/api/clusters.js';
 import type { CatchingUp, NodeActionResult } from '../../../cluster/api/control.js';
 import { beginFault } from '../../../cluster/api/faults/begin-fault.js';
 import type { ClusterFault } from '../../../cluster/api/faults/fault-control.js';
+import type { Keys } from '../../../cluster/api/keys.js';
 import { keyInShard, type ShardId, shardIds, shardOfKey } from '../../../contracts/shards/slots.js';
 import type { HistoryCommand } from '../../../verify/check/history.js';
 import { type ClientPlan, Load } from '../../../verify/workload/clients/load.js';
@@ -101,14 +101,14 @@ export class LiveActions implements DashboardActions {
     }
   }
 
-  async deleteKey(database: number, key: BinaryString): Promise<boolean> {
+  async withKeys<T>(database: number, work: (keys: Keys) => Promise<T>): Promise<T> {
     const { timeoutMs } = this;
     const backend = this.clusters.open(this.cluster);
     const keys = await backend.keys({ nodes: null, consistency: 'linearizable', timeoutMs, database });
     const close = (): void => keys.close();
     this.closing.signal.addEventListener('abort', close);
     try {
-      return (await keys.delete([key])) > 0;
+      return await work(keys);
     } finally {
       this.closing.signal.removeEventListener('abort', close);
       close();

@@ -2,6 +2,8 @@
  * Records the signal that ended the dashboard. While there is a listener, Ink does not end the process, which
  * leaves time to clean up, such as deleting a temporary cluster.
  */
+import { isForUserProgram } from '../../terminal/user-program.js';
+
 export class SignalWatch {
   /** The first signal received; null: no signal. */
   caught: NodeJS.Signals | null = null;
@@ -15,7 +17,7 @@ export class SignalWatch {
   }
 
   private readonly note = (signal: NodeJS.Signals): void => {
-    this.caught ??= signal;
+    if (!isForUserProgram(signal)) this.caught ??= signal;
   };
 }
 

@@ -67,9 +67,11 @@ export function Dashboard({ store, controller, caption }: DashboardProps): React
   const ui = useSyncExternalStore(controller.subscribe, controller.current);
   useInput((input, key) => {
     for (const name of keyNames(input, key)) {
+      const wasAsked = controller.current().linePrompt;
       press(controller, name, caption);
+      const { linePrompt, question } = controller.current();
       // The rest of a paste must not answer a question that no one has seen.
-      if (controller.current().question !== null) break;
+      if (question !== null || (linePrompt && !wasAsked)) break;
     }
   });
   const cluster = controller.shown();
@@ -136,7 +138,10 @@ interface ContentProps {
 
 function Content({ controller, view, whole }: ContentProps): ReactElement {
   const { overlay } = view.ui;
-  if (overlay === 'help') return <Help can={controller.can} width={view.width} height={view.height} />;
+  if (overlay === 'help')
+    return (
+      <Help can={controller.can} isInKeys={view.ui.view === 'keys'} width={view.width} height={view.height} />
+    );
   if (overlay === 'details') return <Details {...view} />;
   if (view.ui.view === 'locks') return <LocksView {...view} {...whole} />;
   if (view.ui.view === 'keys') return <KeysView {...view} {...whole} browser={controller.keys} />;

@@ -10,12 +10,19 @@ import { useTheme } from './theme.js';
 
 interface HelpProps {
   readonly can: Abilities;
+  /** In the view of keys, most other keys do not apply, so its own come first. */
+  readonly isInKeys: boolean;
   readonly width: number;
   readonly height: number;
 }
 
-export function Help({ can, width, height }: HelpProps): ReactElement {
-  const lines = helpLines([...bindings(can), ...viewBindings(can)], can, useTheme());
+export function Help({ can, isInKeys, width, height }: HelpProps): ReactElement {
+  const lines = helpLines(
+    [...bindings(can), ...viewBindings(can)],
+    can,
+    useTheme(),
+    isInKeys ? 'keys' : undefined,
+  );
   const room = Math.max(1, height - 1);
   const topMax = lines.length <= height ? 0 : lines.length - room;
   const [wanted, setTop] = useState(0);

@@ -7,27 +7,45 @@ const BACK: Binding = {
   label: 'Esc',
   hint: 'back',
   group: 'keys',
-  help: 'close the value, or clear the filter',
+  help: 'close the value, clear the filter, or close the branch',
   run: ({ keys }) => keys?.back(),
 };
 
 const OPEN: Binding = {
   keys: ['return'],
   label: 'Enter',
-  hint: 'value',
+  hint: 'show',
   group: 'keys',
-  help: 'show the value of the key, or an element of a table in full',
-  run: ({ keys }) => keys?.open(),
+  help: 'open or close a branch; show a value, or one element in full',
+  run: ({ keys }) => keys?.toggle(),
 };
 
-const DELETE: Binding = {
-  keys: ['d', 'ctrl-d'],
-  label: 'd',
-  hint: 'delete',
-  group: 'keys',
-  help: 'delete the key with its whole value; asks first',
-  run: ({ keys }) => keys?.delete(),
-};
+const CHANGING: readonly Binding[] = [
+  {
+    keys: ['e'],
+    label: 'e',
+    hint: 'edit',
+    group: 'keys',
+    help: 'edit a string in $EDITOR; it keeps its time to live',
+    run: ({ keys }) => keys?.act('edit'),
+  },
+  {
+    keys: ['t'],
+    label: 't',
+    hint: 'TTL',
+    group: 'keys',
+    help: 'set or remove the time to live of the key',
+    run: ({ keys }) => keys?.act('expire'),
+  },
+  {
+    keys: ['d', 'ctrl-d'],
+    label: 'd',
+    hint: 'delete',
+    group: 'keys',
+    help: 'delete the whole key, or all keys of a branch; counts and asks',
+    run: ({ keys }) => keys?.act('delete'),
+  },
+];
 
 const BROWSING: readonly Binding[] = [
   {
@@ -37,6 +55,14 @@ const BROWSING: readonly Binding[] = [
     group: 'keys',
     help: 'select a row',
     run: ({ keys }, key) => keys?.move(key === 'up' || key === 'k' ? -1 : 1, 'row'),
+  },
+  {
+    keys: ['left', 'right'],
+    label: 'Left Right',
+    hint: null,
+    group: 'keys',
+    help: 'close and open a branch or a value',
+    run: ({ keys }, key) => (key === 'left' ? keys?.close() : keys?.open()),
   },
   {
     keys: ['pageup', 'pagedown'],
@@ -51,16 +77,32 @@ const BROWSING: readonly Binding[] = [
     label: 'Home End',
     hint: null,
     group: 'keys',
-    help: 'first row; last row of a string, list, sorted set, or the page',
-    run: ({ keys }, key) => (key === 'home' || key === 'g' ? keys?.pager.toStart() : keys?.pager.toEnd()),
+    help: 'first and last row; in a hash, set or stream, the last of the page',
+    run: ({ keys }, key) => keys?.move(key === 'home' || key === 'g' ? -1 : 1, 'end'),
   },
   {
     keys: ['/'],
     label: '/',
     hint: 'find',
     group: 'keys',
-    help: 'filter by a prefix, or by a glob such as *:cart; \\xff is a byte',
+    help: 'find a name, a prefix, or a glob such as *failed*; \\xff is a byte',
     run: (controller) => controller.openLine(),
+  },
+  {
+    keys: ['c', 'C'],
+    label: 'c C',
+    hint: 'copy',
+    group: 'keys',
+    help: 'copy the name (c), or the value or selected element (C)',
+    run: ({ keys }, key) => keys?.act(key === 'c' ? 'copyName' : 'copyValue'),
+  },
+  {
+    keys: ['r'],
+    label: 'r',
+    hint: null,
+    group: 'keys',
+    help: 'scan the keys again now',
+    run: ({ keys }) => keys?.refresh(),
   },
   {
     keys: ['b', 'B'],
@@ -73,11 +115,15 @@ const BROWSING: readonly Binding[] = [
 ];
 
 export function keysHelp(canAct: boolean): readonly Binding[] {
-  return [OPEN, BACK, ...BROWSING, ...(canAct ? [DELETE] : [])];
+  return [OPEN, BACK, ...BROWSING, ...(canAct ? CHANGING : [])];
 }
 
 /** Those that have something to do at the moment. */
-export function keyBindings({ canOpen, filter, opened }: KeyBrowser, canAct: boolean): readonly Binding[] {
-  const canGoBack = opened !== undefined || filter !== '';
+export function keyBindings(
+  { canOpen, filter, opened, tree }: KeyBrowser,
+  canAct: boolean,
+): readonly Binding[] {
+  const { depth = 0, isOpen = false } = tree.row ?? {};
+  const canGoBack = opened !== undefined || filter !== '' || isOpen || depth > 0;
   return keysHelp(canAct).filter((one) => (one !== OPEN || canOpen) && (one !== BACK || canGoBack));
 }

@@ -1,16 +1,20 @@
-/** The state of the view of keys: a database, a filter, the list, and what was opened from it. */
+/** The state of the view of keys: a database, a filter, the tree, the value beside it, and what was opened from it. */
 
 import { DATABASE_COUNT } from '../../../../base/resp/limits.js';
 import type { BinaryString } from '../../../../base/resp/reply.js';
 import type { Send } from '../../../../cluster/api/collection-pages.js';
-import { keyPages } from '../../model/keys/key-pages.js';
-import type { PageReader } from '../../model/keys/page.js';
-import { textPage } from '../../model/keys/text-pages.js';
-import { valuePages } from '../../model/keys/value-pages.js';
+import { keyFilter } from '../../model/keys/key-filter.js';
+import { elementPages } from '../../model/keys/text-pages.js';
+import { rowName } from '../../model/keys/tree-rows.js';
+import { elementValue, valuePages } from '../../model/keys/value-pages.js';
 import type { DashboardSource } from '../../source.js';
-import type { Acting } from '../acting.js';
+import { KeyActions, type KeyContext } from './key-actions.js';
+import { KeyTree } from './key-tree.js';
 import { Pager } from './pager.js';
 import { ShownDetails } from './shown-details.js';
+
+/** The values of keys that the user scrolls past are not read. */
+const PREVIEW_DELAY_MS = 50;
 
 /** The value of a key, or one element of that value in full. */
 export interface Opened {
@@ -22,6 +26,8 @@ export interface Opened {
 /** The room for rows on the screen. */
 interface Place {
   readonly columns: number;
+  /** For the value beside the tree; 0 if there is no room. */
+  readonly previewColumns: number;
   readonly rows: number;
   readonly isFrozen: boolean;
   /** Changes when another cluster takes the name. */
@@ -31,31 +37,29 @@ interface Place {
 export class KeyBrowser {
   database = 0;
   filter = '';
-  list: Pager;
+  tree: KeyTree;
   details: ShownDetails;
-  /** The result of a deletion, until the user goes on. */
-  notice: { readonly text: string; readonly failed: boolean } | null = null;
+  preview: Opened | null = null;
+  readonly actions: KeyActions;
+  private readonly redraw: () => void;
   private readonly stack: Opened[] = [];
+  private previewTimer: NodeJS.Timeout | undefined;
   /** Null while the view is not on the screen; nothing is read then. */
   private place: Place | null = null;
   private identity: string | null | undefined;
 
   constructor(
     private readonly readKeys: NonNullable<DashboardSource['readKeys']>,
-    private readonly acting: Acting | null,
-    private readonly redraw: () => void,
+    context: KeyContext,
   ) {
-    this.list = new Pager(keyPages(this.sender(), ''), this.changed);
-    this.details = new ShownDetails(this.sender(), redraw);
+    this.redraw = context.redraw;
+    this.actions = new KeyActions(context);
+    this.tree = new KeyTree(this.sender(), keyFilter(''), this.changed);
+    this.details = new ShownDetails(this.sender(), this.redraw);
   }
 
   get opened(): Opened | undefined {
     return this.stack.at(-1);
-  }
-
-  /** The one on the screen. */
-  get pager(): Pager {
-    return this.opened?.pager ?? this.list;
   }
 
   get canOpen(): boolean {
@@ -72,8 +76,7 @@ export class KeyBrowser {
     else this.resume();
     return () => {
       this.place = null;
-      this.pager.stop();
-      this.details.follow([], false);
+      this.stop();
     };
   }
 
@@ -88,53 +91,80 @@ export class KeyBrowser {
     this.startOver();
   }
 
-  move(step: number, unit: 'row' | 'screen'): void {
+  move(step: number, unit: 'row' | 'screen' | 'end'): void {
     const rows = this.place?.rows ?? 1;
-    this.notice = null;
-    this.pager.move(unit === 'row' ? step : step * rows, rows);
+    const list = this.opened?.pager ?? this.tree;
+    this.actions.notice = null;
+    if (unit !== 'end') list.move(unit === 'row' ? step : step * rows, rows);
+    else if (step < 0) list.toStart();
+    else list.toEnd();
   }
 
-  /** Opens the selected key, or the selected element of a collection. */
+  /** Opens the selected branch or key, or the selected element of a collection. */
   open(): void {
-    const { opened } = this;
-    const { row } = this.pager;
-    if (row === undefined || !this.canOpen) return;
-    const columns = (): number => this.place?.columns ?? 1;
-    const key = opened?.key ?? row[0] ?? '';
-    const text = row.join('\n');
-    const read: PageReader =
-      opened === undefined
-        ? valuePages(this.sender(), key, columns)
-        : ({ number }) =>
-            textPage(async (start, end) => text.slice(start, end), text.length, number, columns());
-    this.pager.stop();
-    this.stack.push({ key, isElement: opened !== undefined, pager: new Pager(read, this.changed) });
-    this.notice = null;
-    this.resume();
-  }
-
-  /** Closes what was opened last, or else clears the filter. */
-  back(): void {
-    if (this.opened === undefined) {
-      this.setFilter('');
+    const { opened, tree } = this;
+    const entry = opened?.key ?? tree.row?.entry;
+    const element = opened?.pager.row;
+    this.actions.notice = null;
+    if (typeof entry !== 'string') {
+      tree.expand();
       return;
     }
-    this.stack.pop()?.pager.stop();
+    if (opened !== undefined && (element === undefined || !this.canOpen)) return;
+    const columns = (): number => this.place?.columns ?? 1;
+    const read =
+      element === undefined ? valuePages(this.sender(), entry, columns) : elementPages(element, columns);
+    this.stop();
+    this.stack.push({ key: entry, isElement: element !== undefined, pager: new Pager(read, this.changed) });
     this.resume();
   }
 
-  /** The key is chosen now: the list may move before the user answers. */
-  delete(): void {
-    const { database, list } = this;
-    const key = this.opened?.key ?? list.row?.[0];
-    if (key === undefined) return;
-    this.acting?.deleteKey(database, key, (text, failed) => {
-      if (!failed && list === this.list) {
-        while (this.opened?.key === key) this.back();
-        list.drop(key);
-      }
-      this.notice = { text, failed };
-      this.redraw();
+  /** Closes what was opened last, or else a branch. */
+  close(): void {
+    this.actions.notice = null;
+    if (this.opened === undefined) this.tree.collapse();
+    else {
+      this.stack.pop()?.pager.stop();
+      this.resume();
+    }
+  }
+
+  toggle(): void {
+    if (this.opened === undefined && this.tree.row?.isOpen === true) this.close();
+    else this.open();
+  }
+
+  /** Like `close`, but clears the filter before it closes branches. */
+  back(): void {
+    if (this.opened === undefined && this.filter !== '') this.setFilter('');
+    else this.close();
+  }
+
+  refresh(): void {
+    this.actions.notice = null;
+    if (this.opened === undefined) this.tree.scan.refresh();
+    else this.resume();
+  }
+
+  /** Acts on the opened key, or else on the selected row. */
+  act(action: 'copyName' | 'copyValue' | 'delete' | 'edit' | 'expire'): void {
+    const { database, tree } = this;
+    const [value] = this.stack;
+    const entry = value?.key ?? tree.row?.entry;
+    if (entry === undefined) return;
+    const row = rowName(entry);
+    this.actions[action]({
+      ...row,
+      database,
+      filter: tree.filter,
+      send: this.sender(),
+      element: elementValue(value?.pager.page?.details?.type, value?.pager.row),
+      refresh: () => this.tree.scan.refresh(),
+      onDeleted: () => {
+        while (database === this.database && this.opened?.key === row.name) this.close();
+        if (tree === this.tree) tree.drop(row);
+        else this.tree.scan.refresh();
+      },
     });
   }
 
@@ -148,27 +178,51 @@ export class KeyBrowser {
   }
 
   private startOver(): void {
-    this.pager.stop();
-    this.details.follow([], false);
+    this.stop();
     this.stack.length = 0;
-    this.notice = null;
-    this.list = new Pager(keyPages(this.sender(), this.filter), this.changed);
+    this.actions.notice = null;
+    this.tree = new KeyTree(this.sender(), keyFilter(this.filter), this.changed);
     this.details = new ShownDetails(this.sender(), this.redraw);
     this.resume();
   }
 
+  private stop(): void {
+    (this.opened?.pager ?? this.tree.scan).stop();
+    this.details.follow([], false);
+    this.showPreview(undefined);
+  }
+
   private resume(): void {
-    if (this.place !== null) this.pager.start(this.place.isFrozen);
+    if (this.place !== null) (this.opened?.pager ?? this.tree.scan).start(this.place.isFrozen);
     this.changed();
+  }
+
+  private showPreview(key: BinaryString | undefined): void {
+    if (key === this.preview?.key) return;
+    clearTimeout(this.previewTimer);
+    this.preview?.pager.stop();
+    this.preview = null;
+    const { place } = this;
+    if (key === undefined || place === null || place.previewColumns === 0) return;
+    const pager = new Pager(
+      valuePages(this.sender(), key, () => place.previewColumns),
+      this.redraw,
+    );
+    this.preview = { key, isElement: false, pager };
+    this.previewTimer = setTimeout(() => pager.start(place.isFrozen), PREVIEW_DELAY_MS);
   }
 
   private readonly changed = (): void => {
     const { place } = this;
-    const rows = place === null || this.opened !== undefined ? [] : this.list.screen(place.rows).rows;
-    this.details.follow(
-      rows.map(([key = '']) => key),
-      place?.isFrozen === true,
-    );
+    if (place !== null && this.opened === undefined) {
+      const { rows, selected } = this.tree.screen(place.rows);
+      const keys = rows.map(({ entry }) => (typeof entry === 'string' ? entry : undefined));
+      this.details.follow(
+        keys.filter((key) => key !== undefined),
+        place.isFrozen,
+      );
+      this.showPreview(keys[selected]);
+    }
     this.redraw();
   };
 }

@@ -5,12 +5,10 @@ import type { Page, PageReader } from '../../model/keys/page.js';
 import { repeat } from './repeat.js';
 
 export class Pager {
-  /** Null until something of this page has arrived. */
+  /** Null until this page has arrived. */
   page: Page | null = null;
   number = 0;
   selected = 0;
-  /** About how many keys the first reading of the page has looked at; null once it has ended. */
-  searched: number | null = 0;
   /** Why the last reading failed; null if it did not. */
   failure: string | null = null;
   /** When the page was last read. */
@@ -41,7 +39,7 @@ export class Pager {
     this.isFrozen = isFrozen;
     this.reading = new AbortController();
     const { signal } = this.reading;
-    void repeat(async () => (isFrozen && this.searched === null) || this.load(signal), signal);
+    void repeat(async () => (isFrozen && this.page !== null) || this.load(signal), signal);
   }
 
   stop(): void {
@@ -74,13 +72,6 @@ export class Pager {
     else this.select(Number.POSITIVE_INFINITY);
   }
 
-  /** Drops a row that is known to be gone, also from a reading that is under way. */
-  drop(name: string): void {
-    if (this.page !== null)
-      this.show({ ...this.page, rows: this.page.rows.filter(([first]) => first !== name) });
-    if (this.reading !== null) this.start();
-  }
-
   private select(row: number): void {
     this.selected = Math.max(0, Math.min(row, (this.page?.rows.length ?? 0) - 1));
     this.onChange();
@@ -90,7 +81,6 @@ export class Pager {
     this.number = number;
     this.selected = selected;
     this.page = null;
-    this.searched = 0;
     this.readMs = null;
     this.start();
     this.onChange();
@@ -98,21 +88,12 @@ export class Pager {
 
   private async load(signal: AbortSignal): Promise<boolean> {
     const { number } = this;
-    const onProgress = (page: Page, searched: number): void => {
-      if (signal.aborted) return;
-      this.failure = null;
-      if (this.searched === null) return;
-      this.searched = searched;
-      // The last row, where a step back arrives, is not known yet.
-      if (Number.isFinite(this.selected)) this.show(page);
-      else this.onChange();
-    };
     try {
-      const page = await this.read({ number, cursor: this.cursors[number] ?? '0', signal, onProgress });
+      const page = await this.read({ number, cursor: this.cursors[number] ?? '0' });
       if (signal.aborted) return true;
       this.failure = null;
       if (page.count !== undefined && number >= page.count) this.turnTo(page.count - 1, 0);
-      else this.show(page, true);
+      else this.show(page);
       return true;
     } catch (error) {
       if (signal.aborted) return true;
@@ -122,16 +103,12 @@ export class Pager {
     }
   }
 
-  /** The selection stays on its row while others come and go, but at the top while a search fills the page. */
-  private show(page: Page, isComplete = false): void {
-    const isAnchored = page.isNamed === true && (this.searched === null || this.selected > 0);
-    const name = isAnchored ? this.row?.[0] : undefined;
+  /** The selection stays on its row while others come and go. */
+  private show(page: Page): void {
+    const name = page.isNamed === true ? this.row?.[0] : undefined;
     const position = name === undefined ? -1 : page.rows.findIndex(([first]) => first === name);
     this.page = page;
-    if (isComplete) {
-      this.searched = null;
-      this.readMs = Date.now();
-    }
+    this.readMs = Date.now();
     this.select(position < 0 ? this.selected : position);
   }
 }

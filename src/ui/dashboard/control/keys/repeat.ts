@@ -3,7 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 
 const PAUSE_MS_MIN = 1000;
 /** Keeps the cluster busy for at most a tenth of the time. */
-const PAUSE_FACTOR = 9;
+export const PAUSE_FACTOR = 9;
 
 /** Runs `work` again and again until the signal is aborted. `work` resolves with whether it succeeded. */
 export async function repeat(work: () => Promise<boolean>, signal: AbortSignal): Promise<void> {

@@ -1,4 +1,4 @@
-/** What a filter finds. Its text may be a glob, or the beginning of a key as the list shows it. A key passes if any reading fits. */
+/** What a filter finds. Its text may be a glob, or the beginning of a key as the tree shows it. A key passes if any reading fits. */
 import { compileGlob, type Glob } from '../../../../base/resp/glob.js';
 import type { BinaryString } from '../../../../base/resp/reply.js';
 import { splitArguments } from '../../../../base/resp/split-arguments.js';
@@ -10,6 +10,8 @@ export interface KeyFilter {
   /** For SCAN. It matches every key that passes and few others, so one search serves all readings. */
   readonly pattern: BinaryString;
   readonly passes: Glob;
+  /** The text as the whole name of a key; null if there is no filter. */
+  readonly exact: BinaryString | null;
 }
 
 /** An escape, a wildcard, or a backslash or bracket that begins neither. */
@@ -20,6 +22,7 @@ const LEFT_OUT = new RegExp(`\\.*(?:${OMISSION.source})\\.*`, 'g');
 const AMBIGUOUS = new RegExp(`(?:\\\\[abnrt]|${GLOB_PART.source}|${LEFT_OUT.source}|")+`, 'g');
 
 export function keyFilter(filter: string): KeyFilter {
+  if (filter === '') return { pattern: '*', passes: () => true, exact: null };
   const readings = [
     asGlob(filter),
     `${literal(toBinary(filter))}*`,
@@ -28,6 +31,7 @@ export function keyFilter(filter: string): KeyFilter {
     toBinary(filter).split('*').map(literal).join('*'),
   ].map(compileGlob);
   return {
+    exact: toBinary(filter),
     // No pattern but a lone asterisk matches the empty key.
     pattern: toBinary(`${filter}*`.replaceAll(AMBIGUOUS, '*')),
     passes: (key) => (key === '' ? /^(?:"{0,2}|\*)$/.test(filter) : readings.some((matches) => matches(key))),

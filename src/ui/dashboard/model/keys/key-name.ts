@@ -25,8 +25,8 @@ export function lineOf(value: BinaryString): string {
   return distinctText(startOf(value));
 }
 
-export function shortName(key: BinaryString): string {
-  return fittedName(key, NAME_COLUMNS_MAX, '...');
+export function shortName(key: BinaryString, columns = NAME_COLUMNS_MAX): string {
+  return fittedName(key, columns, '...');
 }
 
 /** Names that differ only in the part that is left out get their checksums in its place. */

@@ -1,10 +1,13 @@
-/** One page of something too large to hold at once: the keys of a database, or a value. */
+/** One page of a value, which may be too large to hold at once. */
+import type { Line } from '../../../../base/text/span.js';
 import type { Element } from '../../../../contracts/archive/elements.js';
 import type { KeyDetails } from './key-details.js';
 
 export interface Page {
-  /** A key, an element of a collection, or a line of text. */
+  /** An element of a collection, or a line of text. */
   readonly rows: readonly Element[];
+  /** The same rows with their colours, if they are JSON. */
+  readonly lines?: readonly Line[];
   /** Where the next page begins; null on the last one. */
   readonly next: string | null;
   /** The number of pages, if each can be read by its number alone. */
@@ -20,9 +23,6 @@ interface PageRequest {
   readonly number: number;
   /** `next` of the page before, or '0'. */
   readonly cursor: string;
-  readonly signal: AbortSignal;
-  /** Reports what a search has found so far, and about how many keys it has looked at. */
-  readonly onProgress: (page: Page, searched: number) => void;
 }
 
 export type PageReader = (request: PageRequest) => Promise<Page>;

@@ -1,11 +1,15 @@
-/** Shows any bytes as lines of text, a page at a time. */
+/** Shows any bytes as lines of text, a page at a time, and JSON indented on one page. */
 import type { BinaryString } from '../../../../base/resp/reply.js';
+import { jsonLines } from '../../../../base/text/json-lines.js';
 import { toReadable, visible } from '../../../../base/text/printable.js';
-import { plainText } from '../../../../base/text/span.js';
-import { wrapText } from '../../../../base/text/text-width.js';
-import type { Page } from './page.js';
+import { type Line, plainText, type Span } from '../../../../base/text/span.js';
+import { fittingStart, textWidth, wrapText } from '../../../../base/text/text-width.js';
+import type { Element } from '../../../../contracts/archive/elements.js';
+import type { Page, PageReader } from './page.js';
 
 const PAGE_BYTES = 4096;
+/** JSON has to be read and indented as a whole, and no key is answered meanwhile. */
+export const JSON_BYTES_MAX = 256 * 1024;
 /** How many bytes of a UTF-8 character can follow its first. */
 const CONTINUATION_BYTES_MAX = 3;
 
@@ -22,10 +26,55 @@ export async function textPage(
   const start = number * PAGE_BYTES;
   const bytes = await read(start, start + PAGE_BYTES + CONTINUATION_BYTES_MAX);
   const own = bytes.slice(number === 0 ? 0 : characterStart(bytes, 0), characterStart(bytes, PAGE_BYTES));
-  const lines = visible(toReadable(own)).replaceAll('\t', '\\t').split('\n');
   const count = Math.max(1, Math.ceil(size / PAGE_BYTES));
-  const rows = lines.flatMap((line) => wrapText(plainText(line), columns)).map((line) => [line]);
+  const rows = textLines(own)
+    .flatMap((line) => wrapText(line, columns))
+    .map((line) => [line]);
   return { rows, next: number + 1 < count ? '0' : null, count };
+}
+
+/** Each word of the element begins a line. */
+export function elementPages(element: Element, columns: () => number): PageReader {
+  const text = element.join('\n');
+  const json = jsonPages(element);
+  return async ({ number }) =>
+    json(columns()) ?? textPage(async (start, end) => text.slice(start, end), text.length, number, columns());
+}
+
+/** The page for a width, which is computed once. It is null if no word is JSON, or if they are too long. */
+export function jsonPages(words: readonly BinaryString[]): (columns: number) => Page | null {
+  const formatted = words.join('').length > JSON_BYTES_MAX ? [] : words.map(jsonLines);
+  if (formatted.every((lines) => lines === null)) return () => null;
+  const whole = words.flatMap((word, at) => formatted[at] ?? textLines(word).map((text): Line => [{ text }]));
+  let last: { readonly columns: number; readonly page: Page } | undefined;
+  return (columns) => {
+    if (last?.columns !== columns) {
+      const lines = whole.flatMap((line) => wrapLine(line, columns));
+      const rows = lines.map((line) => [line.map(({ text }) => text).join('')]);
+      last = { columns, page: { rows, lines, next: null, count: 1 } };
+    }
+    return last.page;
+  };
+}
+
+function textLines(bytes: BinaryString): readonly string[] {
+  return visible(toReadable(bytes)).replaceAll('\t', '\\t').split('\n').map(plainText);
+}
+
+function wrapLine(line: Line, columns: number): readonly Line[] {
+  const lines: Span[][] = [[]];
+  let room = columns;
+  for (const span of line) {
+    const whole = plainText(span.text);
+    const start = fittingStart(whole, Math.max(0, room));
+    lines.at(-1)?.push({ ...span, text: start });
+    room -= textWidth(start);
+    for (const text of start === whole ? [] : wrapText(whole.slice(start.length), columns)) {
+      lines.push([{ ...span, text }]);
+      room = columns - textWidth(text);
+    }
+  }
+  return lines;
 }
 
 /** The first position from `at` on that is not inside a UTF-8 character. */

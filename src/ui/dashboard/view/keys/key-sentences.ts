@@ -1,28 +1,33 @@
 /** What the view of keys says above and below its table. */
 import { formatCount, formatNumber } from '../../../../base/text/count.js';
+import { sizeText } from '../../../../base/text/figures.js';
 import { type Line, type Span, spread } from '../../../../base/text/span.js';
 import { timeOfDay } from '../../../terminal/time-of-day.js';
-import type { KeyBrowser } from '../../control/keys/key-browser.js';
+import type { KeyBrowser, Opened } from '../../control/keys/key-browser.js';
 import type { Pager } from '../../control/keys/pager.js';
 import { sizeOf, ttlOf } from '../../model/keys/key-details.js';
 import { shortName } from '../../model/keys/key-name.js';
+import { JSON_BYTES_MAX } from '../../model/keys/text-pages.js';
 
-/** `isInShard`: the header above is that of one shard, but the list is not. */
-export function titleLine(
-  { database, filter, list, opened }: KeyBrowser,
-  isInShard: boolean,
-  width: number,
-): Line {
-  if (opened === undefined) {
-    const found = list.page === null ? '' : formatCount(list.page.rows.length, 'key');
-    const title: Line = [
-      { text: isInShard ? 'KEYS of all shards  ' : 'KEYS  ', dim: true },
-      { text: `database ${database}  `, bold: true },
-      { text: filter === '' ? '' : `/${filter}  `, bold: true, colour: 'yellow' },
-    ];
-    const page = pageText(list);
-    return spread(title, [{ text: page === '' ? found : `${found} on ${page}`, dim: true }], width);
-  }
+/** A tree that is renewed less often says how old it is. */
+const CURRENT_MS = 5000;
+
+/** `isInShard`: the header above is that of one shard, but the tree is not. */
+export function treeTitle({ database, filter, tree }: KeyBrowser, isInShard: boolean, width: number): Line {
+  const { count, isComplete } = tree.scan.index;
+  const title: Line = [
+    { text: isInShard ? 'KEYS of all shards  ' : 'KEYS  ', dim: true },
+    { text: `database ${database}  `, bold: true },
+    { text: filter === '' ? '' : `/${filter}  `, bold: true, colour: 'yellow' },
+  ];
+  return spread(
+    title,
+    [{ text: `${formatCount(count, 'key')} ${isComplete ? 'in all' : 'so far'}`, dim: true }],
+    width,
+  );
+}
+
+export function valueTitle(opened: Opened, width: number): Line {
   const details = opened.pager.page?.details;
   const facts =
     details === undefined || details.type === 'none'
@@ -48,29 +53,61 @@ function pageText({ number, page }: Pager): string {
 
 /** The most urgent thing to say; empty if there is none. */
 export function statusOf(browser: KeyBrowser, isFrozen: boolean): Span {
-  const { details, filter, notice, opened, pager } = browser;
-  const { page, readMs, searched } = pager;
-  if (notice?.failed === true) return { text: notice.text, colour: 'red' };
-  const failure = pager.failure ?? (opened === undefined ? details.failure : null);
+  const { actions, details, opened, preview, tree } = browser;
+  const { notice } = actions;
+  const reader = opened?.pager ?? tree.scan;
+  if (notice?.colour === 'red') return notice;
+  const failure = reader.failure ?? preview?.pager.failure ?? (opened === undefined ? details.failure : null);
   if (failure !== null) {
-    const age = pager.failure === null || readMs === null ? 'Cannot read' : `As of ${timeOfDay(readMs)}`;
+    const age =
+      reader.failure === null || reader.readMs === null ? 'Cannot read' : `As of ${timeOfDay(reader.readMs)}`;
     return { text: `${age}: ${failure}`, colour: 'yellow' };
   }
-  if (notice !== null) return { text: notice.text, colour: 'green' };
+  const status = notice ?? (opened === undefined ? treeStatus(browser) : valueStatus(opened.pager));
+  return (
+    status ?? {
+      text: isFrozen ? 'This view has no history. While frozen, it does not follow changes.' : '',
+      dim: true,
+    }
+  );
+}
+
+function treeStatus({ filter, tree }: KeyBrowser): Span | null {
+  const { index, pauseMs, readMs, searched } = tree.scan;
+  if (searched === 0) return { text: 'Reading...', colour: 'yellow' };
   if (searched !== null)
+    return { text: `Scanning: looked at about ${formatNumber(searched)} keys`, colour: 'yellow' };
+  if (index.missing > 0) {
+    const { entry, parent } = tree.row ?? {};
+    const branch = typeof entry === 'object' && entry.missing > 0 ? entry : parent;
+    const missing =
+      branch === undefined || branch === index.root || branch.missing === 0
+        ? formatCount(index.missing, 'key')
+        : `${formatCount(branch.missing, 'key')} under ${shortName(branch.prefix, 20)}`;
+    return { text: `No room to list ${missing} (/ finds them)`, colour: 'yellow' };
+  }
+  if (index.count === 0)
     return {
-      text: searched === 0 ? 'Reading...' : `Searching: looked at about ${formatNumber(searched)} keys`,
-      colour: 'yellow',
+      text:
+        filter === ''
+          ? 'This database has no keys.'
+          : 'No key matches. Text is a prefix; *text* finds it anywhere in a key.',
     };
-  if (page?.details?.type === 'none') return { text: 'The key no longer exists.', colour: 'yellow' };
-  if (isFrozen)
-    return { text: 'This view has no history. While frozen, it does not follow changes.', dim: true };
-  if (page?.rows.length !== 0) return { text: '' };
-  if (pager.number > 0 || opened !== undefined) return { text: 'Nothing on this page.' };
-  return {
-    text:
-      filter === ''
-        ? 'This database has no keys.'
-        : 'No key matches. Text is a prefix; *text* finds it anywhere in a key.',
-  };
+  return readMs === null || pauseMs < CURRENT_MS
+    ? null
+    : { text: `Names as of ${timeOfDay(readMs)}; r scans again.`, dim: true };
+}
+
+function valueStatus({ number, page }: Pager): Span | null {
+  if (page === null) return { text: 'Reading...', colour: 'yellow' };
+  const { details, rows } = page;
+  if (details?.type === 'none') return { text: 'The key no longer exists.', colour: 'yellow' };
+  if (
+    number === 0 &&
+    details?.type === 'string' &&
+    details.size > JSON_BYTES_MAX &&
+    /^[[{]/.test(rows[0]?.[0] ?? '')
+  )
+    return { text: `JSON is indented up to ${sizeText(JSON_BYTES_MAX)}.`, dim: true };
+  return rows.length === 0 ? { text: 'Nothing on this page.' } : null;
 }

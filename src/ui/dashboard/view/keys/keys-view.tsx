@@ -1,18 +1,26 @@
-/** The eighth view: the keys of a database, and the value of one. */
-import { Box, Text } from 'ink';
+/** The eighth view: the keys of a database as a tree, and the value of one. */
+import { Text } from 'ink';
 import { type ReactElement, useEffect } from 'react';
+import { BLANK, beside, fitted, type Line } from '../../../../base/text/span.js';
 import { wrapWords } from '../../../../base/text/text-width.js';
-import type { KeyBrowser } from '../../control/keys/key-browser.js';
+import type { Glyphs } from '../../../terminal/glyphs.js';
+import type { KeyBrowser, Opened } from '../../control/keys/key-browser.js';
 import { Lines } from '../lines.js';
+import { useTheme } from '../theme.js';
 import type { ViewProps } from '../view-props.js';
-import { statusOf, titleLine } from './key-sentences.js';
-import { KeyTable } from './key-table.js';
+import { statusOf, treeTitle, valueTitle } from './key-sentences.js';
 import { MARK_COLUMNS } from './table.js';
-import { ValueTable } from './value-table.js';
+import { treeLines } from './tree-lines.js';
+import { valueLines } from './value-lines.js';
 
 /** The title, the titles of the columns, and the status. */
 const FRAME_ROWS = 3;
 const STATUS_ROWS_MAX = 3;
+const TREE_COLUMNS_MIN = 68;
+const SHARDED_TREE_COLUMNS_MIN = 78;
+const PREVIEW_COLUMNS_MIN = 40;
+/** A space and a line between the tree and the value. */
+const DIVIDER_COLUMNS = 2;
 
 export function KeysView({
   browser,
@@ -23,11 +31,18 @@ export function KeysView({
 }: ViewProps & { readonly browser: KeyBrowser | null }): ReactElement {
   const rows = Math.max(1, height - FRAME_ROWS);
   const columns = width - MARK_COLUMNS - 1;
+  const { glyphs } = useTheme();
+  const half = Math.max(
+    Math.floor(width / 2),
+    state.shards === null ? TREE_COLUMNS_MIN : SHARDED_TREE_COLUMNS_MIN,
+  );
+  const treeWidth = width - half < PREVIEW_COLUMNS_MIN ? width : half;
+  const previewColumns = Math.max(0, columns - treeWidth - DIVIDER_COLUMNS);
   const isFrozen = ui.frozen !== null;
   const { identity } = state;
   useEffect(
-    () => browser?.follow({ columns, rows, isFrozen, identity }),
-    [browser, columns, rows, isFrozen, identity],
+    () => browser?.follow({ columns, previewColumns, rows, isFrozen, identity }),
+    [browser, columns, previewColumns, rows, isFrozen, identity],
   );
   if (browser === null) return <Text dimColor>A replay has no record of keys and values.</Text>;
   const status = statusOf(browser, isFrozen);
@@ -35,17 +50,35 @@ export function KeysView({
   const statusLines = wrapWords(status.text, width)
     .slice(0, STATUS_ROWS_MAX)
     .map((text) => [{ ...status, text }]);
-  return (
-    <Box flexDirection="column" height={height} overflow="hidden">
-      <Lines lines={[titleLine(browser, state.opened !== null, width)]} width={width} />
-      <Box height={Math.max(0, rows + 2 - statusLines.length)} flexShrink={0} overflow="hidden">
-        {browser.opened === undefined ? (
-          <KeyTable browser={browser} state={state} width={width} rows={rows} />
-        ) : (
-          <ValueTable pager={browser.opened.pager} width={width} rows={rows} />
-        )}
-      </Box>
-      <Lines lines={statusLines} width={width} />
-    </Box>
+  const { opened, preview } = browser;
+  const main =
+    opened === undefined
+      ? [
+          treeTitle(browser, state.opened !== null, treeWidth),
+          ...treeLines(browser, state, { rows, width: treeWidth }, glyphs),
+        ]
+      : [valueTitle(opened, width), ...valueLines(opened.pager, { rows, width, isPreview: false }, glyphs)];
+  const body =
+    preview === null || previewColumns === 0
+      ? main
+      : beside(
+          main.map((line) => fitted(line, treeWidth, glyphs.ellipsis)),
+          previewLines(preview, width - treeWidth - DIVIDER_COLUMNS, rows, glyphs),
+          treeWidth + 1,
+        );
+  const filled = Array.from(
+    { length: Math.max(0, height - statusLines.length) },
+    (_, row) => body[row] ?? BLANK,
   );
+  return <Lines lines={[...filled, ...statusLines]} width={width} height={height} />;
+}
+
+function previewLines(preview: Opened, width: number, rows: number, glyphs: Glyphs): readonly Line[] {
+  const value = valueLines(preview.pager, { rows, width, isPreview: true }, glyphs);
+  const lines = [[{ text: '  ' }, ...valueTitle(preview, width - MARK_COLUMNS)], ...value];
+  if (value.length > rows) lines[rows + 1] = [{ text: `  ${glyphs.ellipsis} Enter shows all`, dim: true }];
+  return Array.from({ length: rows + 2 }, (_, row) => [
+    { text: glyphs.stem, dim: true },
+    ...(lines[row] ?? []),
+  ]);
 }

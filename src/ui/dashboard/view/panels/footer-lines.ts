@@ -12,10 +12,13 @@ const HINT_ORDER = [
   'help',
   'quit',
   'back',
-  'value',
+  'show',
   'find',
-  'database',
+  'edit',
   'delete',
+  'TTL',
+  'copy',
+  'database',
   'entry',
   'grid',
   'open',
@@ -66,7 +69,8 @@ export function footerLine(
   if (ui.question !== null) return questionLine(ui.question);
   if (ui.remark) return [{ text: ui.remark, colour: 'yellow' }];
   if (ui.group !== null) return keyHints(PARTITION_BINDINGS, width);
-  if (ui.typedLine !== null) return editedLine('/', ui.typedLine.text, ui.typedLine.cursor, width);
+  if (ui.typedLine !== null)
+    return editedLine(ui.linePrompt ?? '/', ui.typedLine.text, ui.typedLine.cursor, width);
   const left: Line = [...frozenNote(ui), ...notes(ui, theme)];
   return [...left, ...hints(bindings, width - widthOf(left))];
 }

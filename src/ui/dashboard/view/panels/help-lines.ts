@@ -24,8 +24,10 @@ export function helpLines(
   bindings: readonly Binding[],
   { engine, shards }: Abilities,
   theme: Theme,
+  first?: Binding['group'],
 ): readonly Line[] {
-  const groups = GROUPS.flatMap(([group, title]) => {
+  const ordered = GROUPS.toSorted(([one], [other]) => Number(other === first) - Number(one === first));
+  const groups = ordered.flatMap(([group, title]) => {
     const members = bindings.filter((binding) => binding.group === group && binding.label !== '');
     return members.length === 0 ? [] : [[{ text: title, dim: true }], ...members.map(keyLine), BLANK];
   });

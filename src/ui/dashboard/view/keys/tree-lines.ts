@@ -1,59 +1,59 @@
-/** The keys on the screen, with their details and, with shards, where each lives. */
-import type { ReactElement } from 'react';
+/** The rows of the tree on the screen: branches with their counts, and keys with their details and shards. */
+
 import type { BinaryString } from '../../../../base/resp/reply.js';
-import type { Span } from '../../../../base/text/span.js';
+import { formatCount } from '../../../../base/text/count.js';
+import type { Line, Span } from '../../../../base/text/span.js';
+import { entryName } from '../../../../cluster/api/key-index.js';
 import { shardOfKey } from '../../../../contracts/shards/slots.js';
 import type { Glyphs } from '../../../terminal/glyphs.js';
 import type { KeyBrowser } from '../../control/keys/key-browser.js';
 import type { ClusterState } from '../../model/cluster-state.js';
 import { type KeyDetails, sizeOf, ttlOf } from '../../model/keys/key-details.js';
 import { fittedNames } from '../../model/keys/key-name.js';
+import type { TreeRow } from '../../model/keys/tree-rows.js';
 import { shardRows } from '../../model/shards/shard-rows.js';
-import { useTheme } from '../theme.js';
-import { type Column, MARK_COLUMNS, Table } from './table.js';
+import { type Column, MARK_COLUMNS, tableLines } from './table.js';
 
 const DETAILS: readonly Column[] = [
   { title: 'TYPE', width: 7 },
   { title: 'SIZE', width: 18 },
   { title: 'TTL', width: 9 },
 ];
-/** On a wide screen, the details stay near the names. */
-const KEY_COLUMNS_MAX = 90;
 const WIDE_COLUMNS = 110;
+/** Deeper rows are indented no further, so that their names keep some room. */
+const DEPTH_MAX = 5;
 
-interface KeyTableProps {
-  readonly browser: KeyBrowser;
-  readonly state: ClusterState;
-  readonly width: number;
-  readonly rows: number;
-}
-
-export function KeyTable({ browser: { details, list }, rows, state, width }: KeyTableProps): ReactElement {
-  const { glyphs } = useTheme();
+export function treeLines(
+  { details, tree }: KeyBrowser,
+  state: ClusterState,
+  { rows, width }: { readonly rows: number; readonly width: number },
+  glyphs: Glyphs,
+): readonly Line[] {
   const place = [
     { title: 'SHARD', width: 6 },
     { title: 'NODES', width: width < WIDE_COLUMNS ? 11 : 24 },
   ];
   const others = state.shards === null ? DETAILS : [...DETAILS, ...place];
   const room = others.reduce((left, column) => left - column.width, width - MARK_COLUMNS);
-  const screen = list.screen(rows);
-  const keyColumns = Math.min(KEY_COLUMNS_MAX, room);
+  const screen = tree.screen(rows);
+  const leads = screen.rows.map(leadOf);
   const names = fittedNames(
-    screen.rows.map(([key = '']) => key),
-    keyColumns - 1,
+    screen.rows.map(({ entry }) => entryName(entry)),
+    room - 1 - Math.max(0, ...leads.map(({ length }) => length)),
     glyphs.ellipsis,
   );
-  return (
-    <Table
-      columns={[{ title: 'KEY', width: keyColumns }, ...others]}
-      rows={screen.rows.map(([key = ''], at) => [
-        { text: names[at] ?? '' },
-        ...detailCells(details.known.get(key)),
-        ...placeCells(key, state, glyphs),
-      ])}
-      selected={list.selected - screen.top}
-    />
-  );
+  const cells = screen.rows.map(({ entry }, at): readonly Span[] => {
+    const text = `${leads[at]}${names[at]}`;
+    return typeof entry === 'string'
+      ? [{ text }, ...detailCells(details.known.get(entry)), ...placeCells(entry, state, glyphs)]
+      : [{ text, colour: 'cyan' }, { text: '' }, { text: formatCount(entry.count, 'key') }];
+  });
+  return tableLines([{ title: '  KEY', width: room }, ...others], cells, screen.selected, glyphs);
+}
+
+function leadOf({ depth, entry, isOpen }: TreeRow): string {
+  const sign = isOpen ? '-' : '+';
+  return `${'  '.repeat(Math.min(depth, DEPTH_MAX))}${typeof entry === 'string' ? ' ' : sign} `;
 }
 
 function detailCells(details: KeyDetails | undefined): readonly Span[] {

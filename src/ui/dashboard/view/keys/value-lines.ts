@@ -1,0 +1,92 @@
+/** A value: a collection as a table, a string as lines of text. */
+import { jsonLines } from '../../../../base/text/json-lines.js';
+import { quote } from '../../../../base/text/printable.js';
+import { BLANK, type Line, type Span } from '../../../../base/text/span.js';
+import { textWidth } from '../../../../base/text/text-width.js';
+import { grouped } from '../../../../cluster/api/collection-pages.js';
+import type { Element } from '../../../../contracts/archive/elements.js';
+import type { Glyphs } from '../../../terminal/glyphs.js';
+import type { Pager } from '../../control/keys/pager.js';
+import { fittedNames, lineOf } from '../../model/keys/key-name.js';
+import { MARK_COLUMNS, marked, tableLines } from './table.js';
+
+const TITLES = {
+  hash: ['FIELD', 'VALUE'],
+  list: ['INDEX', 'VALUE'],
+  set: ['MEMBER'],
+  zset: ['MEMBER', 'SCORE'],
+  stream: ['ID', 'FIELDS'],
+  none: [''],
+} as const;
+/** More words of a stream's entry do not fit into a line. */
+const STREAM_WORDS_MAX = 100;
+/** Beside the tree, a longer element stays on its one line, since it would be indented for every frame. */
+const PREVIEW_JSON_BYTES_MAX = 16 * 1024;
+
+interface ValueLayout {
+  readonly width: number;
+  readonly rows: number;
+  /** Beside the tree, no row is selected, and the JSON in a hash or list is indented in place. */
+  readonly isPreview: boolean;
+}
+
+export function valueLines(
+  pager: Pager,
+  { isPreview, rows, width }: ValueLayout,
+  glyphs: Glyphs,
+): readonly Line[] {
+  const type = pager.page?.details?.type ?? 'string';
+  const screen = isPreview ? { top: 0, rows: pager.page?.rows.slice(0, rows) ?? [] } : pager.screen(rows);
+  const selected = isPreview ? null : pager.selected - screen.top;
+  if (type === 'string') {
+    const lines = screen.rows.map(([text = ''], at) => pager.page?.lines?.[screen.top + at] ?? [{ text }]);
+    return [BLANK, ...lines.map((line, at) => marked(line, at === selected, glyphs))];
+  }
+  const [first, second]: readonly [string, string?] = TITLES[type];
+  const cells = screen.rows.map((row) => wordsOf(type, row).map((text): Span => ({ text })));
+  const room = width - MARK_COLUMNS;
+  const widest = Math.max(first.length, ...cells.map(([name]) => textWidth(name?.text ?? '')));
+  const left = second === undefined ? room : Math.min(widest + 3, Math.floor(room / 2));
+  const columns = [
+    { title: first, width: left },
+    ...(second === undefined ? [] : [{ title: second, width: room - left }]),
+  ];
+  const firsts = screen.rows.map(([name = '']) => name);
+  const names = fittedNames(firsts, left - 1, glyphs.ellipsis);
+  const named = cells.map((row, at) => [{ text: names[at] ?? '' }, ...row.slice(1)]);
+  const table = tableLines(columns, named, selected, glyphs);
+  return isPreview && second === 'VALUE' ? withJson(table, screen.rows, MARK_COLUMNS + left, rows) : table;
+}
+
+/** Replaces the last cell, which begins at `column`, where it is JSON. */
+function withJson(
+  table: readonly Line[],
+  elements: readonly Element[],
+  column: number,
+  rows: number,
+): readonly Line[] {
+  const lines: Line[] = [];
+  for (const [at, line] of table.entries()) {
+    if (lines.length > rows) break;
+    const value = elements[at - 1]?.[1] ?? '';
+    const json = value.length > PREVIEW_JSON_BYTES_MAX ? null : jsonLines(value);
+    const [first = line.slice(-1), ...others] = json?.slice(0, rows) ?? [];
+    lines.push(
+      [...line.slice(0, -1), ...first],
+      ...others.map((other) => [{ text: ' '.repeat(column) }, ...other]),
+    );
+  }
+  return lines;
+}
+
+function wordsOf(type: keyof typeof TITLES, row: Element): readonly string[] {
+  if (type !== 'stream') return row.map(lineOf);
+  const fields = grouped(row.slice(1, 1 + STREAM_WORDS_MAX), 2).map((pair) => pair.map(streamWord).join('='));
+  return [row[0] ?? '', fields.join('  ')];
+}
+
+/** Quotes a word that contains what separates the words of an entry. */
+function streamWord(word: string): string {
+  const text = lineOf(word);
+  return !text.startsWith('"') && /=| {2}/.test(text) ? quote(text) : text;
+}

@@ -1,0 +1,186 @@
+/** The tree of keys and what can be done in it, over a real store. */
+import { readFileSync, rmSync } from 'node:fs';
+import { dirname } from 'node:path';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { membership, NOON_MS } from '../cluster.js';
+import { Data, numbers, open } from './key-data.js';
+
+/** Holds back the calls of SCAN after the first, until the returned function is called. */
+function holdScans(data: Data): () => void {
+  let release = (): void => undefined;
+  const held = new Promise<void>((resolve) => {
+    release = resolve;
+  });
+  data.pace = async ([name, cursor]) => (name === 'SCAN' && cursor !== '0' ? held : undefined);
+  return release;
+}
+
+function useEditor(command: string): void {
+  vi.stubEnv('VISUAL', command);
+  onTestFinished(() => void vi.unstubAllEnvs());
+}
+
+test('it fills in during the scan, in natural order, and reads details only of the keys on the screen', async () => {
+  const data = new Data().fill(5000).run('SET promo:xmas 1');
+  const release = holdScans(data);
+  const { desk, sees } = await open(data);
+  await sees(/keys so far.*▸ \+ key: .*Scanning/s);
+  release();
+  await sees(/5,001 keys in all\n.*\n▸ \+ key: +5,000 keys\n +promo:xmas +string/);
+  desk.press('return');
+  await sees(/key:9 +string.*\n +key:10 /);
+  desk.press('end', 'up');
+  await sees(/▸ +key:4999 +string/);
+  expect(new Set(data.asked.filter(([name]) => name === 'TYPE').map(([, key]) => key)).size).toBeLessThan(60);
+});
+
+test('branches open and close level by level, also around a key with the name of its branch', async () => {
+  const { desk, sees } = await open(new Data().run('MSET a:b: 1 a:b:x 2 a:c 3 z:1 4 z:2 5'));
+  await sees('▸ + a: ');
+  desk.press('right', 'right', 'right', 'right');
+  await sees(/- a: .*\n +- a:b: .*\n▸ +a:b: +string.*\n +a:b:x .*\n +a:c .*\n +\+ z: /);
+  desk.press('left');
+  await sees(/- a: .*\n▸ +\+ a:b: .*\n +a:c /);
+  desk.press('escape');
+  await sees(/▸ \+ a: .*\n +\+ z: /);
+});
+
+test('an exact match is first and selected before the scan has reached it', async () => {
+  const data = new Data().fill(5000);
+  holdScans(data);
+  const { desk, sees } = await open(data);
+  for (const key of ['key:1', 'key:2', 'key:3']) {
+    desk.press('/', 'ctrl-u', ...key, 'return');
+    await sees(new RegExp(`- key: .*\n▸ +${key} `));
+  }
+});
+
+test('a scan rests while another view is shown, and then goes on where it was', async () => {
+  const data = new Data().fill(5000);
+  const cursors = (): readonly unknown[] =>
+    data.asked.filter(([name]) => name === 'SCAN').map(([, at]) => at);
+  const release = holdScans(data);
+  const { screen, sees } = await open(data);
+  await sees('Scanning');
+  await screen.type('4');
+  release();
+  await screen.type('4');
+  expect(cursors()).toHaveLength(2);
+  await screen.type('8');
+  await sees('5,000 keys in all');
+  expect(cursors()[2]).toBe(cursors()[1]);
+});
+
+test('it says how many keys it has no room for', async () => {
+  const data = new Data();
+  for (const at of numbers(2200)) data.machine.call('SET', `big:${at}${'x'.repeat(12_000)}`, '');
+  const { sees } = await open(data);
+  await sees(/big: +2,200 keys.*No room to list \d+ keys under big:/s);
+});
+
+test('JSON is indented beside the tree and in a field, and is copied as it is stored', async () => {
+  const json = '{"id":12345678901234567890,"price":1.50}';
+  const indented = /\{\n.* "id": 12345678901234567890,\n.* "price": 1\.50\n/;
+  const data = new Data();
+  data.machine.call('SET', 'cached', json);
+  data.machine.call('HSET', 'job', 'data', json);
+  const { desk, screen, sees } = await open(data, {}, 140);
+  for (const [keys, title] of [
+    [[], /KEYS.*│ +cached +string/],
+    [['c', 'C', 'down'], /KEYS.*│ +job +hash/],
+  ] as const) {
+    desk.press(...keys);
+    await sees(title);
+    expect(screen.text).toMatch(indented);
+  }
+  desk.press('return');
+  await sees('▸ data');
+  desk.press('return', 'C');
+  await sees('ELEMENT');
+  await sees(indented);
+  expect(desk.copied).toEqual(['cached', json, json]);
+});
+
+test('a branch is counted anew, and deleted without its neighbours, whatever its name holds', async () => {
+  const data = new Data().run('MSET c*:1 1 c*:2 2 cart:1 3 c*x 4');
+  const { desk, sees } = await open(data);
+  await sees('▸ + c*: ');
+  data.run('SET c*:3 new');
+  desk.press('d');
+  await sees('Delete 3 keys under c*:?');
+  desk.press('y');
+  await sees(/2 keys in all.*deleted 3 keys/s);
+  expect(await data.send(['EXISTS', 'cart:1', 'c*x'])).toBe(2);
+});
+
+test('deleting a branch spares the keys that the filter hides', async () => {
+  const data = new Data().fill(20);
+  const { desk, sees } = await open(data);
+  desk.press(...'/*7', 'return');
+  await sees('▸ - key: ');
+  desk.press('d');
+  await sees('Delete 2 matching keys under key:?');
+  desk.press('y');
+  await sees('deleted 2 keys');
+  expect(await data.send(['DBSIZE'])).toBe(18);
+});
+
+test('a key that is pressed during the count prevents the question, and Esc stops a deletion', async () => {
+  const data = new Data().fill(3000);
+  const { desk, sees } = await open(data);
+  await sees('3,000 keys in all');
+  desk.press('d', 'y');
+  await sees('Nothing was deleted');
+  desk.press('d');
+  await sees('Delete 3,000 keys');
+  desk.press('y', 'escape');
+  await sees('did not finish');
+  expect(await data.send(['DBSIZE'])).toBe(3000);
+});
+
+test('it sets and removes a time to live, and refuses one that would delete the key', async () => {
+  const data = new Data().run('SET a 1');
+  const { desk, screen, sees } = await open(data);
+  await sees('▸   a');
+  for (const [text, answer, seconds] of [
+    ['2m', 'a expires in 2m', 120],
+    ['0', 'is not a duration', 120],
+    ['never', 'a never expires', -1],
+  ] as const) {
+    desk.press('t', ...text, 'return');
+    await sees(answer);
+    expect(await data.send(['TTL', 'a'])).toBe(seconds);
+  }
+  // Neither a paste nor a line for a cluster that has been replaced has an effect.
+  await screen.type('t5\r');
+  await sees('Time to live of a');
+  await desk.feed({ type: 'membership', timeMs: NOON_MS, membership: { ...membership(), identity: 'new' } });
+  desk.press('5', 'return');
+  await sees('Nothing was done');
+  expect(await data.send(['TTL', 'a'])).toBe(-1);
+});
+
+test('an edit keeps the time to live, and a refused one names its file', async () => {
+  useEditor('printf + >>');
+  const data = new Data().run('SET a old EX 90');
+  const { desk, screen, sees } = await open(data);
+  await sees('▸   a');
+  desk.press('e');
+  await sees('saved a');
+  expect([await data.send(['GET', 'a']), await data.send(['TTL', 'a'])]).toEqual(['old+', 90]);
+  data.pace = async ([name]) => name === 'SET' && data.run('SET a theirs');
+  desk.press('e');
+  await sees(/Nothing was written.*value\.txt/s);
+  const [file = ''] = /\S+value\.txt/.exec(screen.text) ?? [];
+  expect([readFileSync(file, 'utf8'), await data.send(['GET', 'a'])]).toEqual(['old++', 'theirs']);
+  rmSync(dirname(file), { recursive: true });
+});
+
+test('a read-only dashboard only copies, and its help begins with the keys of the tree', async () => {
+  const { desk, screen, sees } = await open(new Data().run('SET a 1'), { canAct: false });
+  await sees('▸   a');
+  desk.press('e', 't', 'd', 'c', '?');
+  await sees(/IN THE KEYS.*copy the name/s);
+  expect(screen.text).not.toMatch(/edit|time to live|delete/i);
+  expect([desk.actions.asked, desk.copied]).toEqual([[], ['a']]);
+});
