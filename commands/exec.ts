@@ -46,14 +46,17 @@ export default class Exec extends KeyCommand {
       throw usageError('NOT_HERE', message, 'Type the Redis command on a line of its own.');
     }
     if (isFollowed(request)) return this.listen(this.access(flags), request);
-    const reply = await withKeys(this.access(flags), (keys) =>
+    const access = this.access(flags);
+    const { confirmCommand, formatValue } = this.context;
+    await confirmCommand?.(access.backend, request, access.timeoutMs);
+    const reply = await withKeys(access, (keys) =>
       flags.fence === undefined ? keys.send(request) : keys.fenced(flags.fence, request),
     ).catch(async (error: unknown) => {
       const { explainOtherCommand } = await import('../src/ui/repl/session/unknown-command.js');
       throw explainOtherCommand(error, request);
     });
-    const table = this.context.showsTables ? replyTable(request, reply) : null;
-    this.print(table ?? `${formatReply(withLines(request, reply))}\n`);
+    const table = this.context.showsTables ? replyTable(request, reply, formatValue) : null;
+    this.print(table ?? `${formatReply(withLines(request, reply), '', formatValue)}\n`);
     return { reply: replyToJson(reply) };
   }
 

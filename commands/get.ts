@@ -9,12 +9,12 @@ import { wholeFlag } from '../src/ui/cli/flags/value-flags.js';
 import { collectionTable } from '../src/ui/cli/keys/collection-table.js';
 import { atFlag, consistencyFlag, KeyCommand } from '../src/ui/cli/keys/key-flags.js';
 import { getAnyKey } from '../src/ui/cli/keys/key-operations.js';
-import { collectionToJson, elementText, type ShownCollection } from '../src/ui/cli/keys/shown-collection.js';
+import { collectionToJson, type ShownCollection } from '../src/ui/cli/keys/shown-collection.js';
 
 export default class Get extends KeyCommand {
   static override summary = 'Print the value of a key.';
   static override description =
-    `Prints the exact bytes of the value. On a terminal, adds a line break and quotes values with control characters. With --json, a value that is not UTF-8 is in "valueBase64" instead of "value".
+    `Prints the exact bytes of the value. On a terminal, adds a line break, indents JSON, and quotes values with control characters. With --json, a value that is not UTF-8 is in "valueBase64" instead of "value".
 
 Of a hash, list, set, sorted set or stream, prints one element per line, with tabs between its parts; on a terminal, a hash, sorted set or stream is a table. With --json, they are in "elements", beside "type" and "size".
 
@@ -42,8 +42,8 @@ Exits with code 1 if the key does not exist.`;
     const value = await withKeys(this.access(flags), (keys) => getAnyKey(keys, key, flags.limit));
     if (typeof value !== 'string') return { ...toJsonField('key', key), ...this.show(value, flags.limit) };
     if (!this.jsonEnabled()) {
-      const { showsValues, endsValues } = this.context;
-      this.context.write(showsValues ? toPrintable(value) : toBytes(value));
+      const { showsValues, endsValues, formatValue = toPrintable } = this.context;
+      this.context.write(showsValues ? formatValue(value) : toBytes(value));
       if (showsValues || endsValues) this.context.write('\n');
     }
     return { ...toJsonField('key', key), ...toJsonField('value', value) };
@@ -51,8 +51,9 @@ Exits with code 1 if the key does not exist.`;
 
   private show(collection: ShownCollection, limit: number): Record<string, unknown> {
     const { elements, size, type } = collection;
-    const table = this.context.showsTables ? collectionTable(type, elements) : null;
-    this.print(table ?? elements.map((element) => `${elementText(element)}\n`).join(''));
+    const { formatValue = toPrintable, showsTables } = this.context;
+    const table = showsTables ? collectionTable(type, elements, formatValue) : null;
+    this.print(table ?? elements.map((element) => `${element.map(formatValue).join('\t')}\n`).join(''));
     if (elements.length < size) {
       const remedy = elements.length === limit ? 'raise --limit' : 'use a Redis client';
       this.context.writeMessage(

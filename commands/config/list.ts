@@ -8,7 +8,7 @@ import { type ListedSetting, settingsWithin } from '../../src/ui/cli/project/pro
 export default class ConfigList extends BaseCommand {
   static override summary = 'List all settings.';
   static override description =
-    'Each setting is the default for the flag of the same name. Flags override environment variables such as CONCLAVE_CLUSTER, which override the conclave.config.json of a project, which overrides your settings.';
+    'Most settings are the default for the flag of the same name. Flags override environment variables such as CONCLAVE_CLUSTER, which override the conclave.config.json of a project, which overrides your settings.';
   static override examples = ['<%= config.bin %> config list'];
 
   async run(): Promise<{ settings: readonly ListedSetting[] }> {

@@ -58,7 +58,7 @@ terminalTest('the prompt shows cluster, leader and term; commands work; Ctrl-D q
   await ask(terminal, 'MGET greeting missing', '2) (nil)');
   await ask(terminal, 'get missing', 'There is no key missing.');
   await ask(terminal, 'nonsense', 'There is no command "nonsense"');
-  await ask(terminal, 'get "a', 'A quote is not closed');
+  await ask(terminal, 'get "a"b', 'A quote is not closed');
   await hideTimes(terminal);
   await ask(terminal, '3 incr visits', '1\n2\n3\n');
   terminal.send(ctrl('D'));
@@ -268,3 +268,25 @@ terminalTest('the line can still be edited after SIGSTOP and fg', async () => {
   expect(await terminal.exited).toBe(0);
   expect(terminal.leftovers).toEqual([]);
 });
+
+for (const TERM of ['xterm-256color', 'dumb']) {
+  terminalTest(
+    `under ${TERM}, a quote continues, the editor gets the keyboard, and FLUSHDB asks`,
+    async () => {
+      const VISUAL = 'ask() { echo Value?; read -r value; echo "$value" >"$1"; }; ask';
+      const terminal = await open({ env: { TERM, VISUAL, CONCLAVE_PRETTY: 'off' } });
+      await ask(terminal, 'SELECT 5', 'db 5>');
+      await ask(terminal, "put a '[1,\r2]'\rget a", '"[1,\\n2]"');
+      terminal.send('edit a\r');
+      await terminal.waitFor('Value?');
+      await ask(terminal, 'typed', 'typed\nOK');
+      await ask(terminal, 'MGET a', '1) typed');
+      terminal.send('FLUSHDB\r');
+      await terminal.waitFor('Delete 1 key in database 5 of the cluster "default"? (y/N)');
+      await ask(terminal, 'y', 'y\nOK');
+      terminal.send(ctrl('D'));
+      expect(await terminal.exited).toBe(0);
+      expect(terminal.leftovers).toEqual([]);
+    },
+  );
+}

@@ -4,8 +4,9 @@
  */
 import type { BinaryString } from '../resp/reply.js';
 import { toText } from './binary-text.js';
-import { visible } from './printable.js';
-import type { Line, Span } from './span.js';
+import type { Paint } from './paint.js';
+import { toPrintable, visible } from './printable.js';
+import { type Line, printedLines, type Span } from './span.js';
 
 /** Deeper levels are indented no further, or the output would grow with the square of the value. */
 const INDENTED_LEVELS_MAX = 40;
@@ -32,7 +33,13 @@ export function jsonLines(value: BinaryString): readonly Line[] | null {
   return lines;
 }
 
-function isJson(text: string): boolean {
+/** Like `toPrintable`, but JSON takes several lines. */
+export function prettyValue(value: BinaryString, paint: Paint): string {
+  const lines = jsonLines(value);
+  return lines === null ? toPrintable(value) : printedLines(lines, paint).join('\n');
+}
+
+export function isJson(text: string): boolean {
   try {
     JSON.parse(text);
     return true;

@@ -26,6 +26,9 @@ const ESCAPES: Readonly<Record<string, string>> = {
   '\u0007': '\\a',
 };
 
+/** Turns a value into text that is safe to print. It may have several lines. */
+export type FormatValue = (value: BinaryString) => string;
+
 /** The value on one line: unchanged if it is printable, else quoted with escapes. */
 export function toPrintable(value: BinaryString): string {
   const text = toText(value);

@@ -13,21 +13,25 @@ import {
   VerbatimReply,
 } from '../resp/reply.js';
 import { toBytes, toText } from './binary-text.js';
-import { toPrintable, toReadable, visible } from './printable.js';
+import { type FormatValue, toPrintable, toReadable, visible } from './printable.js';
 
 /** Has no final line break. Collections take several lines. */
-export function formatReply(reply: Reply, indent = ''): string {
+export function formatReply(reply: Reply, indent = '', format: FormatValue = toPrintable): string {
   if (reply === null || reply === NULL_ARRAY) return '(nil)';
-  if (typeof reply === 'string') return toPrintable(reply);
-  if (reply instanceof BytesReply) return toPrintable(textOf(reply));
+  if (typeof reply === 'string') return format(reply).replaceAll('\n', `\n${indent}`);
+  if (reply instanceof BytesReply) return formatReply(textOf(reply), indent, format);
   if (typeof reply === 'number' || typeof reply === 'bigint') return `(integer) ${reply}`;
   if (typeof reply === 'boolean') return reply ? '(true)' : '(false)';
   if (reply instanceof SimpleString) return visible(toReadable(reply.text));
   if (reply instanceof ErrorReply) return `(error) ${visible(toReadable(reply.message))}`;
   if (reply instanceof DoubleReply) return `(double) ${reply.value}`;
   if (reply instanceof VerbatimReply) return visibleLines(reply.text);
-  if (reply instanceof MapReply) return formatMap(reply, indent);
-  return formatList(reply instanceof SetReply || reply instanceof PushReply ? reply.items : reply, indent);
+  if (reply instanceof MapReply) return formatMap(reply, indent, format);
+  return formatList(
+    reply instanceof SetReply || reply instanceof PushReply ? reply.items : reply,
+    indent,
+    format,
+  );
 }
 
 /** Some commands answer with a report in a plain string. This marks it as text, so that it is printed as lines. */
@@ -67,25 +71,25 @@ function visibleLines(value: BinaryString): string {
   return text === null ? toPrintable(value) : visible(text.replaceAll('\r\n', '\n'));
 }
 
-function formatList(items: readonly Reply[], indent: string): string {
+function formatList(items: readonly Reply[], indent: string, format: FormatValue): string {
   if (items.length === 0) return '(empty array)';
   const width = String(items.length).length;
   return items
     .map((item, position) => {
       const label = `${String(position + 1).padStart(width)}) `;
-      return label + formatReply(item, indent + ' '.repeat(label.length));
+      return label + formatReply(item, indent + ' '.repeat(label.length), format);
     })
     .join(`\n${indent}`);
 }
 
-function formatMap({ entries }: MapReply, indent: string): string {
+function formatMap({ entries }: MapReply, indent: string, format: FormatValue): string {
   if (entries.length === 0) return '(empty map)';
   return entries
     .map(([name, value]) => {
       const label = `${formatReply(name)}: `;
       const isLong = typeof value === 'object' && value !== null;
       const inner = `${indent}   `;
-      const text = formatReply(value, inner);
+      const text = formatReply(value, inner, format);
       return isLong && text.includes('\n') ? `${label}\n${inner}${text}` : label + text;
     })
     .join(`\n${indent}`);

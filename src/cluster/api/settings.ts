@@ -1,11 +1,36 @@
-/** The user's defaults for flags. */
+/** The user's defaults for flags and for the REPL. */
+
+import { parseChoice } from '../../base/errors/did-you-mean.js';
+import { readFrom } from '../../base/errors/wrong-value.js';
 import type { Consistency, EngineName } from '../../contracts/report/engines.js';
 
 export const TEMPOS = ['normal', 'slow'] as const;
 /** `slow` lengthens every timeout, so that people can follow an election. */
 export type Tempo = (typeof TEMPOS)[number];
 
-/** Each setting has the name of the flag whose default it is. */
+export const SWITCH_VALUES = ['on', 'off'] as const;
+export type Switch = (typeof SWITCH_VALUES)[number];
+
+/** The settings that apply only on a terminal, with their descriptions. */
+export const SWITCHES = {
+  pretty: 'whether JSON is indented and coloured',
+  pager: 'whether long REPL answers go to $PAGER',
+  'confirm-flush': 'whether FLUSHALL and FLUSHDB ask first',
+} as const;
+export type SwitchName = keyof typeof SWITCHES;
+
+/** No flag reads the variable of a switch, so this does. Throws if its value is wrong. */
+export function readSwitch(settings: Settings, name: SwitchName): Switch {
+  const text = String(settings.find(name).value);
+  return readFrom(environmentNameOf(name), text, (value) => parseChoice(value, SWITCH_VALUES));
+}
+
+/** For example `CONCLAVE_BASE_PORT` for `base-port`. */
+export function environmentNameOf(name: SettingName): string {
+  return `CONCLAVE_${name.toUpperCase().replaceAll('-', '_')}`;
+}
+
+/** Except for the switches, each setting has the name of the flag whose default it is. */
 export const SETTING_NAMES = [
   'cluster',
   'timeout',
@@ -15,6 +40,9 @@ export const SETTING_NAMES = [
   'tempo',
   'password-file',
   'consistency',
+  'pretty',
+  'pager',
+  'confirm-flush',
 ] as const;
 export type SettingName = (typeof SETTING_NAMES)[number];
 
@@ -30,6 +58,9 @@ export interface SettingValues extends Readonly<Record<SettingName, string | num
   /** Empty: no password. */
   readonly 'password-file': string;
   readonly consistency: Consistency;
+  readonly pretty: Switch;
+  readonly pager: Switch;
+  readonly 'confirm-flush': Switch;
 }
 export type SettingValue = SettingValues[SettingName];
 

@@ -2,15 +2,19 @@
  * The environment of a command: its own process, or the REPL. A command that uses only this interface works in both.
  */
 
+import type { BinaryString } from '../../base/resp/reply.js';
 import type { Interruption } from '../../base/system/interruption.js';
+import { prettyValue } from '../../base/text/json-lines.js';
 import { type Paint, painterFor } from '../../base/text/paint.js';
-import { formatJson } from '../../base/text/printable.js';
+import { type FormatValue, formatJson } from '../../base/text/printable.js';
 import type { Backend } from '../../cluster/api/backend.js';
 import { adviseWithin, type Clusters } from '../../cluster/api/clusters.js';
 import type { Keys, KeysOptions } from '../../cluster/api/keys.js';
+import { readSwitch } from '../../cluster/api/settings.js';
 import { LocalClusters } from '../../cluster/machine/local-clusters.js';
 import { lastInterruption, withInterrupt } from '../terminal/interrupt.js';
 import { writeOutput } from '../terminal/standard-streams.js';
+import type { LendTerminal } from '../terminal/user-program.js';
 
 export interface CommandContext {
   /** The clusters that the command works on. */
@@ -33,6 +37,14 @@ export interface CommandContext {
   readonly showsValues: boolean;
   /** Collections are printed as tables, since a person reads them and no script. */
   readonly showsTables: boolean;
+  /** Present if values that are JSON are indented. */
+  readonly formatValue?: FormatValue | undefined;
+  /** Present if another program can have the terminal. */
+  readonly lendTerminal?: LendTerminal | undefined;
+  /** Present at a prompt. Throws if the user does not confirm a Redis command that deletes everything. */
+  readonly confirmCommand?:
+    | ((backend: Backend, words: readonly BinaryString[], timeoutMs: number) => Promise<void>)
+    | undefined;
   /** Raw values are followed by a line break, because more output follows. */
   readonly endsValues: boolean;
   /** The command may use the terminal and standard input. */
@@ -72,6 +84,14 @@ export const processContext: CommandContext = {
   },
   get showsTables() {
     return process.stdout.isTTY === true;
+  },
+  get formatValue(): FormatValue | undefined {
+    const { paint, showsTables } = processContext;
+    if (!showsTables || readSwitch(processContext.clusters.settings, 'pretty') === 'off') return undefined;
+    return (value) => prettyValue(value, paint);
+  },
+  get lendTerminal(): LendTerminal | undefined {
+    return process.stdin.isTTY && process.stdout.isTTY ? (work) => work() : undefined;
   },
   endsValues: false,
   ownsTerminal: true,

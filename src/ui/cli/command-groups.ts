@@ -31,6 +31,7 @@ export const COMMAND_GROUPS: readonly CommandGroup[] = [
     names: [
       'put',
       'get',
+      'edit',
       'del',
       'incr',
       'scan',

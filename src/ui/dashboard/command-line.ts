@@ -1,4 +1,5 @@
 /** Runs the commands typed at the bottom of the dashboard. The REPL provides the implementation. */
+import type { Completion } from '../repl/prompt/candidates.js';
 
 export interface CommandLine {
   /** Never rejects: errors are written as messages. `leaves`: the line was a command to quit. */
@@ -14,10 +15,7 @@ export interface CommandLine {
     },
   ): Promise<{ readonly leaves: boolean }>;
   /** Candidates to replace the text from `start` to the cursor. Never rejects. */
-  complete(
-    line: string,
-    cursor: number,
-  ): Promise<{ readonly start: number; readonly candidates: readonly string[] }>;
+  complete(line: string, cursor: number): Promise<Completion>;
   /** What could be typed next; null: no hint. */
   hint(line: string, cursor: number): string | null;
   close(): void;

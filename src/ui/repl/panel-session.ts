@@ -1,4 +1,6 @@
 /** The session for the command line of the dashboard: plain text, without progress lines. */
+
+import { readSwitch } from '../../cluster/api/settings.js';
 import { openSession, type ReplSession } from './session/session.js';
 import type { SessionOptions } from './session/session-options.js';
 
@@ -22,6 +24,10 @@ export function openPanelSession({ cluster, timeout, ...options }: PanelOptions)
       mode: 'text',
       timer: 'auto',
       output: null,
+      // The panel has only a few rows.
+      pretty: 'off',
+      pager: 'off',
+      'confirm-flush': readSwitch(options.clusters.settings, 'confirm-flush'),
     },
   });
 }

@@ -1,6 +1,7 @@
 /** `conclave repl`: runs a batch if there is a script, a pipe or `-e`, else the prompt. */
 
 import { painter, painterFor } from '../../base/text/paint.js';
+import { readSwitch, type SwitchName } from '../../cluster/api/settings.js';
 import { processContext } from '../cli/command-context.js';
 import { withInterrupt } from '../terminal/interrupt.js';
 import { batchLines, runBatch } from './batch.js';
@@ -8,7 +9,7 @@ import { History } from './prompt/history.js';
 import { runInteractive, runPlain } from './prompt/interactive.js';
 import { openSession, type ReplSession } from './session/session.js';
 import type { SessionOptions } from './session/session-options.js';
-import type { SettingValues } from './session/settings.js';
+import { type SettingValues, SWITCHED_OFF } from './session/settings.js';
 
 export interface ReplRequest {
   readonly executed: readonly string[];
@@ -19,7 +20,7 @@ export interface ReplRequest {
 
 export interface ReplBasis extends Pick<SessionOptions, 'table' | 'clusters' | 'timeoutMs'> {
   /** The settings from the flags; the others start with their defaults. */
-  readonly settings: Omit<SettingValues, 'timer' | 'output'>;
+  readonly settings: Omit<SettingValues, 'timer' | 'output' | SwitchName>;
 }
 
 /** Returns the exit code. Throws usage errors. */
@@ -32,7 +33,7 @@ export async function startRepl(basis: ReplBasis, request: ReplRequest): Promise
 }
 
 async function startBatch(basis: ReplBasis, request: ReplRequest): Promise<number> {
-  const settings = { ...basis.settings, timer: 'off' as const, output: null };
+  const settings = { ...basis.settings, ...SWITCHED_OFF, timer: 'off' as const, output: null };
   const session = openSession({
     ...basis,
     settings,
@@ -54,7 +55,16 @@ async function startBatch(basis: ReplBasis, request: ReplRequest): Promise<numbe
 async function startPrompt(basis: ReplBasis): Promise<void> {
   const paint = painterFor(process.stdout, process.env);
   const isColoured = paint('dim', '') !== '';
-  const settings = { ...basis.settings, timer: 'auto' as const, output: null };
+  const stored = basis.clusters.settings;
+  const settings: SettingValues = {
+    ...basis.settings,
+    timer: 'auto',
+    output: null,
+    pretty: readSwitch(stored, 'pretty'),
+    pager: readSwitch(stored, 'pager'),
+    'confirm-flush': readSwitch(stored, 'confirm-flush'),
+    ...(basis.settings.mode === 'json' && SWITCHED_OFF),
+  };
   const session: ReplSession = openSession({
     ...basis,
     settings,

@@ -32,10 +32,14 @@ export async function confirm(
   const stopKeeping = keepRawMode(stdin);
   try {
     const answer = await dialogue.question(`${question} (y/N) `, { signal: closed.signal });
-    if (/^y(es)?$/i.test(answer.trim())) return;
+    if (isYes(answer)) return;
   } finally {
     stopKeeping();
     dialogue.close();
   }
   throw new UserError('NOT_CONFIRMED', 'Nothing was done.');
+}
+
+export function isYes(answer: string): boolean {
+  return /^y(es)?$/i.test(answer.trim());
 }

@@ -2,7 +2,7 @@
 import { onTestFinished } from 'vitest';
 import { openSession, type ReplSession } from '../../../src/ui/repl/session/session.js';
 import type { SessionOptions } from '../../../src/ui/repl/session/session-options.js';
-import type { SettingValues } from '../../../src/ui/repl/session/settings.js';
+import { type SettingValues, SWITCHED_OFF } from '../../../src/ui/repl/session/settings.js';
 import { ClusterInProcess } from '../../cluster/api/in-process/cluster.js';
 import { ClustersInProcess } from '../../cluster/api/in-process/clusters.js';
 import { commandsInProcess } from '../cli/commands-in-process.js';
@@ -23,6 +23,7 @@ const SETTINGS: SettingValues = {
   mode: 'text',
   timer: 'off',
   output: null,
+  ...SWITCHED_OFF,
 };
 
 export async function openTestSession(options: Partial<SessionOptions> = {}): Promise<TestSession> {

@@ -27,6 +27,11 @@ class Screen extends EventEmitter {
     this.view = new xterm.Terminal({ cols: columns, rows, allowProposedApi: true, convertEol: true });
   }
 
+  /** The view collects writes by itself. */
+  cork(): void {}
+
+  uncork(): void {}
+
   write(chunk: string | Uint8Array, ...more: readonly unknown[]): boolean {
     const callback = more.find((one) => typeof one === 'function') as (() => void) | undefined;
     this.view.write(chunk, callback);

@@ -1,14 +1,9 @@
 /** Finds the value of each setting: from the environment, the configuration, or the built-in default. */
 import { isAddressList } from '../../api/environment.js';
 import type { SettingState } from '../../api/settings.js';
-import { SETTING_NAMES, type SettingName } from '../../api/settings.js';
+import { environmentNameOf, SETTING_NAMES } from '../../api/settings.js';
 import type { Home } from '../registry/home.js';
 import { checkSettingName, parseSetting, readSettings, SETTINGS } from './settings.js';
-
-/** For example `CONCLAVE_BASE_PORT` for `base-port`. */
-function environmentNameOf(name: SettingName): string {
-  return `CONCLAVE_${name.toUpperCase().replaceAll('-', '_')}`;
-}
 
 /** Every setting with the value that applies if no flag is given. */
 export function listSettings(home: Home, environment: NodeJS.ProcessEnv): readonly SettingState[] {

@@ -9,7 +9,16 @@ import { parseDuration, parseWhole } from '../../../base/text/duration.js';
 import { CONSISTENCIES, ENGINE_NAMES } from '../../../contracts/report/engines.js';
 import { checkFormat } from '../../../contracts/versions/file-format.js';
 import { checkClusterName, NODES_MAX } from '../../api/clusters.js';
-import { SETTING_NAMES, type SettingName, type SettingValues, TEMPOS } from '../../api/settings.js';
+import {
+  SETTING_NAMES,
+  type SettingName,
+  type SettingValues,
+  SWITCH_VALUES,
+  SWITCHES,
+  type Switch,
+  type SwitchName,
+  TEMPOS,
+} from '../../api/settings.js';
 import { isObject, readJsonFile } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
 
@@ -26,7 +35,6 @@ interface SettingDefinition<Value> {
   readonly parse: (text: string) => Value;
 }
 
-/** Each setting has the name of the flag whose default it is. */
 export const SETTINGS: { readonly [Name in SettingName]: SettingDefinition<SettingValues[Name]> } = {
   cluster: {
     description: 'the cluster that commands use',
@@ -77,7 +85,14 @@ export const SETTINGS: { readonly [Name in SettingName]: SettingDefinition<Setti
     builtIn: 'linearizable',
     parse: (text) => parseChoice(text, CONSISTENCIES),
   },
+  pretty: switchSetting('pretty'),
+  pager: switchSetting('pager'),
+  'confirm-flush': switchSetting('confirm-flush'),
 };
+
+function switchSetting(name: SwitchName): SettingDefinition<Switch> {
+  return { description: SWITCHES[name], builtIn: 'on', parse: (text) => parseChoice(text, SWITCH_VALUES) };
+}
 
 /** Parses the value of a setting. Throws a usage error that names `source`, where the text comes from. */
 export function parseSetting<Name extends SettingName>(

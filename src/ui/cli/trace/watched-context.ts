@@ -17,6 +17,7 @@ export class WatchedContext implements CommandContext {
   readonly clusters: CommandContext['clusters'];
   readonly paint: CommandContext['paint'];
   readonly paintMessage: CommandContext['paintMessage'];
+  readonly confirmCommand: CommandContext['confirmCommand'];
   readonly showsValues = true;
   readonly showsTables: boolean;
   readonly embedsJson = true;
@@ -31,6 +32,7 @@ export class WatchedContext implements CommandContext {
     this.paintMessage = outer.paintMessage;
     this.showsTables = outer.showsTables;
     this.ownsTerminal = outer.ownsTerminal;
+    this.confirmCommand = outer.confirmCommand;
     this.database = outer.database;
   }
 

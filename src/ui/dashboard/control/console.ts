@@ -2,7 +2,7 @@
  * The command line of the dashboard: the line being typed, the scrollback, and the history of typed lines.
  */
 
-import { commonPrefix } from '../../repl/prompt/candidates.js';
+import { completedWord } from '../../repl/prompt/candidates.js';
 import type { CommandLine } from '../command-line.js';
 import { Observable } from '../observable.js';
 import { type EditedLine, EMPTY_LINE, edit } from './line-editor.js';
@@ -116,17 +116,17 @@ export class Console extends Observable {
 
   private async complete(): Promise<void> {
     const { line } = this.state;
-    const { start, candidates } = await this.commandLine.complete(line.text, line.cursor);
+    const completion = await this.commandLine.complete(line.text, line.cursor);
     // The line has changed since the completion was requested.
-    if (this.state.line !== line || candidates.length === 0) return;
-    const common = commonPrefix(candidates);
-    const [only] = candidates;
-    const word = candidates.length === 1 ? `${only} ` : common;
-    if (word.length > line.cursor - start) {
+    if (this.state.line !== line) return;
+    const { start, candidates, notice, omitted = 0 } = completion;
+    const word = completedWord(line.text.slice(start, line.cursor), completion);
+    if (word !== null) {
       const text = line.text.slice(0, start) + word;
       this.type({ text: text + line.text.slice(line.cursor), cursor: text.length });
-    } else if (candidates.length > 1) {
-      this.say({ kind: 'message', text: candidates.join('  ') });
+    } else if (candidates.length > 1 || notice !== undefined) {
+      const more = omitted > 0 ? [`… and ${omitted} more`] : [];
+      this.say({ kind: 'message', text: notice ?? [...candidates, ...more].join('  ') });
     }
   }
 

@@ -1,4 +1,4 @@
-/** What Tab offers: commands and their flags, nodes, clusters, settings, and existing keys. */
+/** What Tab offers: commands and their flags, nodes, clusters, settings, keys, and the fields of hashes. */
 
 import {
   COMMAND_GROUPS,
@@ -7,29 +7,38 @@ import {
   redisSyntax,
 } from '../../../base/resp/catalog/catalog.js';
 import { fixedRange } from '../../../base/resp/catalog/key-specification.js';
-import { quote } from '../../../base/text/printable.js';
+import type { BinaryString } from '../../../base/resp/reply.js';
+import { splitArguments } from '../../../base/resp/split-arguments.js';
+import { toBinary, toText } from '../../../base/text/binary-text.js';
+import { quote, quoteBytes } from '../../../base/text/printable.js';
 import { SETTING_NAMES } from '../../../cluster/api/settings.js';
 import { SHARD_WORDS } from '../../../contracts/report/node-names.js';
 import type { CommandFlag } from '../../cli/command-table.js';
 import { HELP_TOPICS } from '../session/help.js';
 import { DEFINITIONS } from '../session/settings.js';
 import type { FoundVerb, Verbs } from '../session/verbs.js';
+import type { Completion } from './candidates.js';
+import type { FoundNames, NameQuery } from './name-search.js';
 import { nextArgument, typedVerb } from './typed-verb.js';
 import { typedWords } from './words.js';
-
-export interface Completion {
-  /** Where the word starts that a candidate replaces; it ends at the cursor. */
-  readonly start: number;
-  /** Sorted, and quoted where necessary. */
-  readonly candidates: readonly string[];
-}
 
 /** Looks up names and keys. Never rejects. */
 export interface Lookups {
   readonly nodes: () => readonly string[];
   readonly clusters: () => readonly string[];
-  readonly keys: (prefix: string) => Promise<readonly string[]>;
+  readonly names: (query: NameQuery) => Promise<FoundNames>;
 }
+
+/** The word is a name in the cluster, after the text `lead`. */
+interface WantedName extends Pick<NameQuery, 'hash'> {
+  readonly lead: string;
+}
+
+type Offer = readonly string[] | WantedName;
+
+const KEY: WantedName = { hash: null, lead: '' };
+/** The first bytes of a character in UTF-8, without its last one. */
+const CUT_CHARACTER = /(?:[\xc2-\xf4]|[\xe0-\xf4][\x80-\xbf]|[\xf0-\xf4][\x80-\xbf]{2})$/;
 
 const SELECTORS = ['leader', 'followers', 'random', 'minority', 'majority', 'all'];
 const SHARD_SELECTOR = /^(?:leader|followers|replicas):key=/;
@@ -43,32 +52,53 @@ export async function completeLine(line: string, verbs: Verbs, lookups: Lookups)
   if (typed === null) return { start: line.length, candidates: [] };
   const { before, current, start } = typed;
   const prefix = current.replace(/^["']/, '');
-  const offered = await offer(before, prefix, verbs, lookups);
+  const offered = offer(before, prefix, verbs, lookups);
+  if ('lead' in offered) return { start, ...(await completeName(offered, current, lookups)) };
   const fitting = [...new Set(offered)].filter((one) => one.startsWith(prefix)).sort();
   return { start, candidates: fitting.map((one) => quoteIfNeeded(one, current)) };
 }
 
-async function offer(
-  before: readonly string[],
-  prefix: string,
-  verbs: Verbs,
+async function completeName(
+  { hash, lead }: WantedName,
+  current: string,
   lookups: Lookups,
-): Promise<readonly string[]> {
+): Promise<Omit<Completion, 'start'>> {
+  const words = ['', '"', "'"]
+    .map((end) => splitArguments(toBinary(current + end)))
+    .find((one) => one !== null);
+  if (words === undefined) return { candidates: [] };
+  const prefix = (words[0] ?? '').slice(lead.length);
+  const { names, shared, ...rest } = await lookups.names({ hash, prefix });
+  const wordFor = (name: BinaryString): string => {
+    const text = toText(lead + name);
+    return text === null ? quoteBytes(lead + name) : quoteIfNeeded(text, current);
+  };
+  const whole = shared.replace(CUT_CHARACTER, '');
+  // The name goes on, so its quote stays open.
+  return {
+    ...rest,
+    candidates: names.map(wordFor),
+    shared: whole.length > prefix.length ? wordFor(whole).replace(/"$/, '') : '',
+  };
+}
+
+function offer(before: readonly string[], prefix: string, verbs: Verbs, lookups: Lookups): Offer {
   const [first] = before;
   if (first === undefined) return firstWords(prefix, verbs);
   if (first.startsWith('.')) return before.length === 1 ? settingValues(first.slice(1), lookups) : [];
   if (first === 'help' || first === '?') return helpWords(before.slice(1), verbs);
   const [selector] = SHARD_SELECTOR.exec(prefix) ?? [];
-  if (selector !== undefined)
-    return (await lookups.keys(prefix.slice(selector.length))).map((key) => selector + key);
+  if (selector !== undefined) return { ...KEY, lead: selector };
   const found = verbs.find(before);
   const seconds =
     before.length === 1 ? verbs.commandsOf(first).map((entry) => entry.name.split(' ')[1] ?? '') : [];
   if (found === null) {
     if (seconds.length > 0) return seconds;
-    return takesKey(first, before.length) ? lookups.keys(prefix) : [];
+    if (takesField(first, before.length)) return { hash: toBinary(before[1] ?? ''), lead: '' };
+    return takesKey(first, before.length) ? KEY : [];
   }
-  return [...seconds, ...(await afterVerb(found, before, prefix, lookups))];
+  const after = afterVerb(found, before, prefix, lookups);
+  return 'lead' in after ? after : [...seconds, ...after];
 }
 
 function firstWords(prefix: string, verbs: Verbs): readonly string[] {
@@ -91,12 +121,12 @@ function helpWords(typed: readonly string[], verbs: Verbs): readonly string[] {
   return verbs.commandsOf(typed[0] ?? '').map((entry) => entry.name.split(' ')[1] ?? '');
 }
 
-async function afterVerb(
+function afterVerb(
   { entry, length }: FoundVerb,
   before: readonly string[],
   prefix: string,
   lookups: Lookups,
-): Promise<readonly string[]> {
+): Offer {
   const typed = typedVerb(entry, before.slice(length));
   if (typed.openFlag !== null) return flagValues(typed.openFlag, lookups);
   if (prefix.startsWith('-') && !typed.flagsEnded) {
@@ -106,7 +136,7 @@ async function afterVerb(
     case 'key':
     case 'keys':
     case 'prefix':
-      return lookups.keys(prefix);
+      return KEY;
     case 'selector':
     case 'nodes':
       return [...lookups.nodes(), ...SELECTORS, ...shardSelectors(prefix)];
@@ -145,6 +175,12 @@ function takesKey(name: string, position: number): boolean {
   const keys = fixedRange(describedCommand(name)?.keys?.filter(({ use }) => use !== 'not_key') ?? []);
   const isFixed = keys?.first === position || keys?.last === position;
   return isFixed || parts[position - 1] === 'key' || (isRepeated && parts[0] === 'key');
+}
+
+function takesField(name: string, position: number): boolean {
+  const [, ...parts] = redisSyntax(name)?.split(' ') ?? [];
+  if (parts[0] !== 'field' || position < 2) return false;
+  return parts.at(-1) === '…' ? (position - 2) % (parts.length - 1) === 0 : position === 2;
 }
 
 function quoteIfNeeded(candidate: string, current: string): string {

@@ -2,6 +2,9 @@
 
 import { appendFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
+import { splitArguments } from '../../../base/resp/split-arguments.js';
+import { toBinary } from '../../../base/text/binary-text.js';
+import { toPrintable } from '../../../base/text/printable.js';
 import { hasPassword } from '../../../base/text/url-passwords.js';
 
 const LINES_MAX = 1000;
@@ -28,8 +31,9 @@ export class History {
   }
 
   /** Skips blank lines, passwords, and repetitions of the last line. */
-  add(line: string): void {
-    if (line.trim() === '' || isSecret(line) || line === this.known.at(-1)) return;
+  add(command: string): void {
+    const line = onOneLine(command);
+    if (line.trim() === '' || isSecret(command) || line === this.known.at(-1)) return;
     this.known.push(line);
     this.attempt(() => {
       mkdirSync(dirname(this.file), { recursive: true });
@@ -48,6 +52,16 @@ export class History {
       // The session continues without it.
     }
   }
+}
+
+const QUOTED = /"[^"\\]*(?:\\.[^"\\]*)*"|'.*?(?<!\\)'/gs;
+
+/** The same command, with escapes for the line breaks within its quotes. */
+function onOneLine(command: string): string {
+  if (!command.includes('\n')) return command;
+  const escaped = (quoted: string): string =>
+    quoted.includes('\n') ? toPrintable(splitArguments(toBinary(quoted))?.[0] ?? '') : quoted;
+  return command.replace(QUOTED, escaped).replaceAll('\n', ' ');
 }
 
 function readLines(file: string): readonly string[] {

@@ -1,10 +1,14 @@
 /** The prompt on a terminal: reads and runs lines until the user leaves. */
+
+import { once } from 'node:events';
 import { clearScreenDown, createInterface, cursorTo } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Paint } from '../../../base/text/paint.js';
 import { processContext } from '../../cli/command-context.js';
-import type { Sink } from '../session/run.js';
+import { isYes } from '../../terminal/confirm.js';
+import type { Sink, UserTerminal } from '../session/run.js';
 import type { ReplSession } from '../session/session.js';
+import { CONTINUATION_PROMPT, ContinuedLine } from './continued-line.js';
 import type { History } from './history.js';
 import { LineEditor } from './line-editor.js';
 import { formatPrompt } from './prompt.js';
@@ -32,6 +36,7 @@ export async function runInteractive(session: ReplSession, history: History, pai
     complete: (line, cursor) => session.complete(line, cursor),
     // Without colours, a hint would look like typed text.
     hint: (line, cursor) => (isColoured ? session.hint(line, cursor) : null),
+    quoting: (line) => session.quoting(line),
     dim: (text) => paint('dim', text),
   });
   const updatePrompt = (): void => editor.setPrompt(promptText());
@@ -44,7 +49,11 @@ export async function runInteractive(session: ReplSession, history: History, pai
       if (line === null) return;
       const interrupt = new AbortController();
       editor.onInterrupt = () => interrupt.abort();
-      const { leaves } = await session.run(line, { sink: SCREEN, signal: interrupt.signal });
+      const { leaves } = await session.run(line, {
+        sink: SCREEN,
+        signal: interrupt.signal,
+        terminal: editor,
+      });
       if (leaves) return;
     }
   } finally {
@@ -59,17 +68,50 @@ export async function runPlain(session: ReplSession, history: History, paint: Pa
     process.stdout.write(formatPrompt(session.prompt(), paint));
   };
   let interrupt: AbortController | null = null;
+  const continued = new ContinuedLine((line) => session.quoting(line));
+  const lines = createInterface({ input: process.stdin, terminal: false })[Symbol.asyncIterator]();
+  let next = lines.next();
+  /** Null at the end of the input, or after an interruption, which leaves the next line to the next call. */
+  const readLine = async (signal?: AbortSignal): Promise<string | null> => {
+    const result = await (signal === undefined
+      ? next
+      : Promise.race([next, once(signal, 'abort').then(() => null)]));
+    if (result === null || result.done) return null;
+    next = lines.next();
+    return result.value;
+  };
+  const terminal: UserTerminal = {
+    pageSize: () => null,
+    confirm: async (prompt) => {
+      process.stdout.write(prompt);
+      return isYes((await readLine(interrupt?.signal)) ?? '');
+    },
+    lend: (work) => {
+      process.stdin.pause();
+      return work().finally(() => process.stdin.resume());
+    },
+  };
   const onInterrupt = (): void => {
+    continued.clear();
     if (interrupt !== null) interrupt.abort();
     else process.stdout.write(`\n${formatPrompt(session.prompt(), paint)}`);
   };
   process.on('SIGINT', onInterrupt);
   try {
     await showPrompt();
-    for await (const line of createInterface({ input: process.stdin, terminal: false })) {
+    for (let part = await readLine(); part !== null; part = await readLine()) {
+      const line = continued.add(part);
+      if (line === null) {
+        process.stdout.write(CONTINUATION_PROMPT);
+        continue;
+      }
       history.add(line);
       interrupt = new AbortController();
-      const { leaves } = await session.run(line, { sink: processContext, signal: interrupt.signal });
+      const { leaves } = await session.run(line, {
+        sink: processContext,
+        signal: interrupt.signal,
+        terminal,
+      });
       interrupt = null;
       if (leaves) return;
       await showPrompt();

@@ -3,17 +3,18 @@
  * rejects.
  */
 
-import { toBinary, toText } from '../../../base/text/binary-text.js';
+import type { BinaryString } from '../../../base/resp/reply.js';
+import { replyText } from '../../../base/resp/reply-text.js';
 import type { Clusters } from '../../../cluster/api/clusters.js';
+import { readElements } from '../../../cluster/api/collection-pages.js';
+import type { Keys } from '../../../cluster/api/keys.js';
 import { withKeys } from '../../cli/cluster-access.js';
 import type { LineRunner } from '../session/line-runner.js';
 import type { SettingValues } from '../session/settings.js';
 import type { Lookups } from './complete.js';
+import { NameSearch } from './name-search.js';
 
-/** More candidates would be useless. */
-const KEYS_MAX = 100;
-/** Typing waits for a lookup, so this is short. The first one also has to connect, perhaps on a busy machine. */
-const LOOKUP_MS_MAX = 1000;
+const FIELDS_AT_ONCE = 1000;
 
 export function lookUpNames(
   clusters: Clusters,
@@ -25,15 +26,24 @@ export function lookUpNames(
   };
 }
 
-/** Some keys that start with `prefix`, without those that are not text. */
-export async function existingKeys(runner: LineRunner, prefix: string): Promise<readonly string[]> {
-  const signal = AbortSignal.timeout(LOOKUP_MS_MAX);
-  try {
-    const access = { ...runner.accessFor(signal), timeoutMs: LOOKUP_MS_MAX, isProbe: true };
-    const keys = await withKeys(access, (cluster) => cluster.scan(toBinary(prefix), KEYS_MAX, signal));
-    return keys.flatMap((key) => toText(key) ?? []);
-  } catch {
-    return [];
+export function searchOn(runner: LineRunner): NameSearch {
+  return new NameSearch(async (index, { hash, prefix }, signal) =>
+    withKeys({ ...runner.accessFor(signal), isProbe: true }, (keys) =>
+      index.fill(hash === null ? keys.scanPages({ prefix }) : fieldPages(keys, hash, prefix), signal),
+    ),
+  );
+}
+
+async function* fieldPages(
+  keys: Keys,
+  hash: BinaryString,
+  prefix: BinaryString,
+): AsyncIterable<readonly BinaryString[]> {
+  if (replyText(await keys.send(['TYPE', hash])) !== 'hash') return;
+  for (let next: BinaryString | null = '0'; next !== null; ) {
+    const page = await readElements((command) => keys.send(command), hash, 'hash', next, FIELDS_AT_ONCE);
+    yield page.elements.map(([field = '']) => field).filter((field) => field.startsWith(prefix));
+    next = page.next;
   }
 }
 

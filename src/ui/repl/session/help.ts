@@ -3,6 +3,7 @@
 import { closest } from '../../../base/errors/did-you-mean.js';
 import { usageError } from '../../../base/errors/user-error.js';
 import { COMMAND_GROUPS, describedCommand } from '../../../base/resp/catalog/catalog.js';
+import { SWITCHES } from '../../../cluster/api/settings.js';
 import { COMMAND_GROUPS as TASKS } from '../../cli/command-groups.js';
 import type { CommandTable } from '../../cli/command-table.js';
 import { familiarCommands, runHint } from '../../cli/familiar-command.js';
@@ -68,9 +69,10 @@ const OVERVIEW = [
   section('Start with', [
     ['put KEY VALUE', 'Set the value of a key.'],
     ['get KEY', 'Print the value of a key.'],
+    ['edit KEY', 'Change a string in your editor.'],
     ['ring lookup KEY', 'Show which nodes a key belongs to.'],
     ['scan [PREFIX]', 'List keys.'],
-    ['del KEY', 'Delete a key.'],
+    ['del KEY', "Delete a key, or many: del --match 'cache:*'"],
     ['status', 'Show the nodes and the leader.'],
     ['kill leader', 'Kill a node; "start all" brings it back.'],
     ['HSET user:1 name Ada', 'Send any Redis command.'],
@@ -129,7 +131,7 @@ function settingsPage(): string {
   const settings = Object.entries(DEFINITIONS).map(
     ([name, { usage, description }]) => `  .${name} ${usage}\n      ${description}\n`,
   );
-  return `Settings, until you leave:\n${settings.join('')}`;
+  return `Settings, until you leave:\n${settings.join('')}To keep one of ${Object.keys(SWITCHES).join(', ')}: config set pager off\n`;
 }
 
 function everything(verbs: Verbs): string {
@@ -145,6 +147,7 @@ function everything(verbs: Verbs): string {
 
 const EDITING: readonly Row[] = [
   ['5 incr visits', 'repeats the command 5 times'],
+  [`put a '{"b": 1}'`, 'quotes JSON; an open quote continues on the next line'],
   ['# …', 'a comment'],
   ['Tab, Up, Ctrl-R', 'complete, previous line, search the history'],
   ['Ctrl-C', 'clears the line, or stops the running command'],

@@ -17,10 +17,11 @@ import { changeSetting } from './change-setting.js';
 import { describeHelp } from './help.js';
 import { interpret, type Request } from './interpret.js';
 import { OpenKeys } from './open-keys.js';
+import { PagedSink } from './paged-sink.js';
 import { parseLine } from './parse-line.js';
 import { RedisLine, type Route } from './redis-line.js';
 import { formatRedisReply } from './redis-reply-text.js';
-import { Run, type Sink } from './run.js';
+import { Run, type Sink, type UserTerminal } from './run.js';
 import type { SessionOptions } from './session-options.js';
 import { flagsOf, type Timer } from './settings.js';
 import { otherMeaning } from './shared-names.js';
@@ -31,6 +32,7 @@ export interface RunOptions {
   /** Receives the output as it is written; without a sink, the answer contains it. */
   readonly sink?: Sink;
   readonly signal?: AbortSignal;
+  readonly terminal?: UserTerminal;
 }
 
 /** The result of a line. */
@@ -48,21 +50,36 @@ export interface Answer {
 export class LineRunner {
   readonly redis = new RedisLine();
   private readonly openKeys = new OpenKeys();
+  /** The previous line, if repeating it confirms it. */
+  private unconfirmed: string | null = null;
 
   constructor(
     private readonly options: SessionOptions,
     private readonly verbs: Verbs,
   ) {}
 
-  async run(line: string, { sink, signal }: RunOptions): Promise<Answer> {
+  async run(line: string, { sink, signal, terminal }: RunOptions): Promise<Answer> {
     const capture = new Capture();
-    const run = this.begin(sink ?? capture, signal ?? new AbortController().signal);
+    const { isScript, settings } = this.options;
+    const paged = new PagedSink(sink ?? capture);
+    const run = this.begin(paged, signal ?? new AbortController().signal, terminal);
+    run.isConfirmed = line === this.unconfirmed;
     let leaves = false;
     try {
-      const { repetitions, words } = parseLine(line, this.verbs);
-      const request = interpret(words, this.verbs, this.redis.inTransaction, this.options.isScript);
+      const { repetitions, words } = parseLine(line, this.verbs, !isScript && settings.mode !== 'json');
+      const request = interpret(words, this.verbs, this.redis.inTransaction, isScript);
       leaves = request.kind === 'leave';
       if (request.kind === 'clear') sink?.clear?.();
+      if (
+        terminal !== undefined &&
+        settings.pager === 'on' &&
+        run.showsTables &&
+        repetitions === 1 &&
+        isPageable(request)
+      )
+        paged.hold();
+      // What goes on until Ctrl-C must be seen as it comes. A scan can be interrupted too, but it ends.
+      if (request.kind !== 'verb' || request.entry.name !== 'scan') run.onLongWork = () => paged.release();
       for (let left = repetitions; left > 0 && run.exitCode === 0 && !run.signal.aborted; left -= 1) {
         await this.timed(run, request);
       }
@@ -72,6 +89,9 @@ export class LineRunner {
     const notice = this.redis.takeLossNotice();
     if (notice !== null) run.remark(notice);
     run.end();
+    this.unconfirmed = run.awaitsRepetition ? line : null;
+    if (terminal !== undefined && !run.signal.aborted) await paged.page(terminal);
+    paged.release();
     return { ok: run.exitCode === 0, exitCode: run.exitCode, output: capture.text, leaves };
   }
 
@@ -85,12 +105,15 @@ export class LineRunner {
     this.redis.disconnect();
   }
 
-  private begin(sink: Sink, signal: AbortSignal): Run {
+  private begin(sink: Sink, signal: AbortSignal, terminal?: UserTerminal): Run {
     const { clusters, settings, isColoured, isScript = false, isShown, progressStream } = this.options;
     return new Run({
       clusters,
       sink: answerFileBefore(sink, settings),
       mode: settings.mode,
+      terminal,
+      isPretty: settings.pretty === 'on',
+      confirmsFlush: settings['confirm-flush'] === 'on',
       isColoured: isColoured && settings.output === null,
       isShown: isShown && settings.output === null,
       isScript,
@@ -106,7 +129,7 @@ export class LineRunner {
     const startedMs = performance.now();
     await run.finish(this.carryOut(run, request));
     const isTimed = request.kind === 'verb' || request.kind === 'redis';
-    if (!isTimed || run.signal.aborted) return;
+    if (!isTimed || run.hasWaitedForUser || run.signal.aborted) return;
     const text = elapsedText(performance.now() - startedMs, this.options.settings.timer);
     if (text !== null) run.remark(text);
   }
@@ -138,6 +161,7 @@ export class LineRunner {
   private async askRedis(run: Run, words: readonly BinaryString[]): Promise<void> {
     const route = this.redis.boundTo ?? (await this.route(run));
     if (isFollowed(words) && !this.redis.inTransaction) return this.follow(run, route, words);
+    await run.confirmCommand(route.backend, words, route.options.timeoutMs);
     const startedMs = performance.now();
     const reply = await run
       .whileQuerying(
@@ -154,7 +178,7 @@ export class LineRunner {
         const explained = await backend.explain(error, options.nodes, performance.now() - startedMs);
         throw explainUnknownCommand(explained, words, this.verbs);
       });
-    const table = run.showsTables ? replyTable(words, reply) : null;
+    const table = run.showsTables ? replyTable(words, reply, run.formatValue) : null;
     if (table === null) this.show(run, withLines(words, reply));
     else run.write(table);
   }
@@ -171,7 +195,7 @@ export class LineRunner {
   private show(run: Run, reply: Reply): void {
     const { mode } = this.options.settings;
     if (mode === 'json') run.writeJson({ reply: replyToJson(reply) });
-    else run.write(formatRedisReply(reply, mode));
+    else run.write(formatRedisReply(reply, mode, run.formatValue));
   }
 
   private async route(run: Run): Promise<Route> {
@@ -191,6 +215,11 @@ export class LineRunner {
       context: run,
     };
   }
+}
+
+function isPageable(request: Request): boolean {
+  if (request.kind === 'verb') return !request.argv.includes('--json');
+  return request.kind === 'redis' ? !isFollowed(request.words) : request.kind === 'help';
 }
 
 const SLOW_MS = 500;

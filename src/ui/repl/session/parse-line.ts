@@ -8,6 +8,8 @@ import { REQUEST_ARGUMENTS_MAX } from '../../../base/resp/limits.js';
 import type { BinaryString } from '../../../base/resp/reply.js';
 import { splitArguments } from '../../../base/resp/split-arguments.js';
 import { toBinary } from '../../../base/text/binary-text.js';
+import { isJson } from '../../../base/text/json-lines.js';
+import { visible } from '../../../base/text/printable.js';
 import { typedVerb } from '../prompt/typed-verb.js';
 import { meansRedis } from './shared-names.js';
 import type { Verbs } from './verbs.js';
@@ -18,19 +20,22 @@ export interface ParsedLine {
   readonly words: readonly BinaryString[];
 }
 
+const ADVICE_LENGTH_MAX = 300;
 const REPETITIONS_MAX = 1_000_000;
 /** Each lone `#` that turns out to be a value costs a look at all words before it. */
 const VALUE_MARKS_MAX = 100;
 
 /** Throws a usage error for unbalanced quotes, too many words and an invalid repeat count. */
-export function parseLine(line: string, verbs: Verbs): ParsedLine {
+export function parseLine(line: string, verbs: Verbs, isTyped = false): ParsedLine {
   if (line.trimStart().startsWith('#')) return { repetitions: 1, words: [] };
   const words = wordsBeforeComment(toBinary(line.trimStart()), verbs);
   if (words === null) {
     throw usageError(
       'UNBALANCED_QUOTES',
       'A quote is not closed, or is closed in the middle of a word.',
-      'Quote the whole word: "two words". Inside "…", write \\" for a quote and \\n for a line break.',
+      isTyped
+        ? quotingAdvice(line)
+        : 'Quote the whole word: "two words". Inside "…", write \\" for a quote and \\n for a line break.',
     );
   }
   const [first = '', ...rest] = words;
@@ -45,6 +50,30 @@ export function parseLine(line: string, verbs: Verbs): ParsedLine {
   }
   if (repetitions >= 1 && repetitions <= REPETITIONS_MAX) return { repetitions, words: withoutProgram(rest) };
   throw usageError('BAD_NUMBER', `A command can be repeated 1 to ${REPETITIONS_MAX} times, not ${first}.`);
+}
+
+/** The quote that is open at the end of a line. `broken`: no further text can make the line valid. */
+export type Quoting = '"' | "'" | 'closed' | 'broken';
+
+export function quotingOf(line: string, verbs: Verbs): Quoting {
+  const text = toBinary(line.trimStart());
+  try {
+    if (text.startsWith('#') || wordsBeforeComment(text, verbs) !== null) return 'closed';
+    const closes = (quote: string): boolean => wordsBeforeComment(`${text}\n${quote}`, verbs) !== null;
+    return (["'", '"'] as const).find(closes) ?? 'broken';
+  } catch {
+    // Running the line reports the error.
+    return 'broken';
+  }
+}
+
+/** The user's own line with its JSON quoted, if it is short, or else an example. */
+function quotingAdvice(line: string): string {
+  const isShort = line.length <= ADVICE_LENGTH_MAX && visible(line) === line;
+  const [, before, json = '', after] =
+    (isShort && /^([^"']*?\s)["']?((?:\[|\{\s*").*[\]}])["']?(\s[^"']*|)$/.exec(line)) || [];
+  if (isJson(json)) return `Put JSON in single quotes: ${before}'${json.replaceAll("'", "\\'")}'${after}`;
+  return `Quote the whole value, and write \\' for a ' within it: put note '{"text": "it\\'s here"}'`;
 }
 
 /** A lone unquoted `#` after a complete command and before more text starts a comment. */

@@ -8,11 +8,12 @@ import {
   VerbatimReply,
 } from '../../../base/resp/reply.js';
 import { toBytes } from '../../../base/text/binary-text.js';
+import type { FormatValue } from '../../../base/text/printable.js';
 import { formatReply } from '../../../base/text/reply-text.js';
 import type { Mode } from './settings.js';
 
-export function formatRedisReply(reply: Reply, mode: Mode): string | Uint8Array {
-  return mode === 'raw' ? Buffer.concat([...rawParts(reply)]) : `${formatReply(reply)}\n`;
+export function formatRedisReply(reply: Reply, mode: Mode, format?: FormatValue): string | Uint8Array {
+  return mode === 'raw' ? Buffer.concat([...rawParts(reply)]) : `${formatReply(reply, '', format)}\n`;
 }
 
 /** The unchanged bytes, with each item of a list, even a nested one, on its own line. */

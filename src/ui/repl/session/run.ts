@@ -1,12 +1,18 @@
 /** The execution of one line: its output, its interruption and its exit code. */
 
+import { UserError } from '../../../base/errors/user-error.js';
+import type { BinaryString } from '../../../base/resp/reply.js';
 import { InterruptedError, type Interruption, interruptionOf } from '../../../base/system/interruption.js';
+import { prettyValue } from '../../../base/text/json-lines.js';
 import { type Paint, painter } from '../../../base/text/paint.js';
-import { formatJson } from '../../../base/text/printable.js';
+import { type FormatValue, formatJson } from '../../../base/text/printable.js';
+import type { Backend } from '../../../cluster/api/backend.js';
 import { ClientError } from '../../../cluster/api/client-error.js';
 import type { Clusters } from '../../../cluster/api/clusters.js';
 import type { CommandContext } from '../../cli/command-context.js';
 import { describeError, formatReport, reportToJson } from '../../cli/error-report.js';
+import type { LendTerminal } from '../../terminal/user-program.js';
+import { flushQuestion } from './flush-question.js';
 import { type SeenLeader, withLeaderNews } from './leader-news.js';
 import type { OpenKeys } from './open-keys.js';
 import type { Mode } from './settings.js';
@@ -19,7 +25,19 @@ export interface Sink {
   clear?(): void;
 }
 
+/** The terminal on which a person has typed the line. */
+export interface UserTerminal {
+  readonly lend: LendTerminal;
+  /** Shows the prompt, and returns whether the answer is yes. */
+  confirm(prompt: string): Promise<boolean>;
+  /** Null if no pager should start now. */
+  pageSize(): { readonly columns: number; readonly rows: number } | null;
+}
+
 export interface RunContext {
+  readonly terminal: UserTerminal | undefined;
+  readonly isPretty: boolean;
+  readonly confirmsFlush: boolean;
   readonly clusters: Clusters;
   readonly sink: Sink;
   readonly mode: Mode;
@@ -50,6 +68,15 @@ export class Run implements CommandContext {
   readonly endsValues = true;
   readonly ownsTerminal = false;
   readonly progressStream: NodeJS.WriteStream | null;
+  readonly formatValue: FormatValue | undefined;
+  /** Called when work begins that may last until Ctrl-C. */
+  onLongWork: () => void = () => {};
+  /** The user has agreed to what this line deletes. */
+  isConfirmed = false;
+  /** Without a terminal to ask on, the user was told to repeat the line. */
+  awaitsRepetition = false;
+  /** The duration of the line then says nothing about the cluster. */
+  hasWaitedForUser = false;
   private isOver = false;
 
   constructor(private readonly scene: RunContext) {
@@ -58,6 +85,17 @@ export class Run implements CommandContext {
     this.showsValues = scene.isShown && scene.mode !== 'raw';
     this.showsTables = this.showsValues && scene.mode !== 'json' && !scene.isScript;
     this.progressStream = scene.mode === 'json' ? null : scene.progressStream;
+    this.formatValue =
+      this.showsTables && scene.isPretty ? (value) => prettyValue(value, this.paint) : undefined;
+  }
+
+  get lendTerminal(): LendTerminal | undefined {
+    const { terminal } = this.scene;
+    if (terminal === undefined) return undefined;
+    return (work) => {
+      this.hasWaitedForUser = true;
+      return terminal.lend(work);
+    };
   }
 
   get paintMessage(): Paint {
@@ -97,7 +135,32 @@ export class Run implements CommandContext {
     this.exitCode = code;
   };
 
-  readonly interruptible = <T>(work: (signal: AbortSignal) => Promise<T>): Promise<T> => work(this.signal);
+  readonly interruptible = <T>(work: (signal: AbortSignal) => Promise<T>): Promise<T> => {
+    this.onLongWork();
+    return work(this.signal);
+  };
+
+  readonly confirmCommand = async (
+    backend: Backend,
+    words: readonly BinaryString[],
+    timeoutMs: number,
+  ): Promise<void> => {
+    const { confirmsFlush, terminal } = this.scene;
+    if (!confirmsFlush || this.isConfirmed) return;
+    const question = await flushQuestion(
+      { backend, consistency: 'linearizable', timeoutMs, isProbe: true, context: this },
+      words,
+    );
+    if (question === null) return;
+    this.signal.throwIfAborted();
+    if (terminal === undefined) {
+      this.awaitsRepetition = true;
+      throw new UserError('CONFIRMATION_NEEDED', question, 'To confirm, enter the same line again.');
+    }
+    this.hasWaitedForUser = true;
+    this.isConfirmed = await terminal.confirm(`${question} (y/N) `);
+    if (!this.isConfirmed) throw new UserError('NOT_CONFIRMED', 'Nothing was done.');
+  };
 
   get interruption(): Interruption | null {
     return interruptionOf(this.signal);

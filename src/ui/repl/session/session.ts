@@ -4,12 +4,15 @@
  */
 
 import type { EngineName } from '../../../contracts/report/engines.js';
-import { type Completion, completeLine } from '../prompt/complete.js';
+import type { Completion } from '../prompt/candidates.js';
+import { completeLine } from '../prompt/complete.js';
 import { hintFor } from '../prompt/hint.js';
 import { LeaderWatch, lookForLeader } from '../prompt/leader-watch.js';
-import { existingKeys, lookUpNames } from '../prompt/lookups.js';
+import { lookUpNames, searchOn } from '../prompt/lookups.js';
+import type { NameSearch } from '../prompt/name-search.js';
 import { leaderlessShards } from './leader-news.js';
 import { type Answer, LineRunner, type RunOptions } from './line-runner.js';
+import { type Quoting, quotingOf } from './parse-line.js';
 import type { SessionOptions } from './session-options.js';
 import type { SettingValues } from './settings.js';
 import { Verbs } from './verbs.js';
@@ -55,6 +58,8 @@ export interface ReplSession {
   complete(line: string, cursor: number): Promise<Completion>;
   /** What may follow, such as ` KEY VALUE [--ttl TIME]`; null if there is nothing to show. */
   hint(line: string, cursor: number): string | null;
+  /** Whether the line ends within a quote, and so continues. */
+  quoting(line: string): Quoting;
   /** Closes all connections. Nothing can be run afterwards. */
   close(): void;
 }
@@ -68,12 +73,14 @@ class Session implements ReplSession {
   private readonly verbs: Verbs;
   private readonly runner: LineRunner;
   private readonly watch: LeaderWatch;
+  private readonly search: NameSearch;
   private last: Promise<unknown> = Promise.resolve();
 
   constructor(private readonly options: SessionOptions) {
     this.settings = options.settings;
     this.verbs = new Verbs(options.table);
     this.runner = new LineRunner(options, this.verbs);
+    this.search = searchOn(this.runner);
     this.watch = new LeaderWatch(() => lookForLeader(options.clusters, this.settings.cluster));
   }
 
@@ -106,6 +113,8 @@ class Session implements ReplSession {
   }
 
   run(line: string, options: RunOptions = {}): Promise<Answer> {
+    // The line may change keys, or choose another cluster or database.
+    this.search.forget();
     const answer = this.last.then(() => this.runner.run(line, options));
     this.last = answer;
     return answer;
@@ -115,7 +124,7 @@ class Session implements ReplSession {
     const { clusters } = this.options;
     return completeLine(line.slice(0, cursor), this.verbs, {
       ...lookUpNames(clusters, this.settings),
-      keys: (prefix) => existingKeys(this.runner, prefix),
+      names: (query) => this.search.find(query),
     });
   }
 
@@ -123,8 +132,13 @@ class Session implements ReplSession {
     return cursor === line.length ? hintFor(line, this.verbs) : null;
   }
 
+  quoting(line: string): Quoting {
+    return quotingOf(line, this.verbs);
+  }
+
   close(): void {
     this.watch.stop();
+    this.search.forget();
     this.runner.close();
   }
 }

@@ -4,6 +4,7 @@ import { closest, parseChoice } from '../../../base/errors/did-you-mean.js';
 import { usageError } from '../../../base/errors/user-error.js';
 import { formatDuration, parseDuration, WAIT_MS_MAX } from '../../../base/text/duration.js';
 import { checkClusterName } from '../../../cluster/api/clusters.js';
+import { SWITCH_VALUES, SWITCHES, type Switch, type SwitchName } from '../../../cluster/api/settings.js';
 import { CONSISTENCIES, type Consistency } from '../../../contracts/report/engines.js';
 import type { CommandEntry } from '../../cli/command-table.js';
 import { typedVerb } from '../prompt/typed-verb.js';
@@ -11,7 +12,7 @@ import { typedVerb } from '../prompt/typed-verb.js';
 export type Mode = 'text' | 'raw' | 'json';
 export type Timer = 'auto' | 'on' | 'off';
 
-export interface SettingValues {
+export interface SettingValues extends Record<SwitchName, Switch> {
   cluster: string;
   consistency: Consistency;
   /** A selector that matches one node; null: any. */
@@ -23,6 +24,9 @@ export interface SettingValues {
   /** The file that receives answers; null: the screen. */
   output: string | null;
 }
+
+/** For programs, whose output must not depend on the user's settings. */
+export const SWITCHED_OFF = { pretty: 'off', pager: 'off', 'confirm-flush': 'off' } as const;
 
 interface Definition {
   readonly description: string;
@@ -69,6 +73,9 @@ export const DEFINITIONS: Readonly<Record<string, Definition>> = {
   },
   mode: oneOf('mode', MODES, 'the output format; raw: Redis values without quotes and types'),
   timer: oneOf('timer', TIMERS, 'whether to show how long commands take; auto: if over 500 ms'),
+  pretty: oneOf('pretty', SWITCH_VALUES, SWITCHES.pretty),
+  pager: oneOf('pager', SWITCH_VALUES, SWITCHES.pager),
+  'confirm-flush': oneOf('confirm-flush', SWITCH_VALUES, SWITCHES['confirm-flush']),
   output: {
     description: 'where answers go: to a file or the screen',
     usage: 'FILE|screen',
@@ -114,7 +121,7 @@ export function flagsOf(
   return values.mode === 'json' && !usedFlags.has('json') ? [...flags, '--json'] : flags;
 }
 
-function oneOf<Name extends 'consistency' | 'mode' | 'timer'>(
+function oneOf<Name extends 'consistency' | 'mode' | 'timer' | SwitchName>(
   name: Name,
   choices: ReadonlyArray<SettingValues[Name]>,
   description: string,

@@ -1,11 +1,16 @@
+import { Readable } from 'node:stream';
 import { expect, test } from 'vitest';
 import { completeLine, type Lookups } from '../../../../src/ui/repl/prompt/complete.js';
+import { NameSearch } from '../../../../src/ui/repl/prompt/name-search.js';
 import { verbs } from '../table.js';
 
 const lookups: Lookups = {
   nodes: () => ['n1', 'n2', 'n3'],
   clusters: () => ['default', 'test'],
-  keys: async (prefix) => ['user:1', 'user:2', 'two words'].filter((key) => key.startsWith(prefix)),
+  names: (query) =>
+    new NameSearch((index, { prefix }) =>
+      index.fill(Readable.from([['user:1', 'user:2', 'two words'].filter((key) => key.startsWith(prefix))])),
+    ).find(query),
 };
 
 const offered = async (line: string): Promise<readonly string[]> =>

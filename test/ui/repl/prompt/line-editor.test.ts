@@ -1,11 +1,13 @@
 /** The line editor: tests type keys and check the screen. */
 import { join } from 'node:path';
-import { describe, expect, onTestFinished, test } from 'vitest';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { History } from '../../../../src/ui/repl/prompt/history.js';
 import { type EditorOptions, LineEditor } from '../../../../src/ui/repl/prompt/line-editor.js';
+import { parseLine, quotingOf } from '../../../../src/ui/repl/session/parse-line.js';
 import { eventually } from '../../../eventually.js';
 import { temporaryFolder } from '../../../temporary-folder.js';
 import { TerminalInProcess } from '../../terminal/terminal-in-process.js';
+import { verbs } from '../table.js';
 
 const UP = '\u001b[A';
 const LEFT = '\u001b[D';
@@ -22,6 +24,7 @@ function open(options: Partial<EditorOptions> = {}, earlier: readonly string[] =
     history,
     complete: async (line) => ({ start: line.length, candidates: [] }),
     hint: () => null,
+    quoting: (line) => quotingOf(line, verbs),
     dim: (text) => text,
     ...options,
   });
@@ -136,7 +139,74 @@ test('in pasted text, tabs become spaces, complete lines run, and the last one w
   expect(await last).toBe('half');
 });
 
+describe.each([
+  ['marked', (text: string) => `\u001b[200~${text}\u001b[201~`],
+  ['unmarked', (text: string) => text],
+])('a paste that is %s', (_, pasted) => {
+  test('is drawn once although it arrives in parts, and once more from the history', async () => {
+    const { terminal, editor } = open();
+    const write = vi.spyOn(terminal.output, 'write');
+    const command = `put a ${'x'.repeat(5000)}`;
+    for (const keys of [pasted(command), UP]) {
+      write.mockClear();
+      const line = editor.readLine('> ');
+      for (const part of `${keys}\r`.match(/.{1,500}/gs) ?? []) terminal.type(part);
+      expect(await line).toBe(command);
+      expect(write.mock.calls.map(([text]) => text).join('').length).toBeLessThan(2 * command.length);
+    }
+  });
+
+  test('keeps the lines and tabs of a quoted value, also in the history', async () => {
+    const { terminal, editor } = open();
+    const value = '{\n\t"a":\t"b\\n",\n\n# c\n}';
+    terminal.type(`${pasted(`put a '${value.replaceAll('\n', '\r\n')}'`)}\r${UP}\r`);
+    expect(await editor.readLine('> ')).toBe(`put a '${value}'`);
+    expect(parseLine((await editor.readLine('> ')) ?? '', verbs).words).toEqual(['put', 'a', value]);
+  });
+
+  test('runs no part of a value whose quote ends too early', async () => {
+    const { terminal, editor } = open();
+    const command = "put a 'one\nit's\ndel b\n'";
+    terminal.type(pasted(`${command}\n`));
+    expect(await editor.readLine('> ')).toBe(command);
+  });
+
+  test.each([
+    ['y\r', true, 'y'],
+    [ctrl('C'), false, 'next'],
+  ])('cannot answer a question, which gets %j', async (answer, isYes, next) => {
+    const { terminal, editor, history } = open();
+    terminal.type(pasted('FLUSHALL\ny\n'));
+    await editor.readLine('> ');
+    const confirmed = editor.confirm('Sure? ');
+    terminal.type(answer);
+    expect(await confirmed).toBe(isYes);
+    expect(history.newestFirst).toEqual(['FLUSHALL']);
+    terminal.type('next\r');
+    expect(await editor.readLine('> ')).toBe(next);
+  });
+});
+
+test('Ctrl-C ends an open quote and an endless paste, and a quote in a comment opens none', async () => {
+  const { terminal, editor } = open();
+  const line = editor.readLine('> ');
+  terminal.type("\u001b[200~put a 'b\nc");
+  await terminal.shows("> put a 'b\nquote> c");
+  terminal.type(ctrl('C'));
+  terminal.type("get a # it's fine\r");
+  expect(await line).toBe("get a # it's fine");
+});
+
 describe('Tab', () => {
+  test('says that a search is unfinished', async () => {
+    const { terminal, editor } = open({
+      complete: async () => ({ start: 0, candidates: [], notice: 'Wait.' }),
+    });
+    void editor.readLine('> ');
+    terminal.type('a\t');
+    await terminal.shows('> a\nWait.\n> a');
+  });
+
   test('completes the only candidate and adds a space', async () => {
     const { terminal, editor } = open({ complete: completing('status', 'put') });
     terminal.type('st\t\r');

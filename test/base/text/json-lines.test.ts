@@ -1,0 +1,27 @@
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import { toBinary } from '../../../src/base/text/binary-text.js';
+import { jsonLines, prettyValue } from '../../../src/base/text/json-lines.js';
+import { painter } from '../../../src/base/text/paint.js';
+import { visible } from '../../../src/base/text/printable.js';
+
+const pretty = (text: string): string => prettyValue(toBinary(text), painter(false));
+
+test('indents as JSON.stringify does', () => {
+  const isAlike = (value: unknown): boolean =>
+    pretty(JSON.stringify(value)) === visible(JSON.stringify(value, null, 2));
+  fc.assert(fc.property(fc.array(fc.jsonValue({ maxDepth: 5 })), isAlike), { seed: 1 });
+});
+
+test('keeps digits, escapes, repeated fields and their order', () => {
+  const json = '{"2":12345678901234567890,"1":1.10,"1":[-0,1E+400,"\\u00e9\\/"]}';
+  expect(pretty(json).replaceAll(/\s/g, '')).toBe(json);
+});
+
+test('escapes the control characters that JSON allows', () => {
+  expect(pretty('["\u009b2J"]')).toContain('"\\xc2\\x9b2J"');
+});
+
+test.each(['12', '{a}', '[1] x', '["\xff"]'])('leaves %j alone', (value) => {
+  expect(jsonLines(value)).toBeNull();
+});
