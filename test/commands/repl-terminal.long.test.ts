@@ -274,16 +274,17 @@ for (const TERM of ['xterm-256color', 'dumb']) {
     `under ${TERM}, a quote continues, the editor gets the keyboard, and FLUSHDB asks`,
     async () => {
       const VISUAL = 'ask() { echo Value?; read -r value; echo "$value" >"$1"; }; ask';
-      const terminal = await open({ env: { TERM, VISUAL, CONCLAVE_PRETTY: 'off' } });
+      const terminal = await open({ rows: 100, env: { TERM, VISUAL, CONCLAVE_PRETTY: 'off' } });
       await ask(terminal, 'SELECT 5', 'db 5>');
       await ask(terminal, "put a '[1,\r2]'\rget a", '"[1,\\n2]"');
       terminal.send('edit a\r');
       await terminal.waitFor('Value?');
       await ask(terminal, 'typed', 'typed\nOK');
       await ask(terminal, 'MGET a', '1) typed');
-      terminal.send('FLUSHDB\r');
+      terminal.send('trace FLUSHDB\r');
       await terminal.waitFor('Delete 1 key in database 5 of the cluster "default"? (y/N)');
-      await ask(terminal, 'y', 'y\nOK');
+      await ask(terminal, 'y', '(y/N) y');
+      await ask(terminal, 'DBSIZE', '(integer) 0');
       terminal.send(ctrl('D'));
       expect(await terminal.exited).toBe(0);
       expect(terminal.leftovers).toEqual([]);

@@ -41,6 +41,8 @@ export interface CommandContext {
   readonly formatValue?: FormatValue | undefined;
   /** Present if another program can have the terminal. */
   readonly lendTerminal?: LendTerminal | undefined;
+  /** Present where the REPL can ask a question. Throws unless the answer is yes. */
+  readonly confirm?: ((question: string) => Promise<void>) | undefined;
   /** Present at a prompt. Throws if the user does not confirm a Redis command that deletes everything. */
   readonly confirmCommand?:
     | ((backend: Backend, words: readonly BinaryString[], timeoutMs: number) => Promise<void>)

@@ -42,7 +42,8 @@ export async function deleteByPattern(
     const count = await run((keys, signal) => countMatching(keys, choice, { signal, onProgress }));
     if (count === 0) return 0;
     const question = `${quote(match)} matches ${formatCount(count, 'key')} in cluster "${name}". Delete ${count === 1 ? 'it' : 'them'}?`;
-    await confirm(question, '--yes', isQuiet || !context.ownsTerminal);
+    if (context.confirm !== undefined && !isQuiet) await context.confirm(question);
+    else await confirm(question, '--yes', isQuiet || !context.ownsTerminal);
     if (context.clusters.open(name).clusterId !== clusterId) throw clusterChanged(name);
   }
   let deleted = 0;

@@ -69,9 +69,9 @@ const OVERVIEW = [
   section('Start with', [
     ['put KEY VALUE', 'Set the value of a key.'],
     ['get KEY', 'Print the value of a key.'],
-    ['edit KEY', 'Change a string in your editor.'],
     ['ring lookup KEY', 'Show which nodes a key belongs to.'],
     ['scan [PREFIX]', 'List keys.'],
+    ['edit KEY', 'Change a string in your editor.'],
     ['del KEY', "Delete a key, or many: del --match 'cache:*'"],
     ['status', 'Show the nodes and the leader.'],
     ['kill leader', 'Kill a node; "start all" brings it back.'],

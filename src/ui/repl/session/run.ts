@@ -69,7 +69,7 @@ export class Run implements CommandContext {
   readonly ownsTerminal = false;
   readonly progressStream: NodeJS.WriteStream | null;
   readonly formatValue: FormatValue | undefined;
-  /** Called when work begins that may last until Ctrl-C. */
+  /** Called before a question, and before work that may last until Ctrl-C. */
   onLongWork: () => void = () => {};
   /** The user has agreed to what this line deletes. */
   isConfirmed = false;
@@ -95,6 +95,17 @@ export class Run implements CommandContext {
     return (work) => {
       this.hasWaitedForUser = true;
       return terminal.lend(work);
+    };
+  }
+
+  get confirm(): CommandContext['confirm'] {
+    const { terminal } = this.scene;
+    if (terminal === undefined) return undefined;
+    return async (question) => {
+      this.hasWaitedForUser = true;
+      this.onLongWork();
+      if (!(await terminal.confirm(`${question} (y/N) `)))
+        throw new UserError('NOT_CONFIRMED', 'Nothing was done.');
     };
   }
 
@@ -145,21 +156,19 @@ export class Run implements CommandContext {
     words: readonly BinaryString[],
     timeoutMs: number,
   ): Promise<void> => {
-    const { confirmsFlush, terminal } = this.scene;
-    if (!confirmsFlush || this.isConfirmed) return;
+    if (!this.scene.confirmsFlush || this.isConfirmed) return;
     const question = await flushQuestion(
       { backend, consistency: 'linearizable', timeoutMs, isProbe: true, context: this },
       words,
     );
     if (question === null) return;
     this.signal.throwIfAborted();
-    if (terminal === undefined) {
+    if (this.confirm === undefined) {
       this.awaitsRepetition = true;
       throw new UserError('CONFIRMATION_NEEDED', question, 'To confirm, enter the same line again.');
     }
-    this.hasWaitedForUser = true;
-    this.isConfirmed = await terminal.confirm(`${question} (y/N) `);
-    if (!this.isConfirmed) throw new UserError('NOT_CONFIRMED', 'Nothing was done.');
+    await this.confirm(question);
+    this.isConfirmed = true;
   };
 
   get interruption(): Interruption | null {

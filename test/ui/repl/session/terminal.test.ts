@@ -97,13 +97,7 @@ test('an edit keeps the time to live, and a refused one stays in a file', async 
 test('every way to flush asks, with the cluster and the number of keys', async () => {
   const { ask, type } = await open();
   for (const line of ['.confirm-flush on', 'MSET a 1 b 2', 'SELECT 1', 'SET c 3']) await ask(line);
-  for (const line of [
-    'flushall async',
-    '2 FLUSHALL',
-    'exec FLUSHALL',
-    'exec --at n2 -- FLUSHALL',
-    'trace exec FLUSHALL',
-  ]) {
+  for (const line of ['flushall async', '2 FLUSHALL', 'exec FLUSHALL', 'exec --at n2 -- FLUSHALL']) {
     const confirm = vi.fn(TERMINAL.confirm);
     expect(await type(line, { confirm }), line).toContain('Nothing was done');
     expect(confirm.mock.calls).toEqual([['Delete 3 keys in all databases of the cluster "default"? (y/N) ']]);
@@ -114,4 +108,12 @@ test('every way to flush asks, with the cluster and the number of keys', async (
   expect(await type('FLUSHALL', { confirm: async () => true })).toBe('OK\n');
   await ask('.confirm-flush off');
   expect(await type('FLUSHALL')).toBe('OK\n');
+});
+
+test('del --match asks at the prompt', async () => {
+  const { type } = await open();
+  await type('MSET cache:1 a cache:2 b other c');
+  expect(await type('del --match cache:*')).toContain('Nothing was done');
+  await type('del --match cache:*', { confirm: async () => true });
+  expect(await type('scan')).toBe('other\n');
 });
