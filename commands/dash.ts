@@ -1,6 +1,7 @@
 /** `conclave dash`. */
 import { constants } from 'node:os';
 import { boolean } from '@oclif/core/flags';
+import { readSwitch } from '../src/cluster/api/settings.js';
 import { BaseCommand, type GlobalFlags } from '../src/ui/cli/base-command.js';
 import { commandTableOf } from '../src/ui/cli/command-table.js';
 import type { CommandLine } from '../src/ui/dashboard/command-line.js';
@@ -8,7 +9,7 @@ import type { CommandLine } from '../src/ui/dashboard/command-line.js';
 export default class Dash extends BaseCommand {
   static override summary = 'Watch and control a cluster live.';
   static override description =
-    `Shows the leader, the log of every node, the network between them, locks, keys with their values, and events as they happen. Keys kill, pause, start and stop nodes, and split the network; press ? for the full list. The cluster keeps running when you quit.
+    `Shows the leader, the log of every node, the network between them, locks, a tree of keys with their values, and events as they happen. Keys kill, pause, start and stop nodes, and split the network; press ? for the full list. The cluster keeps running when you quit.
 
 A cluster with shards opens on a grid of shards by nodes; Enter opens a shard.
 
@@ -41,12 +42,13 @@ In a pipe, prints one event per line; with --json, as JSON.`;
       import('../src/ui/dashboard/open-dashboard.js'),
       import('../src/ui/dashboard/live/live-actions.js'),
     ]);
+    const isPretty = readSwitch(this.clusters.settings, 'pretty') === 'on';
     const actions = flags.readonly
       ? null
       : new LiveActions(this.clusters, backend.name, this.timeoutMs(flags));
     const commandLine = flags.readonly ? null : await this.openSession(flags);
     const endedBy = await this.context.interruptible((signal) =>
-      openDashboard({ source, actions, commandLine, signal }),
+      openDashboard({ source, actions, commandLine, isPretty, signal }),
     );
     if (endedBy !== null) {
       this.context.setExitCode(128 + constants.signals[endedBy]);

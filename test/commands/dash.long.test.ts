@@ -200,6 +200,34 @@ terminalTest('--readonly disables keys that change the cluster, and the command 
   ),
 );
 
+terminalTest(
+  'the editor of a value gets all keys, even Ctrl-C, and the dashboard returns afterwards',
+  async () => {
+    await conclave.output('put', 'edited', 'old');
+    const editor = `sh -c 'trap "" INT; echo editing; read -r line; echo "$line" > "$0"'`;
+    await withDashboard(
+      async (terminal) => {
+        await leader(terminal);
+        terminal.send('8/edited\r');
+        await terminal.waitFor(/▸ +edited/);
+        terminal.send('e');
+        await terminal.waitFor('editing');
+        terminal.send(ctrl('c'));
+        await terminal.waitFor('^C');
+        terminal.send('quiet\r');
+        await terminal.waitFor('saved edited');
+        terminal.send('C');
+        await terminal.waitFor('clipboard');
+        expect(terminal.raw).toContain(`\u001b]52;c;${btoa('quiet')}\u0007`);
+        terminal.send('q');
+        expect(await terminal.exited).toBe(0);
+        expect(terminal.leftovers).toEqual([]);
+      },
+      { env: { VISUAL: editor } },
+    );
+  },
+);
+
 terminalTest.each(Object.keys(SIGNALS) as (keyof typeof SIGNALS)[])('%s restores the terminal', (signal) =>
   withDashboard(async (terminal) => {
     await leader(terminal);

@@ -136,6 +136,7 @@ interface DeskOptions {
   readonly nodes?: number;
   readonly engine?: Membership['engine'];
   readonly shards?: number;
+  readonly isPretty?: boolean;
   readonly canAct?: boolean;
   readonly inspection?: Inspection;
   readonly registers?: readonly RegisterInspection[];
@@ -166,6 +167,7 @@ export class Desk {
       actions: options.canAct === false ? null : this.actions,
       commandLine: options.canAct === false ? null : this.commandLine,
       replay,
+      isPretty: options.isPretty,
       terminal: { lend: (work) => work(), copy: (bytes) => this.copied.push(bytes) },
       leave: () => {
         this.hasLeft = true;

@@ -26,6 +26,8 @@ export interface ControllerParts {
   readonly commandLine: CommandLine | null;
   /** Null or omitted: the dashboard shows a live cluster. */
   readonly replay?: Replay | null;
+  /** Whether JSON is indented and coloured; it is if omitted. */
+  readonly isPretty?: boolean | undefined;
   /** The view to start with; the overview if omitted. */
   readonly view?: View;
   /** What quitting does, for the help. */
@@ -86,6 +88,7 @@ export class Controller extends Observable {
         : new KeyBrowser(store.source.readKeys, {
             acting,
             terminal: parts.terminal,
+            isPretty: parts.isPretty ?? true,
             askLine: (prompt, onAnswer) => this.askLine(prompt, onAnswer),
             redraw: () => this.change({}),
           });

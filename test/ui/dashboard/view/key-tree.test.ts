@@ -101,6 +101,29 @@ test('JSON is indented beside the tree and in a field, and is copied as it is st
   expect(desk.copied).toEqual(['cached', json, json]);
 });
 
+test('with the setting pretty off, JSON is shown as it is stored', async () => {
+  const { desk, sees } = await open(
+    new Data().run('SET a [1,2]', 'HSET b data [3,4]'),
+    { isPretty: false },
+    140,
+  );
+  await sees('[1,2]');
+  desk.press('down');
+  await sees('[3,4]');
+  desk.press('return');
+  await sees('▸ data');
+  desk.press('return');
+  await sees(/ELEMENT.*\[3,4\]/s);
+});
+
+test('names that are too long lose the prefix of their branch', async () => {
+  const prefix = 'long:'.repeat(10);
+  const { desk, sees } = await open(new Data().run(`MSET ${prefix}one 1 ${prefix}two 2`));
+  await sees('2 keys in all');
+  desk.press('return');
+  await sees(/ …:one .*\n +…:two /);
+});
+
 test('a branch is counted anew, and deleted without its neighbours, whatever its name holds', async () => {
   const data = new Data().run('MSET c*:1 1 c*:2 2 cart:1 3 c*x 4');
   const { desk, sees } = await open(data);

@@ -102,7 +102,7 @@ export class KeyActions {
     const withKeys = this.context.acting?.keysOf(target.database);
     if (withKeys === undefined || !this.requireKey(target)) return;
     const { name } = target;
-    this.context.askLine(`Time to live of ${shortName(name, 28)} (90s, 2h, never): `, (answer) => {
+    this.context.askLine(`Time to live of ${shortName(name, 28)} (90s, 2h, never):`, (answer) => {
       const text = answer.trim().toLowerCase();
       if (text !== '') this.change('expire', () => withKeys((keys) => setTimeToLive(keys, name, text)));
     });

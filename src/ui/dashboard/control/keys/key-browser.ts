@@ -40,6 +40,8 @@ export class KeyBrowser {
   tree: KeyTree;
   details: ShownDetails;
   preview: Opened | null = null;
+  /** Whether JSON is indented and coloured. */
+  readonly isPretty: boolean;
   readonly actions: KeyActions;
   private readonly redraw: () => void;
   private readonly stack: Opened[] = [];
@@ -50,8 +52,9 @@ export class KeyBrowser {
 
   constructor(
     private readonly readKeys: NonNullable<DashboardSource['readKeys']>,
-    context: KeyContext,
+    context: KeyContext & { readonly isPretty: boolean },
   ) {
+    this.isPretty = context.isPretty;
     this.redraw = context.redraw;
     this.actions = new KeyActions(context);
     this.tree = new KeyTree(this.sender(), keyFilter(''), this.changed);
@@ -113,7 +116,9 @@ export class KeyBrowser {
     if (opened !== undefined && (element === undefined || !this.canOpen)) return;
     const columns = (): number => this.place?.columns ?? 1;
     const read =
-      element === undefined ? valuePages(this.sender(), entry, columns) : elementPages(element, columns);
+      element === undefined
+        ? valuePages(this.sender(), entry, columns, this.isPretty)
+        : elementPages(element, columns, this.isPretty);
     this.stop();
     this.stack.push({ key: entry, isElement: element !== undefined, pager: new Pager(read, this.changed) });
     this.resume();
@@ -205,7 +210,7 @@ export class KeyBrowser {
     const { place } = this;
     if (key === undefined || place === null || place.previewColumns === 0) return;
     const pager = new Pager(
-      valuePages(this.sender(), key, () => place.previewColumns),
+      valuePages(this.sender(), key, () => place.previewColumns, this.isPretty),
       this.redraw,
     );
     this.preview = { key, isElement: false, pager };

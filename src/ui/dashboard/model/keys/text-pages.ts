@@ -34,9 +34,9 @@ export async function textPage(
 }
 
 /** Each word of the element begins a line. */
-export function elementPages(element: Element, columns: () => number): PageReader {
+export function elementPages(element: Element, columns: () => number, isPretty: boolean): PageReader {
   const text = element.join('\n');
-  const json = jsonPages(element);
+  const json = jsonPages(isPretty ? element : []);
   return async ({ number }) =>
     json(columns()) ?? textPage(async (start, end) => text.slice(start, end), text.length, number, columns());
 }

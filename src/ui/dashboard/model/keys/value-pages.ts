@@ -12,10 +12,15 @@ const PAGE_ELEMENTS_MAX = 100;
 /** Large elements make a page shorter, so that it fits a reply and is cheap to read again. */
 const PAGE_BYTES = 1024 * 1024;
 
-export function valuePages(send: Send, key: BinaryString, columns: () => number): PageReader {
+export function valuePages(
+  send: Send,
+  key: BinaryString,
+  columns: () => number,
+  isPretty = true,
+): PageReader {
   let firstType: KeyDetails['type'] = 'none';
   let pageElements = PAGE_ELEMENTS_MAX;
-  const stringPage = stringPages(send, key, columns);
+  const stringPage = stringPages(send, key, columns, isPretty);
   return async ({ cursor, number }) => {
     const details = await readDetails(send, key);
     const { size, type } = details;
@@ -53,12 +58,13 @@ function stringPages(
   send: Send,
   key: BinaryString,
   columns: () => number,
+  isPretty: boolean,
 ): (size: number, number: number) => Promise<Page> {
   let last = { value: '', json: jsonPages([]) };
   const read = async (start: number, end: number): Promise<BinaryString> =>
     replyText(await send(['GETRANGE', key, String(start), String(end - 1)]));
   return async (size, number) => {
-    if (size > JSON_BYTES_MAX) return textPage(read, size, number, columns());
+    if (!isPretty || size > JSON_BYTES_MAX) return textPage(read, size, number, columns());
     const value = await read(0, JSON_BYTES_MAX);
     if (value !== last.value) last = { value, json: jsonPages([value]) };
     return (

@@ -63,7 +63,7 @@ export function KeysView({
       ? main
       : beside(
           main.map((line) => fitted(line, treeWidth, glyphs.ellipsis)),
-          previewLines(preview, width - treeWidth - DIVIDER_COLUMNS, rows, glyphs),
+          previewLines(preview, browser.isPretty, width - treeWidth - DIVIDER_COLUMNS, rows, glyphs),
           treeWidth + 1,
         );
   const filled = Array.from(
@@ -73,8 +73,14 @@ export function KeysView({
   return <Lines lines={[...filled, ...statusLines]} width={width} height={height} />;
 }
 
-function previewLines(preview: Opened, width: number, rows: number, glyphs: Glyphs): readonly Line[] {
-  const value = valueLines(preview.pager, { rows, width, isPreview: true }, glyphs);
+function previewLines(
+  preview: Opened,
+  indentsCells: boolean,
+  width: number,
+  rows: number,
+  glyphs: Glyphs,
+): readonly Line[] {
+  const value = valueLines(preview.pager, { rows, width, isPreview: true, indentsCells }, glyphs);
   const lines = [[{ text: '  ' }, ...valueTitle(preview, width - MARK_COLUMNS)], ...value];
   if (value.length > rows) lines[rows + 1] = [{ text: `  ${glyphs.ellipsis} Enter shows all`, dim: true }];
   return Array.from({ length: rows + 2 }, (_, row) => [

@@ -1,15 +1,17 @@
 /** The rows of the tree on the screen: branches with their counts, and keys with their details and shards. */
 
 import type { BinaryString } from '../../../../base/resp/reply.js';
+import { toBinary } from '../../../../base/text/binary-text.js';
 import { formatCount } from '../../../../base/text/count.js';
 import type { Line, Span } from '../../../../base/text/span.js';
+import { textWidth } from '../../../../base/text/text-width.js';
 import { entryName } from '../../../../cluster/api/key-index.js';
 import { shardOfKey } from '../../../../contracts/shards/slots.js';
 import type { Glyphs } from '../../../terminal/glyphs.js';
 import type { KeyBrowser } from '../../control/keys/key-browser.js';
 import type { ClusterState } from '../../model/cluster-state.js';
 import { type KeyDetails, sizeOf, ttlOf } from '../../model/keys/key-details.js';
-import { fittedNames } from '../../model/keys/key-name.js';
+import { fittedNames, lineOf } from '../../model/keys/key-name.js';
 import type { TreeRow } from '../../model/keys/tree-rows.js';
 import { shardRows } from '../../model/shards/shard-rows.js';
 import { type Column, MARK_COLUMNS, tableLines } from './table.js';
@@ -37,11 +39,7 @@ export function treeLines(
   const room = others.reduce((left, column) => left - column.width, width - MARK_COLUMNS);
   const screen = tree.screen(rows);
   const leads = screen.rows.map(leadOf);
-  const names = fittedNames(
-    screen.rows.map(({ entry }) => entryName(entry)),
-    room - 1 - Math.max(0, ...leads.map(({ length }) => length)),
-    glyphs.ellipsis,
-  );
+  const names = namesOf(screen.rows, room - 1 - Math.max(0, ...leads.map(({ length }) => length)), glyphs);
   const cells = screen.rows.map(({ entry }, at): readonly Span[] => {
     const text = `${leads[at]}${names[at]}`;
     return typeof entry === 'string'
@@ -49,6 +47,20 @@ export function treeLines(
       : [{ text, colour: 'cyan' }, { text: '' }, { text: formatCount(entry.count, 'key') }];
   });
   return tableLines([{ title: '  KEY', width: room }, ...others], cells, screen.selected, glyphs);
+}
+
+/** Where a name is too long, it and its siblings lose the prefix of their branch, which does not tell them apart. */
+function namesOf(rows: readonly TreeRow[], columns: number, { ellipsis }: Glyphs): readonly string[] {
+  const tooLong = rows.filter(
+    ({ depth, entry }) => depth > 0 && textWidth(lineOf(entryName(entry))) > columns,
+  );
+  const shortened = new Set(tooLong.map(({ parent }) => parent));
+  const names = rows.map(({ entry, parent }) =>
+    shortened.has(parent)
+      ? toBinary(ellipsis) + entryName(entry).slice(parent.prefix.length - 1)
+      : entryName(entry),
+  );
+  return fittedNames(names, columns, ellipsis);
 }
 
 function leadOf({ depth, entry, isOpen }: TreeRow): string {

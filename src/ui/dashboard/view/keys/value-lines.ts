@@ -26,13 +26,15 @@ const PREVIEW_JSON_BYTES_MAX = 16 * 1024;
 interface ValueLayout {
   readonly width: number;
   readonly rows: number;
-  /** Beside the tree, no row is selected, and the JSON in a hash or list is indented in place. */
+  /** Beside the tree, no row is selected. */
   readonly isPreview: boolean;
+  /** Whether the JSON in a hash or list is indented in place. */
+  readonly indentsCells?: boolean;
 }
 
 export function valueLines(
   pager: Pager,
-  { isPreview, rows, width }: ValueLayout,
+  { indentsCells = false, isPreview, rows, width }: ValueLayout,
   glyphs: Glyphs,
 ): readonly Line[] {
   const type = pager.page?.details?.type ?? 'string';
@@ -55,7 +57,7 @@ export function valueLines(
   const names = fittedNames(firsts, left - 1, glyphs.ellipsis);
   const named = cells.map((row, at) => [{ text: names[at] ?? '' }, ...row.slice(1)]);
   const table = tableLines(columns, named, selected, glyphs);
-  return isPreview && second === 'VALUE' ? withJson(table, screen.rows, MARK_COLUMNS + left, rows) : table;
+  return indentsCells && second === 'VALUE' ? withJson(table, screen.rows, MARK_COLUMNS + left, rows) : table;
 }
 
 /** Replaces the last cell, which begins at `column`, where it is JSON. */
