@@ -3,17 +3,14 @@
  * to the frame that shows it (goal: 100 ms), its share of a core when idle (goal: 5 %) and under load, and
  * how much it slows down writes.
  */
-import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type IPty, spawn } from '@lydell/node-pty';
 import { connectToNode } from '../../src/cluster/client/connect-to-node.js';
 import type { NodeConnection } from '../../src/cluster/client/node-connection.js';
 import { parseEvent } from '../../src/cluster/client/parse-event.js';
 import type { ClusterEvent } from '../../src/contracts/trace/events.js';
-import { BenchmarkCluster, RUN, summary } from './harness.js';
+import { BenchmarkCluster, summary } from './harness.js';
+import { OpenDashboard } from './load/open-dashboard.js';
 
-const COLUMNS = 120;
-const ROWS = 36;
 const OPENINGS = 5;
 const WRITES = 40;
 const TRANSFERS = 8;
@@ -23,50 +20,6 @@ const LOAD_MS = 4_000;
 const LOAD_ROUNDS = 3;
 const LOAD_CONNECTIONS = 32;
 const CALL_MS_MAX = 10_000;
-/** Clock ticks per second in /proc. */
-const TICKS_PER_SECOND = 100;
-const ESCAPES = new RegExp(`${String.fromCharCode(27)}\\[[0-9;?]*[A-Za-z]`, 'g');
-
-/** A dashboard in its own terminal. */
-class OpenDashboard {
-  private readonly terminal: IPty;
-  private text = '';
-  private look: () => void = () => undefined;
-
-  constructor(cluster: BenchmarkCluster) {
-    const env = { ...process.env, CONCLAVE_HOME: cluster.home.folder, LC_ALL: 'C.UTF-8' };
-    const size = { cols: COLUMNS, rows: ROWS };
-    this.terminal = spawn(process.execPath, [RUN, 'dash'], { ...size, name: 'xterm-256color', env });
-    this.terminal.onData((data) => {
-      this.text += data.replaceAll(ESCAPES, '');
-      this.look();
-    });
-  }
-
-  /** Clears the text drawn so far. Resolves with the time at which `wanted` appears. */
-  drawn(wanted: string | RegExp): Promise<number> {
-    this.text = '';
-    return new Promise((resolve) => {
-      this.look = () => {
-        if (typeof wanted === 'string' ? this.text.includes(wanted) : wanted.test(this.text))
-          resolve(Date.now());
-      };
-    });
-  }
-
-  get processorSeconds(): number {
-    const text = readFileSync(`/proc/${this.terminal.pid}/stat`, 'latin1');
-    const fields = text.slice(text.lastIndexOf(')') + 2).split(' ');
-    return (Number(fields[11]) + Number(fields[12])) / TICKS_PER_SECOND;
-  }
-
-  close(): Promise<void> {
-    return new Promise((resolve) => {
-      this.terminal.onExit(() => resolve());
-      this.terminal.write('q');
-    });
-  }
-}
 
 /** The earliest time at which any node reported each event. */
 class EventTimes {

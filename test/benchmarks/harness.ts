@@ -47,7 +47,7 @@ export class BenchmarkCluster {
   readonly home = new Home(mkdtempSync(join(tmpdir(), 'conclave-benchmark-')));
 
   /** `launcher` is the `bin/run.js` of a build. */
-  private constructor(private readonly launcher: string) {}
+  private constructor(readonly launcher: string) {}
 
   /** Runs `work` with an empty home folder, then stops and deletes everything that it started. */
   static async run<T>(work: (cluster: BenchmarkCluster) => Promise<T>, launcher = RUN): Promise<T> {

@@ -59,11 +59,12 @@ terminalTest('kills the leader, shows the new one, runs commands, and leaves the
     await terminal.waitFor(/^: put a one\nOK$/m);
     terminal.send(':get a\r');
     await terminal.waitFor(/^: get a\none$/m);
+    await terminal.waitFor(/^127\.0\.0\.1:\d+ +1 key +0 clients +0 reads\/s +0 writes\/s/);
     terminal.press('escape');
     terminal.resize(80, 24);
     await terminal.waitFor(/TIMELINE[\s\S]*q quit/);
     const isWhole = (): boolean =>
-      /^default raft {3}★ n\d leads/.test(terminal.screen) && terminal.screen.split('\n').length === 23;
+      /^default raft {3}★ n\d leads/m.test(terminal.screen) && terminal.screen.split('\n').length === 23;
     await terminal.until(isWhole, 'a whole frame of 23 lines');
     terminal.send('q');
     expect(await terminal.exited).toBe(0);

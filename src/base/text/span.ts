@@ -1,6 +1,6 @@
 /** Lines as plain data: pieces of text with their style. */
 import { type Colour, type Paint, painter, type Style } from './paint.js';
-import { fittingStart, padText, textWidth } from './text-width.js';
+import { CHARACTER_LENGTH_MAX, fittingStart, padText, textWidth } from './text-width.js';
 
 export interface Span {
   readonly text: string;
@@ -48,16 +48,24 @@ export function padded(span: Span, width: number, ellipsis: string, alignRight =
 }
 
 /** Cuts the text to at most `width` columns, with an ellipsis at the end. */
-export function cut(text: string, width: number, ellipsis: string): string {
-  if (textWidth(text) <= width) return text;
+export function cut(whole: string, width: number, ellipsis: string): string {
+  const text = startInSight(whole, width);
+  if (text === whole && textWidth(text) <= width) return text;
   return width <= ellipsis.length
     ? fittingStart(text, width)
     : fittingStart(text, width - ellipsis.length) + ellipsis;
 }
 
+/** Keeps more than fits into `width` columns, but spares measuring all of a long text. */
+function startInSight(text: string, width: number): string {
+  return text.slice(0, (Math.max(0, width) + 1) * CHARACTER_LENGTH_MAX);
+}
+
 /** Makes the line safe to show and cuts it to at most `width` columns, with an ellipsis at the end. */
 export function fitted(line: Line, width: number, ellipsis: string): Line {
-  const shown = line.map((span) => (ASCII.test(span.text) ? span : { ...span, text: plainText(span.text) }));
+  const shown = line.map((span) =>
+    ASCII.test(span.text) ? span : { ...span, text: startInSight(plainText(span.text), width) },
+  );
   if (widthOf(shown) <= width) return shown;
   const kept: Span[] = [];
   let room = width - ellipsis.length;

@@ -9,6 +9,9 @@ import type stringWidth from 'string-width';
 /** Text with one column per code unit: Latin letters, and the arrows, lines, shapes and dots that conclave draws with. */
 const NARROW = /^[ -~\u00ae-\u024f‖…←-↙≠─-◔★✓✗\u2800-\u28ff]*$/;
 
+/** The longest emoji fit into so many code units. Splitting long texts is slow, so this bounds how much of one can be in sight. */
+export const CHARACTER_LENGTH_MAX = 16;
+
 /** Both are loaded on first use: their tables take longer than the whole start of a command. */
 let segmenter: Intl.Segmenter | null = null;
 let measure: typeof stringWidth | null = null;

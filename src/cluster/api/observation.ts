@@ -2,9 +2,11 @@
  * The input of the dashboard's model: events and reports of nodes, each with its time. Live clusters and
  * replayed simulations produce the same observations; the model has no clock of its own.
  */
+
 import type { EngineName } from '../../contracts/report/engines.js';
 import type { ObservedEtcd, ObservedPaxos, ObservedRaft } from '../../contracts/report/node-report.js';
 import type { HeldRegister } from '../../contracts/report/paxos-report.js';
+import type { UsageReport } from '../../contracts/report/usage-report.js';
 import type { ClusterEvent } from '../../contracts/trace/events.js';
 import type { SentMessage } from '../../contracts/trace/peer-message.js';
 import type { EndpointStatus } from './status.js';
@@ -36,6 +38,7 @@ export type Observation =
       /** It is a member of etcd that the gateway has no address for. */
       readonly isHidden?: boolean;
     }
+  | ({ readonly type: 'usage' } & ObservedUsage)
   /** The state of the endpoint has changed. It is null if the endpoint was removed. */
   | { readonly type: 'endpoint'; readonly timeMs: number; readonly endpoint: EndpointStatus | null }
   /** The membership has changed: the nodes moved to other ports, or the cluster was recreated. */
@@ -45,6 +48,15 @@ export type Observation =
   | ({ readonly type: 'message' } & SentMessage)
   /** An action of the dashboard on the cluster, as a sentence. */
   | { readonly type: 'action'; readonly timeMs: number; readonly text: string; readonly failed: boolean };
+
+/** How applications use a node, or the gateway of an attached cluster. It is observed about once a second. */
+export interface ObservedUsage {
+  readonly timeMs: number;
+  readonly host: string;
+  readonly port: number;
+  /** It is `unsupported` by nodes before 0.6.0. */
+  readonly usage: UsageReport | 'unsupported' | 'unreachable';
+}
 
 /** The nodes of the cluster; known before anything is observed. */
 export interface Membership {

@@ -215,6 +215,10 @@ export class EtcdEngine implements EtcdNodeEngine {
     );
   }
 
+  countKeys(): Promise<number | ErrorReply> {
+    return this.listing.countAll();
+  }
+
   /** The tools do not wait long, so members that are far away are reported by their last answers. */
   probe(answer: (status: EtcdStatus) => void): void {
     void new Promise<void>((resolve) => {

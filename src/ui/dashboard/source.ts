@@ -6,6 +6,8 @@ import type { Inspection, Membership, Observation, RegisterInspection } from './
 
 export interface DashboardSource {
   readonly membership: Membership;
+  /** Whether it observes how applications use the cluster. A simulation has none. */
+  readonly observesUsage?: boolean;
   /** Starts observing; returns a function that stops. Called once. */
   start(observe: (observation: Observation) => void): () => void;
   /** Whether to observe messages between nodes, too. Left out if they always are. */

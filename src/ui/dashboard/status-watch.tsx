@@ -7,7 +7,7 @@ import type { DashboardSource } from './source.js';
 import { DashboardStore } from './store.js';
 import { Lines } from './view/lines.js';
 import { bannerLines } from './view/panels/banner-lines.js';
-import { headerLine } from './view/panels/header-lines.js';
+import { headerLines } from './view/panels/header-lines.js';
 import { nodeLines } from './view/panels/node-lines.js';
 import { gridLines } from './view/shards/grid-lines.js';
 import { ThemeContext, themeFor, useTheme } from './view/theme.js';
@@ -38,7 +38,7 @@ export async function watchLive(source: DashboardSource): Promise<number> {
 }
 
 /** The header, the warning and the last line; at full height, Ink would clear the terminal. */
-const OTHER_ROWS = 4;
+const OTHER_ROWS = 5;
 
 interface StatusWatchProps {
   readonly store: DashboardStore;
@@ -61,7 +61,7 @@ export function StatusWatch({ store, onInterrupt }: StatusWatchProps): ReactElem
   // Cleared while suspended; on resume, the whole view is drawn below the shell's output.
   if (isAway) return <Box />;
   const lines = [
-    headerLine(state, theme, columns),
+    ...headerLines(state, theme, columns, { showsApplication: store.source.observesUsage === true }),
     ...bannerLines(state, [], theme, columns),
     ...(state.shards === null
       ? nodeLines(state, { selected: '', group: null }, theme, columns)

@@ -15,7 +15,7 @@ import { emptyState } from '../../../src/ui/dashboard/model/cluster-state.js';
 import { observe } from '../../../src/ui/dashboard/model/observe.js';
 import { statusLine } from '../../../src/ui/dashboard/plain/status-line.js';
 import { bannerLines } from '../../../src/ui/dashboard/view/panels/banner-lines.js';
-import { headerLine } from '../../../src/ui/dashboard/view/panels/header-lines.js';
+import { headerLines } from '../../../src/ui/dashboard/view/panels/header-lines.js';
 import { themeFor } from '../../../src/ui/dashboard/view/theme.js';
 import { eventually } from '../../eventually.js';
 import { EndpointCluster } from './endpoint-cluster.js';
@@ -30,7 +30,7 @@ async function openDashboard({ home }: EndpointCluster): Promise<() => string> {
   onTestFinished(() => watch.close());
   const theme = themeFor({});
   return () =>
-    [headerLine(state, theme, 80), ...bannerLines(state, [], theme, 80)]
+    [...headerLines(state, theme, 80, { showsApplication: true }), ...bannerLines(state, [], theme, 80)]
       .flat()
       .map(({ text }) => text)
       .join('') + statusLine(state);
@@ -52,7 +52,7 @@ test.for([
       message: expect.stringContaining(`the endpoint on port ${port}`),
     });
     await eventually(() => expect(dashboard()).toContain(sentence));
-    expect(dashboard()).toContain(`default :${port}`);
+    expect(dashboard()).toContain(`127.0.0.1:${port}`);
     expect(await cluster.output('status')).toContain(`${sentence}. Run: conclave up`);
     expect(await cluster.output('ls')).toMatch(new RegExp(`endpoint: ${state} .* ${port}`));
     expect((await cluster.run(['doctor'])).stdout).toContain(sentence);

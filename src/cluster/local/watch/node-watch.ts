@@ -1,7 +1,9 @@
 /** Checks the process of one node and polls its report over a persistent connection. */
 
 import { WAIT_MS_MAX } from '../../../base/text/duration.js';
+import { mapOf } from '../../../contracts/report/fields.js';
 import type { NodeReport } from '../../../contracts/report/node-report.js';
+import { USAGE_FIELDS } from '../../../contracts/report/usage-report.js';
 import type { ShardId } from '../../../contracts/shards/slots.js';
 import type { Observation } from '../../api/observation.js';
 import type { NodeProcessState } from '../../api/status.js';
@@ -17,9 +19,13 @@ import { clientPassword } from '../registry/password.js';
 import { withWatchdog } from '../state/node-probe.js';
 import { nodeProcessState, nodeProcessStateNow } from '../state/status.js';
 
+/** Rates over a shorter time would jump. It is a little less than the pause between two polls of an idle cluster. */
+const USAGE_PAUSE_MS = 900;
+
 export class NodeWatch {
   private connection: NodeConnection | null = null;
   private isPolling = false;
+  private usageAskedMs = Number.NEGATIVE_INFINITY;
   private isClosed = false;
   private lastProcess: NodeProcessState | null = null;
 
@@ -63,11 +69,26 @@ export class NodeWatch {
     const timeMs = report === null ? Date.now() : polledMs;
     const savedFaults = report === null ? faultNames(this.home, this.record.name, id) : [];
     this.observe({ type: 'report', node: id, timeMs, process, pid, report, savedFaults });
+    if (this.shard === undefined) void this.observeUsage(report === null ? null : this.connection);
   }
 
   close(): void {
     this.isClosed = true;
     this.connection?.close();
+  }
+
+  /** `connection` is null if the node has not answered. */
+  private async observeUsage(connection: NodeConnection | null): Promise<void> {
+    if (performance.now() - this.usageAskedMs < USAGE_PAUSE_MS) return;
+    this.usageAskedMs = performance.now();
+    // If the node hangs, the next poll closes the connection.
+    const usage = await connection
+      ?.call(['TRACE', 'USAGE'], WAIT_MS_MAX)
+      .then((reply) => mapOf(USAGE_FIELDS).read(reply) ?? ('unsupported' as const))
+      .catch(() => null);
+    if (this.isClosed) return;
+    const { clientPort: port, host } = this.member;
+    this.observe({ type: 'usage', timeMs: Date.now(), host, port, usage: usage ?? 'unreachable' });
   }
 
   private processNow(): { process: NodeProcessState; pid: number | null } {

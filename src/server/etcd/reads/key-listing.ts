@@ -62,6 +62,15 @@ export class KeyListing {
     }
   }
 
+  /** Unlike DBSIZE, it fetches no page of names, so expired keys count until etcd deletes them. */
+  countAll(): Promise<number | ErrorReply> {
+    const options = { consistency: 'stale', keysOnly: true, limit: 1 } as const;
+    return resultOf(async () => {
+      const pages = await Promise.all(this.names.databases.map((range) => this.pages.read(range, options)));
+      return pages.reduce((keys, { count }) => keys + count, 0);
+    });
+  }
+
   /** Frees lists that are not used any more. */
   tick(): void {
     this.scan.tick();

@@ -200,6 +200,8 @@ export interface EtcdNodeEngine extends ReplicatedMachine {
   status(): EtcdStatus;
   /** Asks every member first. Those that do not answer soon are reported as not reachable. */
   probe(answer: (status: EtcdStatus) => void): void;
+  /** The keys of all databases, as one member has them. */
+  countKeys(): Promise<number | ErrorReply>;
   transferLeadership(target: NodeId, answer: Answer): void;
 }
 

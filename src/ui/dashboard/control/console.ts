@@ -25,6 +25,8 @@ export interface ConsoleState {
 }
 
 const LINES_MAX = 2000;
+/** A longer line leaves no room for a hint, and would be parsed again for each piece of a paste. */
+const HINTED_LENGTH_MAX = 1000;
 const PAGE = 8;
 /** Limits redrawing while a command prints a lot. */
 const OUTPUT_PAUSE_MS = 30;
@@ -111,7 +113,8 @@ export class Console extends Observable {
 
   private type(line: EditedLine): void {
     this.recalled = null;
-    this.change({ line, hint: line.text === '' ? null : this.commandLine.hint(line.text, line.cursor) });
+    const hasHint = line.text !== '' && line.text.length <= HINTED_LENGTH_MAX;
+    this.change({ line, hint: hasHint ? this.commandLine.hint(line.text, line.cursor) : null });
   }
 
   private async complete(): Promise<void> {

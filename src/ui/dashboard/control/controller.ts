@@ -141,6 +141,12 @@ export class Controller extends Observable {
     return true;
   }
 
+  /** Whether characters go into a line of text. */
+  get isTyping(): boolean {
+    const { question, typedLine } = this.state;
+    return question === null && (typedLine !== null || this.commands?.current().isOpen === true);
+  }
+
   /** The state on the screen: the newest, or a past one while frozen. */
   shown(): ClusterState {
     const { frozen } = this.state;

@@ -29,6 +29,38 @@ export function keyNames(input: string, key: Key): readonly string[] {
   return [...input].map(nameOf);
 }
 
+/** The beginning of the name of a key that stands for several characters. */
+const TEXT = 'text:';
+
+/**
+ * Joins the characters that go into a line to one key, so that a paste changes the line once and not for each of them. Any key may
+ * open or close a line, so handle each before taking the next.
+ */
+export function* withTextJoined(names: readonly string[], isTyping: () => boolean): Generator<string, void> {
+  let text = '';
+  for (const name of names) {
+    // The command line ignores a colon at its beginning, and so must get it alone.
+    if (isPrintable(name) && (text !== '' || (name !== ':' && isTyping()))) text += name;
+    else {
+      if (text !== '') yield TEXT + text;
+      text = '';
+      yield name;
+    }
+  }
+  if (text !== '') yield TEXT + text;
+}
+
+/** What a key adds to a line; null for keys such as `left`. */
+export function typedBy(key: string): string | null {
+  if (key.startsWith(TEXT)) return key.slice(TEXT.length);
+  return isPrintable(key) ? key : null;
+}
+
+/** Whether the key is a single code point and not a control character. */
+function isPrintable(key: string): boolean {
+  return /^\P{Cc}$/u.test(key);
+}
+
 /** Names one character of an input with several. */
 function nameOf(character: string): string {
   const named = CHARACTERS[character];

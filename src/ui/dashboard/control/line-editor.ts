@@ -1,5 +1,7 @@
 /** Edits a line of text, as plain data. */
-import { charactersOf } from '../../../base/text/text-width.js';
+
+import { CHARACTER_LENGTH_MAX, charactersOf } from '../../../base/text/text-width.js';
+import { typedBy } from './key-names.js';
 
 export interface EditedLine {
   readonly text: string;
@@ -32,19 +34,21 @@ export function edit(line: EditedLine, key: string): EditedLine {
     case 'ctrl-k':
       return cut(line, cursor, text.length);
     case 'ctrl-w':
-      return cut(line, text.slice(0, cursor).search(/\S+\s*$/), cursor);
-    default:
-      return isPrintable(key) ? insert(line, key) : line;
+      return cut(line, text.slice(0, cursor).search(/(?<!\S)\S+\s*$/), cursor);
+    default: {
+      const typed = typedBy(key);
+      return typed === null ? line : insert(line, typed);
+    }
   }
 }
 
 /** The position before the previous character, which may consist of several code units. */
 function before({ text, cursor }: EditedLine): number {
-  return cursor - (charactersOf(text.slice(0, cursor)).at(-1)?.length ?? 0);
+  return cursor - (charactersOf(text.slice(0, cursor).slice(-CHARACTER_LENGTH_MAX)).at(-1)?.length ?? 0);
 }
 
 function after({ text, cursor }: EditedLine): number {
-  return cursor + (charactersOf(text.slice(cursor))[0]?.length ?? 0);
+  return cursor + (charactersOf(text.slice(cursor, cursor + CHARACTER_LENGTH_MAX))[0]?.length ?? 0);
 }
 
 function cut({ text }: EditedLine, from: number, to: number): EditedLine {
@@ -54,9 +58,4 @@ function cut({ text }: EditedLine, from: number, to: number): EditedLine {
 
 function insert({ text, cursor }: EditedLine, typed: string): EditedLine {
   return { text: text.slice(0, cursor) + typed + text.slice(cursor), cursor: cursor + typed.length };
-}
-
-/** Whether the key is a single code point and not a control character. */
-function isPrintable(key: string): boolean {
-  return [...key].length === 1 && !/\p{Cc}/u.test(key);
 }

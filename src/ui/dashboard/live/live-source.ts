@@ -16,6 +16,7 @@ import { LiveKeys } from './live-keys.js';
 
 export class LiveSource implements DashboardSource {
   readonly membership: Membership;
+  readonly observesUsage = true;
   readonly coordination: LiveCoordination;
   private readonly keys: LiveKeys;
   private observing: Promise<Observing> | null = null;

@@ -24,6 +24,7 @@ import {
 } from '../../../contracts/report/paxos-report.js';
 import type { ShardId, SlotRange } from '../../../contracts/shards/slots.js';
 import type { RingMembers } from '../../ring/what-if.js';
+import { type Application, NO_APPLICATION } from './application.js';
 import { type DecisionHistory, NO_DECISIONS } from './decision-history.js';
 import type {
   EtcdReport,
@@ -109,6 +110,7 @@ export interface ClusterState {
   readonly nodes: readonly NodeState[];
   /** Null if the cluster has none. */
   readonly endpoint: EndpointStatus | null;
+  readonly application: Application;
   readonly timeline: Timeline;
   readonly decisions: DecisionHistory;
   readonly traffic: Traffic;
@@ -129,6 +131,7 @@ export function emptyState(membership: Membership): ClusterState {
     nowMs: 0,
     nodes: nodes.map(({ id, port }) => unknownNode(id, port)),
     endpoint: null,
+    application: NO_APPLICATION,
     timeline: { entries: [] },
     decisions: NO_DECISIONS,
     traffic: NO_TRAFFIC,

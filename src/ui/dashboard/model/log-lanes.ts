@@ -34,7 +34,7 @@ export interface LogLanes {
 }
 
 /** How long an overwritten suffix stays marked. */
-const OVERWRITTEN_MS = 5000;
+export const OVERWRITTEN_MS = 5000;
 
 /** The last `width` columns, ending with the newest entry of any node. */
 export function logLanes(state: ClusterState, width: number): LogLanes {

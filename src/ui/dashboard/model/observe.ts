@@ -2,6 +2,7 @@
 
 import { ENGINES } from '../../../contracts/report/engines.js';
 import type { ClusterEvent } from '../../../contracts/trace/events.js';
+import { applicationAfter } from './application.js';
 import { clusterAbsent, endpointChanged, membershipChanged } from './change-of-cluster.js';
 import { type ClusterState, highestCommit, type NodeState } from './cluster-state.js';
 import { recordDecisions } from './decision-history.js';
@@ -62,6 +63,8 @@ function take(state: ClusterState, observation: Observation): ClusterState {
       return takeReport(state, observation);
     case 'message':
       return { ...state, traffic: trafficAfterMessage(state.traffic, observation) };
+    case 'usage':
+      return { ...state, application: applicationAfter(state.application, observation) };
     case 'membership':
       return membershipChanged(state, observation.timeMs, observation.membership);
     case 'endpoint':

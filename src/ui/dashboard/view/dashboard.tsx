@@ -1,16 +1,17 @@
 /** The whole screen: header, banner, one view, and the bottom line. */
 
-import { Box, useInput } from 'ink';
+import { Box } from 'ink';
 import { type ReactElement, useSyncExternalStore } from 'react';
-import type { Line } from '../../../base/text/span.js';
+import { type Line, paintLine } from '../../../base/text/span.js';
 import { activeBindings, press } from '../control/bindings.js';
 import type { Console } from '../control/console.js';
 import type { Controller } from '../control/controller.js';
-import { keyNames } from '../control/key-names.js';
+import { withTextJoined } from '../control/key-names.js';
 import { showsGroupOfAllNodes, subjectOf, type ViewState } from '../control/view-state.js';
 import { type ClusterState, focusOf } from '../model/cluster-state.js';
 import type { Caption } from '../source.js';
 import type { DashboardStore } from '../store.js';
+import { appearanceOf, isAlwaysMoving } from './appearance.js';
 import { LocksView } from './coordination/locks-view.js';
 import { Help } from './help.js';
 import { KeysView } from './keys/keys-view.js';
@@ -19,7 +20,7 @@ import { MessagesView } from './messages-view.js';
 import { Overview } from './overview.js';
 import { bannerLines } from './panels/banner-lines.js';
 import { footerLine } from './panels/footer-lines.js';
-import { headerLine } from './panels/header-lines.js';
+import { headerLines } from './panels/header-lines.js';
 import { partitionLines } from './panels/partition-lines.js';
 import { explanationLines } from './panels/rule-lines.js';
 import { scrubberLine } from './panels/scrubber-line.js';
@@ -27,6 +28,7 @@ import { RingView } from './ring-view.js';
 import { GROUP_NOTE, REPLAY_NOTE } from './shards/shard-sentences.js';
 import { GridView, ShardRingView } from './shards/shard-views.js';
 import { useTheme } from './theme.js';
+import { useKeys } from './use-keys.js';
 import { useTerminalSize } from './use-terminal-size.js';
 import type { ViewProps } from './view-props.js';
 import {
@@ -62,11 +64,19 @@ const VIEW_COMPONENTS = {
 export function Dashboard({ store, controller, caption }: DashboardProps): ReactElement {
   const theme = useTheme();
   const { columns, rows } = useTerminalSize();
-  useSyncExternalStore(store.subscribe, store.current);
   const captionText = useSyncExternalStore(caption.subscribe, caption.current);
   const ui = useSyncExternalStore(controller.subscribe, controller.current);
-  useInput((input, key) => {
-    for (const name of keyNames(input, key)) {
+  const showsApplication = store.source.observesUsage === true && captionText.length === 0;
+  const headerOf = (shown: ClusterState): readonly Line[] =>
+    headerLines(shown, theme, columns, { showsApplication, showsGroup: showsGroupOfAllNodes(shown, ui) });
+  // React draws again only if this value has changed.
+  useSyncExternalStore(store.subscribe, () => {
+    const newest = store.current();
+    if (isAlwaysMoving(ui)) return newest;
+    return [...headerOf(newest).map((line) => paintLine(line, false)), appearanceOf(newest)].join();
+  });
+  useKeys((names) => {
+    for (const name of withTextJoined(names, () => controller.isTyping)) {
       const wasAsked = controller.current().linePrompt;
       press(controller, name, caption);
       const { linePrompt, question } = controller.current();
@@ -77,7 +87,7 @@ export function Dashboard({ store, controller, caption }: DashboardProps): React
   const cluster = controller.shown();
   const state = focusOf(cluster);
   const top = [
-    headerLine(state, theme, columns, showsGroupOfAllNodes(cluster, ui)),
+    ...headerOf(cluster),
     ...bannerLines(state, ui.frozen?.note ?? captionText, theme, columns, noteOf(cluster, controller)),
   ];
   const scrubber = scrubberLine(ui, theme, columns);

@@ -1,7 +1,7 @@
 /** Draws lines below one another, each cut to the width. */
-import { Box, Text } from 'ink';
+import { Box, Transform } from 'ink';
 import { createElement, type ReactElement } from 'react';
-import { fitted, type Line, paintLine } from '../../../base/text/span.js';
+import { fitted, type Line, paintLine, widthOf } from '../../../base/text/span.js';
 import { useTheme } from './theme.js';
 
 interface LinesProps {
@@ -15,8 +15,14 @@ interface LinesProps {
 export function Lines({ lines, width, height = lines.length }: LinesProps): ReactElement {
   const { glyphs, hasColours } = useTheme();
   const rows = lines.slice(0, height).map((line) => {
-    const text = paintLine(fitted(line, width, glyphs.ellipsis), hasColours);
-    return createElement(Text, { wrap: 'truncate' }, text);
+    const shown = fitted(line, width, glyphs.ellipsis);
+    const text = paintLine(shown, hasColours);
+    // Ink keeps every text that it has measured for good. So it lays out blanks of the same width, and the text replaces them.
+    return createElement(
+      Transform,
+      { transform: () => text, accessibilityLabel: text },
+      ' '.repeat(widthOf(shown)),
+    );
   });
   // Passed as separate children: in an array, React would require a key for each row.
   return createElement(Box, { flexDirection: 'column', flexShrink: 0, width, height }, ...rows);

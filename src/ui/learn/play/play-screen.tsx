@@ -1,10 +1,11 @@
 /** Shows `conclave play` on the whole terminal. */
-import { useInput } from 'ink';
+
 import { type ReactElement, useReducer, useRef } from 'react';
-import { keyNames } from '../../dashboard/control/key-names.js';
+import { withTextJoined } from '../../dashboard/control/key-names.js';
 import { FullScreen } from '../../dashboard/terminal/full-screen.js';
 import { Lines } from '../../dashboard/view/lines.js';
 import { ThemeContext, themeFor, useTheme } from '../../dashboard/view/theme.js';
+import { useKeys } from '../../dashboard/view/use-keys.js';
 import { useTerminalSize } from '../../dashboard/view/use-terminal-size.js';
 import { PlayKeys } from './play-keys.js';
 import type { PlaySession } from './play-session.js';
@@ -41,12 +42,19 @@ function PlayScreen({
   const [, redraw] = useReducer((count: number) => count + 1, 0);
   // A step is played asynchronously, and a paste brings many keys at once.
   const pressing = useRef(Promise.resolve());
-  useInput((input, key) => {
-    for (const name of keyNames(input, key)) {
+  useKeys((pressed) => {
+    const names: string[] = [];
+    for (const name of pressed) {
       if (name === 'ctrl-z') screen.suspend();
       else if (name === 'ctrl-c') screen.leave();
-      else pressing.current = pressing.current.then(() => keys.press(name)).then(redraw);
+      else names.push(name);
     }
+    pressing.current = pressing.current.then(async () => {
+      for (const name of withTextJoined(names, () => keys.prompt !== null)) {
+        await keys.press(name);
+        redraw();
+      }
+    });
   });
   // One row less than the terminal: at full height, Ink clears the terminal for every frame.
   return <Lines lines={screenLines(keys, theme, { width: columns, height: rows - 1 })} width={columns} />;

@@ -1,14 +1,15 @@
 /** The guided tour of the ring. It needs no cluster, and at every step the viewer can change the picture. */
-import { useInput } from 'ink';
+
 import { type ReactElement, useReducer } from 'react';
 import { BLANK, type Line, spread } from '../../../base/text/span.js';
 import { wrapWords } from '../../../base/text/text-width.js';
-import { keyNames } from '../../dashboard/control/key-names.js';
+import { withTextJoined } from '../../dashboard/control/key-names.js';
 import { type EditedLine, EMPTY_LINE, edit } from '../../dashboard/control/line-editor.js';
 import { FullScreen } from '../../dashboard/terminal/full-screen.js';
 import { Lines } from '../../dashboard/view/lines.js';
 import { editedLine } from '../../dashboard/view/panels/console-lines.js';
 import { ThemeContext, themeFor, useTheme } from '../../dashboard/view/theme.js';
+import { useKeys } from '../../dashboard/view/use-keys.js';
 import { useTerminalSize } from '../../dashboard/view/use-terminal-size.js';
 import { LESSON, LESSON_MEMBERS } from '../../ring/lesson.js';
 import { hintsOf, sceneLines, WHAT_IF_HINTS } from '../../ring/scene-lines.js';
@@ -63,11 +64,11 @@ export function RingTour({ leave, suspend }: Pick<FullScreen, 'leave' | 'suspend
   const { glyphs } = useTheme();
   const { columns, rows } = useTerminalSize();
   const [{ isTyping, line, step, whatIf }, press] = useReducer(afterKey, START);
-  useInput((input, key) => {
-    const names = keyNames(input, key);
+  useKeys((names) => {
     // A paste can open the line and type into it at once.
     const isText = isTyping || names.includes('/');
-    for (const name of names) {
+    const staysInLine = isTyping && !names.includes('return') && !names.includes('escape');
+    for (const name of withTextJoined(names, () => staysInLine)) {
       if (name === 'ctrl-z') suspend();
       else if (name === 'ctrl-c' || (name === 'q' && !isText)) leave();
       else press(name);

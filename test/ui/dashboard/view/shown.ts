@@ -46,6 +46,10 @@ export class Shown {
     return this.rendered.lastFrame() ?? '';
   }
 
+  get frameCount(): number {
+    return this.rendered.frames.length;
+  }
+
   get lines(): string[] {
     const escapes = new RegExp(`${String.fromCharCode(27)}\\[[0-9;]*m`, 'g');
     return this.raw.split('\n').map((line) => line.replaceAll(escapes, '').trimEnd());

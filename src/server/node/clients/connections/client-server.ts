@@ -14,6 +14,7 @@ import { CommandStatistics } from '../context/command-statistics.js';
 import { KeyLookups } from '../context/key-lookups.js';
 import type { ClientServerOptions, ServerContext } from '../context/server-context.js';
 import { ServerStatistics } from '../context/server-statistics.js';
+import { Usage } from '../context/usage.js';
 import { Interceptor } from '../interception/interceptor.js';
 import { TrafficRecorder } from '../interception/traffic-recorder.js';
 import { ClientMemory } from '../limits/client-memory.js';
@@ -93,6 +94,7 @@ export class ClientServer {
       monitors: new Set(),
       commandStatistics: new CommandStatistics(),
       connectionCount: () => this.sessions.size,
+      usage: new Usage(options.engine),
       lookups: new KeyLookups(options.engine),
       clients: () => [...this.sessions].filter(({ isProbe }) => !isProbe),
     };

@@ -40,6 +40,7 @@ import type { FollowedFeeds } from './followed-feeds.js';
 import type { KeyLookups } from './key-lookups.js';
 import type { Request } from './request.js';
 import type { ServerStatistics } from './server-statistics.js';
+import type { Usage } from './usage.js';
 
 export interface NodeInformation {
   /** Forty hexadecimal digits, new at each start. */
@@ -110,6 +111,7 @@ export interface ServerContext extends ClientServerOptions {
   /** The connections that have sent MONITOR. */
   readonly monitors: Set<Client>;
   readonly commandStatistics: CommandStatistics;
+  readonly usage: Usage;
   readonly lookups: KeyLookups;
   /** Without probes. */
   clients(): Iterable<Client>;

@@ -3,6 +3,8 @@
 import { ErrorReply, OK, type Reply } from '../../../../base/resp/reply.js';
 import { upperCase } from '../../../../base/resp/upper-case.js';
 import { toBinary } from '../../../../base/text/binary-text.js';
+import { writeFields } from '../../../../contracts/report/fields.js';
+import { USAGE_FIELDS } from '../../../../contracts/report/usage-report.js';
 import { concernsShard } from '../../../../contracts/trace/events.js';
 import { parseWatchRequest } from '../../../replica/contract/watch-request.js';
 import { NOT_AN_INTEGER } from '../../../store/errors.js';
@@ -39,17 +41,38 @@ function recent(client: Client, count: number, withSamples: boolean): Reply {
     .map((event) => toBinary(JSON.stringify(event)));
 }
 
-/** TRACE FOLLOW | MESSAGES: the steps that commands cause on this node from now on, or the messages it sends to peers, as JSON. */
+/**
+ * TRACE FOLLOW | MESSAGES: the steps that commands cause on this node from now on, or the messages it sends to peers, as JSON.
+ * TRACE USAGE: how applications use this node.
+ */
 export const trace: NodeBehaviour = {
   // So that nothing but steps follows the OK.
   run: immediately((client, [, subcommand = '']) => {
     const { feeds, server } = client;
+    if (upperCase(subcommand) === 'USAGE') return usageReply(client);
     if (upperCase(subcommand) === 'MESSAGES')
       feeds.follow('messages', (send) => server.messages.subscribe(send, selectedShard(client)));
     else feeds.follow('steps', (send) => server.steps.subscribe(send));
     return OK;
   }),
 };
+
+/** A new connection that has sent nothing yet may still turn out to be conclave's own. */
+const GREETING_MS = 1000;
+
+function usageReply({ server }: Client): Reply {
+  const { information, usage } = server;
+  const nowMs = performance.now();
+  const isApplication = ({ connectedMs, isTool, lastCommand }: Client): boolean =>
+    !isTool && (lastCommand !== 'NULL' || nowMs - connectedMs > GREETING_MS);
+  return writeFields(USAGE_FIELDS, {
+    uptimeMs: Math.floor(nowMs - information.startedMs),
+    clients: [...server.clients()].filter(isApplication).length,
+    reads: usage.reads,
+    writes: usage.writes,
+    keyCounts: usage.keyCounts(),
+  });
+}
 
 const NO_ORDER = new ErrorReply(
   'NOTSUPPORTED under Paxos each key is replicated separately, so changes have no common order and no node learns of all. Use a cluster with the engine raft or etcd',

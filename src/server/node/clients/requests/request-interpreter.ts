@@ -151,6 +151,7 @@ export class RequestInterpreter {
     if (transaction?.queues(name)) return answered(transaction.enqueue(valid));
     if (!client.isUnobserved) {
       client.lastTally = tally;
+      client.server.usage.count(route);
       if (name !== 'EXEC') showToMonitors(client, raw);
     }
     if (name === 'EXEC') return this.execute(raw);

@@ -132,7 +132,8 @@ export class Transaction {
     const replies: Reply[] = [];
     let bytesLeft = REPLY_BYTES_MAX;
     client.isExecuting = true;
-    const add = ({ arguments: words, raw, tally }: QueuedCommand, reply: Reply): void => {
+    const add = ({ arguments: words, raw, route, tally }: QueuedCommand, reply: Reply): void => {
+      if (!client.isProbe) client.server.usage.count(route);
       client.server.commandStatistics.answered(tally, reply, 0);
       if (tally.reader !== null)
         client.server.lookups.count(tally.reader, singleCommand(words, client.database), reply);

@@ -1,8 +1,17 @@
 /** The command line: its output, wrapped to the width, and the line being typed. */
 import { BLANK, type Line, plainText, type Span } from '../../../../base/text/span.js';
-import { charactersOf, fittingStart, textWidth, wrapText } from '../../../../base/text/text-width.js';
+import {
+  CHARACTER_LENGTH_MAX,
+  charactersOf,
+  fittingStart,
+  textWidth,
+  wrapText,
+} from '../../../../base/text/text-width.js';
 import type { ConsoleLine, ConsoleState } from '../../control/console.js';
 import type { Theme } from '../theme.js';
+
+/** Even text with accents and emoji has fewer code units on average. */
+const UNITS_PER_COLUMN = 4;
 
 /** Exactly `rows` lines: title, scrollback and prompt. */
 export function consoleLines(
@@ -13,17 +22,20 @@ export function consoleLines(
 ): readonly Line[] {
   const room = Math.max(0, rows - 2);
   const end = state.lines.length - state.scroll;
-  // Wrapping only adds lines, so no more than `room` unwrapped lines can be visible.
-  const wrapped = state.lines.slice(Math.max(0, end - room), end).flatMap((line) => wrap(line, width));
+  const wrapped: Line[] = [];
+  for (const line of state.lines.slice(Math.max(0, end - room), end).reverse()) {
+    if (wrapped.length < room) wrapped.unshift(...wrap(line, width, room));
+  }
   const title = state.scroll === 0 ? 'COMMANDS' : `COMMANDS, ${state.scroll} newer below`;
   const shown = room === 0 ? [] : wrapped.slice(-room);
   const empty = Array.from({ length: room - shown.length }, () => BLANK);
   return [[{ text: title, dim: true }], ...empty, ...shown, promptLine(state, theme, width)];
 }
 
-function wrap({ kind, text }: ConsoleLine, width: number): readonly Line[] {
+/** Of a line that is far longer than `rows`, only the end is wrapped. */
+function wrap({ kind, text }: ConsoleLine, width: number, rows: number): readonly Line[] {
   const typed = kind === 'typed' ? `: ${text}` : text;
-  const whole = plainText(typed.replaceAll('\t', '    '));
+  const whole = plainText(typed.slice(-rows * width * UNITS_PER_COLUMN).replaceAll('\t', '    '));
   return wrapText(whole, width).map((piece) => [
     { text: piece === '' ? ' ' : piece, bold: kind === 'typed', colour: colourOf(kind) },
   ]);
@@ -45,8 +57,9 @@ function promptLine({ line, hint, isRunning }: ConsoleState, { glyphs }: Theme, 
 /** The character at the cursor is inverted. Of a long line, only the part around the cursor is shown. */
 export function editedLine(prompt: string, text: string, cursor: number, width: number): Line {
   const room = Math.max(1, width - prompt.length - 3);
-  const before = endOf(charactersOf(plainText(text.slice(0, cursor))), room);
-  const [at = ' ', ...after] = charactersOf(plainText(text.slice(cursor)));
+  const inSight = room * CHARACTER_LENGTH_MAX;
+  const before = endOf(charactersOf(plainText(text.slice(0, cursor).slice(-inSight))), room);
+  const [at = ' ', ...after] = charactersOf(plainText(text.slice(cursor, cursor + inSight)));
   return [
     { text: `${prompt} `, bold: true, colour: 'cyan' },
     { text: before },
@@ -58,8 +71,10 @@ export function editedLine(prompt: string, text: string, cursor: number, width: 
 /** As many of the last characters as fit. */
 function endOf(characters: readonly string[], columns: number): string {
   let kept = '';
+  let room = columns;
   for (const character of characters.toReversed()) {
-    if (textWidth(character) + textWidth(kept) > columns) break;
+    room -= textWidth(character);
+    if (room < 0) break;
     kept = character + kept;
   }
   return kept;

@@ -1,5 +1,5 @@
 /** The last line: key hints, the action in progress, and the position while the view is frozen. */
-import { type Line, type Span, widthOf } from '../../../../base/text/span.js';
+import { cut, type Line, type Span, widthOf } from '../../../../base/text/span.js';
 import { timeOfDay } from '../../../terminal/time-of-day.js';
 import type { Binding } from '../../control/binding.js';
 import { PARTITION_BINDINGS } from '../../control/partition-bindings.js';
@@ -101,11 +101,13 @@ function frozenNote({ frozen, playback }: ViewState): Line {
   ];
 }
 
+const FILTER_COLUMNS_MAX = 40;
+
 function notes({ busy, writingThrough, filter }: ViewState, { glyphs }: Theme): Line {
   const texts = [
     ...(busy === null ? [] : [`${busy} ${glyphs.ellipsis}`]),
     ...(writingThrough === null ? [] : [`writing through ${writingThrough}`]),
-    ...(filter === '' ? [] : [`filter "${filter}"`]),
+    ...(filter === '' ? [] : [`filter "${cut(filter, FILTER_COLUMNS_MAX, glyphs.ellipsis)}"`]),
   ];
   return texts.flatMap((text): readonly Span[] => [{ text, bold: true, colour: 'yellow' }, { text: '  ' }]);
 }

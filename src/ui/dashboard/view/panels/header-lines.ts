@@ -1,14 +1,16 @@
-/** The first line: the cluster, its leader and term, quorum, progress, and throughput. */
+/** The first lines: how applications use the cluster, and then its leader and term, quorum and progress. */
 
 import { formatCount, formatNumber } from '../../../../base/text/count.js';
 import { compact } from '../../../../base/text/figures.js';
-import { type Line, type Span, spread, widthOf } from '../../../../base/text/span.js';
+import { BLANK, cut, type Line, type Span, spread, widthOf } from '../../../../base/text/span.js';
 import { ENGINES } from '../../../../contracts/report/engines.js';
 import { roundsPerOperation } from '../../../../contracts/report/paxos-report.js';
 import type { Glyphs } from '../../../terminal/glyphs.js';
 import { sparkline } from '../../../terminal/plot.js';
+import { totalKeys, totalLoad } from '../../model/application.js';
 import {
   type ClusterState,
+  focusOf,
   highestCommit,
   isPresent,
   leaderOf,
@@ -23,36 +25,84 @@ import { ROLE_COLOURS, type Theme } from '../theme.js';
 
 const SPARK_COLUMNS_MAX = 30;
 const GAP = '   ';
+/** A longer name of a cluster gives way to the facts beside it. */
+const NAME_COLUMNS_MIN = 16;
 
-/** `showsGroup`: the cluster has shards, but the view is about the metadata group. */
-export function headerLine(state: ClusterState, theme: Theme, width: number, showsGroup = false): Line {
-  const group = showsGroup ? 'all nodes' : state.shard && `shard ${state.shard.id}`;
-  const name: Line = [
-    { text: state.cluster, bold: true },
-    ...endpointPort(state),
-    ...(group === null
-      ? [{ text: ` ${state.engine}`, dim: true }]
-      : [{ text: ' ' }, { text: ` ${group} `, bold: true, inverse: true }]),
-  ];
-  const left = joined([name, ...facts(state, theme.glyphs, showsGroup)], width);
-  // The throughput is that of the shards.
-  if (showsGroup) return left;
-  const rate: Line = [
-    { text: `${compact(decisionsPerSecond(state.decisions, state.nowMs)).padStart(5)}/s`, bold: true },
-  ];
-  const room = width - widthOf(left) - widthOf(rate) - 4;
-  const spark = sparkline(
-    decisionsBySecond(state.decisions, Math.min(SPARK_COLUMNS_MAX, Math.max(0, room))),
-    theme.glyphs,
-  );
-  return spread(left, [{ text: spark, colour: 'cyan' }, { text: ' ' }, ...rate], width);
+interface HeaderOptions {
+  /** Whether the cluster is real and no tour. Otherwise, there is no line about the application. */
+  readonly showsApplication: boolean;
+  /** The cluster has shards, but the view is about the metadata group. */
+  readonly showsGroup?: boolean;
 }
 
-/** It follows the name, as in `default :7404`, which fits on a narrow screen too. */
-function endpointPort({ endpoint }: ClusterState): Line {
-  return endpoint === null
-    ? []
-    : [{ text: ` :${endpoint.port}`, colour: endpoint.reachable ? 'green' : 'red' }];
+export function headerLines(
+  cluster: ClusterState,
+  { glyphs }: Theme,
+  width: number,
+  { showsApplication, showsGroup = false }: HeaderOptions,
+): readonly Line[] {
+  const state = focusOf(cluster);
+  const summary = clusterLine(state, glyphs, width, showsGroup);
+  // Decisions stand in for requests where those are unknown. They are those of the shards, not of the metadata group.
+  const showsDecisions = !showsGroup && (!showsApplication || state.shard !== null || hasOlderNodes(cluster));
+  const line = showsDecisions ? withDecisions(summary, state, glyphs, width) : summary;
+  return showsApplication ? [applicationLine(cluster, glyphs, width), line] : [line];
+}
+
+function hasOlderNodes({ application }: ClusterState): boolean {
+  return application.nodes.some(({ usage }) => usage === 'unsupported');
+}
+
+function applicationLine(cluster: ClusterState, glyphs: Glyphs, width: number): Line {
+  const { application, endpoint, shards } = cluster;
+  const answering = application.nodes.find(({ usage }) => usage !== 'unreachable');
+  const target = endpoint ?? answering ?? application.nodes[0];
+  if (target === undefined) return BLANK;
+  const host = target.host.includes(':') ? `[${target.host}]` : target.host;
+  const isServed = answering !== undefined && endpoint?.reachable !== false;
+  const address: Line = [{ text: `${host}:${target.port}`, bold: true, colour: isServed ? 'green' : 'red' }];
+  if (answering === undefined) return address;
+  if (hasOlderNodes(cluster))
+    return joined(
+      [address, [{ text: 'Restart the older nodes to see keys, clients and requests.', dim: true }]],
+      width,
+    );
+  const keys = totalKeys(application, shards ?? 1);
+  const { clients, readsPerSecond, writesPerSecond } = totalLoad(application.nodes);
+  const amount = (text: string, unit: string): Line => [{ text, bold: true }, { text: ` ${unit}` }];
+  const figures = [
+    amount(keys === null ? '?' : formatNumber(keys), keys === 1 ? 'key' : 'keys'),
+    amount(compact(clients), clients === 1 ? 'client' : 'clients'),
+    amount(compact(readsPerSecond), 'reads/s'),
+    amount(compact(writesPerSecond), 'writes/s'),
+  ];
+  const left = joined([address, ...figures], width);
+  const room = width - widthOf(left) - GAP.length;
+  if (room <= 0) return left;
+  return spread(
+    left,
+    [{ text: sparkline(application.requests.slice(-room), glyphs), colour: 'cyan' }],
+    width,
+  );
+}
+
+function clusterLine(state: ClusterState, glyphs: Glyphs, width: number, showsGroup: boolean): Line {
+  const group = showsGroup ? 'all nodes' : state.shard && `shard ${state.shard.id}`;
+  const kind: Line =
+    group === null
+      ? [{ text: ` ${state.engine}`, dim: true }]
+      : [{ text: ' ' }, { text: ` ${group} `, bold: true, inverse: true }];
+  const all = facts(state, glyphs, showsGroup);
+  const room = Math.max(NAME_COLUMNS_MIN, width - widthOf(joined([kind, ...all], width)));
+  return joined([[{ text: cut(state.cluster, room, glyphs.ellipsis), bold: true }, ...kind], ...all], width);
+}
+
+function withDecisions(left: Line, { decisions, nowMs }: ClusterState, glyphs: Glyphs, width: number): Line {
+  const rate: Line = [{ text: `${compact(decisionsPerSecond(decisions, nowMs)).padStart(5)}/s`, bold: true }];
+  const room = width - widthOf(left) - widthOf(rate) - 4;
+  const spark =
+    room <= 0 ? '' : sparkline(decisionsBySecond(decisions, Math.min(SPARK_COLUMNS_MAX, room)), glyphs);
+  return spread(left, [{ text: spark, colour: 'cyan' }, { text: ' ' }, ...rate], width);
 }
 
 function facts(state: ClusterState, glyphs: Glyphs, showsGroup: boolean): readonly Line[] {

@@ -225,7 +225,9 @@ function memoryCell({ node }: Row): Span {
   return bytes === null || !isPresent(node) ? { text: '-', dim: true } : { text: megabytes(bytes) };
 }
 
+/** It has no seconds, which would need a frame each. */
 function uptimeCell({ node }: Row): Span {
   const uptimeMs = node.report?.uptimeMs ?? null;
-  return uptimeMs === null || !isPresent(node) ? { text: '-', dim: true } : { text: formatUptime(uptimeMs) };
+  if (uptimeMs === null || !isPresent(node)) return { text: '-', dim: true };
+  return { text: formatUptime(uptimeMs).replace(/\d+s$/, '') || '<1m' };
 }

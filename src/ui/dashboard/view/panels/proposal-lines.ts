@@ -11,7 +11,7 @@ import { proposalsBySecond, type SecondOfProposals } from '../../model/proposal-
 import type { Theme } from '../theme.js';
 import { LANE_NAME_COLUMNS, laneName, laneNoteColumns } from './lane-lines.js';
 
-const SECONDS_MAX = 120;
+export const PROPOSAL_SECONDS_MAX = 120;
 const RULER_STEP = 10;
 
 /** A ruler first, then one line per node. */
@@ -22,7 +22,7 @@ export function proposalLines(
   width: number,
 ): readonly Line[] {
   const noteColumns = laneNoteColumns(width);
-  const columns = Math.max(1, Math.min(SECONDS_MAX, width - LANE_NAME_COLUMNS - noteColumns));
+  const columns = Math.max(1, Math.min(PROPOSAL_SECONDS_MAX, width - LANE_NAME_COLUMNS - noteColumns));
   const lanes = state.nodes.map((node) => proposalsBySecond(node.proposals, state.nowMs, columns));
   const highest = Math.max(1, ...lanes.flat().map(({ chosen }) => chosen));
   const rows = state.nodes.map((node, row): Line => {

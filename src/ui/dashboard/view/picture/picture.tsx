@@ -62,7 +62,8 @@ export function Picture({ state: all, ui, width, height, source, isCalm }: Pictu
   const isLive = ui.frozen === null;
   // A question that went into a partition waits for its timeout, long after the partition has healed.
   const situation = state.nodes.map((node) => `${node.process} ${faultsOf(node)}`).join();
-  const registers = usePolled(source.inspectRegisters, ui.key, isLive, situation);
+  const inspect = state.engine === 'paxos' ? source.inspectRegisters : null;
+  const registers = usePolled(inspect, ui.key, isLive, situation, state.revision);
   const shown = withNewestRegister(state, isLive ? (registers ?? []) : []);
   const lines = pictureLines(shown, ui, moment, theme, { width, height }) ?? NO_ROOM;
   return <Lines lines={lines} width={width} height={height} />;
