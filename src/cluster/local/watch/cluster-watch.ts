@@ -14,6 +14,8 @@ import { NodeWatch } from './node-watch.js';
 const RECENT_EVENTS = 300;
 /** How often processes are checked, which sends nothing to the nodes. */
 const CHECK_MS = 100;
+/** The end of a process also breaks its connection, so the checks of an idle cluster only have to notice pauses and starts. */
+const IDLE_CHECK_MS = 300;
 /** How often nodes are polled: rarely while nothing happens, since nodes push their events. */
 const IDLE_POLL_MS = 1000;
 const BUSY_POLL_MS = 100;
@@ -32,6 +34,7 @@ export class ClusterWatch {
   private readonly nodes = new Map<string, WatchedNode>();
   private readonly timer: NodeJS.Timeout;
   private polledMs = Number.NEGATIVE_INFINITY;
+  private checkedMs = Number.NEGATIVE_INFINITY;
   private busyUntilMs = 0;
   /** Null while messages are not shown. */
   private stopMessages: (() => void) | null = null;
@@ -117,7 +120,10 @@ export class ClusterWatch {
     const isLong = this.record.sharding !== undefined && this.shard === undefined;
     const busyMs = isLong ? SHARDS_POLL_MS : BUSY_POLL_MS;
     const pauseMs = now < this.busyUntilMs ? busyMs : IDLE_POLL_MS;
-    const hasChanged = [...this.nodes.values()].some(({ watch }) => watch.hasProcessChanged());
+    const isCheckDue =
+      now < this.busyUntilMs || now - Math.max(this.checkedMs, this.polledMs) > IDLE_CHECK_MS;
+    if (isCheckDue) this.checkedMs = now;
+    const hasChanged = isCheckDue && [...this.nodes.values()].some(({ watch }) => watch.hasProcessChanged());
     // Timers are not exact, so half an interval early is fine.
     if (hasChanged || now - this.polledMs >= pauseMs - CHECK_MS / 2) this.poll();
   }

@@ -45,7 +45,9 @@ async function observed(clusterId: string | null): Promise<{ reports: Report[]; 
   writeNodeProcess(home, 'default', 'n1', identity);
   const reports: Report[] = [];
   let losses = 0;
-  const observe = (observation: Observation): void => void reports.push(observation as Report);
+  const observe = (observation: Observation): void => {
+    if (observation.type === 'report') reports.push(observation);
+  };
   watch = new NodeWatch(home, record, address as never, observe, () => {
     losses += 1;
   });
@@ -86,7 +88,7 @@ it('detects a process that has ended, and does not poll it', async () => {
   expect(watch?.hasProcessChanged()).toBe(true);
   await watch?.poll();
   expect(reports[1]).toMatchObject({ process: 'stopped', pid: null, report: null });
-  expect(listening?.commands).toHaveLength(1);
+  expect(listening?.requests.filter(([name]) => name === 'PAXOS')).toHaveLength(1);
 });
 
 it('reports a broken connection, and nothing more once it is closed', async () => {

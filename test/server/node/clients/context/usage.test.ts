@@ -9,7 +9,10 @@ const TIMEOUT_MS = 30_000;
 
 async function observed() {
   const host = await startHost();
-  const probe = await connectToNode(memberOf(host), { password: null, timeoutMs: TIMEOUT_MS });
+  const probe = await connectToNode(
+    { ...memberOf(1), clientPort: host.port },
+    { password: null, timeoutMs: TIMEOUT_MS },
+  );
   onTestFinished(() => probe.close());
   const usage = async () => readFields(USAGE_FIELDS, await probe.call(['TRACE', 'USAGE'], TIMEOUT_MS));
   return { client: await host.connect(), probe, usage };
