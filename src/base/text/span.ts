@@ -81,7 +81,8 @@ export function fitted(line: Line, width: number, ellipsis: string): Line {
 
 /** Aligns `left` to the left and `right` to the right, if there is room for both. */
 export function spread(left: Line, right: Line, width: number): Line {
-  const gap = width - widthOf(left) - widthOf(right);
+  const inSight = left.map(({ text }) => ({ text: startInSight(text, width) }));
+  const gap = width - widthOf(inSight) - widthOf(right);
   return gap < 1 ? left : [...left, { text: ' '.repeat(gap) }, ...right];
 }
 

@@ -3,14 +3,14 @@ import { connectToNode } from '../../../../../src/cluster/client/connect-to-node
 import { TOOL_NAME } from '../../../../../src/contracts/faults/tool-commands.js';
 import { readFields } from '../../../../../src/contracts/report/fields.js';
 import { USAGE_FIELDS } from '../../../../../src/contracts/report/usage-report.js';
-import { memberOf, startHost } from '../harness.js';
+import { startHost } from '../harness.js';
 
 const TIMEOUT_MS = 30_000;
 
 async function observed() {
   const host = await startHost();
   const probe = await connectToNode(
-    { ...memberOf(1), clientPort: host.port },
+    { id: 'n1', host: '127.0.0.1', clientPort: host.port },
     { password: null, timeoutMs: TIMEOUT_MS },
   );
   onTestFinished(() => probe.close());
