@@ -10,8 +10,7 @@ const ESCAPES = new RegExp(`${String.fromCharCode(27)}\\[[0-9;?]*[A-Za-z]`, 'g')
 /** A dashboard in its own terminal. */
 export class OpenDashboard {
   private readonly terminal: IPty;
-  private text = '';
-  private look: () => void = () => undefined;
+  private readonly readers = new Set<(text: string) => void>();
 
   constructor(cluster: BenchmarkCluster, size = { cols: 120, rows: 36 }) {
     const env = { ...process.env, CONCLAVE_HOME: cluster.home.folder, LC_ALL: 'C.UTF-8' };
@@ -21,20 +20,31 @@ export class OpenDashboard {
       env,
     });
     this.terminal.onData((data) => {
-      this.text += data.replaceAll(ESCAPES, '');
-      this.look();
+      for (const read of this.readers) read(data.replaceAll(ESCAPES, ''));
     });
   }
 
-  /** Clears the text drawn so far. Resolves with the time at which `wanted` appears. */
+  /** Resolves with the time at which `wanted` appears in what is drawn from now on. */
   drawn(wanted: string | RegExp): Promise<number> {
-    this.text = '';
+    let text = '';
     return new Promise((resolve) => {
-      this.look = () => {
-        if (typeof wanted === 'string' ? this.text.includes(wanted) : wanted.test(this.text))
-          resolve(Date.now());
+      const read = (more: string): void => {
+        text += more;
+        if (!(typeof wanted === 'string' ? text.includes(wanted) : wanted.test(text))) return;
+        this.readers.delete(read);
+        resolve(Date.now());
       };
+      this.readers.add(read);
     });
+  }
+
+  press(keys: string): void {
+    this.terminal.write(keys);
+  }
+
+  get peakBytes(): number {
+    const status = readFileSync(`/proc/${this.terminal.pid}/status`, 'latin1');
+    return 1024 * Number(/^VmHWM:\s*(\d+)/m.exec(status)?.[1]);
   }
 
   get processorSeconds(): number {

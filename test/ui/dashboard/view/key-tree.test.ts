@@ -71,11 +71,14 @@ test('a scan rests while another view is shown, and then goes on where it was', 
   expect(cursors()[2]).toBe(cursors()[1]);
 });
 
-test('it says how many keys it has no room for', async () => {
+test('it says how many keys it has no room for, and never holds two full indexes', async () => {
   const data = new Data();
   for (const at of numbers(2200)) data.machine.call('SET', `big:${at}${'x'.repeat(12_000)}`, '');
-  const { sees } = await open(data);
+  const { desk, sees } = await open(data);
   await sees(/big: +2,200 keys.*No room to list \d+ keys under big:/s);
+  holdScans(data);
+  desk.press('r');
+  await sees('keys so far');
 });
 
 test('JSON is indented beside the tree and in a field, and is copied as it is stored', async () => {

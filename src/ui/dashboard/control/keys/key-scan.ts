@@ -48,13 +48,14 @@ export class KeyScan {
     return this.isAwaited ? (this.pass?.searched ?? 0) : null;
   }
 
-  /** While frozen, it only finishes a scan that the user waits for. */
+  /** While frozen, or with more keys than the index has room for, it only finishes a scan that the user waits for. */
   start(isFrozen = this.isFrozen): void {
     this.stop();
     this.isFrozen = isFrozen;
     this.reading = new AbortController();
     const { signal } = this.reading;
-    const isDue = (): boolean => this.isAwaited || (!isFrozen && performance.now() >= this.dueMs);
+    const isDue = (): boolean =>
+      this.isAwaited || (!isFrozen && this.index.missing === 0 && performance.now() >= this.dueMs);
     void repeat(async () => !isDue() || this.scan(signal), signal);
   }
 
@@ -67,6 +68,8 @@ export class KeyScan {
   refresh(): void {
     this.pass = null;
     this.isAwaited = true;
+    // Two full indexes would take twice the bound.
+    if (this.index.missing > 0) this.index = new KeyIndex();
     if (this.reading !== null) this.start();
     this.onChange();
   }

@@ -78,7 +78,8 @@ export class KeyTree {
   /** Drops a row that is known to be gone, without waiting for a scan. */
   drop({ isBranch, name }: RowName): void {
     this.scan.index.remove(name, isBranch);
-    this.scan.refresh();
+    if (isBranch || this.scan.index.missing === 0) this.scan.refresh();
+    else this.onChange();
   }
 
   private get rows(): TreeRows {

@@ -84,7 +84,7 @@ function treeStatus({ filter, tree }: KeyBrowser): Span | null {
       branch === undefined || branch === index.root || branch.missing === 0
         ? formatCount(index.missing, 'key')
         : `${formatCount(branch.missing, 'key')} under ${shortName(branch.prefix, 20)}`;
-    return { text: `No room to list ${missing} (/ finds them)`, colour: 'yellow' };
+    return { text: `No room to list ${missing} (/ finds them, r scans again)`, colour: 'yellow' };
   }
   if (index.count === 0)
     return {
