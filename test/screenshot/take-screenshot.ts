@@ -42,8 +42,6 @@ function save(name: string, svg: string): void {
   console.log(`wrote ${path} (${Math.ceil(svg.length / 1000)} kB)`);
 }
 
-save('failover.svg', animationOf(await filmOneElection(), { title: TITLE, description: FAILOVER }));
-
 const cells = await onStage({ tempo: 'normal', columns: 112, rows: 30 }, async (terminal) => {
   await showOverview(terminal);
   return wholeFrame(terminal);
@@ -56,4 +54,7 @@ const grid = await onStage({ tempo: 'normal', flags, columns: 100, rows: 27 }, a
   return wholeFrame(terminal);
 });
 save('shards.svg', svgOf(grid, { title: TITLE, description: GRID }));
+
+// The film comes last, because it can fail on a busy machine.
+save('failover.svg', animationOf(await filmOneElection(), { title: TITLE, description: FAILOVER }));
 process.exit(0);

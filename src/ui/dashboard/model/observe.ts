@@ -117,14 +117,14 @@ function takeEvent(state: ClusterState, event: ClusterEvent): ClusterState {
       event.type === 'entriesDiscarded'
         ? { fromIndex: event.fromIndex, toIndex: event.fromIndex + event.count - 1, timeMs: event.time }
         : node.discarded;
-    // The report already includes earlier events.
-    if (node.report === null || event.time < node.reportMs) return { ...node, discarded };
+    const campaign = event.type === 'electionStarted' && { isPreCandidate: event.preVote };
+    // The report already includes earlier events, but does not tell a PreVote from an election.
+    if (node.report === null || event.time < node.reportMs) return { ...node, ...campaign, discarded };
     // For real processes, the pid in the next report shows the restart reliably.
     const isStart = event.type === 'nodeStarted' && node.run?.pid === null;
     const before = isStart ? restarted(node) : node;
     const report = reportAfter(node.report, event, isStart);
     const proposals = proposalsAfter(before.proposals, event.time, report);
-    const campaign = event.type === 'electionStarted' && { isPreCandidate: event.preVote };
     return { ...before, ...campaign, discarded, report, proposals };
   });
   return { ...state, timeline, nodes, traffic: trafficAfterEvent(state.traffic, event) };

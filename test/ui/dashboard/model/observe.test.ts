@@ -186,3 +186,13 @@ it('the election timer of a follower runs only after a missed heartbeat', () => 
   };
   expect([left(0), left(70), left(200), left(900)]).toEqual([1, 1, 0.5, 0]);
 });
+
+it('ends a pre-vote even if a report has overtaken the event of the election', () => {
+  const state = stateAfter(
+    ...HEALTHY,
+    event({ type: 'electionStarted', node: 'n2', term: 4, preVote: true }, 10),
+    reported('n2', report({ role: 'candidate', term: 4 }), 'running', NOON_MS + 30),
+    event({ type: 'electionStarted', node: 'n2', term: 4, preVote: false }, 20),
+  );
+  expect(state.nodes[1]?.isPreCandidate).toBe(false);
+});
