@@ -73,10 +73,10 @@ export class Router {
     }
   }
 
-  private planTick(): void {
+  private planTick(delayMs = TICK_MS): void {
     if (this.isTickPlanned) return;
     this.isTickPlanned = true;
-    setTimeout(() => this.tick(), TICK_MS);
+    setTimeout(() => this.tick(), delayMs);
   }
 
   private tick(): void {
@@ -180,7 +180,8 @@ export class Router {
         () => this.mostSlots(),
       ),
       clients: new Set(),
-      requests: new OpenRequests(() => this.planTick()),
+      // Ticks keep a fixed rhythm, so the first request after a rest waits only half a tick for its check, on average.
+      requests: new OpenRequests(() => this.planTick(TICK_MS - (Date.now() % TICK_MS))),
       misses: 0,
     };
     return route;
