@@ -116,7 +116,7 @@ terminalTest(
         terminal.send('8/seen:\r');
         await terminal.waitFor('No key matches');
         await steady.output('put', 'seen:1', 'hello');
-        await terminal.waitFor(/^▸ seen:1 +string +5 bytes/m);
+        await terminal.waitFor(/^▸ +seen:1 +string +5 bytes/m);
         terminal.send('\r');
         await terminal.waitFor(/^▸ hello/m);
         terminal.send('d');
