@@ -20,9 +20,9 @@ import { INCLUDES_SLOW, runUnit, SOURCE, SUITE_MS_MAX } from './redis-suite/run-
 import { DENIED, DENIED_ON_ETCD, SLOW } from './redis-suite/skip-lists.js';
 import { UNITS, type Unit } from './redis-suite/units.js';
 
-/** The first ports for other programs are those of etcd. */
-const FIRST_OWN_PORT = 50;
-const PORTS_PER_LANE = 4;
+/** Every tenth of the ports for other programs may go to the etcd of a lane that is just starting, so the suites keep between them. */
+const FIRST_OWN_PORT = 55;
+const PORTS_PER_LANE = 10;
 const CHOSEN = process.env.CONCLAVE_REDIS_UNITS?.split(',');
 
 /** A cluster that takes units from a queue. Lanes run in parallel, since the suite waits much of the time. */
