@@ -144,6 +144,8 @@ def stop_coverage(early_config):
 
 
 def outcome_of(error):
+    # unittest's failures are AssertionErrors too, and pytest.raises reports through pytest.fail.
+    is_assertion = isinstance(error, (AssertionError, pytest.fail.Exception))
     lines = []
     while error is not None and len(lines) < 10:
         try:
@@ -152,7 +154,9 @@ def outcome_of(error):
             lines.append(type(error).__name__)
         error = error.__cause__ or error.__context__
     message = COLOR.sub("", "\n".join(lines))[:4000]
-    return {"result": "timeout" if re.match(r"Failed: Timeout \(?>", message) else "failed", "message": message}
+    if re.match(r"Failed: Timeout \(?>", message):
+        return {"result": "timeout", "message": message}
+    return {"result": "failed", "message": message, "isAssertion": is_assertion}
 
 
 def reported_in(texts):
@@ -327,8 +331,11 @@ class Adapter:
                 self.errors.append(outcome_of(raised.value)["message"])
         elif report.skipped or hasattr(report, "wasxfail"):
             self.outcome = {"result": "skipped"}
+        elif report.failed and raised:
+            self.outcome = outcome_of(raised.value)
         elif report.failed:
-            self.outcome = outcome_of(raised.value if raised else AssertionError(report.longrepr))
+            # Nothing was raised if, for example, the child of pytest-forked has crashed.
+            self.outcome = {**outcome_of(AssertionError(report.longrepr)), "isAssertion": False}
 
     def pytest_sessionfinish(self, session):
         if (self.wanted or self.unwanted) and session.exitstatus == pytest.ExitCode.NO_TESTS_COLLECTED:
