@@ -67,6 +67,7 @@ export function testRun(text: string, rest: Partial<TestRun> = {}): TestRun {
     lifetimes: new Map(),
     copies: [],
     places: null,
+    isAssertion: null,
   };
   return {
     id: { file: '/a', name: 'a' },

@@ -41,6 +41,8 @@ export type AdapterMessage =
       readonly result: TestResult;
       readonly message?: string;
       readonly reported?: string;
+      /** Whether the error of `message` is a failed assertion, by its kind. It is left out if the adapter cannot tell. */
+      readonly isAssertion?: boolean | null | undefined;
     };
 
 /** Tells apart the runners of one command. */

@@ -31,6 +31,7 @@ const MESSAGE = v.variant('type', [
     result: v.picklist(['passed', 'failed', 'timeout', 'skipped']),
     message: v.nullish(v.string(), ''),
     reported: v.nullish(v.string(), ''),
+    isAssertion: v.nullish(v.boolean()),
   }),
 ]);
 const GATE_MESSAGE = v.variant('type', [

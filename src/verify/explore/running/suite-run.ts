@@ -66,6 +66,8 @@ export interface TestRun extends Observation {
   readonly id: TestId | null;
   readonly result: 'passed' | 'failed' | 'hung' | 'skipped';
   readonly message: string | null;
+  /** Whether the error of `message` is a failed assertion. This is null if the adapter does not say. */
+  readonly isAssertion: boolean | null;
   readonly durationMs: number;
   /** The end of what the whole command has printed. For a test of a runner, it is what that has reported besides `message`. */
   readonly printed: string;
@@ -187,6 +189,7 @@ export class SuiteRun implements AdapterListener {
         message.result === 'timeout' ? 'hung' : message.result,
         message.message || null,
         message.reported,
+        message.isAssertion,
       );
     else running.endBody ??= await this.beginBody(running.id);
   }
@@ -250,7 +253,12 @@ export class SuiteRun implements AdapterListener {
     return this.endTest('failed', [...crash, ...lastLinesOf(readOutput(this.output))].join('\n'));
   }
 
-  private async endTest(result: TestRun['result'], message: string | null, reported = ''): Promise<void> {
+  private async endTest(
+    result: TestRun['result'],
+    message: string | null,
+    reported = '',
+    isAssertion: boolean | null = null,
+  ): Promise<void> {
     const { order, running, tests } = this;
     this.running = null;
     if (running === null) return;
@@ -265,6 +273,7 @@ export class SuiteRun implements AdapterListener {
       id: running.id,
       result,
       message,
+      isAssertion,
       durationMs,
       printed,
       places: running.places ?? null,
