@@ -4,8 +4,9 @@
  */
 
 import type { Attempt, Finding } from './exploration.js';
-import { mereDelayIn } from './judging/judge.js';
-import { hasHealed } from './judging/window-judge.js';
+import { type Exemption, exemptBy } from './judging/exemptions.js';
+import { healingIn } from './judging/healing.js';
+import { mereDelayIn, verdictOn } from './judging/judge.js';
 import type { Plan } from './planning/plan.js';
 import type { Step } from './planning/steps.js';
 import { evidenceOf } from './reporting/evidence.js';
@@ -22,10 +23,8 @@ interface Dependencies {
   found(finding: Finding): void;
 }
 
-const NOT_CONFIRMED = 'That did not happen again in a second run with this fault, so the test may be flaky.';
+const MISSED = 'The fault missed its request when the test ran alone.';
 const NOT_ALONE = 'The test does not pass alone, even without a fault.';
-const TIMING = 'The test also fails if the reply is merely late, so it depends on timing.';
-const HEALED = 'The key was left without a time to live, but the next call repairs that.';
 
 export class Confirmer {
   constructor(private readonly dependencies: Dependencies) {}
@@ -35,7 +34,9 @@ export class Confirmer {
     const { findings, plan, trials } = this.dependencies;
     const isKnown = (one: Sighting): boolean => findings.isKnown(one, plan.isLarge);
     // A hang would cost its whole time limit once more.
-    const vague = sightings.filter((one) => !isKnown(one) && one.attempt.outcome !== 'hung');
+    const vague = sightings.filter(
+      (one) => !one.damage.isLocated && !isKnown(one) && one.attempt.outcome !== 'hung',
+    );
     const located =
       vague.length > (plan.isLarge ? 0 : 1)
         ? await trials.strike(
@@ -47,11 +48,11 @@ export class Confirmer {
       const { step } = first;
       const again = located.find((one) => one.step.test === step.test);
       const seen = again?.damage ? { ...first, damage: again.damage } : first;
-      if (again?.isDismissed) this.clear(step, again.attempt);
+      if (again?.isDismissed) this.settle(step, again.attempt);
       else if (isKnown(seen)) this.add(seen);
       else {
         trials.throwIfStopped();
-        await this.conclude(seen, await trials.tryAlone(step));
+        await this.conclude(seen, await this.repeat(seen));
       }
     }
   }
@@ -61,49 +62,77 @@ export class Confirmer {
     const { trials } = this.dependencies;
     const { step } = seen;
     const control = trials.controls.get(step.test);
-    if (alone === null || !control) return this.doubt(seen, NOT_ALONE);
+    if (alone === null || !control) return this.leaveUnconfirmed(seen, { note: NOT_ALONE });
     const { attempt, damage, run } = alone;
-    if (alone.isDismissed || attempt.passedOnError) return this.clear(step, attempt);
-    if (damage === null) return this.doubt(seen, NOT_CONFIRMED);
+    if (alone.isDismissed) return this.settle(step, attempt);
+    if (damage === null)
+      return this.leaveUnconfirmed(
+        seen,
+        attempt.verdict === null ? { note: MISSED } : exemptBy('not-repeated'),
+      );
     const delay = mereDelayIn(damage);
     const delayed = delay && (await trials.tryAlone({ ...step, effect: delay }));
-    if (delayed && delayed.run.result !== 'passed') return this.doubt(seen, TIMING);
-    if (await this.heals(alone)) return this.clear(step, { ...attempt, note: HEALED });
-    const sighting = { step, attempt, damage };
+    if (delayed && delayed.run.result !== 'passed')
+      return this.leaveUnconfirmed(seen, exemptBy('late-reply'));
+    const healing = await this.tryHealing(alone);
+    if (healing === 'healed') return this.settle(step, { ...attempt, ...exemptBy(healing) });
+    const sighting = { step, attempt, damage: { ...damage, doubt: damage.doubt ?? healing } };
     this.add({ ...sighting, evidence: evidenceOf(sighting, run, control) });
   }
 
-  /** Runs the test again, beginning with the key that never expires. */
-  private async heals({ damage, run, step }: Tried): Promise<boolean> {
-    const restored =
-      damage?.harm === 'never expires' ? run.copies.find(({ key }) => key === damage.window?.key) : undefined;
-    if (restored === undefined) return false;
-    const again = await this.dependencies.trials.runWithoutFault(step.test, { restored });
-    return again !== undefined && hasHealed(restored.key, again);
+  /** A test may fail by chance, but a harm in a test that passed was in the data. That gets a second try, and so does a fault that misses. */
+  private async repeat({ attempt, step }: Sighting): Promise<Tried | null> {
+    const { trials } = this.dependencies;
+    const alone = await trials.tryAlone(step);
+    if (alone === null || alone.damage !== null || alone.isDismissed) return alone;
+    if (alone.attempt.verdict === null) return trials.tryAlone(step);
+    const again =
+      attempt.outcome === 'passed' && attempt.verdict === 'harm' ? await trials.tryAlone(step) : null;
+    return again?.damage ? again : alone;
   }
 
-  private clear(step: Step, attempt: Attempt): void {
+  /** Runs the test again, beginning with the key that never expires. */
+  private async tryHealing({ damage, run, step }: Tried): Promise<Exemption | null> {
+    const restored = run.copies.find(({ key }) => key === damage?.window?.key);
+    if (damage?.harm !== 'never expires' || restored === undefined) return null;
+    const again = await this.dependencies.trials.runWithoutFault(step.test, { restored });
+    return again === undefined ? null : healingIn(again, step.test, damage);
+  }
+
+  private settle(step: Step, attempt: Attempt): void {
     const { attempts, unconfirmed } = this.dependencies.results;
     unconfirmed.delete(step);
     attempts.set(step, attempt);
   }
 
-  private doubt({ attempt, step }: Sighting, note: string): void {
+  private leaveUnconfirmed({ attempt, step }: Sighting, why: Partial<Attempt>): void {
     const { attempts, unconfirmed } = this.dependencies.results;
-    for (const list of [attempts, unconfirmed]) list.set(step, { ...attempt, note });
+    for (const list of [attempts, unconfirmed]) list.set(step, { ...attempt, ...why });
   }
 
   private add(sighting: Sighting): void {
-    const { acceptsAll, findings, found, plan, results } = this.dependencies;
-    const { damage, step } = sighting;
-    results.unconfirmed.delete(step);
+    const { findings, found, results } = this.dependencies;
+    const { attempt, damage, step } = sighting;
+    this.settle(step, { ...(results.attempts.get(step) ?? attempt), ...verdictOn(damage) });
     const finding = findings.add(sighting);
     if (finding !== null) found(finding);
-    // A finding is accepted only for its own keys, so the others must still be tried.
-    const isAccepted = acceptsAll || findings.isAccepted(sighting);
-    // Another test may still show more than a wrong result. Each further hang would cost a whole time limit.
-    if (damage.remedy === 'timeout' || (damage.remedy === 'reconnect' && damage.harm === 'hung'))
-      plan.skipLike(step, 'effect');
-    else if (damage.harm !== 'wrong result') plan.skipLike(step, isAccepted ? 'kind' : 'family');
+    if (damage.doubt === null) this.skipLike(sighting);
+  }
+
+  /** Spares the faults that would only show this cause again. */
+  private skipLike(sighting: Sighting): void {
+    const { acceptsAll, findings, plan } = this.dependencies;
+    const {
+      damage: { harm, origin, remedy, window },
+      step,
+    } = sighting;
+    // Another test may still show more than a wrong result, and another function may have the same window.
+    const mayShowMore = harm === 'wrong result' || (window !== undefined && origin !== undefined);
+    // Each further hang would cost a whole time limit.
+    if (remedy === 'timeout' || (remedy === 'reconnect' && harm === 'hung')) plan.skipLike(step, 'effect');
+    else if (mayShowMore) return;
+    else if (!acceptsAll && !findings.isAccepted(sighting)) plan.skipLike(step, 'family');
+    // A finding is accepted only for its own place or keys, so the others must still be tried.
+    else if (origin === undefined || harm === 'hung') plan.skipLike(step, 'kind');
   }
 }

@@ -1,5 +1,6 @@
 /** What an exploration is asked to do, and what it has found, as `--json` prints it. */
 import type { CommandMatch } from '../../contracts/faults/command-rule.js';
+import type { Exemption, Verdict } from './judging/exemptions.js';
 import type { Frame } from './running/places.js';
 
 export interface Effect {
@@ -86,6 +87,10 @@ export interface RunSummary {
 /** One fault in one test. The duration and the commands are those of the test. */
 export interface Attempt extends Subject, RunSummary {
   readonly outcome: 'failed' | 'hung' | 'passed' | 'never struck';
+  /** It is null if the fault did not strike what it was meant for. */
+  readonly verdict: Verdict | null;
+  /** The rule that has cleared a harm, or left it undecided. */
+  readonly exemption: Exemption | null;
   /** Whether the fault struck any request. If it struck another one than intended, `note` says so. */
   readonly struck: boolean;
   readonly appliedTwice: AppliedTwice;
@@ -107,6 +112,10 @@ export interface Cause {
   readonly commands: string;
   /** Patterns, as in KEYS. */
   readonly keys: readonly string[];
+  /** An entry without it holds for every place. It has no line, so that it survives edits of the file. */
+  readonly sentFrom?: Pick<Frame, 'file' | 'function'> | undefined;
+  /** An entry with the name of a rule covers only what that rule leaves undecided. */
+  readonly undecided?: string | undefined;
 }
 
 export interface TracedRequest {
@@ -147,7 +156,7 @@ export interface ClientFinding extends Pick<Evidence, 'remedy' | 'repeat'> {
   readonly writes: readonly { readonly request: string; readonly harm: Harm; readonly place: Frame | null }[];
 }
 
-export interface Finding extends Cause, Evidence {
+export interface Finding extends Omit<Cause, 'sentFrom' | 'undecided'>, Evidence {
   /** The other tests that showed this cause. They were not run alone. */
   readonly otherTests: readonly NamedTest[];
   /** All harms that this cause has done, beginning with `harm`. */
@@ -156,6 +165,15 @@ export interface Finding extends Cause, Evidence {
   readonly client: readonly ClientFinding[];
   /** These entries in the file of accepted findings would cover it. */
   readonly toAccept: readonly Cause[];
+}
+
+/** A cause whose harm only a guess would clear. */
+export interface Undecided extends Finding {
+  /** The function and its file, or else the commands or what the client does. */
+  readonly cause: string;
+  readonly exemption: Exemption;
+  /** The sentence of that rule. */
+  readonly reason: string;
 }
 
 export interface AcceptedCause extends Cause {
@@ -183,12 +201,14 @@ export interface Gap {
 export interface Exploration {
   /** `empty`: no fault struck, so the runs show nothing. */
   readonly verdict: 'passed' | 'failed' | 'fails without faults' | 'empty' | 'interrupted';
-  /** False if a test, a write or a fault was left out, or has no clear result. Sampling does not count. */
+  /** False if a test, a write or a fault was left out, or a harm could not be checked. Sampling does not count. */
   readonly isComplete: boolean;
   /** What has ended it early, apart from a budget. */
   readonly stoppedBy: 'interrupted' | 'error' | null;
   /** One for each cause that is not accepted, worst first. */
   readonly findings: readonly Finding[];
+  /** One for each undecided cause that is not accepted. They affect neither `verdict` nor `isComplete`. */
+  readonly undecided: readonly Undecided[];
   /** What looked like a finding once, but did not come back when the test ran alone, or was interrupted before that. */
   readonly unconfirmed: readonly Attempt[];
   /** The entries of the file of accepted findings that were seen, and the others unless faults are left to try. */

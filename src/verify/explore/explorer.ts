@@ -3,7 +3,7 @@ import { UserError } from '../../base/errors/user-error.js';
 import { ProgramError } from '../../base/process/run-program.js';
 import { isAbort } from '../../base/system/interruption.js';
 import { Confirmer } from './confirmer.js';
-import type { AcceptedCause, Effect, Exploration, Finding } from './exploration.js';
+import type { Effect, Exploration, Finding } from './exploration.js';
 import { baselineOf, type KnownTest } from './planning/baseline.js';
 import { Habits } from './planning/habits.js';
 import { Plan } from './planning/plan.js';
@@ -20,9 +20,6 @@ export interface ExploreRequest extends TrialRequest {
   readonly only: { readonly aim: Aim; readonly effect: Effect } | null;
   /** Tries every fault, even if others have shown its result. */
   readonly isExhaustive: boolean;
-  readonly accepted: readonly AcceptedCause[];
-  /** Whether the findings will be accepted in the end. */
-  readonly acceptsAll: boolean;
   /** It has the output of each run. */
   readonly folder: string;
   readonly hasChosenPort: boolean;
@@ -108,7 +105,8 @@ export class Explorer {
       const control = alone.findLast(({ id, result }) => keyOf(id) === keyOf(test.id) && result === 'passed');
       if (control && (control.data !== null || test.id === null)) this.trials.controls.set(test, control);
     }
-    const triesEveryKey = request.acceptsAll || request.accepted.some(({ keys }) => !keys.includes('*'));
+    const triesEveryKey =
+      request.acceptsAll || request.accepted.some(({ keys, sentFrom }) => sentFrom || !keys.includes('*'));
     this.plan = new Plan(this.stepsFor(tests), request.isExhaustive, new Habits(triesEveryKey));
     this.plannedMs = performance.now();
     const faults = Math.min(this.plan.expectedAfter([]).length, this.faultsLeft);

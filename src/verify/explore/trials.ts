@@ -1,6 +1,13 @@
 /** Runs tests with their faults, together or alone, and has each one judged. */
 
-import { type Attempt, type NamedTest, type SetAsideTest, TIME_LIMIT, timeLimitOf } from './exploration.js';
+import {
+  type AcceptedCause,
+  type Attempt,
+  type NamedTest,
+  type SetAsideTest,
+  TIME_LIMIT,
+  timeLimitOf,
+} from './exploration.js';
 import { type Judgement, judge } from './judging/judge.js';
 import type { KnownTest } from './planning/baseline.js';
 import { type Step, subjectOf } from './planning/steps.js';
@@ -12,6 +19,9 @@ import { keyOf, type Run, type RunOrder, type TestOrder, type TestRun } from './
 export interface TrialRequest extends SurveyRequest {
   /** If this is set, the user has chosen the aim. */
   readonly only: unknown;
+  readonly accepted: readonly AcceptedCause[];
+  /** Whether the findings will be accepted in the end. */
+  readonly acceptsAll: boolean;
   repeatLine(test: NamedTest | null, fault: string): string;
 }
 
@@ -155,7 +165,9 @@ export class Trials {
       gates: this.results.survey.gatesFor(true),
       isRerun: true,
       findsStrays: false,
-      findsPlaces: usesAdapters && purpose !== 'look',
+      // Findings are accepted by their places. Noting those at the first look spares a second run.
+      findsPlaces:
+        usesAdapters && (purpose !== 'look' || this.request.acceptsAll || this.request.accepted.length > 0),
       idleLimitsMs: ids.length === 0 ? null : idleLimitsMs,
       timeLeftMs: this.timeLeftMs,
       orderFor: (key) => byKey.get(key) ?? unselected,

@@ -12,6 +12,7 @@ import {
   type Untried,
 } from '../../../verify/explore/exploration.js';
 import type { ExploreEvent } from '../../../verify/explore/explorer.js';
+import { placeOf } from '../../../verify/explore/reporting/acceptance.js';
 import { groupBy } from '../../../verify/explore/requests.js';
 import { lastLinesOf, readOutput } from '../../../verify/explore/running/output.js';
 import {
@@ -114,6 +115,10 @@ function reportText(exploration: Exploration, paint: Paint, listsErrors: boolean
       paint('red', cut(`${at + 1}. ${titleOf(finding)}`, COLUMNS)),
       ...(at < limits.whole ? findingLines(finding, limits.listed) : briefLines(finding)),
     ]),
+    ...(Number.isFinite(limits.whole) ? [] : exploration.undecided).map((one) => [
+      cut(`Perhaps ${titleOf(one)}`, COLUMNS),
+      ...findingLines(one),
+    ]),
     list('Seen once, but not confirmed', unconfirmed.map(attemptLines)),
     list(
       'Failed although no fault struck',
@@ -133,8 +138,10 @@ function reportText(exploration: Exploration, paint: Paint, listsErrors: boolean
     ),
     list(
       'Accepted, but not seen in this exploration',
-      unusedAccepted.map(({ commands, harm, keys }) => [
-        oneLine(`${harm}: ${commands} on ${keys.join(' ')}`),
+      unusedAccepted.map(({ commands, harm, keys, sentFrom }) => [
+        oneLine(
+          `${harm}: ${commands} on ${keys.join(' ')}${sentFrom ? `, from ${placeOf({ sentFrom })}` : ''}`,
+        ),
       ]),
     ),
     list(
@@ -249,11 +256,20 @@ function summaryLines(exploration: Exploration, listsErrors: boolean): Lines {
       ? ['No adapter reported tests, so the whole command counted as one test.']
       : []),
     `report.txt, report.json and the output of each run are in ${visible(folder)}`,
+    ...undecidedLines(exploration),
     ...(exploration.isComplete ? [] : [incompleteText(exploration)]),
     ...(exploration.isComplete && faultsSkipped > 0
       ? ['This was a sample: --exhaustive also tries the faults that were skipped.']
       : []),
   ];
+}
+
+/** One line for each cause, under the sentence of its rule. */
+export function undecidedLines({ undecided }: Exploration): Lines {
+  return [...groupBy(undecided, ({ reason }) => reason)].flatMap(([reason, all]) => [
+    ...wrapped(`${reason} Judge by report.txt, and then fix it or use --accept:`),
+    ...all.map(({ cause, exemption }) => `  Undecided (${exemption}): ${oneLine(cause)}`),
+  ]);
 }
 
 /** It fits one line, since people and scripts often read only the last one. */

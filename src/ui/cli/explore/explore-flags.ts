@@ -87,8 +87,7 @@ export const exploreFlags = {
     helpGroup: 'EXPLORE',
   }),
   strict: boolean({
-    description:
-      'Exit with code 1 if the report is incomplete, because a test, a write or a fault was left out.',
+    description: 'Exit with code 1 if a test, a write or a fault was left out, or if a harm is undecided.',
     helpGroup: 'REPORT',
   }),
   errors: boolean({

@@ -13,34 +13,30 @@ import { findingLines, placeText, titleOf } from './finding-text.js';
 
 const WHOLE: NamedTest = { file: 'conclave explore', name: 'the whole command' };
 
-/** With `isTooLittle`, an incomplete exploration is an error. */
-export function junitOf(exploration: Exploration, isTooLittle: boolean): string {
-  const { findings, notCovered, runs, setAside, unconfirmed, untried, verdict, warnings } = exploration;
-  const leftOut = [
-    ...setAside,
-    ...unconfirmed.map(({ request, test }) => ({ test, reason: `not confirmed: ${request}` })),
-    ...notCovered.map(({ reason, test, writes }) => ({ test, reason: [...writes, reason].join('; ') })),
-    ...untried.map(({ reason, test }) => ({ test, reason: `not every fault was tried: ${reason}` })),
-  ];
-  const skipped = [...groupBy(leftOut, nameOf).values()].map(([first]) => first);
+/** With `isStrict`, an incomplete exploration is an error, and an undecided cause fails instead of being skipped. */
+export function junitOf(exploration: Exploration, isStrict: boolean): string {
+  const isTooLittle = isStrict && !exploration.isComplete;
+  const { findings, runs, undecided, verdict, warnings } = exploration;
+  const skipped = skippedIn(exploration);
   const attempts = groupBy(runs, nameOf);
   const clean = new Map(
     runs.filter(({ struck }) => struck).map(({ test }) => [testText(test ?? WHOLE), test]),
   );
-  for (const { test } of [...findings, ...skipped]) clean.delete(testText(test ?? WHOLE));
-  for (const test of findings.flatMap(({ otherTests }) => otherTests)) clean.delete(testText(test));
+  for (const { test } of [...findings, ...undecided, ...skipped]) clean.delete(testText(test ?? WHOLE));
+  for (const test of [...findings, ...undecided].flatMap(({ otherTests }) => otherTests))
+    clean.delete(testText(test));
   const problem = verdict !== 'passed' && verdict !== 'failed' ? verdict : isTooLittle ? 'incomplete' : null;
   const errors = problem === null ? 0 : 1;
-  const tests = findings.length + clean.size + skipped.length + errors;
+  const tests = findings.length + undecided.length + clean.size + skipped.length + errors;
   const suite = xmlbuilder
     .create('testsuites', { encoding: 'UTF-8', invalidCharReplacement: '?' })
     .attribute('time', secondsOf(runs))
     .element('testsuite', {
       name: WHOLE.file,
       tests,
-      failures: findings.length,
+      failures: findings.length + (isStrict ? undecided.length : 0),
       errors,
-      skipped: skipped.length,
+      skipped: skipped.length + (isStrict ? 0 : undecided.length),
       time: secondsOf(runs),
     });
   const addCase = (test: NamedTest | null, suffix = ''): xmlbuilder.XMLElement => {
@@ -71,11 +67,33 @@ export function junitOf(exploration: Exploration, isTooLittle: boolean): string 
         findingLines(finding).join('\n'),
       );
   }
+  for (const one of undecided) {
+    const message = visible(`undecided: ${one.cause}. ${one.reason}`);
+    const element = addCase(one.test, ` (${one.exemption}: ${one.cause})`);
+    if (isStrict) element.element('failure', { type: 'undecided', message }, findingLines(one).join('\n'));
+    else element.element('skipped', { message });
+  }
   for (const test of clean.values()) addCase(test);
   for (const { reason, test } of skipped) addCase(test).element('skipped', { message: visible(reason) });
   if (problem !== null)
     addCase(null, ` (${problem})`).element('error', { message: problem }, visible(warnings.join('\n')));
   return `${suite.end({ pretty: true })}\n`;
+}
+
+/** Returns the first reason for each test that was not explored in full. */
+function skippedIn({
+  notCovered,
+  setAside,
+  unconfirmed,
+  untried,
+}: Exploration): { test: NamedTest | null; reason: string }[] {
+  const leftOut = [
+    ...setAside,
+    ...unconfirmed.map(({ request, test }) => ({ test, reason: `not confirmed: ${request}` })),
+    ...notCovered.map(({ reason, test, writes }) => ({ test, reason: [...writes, reason].join('; ') })),
+    ...untried.map(({ reason, test }) => ({ test, reason: `not every fault was tried: ${reason}` })),
+  ];
+  return [...groupBy(leftOut, nameOf).values()].map(([first]) => first);
 }
 
 function nameOf({ test }: { readonly test: NamedTest | null }): string {

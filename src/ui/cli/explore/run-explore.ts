@@ -31,7 +31,13 @@ import { filesChangedSince } from '../../../verify/explore/running/changed-files
 import { ReusedCluster } from '../../../verify/explore/running/reused-cluster.js';
 import { SuiteRun } from '../../../verify/explore/running/suite-run.js';
 import type { CommandContext } from '../command-context.js';
-import { eventText, formatExploration, incompleteText, wholeReport } from './exploration-text.js';
+import {
+  eventText,
+  formatExploration,
+  incompleteText,
+  undecidedLines,
+  wholeReport,
+} from './exploration-text.js';
 import {
   ACCEPTED_FILE,
   choicesOf,
@@ -76,16 +82,24 @@ export async function exploreTests(setup: Setup, flags: ExploreFlags, asJson: bo
     output: flags.output,
     repeatLine: (test, fault) => repeatLine(setup, flags, test, fault),
   });
-  const isTooLittle = flags.strict === true && !found.isComplete;
+  const isStrict = flags.strict === true;
   print(setup, found, asJson, flags.errors === true);
-  if (junit !== undefined) writeUserFile(junit, junitOf(found, isTooLittle));
+  if (junit !== undefined) writeUserFile(junit, junitOf(found, isStrict));
   if (found.stoppedBy !== null) return context.interruption?.exitCode ?? 1;
-  if (reason === undefined || found.verdict !== 'failed')
-    return found.verdict === 'passed' && !isTooLittle ? 0 : 1;
-  const added = found.findings.flatMap(({ toAccept }) => toAccept.map((cause) => ({ ...cause, reason })));
+  const { findings, isComplete, undecided, verdict } = found;
+  const open = [...findings, ...undecided];
+  const isTooLittle = isStrict && !isComplete;
+  if (reason === undefined || open.length === 0)
+    return verdict !== 'passed' || isTooLittle || (isStrict && undecided.length > 0) ? 1 : 0;
+  // Two lines of one function are two findings with the same entry.
+  const entries = new Map(
+    open.flatMap(({ toAccept }) => toAccept.map((cause) => [formatJson(cause), cause] as const)),
+  );
+  const added = [...entries.values()].map((cause) => ({ ...cause, reason }));
   // Its authors may have edited the file during the exploration.
   writeAccepted(file, readFile(), added);
-  context.writeMessage(`Accepted ${formatCount(found.findings.length, 'finding')} in ${visible(file)}.\n`);
+  const others = undecided.length === 0 ? '' : ` and ${formatCount(undecided.length, 'undecided cause')}`;
+  context.writeMessage(`Accepted ${formatCount(findings.length, 'finding')}${others} in ${visible(file)}.\n`);
   return isTooLittle ? 1 : 0;
 }
 
@@ -155,6 +169,7 @@ function explore(setup: Setup, options: Options): Promise<Exploration> {
 function print({ context }: Setup, found: Exploration, asJson: boolean, listsErrors: boolean): void {
   if (asJson) {
     for (const warning of found.warnings) context.writeMessage(`Warning: ${visible(warning)}\n`);
+    for (const line of undecidedLines(found)) context.writeMessage(`${line}\n`);
     if (!found.isComplete) context.writeMessage(`${incompleteText(found)}\n`);
     context.writeJson(found);
   } else {

@@ -24,8 +24,12 @@ import {
 
 type Requests = readonly RecordedRequest[];
 
+type Excuse = 'begins-afresh' | 'usual-count' | 'varying-count';
+
 export interface Retry {
   readonly appliedTwice: AppliedTwice;
+  /** Why the struck write does not count as applied twice, although it changed data twice. */
+  readonly excuse: Excuse | null;
   /** The write that did the harm, if there was any. It may be another one of the struck batch or operation. */
   readonly write: RecordedRequest;
   /** The next sending of `write` that was carried out. */
@@ -46,9 +50,6 @@ export interface StruckTest {
   readonly shaper: Shaper;
 }
 
-/** An operation that is retried as a whole has at most this many writes before the struck one, as far as they are examined. */
-const EARLIER_WRITES_MAX = 50;
-
 export function retryIn({ hasChangedTwice, requests, shaper, struck, usual }: StruckTest): Retry {
   const isWritten = (request: RecordedRequest): boolean => request.isWrite && wasCarriedOut(request);
   const kindOf = (request: RecordedRequest): string => kindOfRequest(request, shaper);
@@ -58,26 +59,28 @@ export function retryIn({ hasChangedTwice, requests, shaper, struck, usual }: St
   const usualByKind = usual.map((run) => groupBy(run.filter(isWritten), kindOf));
   const usualLike = (write: RecordedRequest): readonly Requests[] =>
     usualByKind.map((run) => run.get(kindOf(write)) ?? []);
-  const repeatOf = (write: RecordedRequest): RecordedRequest | undefined =>
-    after.find(({ digest }) => digest === write.digest);
-  const twice = (write: RecordedRequest): AppliedTwice => {
+  const [sendings, repeats] = [
+    groupBy(written, ({ digest }) => digest),
+    groupBy(after, ({ digest }) => digest),
+  ];
+  const repeatOf = (write: RecordedRequest): RecordedRequest | undefined => repeats.get(write.digest)?.[0];
+  const counters = usualByKind.map((run) => new Map([...run].map(([kind, all]) => [kind, counterOf(all)])));
+  const twice = (write: RecordedRequest): Excuse | 'yes' | 'no' => {
     const repeat = repeatOf(write);
-    if (repeat === undefined || beginsAfresh(written, write, repeat)) return 'no';
-    // A set has each member once, so this one was added again in between.
-    if (takesFrom(write.commands[0], 'set', 'sorted-set') && repeat.answer?.text === write.answer?.text)
-      return 'no';
-    const identical = written.filter(({ digest }) => digest === write.digest).length;
-    return compareCounts(
-      identical,
-      usualLike(write).map((alike) => usualCount(alike, write)),
-    );
+    if (repeat === undefined) return 'no';
+    const counts = counters.map((run) => run.get(kindOf(write))?.(write) ?? 0);
+    const byCount = compareCounts(sendings.get(write.digest)?.length ?? 0, counts);
+    return byCount !== 'usual-count' && beginsAfresh(written, write, repeat) ? 'begins-afresh' : byCount;
   };
 
   const alike = written.filter((request) => kindOf(request) === kindOf(struck));
-  const next = after.find((request) => alike.includes(request));
+  const next = after.find((request) => kindOf(request) === kindOf(struck));
   const own = hasChangedTwice ? twice(struck) : 'no';
-  const others = next === undefined ? [] : before.slice(-EARLIER_WRITES_MAX).filter((one) => one !== struck);
-  const extra = others.filter((one) => one.digest !== struck.digest && twice(one) === 'yes');
+  const others = next === undefined ? [] : before.filter((one) => one !== struck);
+  const latest = new Map(others.map((one) => [one.digest, one]));
+  const extra = others
+    .filter((one) => latest.get(one.digest) === one)
+    .filter((one) => one.digest !== struck.digest && twice(one) === 'yes');
   const other = own === 'yes' ? undefined : extra.findLast(({ commands }) => commands.some(adds));
   const isRewritten =
     alike.includes(struck) &&
@@ -94,8 +97,10 @@ export function retryIn({ hasChangedTwice, requests, shaper, struck, usual }: St
       ? undefined
       : others.find((one) => isSameBatch(one, struck) && hasOtherReply(one));
   const write = other ?? misanswered ?? struck;
+  const isTwice = own === 'yes' || other !== undefined || isPushedAgain;
   return {
-    appliedTwice: other !== undefined || isPushedAgain ? 'yes' : own,
+    appliedTwice: isTwice ? 'yes' : own === 'varying-count' ? 'unclear' : 'no',
+    excuse: isTwice || own === 'no' ? null : own,
     write,
     repeat: repeatOf(write) ?? (isRewritten ? next : undefined),
     isRewritten,
@@ -103,26 +108,32 @@ export function retryIn({ hasChangedTwice, requests, shaper, struck, usual }: St
   };
 }
 
-function compareCounts(identical: number, usual: readonly number[]): AppliedTwice {
+function compareCounts(identical: number, usual: readonly number[]): Excuse | 'yes' {
   const most = Math.max(...usual);
   if (most <= 1) return 'yes';
-  if (identical < most || usual.some((count) => count !== most)) return 'unclear';
-  return identical === most ? 'no' : 'yes';
+  if (identical < most || usual.some((count) => count !== most)) return 'varying-count';
+  return identical === most ? 'usual-count' : 'yes';
 }
 
 /**
- * How often a run without faults carried out the write; infinite if too often to count. `alike`: its writes of that kind.
- * If this one is not among them, as with random IDs, the most frequent one stands in for it.
+ * `alike` has the writes of one kind in a run without faults. The function tells how often that run carried out a write, which is infinite
+ * if it was too often to count. If the write is not among them, as with random IDs, the most frequent one stands in for it.
  */
-function usualCount(alike: Requests, write: RecordedRequest): number {
+function counterOf(alike: Requests): (write: RecordedRequest) => number {
   const groups = groupBy(alike, ({ digest }) => digest);
-  const count =
-    groups.get(write.digest)?.length ?? Math.max(0, ...[...groups.values()].map(({ length }) => length));
-  return count > 1 && alike.some(({ isLastNoted }) => isLastNoted) ? Number.POSITIVE_INFINITY : count;
+  const most = [...groups.values()].reduce((count, { length }) => Math.max(count, length), 0);
+  const isCut = alike.some(({ isLastNoted }) => isLastNoted);
+  return ({ digest }) => {
+    const count = groups.get(digest)?.length ?? most;
+    return count > 1 && isCut ? Number.POSITIVE_INFINITY : count;
+  };
 }
 
 /** Whether all that the write had added was gone again when its repeat took effect, as in a retry of `SET c 0`, `INCR c`. */
 function beginsAfresh(written: Requests, write: RecordedRequest, repeat: RecordedRequest): boolean {
+  // A set has each member once, so this one was added again in between.
+  if (takesFrom(write.commands[0], 'set', 'sorted-set') && repeat.answer?.text === write.answer?.text)
+    return true;
   const since = written
     .slice(written.indexOf(write) + 1, written.indexOf(repeat) + 1)
     .flatMap(({ commands }) => commands);

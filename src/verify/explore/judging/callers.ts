@@ -3,14 +3,28 @@ import type { RecordedRequest } from '../../../contracts/recording/recording.js'
 import type { KnownTest } from '../planning/baseline.js';
 import type { Frame } from '../running/places.js';
 import type { TestRun } from '../running/suite-run.js';
+import type { Exemption } from './exemptions.js';
 
-const TEST_FOLDER = /(?:^|\/)(?:tests?|__tests__|spec)\//;
+const TEST_FOLDER = /^(?:.*\/)?(?:tests?|__tests__|spec)\//;
+/** The body of a test has no name, or one that its runner looks for. */
+const NAMED_FUNCTION = /^(?!test)\w+$/;
 
 export class Callers {
   constructor(
     private readonly test: KnownTest,
     private readonly run: TestRun,
+    /** Whether to guess that the other files in a folder of tests belong to the tests. */
+    private readonly includesHelpers = false,
   ) {}
+
+  get withHelpers(): Callers {
+    return new Callers(this.test, this.run, true);
+  }
+
+  /** Applies a rule about places. It clears a harm only if it holds for the files in which the runner has reported tests. */
+  exemptionBy(rule: (callers: Callers) => Exemption | null): Exemption | null {
+    return rule(this) ?? (rule(this.withHelpers) && 'test-helper');
+  }
 
   framesOf(request: RecordedRequest): readonly Frame[] {
     return this.run.places?.calls.get(request)?.frames ?? [];
@@ -26,8 +40,20 @@ export class Callers {
     const frames = this.framesOf(request);
     return (
       this.isOfTest(request) ||
-      (frames.length === 1 && this.isInTests(frames[0]) && !/^(?!test)\w+$/.test(frames[0]?.function ?? ''))
+      (frames.length === 1 && this.isInTests(frames[0]) && !NAMED_FUNCTION.test(frames[0]?.function ?? ''))
     );
+  }
+
+  /** Whether no function of the application stands between the test and the client, so that none could have handled an error. */
+  isDirect(request: RecordedRequest): boolean {
+    const frames = this.run.places?.calls.get(request)?.frames;
+    return frames?.every((frame) => this.isInTests(frame) && !NAMED_FUNCTION.test(frame.function)) ?? false;
+  }
+
+  /** Whether the request has a stack, and no test is on it. */
+  isInBackground(request: RecordedRequest): boolean {
+    const frames = this.framesOf(request);
+    return frames.length > 0 && !frames.some((frame) => this.isInTests(frame));
   }
 
   /** Whether two requests belong to different calls that the test has made. */
@@ -71,9 +97,10 @@ export class Callers {
   }
 
   private isInTests(frame: Frame | undefined): boolean {
-    const { named } = this.test;
-    return (
-      frame !== undefined && named !== null && (frame.file === named.file || TEST_FOLDER.test(frame.file))
-    );
+    const { named, testFiles } = this.test;
+    if (frame === undefined || named === null) return false;
+    if (testFiles.has(frame.file)) return true;
+    const folder = this.includesHelpers ? TEST_FOLDER.exec(frame.file)?.[0] : undefined;
+    return folder !== undefined && [...testFiles].some((file) => file.startsWith(folder));
   }
 }

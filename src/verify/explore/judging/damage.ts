@@ -4,15 +4,20 @@ import type { RecordedRequest } from '../../../contracts/recording/recording.js'
 import type { Behaviour, Harm } from '../exploration.js';
 import type { Frame } from '../running/places.js';
 import type { Retry } from './applied-twice.js';
+import type { Exemption } from './exemptions.js';
 
 export interface Damage extends Pick<Retry, 'repeat' | 'resent' | 'write'> {
   readonly harm: Harm;
+  /** The rule that leaves the harm undecided, if one does. */
+  readonly doubt: Exemption | null;
   readonly struck: RecordedRequest;
   readonly remedy: keyof typeof REMEDIES;
   /** What the client library did, if that alone is the cause. Without places, a resend cannot be told from a retry of the application. */
   readonly client: Behaviour | 'may have resent' | null;
   /** The line that damage of one cause has in common, if it is known. */
   readonly origin: Frame | undefined;
+  /** Whether the run has looked for places, so that another one would tell no more. */
+  readonly isLocated: boolean;
   readonly window?: {
     readonly key: BinaryString;
     /** With `write`, this request forms the window. */
@@ -31,6 +36,8 @@ export const REMEDIES = {
   owner: 'Renew and delete the lock in a script that first compares its value with your own.',
   atomic:
     'Let Redis make the change in one request, such as HINCRBY or a script. Or WATCH the key before the read, and retry if EXEC fails.',
+  getdel:
+    'Read and delete the key in one request, with GETDEL. If the value decides whether to delete it, use a script.',
   once: 'Choose an ID for the operation before the first try. In one script, store that ID with SET NX, and write only if it was new. Most job queues do this for a job with an ID.',
   reserve:
     'Move the element to a list of this worker with LMOVE, and do not let the client resend that. After an error, look in that list before you take another.',

@@ -21,12 +21,14 @@ import type { TestRun } from '../running/suite-run.js';
 import { type Retry, retryIn } from './applied-twice.js';
 import { Callers } from './callers.js';
 import type { Damage } from './damage.js';
-import { ASSERTION, hasPassedOn, hasPrinted, REFUSAL } from './reported.js';
+import { clears, type Exemption, exemptBy } from './exemptions.js';
+import { hasLoopDied, hasPrinted, passingOnIn, REFUSAL, seemsAssertion } from './reported.js';
 import { judgeWindow } from './window-judge.js';
 
-export interface Judgement extends Pick<Attempt, 'appliedTwice' | 'note' | 'outcome' | 'passedOnError'> {
+export interface Judgement
+  extends Pick<Attempt, 'appliedTwice' | 'exemption' | 'note' | 'outcome' | 'passedOnError' | 'verdict'> {
   readonly damage: Damage | null;
-  /** Whether there was harm, but only to what the test does by itself. */
+  /** Whether a rule has cleared the harm for a reason that holds in every run, such as its place. */
   readonly isDismissed: boolean;
   readonly reaction: Reaction | null;
 }
@@ -50,7 +52,7 @@ const HAS_THREADS = /\.(?:py|rb)$/;
 const TAKEN = 'The lost reply had an element that is now gone.';
 const REWRITTEN =
   'One more such write followed than without faults, with other arguments. If that was a retry, both took effect.';
-const OF_TEST = 'The test sends these requests itself, so they show nothing about the application.';
+const LOOP_DIED = 'The error ended a loop in the background, which never asked for work again.';
 
 /** `usual` has the requests of the test in comparable runs without faults. */
 export function judge(step: Step, aim: Aim, run: TestRun, usual: readonly Requests[]): Judgement {
@@ -60,6 +62,8 @@ export function judge(step: Step, aim: Aim, run: TestRun, usual: readonly Reques
   const struck = run.hasStruck ? struckIn(requests, aim, effect) : undefined;
   const harmless = {
     outcome,
+    verdict: null,
+    exemption: null,
     appliedTwice: 'no',
     passedOnError: false,
     note: null,
@@ -77,10 +81,11 @@ export function judge(step: Step, aim: Aim, run: TestRun, usual: readonly Reques
   const miss = missOf(step, struck);
   if (miss !== null && (outcome === 'passed' || window))
     return { ...harmless, outcome: 'never struck', note: miss };
-  const dismissed = { ...harmless, isDismissed: true, note: OF_TEST };
   if (window !== undefined) {
     const judged = judgeWindow(window, test, run, struck);
-    return judged === 'dismissed' ? dismissed : { ...harmless, ...judged };
+    if (judged === null) return { ...harmless, verdict: 'no harm' };
+    if (typeof judged === 'string') return { ...harmless, ...exemptBy(judged), isDismissed: true };
+    return { ...harmless, ...judged, ...verdictOn(judged.damage) };
   }
 
   const retry = retryIn({
@@ -90,33 +95,42 @@ export function judge(step: Step, aim: Aim, run: TestRun, usual: readonly Reques
     usual,
     shaper: test.shaper,
   });
-  const { appliedTwice, write } = retry;
   const later = requests.slice(requests.indexOf(struck) + 1).filter((one) => !isSameBatch(one, struck));
   const strike = { ...retry, step, run, struck, later, usual };
-  const callers = new Callers(test, run);
-  const passedOnError = outcome !== 'passed' && appliedTwice !== 'yes' && isReported(strike, callers);
-  const failure = outcome === 'passed' || passedOnError ? null : outcome === 'hung' ? 'hung' : 'wrong result';
-  const harm = appliedTwice === 'yes' ? 'applied twice' : failure;
-  const reaction = passedOnError ? 'passes on' : resendIn(strike) ? 'resends' : 'other';
-  const judged = {
-    ...harmless,
-    appliedTwice,
-    passedOnError,
-    reaction,
-    note: miss ?? noteOn(strike),
-  } as const;
-  if (harm === null) return judged;
-  const remedy = remedyFor(harm, strike);
+  return { ...harmless, note: miss ?? noteOn(strike), ...judgeStrike(strike) };
+}
+
+function judgeStrike(strike: Strike): Partial<Judgement> {
+  const { appliedTwice, excuse, repeat, resent, run, step, struck, write } = strike;
+  const callers = new Callers(step.test, run);
+  const failure = run.result === 'hung' ? 'hung' : run.result === 'failed' ? 'wrong result' : null;
+  const report = failure !== null && appliedTwice !== 'yes' ? reportIn(strike, callers) : null;
+  const reaction = report !== null ? 'passes on' : resendIn(strike) ? 'resends' : 'other';
+  const judged = { appliedTwice, reaction, verdict: 'no harm' } as const;
+  const isLoopDead = report !== null && hasLoopDied(strike, callers, report === 'passed-on');
+  if (clears(report) && !isLoopDead)
+    return { ...judged, exemption: report, passedOnError: true, isDismissed: true };
+  if (failure === null && appliedTwice === 'no') return { ...judged, exemption: excuse };
+
+  const harm = appliedTwice === 'yes' || failure === null ? 'applied twice' : failure;
+  const remedy = isLoopDead ? 'wake' : remedyFor(harm, strike);
   const client = clientsPartIn(strike, remedy);
-  // What the library does to a write of the test, it would do to those of the application too.
-  const isOfTest = onlyReadsBack(strike)
-    ? callers.isOfBody(write)
-    : client === null && callers.isOfTest(write);
-  if (isOfTest) return { ...dismissed, appliedTwice, reaction };
-  return {
-    ...judged,
-    damage: { ...retry, harm, struck, remedy, client, origin: callers.framesOf(write)[0] },
-  };
+  const byPlace = callers.exemptionBy((some) => {
+    if (onlyReadsBack(strike) && !isLoopDead) return some.isOfBody(write) ? 'read-back' : null;
+    // What the library does to a write of the test, it would do to those of the application too.
+    return client === null && some.isOfTest(write) ? 'own-request' : null;
+  });
+  if (byPlace !== null && clears(byPlace)) return { ...judged, ...exemptBy(byPlace), isDismissed: true };
+  // If one call of the application has sent the write twice, no count is needed to prove the repeat.
+  const byCount = failure === null && client !== 'resends' ? excuse : null;
+  const doubt = byPlace ?? (isLoopDead ? null : report) ?? byCount;
+  const place = { origin: callers.framesOf(write)[0], isLocated: run.places !== null };
+  const damage: Damage = { harm, doubt, struck, write, repeat, resent, remedy, client, ...place };
+  return { ...judged, ...verdictOn(damage), damage, ...(isLoopDead && { note: LOOP_DIED }) };
+}
+
+export function verdictOn({ doubt }: Damage): Pick<Attempt, 'exemption' | 'verdict'> {
+  return { verdict: doubt === null ? 'harm' : 'undecided', exemption: doubt };
 }
 
 /** If the client's retry seems to have hidden the fault, all that is left of it is this delay. Otherwise null. */
@@ -136,20 +150,24 @@ function missOf({ target, test }: Step, struck: RecordedRequest): string | null 
   return isInVain ? 'The fault struck when there was nothing to take.' : null;
 }
 
-function isReported(strike: Strike, callers: Callers): boolean {
-  const { later, repeat, run, step, struck, usual } = strike;
-  if (run.result === 'failed' && hasPassedOn(step, run, struck, later)) return true;
+/** Returns the rule by which the injected error counts as reported, if there is one. */
+function reportIn(strike: Strike, callers: Callers): Exemption | null {
+  const { repeat, run, step, struck, usual } = strike;
+  const passingOn = run.result === 'failed' ? passingOnIn(strike) : null;
+  if (passingOn !== null) return passingOn;
   // An application that logs the error and tries again claims to have recovered. Without an adapter, the same write may be of the next test.
   const sendings = (all: Requests): number => all.filter(({ digest }) => digest === struck.digest).length;
   const isRetried =
     repeat !== undefined &&
     (run.id !== null || sendings(run.recording.requests) > Math.max(1, ...usual.map(sendings)));
-  if (isRetried || !hasPrinted(step, run, struck)) return false;
-  if (run.result === 'failed') return true;
+  if (isRetried || !hasPrinted(step, run, struck)) return null;
+  const printing = callers.isDirect(struck) ? 'own-request' : 'logged-error';
+  if (run.result === 'failed') return printing;
   // An error in the log does not help a caller that the application keeps waiting.
   const mayWait =
-    run.id === null || (run.places === null ? HAS_THREADS.test(run.id.file) : callers.waitsInApplication);
-  return !mayWait && !isRefusedAgain(strike);
+    run.id === null ||
+    (run.places === null ? HAS_THREADS.test(run.id.file) : callers.withHelpers.waitsInApplication);
+  return mayWait || isRefusedAgain(strike) ? null : printing;
 }
 
 /** The second sending may be refused because of the first, like an XADD with a given ID. */
@@ -193,7 +211,7 @@ function misleads({ appliedTwice, later, repeat, run, step, struck, usual, write
     write.commands.every((one) => takes(one) || reserves(one))
   )
     return false;
-  if (run.result === 'hung' || claimsKey(write) || !ASSERTION.test(run.message ?? '')) return true;
+  if (run.result === 'hung' || claimsKey(write) || !seemsAssertion(run)) return true;
   const nextIn = (requests: Requests, after: RecordedRequest): string | undefined => {
     const next = requests
       .slice(requests.indexOf(after) + 1)

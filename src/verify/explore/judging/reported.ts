@@ -1,43 +1,114 @@
 /** Decides whether a test has failed only because the injected error was reported, which is no bug. */
-import type { RecordedRequest } from '../../../contracts/recording/recording.js';
+import { kindOfRequest, type RecordedRequest } from '../../../contracts/recording/recording.js';
 import type { Step } from '../planning/steps.js';
-import { onlyDeletes, wasCarriedOut } from '../requests.js';
+import {
+  commandsOf,
+  groupBy,
+  hasResult,
+  isScript,
+  onlyDeletes,
+  reserves,
+  takes,
+  wasCarriedOut,
+} from '../requests.js';
 import type { TestRun } from '../running/suite-run.js';
+import type { Callers } from './callers.js';
+import type { Exemption } from './exemptions.js';
 
 /** How clients word a connection that has closed or gone silent, and the refusals of a former master. */
 const CONNECTION_ERROR =
   /Connection(?:Error|Lost|Reset)|(?:connection|socket)(?: is| was| has been)? (?:closed?|lost|reset)|closed the connection|ECONNRESET|EPIPE|EOFError|MaxRetriesPerRequest|Stream isn't writeable|client is (?:closed|offline)|Command timed out|Timeout reading from|Socket timeout|Redis(?:Client)?::\w*TimeoutError/i;
 export const REFUSAL = /READONLY|ReadOnlyError|read only replica|EXECABORT|UNBLOCKED/;
 const SERVER_ERROR = /\b50[0234]\b/;
-export const ASSERTION = /assert|expect/i;
+const HTTP = /\b[23]0\d\b|status|Server Error|Unavailable|Gateway/i;
+const ASSERTION = /assert|expect/i;
 /** Jest and Vitest quote the code around a failure, which may name an error that never happened. */
 const SOURCE_LINE = /^[\s>]*\d+ ?\|/;
 
-/** Whether the error is the failure of the test. `later` has the requests after the struck batch. */
-export function hasPassedOn(
-  { effect }: Step,
-  { id, message }: TestRun,
-  struck: RecordedRequest,
-  later: readonly RecordedRequest[],
-): boolean {
-  const [type = '', errorName = ''] = effect.words;
-  if (type === 'lose-write') return later.length === 0;
+interface Failure {
+  readonly step: Step;
+  readonly run: TestRun;
+  readonly struck: RecordedRequest;
+  /** The requests after the struck batch. */
+  readonly later: readonly RecordedRequest[];
+}
+
+/** The message decides only if the adapter does not know. */
+export function seemsAssertion({ isAssertion, message }: TestRun): boolean {
+  return isAssertion ?? ASSERTION.test(message ?? '');
+}
+
+/** Returns the rule by which the failure of the test is only the injected error, if there is one. */
+export function passingOnIn(failure: Failure): Exemption | null {
+  const { later, run, step, struck } = failure;
+  const { id, message } = run;
+  const [type = '', errorName = ''] = step.effect.words;
+  if (type === 'lose-write') return later.length === 0 ? 'stopped' : null;
   // What follows on a broken connection was sent before the client knew of that.
   const hasStopped = later.every(
     ({ connection }) => connection === struck.connection && type.startsWith('lose'),
   );
-  if (id === null || message === null) return hasStopped;
-  if (
+  if (id === null || message === null) return hasStopped ? 'stopped' : null;
+  const namesError =
     errorsIn(message, struck) > 0 ||
     (type === 'error' &&
-      [errorName, struck.answer?.text.slice(-20) ?? errorName].some((text) => message.includes(text)))
-  )
-    return true;
-  // The application may have put the error into its own words, and cleaned up.
-  if (!ASSERTION.test(message))
-    return hasStopped || later.every((one) => one.digest !== struck.digest && onlyDeletes(one));
-  // It may also have returned a failure, which is only wrong if the write has happened after all.
-  return hasStopped && (!wasCarriedOut(struck) || SERVER_ERROR.test(message));
+      [errorName, struck.answer?.text.slice(-20) ?? errorName].some((text) => message.includes(text)));
+  const isThrown = !seemsAssertion(run);
+  if ((isThrown && namesError) || quotesRefusal(message, struck)) return 'passed-on';
+  // The application may have returned a failure, which is only wrong if the write has happened after all.
+  if (hasStopped && !wasCarriedOut(struck)) return 'nothing-written';
+  if (!isThrown)
+    return namesError || (hasStopped && showsServerError(message, struck)) ? 'error-in-assertion' : null;
+  if (!hasStopped && !onlyCleansUp(failure)) return null;
+  return run.isAssertion === null ? 'unknown-error' : 'own-error';
+}
+
+/** Whether all later requests delete a key, or are writes that the test never sends without a fault. */
+function onlyCleansUp({ later, step: { test }, struck }: Failure): boolean {
+  const usual = new Set(test.usual.flat().map((one) => kindOfRequest(one, test.shaper)));
+  return later.every(
+    (one) =>
+      one.digest !== struck.digest &&
+      (onlyDeletes(one) || (one.isWrite && !usual.has(kindOfRequest(one, test.shaper)))),
+  );
+}
+
+/** A number that the request or its reply has too is data. */
+function showsServerError(message: string, { answer, commands }: RecordedRequest): boolean {
+  const [status] = SERVER_ERROR.exec(message) ?? [];
+  const data = [answer?.text, ...commands.flatMap(({ words }) => words)];
+  return status !== undefined && HTTP.test(message) && !data.includes(status);
+}
+
+/**
+ * Whether the fault has ended a loop that asks for work in the background. Nobody calls such a loop, so it cannot pass an error on. With
+ * `hasReachedTest`, the test may have done the asking itself. A run without places then suspects the loop, and one with places decides.
+ */
+export function hasLoopDied(
+  { later, run, step, struck }: Failure,
+  callers: Callers,
+  hasReachedTest: boolean,
+): boolean {
+  const polls = pollsAround(step);
+  const names = new Set(polls.map(commandsOf));
+  if (polls.length === 0 || later.some((one) => names.has(commandsOf(one)))) return false;
+  if (run.result === 'hung') return true;
+  if (run.id === null) return false;
+  // A test cannot end while it waits for a reply itself.
+  const outlivesTest = polls.some((one) => !isScript(one) && (one.answer === null || one.wasWaiting));
+  if (outlivesTest && (!hasReachedTest || names.has(commandsOf(struck)))) return true;
+  return run.places === null ? hasReachedTest : callers.withHelpers.isInBackground(struck);
+}
+
+/** Returns the requests with which the target's connection keeps asking for work without faults, even when there is none. */
+function pollsAround({ target: { request }, test }: Step): readonly RecordedRequest[] {
+  const own = test.usual[0].filter(({ connection }) => connection === request.connection);
+  const asks = (one: RecordedRequest): boolean =>
+    one.commands.some((command) => takes(command) || reserves(command) || command.name === 'XREAD') ||
+    (isScript(one) && one.answer?.how !== 'refused' && commandsOf(one) === commandsOf(request));
+  return [...groupBy(own.filter(asks), (one) => kindOfRequest(one, test.shaper)).values()]
+    .filter((all) => all.length > 1 && !all.every(hasResult) && own.indexOf(all[0]) <= own.indexOf(request))
+    .flat();
 }
 
 /** Whether the error came up beside the failure: in a thread, in the output, or before a timeout. */
@@ -46,13 +117,20 @@ export function hasPrinted({ test }: Step, { printed }: TestRun, struck: Recorde
 }
 
 /** Counts the lines that name an error which a fault can cause. */
-function errorsIn(text: string, { answer }: RecordedRequest): number {
+function errorsIn(text: string, struck: RecordedRequest): number {
+  return linesOf(text).filter(
+    (line) => CONNECTION_ERROR.test(line) || REFUSAL.test(line) || quotesRefusal(line, struck),
+  ).length;
+}
+
+/** Whether the text has the very words with which the server refused the request. */
+function quotesRefusal(text: string, { answer }: RecordedRequest): boolean {
+  if (answer?.how !== 'refused' || answer.text.includes('NOSCRIPT')) return false;
   // Some clients show the text of an error without its code. Its end may be the SHA1 of a script, which proves nothing.
-  const refusal =
-    answer?.how === 'refused' && !answer.text.includes('NOSCRIPT')
-      ? answer.text.replace(/^error \w+ /, '').slice(0, 20)
-      : '';
-  const namesError = (line: string): boolean =>
-    CONNECTION_ERROR.test(line) || REFUSAL.test(line) || (refusal.length === 20 && line.includes(refusal));
-  return text.split('\n').filter((line) => !SOURCE_LINE.test(line) && namesError(line)).length;
+  const refusal = answer.text.replace(/^error \w+ /, '').slice(0, 20);
+  return refusal.length === 20 && linesOf(text).some((line) => line.includes(refusal));
+}
+
+function linesOf(text: string): readonly string[] {
+  return text.split('\n').filter((line) => !SOURCE_LINE.test(line));
 }

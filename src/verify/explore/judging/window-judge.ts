@@ -4,10 +4,19 @@ import { toPrintable } from '../../../base/text/printable.js';
 import { kindOfRequest, type RecordedRequest } from '../../../contracts/recording/recording.js';
 import type { KnownTest } from '../planning/baseline.js';
 import { lifetimesLike, RULES, stores, valuesTakenBy, type Window } from '../planning/windows.js';
-import { commandsOf, commandsOn, hasEffect, hasResult, wasCarriedOut } from '../requests.js';
+import {
+  commandsOf,
+  commandsOn,
+  hasEffect,
+  hasResult,
+  onlyDeletes,
+  reserves,
+  wasCarriedOut,
+} from '../requests.js';
 import type { TestRun } from '../running/suite-run.js';
 import { Callers } from './callers.js';
 import type { Damage } from './damage.js';
+import { clears, type Exemption } from './exemptions.js';
 
 const SHOWN_BYTES_MAX = 30;
 
@@ -24,24 +33,27 @@ interface Harmed {
   readonly partner: RecordedRequest;
   readonly story: readonly RecordedRequest[];
   readonly note: string;
+  /** Without it, the remedy is the one that the rule is named after. */
+  readonly remedy?: Damage['remedy'];
 }
 
-const JUDGES: Readonly<Record<Window['rule'], (struck: Struck) => Harmed | null>> = {
+/** Each returns the harm, or the rule that clears it, or null if nothing happened. */
+const JUDGES: Readonly<Record<Window['rule'], (struck: Struck) => Harmed | Exemption | null>> = {
   together: ({ key, opener, run, struck, test }) => {
     const note = `The client stopped between these requests, and ${toPrintable(key)} was left without a time to live.`;
-    return stays(key, run, test) ? { write: opener, partner: struck, story: [opener, struck], note } : null;
+    return ifKeyStays(key, run, test, { write: opener, partner: struck, story: [opener, struck], note });
   },
   renew: ({ key, opener, run, struck, test }) => {
     const note = `${toPrintable(key)} expired between these requests, and the write brought it back without a time to live.`;
-    return stays(key, run, test) ? { write: struck, partner: opener, story: [opener, struck], note } : null;
+    return ifKeyStays(key, run, test, { write: struck, partner: opener, story: [opener, struck], note });
   },
   move: ({ later, opener, struck }) => {
     const values = valuesTakenBy(opener).filter((value) =>
       struck.commands.some((one) => stores(one, [value])),
     );
     const [value] = values;
-    if (value === undefined || later.some(({ commands }) => commands.some((one) => stores(one, values))))
-      return null;
+    if (value === undefined) return null;
+    if (later.some(({ commands }) => commands.some((one) => stores(one, values)))) return 'stored-again';
     const shown = toPrintable(
       value.length > SHOWN_BYTES_MAX ? `${value.slice(0, SHOWN_BYTES_MAX)}...` : value,
     );
@@ -60,25 +72,23 @@ const JUDGES: Readonly<Record<Window['rule'], (struck: Struck) => Harmed | null>
     const isOnKey = (one: RecordedRequest): boolean => commandsOn(one, key).length > 0;
     const read = requests.slice(0, requests.indexOf(opener)).findLast(isOnKey);
     const write = later.find(isOnKey);
-    if (
-      run.result !== 'failed' ||
-      read === undefined ||
-      write === undefined ||
-      commandsOf(write) !== commandsOf(opener)
-    )
-      return null;
+    if (run.result !== 'failed' || read === undefined) return null;
+    if (write === undefined || commandsOf(write) !== commandsOf(opener)) return 'no-second-write';
+    const between = requests.slice(requests.indexOf(opener) + 1, requests.indexOf(struck));
+    if (between.some((one) => reservesKey(one, key))) return 'reserved';
+    const remedy = commandsOf(struck) === 'GET' && onlyDeletes(write) ? 'getdel' : 'atomic';
     const note = 'The test makes two calls in turn. When both read before either writes, it fails.';
-    return { write, partner: struck, story: [read, struck, opener, write], note };
+    return { write, partner: struck, story: [read, struck, opener, write], note, remedy };
   },
 };
 
-/** `dismissed` means that the harm happened, but the test itself has put the two requests together, and not the application. */
+/** Returns the damage, or the rule that clears it, or null if nothing happened. */
 export function judgeWindow(
   usual: Window,
   test: KnownTest,
   run: TestRun,
   struck: RecordedRequest,
-): { damage: Damage; note: string } | 'dismissed' | null {
+): { damage: Damage; note: string } | Exemption | null {
   const { rule } = usual;
   const { requests } = run.recording;
   const keysOf = ({ commands }: RecordedRequest): BinaryString[] => commands.flatMap(({ keys }) => keys);
@@ -96,17 +106,21 @@ export function judgeWindow(
     );
   const later = requests.slice(at + 1).filter(wasCarriedOut);
   const harmed = opener && JUDGES[rule]({ rule, opener, struck, key, test, run, later });
-  if (!harmed) return null;
-  const { note, partner, story, write } = harmed;
+  if (!harmed || typeof harmed === 'string') return harmed ?? null;
+  const { note, partner, remedy = rule, story, write } = harmed;
   const callers = new Callers(test, run);
-  // A lock is taken and released by different calls.
-  const isOfTest =
-    story.some((one) => callers.isOfTest(one)) || (rule !== 'owner' && callers.areApart(write, partner));
-  if (isOfTest) return 'dismissed';
+  const doubt = callers.exemptionBy((some) => {
+    if (story.some((one) => some.isOfTest(one))) return 'own-request';
+    // A lock is taken and released by different calls.
+    return rule !== 'owner' && some.areApart(write, partner) ? 'separate-calls' : null;
+  });
+  if (clears(doubt)) return doubt;
   const origin = rule === 'owner' ? callers.framesOf(partner)[0] : callers.commonFrame(write, partner);
   const found = {
     harm: RULES[rule].harm,
-    remedy: rule,
+    doubt,
+    remedy,
+    isLocated: run.places !== null,
     struck,
     write,
     origin,
@@ -115,15 +129,22 @@ export function judgeWindow(
   return { damage: { ...found, repeat: undefined, resent: [], client: null }, note };
 }
 
-/** `run` began with the key as the fault had left it. A test that begins by deleting the key says nothing about the application. */
-export function hasHealed(key: BinaryString, { lifetimes, recording }: TestRun): boolean {
-  const first = recording.requests
-    .flatMap(({ commands }) => commands)
-    .find((one) => one.keys.includes(key) || hasEffect(one, 'flushes'));
-  if (first === undefined || hasEffect(first, 'deletes', 'flushes')) return false;
-  return lifetimes.get(key) === 'expires' || lifetimes.get(key) === 'missing';
+function ifKeyStays(
+  key: BinaryString,
+  run: TestRun,
+  test: KnownTest,
+  harmed: Harmed,
+): Harmed | Exemption | null {
+  if (run.lifetimes.get(key) !== 'stays') return null;
+  return lifetimesLike(test, key).includes('stays') ? 'stays-anyway' : harmed;
 }
 
-function stays(key: BinaryString, run: TestRun, test: KnownTest): boolean {
-  return run.lifetimes.get(key) === 'stays' && !lifetimesLike(test, key).includes('stays');
+/** Whether the request hands its caller an element that is a whole part of the key, as `7` is of `job:7`. */
+function reservesKey(request: RecordedRequest, key: BinaryString): boolean {
+  const parts = (text: string): string => `:${text.replaceAll(/[\W_]/g, ':')}:`;
+  return (
+    request.commands.some(reserves) &&
+    hasResult(request) &&
+    parts(key).includes(parts(request.answer?.text ?? ''))
+  );
 }

@@ -13,6 +13,8 @@ export interface KnownTest {
   /** Both are null for the whole command, or for the scripts beside its runners. */
   readonly id: TestId | null;
   readonly named: NamedTest | null;
+  /** The files of all tests that the runners have reported, as in `named`. */
+  readonly testFiles: ReadonlySet<string>;
   readonly durationMs: number;
   /** The requests of its body in each of the runs. */
   readonly usual: readonly [readonly RecordedRequest[], ...(readonly RecordedRequest[])[]];
@@ -34,6 +36,7 @@ export interface Baseline {
 export function baselineOf(results: readonly TestRun[]): Baseline {
   const tests: KnownTest[] = [];
   const setAside: SetAsideTest[] = [];
+  const testFiles = new Set(results.flatMap(({ id }) => (id === null ? [] : named(id).file)));
   const byKey = groupBy(results, ({ id }) => keyOf(id));
   for (const key of [...byKey.keys()].sort()) {
     const [one, second] = byKey.get(key) ?? [];
@@ -44,7 +47,7 @@ export function baselineOf(results: readonly TestRun[]): Baseline {
     const known = other !== undefined && passes === 2 ? knownTest(one, other) : null;
     const writes = one.recording.requests.some(({ isWrite }) => isWrite);
     const isSteady = !writes || one.id === null || known?.targets.some(({ request }) => request.isWrite);
-    if (known !== null && isSteady) tests.push(known);
+    if (known !== null && isSteady) tests.push({ ...known, testFiles });
     else if (one.id !== null) {
       const reason = passes === 0 ? 'fails without faults' : 'varies without faults';
       setAside.push({ test: named(one.id), reason, message: one.message ?? other?.message ?? null });
@@ -53,7 +56,7 @@ export function baselineOf(results: readonly TestRun[]): Baseline {
   return { tests, setAside };
 }
 
-function knownTest(one: TestRun, other: TestRun): KnownTest {
+function knownTest(one: TestRun, other: TestRun): Omit<KnownTest, 'testFiles'> {
   const usual = [one.recording.requests, other.recording.requests] as const;
   const keys = new KeyShaper(usual[0]);
   keys.learn(usual[1]);

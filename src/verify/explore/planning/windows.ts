@@ -135,8 +135,7 @@ function lateExpiry({ after, before, command, key, next, opener }: Opening): Win
     !sinceDeletion(before, key).some((one) => expires(one, key)) || hasEffect(command, 'replaces');
   if (!isNew || !creates(command) || expires(opener, key)) return [];
   const struck = after.find((one) => expires(one, key));
-  if (struck === undefined || struck.isTransaction || !next.slice(0, EXPIRE_DISTANCE_MAX).includes(struck))
-    return [];
+  if (struck === undefined || !next.slice(0, EXPIRE_DISTANCE_MAX).includes(struck)) return [];
   const isAlone = !next.some((one) => one !== struck && isSameBatch(one, struck));
   return isAlone && struck.commands.every((one) => hasEffect(one, 'expires'))
     ? [{ rule: 'together', opener, struck, key }]

@@ -19,7 +19,14 @@ const PATTERN = v.pipe(
 );
 const FILE = fields({
   accepted: v.array(
-    fields({ harm: v.picklist(HARMS), commands: TEXT, keys: v.array(PATTERN), reason: TEXT }),
+    fields({
+      harm: v.picklist(HARMS),
+      commands: TEXT,
+      keys: v.array(PATTERN),
+      sentFrom: v.optional(fields({ file: TEXT, function: v.string() })),
+      undecided: v.optional(TEXT),
+      reason: TEXT,
+    }),
   ),
 });
 

@@ -2,8 +2,6 @@
  * Sorts the damage that faults have done into one entry for each cause. A cause is a line of the application, or its commands if the line is
  * unknown. All that the client library does by itself is one entry, which comes last.
  */
-import { compileGlob } from '../../../base/resp/glob.js';
-import { patternBytes } from '../../../contracts/faults/command-rule.js';
 import type { RecordedRequest } from '../../../contracts/recording/recording.js';
 import {
   type AcceptedCause,
@@ -16,11 +14,24 @@ import {
   type Exploration,
   type Finding,
   HARMS,
+  type Undecided,
 } from '../exploration.js';
 import { type Damage, REMEDIES } from '../judging/damage.js';
+import { EXEMPTIONS } from '../judging/exemptions.js';
 import type { Step } from '../planning/steps.js';
 import { keyPatternOf } from '../planning/targets.js';
 import { commandsOf, describeRequest, groupBy, mainKeyOf, wasCarriedOut } from '../requests.js';
+import type { Frame } from '../running/places.js';
+import {
+  ANY_WRITE,
+  CLIENT,
+  covers,
+  entriesFor,
+  type Instance,
+  keysOf,
+  nameOf,
+  placeOf,
+} from './acceptance.js';
 
 export interface Sighting {
   readonly step: Step;
@@ -30,8 +41,6 @@ export interface Sighting {
   readonly evidence?: Evidence;
 }
 
-const ANY_WRITE = 'any write';
-const CLIENT = 'the client';
 /** If so many different commands are sent again unchanged, that is a habit of the client, and not a retry around one call. */
 const RESENT_COMMANDS_MIN = 3;
 
@@ -40,12 +49,17 @@ export class Findings {
   /** The commands that are known to be applied twice. */
   private readonly repeated = new Set<string>();
   private readonly confirmed: Sighting[] = [];
+  /** By `twinOf`: the line that stands in if that of a sighting is unknown. */
+  private readonly origins = new Map<string, Frame>();
 
   constructor(private readonly accepted: readonly AcceptedCause[]) {}
 
   get count(): number {
-    return new Set(this.confirmed.filter((one) => !this.isAccepted(one)).map((one) => this.entryOf(one)))
-      .size;
+    return new Set(
+      this.confirmed
+        .filter((one) => !one.damage.doubt && !this.isAccepted(one))
+        .map((one) => this.entryOf(one)),
+    ).size;
   }
 
   isAccepted(sighting: Sighting): boolean {
@@ -60,30 +74,46 @@ export class Findings {
     const behaviour = this.behaviourOf(sighting);
     if (behaviour !== null && sighting.damage.client === 'may have resent' && !trustsHabit) return false;
     const alike = this.confirmedLike(sighting).filter((one) => this.behaviourOf(one) === behaviour);
-    const { harm, window } = sighting.damage;
-    const covers = (one: Sighting): boolean =>
-      window ? one.damage.harm === harm : worstFirst(one, sighting) <= 0;
-    return this.isAccepted(sighting) || alike.some(covers);
+    const { doubt, harm, isLocated, window } = sighting.damage;
+    // The same requests may come from another function, or from the test itself.
+    if (window && !isLocated && this.originOf(sighting) !== undefined) return false;
+    const isAsBad = (one: Sighting): boolean =>
+      window ? one.damage.harm === harm : doubt !== null || worstFirst(one, sighting) <= 0;
+    return this.isAccepted(sighting) || alike.some(isAsBad);
   }
 
   /** The sighting must be known or have evidence. Returns its finding if that is new. */
   add(sighting: Sighting): Finding | null {
-    const isNew = !this.isAccepted(sighting) && this.confirmedLike(sighting).length === 0;
+    const { client, doubt, harm, origin, write } = sighting.damage;
+    const isNew = !doubt && !this.isAccepted(sighting) && this.confirmedLike(sighting).length === 0;
     this.sightings.push(sighting);
-    if (sighting.damage.harm === 'applied twice') this.repeated.add(commandsOf(sighting.damage.write));
+    if (harm === 'applied twice' && !doubt) this.repeated.add(commandsOf(write));
+    const twin = this.twinOf(sighting);
+    if (origin !== undefined && client === null && !this.origins.has(twin)) this.origins.set(twin, origin);
     if (sighting.evidence !== undefined) this.confirmed.push(sighting);
     return isNew ? this.findingOf([sighting]) : null;
   }
 
-  report(): Pick<Exploration, 'accepted' | 'findings' | 'unusedAccepted'> {
+  report(): Pick<Exploration, 'accepted' | 'findings' | 'undecided' | 'unusedAccepted'> {
     const used = new Set(this.sightings.flatMap((one) => this.acceptedFor(one)));
     const open = this.sightings.filter((one) => !this.isAccepted(one));
     const rankOf = ({ client, harm, message }: Finding): number =>
       client.length > 0 ? 2 * HARMS.length : 2 * HARMS.indexOf(harm) + Number(message === null);
+    const byEntry = (all: readonly Sighting[]): Sighting[][] => [
+      ...groupBy(all, (one) => this.entryOf(one)).values(),
+    ];
+    const findings = byEntry(open.filter(({ damage }) => !damage.doubt))
+      .flatMap((all) => this.findingOf(all) ?? [])
+      .sort((one, other) => rankOf(one) - rankOf(other));
+    // Another test may have decided the cause.
+    const decided = findings.flatMap(({ toAccept }) => toAccept);
+    const isDecided = (one: Sighting): boolean =>
+      decided.some((entry) => covers(entry, this.instanceOf(one)));
     return {
-      findings: [...groupBy(open, (one) => this.entryOf(one)).values()]
-        .flatMap((all) => this.findingOf(all) ?? [])
-        .sort((one, other) => rankOf(one) - rankOf(other)),
+      findings,
+      undecided: byEntry(open.filter(({ damage }) => damage.doubt))
+        .flatMap((all) => (all.every(isDecided) ? [] : this.undecidedOf(all)))
+        .sort((one, other) => (one.exemption + one.cause < other.exemption + other.cause ? -1 : 1)),
       accepted: this.accepted.filter((entry) => used.has(entry)),
       unusedAccepted: this.accepted.filter((entry) => !used.has(entry)),
     };
@@ -96,31 +126,29 @@ export class Findings {
 
   /** Returns a name that is equal for the sightings of one entry. */
   private entryOf(sighting: Sighting): string {
+    const { doubt, window, write } = sighting.damage;
+    if (doubt) return `${doubt} ${this.undecidedCauseOf(sighting)}`;
     if (this.behaviourOf(sighting) !== null) return CLIENT;
-    // One line can have separate flaws: it takes an unguarded lock, it is not atomic, its repeat does harm, or its error is mishandled.
-    const ruleOf = ({ damage }: Sighting): string =>
-      damage.window
-        ? damage.remedy === 'owner'
-          ? 'lock'
-          : 'window'
-        : damage.repeat && wasCarriedOut(damage.write)
-          ? 'repeat'
-          : 'error';
     const { commands, keys } = this.causeOf(sighting);
-    const isTwin = (other: Sighting): boolean => {
-      const cause = this.causeOf(other);
-      return (
-        other.damage.client === null &&
-        ruleOf(other) === ruleOf(sighting) &&
-        cause.commands === commands &&
-        cause.keys[0] === keys[0]
-      );
-    };
-    const { window, write } = sighting.damage;
-    const origin = sighting.damage.origin ?? this.confirmed.find(isTwin)?.damage.origin;
-    if (origin === undefined) return `${ruleOf(sighting)} ${window ? keys : commands}`;
+    const origin = this.originOf(sighting);
+    if (origin === undefined) return `${flawOf(sighting)} ${window ? keys : commands}`;
     // One line of a wrapper sends many commands, whereas one transaction has different commands from time to time.
-    return `${origin.file}:${origin.line} ${ruleOf(sighting)} ${window || write.isTransaction ? '' : commands}`;
+    return `${origin.file}:${origin.line} ${flawOf(sighting)} ${window || write.isTransaction ? '' : commands}`;
+  }
+
+  private undecidedCauseOf(sighting: Sighting): string {
+    const { behaviour, cause } = this.instanceOf(sighting);
+    return behaviour === null ? placeOf(cause) || cause.commands : `${CLIENT} ${behaviour}`;
+  }
+
+  /** Returns a name that is equal for sightings that only their places could tell apart. */
+  private twinOf(sighting: Sighting): string {
+    const { commands, keys } = this.causeOf(sighting);
+    return `${flawOf(sighting)} ${commands} ${keys}`;
+  }
+
+  private originOf(sighting: Sighting): Frame | undefined {
+    return sighting.damage.origin ?? this.origins.get(this.twinOf(sighting));
   }
 
   private behaviourOf({ damage: { client, write } }: Sighting): Behaviour | null {
@@ -128,10 +156,11 @@ export class Findings {
     const alike = this.confirmed
       .map(({ damage }) => damage)
       .filter((one) => one.write.client === write.client);
+    const hasResent = this.sightings.some(
+      ({ damage }) => damage.client === 'resends' && damage.write.client === write.client,
+    );
     const commands = new Set(alike.flatMap((one) => (one.client === client ? commandsOf(one.write) : [])));
-    return commands.size >= RESENT_COMMANDS_MIN || alike.some((one) => one.client === 'resends')
-      ? 'resends'
-      : null;
+    return commands.size >= RESENT_COMMANDS_MIN || hasResent ? 'resends' : null;
   }
 
   private findingOf(all: readonly Sighting[]): Finding | null {
@@ -140,12 +169,7 @@ export class Findings {
     const others = new Set(
       all.flatMap(({ step }) => (step.test === shown.step.test ? [] : (step.test.named ?? []))),
     );
-    const causes = [
-      ...groupBy(
-        all.map((one) => this.causeOf(one)),
-        nameOf,
-      ).values(),
-    ].map((alike) => ({ ...alike[0], keys: keysOf(alike) }));
+    const causes = all.toSorted(worstFirst).map((one) => this.causeOf(one));
     const cause = this.causeOf(shown);
     const keys = keysOf(causes.filter((one) => nameOf(one) === nameOf(cause)));
     const client = BEHAVIOURS.flatMap((behaviour) =>
@@ -154,14 +178,18 @@ export class Findings {
         all.filter((one) => this.behaviourOf(one) === behaviour),
       ),
     );
-    const ofClient = {
-      harm: cause.harm,
-      commands: `${CLIENT} ${client.map(({ behaviour }) => behaviour).join(', ')}`,
-      keys: keysOf(causes.filter(({ commands }) => !commands.startsWith(ANY_WRITE))),
-    };
-    const toAccept = client.length > 0 && causes.length > 1 ? [ofClient] : causes;
+    const toAccept = entriesFor(all.map((one) => this.instanceOf(one)));
     const harms = [...new Set([cause, ...causes].map(({ harm }) => harm))];
     return { ...cause, harms, keys, ...shown.evidence, otherTests: [...others], client, toAccept };
+  }
+
+  private undecidedOf(all: readonly Sighting[]): Undecided[] {
+    const [finding, [first]] = [this.findingOf(all), all];
+    if (finding === null || !first?.damage.doubt) return [];
+    const exemption = first.damage.doubt;
+    return [
+      { cause: this.undecidedCauseOf(first), exemption, reason: EXEMPTIONS[exemption].sentence, ...finding },
+    ];
   }
 
   private causeOf({ damage, step }: Sighting): Cause {
@@ -182,19 +210,31 @@ export class Findings {
 
   private acceptedFor(sighting: Sighting): readonly AcceptedCause[] {
     if (this.accepted.length === 0) return [];
-    const name = nameOf(this.causeOf(sighting));
-    const behaviour = this.behaviourOf(sighting);
-    const key = mainKeyOf(this.repeatedIn(sighting.damage) ?? sighting.damage.write);
-    return this.accepted.filter((entry) => {
-      const coversClient =
-        behaviour !== null && entry.commands.startsWith(CLIENT) && entry.commands.includes(behaviour);
-      if (coversClient && behaviour !== 'resends') return true;
-      return (
-        (coversClient || nameOf(entry) === name) &&
-        entry.keys.some((glob) => glob === '*' || compileGlob(patternBytes(glob))(key))
-      );
-    });
+    const instance = this.instanceOf(sighting);
+    return this.accepted.filter((entry) => covers(entry, instance));
   }
+
+  private instanceOf(sighting: Sighting): Instance {
+    const { damage } = sighting;
+    const cause = this.causeOf(sighting);
+    const origin = cause.commands.startsWith(ANY_WRITE) ? undefined : this.originOf(sighting);
+    return {
+      cause: {
+        ...cause,
+        ...(origin && { sentFrom: { file: origin.file, function: origin.function } }),
+        ...(damage.doubt && { undecided: damage.doubt }),
+      },
+      key: mainKeyOf(this.repeatedIn(damage) ?? damage.write),
+      behaviour: this.behaviourOf(sighting),
+      isRepeat: flawOf(sighting) === 'repeat',
+    };
+  }
+}
+
+/** One line can have separate flaws: it takes an unguarded lock, it is not atomic, its repeat does harm, or its error is mishandled. */
+function flawOf({ damage }: Sighting): 'lock' | 'window' | 'repeat' | 'error' {
+  if (damage.window) return damage.remedy === 'owner' ? 'lock' : 'window';
+  return damage.repeat && wasCarriedOut(damage.write) ? 'repeat' : 'error';
 }
 
 function clientFindingOf(behaviour: Behaviour, all: readonly Sighting[]): ClientFinding[] {
@@ -222,17 +262,9 @@ function worstConfirmed(all: readonly Sighting[]): Sighting | undefined {
   return all.toSorted(worstFirst).find(({ evidence }) => evidence !== undefined);
 }
 
-function keysOf(causes: readonly Cause[]): string[] {
-  return [...new Set(causes.flatMap(({ keys }) => keys))].sort();
-}
-
 /** Of equal harms, one that made its test fail tells more. */
 export function worstFirst(one: Sighting, other: Sighting): number {
   const rankOf = ({ attempt, damage }: Sighting): number =>
     2 * HARMS.indexOf(damage.harm) + Number(attempt.outcome !== 'failed');
   return rankOf(one) - rankOf(other);
-}
-
-function nameOf({ commands, harm }: Cause): string {
-  return commands.startsWith(ANY_WRITE) ? commands : `${harm} ${commands.toUpperCase()}`;
 }

@@ -74,7 +74,8 @@ export function reportOf(
   const notCovered = gapsIn(survey, tests);
   const unconfirmed = [...results.unconfirmed.values()];
   const missed = attempts.filter(([, attempt]) => !attempt.struck || attempt.outcome === 'never struck');
-  const leftOut = [left, unchosen, missed, setAside, unconfirmed, notCovered];
+  const unchecked = unconfirmed.filter((attempt) => attempt.verdict !== 'no harm');
+  const leftOut = [left, unchosen, missed, setAside, unchecked, notCovered];
   return {
     verdict,
     isComplete: stop === 'budget' && struck.length > 0 && leftOut.every(({ length }) => length === 0),

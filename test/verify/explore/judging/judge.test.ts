@@ -54,18 +54,19 @@ test('a loop that was too long to record proves no retry', () => {
 });
 
 test.each([
-  ['INCR c | DEL c', 'StoreError: not saved\nConnectionError: Connection closed by server.', undefined],
-  ['INCR c', 'AssertionError: expected 500 to be 200', undefined],
-  ['INCR c | GET c', 'AssertionError: expected 1 to be 0', 'wrong result'],
-  ['INCR c | DEL lock', 'Error: Could not save the order', undefined],
-  ['INCR c', 'AssertionError: 0 == 1', 'wrong result'],
-  ['LPOP c', 'AssertionError: expected null to be "job"', 'wrong result'],
-])('a test that sends %s and fails with %j: %s', (now, message, harm) => {
-  const { damage, passedOnError } = judged('INCR c; LPOP c', now.slice(0, 4), now, {
+  ['INCR c | DEL c', 'StoreError: not saved\nConnectionError: Connection closed by server.', 'no harm'],
+  ['INCR c', 'AssertionError: expected 500 to be 200', 'undecided'],
+  ['INCR c | GET c', 'AssertionError: expected 1 to be 0', 'harm'],
+  ['INCR c | DEL lock', 'Error: Could not save the order', 'no harm'],
+  ['INCR c', 'AssertionError: 0 == 1', 'harm'],
+  ['LPOP c', 'AssertionError: expected null to be "job"', 'harm'],
+])('a test that sends %s and fails with %j: %s', (now, message, expected) => {
+  const { passedOnError, verdict } = judged('INCR c; LPOP c', now.slice(0, 4), now, {
     result: 'failed',
     message,
+    isAssertion: message.startsWith('Assertion'),
   });
-  expect([damage?.harm, passedOnError]).toEqual([harm, harm === undefined]);
+  expect([verdict, passedOnError]).toEqual([expected, expected === 'no harm']);
 });
 
 test('without an adapter, only a program that sent nothing more has passed on the error', () => {

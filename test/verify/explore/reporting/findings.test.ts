@@ -5,7 +5,14 @@ import { knownTest, LOSE_REPLY } from '../recorded.js';
 function appliedTwice(request: string, outcome = 'passed'): Sighting {
   const test = knownTest(request);
   const target = test.targets[0]!;
-  const damage = { harm: 'applied twice', write: target.request, remedy: 'once', resent: [], client: null };
+  const damage = {
+    harm: 'applied twice',
+    write: target.request,
+    remedy: 'once',
+    resent: [],
+    client: null,
+    doubt: null,
+  };
   return {
     step: { test, target, effect: LOSE_REPLY },
     damage,

@@ -1,0 +1,62 @@
+/**
+ * Every rule that sets a harm aside. Only evidence clears a harm: the recording, the data, a place, or the kind of an error. A rule that
+ * rests on a guess leaves it undecided. The names appear in reports and in files of accepted findings, so they must not change.
+ */
+
+export type Verdict = 'harm' | 'no harm' | 'undecided';
+
+interface Rule {
+  readonly verdict: Exclude<Verdict, 'harm'>;
+  readonly sentence: string;
+}
+
+const evidence = (sentence: string): Rule => ({ verdict: 'no harm', sentence });
+const guess = (sentence: string): Rule => ({ verdict: 'undecided', sentence });
+
+export const EXEMPTIONS = {
+  'passed-on': evidence('The test failed with the injected error itself.'),
+  'own-error': evidence('The application gave up the operation, and threw an error of its own.'),
+  stopped: evidence('The program failed at the fault, and sent nothing more.'),
+  'nothing-written': evidence('The call failed at once, and its write had indeed not happened.'),
+  'own-request': evidence(
+    'The test sends these requests itself, so they show nothing about the application.',
+  ),
+  'read-back': evidence('The test takes the element out itself, only to check a result.'),
+  'separate-calls': evidence('The two requests belong to separate calls that the test makes.'),
+  'usual-count': evidence('The write came again, but no more often than without faults.'),
+  'begins-afresh': evidence('What the first write had done was undone before its repeat took effect.'),
+  'stays-anyway': evidence('The key has no time to live without the fault either.'),
+  healed: evidence('The key was left without a time to live, but the next call repairs that.'),
+  'stored-again': evidence('The value that the client had taken out was stored again.'),
+  'no-second-write': evidence('The second call did not follow its stale read with the same write.'),
+  reserved: evidence('The key is named after an element that the caller has reserved for itself.'),
+  'late-reply': evidence('The test also fails if the reply is merely late, so it depends on timing.'),
+  'not-repeated': evidence('That did not happen again when the test ran alone, so the test may be flaky.'),
+
+  'logged-error': guess('The test failed, and only its output suggests that the error was reported.'),
+  'error-in-assertion': guess(
+    'An assertion failed, and its message seems to quote an error or an HTTP status 5xx.',
+  ),
+  'unknown-error': guess(
+    'The test failed at the fault, but its adapter did not say whether an assertion failed.',
+  ),
+  'test-helper': guess('The requests come from a folder of tests, but from a file that has no tests.'),
+  'varying-count': guess(
+    'The write changed data again, but the test also repeats it without faults, and not equally often.',
+  ),
+  'same-call': guess(
+    'The key was left without a time to live until the very same call came again, which may never happen.',
+  ),
+} as const;
+
+export type Exemption = keyof typeof EXEMPTIONS;
+
+export function clears(exemption: Exemption | null): boolean {
+  return exemption !== null && EXEMPTIONS[exemption].verdict === 'no harm';
+}
+
+/** Returns the fields of an attempt whose harm this rule has set aside. */
+export function exemptBy(exemption: Exemption): { verdict: Verdict; exemption: Exemption; note: string } {
+  const { sentence, verdict } = EXEMPTIONS[exemption];
+  return { verdict, exemption, note: sentence };
+}
