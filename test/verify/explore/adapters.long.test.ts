@@ -36,7 +36,7 @@ function noteOf(message: AdapterMessage, project: string): string {
   if (message.type === 'decline') return `decline ${message.runner}: ${message.reason}\n`;
   if (message.type === 'setup') return `\n${relative(project, message.file)} ${message.name}: `;
   if (message.type !== 'end') return `${message.type} `;
-  return `${message.result} ${message.result === 'failed' ? message.message?.replaceAll('\n', ' / ') : ''}\n`;
+  return `${message.result} ${message.isAssertion ? 'assertion ' : ''}${message.result === 'failed' ? message.message?.replaceAll('\n', ' / ') : ''}\n`;
 }
 
 function newProject(fixture = ''): string {
@@ -131,6 +131,7 @@ const javaScript = (file: string, program: string, ...words: string[]) => ({
     'suite > twin "é".*: (outer) (inner) body (first) teardown (after) passed',
     'suite > twin "é".* #2: (outer) (inner) body (second) teardown (after) passed',
     'suite > fails: (outer) (inner) body (hidden) teardown (after) failed TypeError: red / RangeError: why',
+    'suite > asserts: (outer) (inner) body teardown (after) failed assertion AssertionError: wrong',
     'suite > hangs: (outer) (inner) body teardown (after) timeout',
     'special > works: (outer) body (work) teardown passed',
     'special > skips: (outer) body teardown skipped',
@@ -157,8 +158,24 @@ const RUNNERS = {
       'test_expected: body teardown skipped',
       'test_hangs: body teardown timeout',
       'Plain::test_fails: (before) body (hidden) teardown (after) failed TypeError: red / ValueError: why',
-      'Plain::test_subtest: (before) body teardown (after) failed AssertionError: inner',
+      'Plain::test_subtest: (before) body teardown (after) failed assertion AssertionError: inner',
       'Async::test_works: (before) body (work) teardown (after) passed',
+    ],
+  },
+  rspec: {
+    file: 'with_rspec.rb',
+    command: ['rspec', '--fail-fast', '--order=rand', '--example=e', 'with_rspec.rb'],
+    needs: 'ruby-rspec',
+    isInstalled: hasProgram('rspec'),
+    alone: 'suite > <anonymous> #2',
+    tests: [
+      'suite > <anonymous>: (outer) body (first) teardown (after) passed',
+      'suite > <anonymous> #2: (outer) body (second) teardown (after) passed',
+      'suite > shares: (outer) (shared) body (work) teardown (after) passed',
+      'suite > asserts: (outer) body teardown (after) failed assertion RSpec::Expectations::ExpectationNotMetError: wrong',
+      'suite > is pending: (outer) body teardown (after) skipped',
+      'suite > fails: (outer) body (hidden) teardown (after) failed TypeError: red / RangeError: why',
+      '#<Object> > test: (outer) failed RuntimeError: no fixture',
     ],
   },
   minitest: {
@@ -169,6 +186,7 @@ const RUNNERS = {
     alone: 'twin#test_0001_é #2',
     tests: [
       'Parallel#test_skips: (before) body teardown (after) skipped',
+      'Parallel#test_asserts: (before) body teardown (after) failed assertion Minitest::Assertion: wrong',
       'Parallel#test_forks: (before) body (child) teardown (after) passed',
       'Parallel#test_fails: (before) body (hidden) teardown (after) failed TypeError: red / RangeError: why',
       'Broken#test_it: failed RuntimeError: no fixture',

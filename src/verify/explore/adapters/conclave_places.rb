@@ -3,17 +3,14 @@ require "rbconfig"
 
 module ConclavePlaces
   PATH = ENV["CONCLAVE_EXPLORE_PLACES"]
-  SENT_WORDS_MAX = 32
-  SENT_BYTES_MAX = 100
-  SAMPLE_SECONDS = 0.2
+  SENT_BYTES_MAX = 16 * 1024
   # This is the clock that Node.js uses.
   CLOCK = RUBY_PLATFORM.include?("darwin") ? Process::CLOCK_MONOTONIC_RAW : Process::CLOCK_MONOTONIC
   # A test may replace these.
   READ_CLOCK = Process.method(:clock_gettime)
   APPEND = File.method(:write)
-  SLEEP = Kernel.method(:sleep)
 
-  @count, @files, @traces = 0, {}, {}
+  @count, @files, @traces, @signal = 0, {}, {}, nil
 
   class << self
     # Call this whenever the body of a class or a module ends.
@@ -36,7 +33,7 @@ module ConclavePlaces
 
     def follow_test
       @test_pid, @test_thread = Process.pid, Thread.current
-      start_sampler
+      await_signal
     end
 
     private
@@ -78,11 +75,11 @@ module ConclavePlaces
     def sent(client, commands, resends: false)
       commands, frames = commands.map { |command| words_of(command) }, project_frames(caller_locations)
       write(type: "sent", call: calls.last[:id], atMs: now_ms, client: client, resends: resends, commands: commands, frames: frames)
-      start_sampler
+      await_signal
     end
 
     def words_of(command)
-      words = command.flatten(1).first(SENT_WORDS_MAX).map { |word| word.to_s.b }
+      words = command.flatten(1).map { |word| word.to_s.b }
       if words[0].match?(/\Aeval(_ro)?\z/i)
         require "digest/sha1"
         words[1] = Digest::SHA1.hexdigest(words[1])
@@ -91,7 +88,7 @@ module ConclavePlaces
     end
 
     def project_frames(locations)
-      locations.take_while { |location| !location.path.to_s.end_with?("/minitest/test.rb") }.map do |location|
+      locations.take_while { |location| !location.path.to_s.end_with?("/minitest/test.rb", "/rspec/core/example.rb") }.map do |location|
         file = @files.fetch(location.absolute_path) { |path| @files[path] = project_file(path) }
         file && { file: file, line: location.lineno, function: location.base_label.sub(/\A<.*>\z/, "") }
       end.compact.chunk { |frame| frame.values_at(:file, :line) }.map do |_, frames|
@@ -107,14 +104,12 @@ module ConclavePlaces
       File.realpath(path).force_encoding("UTF-8") if folders.compact.none? { |folder| path.start_with?("#{folder}/") }
     end
 
-    # A test that hangs is killed without a warning, so this keeps noting where it stands.
-    def start_sampler
-      return if @sampler&.alive?
-      @sampler = Thread.new do
-        loop do
-          SLEEP.call(SAMPLE_SECONDS)
-          quietly { sample }
-        end
+    # The explorer ends a hung test with SIGTERM, which Ruby raises while all threads still stand where they wait.
+    def await_signal
+      @traces[:signal] ||= TracePoint.trace(:raise) do |point|
+        next unless point.raised_exception.is_a?(SignalException) && !point.raised_exception.equal?(@signal)
+        @signal = point.raised_exception
+        quietly { sample }
       end
     end
 

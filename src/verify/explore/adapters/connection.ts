@@ -1,11 +1,13 @@
 /**
  * The JavaScript adapters' side of the protocol. A thread owns the socket and every call blocks, so that it works in synchronous
- * hooks and under fake timers, and does not change the order of a test's callbacks.
+ * hooks and under fake timers, and does not change the order of a test's callbacks. Node.js has no blocking socket. The
+ * thread sleeps unless the runner is waiting for it.
  */
 import { createHash } from 'node:crypto';
 import { writeSync } from 'node:fs';
-import { inspect, stripVTControlCharacters } from 'node:util';
+import { stripVTControlCharacters } from 'node:util';
 import { Worker } from 'node:worker_threads';
+import { describeError, isAssertion } from './errors.js';
 import {
   type AdapterMessage,
   GATE_VARIABLE,
@@ -16,8 +18,6 @@ import {
   type TestResult,
 } from './protocol.js';
 
-const MESSAGE_LENGTH_MAX = 4000;
-const CAUSES_MAX = 10;
 const [WAITING, ANSWERED, CLOSED] = [0, 1, 2];
 
 /** This is text because some runners load an adapter in a sandbox, where it has no path to find another file from. */
@@ -109,7 +109,7 @@ export class Connection {
   readonly #path = process.env[SOCKET_VARIABLE];
   readonly #channel = new Channel(this.#path);
   #last: AdapterMessage['type'] = 'hello';
-  #outcome: { result: TestResult; message?: string } | undefined;
+  #outcome: { result: TestResult; message?: string; isAssertion?: boolean } | undefined;
   readonly #reported = new Set<string>();
 
   /** Returns once it is this process's turn. With a `reason`, the adapter declines, and can only close. */
@@ -137,13 +137,17 @@ export class Connection {
 
   /** The first failure or skip of a test is its result. */
   fail(error: unknown, isTimeout = false): void {
-    this.#outcome ??= { result: isTimeout ? 'timeout' : 'failed', message: describe(error) };
+    this.#outcome ??= {
+      result: isTimeout ? 'timeout' : 'failed',
+      message: describeError(error),
+      isAssertion: isAssertion(error),
+    };
     this.reportError(error);
   }
 
   /** Notes an error that does not decide the result. */
   reportError(error: unknown): void {
-    this.#reported.add(describe(error));
+    this.#reported.add(describeError(error));
   }
 
   /** Notes output that the runner has captured. */
@@ -160,7 +164,7 @@ export class Connection {
     this.teardown();
     const message = this.#outcome?.message;
     const others = message === undefined ? [] : [...this.#reported].filter((text) => text !== message);
-    const reported = others.join('\n').slice(0, MESSAGE_LENGTH_MAX);
+    const reported = others.join('\n');
     this.#send({ type: 'end', result: 'passed', ...this.#outcome, ...(reported && { reported }) });
   }
 
@@ -174,21 +178,4 @@ export class Connection {
     this.#last = message.type;
     this.#channel.ask(message);
   }
-}
-
-/** An error and its causes. They may come from another context or be copies, so `instanceof` does not tell. */
-function describe(error: unknown): string {
-  const lines: string[] = [];
-  let next = error;
-  do {
-    const { name = 'Error', message, cause, constructor: type } = Object(next);
-    const kind = name === 'Error' && type?.name && type.name !== 'Object' ? type.name : name;
-    lines.push(
-      typeof message === 'string'
-        ? `${kind}: ${message}`
-        : `Error: ${typeof next === 'string' ? next : inspect(next)}`,
-    );
-    next = cause;
-  } while (next && lines.length < CAUSES_MAX);
-  return stripVTControlCharacters(lines.join('\n')).slice(0, MESSAGE_LENGTH_MAX);
 }

@@ -30,6 +30,13 @@ export function adapterEnvironment(environment: NodeJS.ProcessEnv): NodeJS.Proce
     PYTHONHASHSEED: environment.PYTHONHASHSEED || '1',
     ...added('RUBYLIB', delimiter, folder),
     // A whole path still loads if the command replaces RUBYLIB, but RUBYOPT has no quotes for one with spaces.
-    ...added('RUBYOPT', ' ', `-r${/\s/.test(folder) ? '' : `${folder}/`}conclave_minitest`),
+    ...added(
+      'RUBYOPT',
+      ' ',
+      ['minitest', 'rspec_options']
+        .map((name) => `-r${/\s/.test(folder) ? '' : `${folder}/`}conclave_${name}`)
+        .join(' '),
+    ),
+    ...added('SPEC_OPTS', ' ', `--require ${join(folder, 'conclave_rspec').replace(/[\s'"\\]/g, '\\$&')}`),
   };
 }

@@ -40,6 +40,8 @@ function follow(
   const { console: logs } = environment.global;
   const output = (): readonly Printed[] => logs.getBuffer?.() ?? [];
   let outputStart = 0;
+  /** When a test is done, Jest has replaced the errors of node:assert and Chai with mere texts. */
+  let originals: unknown[] = [];
 
   /** Returns whether any test of the entry is selected. */
   const prepare = (entry: Entry, titles: string[]): boolean => {
@@ -62,17 +64,23 @@ function follow(
     starting = name === 'test_start' ? ids.get(test) : undefined;
     if (name === 'test_start') outputStart = output().length;
     if (name === 'test_fn_success' || name === 'test_fn_failure') explorer.teardown();
-    if (name === 'test_done' && ids.delete(test)) end(test, output().slice(outputStart), explorer);
+    if (test && name !== 'test_done') originals = [...test.errors];
+    if (name === 'test_done' && ids.delete(test)) end(test, originals, output().slice(outputStart), explorer);
     const handled = own?.(event, state);
     if (name !== 'test_fn_start' || test.errors.length > 0) return handled;
     return Promise.resolve(handled).then(() => explorer.body());
   };
 }
 
-function end(test: Entry, output: readonly Printed[], explorer: Connection): void {
+function end(
+  test: Entry,
+  originals: readonly unknown[],
+  output: readonly Printed[],
+  explorer: Connection,
+): void {
   if (test.failing) explorer.skip();
   // Jest pairs some errors with another that only holds the place of the test.
-  for (const [error] of test.errors.map((one) => [one].flat()))
+  for (const [error] of test.errors.map((one, at) => [originals[at] ?? one].flat()))
     explorer.fail(error, typeof error === 'string' && error.startsWith('Exceeded timeout'));
   for (const { message } of output) explorer.reportOutput(message);
   explorer.end();

@@ -16,6 +16,7 @@ const RUNNERS = [
   ['node:test', /^[#ℹ] duration_ms \d/m, 'NODE_OPTIONS'],
   ['pytest', /^(?:=+ )?\d+ (?:passed|failed).* in \d+\.\d+s/m, 'PYTHONPATH and PYTEST_*'],
   ['minitest', /^\d+ runs, \d+ assertions/m, 'RUBYOPT'],
+  ['rspec', /^[1-9]\d* examples?, \d+ failure/m, 'RUBYOPT and SPEC_OPTS'],
 ] as const;
 
 /** Returns the end of the file, without colours. */

@@ -9,7 +9,7 @@ import {
   type RecordedRequest,
   SCRIPT_PREFIX,
 } from '../../../contracts/recording/recording.js';
-import { type PlaceLine, SENT_BYTES_MAX, type SentWords } from '../adapters/protocol.js';
+import type { PlaceLine, SentWords } from '../adapters/protocol.js';
 
 export interface Frame {
   /** Relative to the working directory. */
@@ -47,10 +47,11 @@ interface Sending {
   endMs: number;
 }
 
-const FRAMES_MAX = 30;
+/** An adapter or a recording keeps at least this much of a word. */
+const CUT_WORD_BYTES_MIN = 100;
 const BLOCKING = /^(B[LRZ]|XREAD)/i;
-/** JavaScript has no thread whose stack shows where it waits. */
-const JAVASCRIPT_CLIENTS = ['ioredis', 'node-redis'];
+/** JavaScript has no stack that shows where it waits, and a Ruby program that traps SIGTERM does not note its own. */
+const UNSAMPLED_CLIENTS = ['ioredis', 'node-redis', 'redis-rb', 'redis-client'];
 
 const FRAMES = v.array(v.object({ file: v.string(), line: v.number(), function: v.string() }));
 const LINE: v.GenericSchema<PlaceLine> = v.variant('type', [
@@ -84,7 +85,7 @@ function parseLine(line: string): PlaceLine[] {
 }
 
 function shown(frames: readonly Frame[]): readonly Frame[] {
-  return frames.slice(0, FRAMES_MAX).map((frame) => ({ ...frame, file: relative('.', frame.file) }));
+  return frames.map((frame) => ({ ...frame, file: relative('.', frame.file) }));
 }
 
 /** In the order in which they began. */
@@ -199,7 +200,9 @@ function isSame(sent: SentWords, { name, keys, words }: NotedCommand): boolean {
 
 /** A word that the adapter could not see, or has left out, may be any. */
 function isSameWord(sent: string | null | undefined, noted: string): boolean {
-  return typeof sent !== 'string' || sent === noted.slice(0, SENT_BYTES_MAX);
+  if (typeof sent !== 'string') return true;
+  const length = Math.max(CUT_WORD_BYTES_MIN, Math.min(sent.length, noted.length));
+  return sent.slice(0, length) === noted.slice(0, length);
 }
 
 function sharedFrames(one: readonly Frame[], other: readonly Frame[]): readonly Frame[] {
@@ -213,7 +216,7 @@ function waitingIn(lines: readonly PlaceLine[], sendings: readonly Sending[]): r
   if (sample) return sample.frames;
   const unanswered = sendings.filter(
     ({ line, endMs }) =>
-      endMs === Infinity && JAVASCRIPT_CLIENTS.includes(line.client) && line.frames.length > 0,
+      endMs === Infinity && UNSAMPLED_CLIENTS.includes(line.client) && line.frames.length > 0,
   );
   // A worker in the background may always be waiting in a blocking command.
   const stuck =
