@@ -1,10 +1,13 @@
 /** Keeps the programs that start test runners from storing or reusing results, where no variable of task-caches.ts can do that. */
-import { randomUUID } from 'node:crypto';
 import { dirname, join } from 'node:path';
 import { CommandLine } from './command-line.js';
 import { gateExit } from './connection.js';
 import { COVERAGE_RUNNER, SOCKET_VARIABLE } from './protocol.js';
 import { isRerun } from './selection.js';
+import { prepareWireit } from './wireit.js';
+
+/** The explorer removes the folder of its socket after the run. */
+const runFolder = (): string => dirname(process.env[SOCKET_VARIABLE] ?? '');
 
 /** The flags of nyc and c8 that may be followed by the command, since they take no value. */
 const COVERAGE_SWITCH =
@@ -23,8 +26,7 @@ function withoutCoverage(tool: string, words: string[]): string[] {
   const line = new CommandLine(words, start);
   line.remove('checkcoverage|100', 'switch');
   line.remove('t|tempdir(ectory)?|r|reporter', 'value');
-  // The explorer removes the folder of its socket after the run.
-  const folder = join(dirname(process.env[SOCKET_VARIABLE] ?? ''), `coverage-${process.pid}`);
+  const folder = join(runFolder(), `coverage-${process.pid}`);
   line.add(`--temp-directory=${folder}`, '--reporter=none', '--check-coverage=false');
   line.add(tool === 'nyc' ? `--temp-dir=${folder}` : '--100=false');
   return line.words;
@@ -37,9 +39,7 @@ export function adaptWrapper(program: string, words: string[]): string[] {
     gateExit(COVERAGE_RUNNER);
     return isRerun() ? withoutCoverage(tool, words) : words;
   }
-  // No setting makes Wireit run a script whose fingerprint is unchanged, but the version of Node.js is a part of that.
-  if (tool === 'wireit')
-    Object.defineProperty(process, 'version', { value: `${process.version}+${randomUUID()}` });
+  if (tool === 'wireit') prepareWireit(process.cwd(), runFolder());
   if (tool !== 'turbo') return words;
   // These flags would override the variables.
   const line = new CommandLine(words);

@@ -18,6 +18,7 @@ import {
   TESTS_VARIABLE,
   type TestId,
 } from '../adapters/protocol.js';
+import { cleanUpWireit } from '../adapters/wireit.js';
 import type { Gates } from './gates.js';
 
 const MESSAGE = v.variant('type', [
@@ -108,6 +109,7 @@ export async function serveAdapters(
       gateServer?.close();
       for (const socket of sockets) socket.destroy();
       await turn;
+      cleanUpWireit(folder);
       rmSync(folder, { recursive: true, force: true });
     },
   };
