@@ -143,7 +143,7 @@ export class Trials {
     if (test.named !== null) this.results.setAside.push({ test: test.named, reason, message });
   }
 
-  private runTests(
+  private async runTests(
     orders: ReadonlyMap<KnownTest, TestOrder>,
     purpose: Purpose,
     ended: RunOrder['ended'] = () => true,
@@ -158,7 +158,7 @@ export class Trials {
       after: factor * Math.max(...runs.map(({ afterMs }) => afterMs)) + LINGER_MS,
     };
     const unselected = { fault: null, timeLimitMs: timeLimitOf({ durationMs }, this.request) };
-    return this.request.run({
+    const run = await this.request.run({
       tests: hasRunners ? ids : null,
       skipped: [],
       usesAdapters,
@@ -174,5 +174,8 @@ export class Trials {
       readsData: purpose === 'alone',
       ended,
     });
+    const { warnings } = this.results;
+    for (const warning of run.placeWarnings ?? []) if (!warnings.includes(warning)) warnings.push(warning);
+    return run;
   }
 }

@@ -4,11 +4,12 @@ import { subscribe } from 'node:diagnostics_channel';
 import fs from 'node:fs';
 import { promiseHooks } from 'node:v8';
 import { keepSourceMaps, projectFrames, type Stack, takeStack } from './node-stack.js';
+import { oldClientWarning } from './old-clients.js';
 import {
   PLACES_VARIABLE,
   type PlaceLine,
+  placeWarningsFile,
   SENT_BYTES_MAX,
-  SENT_WORDS_MAX,
   type SentWords,
 } from './protocol.js';
 
@@ -24,10 +25,13 @@ type Sent = Extract<PlaceLine, { type: 'sent' }>;
 /** These limit what a program with very many promises pays for their stacks. */
 const PERIOD_MS = 100;
 const STACKS_PER_PERIOD = 500;
+const NOT_TAKEN: Stack = [];
+const TOO_MANY_PROMISES =
+  'A request has no line, because it waited in a queue of ioredis while the program created very many promises. Wait for the "ready" event of the client before the test sends requests.';
 
 // A test may replace these.
 const { stringify } = JSON;
-const { openSync, writeSync } = fs;
+const { appendFileSync, openSync, writeSync } = fs;
 const { queueMicrotask } = globalThis;
 const clock = process.hrtime.bigint;
 
@@ -52,13 +56,17 @@ function write(line: PlaceLine): void {
   writeSync(file, `${stringify(line)}\n`);
 }
 
+function warn(text: string | undefined): void {
+  if (text) appendFileSync(placeWarningsFile(path), `${text}\n`);
+}
+
 function on(event: string, listener: (trace: Trace) => void): void {
   subscribe(`tracing:${event}`, (trace) => quietly(() => listener(trace as Trace)));
 }
 
 /** The clients show a value as `?`, and decode binary words as UTF-8. */
 function wordsOf(words: readonly string[]): SentWords {
-  return words.slice(0, SENT_WORDS_MAX).map((word, at) => {
+  return words.map((word, at) => {
     if (at === 1 && /^eval(_ro)?$/i.test(words[0] ?? ''))
       return createHash('sha1').update(word).digest('hex');
     const start = word.slice(0, SENT_BYTES_MAX + 1);
@@ -81,6 +89,7 @@ function takeRepeated(commands: Sent['commands'], stack: Stack): Sent | undefine
 }
 
 function noteSent(trace: Trace, sent: Pick<Sent, 'client' | 'atMs' | 'commands'>, stack: Stack): void {
+  if (stack === NOT_TAKEN) warn(TOO_MANY_PROMISES);
   const earlier = takeRepeated(sent.commands, stack);
   const { call, frames } = earlier ?? { call: randomUUID(), frames: projectFrames(stack) };
   const line: Sent = { type: 'sent', call, ...sent, resends: sent.client === 'ioredis', frames };
@@ -133,12 +142,12 @@ class PromiseOrigins {
     else if (receiver) this.#wrappers.set(promise, receiver);
   }
 
-  #affordableStack(): Stack | undefined {
+  #affordableStack(): Stack {
     if (this.latestMs > this.#periodEndMs) {
       this.#periodEndMs = this.latestMs + PERIOD_MS;
       this.#stacksLeft = STACKS_PER_PERIOD;
     }
-    return this.#stacksLeft-- > 0 ? takeStack() : undefined;
+    return this.#stacksLeft-- > 0 ? takeStack() : NOT_TAKEN;
   }
 }
 
@@ -169,6 +178,17 @@ function followIoredis(): void {
 
 // These runners apply source maps themselves, and would only start more slowly.
 if (!/node_modules\/(\.bin\/)?(jest|vitest)\b/.test(process.argv[1] ?? '')) keepSourceMaps();
+
+// The stack that opens a socket shows which copy of a client is in use, also in the sandbox of Jest.
+const seenFiles = new Set<string>();
+subscribe('net.client.socket', () =>
+  quietly(() => {
+    for (const name of takeStack().map((site) => site.getFileName() ?? '')) {
+      if (!seenFiles.has(name)) warn(oldClientWarning(name));
+      seenFiles.add(name);
+    }
+  }),
+);
 
 let usesIoredis = false;
 on('ioredis:connect:start', () => {

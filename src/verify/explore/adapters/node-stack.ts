@@ -1,18 +1,20 @@
 /** Takes stacks through V8's stack trace API, and finds their places in the project's source files. */
-import { existsSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import Module, { findSourceMap } from 'node:module';
 import { dirname, isAbsolute } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { callbackName } from './callback-name.js';
 import type { SourceFrame } from './protocol.js';
 import { isInstalled, realPath } from './selection.js';
 
 export type Stack = readonly NodeJS.CallSite[];
 type Position = Omit<SourceFrame, 'function'>;
 
-const DEPTH_MAX = 60;
+/** V8, Babel and Vite give such names to functions that have none. Their numbers change with the rest of the file. */
+const MADE_UP_NAME = /^(<\w+>|_callee\d*\$?|__vi\w+__)?$/;
 const ADAPTERS = dirname(fileURLToPath(import.meta.url));
 /** By the position in the code that runs. Null stands for one outside the project. */
-const positions = new Map<string, Position | null>();
+const frames = new Map<string, SourceFrame | null>();
 
 /** Has Node.js keep the source maps of what it loads from now on. Newer versions can leave out those of installed packages. */
 export function keepSourceMaps(): void {
@@ -23,7 +25,7 @@ export function keepSourceMaps(): void {
 export function takeStack(): Stack {
   const { prepareStackTrace, stackTraceLimit } = Error;
   Error.prepareStackTrace = (_, sites) => sites;
-  Error.stackTraceLimit = DEPTH_MAX;
+  Error.stackTraceLimit = Number.POSITIVE_INFINITY;
   const stack: unknown = new Error().stack;
   Object.assign(Error, { prepareStackTrace, stackTraceLimit });
   return Array.isArray(stack) ? stack : [];
@@ -32,9 +34,8 @@ export function takeStack(): Stack {
 export function projectFrames(stack: Stack): SourceFrame[] {
   return stack.flatMap((site) => {
     const key = `${site.getFileName()}:${site.getLineNumber()}:${site.getColumnNumber()}`;
-    if (!positions.has(key)) positions.set(key, positionOf(site));
-    const position = positions.get(key);
-    return position ? { ...position, function: site.getFunctionName()?.split('.').at(-1) ?? '' } : [];
+    if (!frames.has(key)) frames.set(key, frameOf(site));
+    return frames.get(key) ?? [];
   });
 }
 
@@ -42,10 +43,18 @@ const pathOf = (name: string): string => (name.startsWith('file:') ? fileURLToPa
 const isOwn = (file: string): boolean =>
   isAbsolute(file) && !isInstalled(file) && dirname(file) !== ADAPTERS && existsSync(file);
 
-function positionOf(site: NodeJS.CallSite): Position | null {
+function frameOf(site: NodeJS.CallSite): SourceFrame | null {
   if (!isOwn(pathOf(site.getFileName() ?? ''))) return null;
   const source = sourceOf(site);
-  return isOwn(pathOf(source.file)) ? { file: realPath(pathOf(source.file)), line: source.line } : null;
+  const [file, { line }] = [pathOf(source.file), source];
+  if (!isOwn(file)) return null;
+  const name = site.getFunctionName()?.split('.').at(-1) ?? '';
+  const isAnonymous = MADE_UP_NAME.test(name);
+  return {
+    file: realPath(file),
+    line,
+    function: isAnonymous ? callbackName(readFileSync(file, 'utf8'), line) : name,
+  };
 }
 
 /** Runners and loaders that compile code either format stacks themselves, or give their source maps to Node.js. */

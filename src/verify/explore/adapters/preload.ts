@@ -8,12 +8,10 @@ import { CommandLine } from './command-line.js';
 import { Connection, commandDigest, gateExit } from './connection.js';
 import { GATE_VARIABLE, PLACES_VARIABLE, SOCKET_VARIABLE } from './protocol.js';
 import { RUNNERS, type Runner, sibling } from './runner-flags.js';
-import { isInstalled, isRerun, realPath, Selection } from './selection.js';
+import { isInstalled, isOlder, isRerun, realPath, Selection } from './selection.js';
 import { adaptWrapper } from './wrappers.js';
 
 const { argv, env, execArgv } = process;
-const isOlder = (version: string, other: string): boolean =>
-  version.localeCompare(other, 'en', { numeric: true }) < 0;
 
 /** Returns whether the runner is to be adapted, unless it has nothing to do. */
 function admit(runner: string, misfit: string | undefined): boolean {

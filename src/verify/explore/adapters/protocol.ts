@@ -20,6 +20,9 @@ export const RERUN_VARIABLE = 'CONCLAVE_EXPLORE_RERUN';
 /** In a run that confirms findings, holds the path of an existing file to which all processes append `PlaceLine`s. */
 export const PLACES_VARIABLE = 'CONCLAVE_EXPLORE_PLACES';
 
+/** Beside the file of places, which is emptied for each test, this one has a line of text for each reason why places are missing. */
+export const placeWarningsFile = (placesFile: string): string => `${placesFile}.warnings`;
+
 export interface TestId {
   /** An absolute path without symbolic links. */
   readonly file: string;
@@ -60,9 +63,8 @@ export type GateMessage =
   | ({ readonly type: 'start' } & RunnerId)
   | { readonly type: 'exit'; readonly code: number };
 
-/** Adapters note only the start of a long command, and of a long word. */
-export const SENT_WORDS_MAX = 32;
-export const SENT_BYTES_MAX = 100;
+/** Adapters note only the start of a longer word. A recording keeps no more than that either. */
+export const SENT_BYTES_MAX = 16 * 1024;
 
 /** A command with its name, in one character for each byte. A script is its SHA1, and a word that the client hides is null. */
 export type SentWords = readonly (string | null)[];

@@ -6,6 +6,9 @@ export const realPath = (file: string): string => (existsSync(file) ? realpathSy
 
 export const isRerun = (): boolean => Boolean(process.env[RERUN_VARIABLE]);
 
+export const isOlder = (version: string, other: string): boolean =>
+  version.localeCompare(other, 'en', { numeric: true }) < 0;
+
 function namesByFile(path: string | undefined): Map<string, Set<string>> | null {
   if (!path) return null;
   const names = new Map<string, Set<string>>();

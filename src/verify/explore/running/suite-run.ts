@@ -2,14 +2,20 @@
  * One run of the user's command. It follows the tests as their adapter reports them, and has each one's fault in force during its body.
  * If no adapter reports a test, the whole command is the body of the only one.
  */
-import { closeSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { closeSync, existsSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { withFileErrors } from '../../../base/errors/user-error.js';
 import type { ProgramOrder } from '../../../base/process/program-thread.js';
 import { runProgram } from '../../../base/process/run-program.js';
 import { GRACE_MS, type Supervisor } from '../../../base/process/supervisor.js';
 import { durationText, WAIT_MS_MAX } from '../../../base/text/duration.js';
 import { adapterEnvironment } from '../adapters/environment.js';
-import { type AdapterMessage, PLACES_VARIABLE, RERUN_VARIABLE, type TestId } from '../adapters/protocol.js';
+import {
+  type AdapterMessage,
+  PLACES_VARIABLE,
+  placeWarningsFile,
+  RERUN_VARIABLE,
+  type TestId,
+} from '../adapters/protocol.js';
 import { type RunSummary, testText } from '../exploration.js';
 import { type AdapterListener, serveAdapters, type TestChoice } from './adapter-server.js';
 import { type GateOrder, Gates, type RunnerExit } from './gates.js';
@@ -88,6 +94,8 @@ export interface Run {
   readonly hasTraffic: boolean;
   /** They name the runners whose adapters were lost or did not fit. */
   readonly warnings: readonly string[];
+  /** They say why requests have no places. */
+  readonly placeWarnings?: readonly string[];
   /** The end of the command's output. */
   readonly printed: string;
 }
@@ -154,6 +162,7 @@ export class SuiteRun implements AdapterListener {
     else await this.endUnreported();
     clearTimeout(this.timer);
     rmSync(this.placesFile, { force: true });
+    const placeWarnings = this.takePlaceWarnings();
     if (ending instanceof Object && 'error' in ending) throw ending.error;
     const commands = [...tests.values()].reduce((sum, { recording }) => sum + recording.commands, 0);
     const durationMs = Math.round(endedMs - startedMs);
@@ -162,6 +171,7 @@ export class SuiteRun implements AdapterListener {
       summary: { exitCode, durationMs, commands, output },
       tests,
       runners: [...this.runners],
+      placeWarnings,
       exits: this.gates?.exits ?? [],
       afterMs: Math.max(0, endedMs - this.lastEndMs),
       strays: tests.has(keyOf(null)) ? [] : this.outside.strays,
@@ -224,6 +234,13 @@ export class SuiteRun implements AdapterListener {
 
   private get placesFile(): string {
     return `${this.output}.places`;
+  }
+
+  private takePlaceWarnings(): readonly string[] {
+    const file = placeWarningsFile(this.placesFile);
+    const text = existsSync(file) ? withFileErrors(file, () => readFileSync(file, 'utf8')) : '';
+    rmSync(file, { force: true });
+    return text.split('\n').filter(Boolean);
   }
 
   private beginBody(id: TestId | null): Promise<EndBody> {
