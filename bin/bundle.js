@@ -173,17 +173,19 @@ const adapters = [
 ].map((file) => ({
   [file]: `${ADAPTERS}/${parse(file).name}.ts`,
 }));
-const STAND_INS = [
-  ['node-bin/node', 'node.sh'],
-  ...['python', 'python3', 'pytest'].map((name) => [`python-bin/${name}/${name}`, 'python.sh']),
-];
+/** With -p, Bash reads no start-up file and takes no options from the environment. */
+const SHELLS = { sh: '/bin/sh', bash: '/bin/bash -p' };
 /** A plugin that installs the stand-ins for programs. Files that Rolldown emits cannot be executable. */
 const standIns = {
   name: 'stand-ins',
   writeBundle({ dir }) {
-    for (const [file, source] of STAND_INS) {
-      mkdirSync(join(dir, dirname(file)), { recursive: true });
-      writeFileSync(join(dir, file), readFileSync(join(root, ADAPTERS, source)), { mode: 0o755 });
+    const script = readFileSync(join(root, ADAPTERS, 'stand-in.sh'), 'utf8');
+    for (const [shell, line] of Object.entries(SHELLS)) {
+      for (const name of ['node', 'python', 'python3', 'pytest']) {
+        const folder = join(dir, 'stand-ins', shell, name);
+        mkdirSync(folder, { recursive: true });
+        writeFileSync(join(folder, name), script.replace(SHELLS.sh, line), { mode: 0o755 });
+      }
     }
   },
 };
@@ -232,7 +234,8 @@ const modules = [
   ...(await bundle('adapters', adapters, formatByExtension, [
     copying(ADAPTERS, [
       'conclave_pytest.py',
-      'pydoc_data.py',
+      'conclave_pytest-1.dist-info/METADATA',
+      'conclave_pytest-1.dist-info/entry_points.txt',
       'sitecustomize.py',
       'conclave_places.py',
       'conclave_places.rb',

@@ -110,16 +110,18 @@ function visibleEnvironmentOf(pid: number): string {
 }
 
 /** On macOS, -E appends the environment to the command line. */
-async function listFromPs(): Promise<readonly Running[]> {
+export async function listFromPs(): Promise<readonly Running[]> {
   const options = { encoding: 'latin1', maxBuffer: Number.POSITIVE_INFINITY } as const;
   const { stdout: table } = await promisify(execFile)(
     '/bin/ps',
     ['-axEww', '-o', 'pid=,ppid=,stat=,command='],
     options,
   );
-  return [...table.matchAll(/^ *(\d+) +(\d+) +[^Z ](.*)$/gm)].map(([, pid, parent, environment = '']) => ({
-    pid: Number(pid),
-    parent: Number(parent),
-    environment,
-  }));
+  return [...table.matchAll(/^ *(\d+) +(\d+) +[^Z ]\S* *(.*)$/gm)].map(
+    ([, pid, parent, environment = '']) => ({
+      pid: Number(pid),
+      parent: Number(parent),
+      environment,
+    }),
+  );
 }

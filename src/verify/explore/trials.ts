@@ -162,6 +162,7 @@ export class Trials {
       tests: hasRunners ? ids : null,
       skipped: [],
       usesAdapters,
+      standIns: this.results.survey.standIns.languages,
       gates: this.results.survey.gatesFor(true),
       isRerun: true,
       findsStrays: false,

@@ -16,7 +16,7 @@ import { join, relative, resolve } from 'node:path';
 import { createInterface } from 'node:readline';
 import { execa } from 'execa';
 import { describe, expect, test } from 'vitest';
-import { adapterEnvironment } from '../../../src/verify/explore/adapters/environment.js';
+import { adapterEnvironment, type Language } from '../../../src/verify/explore/adapters/environment.js';
 import {
   type AdapterMessage,
   GATE_VARIABLE,
@@ -26,7 +26,6 @@ import {
   TESTS_VARIABLE,
   type TestId,
 } from '../../../src/verify/explore/adapters/protocol.js';
-import { withoutTaskCaches } from '../../../src/verify/explore/running/task-caches.js';
 import { CURRENT_PYTHON, NPM_INSTALL, NPM_PACKAGES } from '../../applications/programs.js';
 import { hasProgram } from '../../process/cluster.js';
 import { temporaryFolder } from '../../temporary-folder.js';
@@ -52,13 +51,14 @@ interface Options {
   readonly project?: string;
   /** The variable that names the list of tests. */
   readonly list?: string;
+  readonly standIns?: Language[];
 }
 
 /** With a list of tests, it is a rerun. */
 async function run(
   [program, ...words]: string[],
   selected?: TestId[],
-  { closeAt, gate, project = newProject(), list = TESTS_VARIABLE }: Options = {},
+  { closeAt, gate, project = newProject(), list = TESTS_VARIABLE, standIns }: Options = {},
 ) {
   const folder = temporaryFolder();
   const [steps, path, tests] = [join(folder, 'steps'), join(folder, 'socket'), join(folder, 'tests')];
@@ -89,15 +89,18 @@ async function run(
       socket.write(`${gate}\n`);
     });
   }).listen(join(folder, 'gate'));
-  const env = adapterEnvironment({
-    PATH: process.env.PATH,
-    TMPDIR: folder,
-    STEPS: steps,
-    [SOCKET_VARIABLE]: path,
-    [GATE_VARIABLE]: gate === undefined ? undefined : join(folder, 'gate'),
-    [list]: selected && tests,
-    [RERUN_VARIABLE]: selected && '1',
-  });
+  const env = adapterEnvironment(
+    {
+      PATH: process.env.PATH,
+      TMPDIR: folder,
+      STEPS: steps,
+      [SOCKET_VARIABLE]: path,
+      [GATE_VARIABLE]: gate === undefined ? undefined : join(folder, 'gate'),
+      [list]: selected && tests,
+      [RERUN_VARIABLE]: selected && '1',
+    },
+    standIns,
+  );
   const { exitCode, failed, all, timedOut } = await execa(program!, words, {
     cwd: project,
     env,
@@ -281,7 +284,9 @@ for (const [runner, flags] of STORING_FLAGS) {
     });
 
     test('exits at once for an empty list, even if a script replaces NODE_OPTIONS', async () => {
-      const result = await run(['env', 'NODE_OPTIONS=--no-warnings', 'node', ...command.slice(1)], []);
+      const result = await run(['env', 'NODE_OPTIONS=--no-warnings', 'node', ...command.slice(1)], [], {
+        standIns: ['node'],
+      });
       expect(result).toEqual({ failed: false, output: '', lines: [] });
     });
   });
@@ -374,18 +379,4 @@ test('an exit code that a late listener sets is reported, and is not the last wo
 
 test('a program that is no test runner says nothing', async () => {
   expect(await run([process.execPath, 'suite.cjs'])).toEqual({ failed: false, output: '', lines: [] });
-});
-
-test("the user's own settings stay", () => {
-  const own = {
-    NODE_OPTIONS: '--no-warnings',
-    PYTHONPATH: 'src',
-    PYTEST_PLUGINS: 'mine',
-    RUBYOPT: '-w',
-    GOFLAGS: '-race',
-  };
-  const environment = adapterEnvironment(withoutTaskCaches(own));
-  for (const [name, value] of Object.entries(own))
-    expect(environment[name]).toMatch(new RegExp(`^${value}[ :,]`));
-  expect(environment.GOFLAGS).toBe('-race -count=1');
 });

@@ -5,7 +5,7 @@ import { basename, dirname, join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { execa } from 'execa';
 import { describe, expect, test } from 'vitest';
-import { adapterEnvironment } from '../../../src/verify/explore/adapters/environment.js';
+import { adapterEnvironment, type Language } from '../../../src/verify/explore/adapters/environment.js';
 import {
   type AdapterMessage,
   RERUN_VARIABLE,
@@ -29,6 +29,7 @@ function noteOf(message: AdapterMessage): string {
 class Project {
   /** By the last test that has ended. */
   reported: string | undefined;
+  isAssertion: boolean | null | undefined;
   private readonly scratch = realpathSync(temporaryFolder());
   private readonly folder = join(this.scratch, 'project');
 
@@ -52,7 +53,7 @@ class Project {
     });
   }
 
-  async run(command: string, variables: NodeJS.ProcessEnv = {}) {
+  async run(command: string, variables: NodeJS.ProcessEnv = {}, standIns: Language[] = []) {
     const path = join(this.scratch, 'socket');
     let notes = '';
     await using _server = createServer((socket) => {
@@ -60,12 +61,13 @@ class Project {
         const message: AdapterMessage = JSON.parse(line);
         notes += noteOf(message);
         if (message.type === 'end') this.reported = message.reported;
+        if (message.type === 'end') this.isAssertion = message.isAssertion;
         socket.write('{}\n');
       });
     }).listen(path);
     const { exitCode, all } = await this.runPlain(
       command,
-      adapterEnvironment({ PATH: process.env.PATH, [SOCKET_VARIABLE]: path, ...variables }),
+      adapterEnvironment({ PATH: process.env.PATH, [SOCKET_VARIABLE]: path, ...variables }, standIns),
     );
     return { exitCode, tests: notes.split('\n').filter(Boolean).sort(), output: all };
   }
@@ -106,6 +108,7 @@ describe.skipIf(CURRENT_PYTHON.interpreter === undefined)(
         'test_snapshot',
       ]);
       expect(tests).toEqual([expect.stringMatching(/^test_snapshot: body teardown failed AssertionError/)]);
+      expect(explored.isAssertion).toBe(true);
       expect(explored.files()).toEqual(stored);
     });
 
@@ -115,6 +118,7 @@ describe.skipIf(CURRENT_PYTHON.interpreter === undefined)(
       const { output } = await project.rerun(command, TESTS_VARIABLE, 'reports.py', ['test_reports']);
       expect(project.reported).toMatch(/ValueError: in a thread.*OSError: in clean-up.*logged.*printed/s);
       expect(project.reported).not.toMatch(/source code|TypeError/);
+      expect(project.isAssertion).toBe(false);
       expect(output).not.toContain('# traceback');
       expect(adapterEnvironment({})).not.toHaveProperty('PYTHONDONTWRITEBYTECODE');
       expect(readdirSync('dist/adapters', { recursive: true }).join()).not.toContain('.pyc');
@@ -183,20 +187,15 @@ describe.skipIf(CURRENT_PYTHON.interpreter === undefined)(
       expect(result).toMatchObject({ exitCode: 0, output: expect.stringContaining('1 passed') });
     });
 
-    test('the adapter survives that if the command finds Python through PATH', async () => {
+    test('a stand-in puts the entry point back, and no child inherits the name of the plugin', async () => {
       const python = CURRENT_PYTHON.interpreter!;
-      const command = `PYTHONPATH=. ${pytest('stored.py::test_last')}`;
-      const { tests } = await new Project().run(command, {
-        PYTHON: basename(python),
-        PATH: `${dirname(python)}:${process.env.PATH}`,
-      });
+      const script = 'import os, pytest; assert "PYTEST_PLUGINS" not in os.environ; pytest.main()';
+      const { tests } = await new Project().run(
+        `PYTHONPATH=. ${basename(python)} -c '${script}' stored.py::test_last`,
+        { PATH: `${dirname(python)}:${process.env.PATH}` },
+        ['python'],
+      );
       expect(tests).toEqual(['test_last: body teardown passed']);
-    });
-
-    test('the package through which the adapter loads keeps its content', async () => {
-      expect(await new Project().run('"$PYTHON" -c "import pydoc_data.topics"')).toMatchObject({
-        exitCode: 0,
-      });
     });
   },
 );

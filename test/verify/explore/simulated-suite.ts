@@ -64,6 +64,7 @@ export async function exploreSuite(
       strays: [],
       hasTraffic: true,
       warnings: [],
+      lostAdapters: [],
       printed: '',
       ...change(order),
     };

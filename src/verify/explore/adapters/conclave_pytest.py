@@ -25,6 +25,7 @@ GATE_VARIABLE = "CONCLAVE_EXPLORE_GATE"
 TESTS_VARIABLE = "CONCLAVE_EXPLORE_TESTS"
 SKIP_VARIABLE = "CONCLAVE_EXPLORE_SKIP"
 RERUN_VARIABLE = "CONCLAVE_EXPLORE_RERUN"
+PLUGINS_VARIABLE = "PYTEST_PLUGINS"
 # pytest 7 added this attribute.
 IS_TOO_OLD = not hasattr(pytest, "version_tuple")
 GATE = None if IS_TOO_OLD else pytest.StashKey()
@@ -56,6 +57,7 @@ SELECTION_OPTIONS = dict(splits=None, group=None)
 
 @pytest.hookimpl(hookwrapper=True)
 def pytest_load_initial_conftests(early_config, args):
+    hide_from_children(early_config)
     if os.environ.get(SOCKET_VARIABLE) and not IS_TOO_OLD:
         conclave_places.pause_tracing()
         # A conftest.py that does not load ends pytest before the next hook.
@@ -92,6 +94,18 @@ def pytest_cmdline_main(config):
                 choose_exit_code(gate, outcome)
     os.environ[SOCKET_VARIABLE] = path
     conclave_places.start_tracing()
+
+
+def hide_from_children(config):
+    """sitecustomize.py may have named this plugin, which a child with another PYTHONPATH could not import."""
+    names = os.environ.get(PLUGINS_VARIABLE, "").split(",")
+    if __name__ not in names:
+        return
+    os.environ[PLUGINS_VARIABLE] = ",".join(name for name in names if name != __name__)
+    if not os.environ[PLUGINS_VARIABLE]:
+        del os.environ[PLUGINS_VARIABLE]
+    # A script may call pytest.main again.
+    config.add_cleanup(lambda: os.environ.update({PLUGINS_VARIABLE: ",".join(names)}))
 
 
 def open_gate(config):

@@ -1,31 +1,72 @@
 /** The adapters come in through the environment, which reaches a test runner behind any script. */
-import { existsSync, readdirSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { builtFile } from '../../../base/system/built-file.js';
-import { nodeEnvironment } from './node-environment.js';
 
-/** Adds python.sh only for programs that exist, since scripts choose between `python` and `python3` by looking for them. */
-function withPythonStandIns(path: string): string {
-  const parent = builtFile('adapters', 'python-bin');
-  const folders = path.split(delimiter);
-  const names = readdirSync(parent).filter((name) =>
-    folders.some((folder) => existsSync(join(folder, name))),
-  );
-  return [...names.map((name) => join(parent, name)), path].join(delimiter);
+/** The languages for which stand-in.sh can put a lost adapter back. */
+export const LANGUAGES = ['node', 'python'] as const;
+export type Language = (typeof LANGUAGES)[number];
+
+/** The adapters of a language load as long as `variable` contains `value`. Stand-ins for `programs` can put that back. */
+interface Loader {
+  readonly variable: string;
+  readonly separator: string;
+  readonly value: string;
+  readonly programs: readonly string[];
+}
+
+export function loaderOf(language: Language): Loader {
+  const folder = builtFile('adapters');
+  if (language === 'python')
+    return {
+      variable: 'PYTHONPATH',
+      separator: delimiter,
+      value: folder,
+      programs: ['python', 'python3', 'pytest'],
+    };
+  const value = `--require "${join(folder, 'preload.cjs').replace(/["\\]/g, '\\$&')}"`;
+  return { variable: 'NODE_OPTIONS', separator: ' ', value, programs: ['node'] };
+}
+
+function standInVariables(
+  languages: readonly Language[],
+  { PATH, PYTHONPATH }: NodeJS.ProcessEnv,
+): NodeJS.ProcessEnv {
+  if (languages.length === 0 || !PATH) return {};
+  // dash drops variables whose names are not identifiers, such as `app.redis-db`.
+  const parent = builtFile('adapters', 'stand-ins', existsSync('/bin/bash') ? 'bash' : 'sh');
+  // Scripts choose between `python` and `python3` by looking for them.
+  const programs = languages
+    .flatMap((language) => loaderOf(language).programs)
+    .filter((name) => PATH.split(delimiter).some((folder) => existsSync(join(folder, name))));
+  return {
+    PATH: [...programs.map((name) => join(parent, name)), PATH].join(delimiter),
+    ...(languages.includes('node') && {
+      CONCLAVE_EXPLORE_PRELOAD: loaderOf('node').value,
+      CONCLAVE_EXPLORE_STAND_IN: join(parent, 'node'),
+    }),
+    // A Python that starts by its full path gets the order that stand-in.sh explains.
+    ...(languages.includes('python') &&
+      PYTHONPATH && { PYTHONPATH: `${loaderOf('python').value}${delimiter}${PYTHONPATH}` }),
+  };
 }
 
 /** The whole environment, with what loads the adapters added to the user's own settings. */
-export function adapterEnvironment(environment: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
+export function adapterEnvironment(
+  environment: NodeJS.ProcessEnv,
+  standIns: readonly Language[] = [],
+): NodeJS.ProcessEnv {
   const folder = builtFile('adapters');
   const added = (name: string, separator: string, value: string): NodeJS.ProcessEnv => ({
     [name]: environment[name] ? `${environment[name]}${separator}${value}` : value,
   });
+  const loading = ({ separator, value, variable }: Loader): NodeJS.ProcessEnv =>
+    added(variable, separator, value);
   return {
     ...environment,
-    ...nodeEnvironment({ ...environment, PATH: environment.PATH && withPythonStandIns(environment.PATH) }),
-    ...added('PYTHONPATH', delimiter, folder),
-    // pydoc_data.py explains this name.
-    ...added('PYTEST_PLUGINS', ',', 'pydoc_data'),
+    ...loading(loaderOf('node')),
+    ...loading(loaderOf('python')),
+    ...standInVariables(standIns, environment),
     // The order of a set decides the order of commands, and the names of some parametrised tests.
     PYTHONHASHSEED: environment.PYTHONHASHSEED || '1',
     ...added('RUBYLIB', delimiter, folder),

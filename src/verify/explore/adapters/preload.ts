@@ -7,7 +7,7 @@ import { isMainThread } from 'node:worker_threads';
 import { CommandLine } from './command-line.js';
 import { Connection, commandDigest, gateExit } from './connection.js';
 import { GATE_VARIABLE, PLACES_VARIABLE, SOCKET_VARIABLE } from './protocol.js';
-import { RUNNERS, type Runner, sibling } from './runner-flags.js';
+import { RUNNERS, type Runner } from './runner-flags.js';
 import { isInstalled, isOlder, isRerun, realPath, Selection } from './selection.js';
 import { adaptWrapper } from './wrappers.js';
 
@@ -96,8 +96,8 @@ function adapt(program: string): void {
     if (env.NODE_TEST_CONTEXT || admitNodeTest()) createRequire(import.meta.url)('./node-test.cjs');
   } else {
     argv.splice(2, argv.length, ...adaptWrapper(program, argv.slice(2)));
-    // node.sh has taken itself off the PATH, but this program may start a runner.
-    env.PATH &&= `${sibling('node-bin')}${delimiter}${env.PATH}`;
+    // The stand-in has taken itself off the PATH, but this program may start a runner.
+    if (env.CONCLAVE_EXPLORE_STAND_IN) env.PATH &&= `${env.CONCLAVE_EXPLORE_STAND_IN}${delimiter}${env.PATH}`;
   }
 }
 

@@ -17,6 +17,9 @@ export const SKIP_VARIABLE = 'CONCLAVE_EXPLORE_SKIP';
 /** Is set in every run but the first. Such a run may be partial or have faults, so it must not store reports, snapshots or coverage. */
 export const RERUN_VARIABLE = 'CONCLAVE_EXPLORE_RERUN';
 
+/** Is set beside `PLACES_VARIABLE` if a test may hang. Only then may an adapter start a thread to see where it waits. */
+export const WAITS_VARIABLE = 'CONCLAVE_EXPLORE_WAITS';
+
 /** In a run that confirms findings, holds the path of an existing file to which all processes append `PlaceLine`s. */
 export const PLACES_VARIABLE = 'CONCLAVE_EXPLORE_PLACES';
 

@@ -1,10 +1,27 @@
-"""Python imports this before every program of the explored command, so that one without pytest has places too."""
+"""Python imports this before every program of the explored command. It loads what the entry point for pytest cannot."""
 
 import os
 import sys
 
 if os.environ.get("CONCLAVE_EXPLORE_PLACES") and sys.version_info >= (3, 7):
-    import conclave_places
+    import conclave_places  # noqa: F401
+
+
+class PytestFinder:
+    """Names the adapter in PYTEST_PLUGINS when pytest is imported, since a project may turn off entry points.
+
+    pytest stops if it cannot import such a plugin. So only this process, in which PYTHONPATH leads here, may have the variable.
+    The adapter removes its name again before any test starts a child.
+    """
+
+    def find_spec(self, name, path=None, target=None):
+        if name != "pytest" or not os.environ.get("CONCLAVE_EXPLORE_SOCKET"):
+            return
+        words = getattr(sys, "orig_argv", sys.argv)
+        # Before Python 3.10, the name of the module is missing at this point.
+        is_program = words[:1] == ["-m"] or any(os.path.basename(word) in ("pytest", "py.test", "-mpytest") for word in words)
+        if is_program or os.environ.get("PYTEST_DISABLE_PLUGIN_AUTOLOAD"):
+            os.environ["PYTEST_PLUGINS"] = ",".join(filter(None, [os.environ.get("PYTEST_PLUGINS"), "conclave_pytest"]))
 
 
 def import_hidden_module():
@@ -20,4 +37,7 @@ def import_hidden_module():
         spec.loader.exec_module(sys.modules[__name__])
 
 
-import_hidden_module()
+if sys.version_info >= (3, 6):
+    if os.environ.get("CONCLAVE_EXPLORE_SOCKET"):
+        sys.meta_path.insert(0, PytestFinder())
+    import_hidden_module()

@@ -6,6 +6,7 @@ import { COVERAGE_RUNNER, type TestId } from '../adapters/protocol.js';
 import { type ExploreChoices, timeLimitOf } from '../exploration.js';
 import { failsElsewhere, type GateOrder, type Route, UNKNOWN_ROUTE } from '../running/gates.js';
 import { keyOf, type Run, type RunOrder, type TestRun } from '../running/suite-run.js';
+import { StandIns } from './stand-ins.js';
 
 /** A suite in which other tests fail each time would never settle. */
 const RUNS_MAX = 6;
@@ -35,9 +36,12 @@ export class Survey {
   plainUntilMs = Date.now();
   /** The run that has shown the route. With `keepsGoing` there is none, and chosen tests may need none. */
   plainRun: Run | null = null;
+  readonly standIns: StandIns;
   private count = 0;
 
-  constructor(private readonly request: SurveyRequest) {}
+  constructor(private readonly request: SurveyRequest) {
+    this.standIns = new StandIns(request.tests !== null);
+  }
 
   get usesAdapters(): boolean {
     return this.request.usesAdapters && this.brokenRun === null;
@@ -93,15 +97,15 @@ export class Survey {
   }
 
   /** Runs the whole command like the first time, so that it writes its reports and snapshots again. */
-  runPlainly(): Promise<Run> {
+  runPlainly(order: Partial<RunOrder> = {}): Promise<Run> {
     const unlimited = { orderFor: () => ({ fault: null, timeLimitMs: this.request.timeLimitMs }) };
-    return this.run({ tests: null, isRerun: false, ...(this.request.tests !== null && unlimited) });
+    return this.run({ ...order, tests: null, isRerun: false, ...(this.request.tests !== null && unlimited) });
   }
 
   private async runFirst(): Promise<Run> {
     const { keepsGoing, tests, usesAdapters } = this.request;
     if (tests !== null) return this.runChosen();
-    const first = await this.run({ isRerun: false });
+    const first = await this.standIns.settle((order) => this.run({ ...order, isRerun: false }));
     if (!keepsGoing) this.plainRun = first;
     const works = hasPassed(first) || testsOf([first]).some(({ result }) => result === 'passed');
     if (works || !usesAdapters) return first;
@@ -114,11 +118,11 @@ export class Survey {
 
   /** This run ends at the first runner. If the tests belong to another one, only a plain run can tell whether the command gets there. */
   private async runChosen(): Promise<Run> {
-    const first = await this.run({});
+    const first = await this.standIns.settle((order) => this.run(order));
     const runners = first.exits.filter(({ runner }) => runner !== COVERAGE_RUNNER);
     if (first.exits.length === 0 || (runners.length <= 1 && this.showsChosenTests(first))) return first;
     this.request.notify({ type: 'searching' });
-    this.plainRun = await this.runPlainly();
+    this.plainRun = await this.standIns.settle((order) => this.runPlainly(order));
     this.plainUntilMs = Date.now();
     return this.run({});
   }
@@ -154,6 +158,7 @@ export class Survey {
       gates: this.gatesFor(tests !== null),
       skipped: [],
       usesAdapters: this.usesAdapters,
+      standIns: this.standIns.languages,
       isRerun: true,
       findsStrays: request.tests === null,
       orderFor: (key) => {

@@ -126,8 +126,8 @@ function verdictOf(
   return strikes === 0 ? 'empty' : 'passed';
 }
 
-function adapterWarnings({ brokenRun, runs }: Survey): readonly string[] {
-  if (brokenRun === null) return [...new Set(runs.flatMap(({ warnings }) => warnings))];
+function adapterWarnings({ brokenRun, runs, standIns }: Survey): readonly string[] {
+  if (brokenRun === null) return [...standIns.warnings, ...new Set(runs.flatMap(({ warnings }) => warnings))];
   return [
     `The command failed with conclave's adapters and passed without them, so its tests count as one. docs/ADAPTERS.md lists the runners and the variables that they need. The error is in ${brokenRun.summary.output}`,
   ];

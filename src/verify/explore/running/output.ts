@@ -2,6 +2,7 @@
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
 import { stripVTControlCharacters } from 'node:util';
 import { withFileErrors } from '../../../base/errors/user-error.js';
+import { LANGUAGES, type Language, loaderOf } from '../adapters/environment.js';
 
 const TAIL_BYTES = 256 * 1024;
 const TAIL_LINES = 10;
@@ -14,7 +15,7 @@ const RUNNERS = [
   ['vitest', /^ Test Files {2}\d/m, 'NODE_OPTIONS'],
   ['mocha', /^ {2}\d+ passing \(/m, 'NODE_OPTIONS'],
   ['node:test', /^[#ℹ] duration_ms \d/m, 'NODE_OPTIONS'],
-  ['pytest', /^(?:=+ )?\d+ (?:passed|failed).* in \d+\.\d+s/m, 'PYTHONPATH and PYTEST_*'],
+  ['pytest', /^(?:=+ )?\d+ (?:passed|failed).* in \d+\.\d+s/m, 'PYTHONPATH'],
   ['minitest', /^\d+ runs, \d+ assertions/m, 'RUBYOPT'],
   ['rspec', /^[1-9]\d* examples?, \d+ failure/m, 'RUBYOPT and SPEC_OPTS'],
 ] as const;
@@ -45,9 +46,18 @@ export function showsFailedConnection(output: string): boolean {
   return CANNOT_CONNECT.test(output);
 }
 
+function lostRunnersIn(output: string, connected: ReadonlySet<string>): readonly (typeof RUNNERS)[number][] {
+  return RUNNERS.filter(([runner, summary]) => !connected.has(runner) && summary.test(output));
+}
+
+export function lostLanguagesIn(output: string, connected: ReadonlySet<string>): readonly Language[] {
+  const variables: string[] = lostRunnersIn(output, connected).map(([, , variable]) => variable);
+  return LANGUAGES.filter((language) => variables.includes(loaderOf(language).variable));
+}
+
 /** Returns a warning for each runner that printed its summary, although its adapter is not among those that `connected`. */
 export function lostAdaptersIn(output: string, connected: ReadonlySet<string>): readonly string[] {
-  return RUNNERS.filter(([runner, summary]) => !connected.has(runner) && summary.test(output)).map(
+  return lostRunnersIn(output, connected).map(
     ([runner, , variables]) =>
       `${runner} ran without its adapter, so its tests count as one. If the command sets or clears variables, make it keep the values of ${variables}, and of CONCLAVE_EXPLORE_*.`,
   );

@@ -8,18 +8,20 @@ import type { ProgramOrder } from '../../../base/process/program-thread.js';
 import { runProgram } from '../../../base/process/run-program.js';
 import { GRACE_MS, type Supervisor } from '../../../base/process/supervisor.js';
 import { durationText, WAIT_MS_MAX } from '../../../base/text/duration.js';
-import { adapterEnvironment } from '../adapters/environment.js';
+import { adapterEnvironment, type Language } from '../adapters/environment.js';
 import {
   type AdapterMessage,
   PLACES_VARIABLE,
   placeWarningsFile,
   RERUN_VARIABLE,
   type TestId,
+  WAITS_VARIABLE,
 } from '../adapters/protocol.js';
 import { type RunSummary, testText } from '../exploration.js';
 import { type AdapterListener, serveAdapters, type TestChoice } from './adapter-server.js';
 import { type GateOrder, Gates, type RunnerExit } from './gates.js';
-import { lastLinesOf, lostAdaptersIn, readOutput } from './output.js';
+import { AdapterWatchdog } from './lost-adapters.js';
+import { lastLinesOf, lostAdaptersIn, lostLanguagesIn, readOutput } from './output.js';
 import { type Places, placesIn } from './places.js';
 import {
   type BodyOrder,
@@ -49,6 +51,9 @@ export interface TestOrder extends BodyOrder {
 
 export interface RunOrder extends TestChoice {
   readonly usesAdapters: boolean;
+  readonly standIns: readonly Language[];
+  /** With this, the run looks for processes that have lost their adapters, and ends at the first one of these languages. */
+  readonly watchdog?: { readonly endsAt: readonly Language[] };
   /** If this is null, the runners choose their own exit codes. */
   readonly gates: GateOrder | null;
   /** See `RERUN_VARIABLE`. */
@@ -56,6 +61,8 @@ export interface RunOrder extends TestChoice {
   /** Whether to look at the requests outside the bodies of tests too. */
   readonly findsStrays: boolean;
   readonly findsPlaces: boolean;
+  /** See `WAITS_VARIABLE`. */
+  readonly mayHang?: boolean;
   /** After this time the run ends, and the running test does not count. */
   readonly timeLeftMs: number;
   /** By `keyOf`. */
@@ -96,6 +103,7 @@ export interface Run {
   readonly warnings: readonly string[];
   /** They say why requests have no places. */
   readonly placeWarnings?: readonly string[];
+  readonly lostAdapters: readonly Language[];
   /** The end of the command's output. */
   readonly printed: string;
 }
@@ -119,6 +127,7 @@ export class SuiteRun implements AdapterListener {
   private readonly connected = new Set<string>();
   private readonly warnings = new Set<string>();
   private readonly outside = new StrayFinder(() => (this.order.findsStrays ? this.cluster.recorded() : null));
+  private readonly watchdog: AdapterWatchdog;
   private runner = '';
   private running: RunningTest | null = null;
   private timer: NodeJS.Timeout | undefined;
@@ -136,6 +145,14 @@ export class SuiteRun implements AdapterListener {
     private readonly output: string,
   ) {
     this.gates = order.gates && new Gates(order.gates);
+    this.watchdog = new AdapterWatchdog({
+      tests: order.tests,
+      isInTest: () => Boolean(this.running?.id),
+      commands: () => cluster.recorded()?.commands ?? 0,
+      lost: (language) => {
+        if (order.watchdog?.endsAt.includes(language)) this.end('enough');
+      },
+    });
   }
 
   async run(): Promise<Run> {
@@ -148,9 +165,12 @@ export class SuiteRun implements AdapterListener {
       this.running = { id: null, startedMs, endBody, observation: NO_BODY };
     const server = order.usesAdapters ? await serveAdapters(order, this, this.gates) : null;
     const commandCode = await this.runCommand({
-      ...withoutTaskCaches(order.usesAdapters ? adapterEnvironment(process.env) : process.env),
+      ...withoutTaskCaches(
+        order.usesAdapters ? adapterEnvironment(process.env, order.standIns) : process.env,
+      ),
       [RERUN_VARIABLE]: order.isRerun ? '1' : undefined,
       [PLACES_VARIABLE]: order.findsPlaces ? this.placesFile : undefined,
+      [WAITS_VARIABLE]: order.findsPlaces && order.mayHang ? '1' : undefined,
       ...cluster.environment,
       ...server?.variables,
     }).finally(() => server?.close());
@@ -177,6 +197,9 @@ export class SuiteRun implements AdapterListener {
       strays: tests.has(keyOf(null)) ? [] : this.outside.strays,
       hasTraffic: this.outside.hasTraffic || commands > 0,
       warnings: [...this.warnings, ...(order.usesAdapters ? lostAdaptersIn(printed, this.connected) : [])],
+      lostAdapters: order.usesAdapters
+        ? [...this.watchdog.lost, ...lostLanguagesIn(printed, this.connected)]
+        : [],
       printed,
     };
   }
@@ -330,6 +353,8 @@ export class SuiteRun implements AdapterListener {
     const started = (): void => {
       budgetTimer = setTimeout(interrupt, Math.min(Math.max(0, order.timeLeftMs), WAIT_MS_MAX));
       this.allow(order.idleLimitsMs?.between ?? order.orderFor(keyOf(null)).timeLimitMs);
+      if (order.usesAdapters && order.watchdog)
+        this.watchdog.watch().catch((error: unknown) => this.failed(error));
       if (signal.aborted) interrupt();
       else signal.addEventListener('abort', interrupt);
     };
@@ -343,6 +368,7 @@ export class SuiteRun implements AdapterListener {
       return (await runProgram(program, supervisor, { started, exited, endsChildren: true })).exitCode;
     } finally {
       signal.removeEventListener('abort', interrupt);
+      this.watchdog.stop();
       clearTimeout(budgetTimer);
       closeSync(descriptor);
     }

@@ -2,6 +2,23 @@
  * Turns off the caches of task runners and build tools, with or without adapters. Such a tool would answer from its cache instead of
  * running the tests, and would store a partial run as a pass of the whole task.
  */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+
+/** Go ignores the flags that `go env -w` has stored once the variable is set. `go help environment` describes their file. */
+function storedGoFlags({ GOENV, HOME = '/', XDG_CONFIG_HOME }: NodeJS.ProcessEnv): string {
+  if (GOENV === 'off') return '';
+  const folder =
+    process.platform === 'darwin'
+      ? join(HOME, 'Library/Application Support')
+      : XDG_CONFIG_HOME || join(HOME, '.config');
+  try {
+    return /^GOFLAGS=(.*)/m.exec(readFileSync(GOENV || join(folder, 'go/env'), 'utf8'))?.[1] ?? '';
+  } catch {
+    // Go also ignores a file that it cannot read.
+    return '';
+  }
+}
 
 /** Returns the whole environment. */
 export function withoutTaskCaches(environment: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
@@ -11,7 +28,7 @@ export function withoutTaskCaches(environment: NodeJS.ProcessEnv): NodeJS.Proces
     TURBO_CONCURRENCY: '1',
     WIREIT_PARALLEL: '1',
     ...environment,
-    GOFLAGS: `${environment.GOFLAGS ?? ''} -count=1`.trim(),
+    GOFLAGS: `${environment.GOFLAGS || storedGoFlags(environment)} -count=1`.trim(),
     NX_SKIP_NX_CACHE: 'true',
     // Nx still records each task's output and exit code, and would call the task flaky later. The paths start at its workspace.
     NX_CACHE_DIRECTORY: 'node_modules/.cache/conclave/nx-cache',
