@@ -23,8 +23,6 @@ export interface ExploreRequest extends TrialRequest {
   /** It has the output of each run. */
   readonly folder: string;
   readonly hasChosenPort: boolean;
-  /** Returns the files of the project that have changed since this time of day. */
-  changedFiles(sinceMs: number): readonly string[];
   notify(event: ExploreEvent): void;
 }
 
@@ -74,8 +72,7 @@ export class Explorer {
         results.stop = 'error';
         results.warnings.push(`An error ended the exploration: ${error.message}`);
       } else throw error;
-      const files =
-        results.survey.runs.length === 0 ? [] : this.request.changedFiles(results.survey.plainUntilMs);
+      const files = results.survey.runs.length === 0 ? [] : results.survey.alteredFiles();
       if (files.length > 0) this.request.notify({ type: 'changed', files });
     }
     return this.report();
@@ -131,7 +128,7 @@ export class Explorer {
   private async restoreFiles(): Promise<void> {
     const { changedFiles, notify } = this.request;
     const { survey } = this.results;
-    const files = survey.runs.length > 1 ? changedFiles(survey.plainUntilMs) : [];
+    const files = survey.runs.length > 1 ? survey.alteredFiles() : [];
     if (files.length === 0) return;
     const startedMs = Date.now();
     if (survey.hasTraffic) {

@@ -3,6 +3,7 @@
 import {
   type AcceptedCause,
   type Attempt,
+  type Effect,
   type NamedTest,
   type SetAsideTest,
   TIME_LIMIT,
@@ -45,6 +46,8 @@ const LINGER_MS = 2000;
 export class Trials {
   /** The run of each test alone and without faults. It is null if that did not pass, and the test is then set aside. */
   readonly controls = new Map<KnownTest, TestRun | null>();
+  /** The latest effect that has struck each test without making it hang. A run that confirms it need not see where the test waits. */
+  private readonly endsUnder = new Map<KnownTest, Effect>();
   private readonly startedMs = performance.now();
 
   constructor(
@@ -115,14 +118,17 @@ export class Trials {
         readsLifetimes: window !== undefined,
       },
     ]);
+    const mayHang = steps.some(({ effect, test }) => this.endsUnder.get(test) !== effect);
     const startedMs = performance.now();
-    const { printed, summary, tests } = await this.runTests(new Map(orders), purpose, ended);
+    const { printed, summary, tests } = await this.runTests(new Map(orders), purpose, ended, mayHang);
     this.results.overheadsMs.push(performance.now() - startedMs - summary.durationMs);
     const byKey = new Map(steps.map((step) => [keyOf(step.test.id), step]));
     return [...tests].flatMap(([key, ran]) => {
       const step = byKey.get(key);
       if (step === undefined) return [];
       const { aim, effect, test } = step;
+      if (ran.hasStruck && ran.result !== 'hung') this.endsUnder.set(test, effect);
+      else this.endsUnder.delete(test);
       const control = purpose === 'alone' ? this.controls.get(test) : null;
       // Runners print what a test has logged when they like, so only the output of a test that ran alone is surely its own.
       const run =
@@ -147,6 +153,7 @@ export class Trials {
     orders: ReadonlyMap<KnownTest, TestOrder>,
     purpose: Purpose,
     ended: RunOrder['ended'] = () => true,
+    mayHang = false,
   ): Promise<Run> {
     const { extraMs, factor } = TIME_LIMIT;
     const ids = [...orders.keys()].flatMap(({ id }) => id ?? []);
@@ -166,6 +173,7 @@ export class Trials {
       gates: this.results.survey.gatesFor(true),
       isRerun: true,
       findsStrays: false,
+      mayHang,
       // Findings are accepted by their places. Noting those at the first look spares a second run.
       findsPlaces:
         usesAdapters && (purpose !== 'look' || this.request.acceptsAll || this.request.accepted.length > 0),

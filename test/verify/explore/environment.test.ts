@@ -9,7 +9,7 @@ import { AdapterWatchdog } from '../../../src/verify/explore/running/lost-adapte
 import type { Run, RunOrder } from '../../../src/verify/explore/running/suite-run.js';
 import { withoutTaskCaches } from '../../../src/verify/explore/running/task-caches.js';
 import { temporaryFolder } from '../../temporary-folder.js';
-import { exploreSuite, safe } from './simulated-suite.js';
+import { exploreSuite, safe, unsafe } from './simulated-suite.js';
 
 test('the manual lists exactly the variables that change, and PATH is not among them', () => {
   const { PATH, ...changed } = withoutTaskCaches(adapterEnvironment({ PATH: process.env.PATH }));
@@ -89,3 +89,26 @@ test.each<[string, (order: RunOrder) => Partial<Run>, number[]]>([
   expect(orders.map(({ standIns }) => standIns.length)).toEqual(counts);
   expect(warnings.join().includes('stand-ins')).toBe(counts.at(-1) === 1);
 });
+
+test('coverage that a script deletes before each run is there in the end', async () => {
+  let files: string[] = [];
+  await exploreSuite(
+    [{ safe }],
+    { changedFiles: (sinceMs) => (sinceMs === 0 ? files : []) },
+    ({ isRerun }) => {
+      files = isRerun ? [] : ['coverage/lcov.info'];
+      return {};
+    },
+  );
+  expect(files).toEqual(['coverage/lcov.info']);
+});
+
+test.each(['passed', 'hung'] as const)(
+  'a run looks for the place of a wait only if the test has hung (%s)',
+  async (result) => {
+    const { orders } = await exploreSuite([
+      { pays: (fault, runs) => ({ ...unsafe(fault, runs), ...(fault && { result }) }) },
+    ]);
+    expect(orders.some(({ findsPlaces, mayHang }) => findsPlaces && mayHang)).toBe(result === 'hung');
+  },
+);

@@ -6,7 +6,7 @@ import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { controlOf } from '../../../src/cluster/api/backend.js';
 import { beginFault } from '../../../src/cluster/api/faults/begin-fault.js';
 import { adapterEnvironment } from '../../../src/verify/explore/adapters/environment.js';
-import { PLACES_VARIABLE } from '../../../src/verify/explore/adapters/protocol.js';
+import { PLACES_VARIABLE, WAITS_VARIABLE } from '../../../src/verify/explore/adapters/protocol.js';
 import { type Frame, placesIn } from '../../../src/verify/explore/running/places.js';
 import { CURRENT_PYTHON, NPM_INSTALL, NPM_PACKAGES } from '../../applications/programs.js';
 import { Cluster, hasProgram } from '../../process/cluster.js';
@@ -51,6 +51,7 @@ async function placesOf(
     TMPDIR: temporaryFolder(),
     REDIS_URL: `redis://127.0.0.1:${members[0]!.clientPort}`,
     [PLACES_VARIABLE]: file,
+    [WAITS_VARIABLE]: '1',
   });
   const child = execa(program!, words, { cwd, env, extendEnv: false, reject: false, stderr: 'inherit' });
   onTestFinished(async () => {
@@ -99,10 +100,10 @@ for (const file of ['blocking.py', 'awaiting.py']) {
     expect(await placesOf([CURRENT_PYTHON.interpreter!, file])).toEqual(PYTHON);
   });
 
-  test.skipIf(!existsSync('/usr/lib/python3/dist-packages/redis'))(
-    `${file} (needs python3-redis)`,
+  test.skipIf(!['redis', 'coverage'].every((name) => existsSync(`/usr/lib/python3/dist-packages/${name}`)))(
+    `${file} under coverage.py (needs python3-redis and python3-coverage)`,
     async () => {
-      expect(await placesOf(['/usr/bin/python3', file])).toEqual(PYTHON);
+      expect(await placesOf(['/usr/bin/python3', '-m', 'coverage', 'run', file])).toEqual(PYTHON);
     },
   );
 }

@@ -4,17 +4,19 @@ import os
 import sys
 import threading
 import time
-from _thread import get_ident, start_new_thread
+from _thread import allocate_lock, get_ident, start_new_thread
 from contextlib import suppress
 from functools import lru_cache
 from hashlib import sha1
 from io import BytesIO, FileIO
 from itertools import count
 from json import dumps
-from os import getpid
+from os import F_OK, access, getpid, readlink
 from time import clock_gettime, sleep
+from types import SimpleNamespace
 
 PATH = os.environ.get("CONCLAVE_EXPLORE_PLACES")
+FINDS_WAITS = bool(os.environ.get("CONCLAVE_EXPLORE_WAITS"))
 SENT_WORDS_MAX, SENT_BYTES_MAX = 32, 100
 SAMPLE_SECONDS = 0.2
 # This is the clock that Node.js uses.
@@ -23,6 +25,8 @@ CLOCK = time.CLOCK_MONOTONIC_RAW if sys.platform == "darwin" else time.CLOCK_MON
 CALLS = {"execute_command", "execute", "__call__"}
 WRITE = "send_packed_command"
 WATCHED = CALLS | {WRITE}
+# The frames outside these packages belong to the scripts that start them.
+LAUNCHERS = {"pluggy", "coverage"}
 FOREIGN_FOLDERS = tuple(os.path.realpath(os.path.dirname(file)) + os.sep for file in (threading.__file__, __file__))
 
 numbers = count()
@@ -47,7 +51,7 @@ def project_file(name):
 
 
 def stack_from(frame):
-    while frame and package_of(frame) != "pluggy":
+    while frame and package_of(frame) not in LAUNCHERS:
         yield frame
         frame = frame.f_back
 
@@ -105,7 +109,7 @@ def on_start(code, offset):
 
 def on_call(frame, event, argument):
     # A coroutine that resumes is past its first line.
-    if frame.f_code.co_name in WATCHED and frame.f_lineno == frame.f_code.co_firstlineno and is_watched(frame):
+    if event == "call" and is_watched(frame) and frame.f_lineno == frame.f_code.co_firstlineno:
         note_start(frame)
 
 
@@ -125,19 +129,38 @@ class Sampler:
     """Keeps noting where the test stands, since one that hangs is killed without a warning."""
 
     def __init__(self):
-        self.pid = self.test_thread = None
+        self.pid = self.test_thread = self.running = None
+        if FINDS_WAITS and hasattr(os, "register_at_fork"):
+            # Python warns of a fork while another thread runs, and a suite may turn warnings into errors.
+            os.register_at_fork(before=self.stop)
 
     def start(self):
-        if self.pid != getpid():
+        if FINDS_WAITS and self.pid != getpid():
             self.pid = getpid()
+            self.running = SimpleNamespace(stop=allocate_lock(), task=None)
+            self.running.stop.acquire()
             # Tests that count or join the threads of `threading` do not see this one.
-            start_new_thread(self.run, ())
+            start_new_thread(self.run, (self.running,))
 
-    def run(self):
-        while True:
-            sleep(SAMPLE_SECONDS)
+    def stop(self):
+        """Waits until the thread has gone. The next request starts another."""
+        if self.pid != getpid():
+            return
+        running, self.pid = self.running, None
+        running.stop.release()
+        with suppress(Exception):
+            self.sample()
+        while running.task is None or access(running.task, F_OK):
+            sleep(0.001)
+
+    def run(self, running):
+        task = ""
+        with suppress(Exception):
+            task = "/proc/" + readlink("/proc/thread-self")
+        while not running.stop.acquire(timeout=SAMPLE_SECONDS):
             with suppress(Exception):
                 self.sample()
+        running.task = task
 
     def sample(self):
         pid, thread = self.test_thread or (None, threading.main_thread().ident)
@@ -159,14 +182,15 @@ def follow_test():
 
 def start_tracing():
     if PATH and not hasattr(sys, "monitoring"):
-        sys.settrace(on_call)
-        threading.settrace(on_call)
+        # A thread has only one trace function, and coverage.py needs that.
+        sys.setprofile(on_call)
+        threading.setprofile(on_call)
 
 
 def pause_tracing():
     """Saves the cost of tracing until a test begins."""
-    if sys.gettrace() is on_call:
-        sys.settrace(None)
+    if sys.getprofile() is on_call:
+        sys.setprofile(None)
 
 
 if PATH and hasattr(sys, "monitoring"):

@@ -220,6 +220,7 @@ class Connection:
             yield
         finally:
             self.enter("teardown", after=["body"])
+            conclave_places.sampler.stop()
 
     def end_test(self, **outcome):
         self.enter("teardown", after=["body"])

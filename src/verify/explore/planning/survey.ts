@@ -19,6 +19,8 @@ export interface SurveyRequest extends ExploreChoices {
   readonly keepsGoing: boolean;
   readonly signal: AbortSignal;
   run(order: RunOrder): Promise<Run>;
+  /** Returns the files of the project that were written since this time of day. */
+  changedFiles(sinceMs: number): readonly string[];
   notify(event: SurveyEvent): void;
 }
 
@@ -37,6 +39,7 @@ export class Survey {
   /** The run that has shown the route. With `keepsGoing` there is none, and chosen tests may need none. */
   plainRun: Run | null = null;
   readonly standIns: StandIns;
+  private plainFiles: readonly string[] = [];
   private count = 0;
 
   constructor(private readonly request: SurveyRequest) {
@@ -81,8 +84,9 @@ export class Survey {
 
   async complete(): Promise<void> {
     const { runs, scriptRuns } = this;
+    if (this.request.tests !== null) this.notePlainFiles();
     runs.push(await this.runFirst());
-    if (this.request.tests === null) this.plainUntilMs = Date.now();
+    if (this.request.tests === null) this.notePlainFiles();
     while (runs.length < RUNS_MAX && this.needsAnotherRun()) {
       // Tests that have not reached this cluster may be using another server, and must not run again.
       const skipped = testsOf(runs).flatMap((test) =>
@@ -100,6 +104,18 @@ export class Survey {
   runPlainly(order: Partial<RunOrder> = {}): Promise<Run> {
     const unlimited = { orderFor: () => ({ fault: null, timeLimitMs: this.request.timeLimitMs }) };
     return this.run({ ...order, tests: null, isRerun: false, ...(this.request.tests !== null && unlimited) });
+  }
+
+  /** Returns the files that were written or deleted since the project was as a plain run leaves it. */
+  alteredFiles(): readonly string[] {
+    const { changedFiles } = this.request;
+    const present = new Set(changedFiles(0));
+    return [...changedFiles(this.plainUntilMs), ...this.plainFiles.filter((file) => !present.has(file))];
+  }
+
+  private notePlainFiles(): void {
+    this.plainUntilMs = Date.now();
+    this.plainFiles = this.request.changedFiles(0);
   }
 
   private async runFirst(): Promise<Run> {
@@ -123,7 +139,7 @@ export class Survey {
     if (first.exits.length === 0 || (runners.length <= 1 && this.showsChosenTests(first))) return first;
     this.request.notify({ type: 'searching' });
     this.plainRun = await this.standIns.settle((order) => this.runPlainly(order));
-    this.plainUntilMs = Date.now();
+    this.notePlainFiles();
     return this.run({});
   }
 
