@@ -28,7 +28,10 @@ function withoutCoverage(tool: string, words: string[]): string[] {
   line.remove('t|tempdir(ectory)?|r|reporter', 'value');
   const folder = join(runFolder(), `coverage-${process.pid}`);
   line.add(`--temp-directory=${folder}`, '--reporter=none', '--check-coverage=false');
-  line.add(tool === 'nyc' ? `--temp-dir=${folder}` : '--100=false');
+  line.remove('producesourcemap', 'switch');
+  // nyc rewrites the code, whose lines are then known only from its source maps.
+  if (tool === 'nyc') line.add(`--temp-dir=${folder}`, '--produce-source-map=true');
+  else line.add('--100=false');
   return line.words;
 }
 
