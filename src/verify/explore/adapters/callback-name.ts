@@ -24,7 +24,9 @@ export function callbackName(source: string, line: number): string {
     if (indent < 0 || indent >= depth || text.length > HEADING_LENGTH_MAX || /^\s*(\/[/*]|[*)])/.test(text))
       continue;
     depth = indent;
-    const name = nameIn(text, lines[at + 1] ?? '', at === line - 1);
+    // A long list of parameters closes on a line of its own.
+    const closing = lines.slice(at + 1).find((one) => one.search(/\S/) === indent) ?? '';
+    const name = nameIn(text + closing, lines[at + 1] ?? '', at === line - 1);
     if (name) return `<callback in ${name}>`;
   }
   return '';

@@ -136,11 +136,11 @@ export class Connection {
   }
 
   /** The first failure or skip of a test is its result. */
-  fail(error: unknown, isTimeout = false): void {
+  fail(error: unknown, isTimeout = false, isKnownAssertion = false): void {
     this.#outcome ??= {
       result: isTimeout ? 'timeout' : 'failed',
       message: describeError(error),
-      isAssertion: isAssertion(error),
+      isAssertion: isKnownAssertion || isAssertion(error),
     };
     this.reportError(error);
   }

@@ -1,8 +1,9 @@
 /** What the JavaScript adapters say about an error. It may come from another context or be a copy, so `instanceof` does not tell its kind. */
 import { inspect, stripVTControlCharacters } from 'node:util';
 
-/** The classes of node:assert, Chai, should, Vitest, Jest and Sinon. */
-const ASSERTION_CLASS = /^(AssertionError|JestAssertionError|JestExtendError|AssertError|ExpectationError)$/;
+/** The classes of node:assert, Chai, should, Vitest, Jest and Sinon. Jest uses `ErrorWithStack` for `expect.assertions`. */
+const ASSERTION_CLASS =
+  /^(AssertionError|JestAssertionError|JestExtendError|ErrorWithStack|AssertError|ExpectationError)$/;
 /** These libraries also fail with a plain `Error`, so the frame that has created it tells. */
 const ASSERTION_LIBRARY = /\/node_modules\/(expect|expect\.js|@vitest\/(expect|snapshot)|supertest)\//;
 

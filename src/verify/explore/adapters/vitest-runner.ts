@@ -71,6 +71,16 @@ export default class Runner extends Base {
     }
   }
 
+  /** Here Vitest checks `expect.assertions`, and fails with a plain `Error`. */
+  async onAfterTryTask(test: Task, ...args: unknown[]): Promise<void> {
+    try {
+      await super.onAfterTryTask?.(test, ...args);
+    } catch (error) {
+      if (!test.fails && !test.result?.errors?.length) this.#explorer?.fail(error, false, true);
+      throw error;
+    }
+  }
+
   async onAfterRunTask(test: Task): Promise<void> {
     await super.onAfterRunTask?.(test);
     this.#end();

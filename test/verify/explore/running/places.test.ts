@@ -92,3 +92,10 @@ test('the last sample of a test counts, and not that of its child process', () =
   );
   expect(placesIn(textOf(samples), []).waiting).toMatchObject([{ line: 2 }]);
 });
+
+test('a call keeps all its frames, and the end of a long key tells it from another', () => {
+  const [first, second] = [1, 2].map((end) => `INCR ${'k'.repeat(200)}${end}`);
+  const deep = Array.from({ length: 80 }, (_, at) => at);
+  const requests = [request(3, 'a', second), request(4, 'b', first)];
+  expect(matched([call(1, deep, first), call(2, [8], second)], requests)).toEqual(['#0 8', `#1 ${deep}`]);
+});
