@@ -66,6 +66,7 @@ export type CommandEffect =
   | 'expire'
   | 'steal-lock'
   | 'stale-read'
+  | 'forget-scripts'
   | `delay ${string}`
   | `error ${'READONLY' | 'LOADING' | 'BUSY' | 'OOM' | 'NOSCRIPT' | 'MASTERDOWN' | 'NOREPLICAS' | 'TRYAGAIN' | 'CLUSTERDOWN'}`;
 

@@ -45,6 +45,7 @@ export type CommandEffect =
   | { readonly type: 'expire' }
   | { readonly type: 'steal-lock' }
   | { readonly type: 'stale-read' }
+  | { readonly type: 'forget-scripts' }
   | { readonly type: 'delay'; readonly delayMs: number }
   | { readonly type: 'error'; readonly name: RedisErrorName };
 
@@ -55,6 +56,8 @@ export interface CommandRule {
   readonly effect: CommandEffect;
   /** How many matching commands pass before the first strike. */
   readonly skip: number;
+  /** If this is set, a command whose reply is nil does not match. */
+  readonly skipsNil?: boolean;
   /** The most strikes; null: no limit. */
   readonly times: number | null;
   readonly probability: number;

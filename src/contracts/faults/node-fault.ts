@@ -48,7 +48,7 @@ export function isOfFirstFormat({ of }: NodeFault): boolean {
 }
 
 /** The format that introduced each effect. */
-const EFFECT_FORMATS: Readonly<Record<CommandEffect['type'], 2 | 3 | 4>> = {
+const EFFECT_FORMATS: Readonly<Record<CommandEffect['type'], 2 | 3 | 4 | 5>> = {
   'lose-reply': 2,
   'lose-request': 2,
   'lose-write': 2,
@@ -61,13 +61,14 @@ const EFFECT_FORMATS: Readonly<Record<CommandEffect['type'], 2 | 3 | 4>> = {
   expire: 4,
   'steal-lock': 4,
   'stale-read': 4,
+  'forget-scripts': 5,
 };
 
 /** The oldest format that has all these faults, so that as many releases as possible can read it. */
-export function formatOf(faults: readonly NodeFault[]): 1 | 2 | 3 | 4 {
+export function formatOf(faults: readonly NodeFault[]): 1 | 2 | 3 | 4 | 5 {
   if (faults.every(isOfFirstFormat)) return 1;
   const formats = faults.flatMap((fault) =>
-    fault.of === 'commands' ? EFFECT_FORMATS[fault.rule.effect.type] : [],
+    fault.of === 'commands' ? (fault.rule.skipsNil ? 5 : EFFECT_FORMATS[fault.rule.effect.type]) : [],
   );
   return formats.sort().at(-1) ?? 2;
 }

@@ -18,7 +18,28 @@ export interface RecordingChoice {
    * False between runs: a node closes them, and forgets what they have set.
    */
   readonly keepsClients: boolean;
+  /** Until a fault has struck, a node waits for the whole of each of these before it begins with it. */
+  readonly pipelines?: readonly Pipeline[];
 }
+
+/** Commands that a client writes one by one, before it reads any of their replies. */
+export interface Pipeline {
+  /** The name of its first command, in upper case. */
+  readonly name: string;
+  /** How many commands with that name come before it in the recording. */
+  readonly skip: number;
+  readonly length: number;
+}
+
+/** What a node can run out of, and what that means for the test in which it happens. */
+export const LIMITS = {
+  requests: 'It sends too much to record, so some of its later requests got no fault.',
+  key: 'It has a key that is too long to record, so the harm to that key is unknown.',
+  disk: 'A node could not write its recording, so the later requests are unknown. Check that the disk has room.',
+  reads: 'It reads more data than stale-read can remember, so a race may have been missed.',
+  pipeline: 'The rest of a pipeline did not arrive in time, so a fault may have struck only a part of it.',
+} as const;
+export type Limit = keyof typeof LIMITS;
 
 export interface RecordingOrder extends RecordingChoice {
   /** A new number begins a new recording. */
@@ -34,10 +55,13 @@ export interface TrafficCounts {
 export interface NotedCommand {
   /** In upper case, such as `SET` or `XGROUP|CREATE`. A script has `script:` and its SHA1, however it was called. */
   readonly name: string;
-  /** The first few, and of long ones the start. */
   readonly keys: readonly BinaryString[];
-  /** Likewise, the words after its name. Of a script, those after its keys. */
+  /** The words after its name. Of a script, those after its keys. */
   readonly words: readonly BinaryString[];
+  /** It is set if `words` has only the first words, or only the start of one. */
+  readonly isTruncated?: boolean;
+  /** It is set for a script that was called without its text. */
+  readonly isBySha?: boolean;
   /** Whether these arguments give its key a time to live, as those of `SET … EX` and `EXPIRE` do. */
   readonly setsExpiry: boolean;
   /** How many of its kind the request has. */
@@ -81,8 +105,7 @@ export type Note =
   | { readonly type: 'answered'; readonly number: number; readonly answer: NotedAnswer }
   /** Further requests like the one with this number are not noted. */
   | { readonly type: 'enough'; readonly number: number }
-  /** There is no room for further kinds of requests. */
-  | { readonly type: 'full' }
+  | { readonly type: 'limit'; readonly limit: Limit }
   | { readonly type: 'script'; readonly name: string; readonly title: BinaryString };
 
 export interface RecordedRequest extends SentRequest {
@@ -98,12 +121,14 @@ export interface Recording {
   readonly requests: readonly RecordedRequest[];
   /** The first comment or line of each script, by the name in `NotedCommand`. */
   readonly titles: ReadonlyMap<string, BinaryString>;
-  /** Some kinds of requests are missing. */
-  readonly isPartial: boolean;
+  /** Those that a node has reached. */
+  readonly limits: readonly Limit[];
 }
 
 export const SCRIPT_PREFIX = 'script:';
 export const COUNTS_BYTES = 32;
+/** A node that cannot append to its file writes this into the line of counts, which needs no new room. */
+export const FAILURE_MARK = { text: '!', offset: COUNTS_BYTES - 2 };
 
 export function recordingFileName(run: number, pid: number): string {
   return `${run}.${pid}`;
@@ -136,7 +161,10 @@ export function decodeRecording(texts: readonly string[]): Recording {
     commands: texts.reduce((sum, text) => sum + decodeCounts(text).commands, 0),
     requests: files.flatMap(requestsIn).sort((one, other) => one.atMs - other.atMs),
     titles: new Map(notes.flatMap((note) => (note.type === 'script' ? [[note.name, note.title]] : []))),
-    isPartial: notes.some(({ type }) => type === 'full'),
+    limits: [
+      ...notes.flatMap((note) => (note.type === 'limit' ? note.limit : [])),
+      ...(texts.some((text) => text[FAILURE_MARK.offset] === FAILURE_MARK.text) ? ['disk' as const] : []),
+    ],
   };
 }
 

@@ -34,7 +34,7 @@ export const FORMATS = {
   /** Only an endpoint with an address to bind has version 3. Otherwise, only a standalone one has version 2. */
   endpoint: { version: 3, title: 'endpoint', code: 'HOME_TOO_NEW' },
   /** A fault is written in the oldest version that has it: see `formatOf`. */
-  fault: { version: 4, title: 'fault', code: 'HOME_TOO_NEW' },
+  fault: { version: 5, title: 'fault', code: 'HOME_TOO_NEW' },
   /** Version 1 is one file. Version 2 adds further segments, which have the version in their names. A newer one needs a newer `fault`. */
   faultJournal: { version: 2, title: 'fault journal', code: 'HOME_TOO_NEW' },
   settings: { version: 1, title: 'settings', code: 'HOME_TOO_NEW' },

@@ -8,12 +8,12 @@ import { baselineOf, type KnownTest } from './planning/baseline.js';
 import { Habits } from './planning/habits.js';
 import { Plan } from './planning/plan.js';
 import { chosenSteps, needsWindow, type Step, stepsOf } from './planning/steps.js';
-import { Survey, type SurveyEvent, testsOf } from './planning/survey.js';
+import { BudgetSpent, Survey, type SurveyEvent, testsOf } from './planning/survey.js';
 import { type Aim, struckIn, targetOf } from './planning/targets.js';
 import { Findings, type Sighting } from './reporting/findings.js';
 import { newResults, type Results, reportOf } from './reporting/results.js';
 import { keyOf, type RunOrder } from './running/suite-run.js';
-import { type AimedStep, BudgetSpent, type TrialRequest, Trials } from './trials.js';
+import { type AimedStep, type TrialRequest, Trials } from './trials.js';
 
 export interface ExploreRequest extends TrialRequest {
   /** The only fault to try; null: the explorer chooses. */
@@ -71,7 +71,7 @@ export class Explorer {
       else if (error instanceof UserError && !(error instanceof ProgramError) && results.attempts.size > 0) {
         results.stop = 'error';
         results.warnings.push(`An error ended the exploration: ${error.message}`);
-      } else throw error;
+      } else if (!(error instanceof BudgetSpent)) throw error;
       const files = results.survey.runs.length === 0 ? [] : results.survey.alteredFiles();
       if (files.length > 0) this.request.notify({ type: 'changed', files });
     }
@@ -133,7 +133,8 @@ export class Explorer {
     const startedMs = Date.now();
     if (survey.hasTraffic) {
       notify({ type: 'restoring', files });
-      await survey.runPlainly();
+      // Half a report would be worse than an overdrawn budget.
+      await survey.runPlainly({ timeLeftMs: Number.POSITIVE_INFINITY });
     }
     const rewritten = new Set(changedFiles(startedMs));
     const left = changedFiles(survey.plainUntilMs).filter((file) => !rewritten.has(file));

@@ -12,7 +12,7 @@ import {
 import { type Judgement, judge } from './judging/judge.js';
 import type { KnownTest } from './planning/baseline.js';
 import { type Step, subjectOf } from './planning/steps.js';
-import type { SurveyRequest } from './planning/survey.js';
+import { BudgetSpent, type SurveyRequest } from './planning/survey.js';
 import { type Aim, aimIn, faultWords } from './planning/targets.js';
 import type { Results } from './reporting/results.js';
 import { keyOf, type Run, type RunOrder, type TestOrder, type TestRun } from './running/suite-run.js';
@@ -37,9 +37,6 @@ export interface Tried extends Pick<Judgement, 'damage' | 'isDismissed' | 'react
 /** A first look is cheap. The other runs confirm what it saw, so they note the places of requests. Alone, a test also has its data read. */
 type Purpose = 'look' | 'locate' | 'alone';
 
-/** The time of the budget is over. */
-export class BudgetSpent extends Error {}
-
 /** What a test has left open after its fault can keep the command from ending. */
 const LINGER_MS = 2000;
 
@@ -48,7 +45,6 @@ export class Trials {
   readonly controls = new Map<KnownTest, TestRun | null>();
   /** The latest effect that has struck each test without making it hang. A run that confirms it need not see where the test waits. */
   private readonly endsUnder = new Map<KnownTest, Effect>();
-  private readonly startedMs = performance.now();
 
   constructor(
     private readonly request: TrialRequest,
@@ -56,10 +52,7 @@ export class Trials {
   ) {}
 
   get timeLeftMs(): number {
-    const { budget } = this.request;
-    return budget !== null && 'ms' in budget
-      ? this.startedMs + budget.ms - performance.now()
-      : Number.POSITIVE_INFINITY;
+    return this.results.survey.timeLeftMs;
   }
 
   /** Call it before drawing conclusions from a run, which may have been cut short. */
@@ -135,6 +128,7 @@ export class Trials {
         purpose === 'alone' && ran.id !== null ? { ...ran, printed: `${ran.printed}\n${printed}` } : ran;
       const usual = control ? [...test.usual, control.recording.requests] : test.usual;
       const { damage, isDismissed, reaction, ...judged } = judge(step, aim, run, usual);
+      if (damage === null && run.recording.limits.length > 0) this.results.limited.push(run);
       const fault = faultWords(aim, effect).join(' ');
       const { durationMs, hasStruck: struck, message, recording } = run;
       const own = { struck, message, durationMs, commands: recording.commands, fault };

@@ -141,3 +141,25 @@ test('a report of 25 findings names each within 150 lines', async () => {
   expect(text.match(/Line:/g)).toHaveLength(25);
   expect(text.split('\n').length).toBeLessThanOrEqual(150);
 });
+
+test('a budget ends the first run too, and the report names the test that was running', async () => {
+  const unfinished = { file: 'shop.test.js', name: 'waits' };
+  const found = await exploreSuite([{ safe }], { budget: { ms: 5000 } }, ({ timeLeftMs }) =>
+    timeLeftMs <= 5000 ? { unfinished } : {},
+  );
+  expect(found).toMatchObject({ verdict: 'empty', isComplete: false, notCovered: [{ test: unfinished }] });
+  expect(formatExploration(found, (_, line) => line, false)).toContain('shop.test.js::waits');
+});
+
+test.each([true, false])(
+  'a limit that a node reaches makes the report incomplete (under a fault: %s)',
+  async (isStruck) => {
+    const run = testRun('SET label');
+    const limited: Body = (fault) =>
+      Boolean(fault) === isStruck ? { ...run, recording: { ...run.recording, limits: ['disk'] } } : run;
+    expect(await exploreSuite([{ limited }])).toMatchObject({
+      isComplete: false,
+      notCovered: [{ test: { name: 'limited' } }],
+    });
+  },
+);

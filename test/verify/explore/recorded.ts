@@ -58,7 +58,7 @@ function requestsOf(text: string): RecordedRequest[] {
 }
 
 export function testRun(text: string, rest: Partial<TestRun> = {}): TestRun {
-  const recording = { commands: 1, requests: requestsOf(text), titles: new Map(), isPartial: false };
+  const recording = { commands: 1, requests: requestsOf(text), titles: new Map(), limits: [] };
   const observation = {
     recording,
     hasStruck: true,

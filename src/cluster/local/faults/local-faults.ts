@@ -178,6 +178,7 @@ const BEFORE_FORMAT = {
   2: { releases: /^0\.[0-2]\./, clusterVersion: COMMON_COMMANDS_VERSION },
   3: { releases: /^0\.[0-3]\./, clusterVersion: 5 },
   4: { releases: /^0\.[0-4]\./, clusterVersion: 5 },
+  5: { releases: /^0\.[0-5]\./, clusterVersion: 5 },
 } as const;
 
 /**

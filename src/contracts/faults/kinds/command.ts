@@ -12,6 +12,7 @@ import {
   type CommandRule,
   REDIS_ERRORS,
   type RedisErrorName,
+  strikesReply,
 } from '../command-rule.js';
 import type { FaultKind, FaultWords, Rules } from '../fault-kind.js';
 import { isToolCommand } from '../tool-commands.js';
@@ -30,6 +31,7 @@ const EFFECTS = {
   expire: 'its keys that have a time to live expire just before it',
   'steal-lock': 'its keys that hold a string with a time to live get another owner just before it',
   'stale-read': 'the read sees what its keys held at an earlier read, which --skip let pass',
+  'forget-scripts': 'the server forgets all scripts just before it',
 } as const satisfies Record<CommandEffect['type'], string>;
 const EFFECT_NAMES = Object.keys(EFFECTS) as readonly CommandEffect['type'][];
 const ERROR_NAMES = Object.keys(REDIS_ERRORS) as readonly RedisErrorName[];
@@ -74,6 +76,11 @@ export const command: FaultKind<Rules> = {
       description: 'Let this many matching commands pass first.',
       value: { name: 'COUNT', parse: parseCount },
     },
+    'skip-nil': {
+      description:
+        'Neither strike nor count a command whose reply is nil, such as a poll that finds nothing.',
+      value: null,
+    },
     times: {
       description: 'Strike at most this often; by default, without a limit.',
       value: { name: 'COUNT', parse: parseTimes },
@@ -100,11 +107,18 @@ export function ruleOf({ arguments: [match = '', effect = '', value], options }:
     const text = options.get(name);
     return text === undefined ? null : parse(text);
   };
+  if (options.has('skip-nil') && !strikesReply(parseEffect(effect, value)))
+    throw usageError(
+      'USAGE',
+      `--skip-nil needs an effect on the reply, and ${effect} is not one.`,
+      'For example: command LPOP lose-reply --skip-nil',
+    );
   return {
     match: parseMatch(match),
     key: option('key', parseKeyPattern),
     effect: parseEffect(effect, value),
     skip: option('skip', parseCount) ?? 0,
+    ...(options.has('skip-nil') && { skipsNil: true }),
     times: option('times', parseTimes),
     probability: option('probability', parseProbability) ?? 1,
     seed: option('seed', parseCount) ?? DEFAULT_SEED,

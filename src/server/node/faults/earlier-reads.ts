@@ -4,10 +4,9 @@ import type { BinaryString } from '../../../base/resp/reply.js';
 import type { RecordReply } from '../../store/commands/internal-reads.js';
 import { typeName } from '../../store/keyspace/key-record.js';
 
-const READS_MAX = 1000;
 const BYTES_MAX = 32 * 1024 * 1024;
 /** The approximate memory of a key besides its name and its value. */
-const KEY_BYTES = 128;
+const KEY_BYTES = 512;
 
 export interface KeySnapshot {
   readonly atMs: number;
@@ -19,9 +18,11 @@ export class EarlierReads {
   /** Oldest first. Equal snapshots share one entry, so that a client that polls does not push out the others. */
   private readonly snapshots = new Map<string, KeySnapshot>();
   private bytes = 0;
+  hasForgotten = false;
 
   add(snapshot: KeySnapshot): void {
     const bytes = bytesOf(snapshot);
+    this.hasForgotten ||= bytes > BYTES_MAX;
     if (bytes === 0 || bytes > BYTES_MAX) return;
     const digest = createHash('sha1')
       .update(JSON.stringify([snapshot.database, ...snapshot.records]))
@@ -29,7 +30,8 @@ export class EarlierReads {
     if (!this.snapshots.delete(digest)) this.bytes += bytes;
     this.snapshots.set(digest, snapshot);
     for (const [name, oldest] of this.snapshots) {
-      if (this.snapshots.size <= READS_MAX && this.bytes <= BYTES_MAX) return;
+      if (this.bytes <= BYTES_MAX) return;
+      this.hasForgotten = true;
       this.snapshots.delete(name);
       this.bytes -= bytesOf(oldest);
     }

@@ -33,7 +33,9 @@ export class RedisFaults {
   /** Replaces all faults. It ignores those that are no failure of Redis. */
   set(all: readonly FaultInForce[]): void {
     const faults = all.filter(
-      (fault) => fault.of === 'redis' || (fault.of === 'commands' && fault.rule.effect.type === 'failover'),
+      (fault) =>
+        fault.of === 'redis' ||
+        (fault.of === 'commands' && ['failover', 'forget-scripts'].includes(fault.rule.effect.type)),
     );
     const before = this.names;
     this.names = new Set(faults.map(journalFileName));
@@ -81,9 +83,12 @@ export class RedisFaults {
     }
     if (!isNew) return;
     const name = journalFileName(fault);
-    // A connection is accepted only after `catchUp`, so all that are open by then are older than the failover.
-    const struck = (): void => this.lost({ atMs: Number.POSITIVE_INFINITY, closes: false });
     const rule = fault.of === 'commands' ? fault.rule : null;
+    const struck = (): void => {
+      // A connection is accepted only after `catchUp`, so all that are open by then are older than the failover.
+      if (rule?.effect.type !== 'forget-scripts')
+        this.lost({ atMs: Number.POSITIVE_INFINITY, closes: false });
+    };
     this.failovers.set(
       name,
       new Failovers(new FaultJournal(name, rule, this.options), rule !== null, struck),
@@ -93,7 +98,7 @@ export class RedisFaults {
 
 /**
  * The failovers of one fault: its start, or else each of its strikes. The replicated cache keeps all scripts, since the former master
- * still knows them. The journal lists those that the new one has been sent.
+ * still knows them. The journal lists those that the new one has been sent. `forget-scripts` is a failover that spares the connections.
  */
 class Failovers {
   /** The strikes that this node has carried out. */

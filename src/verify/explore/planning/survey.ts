@@ -28,6 +28,9 @@ export type SurveyEvent =
   | { readonly type: 'baseline'; readonly run: number; readonly tests: number }
   | { readonly type: 'searching' };
 
+/** The time of the budget is over. */
+export class BudgetSpent extends Error {}
+
 export class Survey {
   readonly runs: Run[] = [];
   /** In these runs no test is selected, so only the scripts beside the runners send requests. */
@@ -40,7 +43,10 @@ export class Survey {
   plainRun: Run | null = null;
   readonly standIns: StandIns;
   private plainFiles: readonly string[] = [];
+  /** The run that the budget has ended. Nothing is explored then. */
+  cutRun: Run | null = null;
   private count = 0;
+  private readonly startedMs = performance.now();
 
   constructor(private readonly request: SurveyRequest) {
     this.standIns = new StandIns(request.tests !== null);
@@ -48,6 +54,14 @@ export class Survey {
 
   get usesAdapters(): boolean {
     return this.request.usesAdapters && this.brokenRun === null;
+  }
+
+  /** What is left of the budget, which begins with the first run. */
+  get timeLeftMs(): number {
+    const { budget } = this.request;
+    return budget !== null && 'ms' in budget
+      ? this.startedMs + budget.ms - performance.now()
+      : Number.POSITIVE_INFINITY;
   }
 
   get hasRunners(): boolean {
@@ -186,7 +200,7 @@ export class Survey {
         };
       },
       findsPlaces: false,
-      timeLeftMs: Number.POSITIVE_INFINITY,
+      timeLeftMs: this.timeLeftMs,
       idleLimitsMs: null,
       readsData: false,
       ended: () => {
@@ -197,6 +211,10 @@ export class Survey {
       ...order,
     });
     request.signal.throwIfAborted();
+    if (run.unfinished !== undefined) {
+      this.cutRun = run;
+      throw new BudgetSpent();
+    }
     return run;
   }
 }

@@ -69,6 +69,8 @@ const ALIKE_MAX = 2;
 const SAME_COMMAND_MAX = 4;
 /** A shorter value may be part of another by chance. */
 const EMBEDDED_BYTES_MIN = 8;
+/** A job often gets further fields on its way, so its start is enough to recognize it. */
+const COMPARED_BYTES = 50;
 /** Seconds or milliseconds since 1970 differ between runs, but name no owner. */
 const TIMESTAMP = /^[12]\d{9}(?:\d{3}|\.\d+)?$/;
 
@@ -254,7 +256,11 @@ export function valuesTakenBy(request: RecordedRequest): readonly BinaryString[]
 
 export function stores(command: NotedCommand, values: readonly BinaryString[]): boolean {
   const holds = (word: BinaryString): boolean =>
-    values.some((value) => word === value || (value.length >= EMBEDDED_BYTES_MIN && word.includes(value)));
+    values.some(
+      (value) =>
+        word === value ||
+        (value.length >= EMBEDDED_BYTES_MIN && word.includes(value.slice(0, COMPARED_BYTES))),
+    );
   return creates(command) && !hasEffect(command, 'adds') && command.words.slice(1).some(holds);
 }
 

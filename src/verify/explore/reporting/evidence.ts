@@ -10,6 +10,8 @@ import type { TestRun } from '../running/suite-run.js';
 import type { Sighting } from './findings.js';
 
 const FRAMES_MAX = 4;
+const SHOWN_WORDS_MAX = 8;
+const SHOWN_BYTES_MAX = 100;
 
 /** `run` had the fault, and `control` had none. */
 export function evidenceOf(sighting: Sighting, run: TestRun, control: TestRun): Evidence {
@@ -49,9 +51,11 @@ function traceOf({ damage, step }: Sighting, { places, recording }: TestRun): re
       connection: connections.indexOf(one.connection) + 1,
       call: damage.harm === 'race' ? (at % 2) + 1 : null,
       request: isPlain
-        ? [shortName(command.name), ...command.words].map(toPrintable).join(' ')
+        ? [shortName(command.name), ...command.words.slice(0, SHOWN_WORDS_MAX)]
+            .map((word) => toPrintable(word.slice(0, SHOWN_BYTES_MAX)))
+            .join(' ')
         : describeRequest(one, step.test.shaper),
-      reply: one.answer?.text ? toReadable(one.answer.text) : null,
+      reply: one.answer?.text ? toReadable(one.answer.text.slice(0, SHOWN_BYTES_MAX)) : null,
       isStruck: one === damage.struck,
       place: places?.calls.get(one)?.frames[0] ?? null,
     };

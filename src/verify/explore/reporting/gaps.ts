@@ -1,13 +1,13 @@
 /** Says which writes of the command no fault can reach, and why. Ordinary set-up and clean-up are left alone on purpose, and are no gap. */
 import { shapeOf } from '../../../contracts/recording/key-shape.js';
-import { kindOfRequest, type RecordedRequest } from '../../../contracts/recording/recording.js';
+import { kindOfRequest, LIMITS, type RecordedRequest } from '../../../contracts/recording/recording.js';
 import { COVERAGE_RUNNER } from '../adapters/protocol.js';
-import type { Gap, NamedTest } from '../exploration.js';
+import { type Gap, type NamedTest, testText } from '../exploration.js';
 import { type KnownTest, named } from '../planning/baseline.js';
 import { hasPassed, isFailure, type Survey, testsOf } from '../planning/survey.js';
 import { describeRequest, groupBy } from '../requests.js';
 import type { Stray } from '../running/strays.js';
-import { keyOf } from '../running/suite-run.js';
+import { keyOf, type Run, type TestRun } from '../running/suite-run.js';
 
 const REASONS: Readonly<Record<Stray['place'], string>> = {
   script:
@@ -18,12 +18,17 @@ const REASONS: Readonly<Record<Stray['place'], string>> = {
     'The command runs the test more than once, and only the first time gets faults. Explore each configuration on its own.',
 };
 
-export function gapsIn(survey: Survey, tests: readonly KnownTest[]): readonly Gap[] {
+export function gapsIn(
+  survey: Survey,
+  tests: readonly KnownTest[],
+  limited: readonly TestRun[],
+): readonly Gap[] {
   const { runs, scriptRuns } = survey;
+  if (survey.cutRun !== null) return [budgetGapOf(survey.cutRun)];
   const unreached = unreachedIn(survey);
   const last = runs.at(-1);
   if (last === undefined || tests.length === 0) return unreached;
-  const gaps: Gap[] = [];
+  const gaps = [...limitsIn([...testsOf([...runs, ...scriptRuns]), ...limited])];
   const add = (test: NamedTest | null, requests: readonly RecordedRequest[], reason: string): void => {
     const writes = requests.filter(({ isWrite }) => isWrite).map((one) => describeRequest(one, shapeOf));
     if (writes.length > 0) gaps.push({ test, writes: [...new Set(writes)], reason });
@@ -50,16 +55,25 @@ export function gapsIn(survey: Survey, tests: readonly KnownTest[]): readonly Ga
     add(test.named, unsteady, 'Only one of two runs without faults sent them.');
   }
 
-  if (testsOf([...runs, ...scriptRuns]).some(({ recording }) => recording.isPartial)) {
-    const reason =
-      'There were too many distinct requests to record. The later ones are neither tried nor named.';
-    gaps.push({ test: null, writes: [], reason });
-  }
   if (unreached.length === 0 && !runs.some(hasPassed)) {
     const reason = `The command did not end well without faults, so some tests may not have run. See ${last.summary.output}`;
     gaps.push({ test: null, writes: [], reason });
   }
   return [...gaps, ...unreached];
+}
+
+/** Names each limit that a node has reached in one of these runs. */
+function limitsIn(runs: readonly TestRun[]): readonly Gap[] {
+  const gaps = runs.flatMap(({ id, recording }) => {
+    const test = id && named(id);
+    const subject = test === null ? 'The command' : testText(test);
+    return recording.limits.map((limit) => ({
+      test,
+      writes: [],
+      reason: `${subject} reached a limit. ${LIMITS[limit]}`,
+    }));
+  });
+  return [...groupBy(gaps, ({ reason }) => reason).values()].map(([first]) => first);
 }
 
 /** The command is opaque, so there may or may not be steps behind the one that failed. */
@@ -76,4 +90,11 @@ function unreachedIn({ hasChosenTests, plainRun }: Survey): readonly Gap[] {
     : '';
   const reason = `${step} fails without faults, so nothing behind it that needs it to pass was run or explored.${advice} See ${plainRun.summary.output}`;
   return [{ test: null, writes: [], reason }];
+}
+
+function budgetGapOf({ summary, unfinished }: Run): Gap {
+  const test = unfinished ? named(unfinished) : null;
+  const running = test === null ? 'the command' : testText(test);
+  const reason = `The budget ended while ${running} was running without faults, so nothing was tested. Raise --budget, or end a test that hangs with --time-limit. See ${summary.output}`;
+  return { test, writes: [], reason };
 }

@@ -14,6 +14,7 @@ import { isChosen, needsWindow, type Step, stepsOf, subjectOf } from '../plannin
 import { hasPassed, type Survey, testsOf } from '../planning/survey.js';
 import type { Target } from '../planning/targets.js';
 import { showsFailedConnection } from '../running/output.js';
+import type { TestRun } from '../running/suite-run.js';
 import type { Findings } from './findings.js';
 import { gapsIn } from './gaps.js';
 
@@ -23,6 +24,8 @@ export interface Results {
   setAside: SetAsideTest[];
   readonly attempts: Map<Step, Attempt>;
   readonly unconfirmed: Map<Step, Attempt>;
+  /** The runs with faults in which a limit of a node may have hidden a harm. */
+  readonly limited: TestRun[];
   readonly overheadsMs: number[];
   readonly warnings: string[];
   /** Why steps are left, if any are. */
@@ -42,6 +45,7 @@ export function newResults(survey: Survey): Results {
     setAside: [],
     attempts: new Map(),
     unconfirmed: new Map(),
+    limited: [],
     overheadsMs: [],
     warnings: [],
     stop: 'budget',
@@ -71,7 +75,7 @@ export function reportOf(
     request.effects.filter((effect) => !needsWindow(effect) && !effect.isOncePerClient),
   ).filter(({ target }) => target.request.isWrite && !isChosen(request, target));
   const overheadMs = overheadsMs.toSorted((one, other) => one - other)[overheadsMs.length >> 1];
-  const notCovered = gapsIn(survey, tests);
+  const notCovered = gapsIn(survey, tests, results.limited);
   const unconfirmed = [...results.unconfirmed.values()];
   const missed = attempts.filter(([, attempt]) => !attempt.struck || attempt.outcome === 'never struck');
   const unchecked = unconfirmed.filter((attempt) => attempt.verdict !== 'no harm');
@@ -103,7 +107,9 @@ export function reportOf(
       ...results.warnings,
       ...adapterWarnings(survey),
       ...notCovered.flatMap(({ reason, writes }) => (writes.length === 0 ? reason : [])),
-      ...(verdict === 'empty' ? [whyEmpty(survey, request, attempts.length + left.length > 0)] : []),
+      ...(verdict === 'empty' && survey.cutRun === null
+        ? [whyEmpty(survey, request, attempts.length + left.length > 0)]
+        : []),
       ...portAdvice(survey, request),
     ],
     timeLimitMs: tests.reduce(
@@ -122,7 +128,8 @@ function verdictOf(
 ): Exploration['verdict'] {
   if (findings > 0) return 'failed';
   if (stop !== 'budget') return 'interrupted';
-  if (tests.length === 0 && !survey.runs.every(hasPassed)) return 'fails without faults';
+  if (tests.length === 0 && survey.cutRun === null && !survey.runs.every(hasPassed))
+    return 'fails without faults';
   return strikes === 0 ? 'empty' : 'passed';
 }
 

@@ -4,8 +4,6 @@ import { join, relative } from 'node:path';
 import { systemErrorCode } from '../../../base/errors/user-error.js';
 
 const SKIPPED = new Set(['.git', 'node_modules', 'site-packages', '__pycache__']);
-/** The working directory may be a whole home folder. Reports lie near the top, so the search is breadth first. */
-const ENTRIES_MAX = 50_000;
 
 /** Returns paths relative to `root`. `sinceMs` is a time of day, and `ownFolders` are the absolute paths that conclave writes to. */
 export function filesChangedSince(root: string, sinceMs: number, ownFolders: readonly string[]): string[] {
@@ -13,10 +11,8 @@ export function filesChangedSince(root: string, sinceMs: number, ownFolders: rea
   const ownFiles = [1, 2].map((descriptor) => fstatSync(descriptor));
   const folders = [root];
   const changed: string[] = [];
-  let entries = 0;
   for (const folder of folders) {
     for (const entry of ifReadable((): Dirent[] => readdirSync(folder, { withFileTypes: true })) ?? []) {
-      if (++entries > ENTRIES_MAX) return changed;
       const path = join(folder, entry.name);
       if (entry.isDirectory() && !SKIPPED.has(entry.name) && !ownFolders.includes(path)) folders.push(path);
       const stats = entry.isFile() ? ifReadable(() => lstatSync(path)) : null;

@@ -5,6 +5,7 @@ import { replyText } from '../../../base/resp/reply-text.js';
 import type { Keys } from '../../../cluster/api/keys.js';
 import type { RecordedRequest } from '../../../contracts/recording/recording.js';
 import { groupBy } from '../requests.js';
+import { mapInBatches } from './stored-data.js';
 
 export type Lifetimes = ReadonlyMap<BinaryString, 'expires' | 'stays' | 'missing'>;
 
@@ -15,7 +16,6 @@ export interface KeyCopy {
   readonly command: readonly BinaryString[];
 }
 
-const KEYS_MAX = 50;
 /** For each type: the command that writes it, and the one that reads it, with the words after the key. */
 const COPIERS: Readonly<Record<string, readonly string[]>> = {
   string: ['SET', 'GET'],
@@ -25,19 +25,18 @@ const COPIERS: Readonly<Record<string, readonly string[]>> = {
   zset: ['ZADD', 'ZRANGE', '0', '-1', 'WITHSCORES'],
 };
 
-/** A key can be in a window only if a write and another request name it. Those that got a time to live come first. */
+/** A key can be in a window only if a write and another request name it. */
 export function keysInWindows(requests: readonly RecordedRequest[]): readonly BinaryString[] {
   const uses = requests.flatMap(({ commands, isWrite }) =>
-    commands.flatMap(({ keys, setsExpiry }) => keys.map((key) => ({ key, isWrite, setsExpiry }))),
+    commands.flatMap(({ keys }) => keys.map((key) => ({ key, isWrite }))),
   );
-  uses.sort((one, other) => Number(other.setsExpiry) - Number(one.setsExpiry));
-  return [...groupBy(uses, ({ key }) => key)]
-    .flatMap(([key, all]) => (all.length > 1 && all.some(({ isWrite }) => isWrite) ? key : []))
-    .slice(0, KEYS_MAX);
+  return [...groupBy(uses, ({ key }) => key)].flatMap(([key, all]) =>
+    all.length > 1 && all.some(({ isWrite }) => isWrite) ? key : [],
+  );
 }
 
 export async function readLifetimes(keys: Keys, names: readonly BinaryString[]): Promise<Lifetimes> {
-  const replies = await Promise.all(names.map(async (key) => Number(await keys.send(['PTTL', key]))));
+  const replies = await mapInBatches(names, async (key) => Number(await keys.send(['PTTL', key])));
   return new Map(
     names.map((key, at) => [key, replies[at] === -1 ? 'stays' : replies[at] === -2 ? 'missing' : 'expires']),
   );

@@ -10,7 +10,7 @@ import { beginFault } from '../../../cluster/api/faults/begin-fault.js';
 import type { Keys } from '../../../cluster/api/keys.js';
 import type { Recorder } from '../../../cluster/api/recorder.js';
 import { withCheckedData } from '../../../cluster/transfer/data/data-files.js';
-import type { Recording } from '../../../contracts/recording/recording.js';
+import type { Pipeline, Recording } from '../../../contracts/recording/recording.js';
 import { copyStayingKeys, type KeyCopy, keysInWindows, type Lifetimes, readLifetimes } from './lifetimes.js';
 import { readData, type StoredData } from './stored-data.js';
 
@@ -44,6 +44,7 @@ export const NOT_READ: Stored = { data: null, lifetimes: new Map(), copies: [] }
 export interface BodyOrder {
   readonly fault: readonly string[] | null;
   readonly readsLifetimes?: boolean;
+  readonly pipelines?: readonly Pipeline[];
   /** This key is written just before the body begins. */
   readonly restored?: KeyCopy;
 }
@@ -104,7 +105,7 @@ export class ReusedCluster {
         await keys.send(restored.command);
       });
     const control = controlOf(backend);
-    const recorder = await control.record(NEW_PHASE, this.setup);
+    const recorder = await control.record({ ...NEW_PHASE, pipelines: order.pipelines ?? [] }, this.setup);
     held.recorder = recorder;
     const begun = fault === null ? null : await beginFault(backend, fault, this.setup.timeoutMs);
     return async (readsData) => {
@@ -128,16 +129,26 @@ export class ReusedCluster {
     order: BodyOrder,
     readsData: boolean,
   ): Promise<Stored> {
-    const names = order.restored ? [order.restored.key] : order.readsLifetimes ? keysInWindows(requests) : [];
-    if (!readsData && names.length === 0) return NOT_READ;
-    const database = order.restored?.database ?? requests.find(({ isWrite }) => isWrite)?.database ?? 0;
+    const { restored } = order;
+    const written = requests.flatMap(({ database, isWrite }) => (isWrite ? database : []));
+    let stored = NOT_READ;
     try {
-      return await this.withKeys(backend, database, async (keys) => {
-        const lifetimes = await readLifetimes(keys, names);
-        if (!readsData) return { ...NOT_READ, lifetimes };
-        const copies = order.fault === null ? [] : await copyStayingKeys(keys, lifetimes, database);
-        return { lifetimes, copies, data: await readData(keys, requests) };
-      });
+      for (const database of new Set(restored ? [restored.database] : written.length > 0 ? written : [0])) {
+        const own = order.readsLifetimes ? requests.filter((one) => one.database === database) : [];
+        const names = restored ? [restored.key] : keysInWindows(own);
+        if (!readsData && names.length === 0) continue;
+        stored = await this.withKeys(backend, database, async (keys) => {
+          const lifetimes = await readLifetimes(keys, names);
+          const copies =
+            readsData && order.fault !== null ? await copyStayingKeys(keys, lifetimes, database) : [];
+          return {
+            lifetimes: new Map([...lifetimes, ...stored.lifetimes]),
+            copies: [...stored.copies, ...copies],
+            data: readsData ? [...(stored.data ?? []), ...(await readData(keys))] : null,
+          };
+        });
+      }
+      return stored;
     } catch (error) {
       // A test may have broken the cluster on purpose.
       if (error instanceof UserError || error instanceof ClientError) return NOT_READ;

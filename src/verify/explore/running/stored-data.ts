@@ -20,8 +20,8 @@ interface Fact {
 
 export type StoredData = readonly Fact[];
 
-const KEYS_MAX = 200;
-const PARTS_MAX = 30;
+const BATCH_KEYS = 100;
+/** These two only shorten what a finding shows. */
 const VALUE_BYTES_MAX = 30;
 const CHANGES_MAX = 4;
 /** Longer numbers are mostly times. */
@@ -35,14 +35,21 @@ const SIZES: Readonly<Record<string, readonly [command: string, noun: string]>> 
   stream: ['XLEN', 'message'],
 };
 
-/** Scripts write keys that they do not name, so it reads all keys unless there are too many. */
-export async function readData(keys: Keys, requests: readonly RecordedRequest[]): Promise<StoredData> {
-  const all = await keys.scan('', KEYS_MAX + 1);
-  const named = new Set(requests.flatMap(({ commands }) => commands.flatMap((command) => command.keys)));
-  const facts: Fact[] = [];
-  for (const key of all.length > KEYS_MAX ? [...named].slice(0, KEYS_MAX) : all)
-    facts.push(...(await factsOf(keys, key)));
-  return facts;
+/** Scripts write keys that they do not name, so it reads all keys. */
+export async function readData(keys: Keys): Promise<StoredData> {
+  const all = await keys.scan('', Number.POSITIVE_INFINITY);
+  return (await mapInBatches(all, (key) => factsOf(keys, key))).flat();
+}
+
+/** If all keys were read at once, the last requests could time out while they wait for their turn. */
+export async function mapInBatches<Result>(
+  names: readonly BinaryString[],
+  read: (key: BinaryString) => Promise<Result>,
+): Promise<Result[]> {
+  const results: Result[] = [];
+  for (let at = 0; at < names.length; at += BATCH_KEYS)
+    results.push(...(await Promise.all(names.slice(at, at + BATCH_KEYS).map(read))));
+  return results;
 }
 
 async function factsOf(keys: Keys, key: BinaryString): Promise<readonly Fact[]> {
@@ -56,7 +63,7 @@ async function factsOf(keys: Keys, key: BinaryString): Promise<readonly Fact[]> 
   }
   const size = Number(await keys.send([command, key]));
   const facts: Fact[] = [{ key, part: null, value: formatCount(size, noun) }];
-  if (size > PARTS_MAX || (type !== 'hash' && type !== 'zset')) return facts;
+  if (type !== 'hash' && type !== 'zset') return facts;
   const reply = flatReply(
     await keys.send(type === 'hash' ? ['HGETALL', key] : ['ZRANGE', key, '0', '-1', 'WITHSCORES']),
   );

@@ -34,7 +34,7 @@ import { type Stray, StrayFinder } from './strays.js';
 import { withoutTaskCaches } from './task-caches.js';
 
 const NO_BODY: Observation = {
-  recording: { commands: 0, requests: [], titles: new Map(), isPartial: false },
+  recording: { commands: 0, requests: [], titles: new Map(), limits: [] },
   hasStruck: false,
   hasChangedTwice: false,
   ...NOT_READ,
@@ -92,6 +92,8 @@ export interface Run {
   readonly summary: RunSummary;
   /** By `keyOf`, in the order in which they ran. After an interruption, those that had ended before. */
   readonly tests: ReadonlyMap<string, TestRun>;
+  /** The test that was running when the budget or an interruption ended the run, or null if none was. Other runs lack it. */
+  readonly unfinished?: TestId | null | undefined;
   readonly runners: readonly string[];
   readonly exits: readonly RunnerExit[];
   /** From the end of the last test to that of the command. */
@@ -136,6 +138,7 @@ export class SuiteRun implements AdapterListener {
     null;
   private readonly gates: Gates | null;
   private lastEndMs = 0;
+  private unfinished: Run['unfinished'];
 
   /** `output` is the file that gets the standard output and the standard error of the command. */
   constructor(
@@ -190,6 +193,7 @@ export class SuiteRun implements AdapterListener {
     return {
       summary: { exitCode, durationMs, commands, output },
       tests,
+      unfinished: this.unfinished,
       runners: [...this.runners],
       placeWarnings,
       exits: this.gates?.exits ?? [],
@@ -348,7 +352,10 @@ export class SuiteRun implements AdapterListener {
     const { command, signal, stdio, supervisor } = this.program;
     const descriptor = withFileErrors(output, () => openSync(output, 'w'));
     // The command may ignore the signal that has interrupted conclave.
-    const interrupt = (): void => this.end('enough');
+    const interrupt = (): void => {
+      this.unfinished = this.running?.id ?? null;
+      this.end('enough');
+    };
     let budgetTimer: NodeJS.Timeout | undefined;
     const started = (): void => {
       budgetTimer = setTimeout(interrupt, Math.min(Math.max(0, order.timeLeftMs), WAIT_MS_MAX));

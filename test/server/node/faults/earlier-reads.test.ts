@@ -8,7 +8,7 @@ function snapshot(key: string, value: string): KeySnapshot {
 }
 
 it.each([
-  ['forgets the oldest of many reads', 1000, (at: number) => `${at}`, false],
+  ['keeps many small reads', 2000, (at: number) => `${at}`, true],
   ['forgets the oldest of large reads', 4, (at: number) => `${at}`.repeat(8 * 1024 * 1024), false],
   ['forgets nothing while a client polls', 2000, () => 'same', true],
 ])('%s', (_, count, valueAt, isKept) => {
@@ -16,5 +16,5 @@ it.each([
   reads.add(snapshot('first', 'old'));
   for (let at = 0; at < count; at += 1) reads.add(snapshot('later', valueAt(at)));
   const knows = (key: string): boolean => reads.latestUnlike(snapshot(key, 'new'), false) !== undefined;
-  expect([knows('first'), knows('later')]).toEqual([isKept, true]);
+  expect([knows('first'), knows('later'), reads.hasForgotten]).toEqual([isKept, true, !isKept]);
 });

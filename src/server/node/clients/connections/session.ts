@@ -289,7 +289,7 @@ export class Session implements Client, MemoryHolder {
    */
   private regulateInput(): void {
     const isBusy = this.isHolding || this.awaitsTurn || this.isFull || this.runner.isBlocked;
-    const isBlocked = isBusy && !this.interceptor?.isCut && !this.interpreter.blocking.isWaiting;
+    const isBlocked = isBusy && !this.interceptor?.needsInput && !this.interpreter.blocking.isWaiting;
     if (isBlocked && (this.input.pendingBytes > WAITING_BYTES_PAUSE || this.output.isUnread))
       this.socket.pause();
     else if (this.socket.isPaused()) this.socket.resume();

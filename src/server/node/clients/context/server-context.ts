@@ -4,6 +4,7 @@ import type { CommandSpecification } from '../../../../base/resp/catalog/specifi
 import type { BinaryString, ErrorReply, Reply } from '../../../../base/resp/reply.js';
 import type { ProtocolVersion } from '../../../../base/resp/reply-writer.js';
 import type { NodeConfiguration } from '../../../../contracts/configuration/configuration.js';
+import type { Limit } from '../../../../contracts/recording/recording.js';
 import type { ProcessReport } from '../../../../contracts/report/process-report.js';
 import type { ShardScope } from '../../../../contracts/shards/slots.js';
 import type { MemberAddress } from '../../../../protocols/consensus/types.js';
@@ -137,6 +138,8 @@ export interface ShownFailures {
 
 /** What running requests see of `interception/interceptor.ts`. */
 export interface ClientInterceptor {
+  /** Says in the recording, if there is one, that this limit was reached. */
+  noteLimit(limit: Limit): void;
   readonly failures: ShownFailures;
   /** No further request may start until the running one is answered. */
   readonly awaitsReply: boolean;

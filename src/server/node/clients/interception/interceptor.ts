@@ -10,6 +10,7 @@ import {
   isToolCommand,
   isToolRequest,
 } from '../../../../contracts/faults/tool-commands.js';
+import type { Limit } from '../../../../contracts/recording/recording.js';
 import { checkArity } from '../../../store/commands/arity.js';
 import { READ_ONLY_REPLICA } from '../../../store/errors.js';
 import { type SentCommand, sentCommand } from '../../faults/command-match.js';
@@ -72,6 +73,15 @@ export class Interceptor implements ClientInterceptor {
     return this.client.server.commandFaults.mayLoseBatch && !this.client.isTool;
   }
 
+  /** Whether the session must keep reading although a request waits. */
+  get needsInput(): boolean {
+    return this.isCut || this.recorder.batcher.isHolding(this.client);
+  }
+
+  noteLimit(limit: Limit): void {
+    this.recorder.noteLimit(limit);
+  }
+
   faultsChanged(): void {
     const { client } = this;
     if (client.server.clientFaults.resets && !isToolCommand(nameIn(client.lastCommand))) client.reset();
@@ -80,6 +90,7 @@ export class Interceptor implements ClientInterceptor {
 
   /** Returns whether a request must not reach the server now. It may reset the connection. */
   stops(name: BinaryString): boolean {
+    if (this.recorder.follows(this.client) && this.recorder.batcher.holds(this.client, name)) return true;
     const { resets } = this.client.server.clientFaults;
     if (!(resets || this.isCut) || !isForApplications(name)) return false;
     if (resets) this.client.reset();
@@ -92,7 +103,7 @@ export class Interceptor implements ClientInterceptor {
     const { transaction } = interpreter;
     const name = upperCase(raw[0] ?? '');
     const isRecorded = recorder.follows(client) && isForApplications(name);
-    if (isRecorded) recorder.count(client);
+    if (isRecorded) recorder.count(client, name);
     if (isRecorded && name === 'CLIENT') recorder.learnLibrary(client, raw);
     const isNoted = isRecorded && !transaction?.isAborted;
     const specification = knownCommand(name, isStandalone(client))?.specification;

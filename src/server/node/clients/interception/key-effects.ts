@@ -94,6 +94,7 @@ export class KeyEffect {
         const earlier = earlierReads.latestUnlike(now, EXPIRY_READS.test(command.specification.name));
         if (earlier !== undefined)
           replies.set(at, await this.evaluate(command, this.commands.slice(0, at), earlier));
+        else if (earlierReads.hasForgotten) this.client.interceptor?.noteLimit('reads');
       }
     }
     return replies;

@@ -3,17 +3,19 @@ import { closeSync, openSync, writeSync } from 'node:fs';
 import {
   COUNTS_BYTES,
   encodeCounts,
+  FAILURE_MARK,
   kindOfRequest,
+  type Limit,
   type Note,
   type SentRequest,
   type TrafficCounts,
 } from '../../../../contracts/recording/recording.js';
 
-const KINDS_MAX = 5000;
-const KIND_REQUESTS_MAX = 1000;
-/** Beyond this size, only the first request of each kind is noted. */
-const FRUGAL_BYTES = 4 * 1024 * 1024;
-const FILE_BYTES_MAX = 8 * 1024 * 1024;
+/** A client in an endless loop must not fill the disk. Beyond either of these, only the first requests of each kind are noted. */
+const FRUGAL_REQUESTS = 20_000;
+const FRUGAL_BYTES = 48 * 1024 * 1024;
+const FRUGAL_KIND_REQUESTS = 100;
+const FILE_BYTES_MAX = 64 * 1024 * 1024;
 
 interface Kind {
   noted: number;
@@ -27,7 +29,7 @@ export class RecordingFile {
   private readonly kinds = new Map<string, Kind>();
   private bytes = COUNTS_BYTES;
   private requests = 0;
-  private isFull = false;
+  private readonly reached = new Set<Limit>();
 
   constructor(file: string) {
     this.descriptor = openSync(file, 'w', 0o600);
@@ -46,12 +48,9 @@ export class RecordingFile {
   add(request: Omit<SentRequest, 'digest'>, digest: () => string): number | null {
     const name = kindOfRequest(request);
     const kind = this.kinds.get(name) ?? { noted: 0, last: null };
-    if (kind.noted === 0 && (this.kinds.size === KINDS_MAX || !this.hasRoom)) {
-      if (!this.isFull) this.write({ type: 'full' });
-      this.isFull = true;
-      return null;
-    }
-    if (kind.noted >= (this.bytes < FRUGAL_BYTES ? KIND_REQUESTS_MAX : 1)) {
+    const isFrugal = this.requests >= FRUGAL_REQUESTS || this.bytes >= FRUGAL_BYTES;
+    if (!this.hasRoom || (isFrugal && kind.noted >= FRUGAL_KIND_REQUESTS)) {
+      this.noteLimit('requests');
       if (kind.last !== null) this.write({ type: 'enough', number: kind.last });
       kind.last = null;
       return null;
@@ -62,8 +61,22 @@ export class RecordingFile {
     return this.requests;
   }
 
+  noteLimit(limit: Limit): void {
+    if (!this.reached.has(limit)) this.write({ type: 'limit', limit });
+    this.reached.add(limit);
+  }
+
   write(note: Note): void {
-    this.bytes += writeSync(this.descriptor, `${JSON.stringify(note)}\n`, this.bytes);
+    const line = Buffer.from(`${JSON.stringify(note)}\n`);
+    try {
+      // A disk that fills up takes a part of the line, and fails only at the next write.
+      for (let done = 0; done < line.length; )
+        done += writeSync(this.descriptor, line, done, line.length - done, this.bytes + done);
+      this.bytes += line.length;
+    } catch (error) {
+      writeSync(this.descriptor, FAILURE_MARK.text, FAILURE_MARK.offset);
+      throw error;
+    }
   }
 
   close(): void {

@@ -10,6 +10,7 @@ import {
   strikesKeys,
   strikesReply,
 } from '../../../../contracts/faults/command-rule.js';
+import { isNothing } from '../../../replica/services/blocking/wait.js';
 import type { CommandFault } from '../../faults/command-faults.js';
 import { runsScript, type SentCommand } from '../../faults/command-match.js';
 import { answered, NO_REPLY, type Request } from '../context/request.js';
@@ -126,7 +127,10 @@ export function strikeReply(
   if (client.output.isLost || !wasCarriedOut(command, reply)) return reply;
   const { commandFaults } = client.server;
   const fault = commandFaults.inForce.find(
-    (each) => strikesReply(each.rule.effect) && each.strikes([...queued, command]),
+    (each) =>
+      strikesReply(each.rule.effect) &&
+      !(each.rule.skipsNil && isNothing(reply)) &&
+      each.strikes([...queued, command]),
   );
   if (fault === undefined) return reply;
   watched?.struckBy(fault);
@@ -172,6 +176,9 @@ function struck(fault: CommandFault, target: Target): Request {
       );
       return refusal ? target.refuse(refusal) : target.proceed();
     }
+    case 'forget-scripts':
+      target.client.server.redisFaults.catchUp();
+      return target.proceed();
     case 'error':
       return cachingScript(target.client, target.command, withError(target, redisError(effect.name)));
     case 'lose-reply':

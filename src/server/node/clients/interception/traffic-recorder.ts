@@ -7,6 +7,7 @@ import { replyText } from '../../../../base/resp/reply-text.js';
 import {
   type Answered,
   kindOfCommand,
+  type Limit,
   type NotedCommand,
   ORDER_FILE,
   type RecordingOrder,
@@ -20,21 +21,21 @@ import { runsScript, type SentCommand, shaOf } from '../../faults/command-match.
 import type { NodeLog } from '../../node-log.js';
 import { NO_REPLY } from '../context/request.js';
 import type { Client } from '../context/server-context.js';
+import { PipelineBatcher } from './pipeline-batcher.js';
 import { RecordingFile } from './recording-file.js';
 import { wasCarriedOut } from './strikes.js';
 
-const KEYS_MAX = 16;
-const KEY_BYTES_MAX = 256;
-/** The kinds of commands that are noted of one transaction. */
-const COMMANDS_MAX = 16;
-const WORDS_MAX = 8;
-const WORD_BYTES_MAX = 100;
+const KEY_BYTES_MAX = 16 * 1024;
+const WORDS_MAX = 256;
+const WORD_BYTES_MAX = 4096;
+/** Further scripts are shown by their SHA1 alone. */
 const SCRIPTS_MAX = 1000;
 const TITLE_BYTES_MAX = 100;
 /** They take something out, and find nothing if it is not there. */
 const POPS = /POP|^B?LMOVE$|^XREAD/;
 
 export class TrafficRecorder {
+  readonly batcher = new PipelineBatcher(() => this.noteLimit('pipeline'));
   private order: RecordingOrder | null = null;
   private file: RecordingFile | null = null;
   private commands = 0;
@@ -67,6 +68,7 @@ export class TrafficRecorder {
       this.file = null;
       if (this.order !== null) this.reset(order.keepsClients);
       this.order = order;
+      this.batcher.expect(order.pipelines ?? []);
       this.commands = 0;
       this.connections.clear();
       this.scripts.clear();
@@ -79,7 +81,8 @@ export class TrafficRecorder {
   }
 
   /** Call it for each command of an application, also one that is invalid or only queued. */
-  count(connection: Client): void {
+  count(connection: Client, name: BinaryString): void {
+    this.batcher.count(name);
     this.commands += 1;
     this.connections.add(connection);
     this.saveCounts();
@@ -92,6 +95,10 @@ export class TrafficRecorder {
   ): void {
     if (/^SETINFO$/i.test(subcommand) && /^LIB-NAME$/i.test(attribute))
       this.libraries.set(connection, name.slice(0, WORD_BYTES_MAX));
+  }
+
+  noteLimit(limit: Limit): void {
+    this.attempt(() => this.file?.noteLimit(limit));
   }
 
   closed(connection: Client): void {
@@ -113,6 +120,7 @@ export class TrafficRecorder {
     const isWrite = all.some(writes);
     const commands = notedCommands(all.filter(isWrite ? writes : reads));
     if (commands.length === 0) return null;
+    if (command.keys.some(({ length }) => length > KEY_BYTES_MAX)) this.noteLimit('key');
     const { database, id, lastRequestMs: batch } = connection;
     const request = {
       connection: `${process.pid}:${id}`,
@@ -217,17 +225,20 @@ function notedCommands(commands: readonly SentCommand[]): readonly NotedCommand[
       ? SCRIPT_PREFIX + shaOf(command).slice(0, 40)
       : command.specification.name;
     const first = runsScript(command) ? 3 + command.keys.length : name.split('|').length;
+    const words = command.words.slice(first);
+    const isTruncated = words.length > WORDS_MAX || words.some(({ length }) => length > WORD_BYTES_MAX);
     const noted = {
       name,
-      keys: command.keys.slice(0, KEYS_MAX).map((key) => key.slice(0, KEY_BYTES_MAX)),
-      words: command.words.slice(first, first + WORDS_MAX).map((word) => word.slice(0, WORD_BYTES_MAX)),
+      keys: command.keys.map((key) => key.slice(0, KEY_BYTES_MAX)),
+      words: words.slice(0, WORDS_MAX).map((word) => word.slice(0, WORD_BYTES_MAX)),
       setsExpiry: setsExpiry(command),
+      ...(isTruncated && { isTruncated }),
+      ...(command.specification.name.startsWith('EVALSHA') && { isBySha: true }),
       count: 0,
     };
     const kind = commands.length === 1 ? '' : kindOfCommand(noted);
     const known = kinds.get(kind) ?? noted;
-    if (kinds.has(kind) || kinds.size < COMMANDS_MAX)
-      kinds.set(kind, { ...known, setsExpiry: known.setsExpiry || noted.setsExpiry, count: known.count + 1 });
+    kinds.set(kind, { ...known, setsExpiry: known.setsExpiry || noted.setsExpiry, count: known.count + 1 });
   }
   return [...kinds.values()];
 }

@@ -3,7 +3,7 @@
 import { createHash } from 'node:crypto';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import { NULL_ARRAY } from '../../../../../src/base/resp/reply.js';
 import { faultWordsOf } from '../../../../../src/contracts/faults/fault-words.js';
 import { planFault } from '../../../../../src/contracts/faults/plan-fault.js';
@@ -367,4 +367,38 @@ it('records the library, watched keys, times to live, and what a client sends af
     ['mine', false, false, 'refused'],
     ['mine', false, false, 'refused'],
   ]);
+});
+
+it('forget-scripts hides every script from the engine until it is loaded again, and spares the connection', async () => {
+  const [host, client] = await hostWith('EVALSHA forget-scripts --skip 1 --times 1');
+  const write = vi.spyOn(host.engine, 'write');
+  const isKnown = async (script: string): Promise<boolean> => {
+    const sha = createHash('sha1').update(script).digest('hex');
+    await client.call(`EVALSHA ${sha} 0`);
+    return JSON.stringify(write.mock.lastCall).includes(sha);
+  };
+  expect([await isKnown('return 1'), await isKnown('return 1')]).toEqual([true, false]);
+  await client.call(['SCRIPT', 'LOAD', 'return 1']);
+  expect([await isKnown('return 1'), await isKnown('return 2')]).toEqual([true, false]);
+  expect(await client.call('SET k 1')).toBe('OK');
+});
+
+it('--skip-nil neither strikes nor counts a poll that finds nothing, and needs an effect on the reply', async () => {
+  const [host, client] = await hostWith('LPOP lose-reply --skip-nil --skip 1');
+  expect(await client.ask('LPOP q', 'LPOP q', 'RPUSH q a b', 'LPOP q')).toEqual([null, null, 2, 'a']);
+  expect(await untilClosed(client, 'LPOP q')).toBe('');
+  await expect(begin(host, 'LPOP lose-request --skip-nil')).rejects.toMatchObject({ code: 'USAGE' });
+});
+
+it('an announced pipeline loses all its replies, however late its last piece comes', async () => {
+  const [host, client] = await hostWith('INCR lose-reply --times 1');
+  const folder = temporaryFolder();
+  const pipelines = [{ name: 'SET', skip: 1, length: 2 }];
+  writeFileSync(join(folder, ORDER_FILE), JSON.stringify({ run: 1, notesRequests: true, pipelines }));
+  host.server.updateRecording(folder);
+  await client.call('SET k 1');
+  client.send('set k 5');
+  expect(await stored(host, 'k')).toBe('1');
+  await untilClosed(client, 'INCR k');
+  expect([client.received, await stored(host, 'k')]).toEqual(['+OK\r\n', '6']);
 });

@@ -6,7 +6,7 @@ import { decodeRecording } from '../../../../../src/contracts/recording/recordin
 import { RecordingFile } from '../../../../../src/server/node/clients/interception/recording-file.js';
 import { sent } from '../../../../verify/explore/recorded.js';
 
-test('a recording has a limit for each kind of request and for the kinds, says so, and needs no closing', () => {
+test('a long recording leaves out only frequent kinds of requests, says so, and needs no closing', () => {
   const folder = mkdtempSync(join(tmpdir(), 'conclave-recording-'));
   const file = new RecordingFile(join(folder, 'file'));
   onTestFinished(() => {
@@ -14,12 +14,12 @@ test('a recording has a limit for each kind of request and for the kinds, says s
     rmSync(folder, { recursive: true });
   });
   const add = (name: string, key: string): unknown => file.add(sent(name, key), () => '');
-  for (let number = 0; number < 1100; number += 1) add('SET', `order:${number}`);
-  for (let number = 0; number < 5100; number += 1) add(`script:${number}`, 'a');
-  file.writeCounts({ commands: 6200, connections: 1 });
-  const { commands, isPartial, requests } = decodeRecording([
+  for (let number = 0; number < 20_100; number += 1) add('SET', `order:${number}`);
+  for (let number = 0; number < 3; number += 1) add('GET', 'a');
+  file.writeCounts({ commands: 20_103, connections: 1 });
+  const { commands, limits, requests } = decodeRecording([
     `${readFileSync(join(folder, 'file'), 'utf8')}{"cut`,
   ]);
-  expect([commands, isPartial, requests.length]).toEqual([6200, true, 1000 + 4999]);
-  expect(requests.findIndex(({ isLastNoted }) => isLastNoted)).toBe(999);
+  expect([commands, limits, requests.length]).toEqual([20_103, ['requests'], 20_003]);
+  expect(requests.findIndex(({ isLastNoted }) => isLastNoted)).toBe(19_999);
 });
