@@ -94,7 +94,7 @@ export class Explorer {
     const { survey } = results;
     await survey.complete();
     const runs = [...survey.runs, ...survey.scriptRuns.filter(({ hasTraffic }) => hasTraffic)];
-    const { setAside, tests } = baselineOf(testsOf(runs));
+    const { setAside, tests } = baselineOf(testsOf(runs), await survey.locatePipelines());
     results.tests = tests;
     results.setAside = [...setAside];
     const alone = testsOf(runs.filter((run) => run.tests.size === 1));

@@ -108,6 +108,7 @@ export class Trials {
       {
         fault: faultWords(aim, effect),
         timeLimitMs: timeLimitOf(test, this.request, effect.delayMs),
+        pipelines: test.pipelines,
         readsLifetimes: window !== undefined,
       },
     ]);

@@ -48,7 +48,11 @@ function requestsOf(text: string): RecordedRequest[] {
         const [name, key, ...rest] = words!.split(' ');
         const answer = {
           atMs: 0,
-          how: text.startsWith('error') ? ('refused' as const) : ('served' as const),
+          how: text.startsWith('error')
+            ? ('refused' as const)
+            : /POP.* = nil$/.test(request)
+              ? ('empty' as const)
+              : ('served' as const),
           text,
         };
         return { ...sent(name!, key!, 'served', rest), answer, connection: `${connection}`, batch };

@@ -217,16 +217,17 @@ function parseRepeat(text: string): ExploreRequest['only'] {
   const { kind, sorted } = readFault(faultWordsOf(text));
   const rule = kind.name === 'command' ? ruleOf(sorted) : null;
   const isOnce =
-    (rule?.times ?? 1) === 1 && [...sorted.options.keys()].every((name) => /^(key|skip|times)$/.test(name));
+    (rule?.times ?? 1) === 1 &&
+    [...sorted.options.keys()].every((name) => /^(key|skip|skip-nil|times)$/.test(name));
   if (rule === null || rule.match.type === 'class' || !isOnce)
     throw usageError(
       'USAGE',
       'The fault must strike one named command once.',
       "For example: 'command INCRBY lose-reply --key till:* --skip 1'",
     );
-  const { key, match, skip } = rule;
+  const { key, match, skip, skipsNil = false } = rule;
   const name = match.type === 'script' ? SCRIPT_PREFIX + match.sha : match.name;
-  return { aim: { name, glob: key, skip }, effect: effectOf(sorted.arguments.slice(1)) };
+  return { aim: { name, glob: key, skip, skipsNil }, effect: effectOf(sorted.arguments.slice(1)) };
 }
 
 /** A name with characters that a terminal would act on is written as a string of JSON. */

@@ -1,11 +1,12 @@
 /** What two runs without faults show: the tests that can be trusted, and what each of them sends. */
 import { relative } from 'node:path';
 import type { BinaryString } from '../../../base/resp/reply.js';
-import { kindOfRequest, type RecordedRequest } from '../../../contracts/recording/recording.js';
+import type { Pipeline, RecordedRequest } from '../../../contracts/recording/recording.js';
 import type { TestId } from '../adapters/protocol.js';
 import type { NamedTest, SetAsideTest } from '../exploration.js';
 import { groupBy } from '../requests.js';
 import { keyOf, type TestRun } from '../running/suite-run.js';
+import { withWholeBatches } from './batches.js';
 import { KeyShaper, type Shaper } from './key-shaper.js';
 import { type Target, targetsOf } from './targets.js';
 
@@ -21,6 +22,8 @@ export interface KnownTest {
   readonly titles: ReadonlyMap<string, BinaryString>;
   readonly printed: string;
   readonly lifetimes: TestRun['lifetimes'];
+  /** Those that its client may write in pieces. */
+  readonly pipelines: readonly Pipeline[];
   readonly shaper: Shaper;
   /** Of the kinds that both runs have. */
   readonly targets: readonly Target[];
@@ -32,8 +35,8 @@ export interface Baseline {
   readonly setAside: readonly SetAsideTest[];
 }
 
-/** The first two results of each test count. */
-export function baselineOf(results: readonly TestRun[]): Baseline {
+/** The first two results of each test count. `located` has further runs that show pipelines, by `keyOf`. */
+export function baselineOf(results: readonly TestRun[], located?: ReadonlyMap<string, TestRun>): Baseline {
   const tests: KnownTest[] = [];
   const setAside: SetAsideTest[] = [];
   const testFiles = new Set(results.flatMap(({ id }) => (id === null ? [] : named(id).file)));
@@ -44,7 +47,7 @@ export function baselineOf(results: readonly TestRun[]): Baseline {
     const other = second ?? (one?.recording.commands === 0 ? one : undefined);
     if (one === undefined || one.result === 'skipped') continue;
     const passes = [one, other].filter((run) => run?.result === 'passed').length;
-    const known = other !== undefined && passes === 2 ? knownTest(one, other) : null;
+    const known = other !== undefined && passes === 2 ? knownTest(one, other, located?.get(key)) : null;
     const writes = one.recording.requests.some(({ isWrite }) => isWrite);
     const isSteady = !writes || one.id === null || known?.targets.some(({ request }) => request.isWrite);
     if (known !== null && isSteady) tests.push({ ...known, testFiles });
@@ -56,11 +59,11 @@ export function baselineOf(results: readonly TestRun[]): Baseline {
   return { tests, setAside };
 }
 
-function knownTest(one: TestRun, other: TestRun): Omit<KnownTest, 'testFiles'> {
-  const usual = [one.recording.requests, other.recording.requests] as const;
+function knownTest(one: TestRun, other: TestRun, located: TestRun | undefined): Omit<KnownTest, 'testFiles'> {
+  const evidence = located ? [one, other, located] : [one, other];
+  const usual = [withWholeBatches(one, evidence), withWholeBatches(other, evidence)] as const;
   const keys = new KeyShaper(usual[0]);
   keys.learn(usual[1]);
-  const kinds = new Set(usual[1].map((request) => kindOfRequest(request, keys.shape)));
   return {
     id: one.id,
     named: one.id && named(one.id),
@@ -69,8 +72,9 @@ function knownTest(one: TestRun, other: TestRun): Omit<KnownTest, 'testFiles'> {
     titles: one.recording.titles,
     printed: one.printed,
     lifetimes: other.lifetimes,
+    pipelines: located?.places?.pipelines ?? [],
     shaper: keys.shape,
-    targets: targetsOf(usual[0], keys.shape).filter(({ kind }) => kinds.has(kind)),
+    targets: targetsOf(usual[0], keys.shape, usual[1]),
   };
 }
 

@@ -1,4 +1,4 @@
-/** Finds the IDs in keys that do not look like IDs, such as names of users, by comparing the keys with each other. */
+/** Finds the IDs in keys by comparing two runs, so that the shape of a key does not depend on how a random ID happens to look. */
 import type { BinaryString } from '../../../base/resp/reply.js';
 import { ID, type KeyShape, shapeOf } from '../../../contracts/recording/key-shape.js';
 import type { SentRequest } from '../../../contracts/recording/recording.js';
@@ -8,26 +8,31 @@ export type Shaper = (key: BinaryString) => KeyShape;
 /** For each key with a gap in place of one part, the parts that stood there. */
 type Variants = ReadonlyMap<string, ReadonlySet<string>>;
 
-interface KeyUse {
-  /** Of the command. */
-  readonly name: string;
-  readonly parts: readonly string[];
-}
-
 /** If one command has so many keys that differ in one part, that part is data. */
 const VARIANTS_MIN = 20;
 /** Dashes and underscores may belong to an ID. */
 const SEPARATOR = /([:/|{}#=,; ])/;
 const GAP = '\u0101';
+/** A word before a number, as in `user17`, is a token of its own. */
+const TOKEN = /[a-z]{3,}(?=\d+(?![a-z\d]))|[a-z\d]+/gi;
+/** A piece of an ID that is short or has a digit may be in both runs by chance. */
+const PIECE = `(?:${ID}|(?<![a-z\\d])(?:[a-z]{1,2}|[a-z]*\\d[a-z\\d]*)(?![a-z\\d]))`;
+/** Base64 has punctuation anywhere. Only a sign that touches a word is a separator. */
+const PIECES = new RegExp(
+  `(?:(?<![a-z\\d])[-_+/])*${PIECE}(?:[-_+/]*${PIECE})*(?:[-_+/=](?![a-z\\d]))*`,
+  'gi',
+);
 
 export class KeyShaper {
   private readonly variants: Variants;
   /** By gap: the parts that are no IDs, although others there are. */
   private readonly fixed = new Map<string, ReadonlySet<string>>();
-  /** The parts of keys in which several have changed at once, with `ID` in place of those. */
-  private readonly patterns: (readonly string[])[] = [];
+  /** The tokens that the keys of both runs have. */
+  private vocabulary: ReadonlySet<string> = new Set();
+  /** What is left of the keys that have changed between the runs, with `ID` in place of the other tokens. */
+  private patterns: ReadonlySet<string> = new Set();
   /** The keys of runs that no fault disturbed, as far as they were the same. */
-  private readonly stable = new Set<BinaryString>();
+  private stable: ReadonlySet<BinaryString> = new Set();
   private readonly shapes = new Map<BinaryString, KeyShape>();
 
   /** `requests`: those of a run without faults. */
@@ -44,14 +49,10 @@ export class KeyShaper {
   readonly shape: Shaper = (key) => {
     let shape = this.shapes.get(key);
     if (shape === undefined) {
-      const parts = partsOf(key);
-      const pattern = this.stable.has(key) ? undefined : this.patterns.find((one) => fits(parts, one));
-      const isId = (part: string, at: number): boolean =>
-        pattern?.[at] === ID || this.fixed.get(gapAt(parts, at))?.has(part) === false;
-      shape = parts
-        .map((part, at) => (isId(part, at) ? ID : part))
-        .join('')
-        .split(ID);
+      const pattern = this.stable.has(key) ? null : this.patternOf(key);
+      shape = (pattern !== null && this.patterns.has(pattern) ? pattern : this.withoutVariants(key)).split(
+        ID,
+      );
       this.shapes.set(key, shape);
     }
     return shape;
@@ -65,32 +66,31 @@ export class KeyShaper {
       const hasOther = [...after].some((part) => part.includes(ID) || !kept.includes(part));
       if (kept.length < before.length && hasOther && !this.fixed.has(gap)) this.fixed.set(gap, new Set(kept));
     }
-    this.shapes.clear();
-    this.learnPatterns(later);
+    this.learnPatterns(keysIn(this.requests), keysIn(later));
     this.shapes.clear();
   }
 
-  /** Pairs the keys that only one of the runs has, in the order in which the same command first had them. */
-  private learnPatterns(later: readonly SentRequest[]): void {
-    const [before, after] = [this.usesIn(this.requests), this.usesIn(later)];
-    const laterKeys = keysIn(later);
-    for (const key of keysIn(this.requests)) if (laterKeys.has(key)) this.stable.add(key);
-    const fresh = [...after].flatMap(([use, one]) => (before.has(use) ? [] : one));
-    for (const [use, { name, parts }] of before) {
-      if (after.has(use)) continue;
-      const at = fresh.findIndex((other) => other.name === name && areComparable(parts, other.parts));
-      const [other] = at === -1 ? [] : fresh.splice(at, 1);
-      if (other !== undefined)
-        this.patterns.push(parts.map((part, place) => (part === other.parts[place] ? part : ID)));
-    }
+  private learnPatterns(before: ReadonlySet<BinaryString>, after: ReadonlySet<BinaryString>): void {
+    const shared = (textsOf: (key: BinaryString) => readonly string[]): ReadonlySet<string> => {
+      const earlier = new Set([...before].flatMap(textsOf));
+      return new Set([...after].flatMap(textsOf).filter((text) => earlier.has(text)));
+    };
+    this.stable = shared((key) => [key]);
+    this.vocabulary = shared((key) => key.match(TOKEN) ?? []);
+    this.patterns = shared((key) => (this.stable.has(key) ? [] : [this.patternOf(key)]));
   }
 
-  /** One for each command and shape of a key. */
-  private usesIn(requests: readonly SentRequest[]): ReadonlyMap<string, KeyUse> {
-    const uses = new Map<string, KeyUse>();
-    for (const { keys, name } of requests.flatMap(({ commands }) => commands))
-      for (const key of keys) uses.set(`${name} ${this.shape(key).join(ID)}`, { name, parts: partsOf(key) });
-    return uses;
+  private patternOf(key: BinaryString): string {
+    return key
+      .replaceAll(TOKEN, (token) => (this.vocabulary.has(token) && /\D/.test(token) ? token : ID))
+      .replaceAll(PIECES, (pieces) => (pieces.includes(ID) ? ID : pieces));
+  }
+
+  private withoutVariants(key: BinaryString): string {
+    const parts = partsOf(key);
+    return parts
+      .map((part, at) => (this.fixed.get(gapAt(parts, at))?.has(part) === false ? ID : part))
+      .join('');
   }
 }
 
@@ -101,20 +101,6 @@ function keysIn(requests: readonly SentRequest[]): ReadonlySet<BinaryString> {
 /** Every second one is a separator. */
 function partsOf(key: BinaryString): readonly string[] {
   return shapeOf(key).join(ID).split(SEPARATOR);
-}
-
-/** They have the same separators, and some other part in common. */
-function areComparable(one: readonly string[], other: readonly string[]): boolean {
-  const isSame = (part: string, at: number): boolean => part === other[at];
-  return (
-    one.length === other.length &&
-    one.every((part, at) => at % 2 === 0 || isSame(part, at)) &&
-    one.some((part, at) => at % 2 === 0 && part !== '' && part !== ID && isSame(part, at))
-  );
-}
-
-function fits(parts: readonly string[], pattern: readonly string[]): boolean {
-  return parts.length === pattern.length && pattern.every((part, at) => part === ID || part === parts[at]);
 }
 
 function gapAt(parts: readonly string[], at: number): string {

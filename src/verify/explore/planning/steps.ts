@@ -3,7 +3,7 @@ import { toPrintable } from '../../../base/text/printable.js';
 import type { CommandMatch } from '../../../contracts/faults/command-rule.js';
 import { type RecordedRequest, SCRIPT_PREFIX } from '../../../contracts/recording/recording.js';
 import type { Effect, ExploreChoices, Subject } from '../exploration.js';
-import { describeRequest, groupBy, wasCarriedOut } from '../requests.js';
+import { describeRequest, groupBy, hasResult, wasCarriedOut } from '../requests.js';
 import type { KnownTest } from './baseline.js';
 import { type Aim, type Target, targetOf } from './targets.js';
 import { guardedKeysIn, RULES, type Window, windowsIn } from './windows.js';
@@ -21,21 +21,40 @@ export interface Step {
   readonly isRetry?: boolean;
 }
 
+/** The steps of a test are sorted by kind, since the order in which concurrent requests arrive differs between runs. */
 export function stepsOf(tests: readonly KnownTest[], effects: readonly Effect[]): readonly Step[] {
   const guarded = guardedKeysIn(tests);
   const plain = effects.filter((effect) => !needsWindow(effect));
   return tests.flatMap((test): Step[] => [
-    ...(effects.some(needsWindow) ? windowsIn(test, guarded) : []).flatMap((window) => {
-      const effect = effects.find(({ words }) => words[0] === RULES[window.rule].effect);
-      const target = { ...targetOf(window.struck, test.usual[0], test.shaper), key: window.key };
-      return effect && test.targets.some(({ kind }) => kind === target.kind)
-        ? { test, target, effect, window }
-        : [];
-    }),
-    ...test.targets.flatMap((target) =>
-      plain.filter((effect) => canStrike(effect, target.request)).map((effect) => ({ test, target, effect })),
-    ),
+    ...(effects.some(needsWindow) ? windowsIn(test, guarded) : [])
+      .flatMap((window): Step | [] => {
+        const effect = effects.find(({ words }) => words[0] === RULES[window.rule].effect);
+        const target = { ...targetOf(window.struck, test.usual[0], test.shaper), key: window.key };
+        return effect && test.targets.some(({ kind }) => kind === target.kind)
+          ? { test, target, effect, window }
+          : [];
+      })
+      .sort(
+        (one, other) =>
+          compareTargets(one.target, other.target) ||
+          effects.indexOf(one.effect) - effects.indexOf(other.effect),
+      ),
+    ...test.targets
+      .toSorted(compareTargets)
+      .flatMap((target) =>
+        plain
+          .filter((effect) => canStrike(effect, target.request))
+          .map((effect) => ({ test, target, effect })),
+      ),
   ]);
+}
+
+function compareTargets(one: Target, other: Target): number {
+  return one.kind === other.kind
+    ? one.occurrence - other.occurrence || Number(hasResult(other.request)) - Number(hasResult(one.request))
+    : one.kind < other.kind
+      ? -1
+      : 1;
 }
 
 export function needsWindow({ words }: Effect): boolean {
@@ -69,9 +88,10 @@ export function chosenSteps(tests: readonly KnownTest[], choices: ExploreChoices
     ({ target, window }) =>
       isChosen(choices, target) || (window && isChosen(choices, { ...target, request: window.opener })),
   );
+  const kindsIn = ({ targets }: KnownTest): number => new Set(targets.map(({ kind }) => kind)).size;
   const single = steps
     .filter(({ effect }) => effect.isOncePerClient)
-    .sort((one, other) => one.test.usual[0].length - other.test.usual[0].length);
+    .sort((one, other) => kindsIn(one.test) - kindsIn(other.test));
   return [
     ...steps.filter(({ effect }) => !effect.isOncePerClient),
     ...[...groupBy(single, ({ target }) => target.request.client).values()].map(([first]) => first),

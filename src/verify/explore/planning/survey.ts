@@ -6,6 +6,7 @@ import { COVERAGE_RUNNER, type TestId } from '../adapters/protocol.js';
 import { type ExploreChoices, timeLimitOf } from '../exploration.js';
 import { failsElsewhere, type GateOrder, type Route, UNKNOWN_ROUTE } from '../running/gates.js';
 import { keyOf, type Run, type RunOrder, type TestRun } from '../running/suite-run.js';
+import { mayPipelineInPieces } from './batches.js';
 import { StandIns } from './stand-ins.js';
 
 /** A suite in which other tests fail each time would never settle. */
@@ -112,6 +113,16 @@ export class Survey {
     const hasScripts = runs.some(({ strays }) => strays.some(({ place }) => place === 'script'));
     while (hasScripts && scriptRuns.length < 2 && scriptRuns.every((run) => hasPassed(run) && run.hasTraffic))
       scriptRuns.push(await this.run({ tests: [], readsData: true }));
+  }
+
+  /** Makes one more run, with places, of the tests that may write pipelines in pieces. Its results do not count. */
+  async locatePipelines(): Promise<Run['tests']> {
+    const wanted = testsOf(this.runs.slice(1)).filter(
+      (test) => test.result === 'passed' && mayPipelineInPieces(test),
+    );
+    const tests = [...new Map(wanted.map(({ id }) => [keyOf(id), id])).values()].flatMap((id) => id ?? []);
+    if (tests.length === 0) return new Map();
+    return (await this.run({ tests, findsPlaces: true, findsStrays: false })).tests;
   }
 
   /** Runs the whole command like the first time, so that it writes its reports and snapshots again. */

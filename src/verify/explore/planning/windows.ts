@@ -70,7 +70,7 @@ const SAME_COMMAND_MAX = 4;
 /** A shorter value may be part of another by chance. */
 const EMBEDDED_BYTES_MIN = 8;
 /** A job often gets further fields on its way, so its start is enough to recognize it. */
-const COMPARED_BYTES = 50;
+const COMPARED_BYTES = 100;
 /** Seconds or milliseconds since 1970 differ between runs, but name no owner. */
 const TIMESTAMP = /^[12]\d{9}(?:\d{3}|\.\d+)?$/;
 

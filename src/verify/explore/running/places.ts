@@ -6,6 +6,7 @@ import { relative } from 'node:path';
 import * as v from 'valibot';
 import {
   type NotedCommand,
+  type Pipeline,
   type RecordedRequest,
   SCRIPT_PREFIX,
 } from '../../../contracts/recording/recording.js';
@@ -24,6 +25,8 @@ export interface Frame {
  * transaction is one call, and so is each command of a pipeline.
  */
 interface Call {
+  /** Equal for the calls of one pipeline. */
+  readonly pipeline?: string;
   readonly client: string;
   /** The project's own frames, innermost first. */
   readonly frames: readonly Frame[];
@@ -33,6 +36,8 @@ export interface Places {
   readonly calls: ReadonlyMap<RecordedRequest, Call>;
   /** The project's frames in which the test last stood. */
   readonly waiting: readonly Frame[];
+  /** The calls that sent several commands at once. */
+  readonly pipelines?: readonly Pipeline[];
 }
 
 /** A command or a transaction, as a client has sent it. */
@@ -73,7 +78,22 @@ export function placesIn(lines: string, requests: readonly RecordedRequest[]): P
   const parsed = lines.split('\n').flatMap(parseLine);
   const sendings = sendingsIn(parsed);
   const fresh = requests.filter(({ wasWaiting }) => !wasWaiting);
-  return { calls: callsOf(fresh, sendings), waiting: shown(waitingIn(parsed, sendings)) };
+  return {
+    calls: callsOf(fresh, sendings),
+    waiting: shown(waitingIn(parsed, sendings)),
+    pipelines: pipelinesIn(parsed),
+  };
+}
+
+function pipelinesIn(lines: readonly PlaceLine[]): readonly Pipeline[] {
+  const counts = new Map<string, number>();
+  return lines.flatMap((line) => {
+    const names = line.type === 'sent' ? line.commands.map(([name]) => name?.toUpperCase() ?? '') : [];
+    const [name = ''] = names;
+    const skip = counts.get(name) ?? 0;
+    for (const one of names) counts.set(one, (counts.get(one) ?? 0) + 1);
+    return names.length > 1 ? { name, skip, length: names.length } : [];
+  });
 }
 
 function parseLine(line: string): PlaceLine[] {
@@ -138,7 +158,11 @@ function callsOf(requests: readonly RecordedRequest[], sendings: readonly Sendin
     const frames = rivals.map(framesOf).reduce(sharedFrames);
     for (const rival of rivals) certain.set(rival, frames);
     if (frames.length === 0 && sending.line.frames.length > 0) continue;
-    const call = byIdentity.get(sending.identity) ?? { client: sending.line.client, frames: shown(frames) };
+    const call = byIdentity.get(sending.identity) ?? {
+      pipeline: sending.line.call,
+      client: sending.line.client,
+      frames: shown(frames),
+    };
     byIdentity.set(sending.identity, call);
     calls.set(request, call);
   }

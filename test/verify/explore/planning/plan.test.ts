@@ -38,7 +38,7 @@ test('of a loop, it tries the start, the end, and a write with other neighbours'
   const loop = Array(20).fill('INCR c').join('; ');
   const { targets } = knownTest(`${loop}; GET c; INCR c; GET c; ${loop}`);
   expect(targets.flatMap(({ occurrence, request }) => (request.isWrite ? occurrence : []))).toEqual([
-    0, 1, 2, 19, 20, 40,
+    0, 1, 2, 19, 20, 21, 40,
   ]);
 });
 

@@ -3,10 +3,13 @@ import { compileGlob } from '../../../../src/base/resp/glob.js';
 import { toBinary } from '../../../../src/base/text/binary-text.js';
 import { faultWordsOf } from '../../../../src/contracts/faults/fault-words.js';
 import type { RecordedRequest } from '../../../../src/contracts/recording/recording.js';
+import { baselineOf } from '../../../../src/verify/explore/planning/baseline.js';
 import { KeyShaper } from '../../../../src/verify/explore/planning/key-shaper.js';
+import { stepsOf } from '../../../../src/verify/explore/planning/steps.js';
 import { aimIn, faultWords, targetsOf } from '../../../../src/verify/explore/planning/targets.js';
 import { describeRequest } from '../../../../src/verify/explore/requests.js';
-import { LOSE_REPLY, LOSE_REQUEST, sent } from '../recorded.js';
+import { placesIn } from '../../../../src/verify/explore/running/places.js';
+import { knownTest, LOSE_REPLY, LOSE_REQUEST, sent, testRun } from '../recorded.js';
 
 function sets(...keys: readonly string[]): readonly RecordedRequest[] {
   return keys.map((key) => sent('SET', key));
@@ -38,7 +41,9 @@ test('a pattern leaves out other writes, or else the fault counts past them', ()
 });
 
 test('a fault waits for the pop that finds something, and finds a script whether or not it first gets NOSCRIPT', () => {
-  expect(faultsFor([sent('RPOP', 'jobs', 'empty'), sent('RPOP', 'jobs')])).toEqual(['--key jobs --skip 1']);
+  expect(faultsFor(testRun('RPOP jobs = nil; RPOP jobs').recording.requests)).toEqual([
+    '--key jobs --skip-nil',
+  ]);
   const script = [sent('script:ab', 'a', 'refused'), sent('script:ab', 'a')];
   expect(faultsFor(script)).toEqual(['--key a']);
   expect(faultsFor(script, LOSE_REQUEST)).toEqual(['--key a']);
@@ -78,4 +83,82 @@ test('several words of a key are IDs if all are others in the next run', () => {
   const shaper = new KeyShaper(first);
   shaper.learn(sets('cart:total:sum', 'cart:bert:melon'));
   expect(faultsFor(first, LOSE_REPLY, shaper)).toEqual(['--key cart:total:sum', '--key cart:*:* --skip 1']);
+});
+
+test.each(['secret:*', 'session_*', 'files/*/size', 'jobs.*.state', '{app}:*:user-*', '*'])(
+  'the shape %s does not depend on how its IDs look in any of three runs',
+  (shape) => {
+    const ids = ['wordlike', '4711', 'Zk3Qx9Lm', '-a_Bcde7', 'a-fghij_', 'klm/n+op==', 'qrstu12', 'DEADBEEF'];
+    const keyOf = (id: string): string => shape.replaceAll('*', id);
+    for (const first of ids)
+      for (const second of ids.filter((id) => id !== first)) {
+        const shaper = new KeyShaper(sets(keyOf(first)));
+        shaper.learn(sets(keyOf(second)));
+        expect(
+          ids.map((id) => shaper.shape(keyOf(id)).join('*')),
+          `${first} ${second}`,
+        ).toEqual(ids.map(() => shape));
+      }
+  },
+);
+
+function plannedFor(first: string, second = first): string[] {
+  const known = knownTest(first, second);
+  return stepsOf([known], [LOSE_REPLY, LOSE_REQUEST]).map(({ effect, target }) =>
+    faultWords(aimIn(known.usual[0], target, effect, known.shaper)!, effect).join(' '),
+  );
+}
+
+test.each(['RPOP', 'script:ab'])(
+  'the faults do not depend on how often %s polls, or on which connection is first',
+  (name) => {
+    const worker = (polls: number): string =>
+      `${`${name} q = nil; `.repeat(polls)}${name} q = job; INCR done`;
+    const planned = plannedFor(`LPUSH q job | ${worker(name === 'RPOP' ? 0 : 1)}`);
+    expect(planned).toContain(`command ${name} lose-reply --key q --skip-nil --times 1`);
+    expect(plannedFor(`${worker(5)} | LPUSH q job`, `LPUSH q job | ${worker(2)}`)).toEqual(planned);
+  },
+);
+
+test('a loop whose length varies gets no fault at its end', () => {
+  const beats = (count: number): string =>
+    Array.from({ length: count }, (_, at) => `SET beat ${at}`).join('; ');
+  expect(plannedFor(beats(9), beats(5))).toEqual(plannedFor(beats(4), beats(7)));
+});
+
+test('a write gets a fault after each other command, however many there are', () => {
+  const names = ['GET', 'TTL', 'TYPE', 'DEL', 'DECR', 'SET', 'LLEN', 'HLEN'];
+  const { targets } = knownTest(names.map((name) => `${name} a; INCR n`).join('; '));
+  expect(targets.filter(({ kind }) => kind.includes('INCR'))).toHaveLength(8);
+});
+
+test('a pipeline that arrived in pieces in every run is known from its adapter', () => {
+  const run = testRun('INCR b; INCR a; EXPIRE a 9');
+  const lines = [
+    [['incr', 'b']],
+    [
+      ['incr', 'a'],
+      ['expire', 'a', '9'],
+    ],
+  ].map((commands, call) =>
+    JSON.stringify({
+      type: 'sent',
+      call: `${call}`,
+      atMs: 0,
+      client: 'redis-rb',
+      resends: true,
+      commands,
+      frames: [],
+    }),
+  );
+  const places = placesIn(lines.join('\n'), run.recording.requests);
+  const [known] = baselineOf([run, run], new Map([['/a::a', { ...run, places }]])).tests;
+  expect(known?.pipelines).toEqual([{ name: 'INCR', skip: 1, length: 2 }]);
+  expect(known?.usual[0].map(({ batch }) => batch)).toEqual([0, 1, 1]);
+});
+
+test('a script that answers nil when it takes a lock gets a fault too', () => {
+  expect(plannedFor('script:ab l = nil; script:ab l = 900')).toContain(
+    'command script:ab lose-reply --key l --times 1',
+  );
 });
