@@ -3,12 +3,14 @@
  * back in a run of one test alone. To spare most of those runs, one shared run first finds the lines that the damage comes from.
  */
 
+import { shapeOf } from '../../contracts/recording/key-shape.js';
 import type { Attempt, Finding } from './exploration.js';
 import { type Exemption, exemptBy } from './judging/exemptions.js';
 import { healingIn } from './judging/healing.js';
 import { mereDelayIn, verdictOn } from './judging/judge.js';
 import type { Plan } from './planning/plan.js';
 import type { Step } from './planning/steps.js';
+import { targetOf } from './planning/targets.js';
 import { evidenceOf } from './reporting/evidence.js';
 import { type Findings, type Sighting, worstFirst } from './reporting/findings.js';
 import type { Results } from './reporting/results.js';
@@ -74,6 +76,8 @@ export class Confirmer {
     const delayed = delay && (await trials.tryAlone({ ...step, effect: delay }));
     if (delayed && delayed.run.result !== 'passed')
       return this.leaveUnconfirmed(seen, exemptBy('late-reply'));
+    if (await this.isOrdinaryMiss(alone))
+      return this.settle(step, { ...attempt, ...exemptBy('ordinary-miss') });
     const healing = await this.tryHealing(alone);
     if (healing === 'healed') return this.settle(step, { ...attempt, ...exemptBy(healing) });
     const sighting = { step, attempt, damage: { ...damage, doubt: damage.doubt ?? healing } };
@@ -89,6 +93,17 @@ export class Confirmer {
     const again =
       attempt.outcome === 'passed' && attempt.verdict === 'harm' ? await trials.tryAlone(step) : null;
     return again?.damage ? again : alone;
+  }
+
+  /** An application may throw on purpose if a key is missing. So this lets the key expire before the first of two reads, and compares the errors. */
+  private async isOrdinaryMiss({ run, step: { effect, test, window } }: Tried): Promise<boolean> {
+    if (window?.rule !== 'reread') return false;
+    const target = { ...targetOf(window.opener, test.usual[0], test.shaper), key: window.key };
+    const early = await this.dependencies.trials.tryAlone({ effect, target, test });
+    // The message of a whole command is the end of its output, which need not begin with the error.
+    const errorOf = ({ id, message }: Tried['run']): string =>
+      `${shapeOf((id === null ? message : message?.split('\n')[0]) ?? '')}`;
+    return early?.run.result === 'failed' && errorOf(early.run) === errorOf(run);
   }
 
   /** Runs the test again, beginning with the key that never expires. */

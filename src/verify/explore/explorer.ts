@@ -3,14 +3,16 @@ import { UserError } from '../../base/errors/user-error.js';
 import { ProgramError } from '../../base/process/run-program.js';
 import { isAbort } from '../../base/system/interruption.js';
 import { Confirmer } from './confirmer.js';
-import type { Effect, Exploration, Finding } from './exploration.js';
+import type { AcceptedCause, Effect, Exploration, Finding } from './exploration.js';
 import { baselineOf, type KnownTest } from './planning/baseline.js';
 import { Habits } from './planning/habits.js';
 import { Plan } from './planning/plan.js';
 import { chosenSteps, needsWindow, type Step, stepsOf } from './planning/steps.js';
 import { BudgetSpent, Survey, type SurveyEvent, testsOf } from './planning/survey.js';
 import { type Aim, struckIn, targetOf } from './planning/targets.js';
+import { acceptsNoTimeout } from './reporting/acceptance.js';
 import { Findings, type Sighting } from './reporting/findings.js';
+import { omissionsIn } from './reporting/omissions.js';
 import { newResults, type Results, reportOf } from './reporting/results.js';
 import { keyOf, type RunOrder } from './running/suite-run.js';
 import { type AimedStep, type TrialRequest, Trials } from './trials.js';
@@ -56,7 +58,7 @@ export class Explorer {
   constructor(private readonly request: ExploreRequest) {
     this.results = newResults(new Survey(request));
     this.trials = new Trials(request, this.results);
-    this.findings = new Findings(request.accepted);
+    this.findings = new Findings(request.accepted, this.assumed);
   }
 
   /** After an interruption or an error of the cluster, it still resolves with what is known. */
@@ -82,6 +84,14 @@ export class Explorer {
     return reportOf(this.results, this.request, this.findings.report(), this.plan);
   }
 
+  /** These entries spare the silence that each client gets by default, which would cost a whole time limit. */
+  private get assumed(): readonly AcceptedCause[] {
+    const { accepted, effects, isExhaustive, only } = this.request;
+    const isByDefault =
+      only === null && !isExhaustive && effects.some(({ isOncePerClient }) => isOncePerClient);
+    return isByDefault ? accepted.filter(acceptsNoTimeout) : [];
+  }
+
   private get faultsLeft(): number {
     const { budget } = this.request;
     return budget !== null && 'faults' in budget
@@ -96,6 +106,7 @@ export class Explorer {
     const runs = [...survey.runs, ...survey.scriptRuns.filter(({ hasTraffic }) => hasTraffic)];
     const { setAside, tests } = baselineOf(testsOf(runs), await survey.locatePipelines());
     results.tests = tests;
+    if (request.only === null) results.warnings.push(...omissionsIn(tests, request.effects));
     results.setAside = [...setAside];
     const alone = testsOf(runs.filter((run) => run.tests.size === 1));
     for (const test of tests) {
@@ -112,7 +123,10 @@ export class Explorer {
 
   private stepsFor(tests: readonly KnownTest[]): readonly Step[] {
     const { only } = this.request;
-    if (only === null) return chosenSteps(tests, this.request);
+    if (only === null)
+      return chosenSteps(tests, this.request).filter(
+        ({ effect }) => !effect.isOncePerClient || this.assumed.length === 0,
+      );
     return tests.flatMap((test) => {
       const request = struckIn(test.usual[0], only.aim, only.effect);
       if (request === undefined) return [];

@@ -163,3 +163,28 @@ test.each([true, false])(
     });
   },
 );
+
+test.each([
+  ['', { ...FAILED, message: 'NOSCRIPT' }, [REMEDIES.script]],
+  ['; script:ab k', {}, []],
+])(
+  'a forgotten script is a finding unless the client sends it again (%#)',
+  async (later, outcome, remedies) => {
+    const stamps = body('script:ab k', `script:ab k = error NOSCRIPT${later}`, 'app.js:1', outcome);
+    const effects = defaultEffects().filter(({ words }) => words[0] === 'forget-scripts');
+    const { faultsStruck, findings } = await exploreSuite([{ safe, stamps }], { effects });
+    expect([faultsStruck, findings.map(({ remedy }) => remedy)]).toEqual([1, remedies]);
+  },
+);
+
+test('once it is accepted that the client has no timeout, only --exhaustive waits for that again', async () => {
+  const saves: Body = (fault) => testRun('SET a', fault.includes('silence') ? HUNG : {});
+  const effects = defaultEffects();
+  const { findings } = await exploreSuite([{ saves }], { effects });
+  const accepted = findings.flatMap(({ toAccept }) => toAccept.map((one) => ({ ...one, reason: '' })));
+  for (const isExhaustive of [false, true]) {
+    const found = await exploreSuite([{ saves }], { accepted, effects, isExhaustive });
+    expect(found).toMatchObject({ verdict: 'passed', isComplete: true, unusedAccepted: [] });
+    expect(found.runs.some(({ effect }) => effect === 'silence')).toBe(isExhaustive);
+  }
+});

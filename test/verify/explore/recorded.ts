@@ -21,7 +21,7 @@ export function sent(
       wasWaiting: false,
       isTransaction: false,
       isLastNoted: false,
-      isWatched: false,
+      isWatched: rest.includes('watched'),
       client: '',
     },
     commands: [
@@ -30,6 +30,7 @@ export function sent(
         keys: [key],
         words: [key, ...rest],
         count: 1,
+        isBySha: name.startsWith('script:'),
         setsExpiry: name === 'EXPIRE' || rest.includes('EX'),
       },
     ],

@@ -57,7 +57,7 @@ export const exploreFlags = {
   ...choiceFlags,
   effects: {
     ...choiceFlags.effects,
-    description: `The faults to try, separated by commas. By default, each write gets ${WRITE_EFFECTS}; pairs of requests get ${WINDOW_EFFECTS}; and each client gets silence once. See "conclave fault command --help" for more.`,
+    description: `The faults to try, separated by commas. By default, each write gets ${WRITE_EFFECTS}; pairs of requests get ${WINDOW_EFFECTS}; EVALSHA gets forget-scripts; and each client gets silence once. See "conclave fault command --help" for more.`,
   },
   test: custom<TestId>({ parse: reading(parseTest) })({
     multiple: true,
@@ -187,7 +187,7 @@ export function choicesOf(flags: InferredFlags<typeof choiceFlags>): ExploreChoi
 /** `run --explore` keeps the effects for single writes, since its command must pass under every fault. */
 export function defaultEffects(): readonly Effect[] {
   return [
-    ...parseEffects(`${WINDOW_EFFECTS},${WRITE_EFFECTS}`),
+    ...parseEffects(`${WINDOW_EFFECTS},${WRITE_EFFECTS},forget-scripts`),
     { ...effectOf(['silence']), isOncePerClient: true },
   ];
 }

@@ -32,6 +32,8 @@ export const REMEDIES = {
     'Give the key its time to live in the same request: with SET and EX, or with both commands in one MULTI or script.',
   renew:
     'Read and write in one script, during which no key expires. Or send the write in one MULTI with EXPIRE and its option NX.',
+  reread:
+    'Read the key once, or in one MULTI or script. Or treat a second read that finds nothing like a key that was missing from the start.',
   move: 'Take and store the value in one request: with LMOVE between lists, or else in one script.',
   owner: 'Renew and delete the lock in a script that first compares its value with your own.',
   atomic:
@@ -51,7 +53,8 @@ export const REMEDIES = {
   wake: 'If the error ends a thread or a loop, catch it there. Then reconnect and continue, or pass it on to whoever waits.',
   reconnect:
     'After READONLY, close the connection, and send the refused write on a new one. ioredis has reconnectOnError for that.',
-  script: 'A new master knows no scripts. After NOSCRIPT, send the text of the script with EVAL.',
+  script:
+    'A server forgets its scripts in a restart or a failover. After NOSCRIPT, send the text of the script with EVAL.',
   timeout:
     'Give the client a timeout for replies that closes the connection: socketTimeout in ioredis, socket_timeout in redis-py.',
   resend:

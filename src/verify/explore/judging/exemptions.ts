@@ -30,6 +30,10 @@ export const EXEMPTIONS = {
   'stored-again': evidence('The value that the client had taken out was stored again.'),
   'no-second-write': evidence('The second call did not follow its stale read with the same write.'),
   reserved: evidence('The key is named after an element that the caller has reserved for itself.'),
+  'expected-key': evidence(
+    'The application did not throw, and only the test expected the key that has expired.',
+  ),
+  'ordinary-miss': evidence('The test fails with the same error if the key expires before both reads.'),
   'late-reply': evidence('The test also fails if the reply is merely late, so it depends on timing.'),
   'not-repeated': evidence('That did not happen again when the test ran alone, so the test may be flaky.'),
 

@@ -2,7 +2,7 @@
 import { kindOfRequest, type RecordedRequest } from '../../../contracts/recording/recording.js';
 import type { Attempt, Effect, Harm } from '../exploration.js';
 import type { Reaction } from '../planning/habits.js';
-import type { Step } from '../planning/steps.js';
+import { forgetsScripts, type Step } from '../planning/steps.js';
 import { type Aim, struckIn } from '../planning/targets.js';
 import {
   claims,
@@ -52,6 +52,7 @@ const HAS_THREADS = /\.(?:py|rb)$/;
 const TAKEN = 'The lost reply had an element that is now gone.';
 const REWRITTEN =
   'One more such write followed than without faults, with other arguments. If that was a retry, both took effect.';
+const FORGOTTEN = 'The server had forgotten the script, and the client did not send it again.';
 const LOOP_DIED = 'The error ended a loop in the background, which never asked for work again.';
 
 /** `usual` has the requests of the test in comparable runs without faults. */
@@ -97,7 +98,40 @@ export function judge(step: Step, aim: Aim, run: TestRun, usual: readonly Reques
   });
   const later = requests.slice(requests.indexOf(struck) + 1).filter((one) => !isSameBatch(one, struck));
   const strike = { ...retry, step, run, struck, later, usual };
-  return { ...harmless, note: miss ?? noteOn(strike), ...judgeStrike(strike) };
+  return {
+    ...harmless,
+    note: miss ?? noteOn(strike),
+    ...(forgetsScripts(effect) ? judgeForgetting(strike) : judgeStrike(strike)),
+  };
+}
+
+/** Other errors may be passed on. But NOSCRIPT comes again at every call, until the client sends the script. */
+function judgeForgetting(strike: Strike): Partial<Judgement> {
+  const { later, run, step, struck } = strike;
+  const isUnknown = ({ answer }: RecordedRequest): boolean => NO_SCRIPT.test(answer?.text ?? '');
+  const hasRunAfter = (refused: RecordedRequest): boolean =>
+    later
+      .slice(later.indexOf(refused) + 1)
+      .some((one) => commandsOf(one) === commandsOf(refused) && !isUnknown(one));
+  const write = [struck, ...later].find((one) => isUnknown(one) && !hasRunAfter(one));
+  if (write === undefined || (run.result !== 'failed' && run.result !== 'hung'))
+    return { ...judgeStrike(strike), reaction: null };
+  const callers = new Callers(step.test, run);
+  const doubt = callers.exemptionBy((some) => (some.isOfBody(write) ? 'own-request' : null));
+  if (doubt !== null && clears(doubt)) return { ...exemptBy(doubt), isDismissed: true };
+  const damage: Damage = {
+    harm: run.result === 'hung' ? 'hung' : 'wrong result',
+    remedy: 'script',
+    doubt,
+    struck,
+    write,
+    repeat: undefined,
+    resent: [],
+    client: null,
+    origin: callers.framesOf(write)[0],
+    isLocated: run.places !== null,
+  };
+  return { ...verdictOn(damage), damage, note: FORGOTTEN };
 }
 
 function judgeStrike(strike: Strike): Partial<Judgement> {

@@ -35,6 +35,7 @@ interface Harmed {
   readonly note: string;
   /** Without it, the remedy is the one that the rule is named after. */
   readonly remedy?: Damage['remedy'];
+  readonly doubt?: Damage['doubt'];
 }
 
 /** Each returns the harm, or the rule that clears it, or null if nothing happened. */
@@ -46,6 +47,13 @@ const JUDGES: Readonly<Record<Window['rule'], (struck: Struck) => Harmed | Exemp
   renew: ({ key, opener, run, struck, test }) => {
     const note = `${toPrintable(key)} expired between these requests, and the write brought it back without a time to live.`;
     return ifKeyStays(key, run, test, { write: struck, partner: opener, story: [opener, struck], note });
+  },
+  reread: ({ key, opener, run, struck }) => {
+    if (run.result !== 'failed') return null;
+    if (run.isAssertion) return 'expected-key';
+    const note = `${toPrintable(key)} expired between these requests, and the call then failed with an error.`;
+    const doubt = run.isAssertion === null ? 'unknown-error' : null;
+    return { write: struck, partner: opener, story: [opener, struck], note, doubt };
   },
   move: ({ later, opener, struck }) => {
     const values = valuesTakenBy(opener).filter((value) =>
@@ -118,7 +126,7 @@ export function judgeWindow(
   const origin = rule === 'owner' ? callers.framesOf(partner)[0] : callers.commonFrame(write, partner);
   const found = {
     harm: RULES[rule].harm,
-    doubt,
+    doubt: doubt ?? harmed.doubt ?? null,
     remedy,
     isLocated: run.places !== null,
     struck,

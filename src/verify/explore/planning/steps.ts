@@ -3,7 +3,7 @@ import { toPrintable } from '../../../base/text/printable.js';
 import type { CommandMatch } from '../../../contracts/faults/command-rule.js';
 import { type RecordedRequest, SCRIPT_PREFIX } from '../../../contracts/recording/recording.js';
 import type { Effect, ExploreChoices, Subject } from '../exploration.js';
-import { describeRequest, groupBy, hasResult, wasCarriedOut } from '../requests.js';
+import { commandsOf, describeRequest, groupBy, hasResult, wasCarriedOut } from '../requests.js';
 import type { KnownTest } from './baseline.js';
 import { type Aim, type Target, targetOf } from './targets.js';
 import { guardedKeysIn, RULES, type Window, windowsIn } from './windows.js';
@@ -24,7 +24,7 @@ export interface Step {
 /** The steps of a test are sorted by kind, since the order in which concurrent requests arrive differs between runs. */
 export function stepsOf(tests: readonly KnownTest[], effects: readonly Effect[]): readonly Step[] {
   const guarded = guardedKeysIn(tests);
-  const plain = effects.filter((effect) => !needsWindow(effect));
+  const plain = effects.filter((effect) => !needsWindow(effect) && !forgetsScripts(effect));
   return tests.flatMap((test): Step[] => [
     ...(effects.some(needsWindow) ? windowsIn(test, guarded) : [])
       .flatMap((window): Step | [] => {
@@ -46,7 +46,23 @@ export function stepsOf(tests: readonly KnownTest[], effects: readonly Effect[])
           .filter((effect) => canStrike(effect, target.request))
           .map((effect) => ({ test, target, effect })),
       ),
+    ...effects
+      .filter(forgetsScripts)
+      .flatMap((effect) => firstCallsBySha(test).map((target) => ({ test, target, effect }))),
   ]);
+}
+
+export function forgetsScripts({ words }: Effect): boolean {
+  return words[0] === 'forget-scripts';
+}
+
+function firstCallsBySha({ targets }: KnownTest): readonly Target[] {
+  const calls = targets.filter(
+    ({ request }) => wasCarriedOut(request) && request.commands.some(({ isBySha }) => isBySha),
+  );
+  return [...groupBy(calls.sort(compareTargets), ({ request }) => commandsOf(request)).values()].map(
+    ([first]) => first,
+  );
 }
 
 function compareTargets(one: Target, other: Target): number {
@@ -85,8 +101,10 @@ export function isChosen({ commands, reads }: ExploreChoices, { request }: Targe
 /** Returns the steps that the user has chosen. An effect that each client gets once goes to its simplest test. */
 export function chosenSteps(tests: readonly KnownTest[], choices: ExploreChoices): readonly Step[] {
   const steps = stepsOf(tests, choices.effects).filter(
-    ({ target, window }) =>
-      isChosen(choices, target) || (window && isChosen(choices, { ...target, request: window.opener })),
+    ({ effect, target, window }) =>
+      (choices.commands === null && (window !== undefined || forgetsScripts(effect))) ||
+      isChosen(choices, target) ||
+      (window && isChosen(choices, { ...target, request: window.opener })),
   );
   const kindsIn = ({ targets }: KnownTest): number => new Set(targets.map(({ kind }) => kind)).size;
   const single = steps

@@ -88,3 +88,10 @@ export function nameOf({ commands, harm }: Cause): string {
 export function placeOf({ sentFrom }: Pick<Cause, 'sentFrom'>): string {
   return [sentFrom?.function, sentFrom?.file].filter(Boolean).join(' in ');
 }
+
+/** Whether the entry accepts that a client waits for ever on a silent connection, whatever the write. */
+export function acceptsNoTimeout({ commands, keys, sentFrom, undecided }: Cause): boolean {
+  if (sentFrom !== undefined || undecided !== undefined) return false;
+  if (commands.startsWith(CLIENT)) return commands.includes('has no timeout' satisfies Behaviour);
+  return commands === `${ANY_WRITE} (silence)` && keys.includes('*');
+}

@@ -52,7 +52,11 @@ export class Findings {
   /** By `twinOf`: the line that stands in if that of a sighting is unknown. */
   private readonly origins = new Map<string, Frame>();
 
-  constructor(private readonly accepted: readonly AcceptedCause[]) {}
+  /** The `assumed` entries count as seen, because their faults are not tried. */
+  constructor(
+    private readonly accepted: readonly AcceptedCause[],
+    private readonly assumed: readonly AcceptedCause[] = [],
+  ) {}
 
   get count(): number {
     return new Set(
@@ -95,7 +99,7 @@ export class Findings {
   }
 
   report(): Pick<Exploration, 'accepted' | 'findings' | 'undecided' | 'unusedAccepted'> {
-    const used = new Set(this.sightings.flatMap((one) => this.acceptedFor(one)));
+    const used = new Set([...this.assumed, ...this.sightings.flatMap((one) => this.acceptedFor(one))]);
     const open = this.sightings.filter((one) => !this.isAccepted(one));
     const rankOf = ({ client, harm, message }: Finding): number =>
       client.length > 0 ? 2 * HARMS.length : 2 * HARMS.indexOf(harm) + Number(message === null);

@@ -25,14 +25,10 @@ const COPIERS: Readonly<Record<string, readonly string[]>> = {
   zset: ['ZADD', 'ZRANGE', '0', '-1', 'WITHSCORES'],
 };
 
-/** A key can be in a window only if a write and another request name it. */
+/** A key can be in a window only if two requests name it. */
 export function keysInWindows(requests: readonly RecordedRequest[]): readonly BinaryString[] {
-  const uses = requests.flatMap(({ commands, isWrite }) =>
-    commands.flatMap(({ keys }) => keys.map((key) => ({ key, isWrite }))),
-  );
-  return [...groupBy(uses, ({ key }) => key)].flatMap(([key, all]) =>
-    all.length > 1 && all.some(({ isWrite }) => isWrite) ? key : [],
-  );
+  const uses = requests.flatMap(({ commands }) => commands.flatMap(({ keys }) => keys));
+  return [...groupBy(uses, (key) => key)].flatMap(([key, all]) => (all.length > 1 ? key : []));
 }
 
 export async function readLifetimes(keys: Keys, names: readonly BinaryString[]): Promise<Lifetimes> {

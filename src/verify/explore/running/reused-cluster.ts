@@ -130,10 +130,10 @@ export class ReusedCluster {
     readsData: boolean,
   ): Promise<Stored> {
     const { restored } = order;
-    const written = requests.flatMap(({ database, isWrite }) => (isWrite ? database : []));
+    const used = requests.map(({ database }) => database);
     let stored = NOT_READ;
     try {
-      for (const database of new Set(restored ? [restored.database] : written.length > 0 ? written : [0])) {
+      for (const database of new Set(restored ? [restored.database] : used.length > 0 ? used : [0])) {
         const own = order.readsLifetimes ? requests.filter((one) => one.database === database) : [];
         const names = restored ? [restored.key] : keysInWindows(own);
         if (!readsData && names.length === 0) continue;

@@ -3,7 +3,8 @@ import { expect, test } from 'vitest';
 import { formatExploration } from '../../../../src/ui/cli/explore/exploration-text.js';
 import { defaultEffects } from '../../../../src/ui/cli/explore/explore-flags.js';
 import { junitOf } from '../../../../src/ui/cli/explore/junit.js';
-import { guardedKeysIn, windowsIn } from '../../../../src/verify/explore/planning/windows.js';
+import type { Idiom } from '../../../../src/verify/explore/planning/idioms.js';
+import { guardedKeysIn, pairsIn, windowsIn } from '../../../../src/verify/explore/planning/windows.js';
 import { knownTest, placed, testRun } from '../recorded.js';
 import { type Body, exploreSuite } from '../simulated-suite.js';
 
@@ -38,6 +39,49 @@ test.each([
   const known = knownTest(text.replace('ID', '7'), text.replace('ID', '8'));
   const windows = windowsIn(known, guardedKeysIn([known]));
   expect(windows.map(({ rule, struck }) => `${rule} ${struck.commands[0]!.name}`).join(', ')).toBe(expected);
+});
+
+/** For each idiom: requests that show it, and similar ones that have a window. */
+const IDIOM_CASES: Record<Idiom, [string, string]> = {
+  'one-batch': ['INCR a, EXPIRE a 9', 'INCR a; EXPIRE a 9'],
+  watched: ['GET a = 1; SET a watched; GET a = 2', 'GET a = 1; SET a 2; GET a = 2'],
+  'has-expiry': ['SET a 1 EX 9; INCR a; EXPIRE a 9', 'SET a 1 EX 9; DEL a; INCR a; EXPIRE a 9'],
+  'distant-expiry': ['INCR a; GET b; GET c; EXPIRE a 9', 'INCR a; GET b; EXPIRE a 9'],
+  'expiry-among-others': ['INCR a; EXPIRE a 9, DEL b', 'INCR a; EXPIRE a 9, EXPIRE b 9'],
+  renewed: ['SET a 1 EX 9; GET a = 1; DECR a; EXPIRE a 9', 'SET a 1 EX 9; GET a = 1; DECR a'],
+  'named-member': ['ZREM a id = 1; LPUSH q id', 'GET a = [id]; ZREM a id = 1; LPUSH q id'],
+  'index-entry': [
+    'GET a = [id]; ZREM a id; ZREM b id; LPUSH q id',
+    'GET a = [id]; ZREM a id; ZREM b x; LPUSH q id',
+  ],
+  'copied-first': ['SADD b job; RPOP q = job; SADD c job', 'SADD b x; RPOP q = job; SADD c job'],
+  'no-owner': ['SET l 179000000ID EX 9 NX; DEL l', 'SET l 1ID90000000 EX 9 NX; DEL l'],
+  'holds-data': ['SET l ID EX 9 NX; SET l data EX 9', 'SET l ID EX 9 NX; SET l ID EX 9'],
+  'guarded-key': ['SET l ID EX 9 NX; DEL l; script:ab l', 'SET l ID EX 9 NX; DEL l; script:ab other'],
+  'conditional-write': ['GET a = 1; SET a 2 IFEQ 1; GET a = 2', 'GET a = 1; SET a 2; GET a = 2'],
+  'blind-increment': ['INCR a; GET a = 1; INCR a; GET a = 2', 'GET a = 1; INCR a; GET a = 2'],
+  'filled-cache': ['GET a = nil; SET a 1; GET a = 1', 'GET a = nil; SET a 1; GET a = 1; SET a 2'],
+  'lock-between': ['GET a = 1; SET a 2; SETNX l 1; GET a = 2', 'GET a = 1; SET a 2; SET l 1; GET a = 2'],
+};
+
+test.each(Object.entries(IDIOM_CASES))('the idiom %s spares only its own case', (idiom, cases) => {
+  const [spared, struck] = cases.map((text) => {
+    const known = knownTest(text.replaceAll('ID', '7'), text.replaceAll('ID', '8'));
+    return pairsIn(known, guardedKeysIn([known])).map((pair) => pair.idiom);
+  });
+  expect([spared?.includes(idiom as Idiom), spared?.includes(null), struck?.includes(null)]).toEqual([
+    true,
+    false,
+    true,
+  ]);
+});
+
+test.each([
+  ['behind a long loop on its key', `${'GET a = 1; '.repeat(2000)}SET a 2; GET a = 2`, 1],
+  ['across many other requests', `GET a = 1; ${'GET b; '.repeat(20)}SET a 2; GET a = 2`, 1],
+  ['on each of many keys', [...'abcdef'].map((key) => `INCR ${key}; EXPIRE ${key} 9`).join('; '), 6],
+])('a window is found %s', (_, text, count) => {
+  expect(windowsIn(knownTest(text), new Set())).toHaveLength(count);
 });
 
 const effects = defaultEffects().slice(0, 4);
@@ -98,4 +142,30 @@ test.each([
 ])('a value whose second write fails, followed by "%s", gives %j', async (rescue, harms) => {
   const takes: Body = (fault) => testRun(`RPOP q = job; SADD taken job${fault ? ` = error${rescue}` : ''}`);
   expect((await exploreSuite([{ takes }], { effects })).findings.map(({ harm }) => harm)).toEqual(harms);
+});
+
+const THROWN = { result: 'failed', message: 'TypeError: null has no name', isAssertion: false } as const;
+const ASSERTED = { ...FAILED, isAssertion: true };
+
+test.each([
+  ['harm', null, THROWN, ASSERTED],
+  ['no harm', 'expected-key', ASSERTED, ASSERTED],
+  ['no harm', 'ordinary-miss', THROWN, THROWN],
+  ['undecided', 'unknown-error', { ...THROWN, isAssertion: null }, ASSERTED],
+])(
+  'a key that expires between two reads is %s by the rule %s',
+  async (verdict, exemption, between, before) => {
+    const greets: Body = (fault) =>
+      fault && !fault.includes('--skip')
+        ? testRun('SET a 1 EX 9; GET a = nil', before)
+        : testRun(`SET a 1 EX 9; GET a = 1; GET a = ${fault ? 'nil' : 1}`, fault ? between : {});
+    expect((await exploreSuite([{ greets }], { effects })).runs).toMatchObject([{ verdict, exemption }]);
+  },
+);
+
+test('the report names the rounds of a loop and the distant EXPIRE that got no fault', async () => {
+  const counts: Body = () => testRun(`${'INCR a; '.repeat(9)}GET b; GET c; EXPIRE a 9`);
+  expect((await exploreSuite([{ counts }], { effects })).warnings.join()).toMatch(
+    /5 writes, such as INCR a.*1 write, such as EXPIRE a/,
+  );
 });

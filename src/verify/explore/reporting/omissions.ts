@@ -1,0 +1,58 @@
+/** Says where planning has reached one of its bounds. Like sampling, that leaves a report complete. */
+import { formatCount } from '../../../base/text/count.js';
+import type { RecordedRequest } from '../../../contracts/recording/recording.js';
+import type { Effect } from '../exploration.js';
+import type { KnownTest } from '../planning/baseline.js';
+import { IDIOMS } from '../planning/idioms.js';
+import { candidatesIn } from '../planning/targets.js';
+import { pairsIn, valuesTakenBy } from '../planning/windows.js';
+import { describeRequest } from '../requests.js';
+
+type Requests = readonly RecordedRequest[];
+
+export function omissionsIn(tests: readonly KnownTest[], effects: readonly Effect[]): readonly string[] {
+  const warn = (find: (test: KnownTest) => Requests, textOf: (writes: string) => string): string[] => {
+    const names = tests.flatMap((test) => find(test).map((one) => describeRequest(one, test.shaper))).sort();
+    return names.length === 0 ? [] : [textOf(`${formatCount(names.length, 'write')}, such as ${names[0]}`)];
+  };
+  const loops = warn(
+    untriedRounds,
+    (writes) => `Only some rounds of a loop get faults. That leaves out ${writes}.`,
+  );
+  if (!effects.some(({ words }) => words[0] === 'cut-off')) return loops;
+  return [
+    ...loops,
+    ...warn(
+      distantExpiries,
+      (writes) => `No client is cut off before ${writes}. ${IDIOMS['distant-expiry']}`,
+    ),
+    ...warn(
+      truncatedAfterTaking,
+      (writes) =>
+        `The recording has only the start of ${writes}. A value that is moved in the rest is not followed.`,
+    ),
+  ];
+}
+
+function untriedRounds({ shaper, targets, usual }: KnownTest): Requests {
+  const tried = new Set(targets.map(({ request }) => request));
+  return [...candidatesIn(usual[0], shaper).values()]
+    .flatMap((all) => all.slice(1).map(({ target }) => target.request))
+    .filter((request) => request.isWrite && !tried.has(request));
+}
+
+function distantExpiries(test: KnownTest): Requests {
+  const pairs = pairsIn(test, new Set()).filter(({ rule }) => rule === 'together');
+  const distant = new Set(pairs.flatMap(({ idiom, struck }) => (idiom === 'distant-expiry' ? struck : [])));
+  for (const { idiom, struck } of pairs) if (idiom === null) distant.delete(struck);
+  return [...distant];
+}
+
+function truncatedAfterTaking({ usual: [requests] }: KnownTest): Requests {
+  const first = requests.findIndex((request) => valuesTakenBy(request).length > 0);
+  return first === -1
+    ? []
+    : requests
+        .slice(first)
+        .filter(({ commands, isWrite }) => isWrite && commands.some(({ isTruncated }) => isTruncated));
+}
