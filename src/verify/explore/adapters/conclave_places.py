@@ -17,7 +17,7 @@ from types import SimpleNamespace
 
 PATH = os.environ.get("CONCLAVE_EXPLORE_PLACES")
 FINDS_WAITS = bool(os.environ.get("CONCLAVE_EXPLORE_WAITS"))
-SENT_WORDS_MAX, SENT_BYTES_MAX = 32, 100
+SENT_BYTES_MAX = 16 * 1024
 SAMPLE_SECONDS = 0.2
 # This is the clock that Node.js uses.
 CLOCK = time.CLOCK_MONOTONIC_RAW if sys.platform == "darwin" else time.CLOCK_MONOTONIC
@@ -71,7 +71,7 @@ def commands_in(packed):
         words = [data.read(int(data.readline()[1:]) + 2)[:-2] for _ in range(int(header[1:]))]
         if words[0].upper() in (b"EVAL", b"EVAL_RO"):
             words[1] = sha1(words[1]).hexdigest().encode()
-        yield [word[:SENT_BYTES_MAX].decode("latin1") for word in words[:SENT_WORDS_MAX]]
+        yield [word[:SENT_BYTES_MAX].decode("latin1") for word in words]
 
 
 def current_task():

@@ -167,7 +167,7 @@ def outcome_of(error):
         except Exception:
             lines.append(type(error).__name__)
         error = error.__cause__ or error.__context__
-    message = COLOR.sub("", "\n".join(lines))[:4000]
+    message = COLOR.sub("", "\n".join(lines))
     if re.match(r"Failed: Timeout \(?>", message):
         return {"result": "timeout", "message": message}
     return {"result": "failed", "message": message, "isAssertion": is_assertion}
@@ -176,7 +176,7 @@ def outcome_of(error):
 def reported_in(texts):
     """Each line once, so that a loop which logs does not crowd out the rest."""
     lines = FRAME.sub("", COLOR.sub("", "\n".join(texts))).splitlines()
-    return "\n".join(dict.fromkeys(filter(None, lines)))[:4000]
+    return "\n".join(dict.fromkeys(filter(None, lines)))
 
 
 class Connection:
