@@ -130,6 +130,10 @@ module ConclavePlaces
     end
   end
 
+  # A client may be there already if the runner, and not RUBYOPT, has loaded this file.
+  %w[Redis::Client RedisClient RedisClient::ConnectionMixin].each do |name|
+    watch(Object.const_get(name), name) if Object.const_defined?(name)
+  end
   name_of = Module.instance_method(:name)
   TracePoint.trace(:end) { |point| watch(point.self, name_of.bind(point.self).call) }
 end

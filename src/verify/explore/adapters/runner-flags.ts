@@ -21,7 +21,7 @@ export interface Runner {
   adapt(line: CommandLine, program: string): void;
 }
 
-export const sibling = (name: string): string => fileURLToPath(new URL(name, import.meta.url));
+const sibling = (name: string): string => fileURLToPath(new URL(name, import.meta.url));
 
 /** Signs of a root hook, a global or a plugin for assertions, which the tests of other files may need. */
 const SHARED_SETUP =
