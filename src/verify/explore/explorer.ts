@@ -5,7 +5,6 @@ import { isAbort } from '../../base/system/interruption.js';
 import { Confirmer } from './confirmer.js';
 import type { AcceptedCause, Effect, Exploration, Finding } from './exploration.js';
 import { baselineOf, type KnownTest } from './planning/baseline.js';
-import { Habits } from './planning/habits.js';
 import { Plan } from './planning/plan.js';
 import { chosenSteps, needsWindow, type Step, stepsOf } from './planning/steps.js';
 import { BudgetSpent, Survey, type SurveyEvent, testsOf } from './planning/survey.js';
@@ -113,11 +112,9 @@ export class Explorer {
       const control = alone.findLast(({ id, result }) => keyOf(id) === keyOf(test.id) && result === 'passed');
       if (control && (control.data !== null || test.id === null)) this.trials.controls.set(test, control);
     }
-    const triesEveryKey =
-      request.acceptsAll || request.accepted.some(({ keys, sentFrom }) => sentFrom || !keys.includes('*'));
-    this.plan = new Plan(this.stepsFor(tests), request.isExhaustive, new Habits(triesEveryKey));
+    this.plan = new Plan(this.stepsFor(tests), request.isExhaustive);
     this.plannedMs = performance.now();
-    const faults = Math.min(this.plan.expectedAfter([]).length, this.faultsLeft);
+    const faults = Math.min(this.plan.expected.length, this.faultsLeft);
     if (tests.length > 0) request.notify({ type: 'planned', exploration: this.report(), faults });
   }
 
@@ -197,12 +194,8 @@ export class Explorer {
       }
       this.request.signal.throwIfAborted();
     } finally {
-      for (const step of unfinished) plan.putBack(step);
-      for (const { test } of steps) if (trials.controls.get(test) === null) plan.dropTest(test);
-      plan.noteStruck(
-        steps.filter((step) => attempts.get(step)?.struck),
-        (step) => attempts.get(step)?.outcome === 'passed',
-      );
+      const unusable = steps.map(({ test }) => test).filter((test) => trials.controls.get(test) === null);
+      plan.finish(unfinished, unusable);
     }
   }
 
@@ -225,7 +218,7 @@ export class Explorer {
       if (attempt.outcome === 'never struck' && !step.isRetry)
         unfinished.add({ ...this.trials.aimed(step, run), isRetry: true });
       else attempts.set(step, attempt);
-      if (reaction !== null) this.plan.habits.note(step, reaction);
+      if (reaction !== null) this.plan.note(step, reaction);
       if (damage === null) continue;
       sightings.push({ step, damage, attempt });
       unconfirmed.set(step, attempt);
@@ -236,7 +229,7 @@ export class Explorer {
   /** Reports the progress of a run with these steps, and decides after each test whether it continues. */
   private follower(steps: readonly Step[]): RunOrder['ended'] {
     const sumMs = (all: readonly Step[]): number => all.reduce((ms, { test }) => ms + test.durationMs, 0);
-    const later = this.plan.expectedAfter(steps).slice(0, this.faultsLeft - steps.length);
+    const later = this.plan.expected.slice(0, this.faultsLeft - steps.length);
     const durations = new Map(steps.map(({ test }) => [keyOf(test.id), test.durationMs]));
     const { idleMs } = this.results.survey;
     // The other half of the time is for confirming what this run sees.

@@ -1,7 +1,7 @@
 /** Decides what harm a fault has done in a test, whether the application or its client library is the cause, and which remedy fits. */
 import { kindOfRequest, type RecordedRequest } from '../../../contracts/recording/recording.js';
 import type { Attempt, Effect, Harm } from '../exploration.js';
-import type { Reaction } from '../planning/habits.js';
+import type { Reaction } from '../planning/sample.js';
 import { forgetsScripts, type Step } from '../planning/steps.js';
 import { type Aim, struckIn } from '../planning/targets.js';
 import {

@@ -1,9 +1,12 @@
-/** Which faults are left to try, and which of them go into the next run. */
-import { commandsOf, isCompound, isUnsafe } from '../requests.js';
+/**
+ * Holds the faults that are left to try, and deals them out in rounds. A round is finished before the next one is chosen, so a run that
+ * ends early or a fault that misses cannot change what is tried.
+ */
+import { commandsOf, groupBy, isUnsafe } from '../requests.js';
 import type { KnownTest } from './baseline.js';
-import { Habits } from './habits.js';
+import { Counter, type Reaction, Sample } from './sample.js';
 import type { Step } from './steps.js';
-import { familyOf, type Target } from './targets.js';
+import { familyOf } from './targets.js';
 
 interface Waiting {
   readonly step: Step;
@@ -11,8 +14,6 @@ interface Waiting {
   readonly group: string;
   /** Equal if their keys are alike too. */
   readonly family: string;
-  /** How many steps of the family are enough. */
-  readonly samples: number;
   readonly penalty: number;
 }
 
@@ -20,116 +21,84 @@ interface Waiting {
 const SAFE_PENALTY = 1.5;
 /** A run has at most this many times the steps of a group that earlier runs had, so that one cause cannot hang all tests at once. */
 const GROWTH = 4;
-/** A plan with more steps is sampled: a family is left once enough of its steps have struck. */
-const EXHAUSTIVE_STEPS_MAX = 300;
-/** A plan with more steps leaves out what the habits of the client foretell. */
+/** A plan with more steps is sampled. */
 const SMALL_STEPS_MAX = 60;
-const WINDOW_SAMPLES = 4;
 
 export class Plan {
   /** How many steps were dropped because others had shown their result. */
   skipped = 0;
-  private readonly waiting = new Map<KnownTest, Waiting[]>();
-  /** By group. */
-  private readonly taken = new Map<string, number>();
-  /** How many steps of each family have struck. */
-  private readonly struck = new Map<string, number>();
-  /** How many steps of each group their tests have survived. */
-  private readonly survived = new Map<string, number>();
-  private readonly isSampled: boolean;
-  /** Only an error shows whether a write comes from a background thread or a loop. So each test gets at least one failover. */
-  private readonly probes: ReadonlySet<Target>;
-  /** What `skipLike` has dropped also holds for steps that are put back later. */
-  private readonly spared: ((one: Waiting) => boolean)[] = [];
   readonly isLarge: boolean;
+  private waiting: readonly Waiting[];
+  /** The pilot decides which of these are tried. */
+  private deferred: readonly Waiting[];
+  /** These steps of the current round have no result yet. */
+  private unfinished: Step[] = [];
+  /** By group. */
+  private readonly taken = new Counter();
+  private readonly sample: Sample | null;
 
   constructor(
     steps: readonly Step[],
     private readonly isExhaustive: boolean,
-    readonly habits = new Habits(false),
   ) {
-    const failovers = steps.filter(({ effect }) => effect.words[0] === 'failover');
-    this.probes = new Set(new Map(failovers.reverse().map((step) => [step.test, step.target])).values());
     this.isLarge = !isExhaustive && steps.length > SMALL_STEPS_MAX;
-    this.isSampled = !isExhaustive && steps.length > EXHAUSTIVE_STEPS_MAX;
-    for (const step of steps) this.add(step);
+    this.sample = this.isLarge ? new Sample(steps) : null;
+    const first = this.sample?.pilot() ?? new Set(steps);
+    this.waiting = steps.filter((step) => first.has(step)).map(waitingOf);
+    this.deferred = steps.filter((step) => !first.has(step)).map(waitingOf);
   }
 
   get steps(): readonly Step[] {
-    return [...this.waiting.values()].flat().map(({ step }) => step);
+    return [...this.expected, ...this.deferred.map(({ step }) => step)];
   }
 
-  /** The steps that sampling will leave, after those that are under way. Findings may spare more. */
-  expectedAfter(running: readonly Step[]): readonly Step[] {
-    const [groups, counts] = [new Map(this.taken), new Map(this.struck)];
-    for (const step of running) increment(counts, waitingOf(step).family);
-    return [...this.waiting.values()].flat().flatMap((one) => {
-      // Most clients turn out to have a habit, which leaves about one step of each group.
-      const willBeForeseen =
-        this.isLarge && this.habits.isNew(one.step) && groups.has(one.group) && !this.isProbe(one.step);
-      if (willBeForeseen || this.hasSamples(one, counts, groups)) return [];
-      increment(groups, one.group);
-      increment(counts, one.family);
-      return one.step;
-    });
+  /** The steps that will be tried unless a finding spares them. More may follow the pilot. */
+  get expected(): readonly Step[] {
+    return [...this.unfinished, ...this.waiting.map(({ step }) => step)];
   }
 
   get isEmpty(): boolean {
-    return [...this.waiting.values()].every(({ length }) => length === 0);
+    return this.unfinished.length + this.waiting.length === 0;
   }
 
-  /** Call it for a step that was taken, but has no result yet. */
-  putBack(step: Step): void {
-    const { group } = waitingOf(step);
-    this.taken.set(group, (this.taken.get(group) ?? 1) - 1);
-    this.add(step);
+  note(step: Step, reaction: Reaction): void {
+    this.sample?.note(step, reaction);
   }
 
-  private add(step: Step): void {
-    const all = this.waiting.get(step.test) ?? [];
-    all.push(waitingOf(step));
-    this.waiting.set(step.test, all);
-  }
-
-  dropTest(test: KnownTest): void {
-    this.waiting.delete(test);
-  }
-
-  /** Call it with the steps of a run that have struck their targets. */
-  noteStruck(steps: readonly Step[], hasSurvived: (step: Step) => boolean): void {
-    for (const step of steps.filter(hasSurvived)) increment(this.survived, waitingOf(step).group);
-    for (const step of steps) increment(this.struck, waitingOf(step).family);
-    this.skipped += this.drop(
-      (one) => this.hasSamples(one, this.struck, this.taken) || this.spared.some((isLike) => isLike(one)),
-    );
+  /** Call it after each `take`, with the steps that still have no result, and with the tests that turned out to be unusable. */
+  finish(unfinished: Iterable<Step> = [], unusable: readonly KnownTest[] = []): void {
+    this.unfinished = [...this.unfinished, ...unfinished].filter(({ test }) => !unusable.includes(test));
+    this.drop(({ step }) => unusable.includes(step.test));
+    const isPilotOver = this.expected.every(({ effect }) => effect.isOncePerClient);
+    if (this.sample === null || this.deferred.length === 0 || !isPilotOver) return;
+    const rest = this.sample.rest();
+    const chosen = this.deferred.filter(({ step }) => rest.has(step));
+    this.skipped += this.deferred.length - chosen.length;
+    this.waiting = [...chosen, ...this.waiting];
+    this.deferred = [];
   }
 
   /** Call it for a step whose finding others with its effect would only repeat: those of its kind, of its family, or all. */
   skipLike(step: Step, scope: 'kind' | 'family' | 'effect'): void {
     if (this.isExhaustive) return;
     const { family } = waitingOf(step);
-    const isAlike = (one: Waiting): boolean =>
-      one.family === family && (scope === 'family' || one.step.target.kind === step.target.kind);
-    const isSpared = (one: Waiting): boolean =>
+    this.skipped += this.drop((one) =>
       scope === 'effect'
         ? one.step.effect === step.effect && one.step.target.request.client === step.target.request.client
-        : isAlike(one);
-    this.spared.push(isSpared);
-    this.skipped += this.drop(isSpared);
+        : one.family === family && (scope === 'family' || one.step.target.kind === step.target.kind),
+    );
   }
 
   /** Takes at most one step of each test: the one whose group has been tried least. */
   take(countMax: number): readonly Step[] {
-    const [groups, families] = [new Map(this.taken), new Map(this.struck)];
-    const rankOf = ({ group, penalty }: Waiting): number => (groups.get(group) ?? 0) + penalty;
-    const hasRoom = (one: Waiting): boolean =>
-      (groups.get(one.group) ?? 0) <= GROWTH * (this.taken.get(one.group) ?? 0) &&
-      !this.hasSamples(one, families, groups);
-    const ranked = [...this.waiting.values()].flatMap((all) => {
+    if (this.unfinished.length > 0) return this.unfinished.splice(0, countMax);
+    const groups = new Counter(this.taken);
+    const rankOf = ({ group, penalty }: Waiting): number => groups.of(group) + penalty;
+    const hasRoom = ({ group }: Waiting): boolean => groups.of(group) <= GROWTH * this.taken.of(group);
+    const ranked = [...groupBy(this.waiting, ({ step }) => step.test).values()].flatMap((all) => {
       const [best] = all.filter(hasRoom).sort((one, other) => rankOf(one) - rankOf(other));
       if (best === undefined) return [];
-      increment(groups, best.group);
-      increment(families, best.family);
+      groups.next(best.group);
       return { best, rank: rankOf(best) };
     });
     const sorted = ranked.sort((one, other) => one.rank - other.rank).map(({ best }) => best);
@@ -138,62 +107,27 @@ export class Plan {
     // The scripts beside the runners get their fault in a run without tests.
     const isScript = (one: Waiting | undefined): boolean => one?.step.test.id === null;
     const chosen = new Set(shared.filter((one) => isScript(one) === isScript(sorted[0])).slice(0, count));
-    for (const { group } of chosen) increment(this.taken, group);
+    for (const { group } of chosen) this.taken.next(group);
     this.drop((one) => chosen.has(one));
     return [...chosen].map(({ step }) => step);
   }
 
-  /** A client that retries by itself hides a fault whatever the key, and may wait for a second each time. */
-  private hasSamples(
-    { family, group, samples, step }: Waiting,
-    counts: ReadonlyMap<string, number>,
-    groups: ReadonlyMap<string, number>,
-  ): boolean {
-    if (!this.isLarge || this.isProbe(step) || step.isRetry) return false;
-    const tries = { group: groups.get(group) ?? 0, family: counts.get(family) ?? 0 };
-    if (step.window !== undefined) return tries.family >= WINDOW_SAMPLES;
-    if (this.habits.foresees(step, tries)) return true;
-    const isHidden = !isLikelyHarmful(step) && (this.survived.get(group) ?? 0) >= samples;
-    return this.isSampled && (isHidden || tries.family >= samples);
-  }
-
-  private isProbe({ effect, target }: Step): boolean {
-    return effect.words[0] === 'failover' && this.probes.has(target);
-  }
-
   /** Returns how many it has dropped. */
   private drop(isDropped: (one: Waiting) => boolean): number {
-    let count = 0;
-    for (const [test, all] of this.waiting) {
-      const left = all.filter((one) => !isDropped(one));
-      count += all.length - left.length;
-      this.waiting.set(test, left);
-    }
-    return count;
+    const count = this.waiting.length + this.deferred.length;
+    this.waiting = this.waiting.filter((one) => !isDropped(one));
+    this.deferred = this.deferred.filter((one) => !isDropped(one));
+    return count - this.waiting.length - this.deferred.length;
   }
 }
 
 function waitingOf(step: Step): Waiting {
   const { request } = step.target;
   const group = `${commandsOf(request)} ${step.effect.words}`;
-  const family = `${group} ${familyOf(request, step.test.shaper)}`;
-  return { step, group, family, samples: samplesOf(step), penalty: penaltyOf(step) };
+  return { step, group, family: `${group} ${familyOf(request, step.test.shaper)}`, penalty: penaltyOf(step) };
 }
 
 function penaltyOf({ effect, target, window }: Step): number {
   if (effect.isOncePerClient) return Number.MAX_SAFE_INTEGER;
   return window !== undefined ? -1 : isUnsafe(target.request) ? 0 : SAFE_PENALTY;
-}
-
-function isLikelyHarmful({ effect, target }: Step): boolean {
-  return effect.strikesReply && isUnsafe(target.request);
-}
-
-function samplesOf(step: Step): number {
-  if (isCompound(step.target.request)) return isLikelyHarmful(step) ? 4 : 1;
-  return isLikelyHarmful(step) ? Number.POSITIVE_INFINITY : 2;
-}
-
-function increment(counts: Map<string, number>, name: string): void {
-  counts.set(name, (counts.get(name) ?? 0) + 1);
 }

@@ -17,7 +17,7 @@ function runsOf(plan: Plan): (readonly Step[])[] {
   const runs = [];
   while (!plan.isEmpty) {
     runs.push(plan.take(Number.POSITIVE_INFINITY));
-    plan.noteStruck(runs.at(-1)!, () => true);
+    plan.finish();
   }
   return runs;
 }
@@ -62,4 +62,44 @@ test('a finding spares further tries of its write, but not of the same command o
   expect(plan.steps.filter(({ effect }) => effect === LOSE_REPLY).map(textOf)).toEqual([
     'INCR app:charged lose-reply',
   ]);
+});
+
+const SUITE = Array.from({ length: 100 }, (_, at) => ({
+  ...knownTest('SET a 1; INCR b; HSET c f 1; RPUSH d 1'),
+  named: { file: 'shop.test.js', name: `test ${at}` },
+}));
+
+/** Of each run, only the last `finished` steps get a result. */
+function triedIn(tests: typeof SUITE, finished = Number.POSITIVE_INFINITY): string[] {
+  const plan = new Plan(stepsOf(tests, [LOSE_REPLY, LOSE_REQUEST]), false);
+  const tried = [];
+  while (!plan.isEmpty) {
+    const steps = plan.take(Number.POSITIVE_INFINITY).toReversed();
+    for (const step of steps.slice(0, finished)) {
+      plan.note(step, 'passes on');
+      tried.push(`${step.test.named?.name} ${textOf(step)}`);
+    }
+    plan.finish(steps.slice(finished));
+  }
+  return tried.sort();
+}
+
+test('runs that end early do not change the sample', () => {
+  expect(triedIn(SUITE, 1)).toEqual(triedIn(SUITE));
+});
+
+test('the order of the tests does not change the sample', () => {
+  expect(triedIn(SUITE.toReversed())).toEqual(triedIn(SUITE));
+});
+
+test('a namespace for each test does not multiply the faults of a client that resends', () => {
+  const names = ['red', 'green', 'blue', 'black', 'white', 'grey', 'pink', 'brown'];
+  const pushes = names.flatMap((one) => names.map((other) => `RPUSH jobs:${one}-${other}:ready 1`));
+  const plan = planOf([...pushes, 'RPUSH jobs:red:failed 1']);
+  for (const step of plan.expected) plan.note(step, 'resends');
+  const tried = runsOf(plan)
+    .flat()
+    .filter(({ effect }) => effect === LOSE_REPLY);
+  expect(tried).toHaveLength(5);
+  expect(tried.map(textOf)).toContain('RPUSH jobs:red:failed 1 lose-reply');
 });

@@ -1,0 +1,200 @@
+/**
+ * Chooses the faults that a large suite gets. Most faults either reach the test as an error, or make the client send the request again,
+ * often after a backoff of a second. So a pilot shows the habit of each client library, and the rest leaves out what that habit foretells.
+ *
+ * Alike steps are ranked by a hash of their test's name. So the sample does not depend on the order in which results arrive, and a new
+ * test changes little of it.
+ */
+import { murmurHash64 } from '../../../base/bytes/murmur-hash.js';
+import { testText } from '../exploration.js';
+import {
+  claimsKey,
+  commandsOf,
+  groupBy,
+  hasEffect,
+  isCompound,
+  isScript,
+  isUnsafe,
+  mainKeyOf,
+} from '../requests.js';
+import type { KnownTest } from './baseline.js';
+import type { Step } from './steps.js';
+import { familyOf } from './targets.js';
+
+export type Reaction = 'passes on' | 'resends' | 'other';
+
+/** Each number says how many came before this step. */
+interface Ranks {
+  /** It counts the steps with this client and effect. */
+  readonly effect: number;
+  /** It counts those that also have the same commands. */
+  readonly group: number;
+  /** It counts those whose keys are alike too. */
+  readonly family: number;
+  /** It counts the other families that the same code probably writes. */
+  readonly variant: number;
+}
+
+/** A plan with more steps is sampled even where no habit foretells the result. */
+const THOROUGH_STEPS_MAX = 300;
+const SAMPLES_MAX = 4;
+/** A reaction is a habit if it is the most common one, and was seen so often. */
+const SIGHTINGS_MIN = 2;
+/** A test with more requests is a load test, which is slow and hard to aim in. It gets the faults that no other test can get. */
+const LIGHT_REQUESTS_MAX = 500;
+
+export class Sample {
+  private readonly steps: readonly Step[];
+  /** Only an error shows whether a write comes from a background thread or a loop. So each test gets at least one failover. */
+  private readonly probes: ReadonlySet<Step>;
+  private readonly reactions = new Counter();
+  /** These tests use several connections. */
+  private readonly concurrent: ReadonlySet<KnownTest>;
+  /** In these, a thread, a loop or a handler of the application has dealt with a fault. */
+  private readonly handling = new Set<KnownTest>();
+
+  constructor(steps: readonly Step[]) {
+    this.steps = steps
+      .map((step) => ({ step, lot: lotOf(step) }))
+      .sort((one, other) => one.lot - other.lot)
+      .map(({ step }) => step);
+    const byTest = groupBy(steps, ({ test }) => test);
+    this.probes = new Set([...byTest.values()].flatMap((all) => all.find(isFailover) ?? []));
+    this.concurrent = new Set([...byTest.keys()].filter(isConcurrent));
+  }
+
+  note(step: Step, reaction: Reaction): void {
+    this.reactions.next(`${effectOf(step)} ${reaction}`);
+    if (reaction === 'other') this.handling.add(step.test);
+  }
+
+  pilot(): ReadonlySet<Step> {
+    return this.choose((step, { effect, family, group }) =>
+      step.window ? family < SAMPLES_MAX : group === 0 || effect < SIGHTINGS_MIN || this.probes.has(step),
+    );
+  }
+
+  /** Call it once the whole pilot has been noted. */
+  rest(): ReadonlySet<Step> {
+    return this.choose((step, ranks) => step.window === undefined && this.isWorthTrying(step, ranks));
+  }
+
+  private isWorthTrying(step: Step, ranks: Ranks): boolean {
+    const habit = this.habitFor(step);
+    // After a failover it is the application that retries, and its second try may differ from the first.
+    if (habit === 'resends' && !isFailover(step))
+      return step.effect.strikesReply && repeatMatters(step, ranks);
+    const mayBeRetried = isLikelyHarmful(step) && step.target.occurrence === 0;
+    if (habit === 'passes on' && this.isPlain(step.test) && !mayBeRetried) return false;
+    if (this.steps.length <= THOROUGH_STEPS_MAX) return true;
+    const isSimple = !isCompound(step.target.request) && !this.concurrent.has(step.test);
+    // Any code may have sent a single command such as INCR.
+    if (isSimple && isLikelyHarmful(step)) return true;
+    const samples = isLikelyHarmful(step) ? SAMPLES_MAX : isSimple ? 2 : 1;
+    return ranks.family < samples && ranks.variant < SAMPLES_MAX;
+  }
+
+  private habitFor(step: Step): Reaction {
+    const count = (reaction: Reaction): number => this.reactions.of(`${effectOf(step)} ${reaction}`);
+    const habit = count('resends') > count('passes on') ? 'resends' : 'passes on';
+    return count(habit) >= SIGHTINGS_MIN ? habit : 'other';
+  }
+
+  private isPlain(test: KnownTest): boolean {
+    return !this.concurrent.has(test) && !this.handling.has(test);
+  }
+
+  private choose(isChosen: (step: Step, ranks: Ranks) => boolean): ReadonlySet<Step> {
+    const [effects, groups, families, variants] = [
+      new Counter(),
+      new Counter(),
+      new Counter(),
+      new Counter(),
+    ];
+    const variantOf = new Map<string, number>();
+    const ranksOf = (step: Step): Ranks => {
+      const { request } = step.target;
+      const traits = [step.window?.rule, isUnsafe(request), mayDecide(step), this.isPlain(step.test)];
+      const group = `${effectOf(step)} ${commandsOf(request)} ${traits}`;
+      // A script is the same code whatever its keys.
+      const keys = isScript(request) ? '' : familyOf(request, step.test.shaper);
+      const family = `${group} ${keys}`;
+      const variant =
+        variantOf.get(family) ??
+        variants.next(isLikelyHarmful(step) ? `${group} ${outerWordsOf(keys)}` : group);
+      variantOf.set(family, variant);
+      return {
+        effect: effects.next(effectOf(step)),
+        group: groups.next(group),
+        family: families.next(family),
+        variant,
+      };
+    };
+    return new Set(this.steps.filter((step) => isChosen(step, ranksOf(step))));
+  }
+}
+
+export class Counter {
+  private readonly counts: Map<string, number>;
+
+  constructor(start?: Counter) {
+    this.counts = new Map(start?.counts);
+  }
+
+  of(name: string): number {
+    return this.counts.get(name) ?? 0;
+  }
+
+  /** Counts one more, and returns the earlier count. */
+  next(name: string): number {
+    const count = this.of(name);
+    this.counts.set(name, count + 1);
+    return count;
+  }
+}
+
+/** The first request of a kind comes first, since a fault hits it however the others are timed. */
+function lotOf({ effect, target, test }: Step): number {
+  const tier = 2 * Number(test.usual[0].length > LIGHT_REQUESTS_MAX) + Number(target.occurrence > 0);
+  const name = `${commandsOf(target.request)} ${effect.words} ${test.named && testText(test.named)}`;
+  return tier + Number(murmurHash64(name, 0n)) / 2 ** 64;
+}
+
+/** A repeat matters if it changes data again, or if the application decides something by its reply. */
+function repeatMatters({ target: { request } }: Step, { family, variant }: Ranks): boolean {
+  if (isScript(request)) return family < SAMPLES_MAX;
+  return variant < SAMPLES_MAX && family < (claimsKey(request) ? 2 : Number(isUnsafe(request)));
+}
+
+/** Whether the reply is a count on which the next write may depend, as when ZREM picks the one client that enqueues a job. */
+function mayDecide({ effect, target: { request }, test }: Step): boolean {
+  const hasCount = request.commands.some((one) =>
+    hasEffect(one, 'removes-members', 'sets-members', 'deletes'),
+  );
+  if (!effect.strikesReply || !hasCount || request.answer?.text !== '1') return false;
+  const own = test.usual[0].filter(({ connection }) => connection === request.connection);
+  const next = own[own.indexOf(request) + 1];
+  return next?.isWrite === true && mainKeyOf(next) !== mainKeyOf(request);
+}
+
+/** Many suites give each test a namespace in the middle of its keys, as in `jobs:test-retry:ready`. */
+function outerWordsOf(pattern: string): string {
+  const words = pattern.match(/\p{L}+/gu) ?? [];
+  return `${words[0]} ${words.at(-1)}`;
+}
+
+function isConcurrent({ usual }: KnownTest): boolean {
+  return usual.some((requests) => requests.some(({ connection }) => connection !== requests[0]?.connection));
+}
+
+function isLikelyHarmful({ effect, target }: Step): boolean {
+  return effect.strikesReply && isUnsafe(target.request);
+}
+
+function isFailover({ effect }: Step): boolean {
+  return effect.words[0] === 'failover';
+}
+
+function effectOf({ effect, target }: Step): string {
+  return `${target.request.client} ${effect.words}`;
+}
