@@ -242,6 +242,10 @@ export interface Exploration {
   readonly folder: string;
 }
 
+export function passes({ isComplete, undecided, verdict }: Exploration, isStrict: boolean): boolean {
+  return verdict === 'passed' && (!isStrict || (isComplete && undecided.length === 0));
+}
+
 export function hasFailed({ outcome }: Attempt): boolean {
   return outcome === 'failed' || outcome === 'hung';
 }

@@ -5,12 +5,13 @@ import {
   keyOf,
   type Run,
   type RunOrder,
+  type TestOrder,
   type TestRun,
 } from '../../../src/verify/explore/running/suite-run.js';
 import { LOSE_REPLY, testRun } from './recorded.js';
 
-/** Gets the words of its fault, or '', and how often it has run before. */
-export type Body = (fault: string, runs: number) => TestRun;
+/** Gets the words of its fault, or '', how often it has run before, and its whole order. */
+export type Body = (fault: string, runs: number, order?: TestOrder) => TestRun;
 
 export const safe: Body = () => testRun('SET label');
 export const unsafe: Body = (fault) =>
@@ -22,6 +23,7 @@ export async function exploreSuite(
   runners: Record<string, Body>[],
   choices: Partial<ExploreRequest> = {},
   change: (order: RunOrder) => Partial<Run> = () => ({}),
+  file = 'shop.test.js',
 ) {
   const orders: RunOrder[] = [];
   const endings: (number | null)[] = [];
@@ -37,9 +39,13 @@ export async function exploreSuite(
       for (const [name, body] of Object.entries(bodies)) {
         const isListed = (order.tests ?? order.skipped).some((one) => one.name === name);
         if (isListed === (order.tests === null)) continue;
-        const id = { file: `${process.cwd()}/shop.test.js`, name };
+        const id = { file: `${process.cwd()}/${file}`, name };
         const fault = order.orderFor(keyOf(id)).fault?.join(' ') ?? '';
-        const test = { ...body(fault, counts.get(name) ?? 0), id, hasStruck: fault !== '' };
+        const test = {
+          ...body(fault, counts.get(name) ?? 0, order.orderFor(keyOf(id))),
+          id,
+          hasStruck: fault !== '',
+        };
         if (!order.findsPlaces) test.places = null;
         counts.set(name, (counts.get(name) ?? 0) + 1);
         tests.set(keyOf(id), test);

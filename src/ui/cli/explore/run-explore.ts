@@ -19,9 +19,11 @@ import {
   type Exploration,
   hasFailed,
   type NamedTest,
+  passes,
   testText,
 } from '../../../verify/explore/exploration.js';
 import { type ExploreEvent, type ExploreRequest, Explorer } from '../../../verify/explore/explorer.js';
+import { entriesToAccept } from '../../../verify/explore/reporting/acceptance.js';
 import {
   NOTHING_ACCEPTED,
   readAccepted,
@@ -86,21 +88,14 @@ export async function exploreTests(setup: Setup, flags: ExploreFlags, asJson: bo
   print(setup, found, asJson, flags.errors === true);
   if (junit !== undefined) writeUserFile(junit, junitOf(found, isStrict));
   if (found.stoppedBy !== null) return context.interruption?.exitCode ?? 1;
-  const { findings, isComplete, undecided, verdict } = found;
-  const open = [...findings, ...undecided];
-  const isTooLittle = isStrict && !isComplete;
-  if (reason === undefined || open.length === 0)
-    return verdict !== 'passed' || isTooLittle || (isStrict && undecided.length > 0) ? 1 : 0;
-  // Two lines of one function are two findings with the same entry.
-  const entries = new Map(
-    open.flatMap(({ toAccept }) => toAccept.map((cause) => [formatJson(cause), cause] as const)),
-  );
-  const added = [...entries.values()].map((cause) => ({ ...cause, reason }));
+  const { findings, isComplete, undecided } = found;
+  const added = reason === undefined ? [] : entriesToAccept(found, reason);
+  if (added.length === 0) return passes(found, isStrict) ? 0 : 1;
   // Its authors may have edited the file during the exploration.
   writeAccepted(file, readFile(), added);
   const others = undecided.length === 0 ? '' : ` and ${formatCount(undecided.length, 'undecided cause')}`;
   context.writeMessage(`Accepted ${formatCount(findings.length, 'finding')}${others} in ${visible(file)}.\n`);
-  return isTooLittle ? 1 : 0;
+  return isStrict && !isComplete ? 1 : 0;
 }
 
 /** `conclave run --explore`, whose verdict follows from the exit codes of the command. Resolves with the exit code. */

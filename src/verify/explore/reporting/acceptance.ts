@@ -2,7 +2,15 @@
 import { compileGlob } from '../../../base/resp/glob.js';
 import type { BinaryString } from '../../../base/resp/reply.js';
 import { patternBytes } from '../../../contracts/faults/command-rule.js';
-import { BEHAVIOURS, type Behaviour, type Cause, HARMS, type Harm } from '../exploration.js';
+import {
+  type AcceptedCause,
+  BEHAVIOURS,
+  type Behaviour,
+  type Cause,
+  type Exploration,
+  HARMS,
+  type Harm,
+} from '../exploration.js';
 import { groupBy } from '../requests.js';
 
 export const ANY_WRITE = 'any write';
@@ -74,6 +82,17 @@ function entriesByKeys(instances: readonly Instance[]): readonly Cause[] {
   const { harm, undecided } = first;
   const keys = keysOf(causes.filter(({ commands }) => !commands.startsWith(ANY_WRITE)));
   return [{ harm, commands: `${CLIENT} ${behaviours.join(', ')}`, keys, ...(undecided && { undecided }) }];
+}
+
+/** Two lines of one function are two findings, but need only one entry. */
+export function entriesToAccept(
+  { findings, undecided }: Exploration,
+  reason: string,
+): readonly AcceptedCause[] {
+  const causes = [...findings, ...undecided].flatMap(({ toAccept }) => toAccept);
+  return [...groupBy(causes, (cause) => JSON.stringify(cause))]
+    .sort(([one], [other]) => (one < other ? -1 : 1))
+    .map(([, [cause]]) => ({ ...cause, reason }));
 }
 
 export function keysOf(causes: readonly Cause[]): string[] {
