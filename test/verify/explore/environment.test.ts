@@ -1,8 +1,8 @@
 /** The tests run in their own environment, with the documented changes. Stand-ins come only after a run has lost an adapter. */
-import { execFileSync } from 'node:child_process';
+import { execFileSync, spawn } from 'node:child_process';
 import { existsSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
 import { parsePsText } from '../../../src/base/process/descendants.js';
 import { adapterEnvironment, loaderOf } from '../../../src/verify/explore/adapters/environment.js';
 import { AdapterWatchdog } from '../../../src/verify/explore/running/lost-adapters.js';
@@ -72,6 +72,20 @@ test.each([
   expect([...watchdog.lost]).toEqual(lost);
 });
 
+test('a runner without its adapter is noticed while it runs', async () => {
+  const env = { CONCLAVE_EXPLORE_SOCKET: '/a' };
+  const child = spawn(process.execPath, ['-e', 'process.stdin.resume()', 'jest'], { env });
+  onTestFinished(() => void child.kill());
+  const watchdog: AdapterWatchdog = new AdapterWatchdog({
+    tests: null,
+    isInTest: () => false,
+    commands: () => 0,
+    lost: () => watchdog.stop(),
+  });
+  await watchdog.watch();
+  expect([...watchdog.lost]).toEqual(['node']);
+});
+
 const LOST: Partial<Run> = { lostAdapters: ['python'] };
 
 test.each<[string, (order: RunOrder) => Partial<Run>, number[]]>([
@@ -88,6 +102,15 @@ test.each<[string, (order: RunOrder) => Partial<Run>, number[]]>([
   const { orders, warnings } = await exploreSuite([{ safe }], {}, change);
   expect(orders.map(({ standIns }) => standIns.length)).toEqual(counts);
   expect(warnings.join().includes('stand-ins')).toBe(counts.at(-1) === 1);
+});
+
+test('a run of chosen tests ends at a lost adapter, and no run has all tests', async () => {
+  const tests = [{ file: `${process.cwd()}/shop.test.js`, name: 'safe' }];
+  const { orders } = await exploreSuite([{ safe }], { tests }, ({ standIns }) =>
+    standIns.length > 0 ? {} : { ...LOST, tests: new Map() },
+  );
+  expect(orders.slice(0, 2).map(({ watchdog }) => watchdog?.endsAt)).toEqual([['node', 'python'], ['node']]);
+  expect(orders.map((order) => order.tests)).not.toContain(null);
 });
 
 test('coverage that a script deletes before each run is there in the end', async () => {

@@ -187,7 +187,7 @@ describe.skipIf(CURRENT_PYTHON.interpreter === undefined)(
       expect(result).toMatchObject({ exitCode: 0, output: expect.stringContaining('1 passed') });
     });
 
-    test('a stand-in puts the entry point back, and no child inherits the name of the plugin', async () => {
+    test('a stand-in puts the entry point back, which needs no PYTEST_PLUGINS', async () => {
       const python = CURRENT_PYTHON.interpreter!;
       const script = 'import os, pytest; assert "PYTEST_PLUGINS" not in os.environ; pytest.main()';
       const { tests } = await new Project().run(

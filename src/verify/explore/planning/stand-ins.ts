@@ -21,8 +21,8 @@ export class StandIns {
     const { hasChosenTests, untried } = this;
     const attempt = (): Promise<Run> => start({ watchdog: { endsAt: hasChosenTests ? [...untried] : [] } });
     let run = await attempt();
-    // Tests that have not reached this cluster may be using another server, and must not run again.
-    while (run.hasTraffic || hasChosenTests) {
+    // Tests that pass without this cluster may be using another server, and must not run again. But a failure may have hidden other tests.
+    while (run.hasTraffic || run.summary.exitCode !== 0 || hasChosenTests) {
       const language = run.lostAdapters.find((one) => untried.has(one));
       if (language === undefined) break;
       untried.delete(language);
