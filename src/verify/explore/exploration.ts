@@ -250,6 +250,10 @@ export function hasFailed({ outcome }: Attempt): boolean {
   return outcome === 'failed' || outcome === 'hung';
 }
 
+export function hasMissed({ outcome, struck }: Attempt): boolean {
+  return !struck || outcome === 'never struck';
+}
+
 /** As `--test` takes it. */
 export function testText({ file, name }: NamedTest): string {
   return `${file}::${name}`;

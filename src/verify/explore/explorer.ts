@@ -3,7 +3,7 @@ import { UserError } from '../../base/errors/user-error.js';
 import { ProgramError } from '../../base/process/run-program.js';
 import { isAbort } from '../../base/system/interruption.js';
 import { Confirmer } from './confirmer.js';
-import type { AcceptedCause, Effect, Exploration, Finding } from './exploration.js';
+import { type AcceptedCause, type Effect, type Exploration, type Finding, hasMissed } from './exploration.js';
 import { baselineOf, type KnownTest } from './planning/baseline.js';
 import { Plan } from './planning/plan.js';
 import { chosenSteps, needsWindow, type Step, stepsOf } from './planning/steps.js';
@@ -194,6 +194,10 @@ export class Explorer {
       }
       this.request.signal.throwIfAborted();
     } finally {
+      for (const step of steps) {
+        const attempt = attempts.get(step);
+        if (attempt && hasMissed(attempt)) plan.replace(step);
+      }
       const unusable = steps.map(({ test }) => test).filter((test) => trials.controls.get(test) === null);
       plan.finish(unfinished, unusable);
     }

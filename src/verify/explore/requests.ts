@@ -130,11 +130,11 @@ export function describeRequest({ commands, isTransaction }: Request, shaper: Sh
 }
 
 /** `Map.groupBy`, which Node 20 lacks. */
-export function groupBy<Value>(
+export function groupBy<Value, Key>(
   values: Iterable<Value>,
-  nameOf: (value: Value) => string,
-): Map<string, [Value, ...Value[]]> {
-  const groups = new Map<string, [Value, ...Value[]]>();
+  nameOf: (value: Value) => Key,
+): Map<Key, [Value, ...Value[]]> {
+  const groups = new Map<Key, [Value, ...Value[]]>();
   for (const value of values) {
     const name = nameOf(value);
     const group = groups.get(name);

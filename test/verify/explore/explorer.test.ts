@@ -188,3 +188,39 @@ test('once it is accepted that the client has no timeout, only --exhaustive wait
     expect(found.runs.some(({ effect }) => effect === 'silence')).toBe(isExhaustive);
   }
 });
+
+test.each([0, 3])('a lost element is the same harm after %i more empty polls', async (polls) => {
+  const usual = 'RPOP q = a; SET done; RPOP q = b; SET done';
+  const struck = `RPOP q = a | RPOP q = b; SET done${'; RPOP q = nil'.repeat(polls)}`;
+  const works = body(usual, struck, 'app.js:1; app.js:1', { ...FAILED, ...TWICE });
+  const { findings } = await exploreSuite([{ works }], { budget: { faults: 1 } });
+  expect(findings).toMatchObject([{ harms: ['wrong result'] }]);
+});
+
+test.each([
+  ['job-b', TWICE],
+  ['nil', {}],
+])(
+  "a resent script that reserves a job is the client's entry, also if it then gets %s",
+  async (reply, rest) => {
+    const reserve = 'script:0123abcd q';
+    const works = body(`${reserve} = job-a`, `${reserve} = job-a | ${reserve} = ${reply}`, 'app.js:1; same', {
+      ...HUNG,
+      ...rest,
+    });
+    expect((await exploreSuite([{ works }])).findings).toMatchObject([
+      { client: [{ behaviour: 'resends' }] },
+    ]);
+  },
+);
+
+test.each([
+  ['SET label', true],
+  ['SET other', false],
+])(
+  'a sample is complete only if another test has the write that a timer sends at times (%s)',
+  async (write, isComplete) => {
+    const timed: Body = (_, runs) => testRun(runs === 0 ? `DEL a; ${write}` : 'DEL a');
+    expect(await exploreSuite([{ ...many(70, () => safe), timed }])).toMatchObject({ isComplete });
+  },
+);

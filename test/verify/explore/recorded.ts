@@ -95,13 +95,11 @@ export function placed(run: TestRun, stacks: string): TestRun {
   const calls = new Map();
   const { requests } = run.recording;
   for (const [at, stack] of stacks.split('; ').entries()) {
-    const frames = stack
-      .split(' ')
-      .map((frame) => ({
-        file: frame.split(':')[0],
-        line: Number(frame.split(':')[1]),
-        function: frame.split(':')[2] ?? '',
-      }));
+    const frames = stack.split(' ').map((frame) => ({
+      file: frame.split(':')[0],
+      line: Number(frame.split(':')[1]),
+      function: frame.split(':')[2] ?? '',
+    }));
     calls.set(requests[at], stack === 'same' ? calls.get(requests[at - 1]) : { client: 'ioredis', frames });
   }
   return { ...run, places: { calls, waiting: [] } };

@@ -56,11 +56,14 @@ export function retryIn({ hasChangedTwice, requests, shaper, struck, usual }: St
   const end = requests.findLastIndex((request) => isSameBatch(request, struck)) + 1;
   const [before, after] = [requests.slice(0, end).filter(isWritten), requests.slice(end).filter(isWritten)];
   const written = [...before, ...after];
-  const usualByKind = usual.map((run) => groupBy(run.filter(isWritten), kindOf));
+  // How often a worker polls in vain depends on timing.
+  const isCounted = (request: RecordedRequest): boolean =>
+    isWritten(request) && request.answer?.how !== 'empty';
+  const usualByKind = usual.map((run) => groupBy(run.filter(isCounted), kindOf));
   const usualLike = (write: RecordedRequest): readonly Requests[] =>
     usualByKind.map((run) => run.get(kindOf(write)) ?? []);
   const [sendings, repeats] = [
-    groupBy(written, ({ digest }) => digest),
+    groupBy(written.filter(isCounted), ({ digest }) => digest),
     groupBy(after, ({ digest }) => digest),
   ];
   const repeatOf = (write: RecordedRequest): RecordedRequest | undefined => repeats.get(write.digest)?.[0];
@@ -73,7 +76,7 @@ export function retryIn({ hasChangedTwice, requests, shaper, struck, usual }: St
     return byCount !== 'usual-count' && beginsAfresh(written, write, repeat) ? 'begins-afresh' : byCount;
   };
 
-  const alike = written.filter((request) => kindOf(request) === kindOf(struck));
+  const alike = written.filter((request) => isCounted(request) && kindOf(request) === kindOf(struck));
   const next = after.find((request) => kindOf(request) === kindOf(struck));
   const own = hasChangedTwice ? twice(struck) : 'no';
   const others = next === undefined ? [] : before.filter((one) => one !== struck);

@@ -25,14 +25,16 @@ const GROWTH = 4;
 const SMALL_STEPS_MAX = 60;
 
 export class Plan {
-  /** How many steps were dropped because others had shown their result. */
-  skipped = 0;
   readonly isLarge: boolean;
   private waiting: readonly Waiting[];
   /** The pilot decides which of these are tried. */
   private deferred: readonly Waiting[];
   /** These steps of the current round have no result yet. */
   private unfinished: Step[] = [];
+  /** These steps are not in the sample. */
+  private unsampled: readonly Waiting[] = [];
+  /** How many steps findings have made needless. */
+  private spared = 0;
   /** By group. */
   private readonly taken = new Counter();
   private readonly sample: Sample | null;
@@ -46,6 +48,11 @@ export class Plan {
     const first = this.sample?.pilot() ?? new Set(steps);
     this.waiting = steps.filter((step) => first.has(step)).map(waitingOf);
     this.deferred = steps.filter((step) => !first.has(step)).map(waitingOf);
+  }
+
+  /** How many steps were left out because others show their result. */
+  get skipped(): number {
+    return this.spared + this.unsampled.length;
   }
 
   get steps(): readonly Step[] {
@@ -73,16 +80,25 @@ export class Plan {
     if (this.sample === null || this.deferred.length === 0 || !isPilotOver) return;
     const rest = this.sample.rest();
     const chosen = this.deferred.filter(({ step }) => rest.has(step));
-    this.skipped += this.deferred.length - chosen.length;
+    this.unsampled = this.deferred.filter(({ step }) => !rest.has(step));
     this.waiting = [...chosen, ...this.waiting];
     this.deferred = [];
+  }
+
+  /** Call it for a step whose fault has missed for good. In a sample, another test then gets that fault. */
+  replace(missed: Step): void {
+    const reserve = new Set([...this.deferred, ...this.unsampled].map(({ step }) => step));
+    const substitute = this.sample?.substitutesFor(missed).find((step) => reserve.has(step));
+    if (substitute === undefined) return;
+    this.drop(({ step }) => step === substitute);
+    this.waiting = [...this.waiting, waitingOf(substitute)];
   }
 
   /** Call it for a step whose finding others with its effect would only repeat: those of its kind, of its family, or all. */
   skipLike(step: Step, scope: 'kind' | 'family' | 'effect'): void {
     if (this.isExhaustive) return;
     const { family } = waitingOf(step);
-    this.skipped += this.drop((one) =>
+    this.spared += this.drop((one) =>
       scope === 'effect'
         ? one.step.effect === step.effect && one.step.target.request.client === step.target.request.client
         : one.family === family && (scope === 'family' || one.step.target.kind === step.target.kind),
@@ -114,10 +130,13 @@ export class Plan {
 
   /** Returns how many it has dropped. */
   private drop(isDropped: (one: Waiting) => boolean): number {
-    const count = this.waiting.length + this.deferred.length;
-    this.waiting = this.waiting.filter((one) => !isDropped(one));
-    this.deferred = this.deferred.filter((one) => !isDropped(one));
-    return count - this.waiting.length - this.deferred.length;
+    let count = 0;
+    for (const list of ['waiting', 'deferred', 'unsampled'] as const) {
+      const left = this[list].filter((one) => !isDropped(one));
+      count += this[list].length - left.length;
+      this[list] = left;
+    }
+    return count;
   }
 }
 

@@ -6,12 +6,14 @@
  * test changes little of it.
  */
 import { murmurHash64 } from '../../../base/bytes/murmur-hash.js';
+import type { RecordedRequest } from '../../../contracts/recording/recording.js';
 import { testText } from '../exploration.js';
 import {
   claimsKey,
   commandsOf,
   groupBy,
   hasEffect,
+  hasResult,
   isCompound,
   isScript,
   isUnsafe,
@@ -79,6 +81,13 @@ export class Sample {
     return this.choose((step, ranks) => step.window === undefined && this.isWorthTrying(step, ranks));
   }
 
+  /** Returns the same fault for other tests, in case it misses because only a timer sends its request. */
+  substitutesFor(missed: Step): readonly Step[] {
+    const trial = trialOf(missed);
+    const alike = this.steps.filter((step) => step.effect === missed.effect && trialOf(step) === trial);
+    return [...groupBy(alike, ({ test }) => test).values()].slice(0, SAMPLES_MAX).map(([first]) => first);
+  }
+
   private isWorthTrying(step: Step, ranks: Ranks): boolean {
     const habit = this.habitFor(step);
     // After a failover it is the application that retries, and its second try may differ from the first.
@@ -114,14 +123,20 @@ export class Sample {
     const variantOf = new Map<string, number>();
     const ranksOf = (step: Step): Ranks => {
       const { request } = step.target;
-      const traits = [step.window?.rule, isUnsafe(request), mayDecide(step), this.isPlain(step.test)];
+      const traits = [
+        step.window?.rule,
+        isUnsafe(request),
+        isFruitfulScript(request),
+        mayDecide(step),
+        this.isPlain(step.test),
+      ];
       const group = `${effectOf(step)} ${commandsOf(request)} ${traits}`;
       // A script is the same code whatever its keys.
       const keys = isScript(request) ? '' : familyOf(request, step.test.shaper);
       const family = `${group} ${keys}`;
       const variant =
         variantOf.get(family) ??
-        variants.next(isLikelyHarmful(step) ? `${group} ${outerWordsOf(keys)}` : group);
+        variants.next(isLikelyHarmful(step) ? `${group} ${writerOf(request, step.test)}` : group);
       variantOf.set(family, variant);
       return {
         effect: effects.next(effectOf(step)),
@@ -162,7 +177,7 @@ function lotOf({ effect, target, test }: Step): number {
 
 /** A repeat matters if it changes data again, or if the application decides something by its reply. */
 function repeatMatters({ target: { request } }: Step, { family, variant }: Ranks): boolean {
-  if (isScript(request)) return family < SAMPLES_MAX;
+  if (isScript(request)) return family < (isFruitfulScript(request) ? SAMPLES_MAX : 2);
   return variant < SAMPLES_MAX && family < (claimsKey(request) ? 2 : Number(isUnsafe(request)));
 }
 
@@ -177,10 +192,23 @@ function mayDecide({ effect, target: { request }, test }: Step): boolean {
   return next?.isWrite === true && mainKeyOf(next) !== mainKeyOf(request);
 }
 
-/** Many suites give each test a namespace in the middle of its keys, as in `jobs:test-retry:ready`. */
-function outerWordsOf(pattern: string): string {
-  const words = pattern.match(/\p{L}+/gu) ?? [];
-  return `${words[0]} ${words.at(-1)}`;
+/** Workers poll with scripts, and the calls that find nothing must not crowd out the others. */
+function isFruitfulScript(request: RecordedRequest): boolean {
+  return isScript(request) && hasResult(request);
+}
+
+/**
+ * Returns a name that is equal for requests which the same code probably sends. It has only the outer words of the key, since many suites
+ * give each test a namespace in the middle, as in `jobs:test-retry:ready`.
+ */
+export function writerOf(request: RecordedRequest, { shaper }: KnownTest): string {
+  const words = isScript(request) ? [] : (familyOf(request, shaper).match(/\p{L}+/gu) ?? []);
+  return `${commandsOf(request)} ${words[0]} ${words.at(-1)}`;
+}
+
+/** In a sample, steps with the same name can stand in for each other. */
+export function trialOf({ effect, target, test }: Step): string {
+  return `${writerOf(target.request, test)} ${effect.words}`;
 }
 
 function isConcurrent({ usual }: KnownTest): boolean {

@@ -4,6 +4,7 @@ import { kindOfRequest, LIMITS, type RecordedRequest } from '../../../contracts/
 import { COVERAGE_RUNNER } from '../adapters/protocol.js';
 import { type Gap, type NamedTest, testText } from '../exploration.js';
 import { type KnownTest, named } from '../planning/baseline.js';
+import { writerOf } from '../planning/sample.js';
 import { hasPassed, isFailure, type Survey, testsOf } from '../planning/survey.js';
 import { describeRequest, groupBy } from '../requests.js';
 import type { Stray } from '../running/strays.js';
@@ -22,6 +23,7 @@ export function gapsIn(
   survey: Survey,
   tests: readonly KnownTest[],
   limited: readonly TestRun[],
+  isSampled: boolean,
 ): readonly Gap[] {
   const { runs, scriptRuns } = survey;
   if (survey.cutRun !== null) return [budgetGapOf(survey.cutRun)];
@@ -49,9 +51,17 @@ export function gapsIn(
     if (result === 'skipped')
       add(id && named(id), recording.requests, 'The test skips itself, or is expected to fail.');
   }
+  // A sample would not have tried a write in every test anyway.
+  const sampled = new Set(
+    isSampled ? tests.flatMap((test) => test.targets.map(({ request }) => writerOf(request, test))) : [],
+  );
   for (const test of tests) {
     const kinds = new Set(test.targets.map(({ kind }) => kind));
-    const unsteady = test.usual.flat().filter((request) => !kinds.has(kindOfRequest(request, test.shaper)));
+    const unsteady = test.usual
+      .flat()
+      .filter(
+        (request) => !kinds.has(kindOfRequest(request, test.shaper)) && !sampled.has(writerOf(request, test)),
+      );
     add(test.named, unsteady, 'Only one of two runs without faults sent them.');
   }
 

@@ -4,12 +4,14 @@ import {
   type Attempt,
   type Exploration,
   type ExploreChoices,
+  hasMissed,
   type SetAsideTest,
   timeLimitOf,
   type Untried,
 } from '../exploration.js';
 import type { KnownTest } from '../planning/baseline.js';
 import type { Plan } from '../planning/plan.js';
+import { trialOf } from '../planning/sample.js';
 import { isChosen, needsWindow, type Step, stepsOf, subjectOf } from '../planning/steps.js';
 import { hasPassed, type Survey, testsOf } from '../planning/survey.js';
 import type { Target } from '../planning/targets.js';
@@ -56,7 +58,7 @@ export function reportOf(
   results: Results,
   request: Request,
   found: ReturnType<Findings['report']>,
-  { skipped, steps: left }: Plan,
+  { isLarge, skipped, steps: left }: Plan,
 ): Exploration {
   const { overheadsMs, setAside, stop, survey, tests } = results;
   const [first, second] = survey.runs;
@@ -75,11 +77,10 @@ export function reportOf(
     request.effects.filter((effect) => !needsWindow(effect) && !effect.isOncePerClient),
   ).filter(({ target }) => target.request.isWrite && !isChosen(request, target));
   const overheadMs = overheadsMs.toSorted((one, other) => one - other)[overheadsMs.length >> 1];
-  const notCovered = gapsIn(survey, tests, results.limited);
+  const notCovered = gapsIn(survey, tests, results.limited, isLarge);
   const unconfirmed = [...results.unconfirmed.values()];
-  const missed = attempts.filter(([, attempt]) => !attempt.struck || attempt.outcome === 'never struck');
   const unchecked = unconfirmed.filter((attempt) => attempt.verdict !== 'no harm');
-  const leftOut = [left, unchosen, missed, setAside, unchecked, notCovered];
+  const leftOut = [left, unchosen, missedIn(attempts, isLarge), setAside, unchecked, notCovered];
   return {
     verdict,
     isComplete: stop === 'budget' && struck.length > 0 && leftOut.every(({ length }) => length === 0),
@@ -119,6 +120,16 @@ export function reportOf(
     overheadMs: overheadMs === undefined ? null : Math.round(overheadMs),
     folder: request.folder,
   };
+}
+
+/** In a sample, a fault that has missed leaves nothing out if it has struck the same write in another test. */
+function missedIn(attempts: readonly (readonly [Step, Attempt])[], isSampled: boolean): readonly Step[] {
+  const struck = new Set(
+    attempts.flatMap(([step, attempt]) => (isSampled && !hasMissed(attempt) ? trialOf(step) : [])),
+  );
+  return attempts.flatMap(([step, attempt]) =>
+    hasMissed(attempt) && !struck.has(trialOf(step)) ? step : [],
+  );
 }
 
 function verdictOf(

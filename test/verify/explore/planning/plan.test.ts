@@ -103,3 +103,11 @@ test('a namespace for each test does not multiply the faults of a client that re
   expect(tried).toHaveLength(5);
   expect(tried.map(textOf)).toContain('RPUSH jobs:red:failed 1 lose-reply');
 });
+
+test('a sampled fault that misses goes to another test', () => {
+  const plan = new Plan(stepsOf(SUITE, [LOSE_REQUEST]), false);
+  const tried = runsOf(plan).flat();
+  plan.replace(tried[0]!);
+  expect(plan.expected.map(textOf)).toEqual([textOf(tried[0]!)]);
+  expect(tried).not.toContain(plan.expected[0]);
+});
