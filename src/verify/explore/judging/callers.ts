@@ -7,7 +7,7 @@ import type { Exemption } from './exemptions.js';
 
 const TEST_FOLDER = /^(?:.*\/)?(?:tests?|__tests__|spec)\//;
 /** The body of a test has no name, or one that its runner looks for. */
-const NAMED_FUNCTION = /^(?!test)\w+$/;
+const NAMED_FUNCTION = /^(?:<callback in )?(?!test)\w+>?$/;
 
 export class Callers {
   constructor(
