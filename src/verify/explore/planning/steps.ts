@@ -1,7 +1,11 @@
 /** The faults that can strike in each test, and which of them the user has chosen. */
 import { toPrintable } from '../../../base/text/printable.js';
 import type { CommandMatch } from '../../../contracts/faults/command-rule.js';
-import { type RecordedRequest, SCRIPT_PREFIX } from '../../../contracts/recording/recording.js';
+import {
+  kindOfRequest,
+  type RecordedRequest,
+  SCRIPT_PREFIX,
+} from '../../../contracts/recording/recording.js';
 import type { Effect, ExploreChoices, Subject } from '../exploration.js';
 import { commandsOf, describeRequest, groupBy, hasResult, wasCarriedOut } from '../requests.js';
 import type { KnownTest } from './baseline.js';
@@ -39,13 +43,9 @@ export function stepsOf(tests: readonly KnownTest[], effects: readonly Effect[])
           compareTargets(one.target, other.target) ||
           effects.indexOf(one.effect) - effects.indexOf(other.effect),
       ),
-    ...test.targets
-      .toSorted(compareTargets)
-      .flatMap((target) =>
-        plain
-          .filter((effect) => canStrike(effect, target.request))
-          .map((effect) => ({ test, target, effect })),
-      ),
+    ...orderedTargets(test).flatMap((target) =>
+      plain.filter((effect) => canStrike(effect, target.request)).map((effect) => ({ test, target, effect })),
+    ),
     ...effects
       .filter(forgetsScripts)
       .flatMap((effect) => firstCallsBySha(test).map((target) => ({ test, target, effect }))),
@@ -63,6 +63,13 @@ function firstCallsBySha({ targets }: KnownTest): readonly Target[] {
   return [...groupBy(calls.sort(compareTargets), ({ request }) => commandsOf(request)).values()].map(
     ([first]) => first,
   );
+}
+
+/** A whole command is often a script, whose budget should go to its first writes. So it keeps its own order, if both runs agree on that. */
+function orderedTargets({ id, shaper, targets, usual }: KnownTest): readonly Target[] {
+  const orderIn = (requests: readonly RecordedRequest[]): string =>
+    [...new Set(requests.map((one) => kindOfRequest(one, shaper)))].join();
+  return id === null && new Set(usual.map(orderIn)).size === 1 ? targets : targets.toSorted(compareTargets);
 }
 
 function compareTargets(one: Target, other: Target): number {

@@ -1,5 +1,5 @@
 /** Reads what the explored command has printed, and recognizes common problems in it. */
-import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
+import { closeSync, fstatSync, openSync, readSync, statSync } from 'node:fs';
 import { stripVTControlCharacters } from 'node:util';
 import { withFileErrors } from '../../../base/errors/user-error.js';
 import { LANGUAGES, type Language, loaderOf } from '../adapters/environment.js';
@@ -31,6 +31,14 @@ export function readOutput(file: string): string {
   } finally {
     closeSync(descriptor);
   }
+}
+
+/** Returns a warning if `readOutput` leaves out the start of the file. */
+export function unreadOutputIn(file: string): readonly string[] {
+  if (withFileErrors(file, () => statSync(file)).size <= TAIL_BYTES) return [];
+  return [
+    `Only the last ${TAIL_BYTES / 1024} KiB of the command's output are searched for logged errors, and for runners without an adapter.`,
+  ];
 }
 
 /** Leaves out the frames of stack traces, which would push the error itself out. */

@@ -21,7 +21,7 @@ import { type RunSummary, testText } from '../exploration.js';
 import { type AdapterListener, serveAdapters, type TestChoice } from './adapter-server.js';
 import { type GateOrder, Gates, type RunnerExit } from './gates.js';
 import { AdapterWatchdog } from './lost-adapters.js';
-import { lastLinesOf, lostAdaptersIn, lostLanguagesIn, readOutput } from './output.js';
+import { lastLinesOf, lostAdaptersIn, lostLanguagesIn, readOutput, unreadOutputIn } from './output.js';
 import { type Places, placesIn } from './places.js';
 import {
   type BodyOrder,
@@ -101,7 +101,7 @@ export interface Run {
   readonly strays: readonly Stray[];
   /** Whether any command was seen. Those outside the bodies of tests are seen only with `findsStrays`. */
   readonly hasTraffic: boolean;
-  /** They name the runners whose adapters were lost or did not fit. */
+  /** They name the runners whose adapters were lost or did not fit, and output that was not read. */
   readonly warnings: readonly string[];
   /** They say why requests have no places. */
   readonly placeWarnings?: readonly string[];
@@ -200,7 +200,11 @@ export class SuiteRun implements AdapterListener {
       afterMs: Math.max(0, endedMs - this.lastEndMs),
       strays: tests.has(keyOf(null)) ? [] : this.outside.strays,
       hasTraffic: this.outside.hasTraffic || commands > 0,
-      warnings: [...this.warnings, ...(order.usesAdapters ? lostAdaptersIn(printed, this.connected) : [])],
+      warnings: [
+        ...this.warnings,
+        ...unreadOutputIn(output),
+        ...(order.usesAdapters ? lostAdaptersIn(printed, this.connected) : []),
+      ],
       lostAdapters: order.usesAdapters
         ? [...this.watchdog.lost, ...lostLanguagesIn(printed, this.connected)]
         : [],

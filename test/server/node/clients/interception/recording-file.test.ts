@@ -1,9 +1,11 @@
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import fs, { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { syncBuiltinESMExports } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { decodeRecording } from '../../../../../src/contracts/recording/recording.js';
 import { RecordingFile } from '../../../../../src/server/node/clients/interception/recording-file.js';
+import { temporaryFolder } from '../../../../temporary-folder.js';
 import { sent } from '../../../../verify/explore/recorded.js';
 
 test('a long recording leaves out only frequent kinds of requests, says so, and needs no closing', () => {
@@ -22,4 +24,21 @@ test('a long recording leaves out only frequent kinds of requests, says so, and 
   ]);
   expect([commands, limits, requests.length]).toEqual([20_103, ['requests'], 20_003]);
   expect(requests.findIndex(({ isLastNoted }) => isLastNoted)).toBe(19_999);
+});
+
+test('a recording that the disk has cut short says so', () => {
+  const path = join(temporaryFolder(), 'file');
+  const file = new RecordingFile(path);
+  onTestFinished(() => file.close());
+  file.add(sent('SET', 'a'), () => '');
+  const write = vi.spyOn(fs, 'writeSync').mockImplementationOnce(() => {
+    throw new Error('ENOSPC');
+  });
+  syncBuiltinESMExports();
+  onTestFinished(() => {
+    write.mockRestore();
+    syncBuiltinESMExports();
+  });
+  expect(() => file.add(sent('SET', 'b'), () => '')).toThrow('ENOSPC');
+  expect(decodeRecording([readFileSync(path, 'utf8')])).toMatchObject({ limits: ['disk'], requests: [{}] });
 });
