@@ -233,6 +233,8 @@ export interface Exploration {
   readonly runs: readonly Attempt[];
   readonly untried: readonly Untried[];
   readonly notCovered: readonly Gap[];
+  /** What the bounds of planning have left out, such as the middle of a loop. The report can still be complete. */
+  readonly omissions: readonly string[];
   readonly warnings: readonly string[];
   /** That of the slowest test. */
   readonly timeLimitMs: number | null;

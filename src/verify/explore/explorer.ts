@@ -105,7 +105,7 @@ export class Explorer {
     const runs = [...survey.runs, ...survey.scriptRuns.filter(({ hasTraffic }) => hasTraffic)];
     const { setAside, tests } = baselineOf(testsOf(runs), await survey.locatePipelines());
     results.tests = tests;
-    if (request.only === null) results.warnings.push(...omissionsIn(tests, request.effects));
+    if (request.only === null) results.omissions = omissionsIn(tests, request.effects);
     results.setAside = [...setAside];
     const alone = testsOf(runs.filter((run) => run.tests.size === 1));
     for (const test of tests) {

@@ -149,6 +149,7 @@ function reportText(exploration: Exploration, paint: Paint, listsErrors: boolean
       exploration.notCovered.filter(({ writes }) => writes.length > 0).map(gapLines),
     ),
     ...untriedLines(untried, list),
+    exploration.omissions.flatMap((omission) => wrapWords(visible(omission), COLUMNS)),
     warnings
       .flatMap((warning) => wrapWords(`Warning: ${visible(warning)}`, COLUMNS))
       .map((line) => paint('yellow', line)),

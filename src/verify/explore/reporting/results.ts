@@ -29,6 +29,7 @@ export interface Results {
   /** The runs with faults in which a limit of a node may have hidden a harm. */
   readonly limited: TestRun[];
   readonly overheadsMs: number[];
+  omissions: readonly string[];
   readonly warnings: string[];
   /** Why steps are left, if any are. */
   stop: Exclude<Untried['reason'], 'not chosen'>;
@@ -49,6 +50,7 @@ export function newResults(survey: Survey): Results {
     unconfirmed: new Map(),
     limited: [],
     overheadsMs: [],
+    omissions: [],
     warnings: [],
     stop: 'budget',
   };
@@ -104,6 +106,7 @@ export function reportOf(
       ...unchosen.map((step) => ({ ...subjectOf(step), reason: 'not chosen' as const })),
     ],
     notCovered,
+    omissions: results.omissions,
     warnings: [
       ...results.warnings,
       ...adapterWarnings(survey),

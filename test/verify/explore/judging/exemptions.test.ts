@@ -68,6 +68,15 @@ const varying = (second: string): Case => [
       : testRun(`INCR a; INCR a${runs === 1 ? '; INCR a' : ''}`),
 ];
 
+/** The results are those of a key that expires between its two reads, and before both. */
+const readTwice = (between: Partial<TestRun>, before: Partial<TestRun> = asserts()): Case => [
+  'expire',
+  (fault) =>
+    fault && !fault.includes('--skip')
+      ? testRun('SET a 1 EX 9; GET a = nil', before)
+      : testRun(`SET a 1 EX 9; GET a = 1; GET a = ${fault ? 'nil' : 1}`, fault ? between : {}),
+];
+
 const CASES: Record<Exemption, readonly [holds: Case, harmStands: Case]> = {
   'passed-on': [fails('INCR a | GET a', throws('ECONNRESET')), fails('INCR a | GET a', throws('TypeError'))],
   'own-error': [fails('INCR a | SET down', throws('Unexpected')), fails('INCR a | SET down', asserts())],
@@ -86,6 +95,11 @@ const CASES: Record<Exemption, readonly [holds: Case, harmStands: Case]> = {
   'stored-again': [moved(' | LPUSH q job'), moved(' | LPUSH q other')],
   'no-second-write': [race({ write: 'GET b' }), race({})],
   reserved: [race({ between: 'RPOPLPUSH q b = 7; ' }), race({ between: 'RPOPLPUSH q b = 8; ' })],
+  'expected-key': [readTwice(asserts()), readTwice(throws('TypeError'))],
+  'ordinary-miss': [
+    readTwice(throws('NotFound'), throws('NotFound')),
+    readTwice(throws('TypeError'), throws('NotFound')),
+  ],
   'late-reply': [failsIf((fault) => fault !== ''), failsIf((fault) => fault.includes('lose'))],
   'not-repeated': [failsIf((_, runs) => runs === 2), failsIf((fault) => fault.includes('lose'))],
   'logged-error': [
@@ -147,4 +161,10 @@ test('an increment is found at the start of a long operation that is retried', a
   const writes = `INCR a; ${'SET b; '.repeat(60)}HSET c`;
   const { runs } = await explore(struck('lose-reply', writes, `${writes} | ${writes}`, {}));
   expect(runs.find(({ request }) => request === 'HSET c')).toMatchObject({ appliedTwice: 'yes' });
+});
+
+test('a failure between two reads is undecided if the kind of its error is unknown', async () => {
+  expect((await explore(readTwice({ result: 'failed' }))).undecided).toMatchObject([
+    { exemption: 'unknown-error' },
+  ]);
 });

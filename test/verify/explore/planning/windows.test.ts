@@ -144,28 +144,9 @@ test.each([
   expect((await exploreSuite([{ takes }], { effects })).findings.map(({ harm }) => harm)).toEqual(harms);
 });
 
-const THROWN = { result: 'failed', message: 'TypeError: null has no name', isAssertion: false } as const;
-const ASSERTED = { ...FAILED, isAssertion: true };
-
-test.each([
-  ['harm', null, THROWN, ASSERTED],
-  ['no harm', 'expected-key', ASSERTED, ASSERTED],
-  ['no harm', 'ordinary-miss', THROWN, THROWN],
-  ['undecided', 'unknown-error', { ...THROWN, isAssertion: null }, ASSERTED],
-])(
-  'a key that expires between two reads is %s by the rule %s',
-  async (verdict, exemption, between, before) => {
-    const greets: Body = (fault) =>
-      fault && !fault.includes('--skip')
-        ? testRun('SET a 1 EX 9; GET a = nil', before)
-        : testRun(`SET a 1 EX 9; GET a = 1; GET a = ${fault ? 'nil' : 1}`, fault ? between : {});
-    expect((await exploreSuite([{ greets }], { effects })).runs).toMatchObject([{ verdict, exemption }]);
-  },
-);
-
 test('the report names the rounds of a loop and the distant EXPIRE that got no fault', async () => {
   const counts: Body = () => testRun(`${'INCR a; '.repeat(9)}GET b; GET c; EXPIRE a 9`);
-  expect((await exploreSuite([{ counts }], { effects })).warnings.join()).toMatch(
+  expect((await exploreSuite([{ counts }], { effects })).omissions.join()).toMatch(
     /5 writes, such as INCR a.*1 write, such as EXPIRE a/,
   );
 });
