@@ -108,7 +108,14 @@ function pollsAround({ target: { request }, test }: Step): readonly RecordedRequ
     (isScript(one) && one.answer?.how !== 'refused' && commandsOf(one) === commandsOf(request));
   return [...groupBy(own.filter(asks), (one) => kindOfRequest(one, test.shaper)).values()]
     .filter((all) => all.length > 1 && !all.every(hasResult) && own.indexOf(all[0]) <= own.indexOf(request))
+    .filter((all) => !endsWithSuccess(all))
     .flat();
+}
+
+/** A worker asks again after each job, whereas a call that waits for a lock or a result stops asking once it has it. */
+function endsWithSuccess(polls: readonly RecordedRequest[]): boolean {
+  const last = polls.at(-1);
+  return last !== undefined && hasResult(last);
 }
 
 /** Whether the error came up beside the failure: in a thread, in the output, or before a timeout. */
