@@ -1,7 +1,9 @@
 /** Each rule that sets a harm aside has a case in which it holds, and a similar one in which the harm stands. */
+import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { defaultEffects } from '../../../../src/ui/cli/explore/explore-flags.js';
 import { EXEMPTIONS, type Exemption } from '../../../../src/verify/explore/judging/exemptions.js';
+import { IDIOMS } from '../../../../src/verify/explore/planning/idioms.js';
 import type { TestRun } from '../../../../src/verify/explore/running/suite-run.js';
 import { placed, testRun } from '../recorded.js';
 import { type Body, exploreSuite } from '../simulated-suite.js';
@@ -167,4 +169,26 @@ test('a failure between two reads is undecided if the kind of its error is unkno
   expect((await explore(readTwice({ result: 'failed' }))).undecided).toMatchObject([
     { exemption: 'unknown-error' },
   ]);
+});
+
+test('a thread that only waits for a lock is no loop that has died', async () => {
+  const hung = { result: 'hung', printed: 'ECONNRESET' } as const;
+  const waiter = struck(
+    'lose-request',
+    'LPOP free = nil; LPOP free = 1; SET b',
+    'LPOP free = nil; LPOP free = 1; SET b = error',
+    hung,
+  );
+  expect((await explore(waiter)).runs.find(({ request }) => request === 'SET b')).toMatchObject({
+    verdict: 'undecided',
+  });
+});
+
+test('the manual has every rule with its sentence', () => {
+  const page = readFileSync('docs/FAULTS.md', 'utf8').replaceAll(/ +/g, ' ');
+  const rules = Object.entries(EXEMPTIONS).map(([name, { sentence }]) => [name, sentence]);
+  const rows = [...rules, ...Object.entries(IDIOMS)].map(
+    ([name, sentence]) => `| \`${name}\` | ${sentence} |`,
+  );
+  expect(rows.filter((row) => !page.includes(row))).toEqual([]);
 });
