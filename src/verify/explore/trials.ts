@@ -45,11 +45,15 @@ export class Trials {
   readonly controls = new Map<KnownTest, TestRun | null>();
   /** The latest effect that has struck each test without making it hang. A run that confirms it need not see where the test waits. */
   private readonly endsUnder = new Map<KnownTest, Effect>();
+  /** Harms are told apart and accepted by their places. Once harm is likely, noting those at the first look spares a second run. */
+  private expectsHarm: boolean;
 
   constructor(
     private readonly request: TrialRequest,
     private readonly results: Results,
-  ) {}
+  ) {
+    this.expectsHarm = request.acceptsAll || request.accepted.length > 0;
+  }
 
   get timeLeftMs(): number {
     return this.results.survey.timeLeftMs;
@@ -129,6 +133,7 @@ export class Trials {
         purpose === 'alone' && ran.id !== null ? { ...ran, printed: `${ran.printed}\n${printed}` } : ran;
       const usual = control ? [...test.usual, control.recording.requests] : test.usual;
       const { damage, isDismissed, reaction, ...judged } = judge(step, aim, run, usual);
+      if (damage !== null) this.expectsHarm = true;
       if (damage === null && run.recording.limits.length > 0) this.results.limited.push(run);
       const fault = faultWords(aim, effect).join(' ');
       const { durationMs, hasStruck: struck, message, recording } = run;
@@ -169,9 +174,7 @@ export class Trials {
       isRerun: true,
       findsStrays: false,
       mayHang,
-      // Findings are accepted by their places. Noting those at the first look spares a second run.
-      findsPlaces:
-        usesAdapters && (purpose !== 'look' || this.request.acceptsAll || this.request.accepted.length > 0),
+      findsPlaces: usesAdapters && (purpose !== 'look' || this.expectsHarm),
       idleLimitsMs: ids.length === 0 ? null : idleLimitsMs,
       timeLeftMs: this.timeLeftMs,
       orderFor: (key) => byKey.get(key) ?? unselected,

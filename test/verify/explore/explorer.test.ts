@@ -79,6 +79,7 @@ test.each([
   [' | GET a; SET b', HUNG, REMEDIES.retry],
   [' | LPUSH b; GET a', FAILED, REMEDIES.unchanged],
   ['; SET a = error READONLY', FAILED, REMEDIES.reconnect],
+  [' | SET b = error READONLY; SET b = error READONLY', FAILED, REMEDIES.reconnect],
 ])('a refused write followed by "%s" and %j gets its remedy, if any', async (later, outcome, remedy) => {
   const saves = body('SET a; GET a', `SET a = error READONLY${later}`, 'app.js:1', outcome);
   expect((await exploreSuite([{ saves }], { effects: [FAILOVER] })).findings[0]?.remedy).toBe(remedy);
@@ -224,3 +225,19 @@ test.each([
     expect(await exploreSuite([{ ...many(70, () => safe), timed }])).toMatchObject({ isComplete });
   },
 );
+
+test('a function that loads no script again is one finding, and one entry accepts it for all scripts', async () => {
+  const calls = (sha: string) =>
+    body(`script:${sha} a`, `script:${sha} a = error | script:${sha} a = error NOSCRIPT`, 'app.js:1:run', {
+      ...FAILED,
+      message: 'NOSCRIPT',
+    });
+  const effects = [LOSE_REQUEST];
+  const { findings } = await exploreSuite([{ a: calls('0123abcd'), b: calls('4567abcd') }], { effects });
+  const accepted = findings.flatMap(({ toAccept }) => toAccept.map((one) => ({ ...one, reason: '' })));
+  expect([findings.length, accepted.length]).toEqual([1, 1]);
+  expect(await exploreSuite([{ c: calls('8901abcd') }], { effects, accepted })).toMatchObject({
+    verdict: 'passed',
+    accepted,
+  });
+});

@@ -9,6 +9,7 @@ import {
   claimsKey,
   commandsOf,
   describeRequest,
+  groupBy,
   hasEffect,
   hasResult,
   isSameBatch,
@@ -141,7 +142,8 @@ function judgeStrike(strike: Strike): Partial<Judgement> {
   const report = failure !== null && appliedTwice !== 'yes' ? reportIn(strike, callers) : null;
   const reaction = report !== null ? 'passes on' : resendIn(strike) ? 'resends' : 'other';
   const judged = { appliedTwice, reaction, verdict: 'no harm' } as const;
-  const isLoopDead = report !== null && hasLoopDied(strike, callers, report === 'passed-on');
+  const isLoopDead =
+    report !== null && !isRefusedAgain(strike) && hasLoopDied(strike, callers, report === 'passed-on');
   if (clears(report) && !isLoopDead)
     return { ...judged, exemption: report, passedOnError: true, isDismissed: true };
   if (failure === null && appliedTwice === 'no') return { ...judged, exemption: excuse };
@@ -212,10 +214,17 @@ function resendIn({ later, repeat, write }: Strike): RecordedRequest | undefined
 
 /** A script first gets NOSCRIPT, and a transaction is refused in several parts. So it counts the batches that got READONLY. */
 function isRefusedAgain({ later, step, struck }: Strike): boolean {
+  // A failover strikes all connections, and timing decides which of them writes next.
+  const hasReconnected = later.some((one) => one.isWrite && wasCarriedOut(one));
   const refused = [struck, ...later].filter(
-    (one) => one.connection === struck.connection && REFUSAL.test(one.answer?.text ?? ''),
+    (one) =>
+      (one.connection === struck.connection || !hasReconnected) && REFUSAL.test(one.answer?.text ?? ''),
   );
-  return step.effect.words[0] === 'failover' && new Set(refused.map(({ batch }) => batch)).size > 1;
+  const byConnection = [...groupBy(refused, ({ connection }) => connection).values()];
+  return (
+    step.effect.words[0] === 'failover' &&
+    byConnection.some((all) => all.some((one) => !isSameBatch(one, all[0])))
+  );
 }
 
 function onlyReadsBack({ step: { target, test }, write }: Strike): boolean {

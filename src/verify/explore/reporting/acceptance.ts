@@ -14,6 +14,7 @@ import {
 import { groupBy } from '../requests.js';
 
 export const ANY_WRITE = 'any write';
+const ANY_SCRIPT = 'any script (forget-scripts)';
 export const CLIENT = 'the client';
 /** Whether a test fails or waits in vain depends on the test, and not on the cause. */
 const FAILURES: readonly Harm[] = ['wrong result', 'hung'];
@@ -25,6 +26,8 @@ export interface Instance {
   readonly behaviour: Behaviour | null;
   /** Whether the harm follows from a write that was carried out twice. */
   readonly isRepeat: boolean;
+  /** Whether it follows from a script that the server had forgotten. */
+  readonly isForgotten: boolean;
 }
 
 export function covers(entry: Cause, instance: Instance): boolean {
@@ -41,9 +44,13 @@ export function covers(entry: Cause, instance: Instance): boolean {
 }
 
 /** An entry with a place also covers the other ways in which tests show its flaw. */
-function isSameFlaw({ commands, harm, sentFrom, undecided }: Cause, { cause, isRepeat }: Instance): boolean {
+function isSameFlaw(
+  { commands, harm, sentFrom, undecided }: Cause,
+  { cause, isForgotten, isRepeat }: Instance,
+): boolean {
   if (sentFrom === undefined) return false;
   if (undecided !== undefined) return true;
+  if (commands === ANY_SCRIPT) return isForgotten;
   const isSameWrite =
     commands === cause.commands || [commands, cause.commands].every((one) => one.startsWith('MULTI'));
   const isSameHarm =
@@ -62,10 +69,16 @@ export function entriesFor(instances: readonly Instance[]): readonly Cause[] {
   const sorted = instances.toSorted((one, other) => (textOf(one) < textOf(other) ? -1 : 1));
   const entries: Cause[] = [];
   for (const instance of sorted) {
-    const { behaviour, cause } = instance;
+    const { behaviour, cause, isForgotten } = instance;
     if (!cause.sentFrom?.function || entries.some((entry) => covers(entry, instance))) continue;
     const ofClient = { harm: 'applied twice', commands: `${CLIENT} ${behaviour}` } as const;
-    entries.push({ ...cause, ...(behaviour !== null && ofClient), keys: ['*'] });
+    const ofScripts = { harm: 'wrong result', commands: ANY_SCRIPT } as const;
+    entries.push({
+      ...cause,
+      ...(isForgotten && ofScripts),
+      ...(behaviour !== null && ofClient),
+      keys: ['*'],
+    });
   }
   return [...entries, ...entriesByKeys(sorted.filter(({ cause }) => !cause.sentFrom?.function))];
 }

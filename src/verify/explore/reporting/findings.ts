@@ -137,7 +137,8 @@ export class Findings {
     const origin = this.originOf(sighting);
     if (origin === undefined) return `${flawOf(sighting)} ${window ? keys : commands}`;
     // One line of a wrapper sends many commands, whereas one transaction has different commands from time to time.
-    return `${origin.file}:${origin.line} ${flawOf(sighting)} ${window || write.isTransaction ? '' : commands}`;
+    const isOneCause = window || write.isTransaction || flawOf(sighting) === 'script';
+    return `${origin.file}:${origin.line} ${flawOf(sighting)} ${isOneCause ? '' : commands}`;
   }
 
   private undecidedCauseOf(sighting: Sighting): string {
@@ -231,14 +232,20 @@ export class Findings {
       key: mainKeyOf(this.repeatedIn(damage) ?? damage.write),
       behaviour: this.behaviourOf(sighting),
       isRepeat: flawOf(sighting) === 'repeat',
+      isForgotten: flawOf(sighting) === 'script',
     };
   }
 }
 
-/** One line can have separate flaws: it takes an unguarded lock, it is not atomic, its repeat does harm, or its error is mishandled. */
-function flawOf({ damage }: Sighting): 'lock' | 'window' | 'repeat' | 'error' {
+/**
+ * One line can have separate flaws: it takes an unguarded lock, it is not atomic, it never loads a script again, its repeat does harm, or its
+ * error is mishandled.
+ */
+function flawOf({ damage }: Sighting): 'lock' | 'window' | 'script' | 'repeat' | 'error' {
   if (damage.window) return damage.remedy === 'owner' ? 'lock' : 'window';
-  return damage.repeat && wasCarriedOut(damage.write) ? 'repeat' : 'error';
+  if (damage.remedy === 'script') return 'script';
+  // An element is gone with its reply, whether or not the worker asks again before the test ends.
+  return damage.remedy === 'reserve' || (damage.repeat && wasCarriedOut(damage.write)) ? 'repeat' : 'error';
 }
 
 function clientFindingOf(behaviour: Behaviour, all: readonly Sighting[]): ClientFinding[] {
