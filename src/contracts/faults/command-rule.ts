@@ -56,7 +56,7 @@ export interface CommandRule {
   readonly effect: CommandEffect;
   /** How many matching commands pass before the first strike. */
   readonly skip: number;
-  /** If this is set, a command whose reply is nil does not match. */
+  /** If this is set, a command whose reply is nil or an empty list does not match. */
   readonly skipsNil?: boolean;
   /** The most strikes; null: no limit. */
   readonly times: number | null;

@@ -5,6 +5,7 @@
 
 import { shapeOf } from '../../contracts/recording/key-shape.js';
 import type { Attempt, Finding } from './exploration.js';
+import { Callers } from './judging/callers.js';
 import { type Exemption, exemptBy } from './judging/exemptions.js';
 import { healingIn } from './judging/healing.js';
 import { mereDelayIn, verdictOn } from './judging/judge.js';
@@ -95,10 +96,12 @@ export class Confirmer {
     return again?.damage ? again : alone;
   }
 
-  /** An application may throw on purpose if a key is missing. So this lets the key expire before the first of two reads, and compares the errors. */
-  private async isOrdinaryMiss({ run, step: { effect, test, window } }: Tried): Promise<boolean> {
-    if (window?.rule !== 'reread') return false;
-    const target = { ...targetOf(window.opener, test.usual[0], test.shaper), key: window.key };
+  /** An application may throw on purpose if a key is missing. So this lets the key expire before the call first uses it, and compares the errors. */
+  private async isOrdinaryMiss({ damage, run, step: { effect, test, window } }: Tried): Promise<boolean> {
+    const opener = damage?.window?.story[0];
+    if (window?.rule !== 'reread' || !damage?.window || !opener) return false;
+    const first = new Callers(test, run).firstUseOf(damage.window.key, opener);
+    const target = { ...targetOf(first, run.recording.requests, test.shaper), key: window.key };
     const early = await this.dependencies.trials.tryAlone({ effect, target, test });
     // The message of a whole command is the end of its output, which need not begin with the error.
     const errorOf = ({ id, message }: Tried['run']): string =>

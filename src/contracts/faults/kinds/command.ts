@@ -78,7 +78,7 @@ export const command: FaultKind<Rules> = {
     },
     'skip-nil': {
       description:
-        'Neither strike nor count a command whose reply is nil, such as a poll that finds nothing.',
+        'Neither strike nor count a command whose reply is nil or an empty list, such as a poll that finds nothing.',
       value: null,
     },
     times: {

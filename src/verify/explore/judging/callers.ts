@@ -1,6 +1,8 @@
 /** Tells from the places of requests whether the application has sent them, or the test itself. Without places, it assumes the application. */
-import type { RecordedRequest } from '../../../contracts/recording/recording.js';
+import type { BinaryString } from '../../../base/resp/reply.js';
+import { kindOfRequest, type RecordedRequest } from '../../../contracts/recording/recording.js';
 import type { KnownTest } from '../planning/baseline.js';
+import { commandsOn } from '../requests.js';
 import type { Frame } from '../running/places.js';
 import type { TestRun } from '../running/suite-run.js';
 import type { Exemption } from './exemptions.js';
@@ -54,6 +56,20 @@ export class Callers {
   isInBackground(request: RecordedRequest): boolean {
     const frames = this.framesOf(request);
     return frames.length > 0 && !frames.some((frame) => this.isInTests(frame));
+  }
+
+  /** Returns the first request with which the call that sent `request` has used the existing key. */
+  firstUseOf(key: BinaryString, request: RecordedRequest): RecordedRequest {
+    const { requests } = this.run.recording;
+    const earlier = requests
+      .slice(0, requests.indexOf(request))
+      .filter((one) => commandsOn(one, key).length > 0);
+    const isOfCall = (one: RecordedRequest): boolean =>
+      this.framesOf(one).some((frame) => this.isInTests(frame)) &&
+      !this.areApart(one, request) &&
+      !commandsOn(one, key).some(({ setsExpiry }) => setsExpiry) &&
+      this.test.targets.some(({ kind }) => kind === kindOfRequest(one, this.test.shaper));
+    return earlier[earlier.findLastIndex((one) => !isOfCall(one)) + 1] ?? request;
   }
 
   /** Whether two requests belong to different calls that the test has made. */

@@ -33,7 +33,7 @@ export const EXEMPTIONS = {
   'expected-key': evidence(
     'The application did not throw, and only the test expected the key that has expired.',
   ),
-  'ordinary-miss': evidence('The test fails with the same error if the key expires before both reads.'),
+  'ordinary-miss': evidence('The test fails with the same error if the key expires before the whole call.'),
   'late-reply': evidence('The test also fails if the reply is merely late, so it depends on timing.'),
   'not-repeated': evidence('That did not happen again when the test ran alone, so the test may be flaky.'),
 

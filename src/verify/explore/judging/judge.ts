@@ -54,6 +54,7 @@ const TAKEN = 'The lost reply had an element that is now gone.';
 const REWRITTEN =
   'One more such write followed than without faults, with other arguments. If that was a retry, both took effect.';
 const FORGOTTEN = 'The server had forgotten the script, and the client did not send it again.';
+const NO_WINDOW = 'The fault struck before the first of the two requests had come.';
 const LOOP_DIED = 'The error ended a loop in the background, which never asked for work again.';
 
 /** `usual` has the requests of the test in comparable runs without faults. */
@@ -86,6 +87,7 @@ export function judge(step: Step, aim: Aim, run: TestRun, usual: readonly Reques
   if (window !== undefined) {
     const judged = judgeWindow(window, test, run, struck);
     if (judged === null) return { ...harmless, verdict: 'no harm' };
+    if (judged === 'missed') return { ...harmless, outcome: 'never struck', note: NO_WINDOW };
     if (typeof judged === 'string') return { ...harmless, ...exemptBy(judged), isDismissed: true };
     return { ...harmless, ...judged, ...verdictOn(judged.damage) };
   }
@@ -160,7 +162,10 @@ function judgeStrike(strike: Strike): Partial<Judgement> {
   // If one call of the application has sent the write twice, no count is needed to prove the repeat.
   const byCount = failure === null && client !== 'resends' ? excuse : null;
   const doubt = byPlace ?? (isLoopDead ? null : report) ?? byCount;
-  const place = { origin: callers.framesOf(write)[0], isLocated: run.places !== null };
+  // A worker thread logs the errors of all its writes in one place, so the function that it runs is the cause.
+  const isOfThread =
+    doubt === 'logged-error' && HAS_THREADS.test(run.id?.file ?? '') && callers.isInBackground(write);
+  const place = { origin: callers.framesOf(write).at(isOfThread ? -1 : 0), isLocated: run.places !== null };
   const damage: Damage = { harm, doubt, struck, write, repeat, resent, remedy, client, ...place };
   return { ...judged, ...verdictOn(damage), damage, ...(isLoopDead && { note: LOOP_DIED }) };
 }
@@ -198,7 +203,7 @@ function reportIn(strike: Strike, callers: Callers): Exemption | null {
     (run.id !== null || sendings(run.recording.requests) > Math.max(1, ...usual.map(sendings)));
   if (isRetried || !hasPrinted(step, run, struck)) return null;
   const printing = callers.isDirect(struck) ? 'own-request' : 'logged-error';
-  if (run.result === 'failed') return printing;
+  if (run.result === 'failed') return printing === 'logged-error' && isRefusedAgain(strike) ? null : printing;
   // An error in the log does not help a caller that the application keeps waiting.
   const mayWait =
     run.id === null ||

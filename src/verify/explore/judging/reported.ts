@@ -93,7 +93,9 @@ export function hasLoopDied(
   const names = new Set(polls.map(commandsOf));
   if (polls.length === 0 || later.some((one) => names.has(commandsOf(one)))) return false;
   if (run.result === 'hung') return true;
-  if (run.id === null) return false;
+  // A failover refuses the test's own writes too. The test then ends before the loop has had time to recover.
+  if (run.id === null || (hasReachedTest && later.some((one) => REFUSAL.test(one.answer?.text ?? ''))))
+    return false;
   // A test cannot end while it waits for a reply itself.
   const outlivesTest = polls.some((one) => !isScript(one) && (one.answer === null || one.wasWaiting));
   if (outlivesTest && (!hasReachedTest || names.has(commandsOf(struck)))) return true;

@@ -96,7 +96,7 @@ export function judgeWindow(
   test: KnownTest,
   run: TestRun,
   struck: RecordedRequest,
-): { damage: Damage; note: string } | Exemption | null {
+): { damage: Damage; note: string } | Exemption | 'missed' | null {
   const { rule } = usual;
   const { requests } = run.recording;
   const keysOf = ({ commands }: RecordedRequest): BinaryString[] => commands.flatMap(({ keys }) => keys);
@@ -113,8 +113,9 @@ export function judgeWindow(
         (hasResult(one) || !hasResult(usual.opener)),
     );
   const later = requests.slice(at + 1).filter(wasCarriedOut);
-  const harmed = opener && JUDGES[rule]({ rule, opener, struck, key, test, run, later });
-  if (!harmed || typeof harmed === 'string') return harmed ?? null;
+  if (opener === undefined) return 'missed';
+  const harmed = JUDGES[rule]({ rule, opener, struck, key, test, run, later });
+  if (!harmed || typeof harmed === 'string') return harmed;
   const { note, partner, remedy = rule, story, write } = harmed;
   const callers = new Callers(test, run);
   const doubt = callers.exemptionBy((some) => {

@@ -125,6 +125,7 @@ export class Sample {
       const { request } = step.target;
       const traits = [
         step.window?.rule,
+        step.window && commandsOf(step.window.opener),
         isUnsafe(request),
         isFruitfulScript(request),
         mayDecide(step),

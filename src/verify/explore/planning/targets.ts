@@ -34,7 +34,7 @@ interface Pattern {
 export interface Aim extends Pattern {
   /** How many matching commands pass first. */
   readonly skip: number;
-  /** If this is set, commands whose reply is nil do not count. */
+  /** If this is set, commands whose reply is nil or an empty list do not count. */
   readonly skipsNil?: boolean;
 }
 
@@ -151,7 +151,11 @@ function mayPoll(request: RecordedRequest): boolean {
 }
 
 function isIdle(request: RecordedRequest): boolean {
-  return request.answer?.text === 'nil' && mayPoll(request);
+  return hasEmptyReply(request) && mayPoll(request);
+}
+
+function hasEmptyReply({ answer }: RecordedRequest): boolean {
+  return answer?.text === 'nil' || answer?.text === '[]';
 }
 
 /** The aim for a run that will be like the one with these requests. Null if they have none of the target's kind. */
@@ -211,9 +215,7 @@ export function struckIn(
   aim: Aim,
   effect: Effect,
 ): RecordedRequest | undefined {
-  return counted(requests, aim, effect).filter(({ answer }) => !aim.skipsNil || answer?.text !== 'nil')[
-    aim.skip
-  ];
+  return counted(requests, aim, effect).filter((one) => !aim.skipsNil || !hasEmptyReply(one))[aim.skip];
 }
 
 /** The matching requests as a fault counts them: a transaction once for each matching command. */

@@ -205,7 +205,10 @@ function secondRead(opening: Opening): Pair[] {
     key,
     opener,
   } = opening;
-  const hasSeen = opener.isWrite ? claimsKey(opener) && !hasResult(opener) : hasResult(opener);
+  const isAllMisses = /^\[(?:0|nil|, )+\]$/.test(opener.answer?.text ?? '');
+  const hasSeen = opener.isWrite
+    ? claimsKey(opener) && !hasResult(opener)
+    : hasResult(opener) && !isAllMisses;
   if (!hasSeen || struck?.connection !== opener.connection || struck.isWrite) return [];
   if (struck.answer?.text === 'nil' || !mayExpire(opening)) return [];
   return [

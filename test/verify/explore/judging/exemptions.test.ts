@@ -192,3 +192,23 @@ test('the manual has every rule with its sentence', () => {
   );
   expect(rows.filter((row) => !page.includes(row))).toEqual([]);
 });
+
+test('a miss is not ordinary if an earlier request of the call has seen the key', async () => {
+  const places = `${TEST}:1; app.js:2 ${TEST}:2; app.js:3 ${TEST}:2; app.js:4 ${TEST}:2`;
+  const body: Body = (fault) =>
+    placed(
+      testRun(
+        'SET a 1 EX 9; script:ab a = 1; GET a = 1; GET a = 1',
+        fault ? throws(fault.includes('script') ? 'NotFound' : 'TypeError') : {},
+      ),
+      places,
+    );
+  expect((await explore(['expire', body])).findings).toMatchObject([{ message: 'TypeError' }]);
+});
+
+test('a loop has not died if a failover ends the test through a write of its own', async () => {
+  const usual = 'LPOP q = job; SET b; LPOP q = nil | SET c';
+  const now = 'LPOP q = job; SET b = error READONLY | SET c = error READONLY';
+  const { runs } = await explore(struck('failover', usual, now, throws('READONLY'), 'app.js:1; app.js:2'));
+  expect(runs.find(({ request }) => request === 'SET b')).toMatchObject({ exemption: 'passed-on' });
+});

@@ -10,7 +10,7 @@ import {
   strikesKeys,
   strikesReply,
 } from '../../../../contracts/faults/command-rule.js';
-import { isNothing } from '../../../replica/services/blocking/wait.js';
+import { isEmptyPoll } from '../../../replica/services/blocking/wait.js';
 import type { CommandFault } from '../../faults/command-faults.js';
 import { runsScript, type SentCommand } from '../../faults/command-match.js';
 import { answered, NO_REPLY, type Request } from '../context/request.js';
@@ -129,7 +129,7 @@ export function strikeReply(
   const fault = commandFaults.inForce.find(
     (each) =>
       strikesReply(each.rule.effect) &&
-      !(each.rule.skipsNil && isNothing(reply)) &&
+      !(each.rule.skipsNil && isEmptyPoll(reply)) &&
       each.strikes([...queued, command]),
   );
   if (fault === undefined) return reply;

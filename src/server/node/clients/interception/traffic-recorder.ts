@@ -15,7 +15,7 @@ import {
   SCRIPT_PREFIX,
 } from '../../../../contracts/recording/recording.js';
 import { millisecondsOf } from '../../../../contracts/trace/steps.js';
-import { isNothing } from '../../../replica/services/blocking/wait.js';
+import { isEmptyPoll } from '../../../replica/services/blocking/wait.js';
 import { sha1Of } from '../../../scripting/libraries/redis.js';
 import { runsScript, type SentCommand, shaOf } from '../../faults/command-match.js';
 import type { NodeLog } from '../../node-log.js';
@@ -254,7 +254,7 @@ function digestOf(database: number, commands: readonly SentCommand[]): string {
 
 function howAnswered(command: SentCommand, reply: Reply): Answered {
   if (reply === NO_REPLY || !wasCarriedOut(command, reply)) return 'refused';
-  return POPS.test(command.specification.name) && isNothing(reply) ? 'empty' : 'served';
+  return POPS.test(command.specification.name) && isEmptyPoll(reply) ? 'empty' : 'served';
 }
 
 /** The first comment, if the script opens with one, or else its first line that calls Redis. */

@@ -32,3 +32,8 @@ export interface Wait {
 export function isNothing(reply: Reply): boolean {
   return reply === null || reply === NULL_ARRAY;
 }
+
+/** Like `isNothing`, but also for polls that do not block. ZPOPMIN and many scripts answer with an empty list. */
+export function isEmptyPoll(reply: Reply): boolean {
+  return isNothing(reply) || (Array.isArray(reply) && reply.length === 0);
+}

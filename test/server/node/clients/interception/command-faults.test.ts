@@ -390,6 +390,12 @@ it('--skip-nil neither strikes nor counts a poll that finds nothing, and needs a
   await expect(begin(host, 'LPOP lose-request --skip-nil')).rejects.toMatchObject({ code: 'USAGE' });
 });
 
+it('--skip-nil also passes over an empty list', async () => {
+  const [, client] = await hostWith('ZPOPMIN lose-reply --skip-nil');
+  expect(await client.ask('ZPOPMIN q', 'ZADD q 1 a')).toEqual([[], 1]);
+  expect(await untilClosed(client, 'ZPOPMIN q')).toBe('');
+});
+
 it('an announced pipeline loses all its replies, however late its last piece comes', async () => {
   const [host, client] = await hostWith('INCR lose-reply --times 1');
   const folder = temporaryFolder();
