@@ -143,3 +143,14 @@ export function groupBy<Value, Key>(
   }
   return groups;
 }
+
+/**
+ * Whether it is a pop, or a script that has answered with stored data instead of a status, a number or one of its arguments. The repeat of
+ * either gets the next element or nothing, depending on timing.
+ */
+export function fetches(request: RecordedRequest): boolean {
+  if (!isScript(request)) return request.commands.every((one) => takes(one) || reserves(one));
+  const text = request.answer?.text ?? '';
+  const isStatus = /^(?:OK|nil|[-\d[\], ])*$/i.test(text);
+  return !isStatus && !request.commands.some(({ words }) => words.includes(text));
+}

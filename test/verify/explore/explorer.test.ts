@@ -241,3 +241,18 @@ test('a function that loads no script again is one finding, and one entry accept
     accepted,
   });
 });
+
+test('of a batch that loses its replies, the lost element is the cause', async () => {
+  const batch = 'DEL a = 1, RPOP q = job';
+  const works = body(`${batch}; SET b`, `${batch} | DEL a = 0, RPOP q = nil`, 'app.js:1; app.js:2', HUNG);
+  expect((await exploreSuite([{ works }])).findings.map(({ commands }) => commands)).toEqual(['RPOP']);
+});
+
+test.each([
+  [' | GET b', true],
+  ['', false],
+])('a fault that misses its pair of requests is reported (%#)', async (other, isComplete) => {
+  const expires = body(`INCR a = 1; EXPIRE a 9${other}`, 'EXPIRE a 9', 'app.js:1', {});
+  const found = await exploreSuite([{ expires }], { effects: [{ ...LOSE_REQUEST, words: ['cut-off'] }] });
+  expect([found.isComplete, found.omissions.length]).toEqual([isComplete, Number(isComplete)]);
+});

@@ -14,8 +14,11 @@ import type { Shaper } from '../planning/key-shaper.js';
 import {
   adds,
   claims,
+  claimsKey,
+  fetches,
   groupBy,
   hasEffect,
+  hasResult,
   isIdempotent,
   isSameBatch,
   pushes,
@@ -94,12 +97,8 @@ export function retryIn({ hasChangedTwice, requests, shaper, struck, usual }: St
   const isPushedAgain = isRewritten && struck.commands.some(pushes) && !beginsAfresh(written, struck, next);
   const hasOtherReply = (one: RecordedRequest): boolean =>
     (repeatOf(one) ?? one).answer?.text !== one.answer?.text;
-  // The whole batch has lost its replies, and the one that matters is one that did not come again.
-  const misanswered =
-    own === 'yes' || hasOtherReply(struck)
-      ? undefined
-      : others.find((one) => isSameBatch(one, struck) && hasOtherReply(one));
-  const write = other ?? misanswered ?? struck;
+  const misanswered = [struck, ...others].filter((one) => isSameBatch(one, struck) && hasOtherReply(one));
+  const write = own === 'yes' ? struck : (other ?? weightiestOf(misanswered) ?? struck);
   const isTwice = own === 'yes' || other !== undefined || isPushedAgain;
   return {
     appliedTwice: isTwice ? 'yes' : own === 'varying-count' ? 'unclear' : 'no',
@@ -109,6 +108,13 @@ export function retryIn({ hasChangedTwice, requests, shaper, struck, usual }: St
     isRewritten,
     resent: [...(hasChangedTwice ? [struck] : []), ...extra],
   };
+}
+
+/** A whole batch loses its replies, and timing decides what it holds. A lost element or lock explains a failure better than a count does. */
+function weightiestOf(misanswered: Requests): RecordedRequest | undefined {
+  return (
+    misanswered.find((one) => hasResult(one) && fetches(one)) ?? misanswered.find(claimsKey) ?? misanswered[0]
+  );
 }
 
 function compareCounts(identical: number, usual: readonly number[]): Excuse | 'yes' {

@@ -9,6 +9,7 @@ import {
   claimsKey,
   commandsOf,
   describeRequest,
+  fetches,
   groupBy,
   hasEffect,
   hasResult,
@@ -254,12 +255,7 @@ function clientsPartIn(strike: Strike, remedy: Damage['remedy']): Damage['client
 function misleads({ appliedTwice, later, repeat, run, step, struck, usual, write }: Strike): boolean {
   if (repeat === undefined || appliedTwice === 'yes' || (write === struck && run.hasChangedTwice))
     return false;
-  if (
-    repeat.answer?.text === write.answer?.text ||
-    write.commands.every((one) => takes(one) || reserves(one)) ||
-    fetchesByScript(write)
-  )
-    return false;
+  if (repeat.answer?.text === write.answer?.text || fetches(write)) return false;
   if (run.result === 'hung' || claimsKey(write) || !seemsAssertion(run)) return true;
   const nextIn = (requests: Requests, after: RecordedRequest): string | undefined => {
     const next = requests
@@ -269,16 +265,6 @@ function misleads({ appliedTwice, later, repeat, run, step, struck, usual, write
   };
   const next = nextIn(later, repeat);
   return next !== undefined && next !== nextIn(usual[0] ?? [], step.target.request);
-}
-
-/**
- * Whether a script has answered with stored data, and not with a status, a number or one of its arguments. Like that of a pop, its repeat gets
- * the next element or nothing, depending on timing. Both must lead to the same entry.
- */
-function fetchesByScript(write: RecordedRequest): boolean {
-  const text = write.answer?.text ?? '';
-  const isStatus = /^(?:OK|nil|[-\d[\], ])*$/i.test(text);
-  return isScript(write) && !isStatus && !write.commands.some(({ words }) => words.includes(text));
 }
 
 /** Returns a write that took the place of the struck one, and that the test does not send so often without faults. */

@@ -212,7 +212,7 @@ export function trialOf({ effect, target, test }: Step): string {
   return `${writerOf(target.request, test)} ${effect.words}`;
 }
 
-function isConcurrent({ usual }: KnownTest): boolean {
+export function isConcurrent({ usual }: KnownTest): boolean {
   return usual.some((requests) => requests.some(({ connection }) => connection !== requests[0]?.connection));
 }
 

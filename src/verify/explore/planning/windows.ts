@@ -286,6 +286,8 @@ function readModifyWrite({ after, before, command, key, opener, test }: Opening)
     /^(?:nil|0 fields)$/.test(read.answer?.text ?? '');
   const [requests] = test.usual;
   const between = requests.slice(requests.indexOf(opener) + 1, requests.indexOf(struck));
+  // A script that guards the second call has also run before the first.
+  const guards = new Set(requests.slice(0, requests.indexOf(read)).filter(isScript).map(commandsOf));
   // Whether an idle poll of another connection falls between the calls is chance, so it does not count.
   const own = between.filter(
     ({ connection }) => connection === opener.connection || connection === struck.connection,
@@ -298,7 +300,7 @@ function readModifyWrite({ after, before, command, key, opener, test }: Opening)
       adds(command) && before.some((one, at) => isSameWrite(one) && !isSameRead(before[at - 1])),
     'filled-cache': wasMissing && !writesAgain,
     'lock-between': [...own, ...between.filter(hasResult)].some(
-      (one) => isScript(one) || one.commands.some((each) => claims(each) || takes(each)),
+      (one) => guards.has(commandsOf(one)) || one.commands.some((each) => claims(each) || takes(each)),
     ),
   });
   return [{ rule: 'atomic', opener, struck, key, idiom }];

@@ -4,6 +4,8 @@ import type { RecordedRequest } from '../../../contracts/recording/recording.js'
 import type { Effect } from '../exploration.js';
 import type { KnownTest } from '../planning/baseline.js';
 import { IDIOMS } from '../planning/idioms.js';
+import { isConcurrent } from '../planning/sample.js';
+import { type Step, subjectOf } from '../planning/steps.js';
 import { candidatesIn } from '../planning/targets.js';
 import { pairsIn, valuesTakenBy } from '../planning/windows.js';
 import { describeRequest } from '../requests.js';
@@ -32,6 +34,23 @@ export function omissionsIn(tests: readonly KnownTest[], effects: readonly Effec
         `The recording has only the start of ${writes}. A value that is moved in the rest is not followed.`,
     ),
   ];
+}
+
+/** A fault finds its request by counting. Among the polls of several connections, no count hits the moment between two given requests. */
+export function isElusive({ test, window }: Step): boolean {
+  return window !== undefined && isConcurrent(test);
+}
+
+export function elusiveIn(missed: readonly Step[]): readonly string[] {
+  const names = missed
+    .filter(isElusive)
+    .map((step) => `${step.effect.words[0]} at ${subjectOf(step).request}`);
+  return [...new Set(names)]
+    .sort()
+    .map(
+      (name) =>
+        `No fault hit the moment for ${name}, because concurrent requests came in another order each time.`,
+    );
 }
 
 function untriedRounds({ shaper, targets, usual }: KnownTest): Requests {

@@ -19,6 +19,7 @@ import { showsFailedConnection } from '../running/output.js';
 import type { TestRun } from '../running/suite-run.js';
 import type { Findings } from './findings.js';
 import { gapsIn } from './gaps.js';
+import { elusiveIn, isElusive } from './omissions.js';
 
 export interface Results {
   readonly survey: Survey;
@@ -64,25 +65,20 @@ export function reportOf(
 ): Exploration {
   const { overheadsMs, setAside, stop, survey, tests } = results;
   const [first, second] = survey.runs;
-  const attempts = [...results.attempts].sort(
-    ([one], [other]) =>
-      one.target.request.atMs - other.target.request.atMs ||
-      request.effects.indexOf(one.effect) - request.effects.indexOf(other.effect),
-  );
+  const attempts = attemptsInOrder(results, request);
   const struck = attempts.filter(([, attempt]) => attempt.struck);
   const verdict = verdictOf(results, found.findings.length, struck.length);
   const countKinds = (counts: (target: Target) => boolean): number =>
     new Set(tests.flatMap(({ targets }) => targets.filter(counts).map(({ kind }) => kind))).size;
   const reads = countKinds((target) => !target.request.isWrite && isChosen(request, target));
-  const unchosen = stepsOf(
-    tests,
-    request.effects.filter((effect) => !needsWindow(effect) && !effect.isOncePerClient),
-  ).filter(({ target }) => target.request.isWrite && !isChosen(request, target));
+  const unchosen = unchosenIn(tests, request);
   const overheadMs = overheadsMs.toSorted((one, other) => one - other)[overheadsMs.length >> 1];
   const notCovered = gapsIn(survey, tests, results.limited, isLarge);
   const unconfirmed = [...results.unconfirmed.values()];
   const unchecked = unconfirmed.filter((attempt) => attempt.verdict !== 'no harm');
-  const leftOut = [left, unchosen, missedIn(attempts, isLarge), setAside, unchecked, notCovered];
+  const missed = missedIn(attempts, isLarge);
+  const avoidable = missed.filter((step) => !isElusive(step));
+  const leftOut = [left, unchosen, avoidable, setAside, unchecked, notCovered];
   return {
     verdict,
     isComplete: stop === 'budget' && struck.length > 0 && leftOut.every(({ length }) => length === 0),
@@ -106,7 +102,7 @@ export function reportOf(
       ...unchosen.map((step) => ({ ...subjectOf(step), reason: 'not chosen' as const })),
     ],
     notCovered,
-    omissions: results.omissions,
+    omissions: [...results.omissions, ...elusiveIn(missed)],
     warnings: [
       ...results.warnings,
       ...adapterWarnings(survey),
@@ -123,6 +119,21 @@ export function reportOf(
     overheadMs: overheadMs === undefined ? null : Math.round(overheadMs),
     folder: request.folder,
   };
+}
+
+function attemptsInOrder(results: Results, request: Request): readonly (readonly [Step, Attempt])[] {
+  return [...results.attempts].sort(
+    ([one], [other]) =>
+      one.target.request.atMs - other.target.request.atMs ||
+      request.effects.indexOf(one.effect) - request.effects.indexOf(other.effect),
+  );
+}
+
+function unchosenIn(tests: readonly KnownTest[], request: Request): readonly Step[] {
+  return stepsOf(
+    tests,
+    request.effects.filter((effect) => !needsWindow(effect) && !effect.isOncePerClient),
+  ).filter(({ target }) => target.request.isWrite && !isChosen(request, target));
 }
 
 /** In a sample, a fault that has missed leaves nothing out if it has struck the same write in another test. */

@@ -150,3 +150,11 @@ test('the report names the rounds of a loop and the distant EXPIRE that got no f
     /5 writes, such as INCR a.*1 write, such as EXPIRE a/,
   );
 });
+
+test.each([
+  ['', 1],
+  ['script:ab l = 1; ', 0],
+])('a script between two calls guards them only if it came before the first too (%#)', (start, count) => {
+  const known = knownTest(`${start}GET a = 1; SET a 2; script:ab l = 1; GET a = 2; SET a 3`);
+  expect(windowsIn(known, new Set())).toHaveLength(count);
+});
