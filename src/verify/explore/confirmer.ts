@@ -4,17 +4,20 @@
  */
 
 import { shapeOf } from '../../contracts/recording/key-shape.js';
+import type { RecordedRequest } from '../../contracts/recording/recording.js';
 import type { Attempt, Finding } from './exploration.js';
 import { Callers } from './judging/callers.js';
 import { type Exemption, exemptBy } from './judging/exemptions.js';
 import { healingIn } from './judging/healing.js';
 import { mereDelayIn, verdictOn } from './judging/judge.js';
 import type { Plan } from './planning/plan.js';
+import { isConcurrent } from './planning/sample.js';
 import type { Step } from './planning/steps.js';
-import { targetOf } from './planning/targets.js';
+import { struckIn, targetOf } from './planning/targets.js';
 import { evidenceOf } from './reporting/evidence.js';
 import { type Findings, type Sighting, worstFirst } from './reporting/findings.js';
 import type { Results } from './reporting/results.js';
+import { commandsOf, commandsOn, fetches, mainKeyOf } from './requests.js';
 import type { Trials, Tried } from './trials.js';
 
 interface Dependencies {
@@ -77,8 +80,8 @@ export class Confirmer {
     const delayed = delay && (await trials.tryAlone({ ...step, effect: delay }));
     if (delayed && delayed.run.result !== 'passed')
       return this.leaveUnconfirmed(seen, exemptBy('late-reply'));
-    if (await this.isOrdinaryMiss(alone))
-      return this.settle(step, { ...attempt, ...exemptBy('ordinary-miss') });
+    const early = await this.tryEarlyExpiry(alone);
+    if (early !== null) return this.settle(step, { ...attempt, ...early });
     const healing = await this.tryHealing(alone);
     if (healing === 'healed') return this.settle(step, { ...attempt, ...exemptBy(healing) });
     const sighting = { step, attempt, damage: { ...damage, doubt: damage.doubt ?? healing } };
@@ -89,6 +92,12 @@ export class Confirmer {
   private async repeat({ attempt, step }: Sighting): Promise<Tried | null> {
     const { trials } = this.dependencies;
     const alone = await trials.tryAlone(step);
+    // A test with workers may also fail twice by chance, when the fault shifts their timing.
+    const isOnlyFailure =
+      alone?.damage?.harm === 'wrong result' &&
+      alone.damage.repeat !== undefined &&
+      !fetches(alone.damage.write);
+    if (isOnlyFailure && isConcurrent(step.test)) return trials.tryAlone(step);
     if (alone === null || alone.damage !== null || alone.isDismissed) return alone;
     if (alone.attempt.verdict === null) return trials.tryAlone(step);
     const again =
@@ -97,16 +106,29 @@ export class Confirmer {
   }
 
   /** An application may throw on purpose if a key is missing. So this lets the key expire before the call first uses it, and compares the errors. */
-  private async isOrdinaryMiss({ damage, run, step: { effect, test, window } }: Tried): Promise<boolean> {
+  private async tryEarlyExpiry({
+    damage,
+    run,
+    step: { effect, test, window },
+  }: Tried): Promise<Partial<Attempt> | null> {
     const opener = damage?.window?.story[0];
-    if (window?.rule !== 'reread' || !damage?.window || !opener) return false;
+    if (window?.rule !== 'reread' || !damage?.window || !opener) return null;
     const first = new Callers(test, run).firstUseOf(damage.window.key, opener);
     const target = { ...targetOf(first, run.recording.requests, test.shaper), key: window.key };
     const early = await this.dependencies.trials.tryAlone({ effect, target, test });
     // The message of a whole command is the end of its output, which need not begin with the error.
     const errorOf = ({ id, message }: Tried['run']): string =>
       `${shapeOf((id === null ? message : message?.split('\n')[0]) ?? '')}`;
-    return early?.run.result === 'failed' && errorOf(early.run) === errorOf(run);
+    if (early === null) return null;
+    if (early.run.result === 'failed' && errorOf(early.run) === errorOf(run))
+      return exemptBy('ordinary-miss');
+    // Among polls, the fault may strike before the key exists, which proves nothing.
+    const struck = struckIn(early.run.recording.requests, early.step.aim, effect);
+    const isAlike =
+      struck &&
+      commandsOf(struck) === commandsOf(first) &&
+      followsWrite(early.run, struck) === followsWrite(run, first);
+    return isAlike || !isConcurrent(test) ? null : { outcome: 'never struck', verdict: null, note: MISSED };
   }
 
   /** Runs the test again, beginning with the key that never expires. */
@@ -153,4 +175,10 @@ export class Confirmer {
     // A finding is accepted only for its own place or keys, so the others must still be tried.
     else if (origin === undefined || harm === 'hung') plan.skipLike(step, 'kind');
   }
+}
+
+function followsWrite({ recording: { requests } }: Tried['run'], request: RecordedRequest): boolean {
+  return requests
+    .slice(0, requests.indexOf(request))
+    .some((one) => one.isWrite && commandsOn(one, mainKeyOf(request)).length > 0);
 }

@@ -256,3 +256,34 @@ test.each([
   const found = await exploreSuite([{ expires }], { effects: [{ ...LOSE_REQUEST, words: ['cut-off'] }] });
   expect([found.isComplete, found.omissions.length]).toEqual([isComplete, Number(isComplete)]);
 });
+
+test.each([
+  ['GET poll', 1],
+  ['SET other', 0],
+])(
+  "a resend beside a worker is the client's entry unless something new follows (%s)",
+  async (next, clients) => {
+    const struck = body(
+      'DEL a = 1; GET a | GET poll',
+      `DEL a = 1 | DEL a = 0; ${next}`,
+      'app.js:1; same',
+      FAILED,
+    );
+    const deletes: Body = (fault, runs) => struck(fault.includes('delay') ? '' : fault, runs);
+    expect((await exploreSuite([{ deletes }])).findings.map(({ client }) => client.length)).toEqual([
+      clients,
+    ]);
+  },
+);
+
+test('a test with workers that fails only twice after a resend gives no finding', async () => {
+  let strikes = 0;
+  const flaky: Body = (fault) =>
+    fault.includes('lose')
+      ? testRun('SET a | SET a', ++strikes <= 2 ? FAILED : {})
+      : testRun('SET a | GET poll');
+  expect(await exploreSuite([{ flaky }])).toMatchObject({
+    findings: [],
+    unconfirmed: [{ exemption: 'not-repeated' }],
+  });
+});

@@ -97,7 +97,9 @@ export function retryIn({ hasChangedTwice, requests, shaper, struck, usual }: St
   const isPushedAgain = isRewritten && struck.commands.some(pushes) && !beginsAfresh(written, struck, next);
   const hasOtherReply = (one: RecordedRequest): boolean =>
     (repeatOf(one) ?? one).answer?.text !== one.answer?.text;
-  const misanswered = [struck, ...others].filter((one) => isSameBatch(one, struck) && hasOtherReply(one));
+  const misanswered = [struck, ...others.filter(hasResult)].filter(
+    (one) => isSameBatch(one, struck) && hasOtherReply(one),
+  );
   const write = own === 'yes' ? struck : (other ?? weightiestOf(misanswered) ?? struck);
   const isTwice = own === 'yes' || other !== undefined || isPushedAgain;
   return {

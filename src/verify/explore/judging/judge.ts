@@ -1,7 +1,7 @@
 /** Decides what harm a fault has done in a test, whether the application or its client library is the cause, and which remedy fits. */
 import { kindOfRequest, type RecordedRequest } from '../../../contracts/recording/recording.js';
 import type { Attempt, Effect, Harm } from '../exploration.js';
-import type { Reaction } from '../planning/sample.js';
+import { isConcurrent, type Reaction } from '../planning/sample.js';
 import { forgetsScripts, type Step } from '../planning/steps.js';
 import { type Aim, struckIn } from '../planning/targets.js';
 import {
@@ -15,6 +15,7 @@ import {
   hasResult,
   isSameBatch,
   isScript,
+  isUnsafe,
   reserves,
   takes,
   wasCarriedOut,
@@ -176,9 +177,10 @@ export function verdictOn({ doubt }: Damage): Pick<Attempt, 'exemption' | 'verdi
 }
 
 /** If the client's retry seems to have hidden the fault, all that is left of it is this delay. Otherwise null. */
-export function mereDelayIn({ harm, repeat, struck, write }: Damage): Effect | null {
+export function mereDelayIn({ client, harm, repeat, struck, write }: Damage): Effect | null {
   if (harm === 'applied twice' || repeat === undefined) return null;
-  if (wasCarriedOut(write) && repeat.answer?.text !== write.answer?.text) return null;
+  const isReplyUnused = client === 'resends' && !isUnsafe(write);
+  if (wasCarriedOut(write) && repeat.answer?.text !== write.answer?.text && !isReplyUnused) return null;
   const delayMs = Math.ceil(repeat.atMs - struck.atMs);
   return { words: ['delay', `${delayMs}ms`], strikesReply: true, needsWrite: false, delayMs };
 }
@@ -221,11 +223,7 @@ function resendIn({ later, repeat, write }: Strike): RecordedRequest | undefined
 /** A script first gets NOSCRIPT, and a transaction is refused in several parts. So it counts the batches that got READONLY. */
 function isRefusedAgain({ later, step, struck }: Strike): boolean {
   // A failover strikes all connections, and timing decides which of them writes next.
-  const hasReconnected = later.some((one) => one.isWrite && wasCarriedOut(one));
-  const refused = [struck, ...later].filter(
-    (one) =>
-      (one.connection === struck.connection || !hasReconnected) && REFUSAL.test(one.answer?.text ?? ''),
-  );
+  const refused = [struck, ...later].filter((one) => REFUSAL.test(one.answer?.text ?? ''));
   const byConnection = [...groupBy(refused, ({ connection }) => connection).values()];
   return (
     step.effect.words[0] === 'failover' &&
@@ -264,7 +262,10 @@ function misleads({ appliedTwice, later, repeat, run, step, struck, usual, write
     return next && commandsOf(next);
   };
   const next = nextIn(later, repeat);
-  return next !== undefined && next !== nextIn(usual[0] ?? [], step.target.request);
+  if (next === undefined) return false;
+  // Beside a worker, any of the usual requests may come next.
+  if (isConcurrent(step.test)) return !usual.flat().some((one) => commandsOf(one) === next);
+  return next !== nextIn(usual[0] ?? [], step.target.request);
 }
 
 /** Returns a write that took the place of the struck one, and that the test does not send so often without faults. */
