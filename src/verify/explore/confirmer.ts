@@ -71,6 +71,8 @@ export class Confirmer {
     if (alone === null || !control) return this.leaveUnconfirmed(seen, { note: NOT_ALONE });
     const { attempt, damage, run } = alone;
     if (alone.isDismissed) return this.settle(step, attempt);
+    if (await this.failsAlikeWithoutKey(seen))
+      return this.settle(step, { ...seen.attempt, ...exemptBy('ordinary-miss') });
     if (damage === null)
       return this.leaveUnconfirmed(
         seen,
@@ -116,12 +118,8 @@ export class Confirmer {
     const first = new Callers(test, run).firstUseOf(damage.window.key, opener);
     const target = { ...targetOf(first, run.recording.requests, test.shaper), key: window.key };
     const early = await this.dependencies.trials.tryAlone({ effect, target, test });
-    // The message of a whole command is the end of its output, which need not begin with the error.
-    const errorOf = ({ id, message }: Tried['run']): string =>
-      `${shapeOf((id === null ? message : message?.split('\n')[0]) ?? '')}`;
     if (early === null) return null;
-    if (early.run.result === 'failed' && errorOf(early.run) === errorOf(run))
-      return exemptBy('ordinary-miss');
+    if (failsWith(early.run, run.message)) return exemptBy('ordinary-miss');
     // Among polls, the fault may strike before the key exists, which proves nothing.
     const struck = struckIn(early.run.recording.requests, early.step.aim, effect);
     const isAlike =
@@ -131,11 +129,22 @@ export class Confirmer {
     return isAlike || !isConcurrent(test) ? null : { outcome: 'never struck', verdict: null, note: MISSED };
   }
 
+  /** Among polls, no count reliably finds the first read of a call. So this lets such keys expire before every read, and compares the errors. */
+  private async failsAlikeWithoutKey({ attempt, step }: Sighting): Promise<boolean> {
+    const { test, window } = step;
+    // A failed claim would still see the key, so that the fault would strike between the two requests again.
+    if (window?.rule !== 'reread' || window.opener.isWrite || !isConcurrent(test)) return false;
+    const { trials } = this.dependencies;
+    const fault = ['command', '@read', ...step.effect.words, '--key', trials.aimed(step).aim.glob ?? '*'];
+    const run = await trials.runUnjudged(test, { fault });
+    return run !== undefined && failsWith(run, attempt.message);
+  }
+
   /** Runs the test again, beginning with the key that never expires. */
   private async tryHealing({ damage, run, step }: Tried): Promise<Exemption | null> {
     const restored = run.copies.find(({ key }) => key === damage?.window?.key);
     if (damage?.harm !== 'never expires' || restored === undefined) return null;
-    const again = await this.dependencies.trials.runWithoutFault(step.test, { restored });
+    const again = await this.dependencies.trials.runUnjudged(step.test, { restored });
     return again === undefined ? null : healingIn(again, step.test, damage);
   }
 
@@ -175,6 +184,13 @@ export class Confirmer {
     // A finding is accepted only for its own place or keys, so the others must still be tried.
     else if (origin === undefined || harm === 'hung') plan.skipLike(step, 'kind');
   }
+}
+
+function failsWith(run: Tried['run'], expected: string | null): boolean {
+  // The message of a whole command is the end of its output, which need not begin with the error.
+  const errorIn = (message: string | null): string =>
+    `${shapeOf((run.id === null ? message : message?.split('\n')[0]) ?? '')}`;
+  return run.result === 'failed' && errorIn(run.message) === errorIn(expected);
 }
 
 function followsWrite({ recording: { requests } }: Tried['run'], request: RecordedRequest): boolean {

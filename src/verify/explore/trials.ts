@@ -81,7 +81,7 @@ export class Trials {
   async tryAlone(step: Step): Promise<Tried | null> {
     const { test } = step;
     if (!this.controls.has(test)) {
-      const control = await this.runWithoutFault(test, {});
+      const control = await this.runUnjudged(test, {});
       if (control?.result === 'passed') this.controls.set(test, control);
       else
         this.setAside(test, control === undefined ? 'does not run alone' : 'fails alone', control?.message);
@@ -94,7 +94,7 @@ export class Trials {
     return tried ?? null;
   }
 
-  async runWithoutFault(test: KnownTest, order: Partial<TestOrder>): Promise<TestRun | undefined> {
+  async runUnjudged(test: KnownTest, order: Partial<TestOrder>): Promise<TestRun | undefined> {
     const whole = { fault: null, timeLimitMs: timeLimitOf(test, this.request), ...order };
     const { tests } = await this.runTests(new Map([[test, whole]]), 'alone');
     this.throwIfStopped();

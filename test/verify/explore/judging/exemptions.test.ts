@@ -171,6 +171,22 @@ test('a failure between two reads is undecided if the kind of its error is unkno
   ]);
 });
 
+test.each([
+  ['Timeout', 'ordinary-miss'],
+  ['TypeError', null],
+])(
+  'a %s between two reads is compared with a missing key, however often the caller polls',
+  async (error, exemption) => {
+    const body: Body = (fault) => {
+      if (fault.includes('@read')) return testRun('SET a 1 EX 9 | GET a = nil', throws('Timeout'));
+      if (fault.includes('--skip')) return testRun('SET a 1 EX 9 | GET a = 1; GET a = nil', throws(error));
+      return testRun(`${fault ? 'GET a = nil | ' : ''}SET a 1 EX 9 | GET a = 1; GET a = 1`);
+    };
+    const found = await explore(['expire', body]);
+    expect(found.runs[0]?.exemption).toBe(exemption);
+  },
+);
+
 test('a thread that only waits for a lock is no loop that has died', async () => {
   const hung = { result: 'hung', printed: 'ECONNRESET' } as const;
   const waiter = struck(
