@@ -197,7 +197,7 @@ function missOf({ target, test }: Step, struck: RecordedRequest): string | null 
 /** Returns the rule by which the injected error counts as reported, if there is one. */
 function reportIn(strike: Strike, callers: Callers): Exemption | null {
   const { repeat, run, step, struck, usual } = strike;
-  const passingOn = run.result === 'failed' ? passingOnIn(strike) : null;
+  const passingOn = run.result === 'failed' ? passingOnIn(strike, callers) : null;
   if (passingOn !== null) return passingOn;
   // An application that logs the error and tries again claims to have recovered. Without an adapter, the same write may be of the next test.
   const sendings = (all: Requests): number => all.filter(({ digest }) => digest === struck.digest).length;

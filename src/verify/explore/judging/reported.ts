@@ -1,6 +1,7 @@
 /** Decides whether a test has failed only because the injected error was reported, which is no bug. */
 import { kindOfRequest, type RecordedRequest } from '../../../contracts/recording/recording.js';
 import type { Step } from '../planning/steps.js';
+import { isIdle } from '../planning/targets.js';
 import {
   commandsOf,
   groupBy,
@@ -39,7 +40,7 @@ export function seemsAssertion({ isAssertion, message }: TestRun): boolean {
 }
 
 /** Returns the rule by which the failure of the test is only the injected error, if there is one. */
-export function passingOnIn(failure: Failure): Exemption | null {
+export function passingOnIn(failure: Failure, callers: Callers): Exemption | null {
   const { later, run, step, struck } = failure;
   const { id, message } = run;
   const [type = '', errorName = ''] = step.effect.words;
@@ -56,11 +57,19 @@ export function passingOnIn(failure: Failure): Exemption | null {
   const isThrown = !seemsAssertion(run);
   if ((isThrown && namesError) || quotesRefusal(message, struck)) return 'passed-on';
   // The application may have returned a failure, which is only wrong if the write has happened after all.
-  if (hasStopped && !wasCarriedOut(struck)) return 'nothing-written';
+  if ((hasStopped || onlyWorkersPoll(failure, callers)) && !wasCarriedOut(struck)) return 'nothing-written';
   if (!isThrown)
     return namesError || (hasStopped && showsServerError(message, struck)) ? 'error-in-assertion' : null;
   if (!hasStopped && !onlyCleansUp(failure)) return null;
   return run.isAssertion === null ? 'unknown-error' : 'own-error';
+}
+
+/** Whether the test's call has stopped, and only a worker still polls in vain. It is chance whether such a poll comes before the test ends. */
+function onlyWorkersPoll({ later, struck }: Failure, callers: Callers): boolean {
+  const isOfCall = callers.framesOf(struck).length > 0 && !callers.isInBackground(struck);
+  const isIdlePoll = (one: RecordedRequest): boolean =>
+    isIdle(one) && commandsOf(one) !== commandsOf(struck) && callers.isInBackground(one);
+  return isOfCall && later.every(isIdlePoll);
 }
 
 /** Whether all later requests delete a key, or are writes that the test never sends without a fault. */

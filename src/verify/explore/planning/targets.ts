@@ -150,7 +150,7 @@ function mayPoll(request: RecordedRequest): boolean {
   );
 }
 
-function isIdle(request: RecordedRequest): boolean {
+export function isIdle(request: RecordedRequest): boolean {
   return hasEmptyReply(request) && mayPoll(request);
 }
 

@@ -187,6 +187,18 @@ test.each([
   },
 );
 
+test.each([
+  [`app.js:1 ${TEST}:5; worker.js:2`, 'nil', 0],
+  [`app.js:1 ${TEST}:5; worker.js:2`, 'job', 1],
+  [`app.js:1 ${TEST}:5; app.js:2 ${TEST}:5`, 'nil', 1],
+  ['worker.js:1; worker.js:2', 'nil', 1],
+])('a refused write and a poll from "%s" that finds %s give %i findings', async (places, reply, count) => {
+  const found = await explore(
+    struck('lose-request', 'SET a', `SET a = error | LPOP q = ${reply}`, asserts(), places),
+  );
+  expect([found.findings.length, found.undecided]).toEqual([count, []]);
+});
+
 test('a thread that only waits for a lock is no loop that has died', async () => {
   const hung = { result: 'hung', printed: 'ECONNRESET' } as const;
   const waiter = struck(
