@@ -287,3 +287,15 @@ test('a test with workers that fails only twice after a resend gives no finding'
     unconfirmed: [{ exemption: 'not-repeated' }],
   });
 });
+
+test.each([
+  ['KEYS * = [old]', true],
+  ['GET name = old', false],
+])('a missed deletion after "%s" leaves the report complete: %s', async (read, isComplete) => {
+  const cleans: Body = (fault) =>
+    testRun(fault ? 'SET a' : `${read}; DEL old; SET a`, { hasStruck: !fault.includes('DEL') });
+  expect(await exploreSuite([{ cleans }])).toMatchObject({
+    isComplete,
+    omissions: isComplete ? [expect.stringContaining('at DEL old, because it deletes whichever keys')] : [],
+  });
+});

@@ -27,14 +27,14 @@ export function sent(
     commands: [
       {
         name,
-        keys: [key],
+        keys: name === 'KEYS' ? [] : [key],
         words: [key, ...rest],
         count: 1,
         isBySha: name.startsWith('script:'),
         setsExpiry: name === 'EXPIRE' || rest.includes('EX'),
       },
     ],
-    isWrite: name !== 'GET',
+    isWrite: name !== 'GET' && name !== 'KEYS',
     digest: [name, key, ...rest].join(' '),
     answer: { atMs: 0, how, text: '' },
   };

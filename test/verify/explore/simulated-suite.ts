@@ -41,11 +41,8 @@ export async function exploreSuite(
         if (isListed === (order.tests === null)) continue;
         const id = { file: `${process.cwd()}/${file}`, name };
         const fault = order.orderFor(keyOf(id)).fault?.join(' ') ?? '';
-        const test = {
-          ...body(fault, counts.get(name) ?? 0, order.orderFor(keyOf(id))),
-          id,
-          hasStruck: fault !== '',
-        };
+        const ran = body(fault, counts.get(name) ?? 0, order.orderFor(keyOf(id)));
+        const test = { ...ran, id, hasStruck: fault !== '' && ran.hasStruck };
         if (!order.findsPlaces) test.places = null;
         counts.set(name, (counts.get(name) ?? 0) + 1);
         tests.set(keyOf(id), test);

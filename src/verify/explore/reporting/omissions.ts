@@ -8,7 +8,7 @@ import { isConcurrent } from '../planning/sample.js';
 import { type Step, subjectOf } from '../planning/steps.js';
 import { candidatesIn } from '../planning/targets.js';
 import { pairsIn, valuesTakenBy } from '../planning/windows.js';
-import { describeRequest } from '../requests.js';
+import { describeRequest, onlyDeletes } from '../requests.js';
 
 type Requests = readonly RecordedRequest[];
 
@@ -36,21 +36,25 @@ export function omissionsIn(tests: readonly KnownTest[], effects: readonly Effec
   ];
 }
 
-/** A fault finds its request by counting. Among the polls of several connections, no count hits the moment between two given requests. */
-export function isElusive({ test, window }: Step): boolean {
-  return window !== undefined && isConcurrent(test);
+/** Returns why no fault can be sure to hit the request of this step, or null if one can. */
+export function whyElusive({ target: { request }, test, window }: Step): string | null {
+  // A fault finds its request by counting. Among the polls of several connections, no count hits the moment between two given requests.
+  if (window !== undefined && isConcurrent(test))
+    return 'concurrent requests came in another order each time';
+  const own = test.usual[0].filter(({ connection }) => connection === request.connection);
+  const before = own[own.indexOf(request) - 1];
+  const isListed =
+    before?.commands.every(({ keys }) => keys.length === 0) &&
+    request.commands.some(({ keys }) => keys.some((key) => before.answer?.text.includes(key)));
+  return isListed && onlyDeletes(request) ? 'it deletes whichever keys the client finds' : null;
 }
 
 export function elusiveIn(missed: readonly Step[]): readonly string[] {
-  const names = missed
-    .filter(isElusive)
-    .map((step) => `${step.effect.words[0]} at ${subjectOf(step).request}`);
-  return [...new Set(names)]
-    .sort()
-    .map(
-      (name) =>
-        `No fault hit the moment for ${name}, because concurrent requests came in another order each time.`,
-    );
+  const lines = missed.flatMap((step) => {
+    const [name, why] = [`${step.effect.words[0]} at ${subjectOf(step).request}`, whyElusive(step)];
+    return why === null ? [] : `No fault hit the moment for ${name}, because ${why}.`;
+  });
+  return [...new Set(lines)].sort();
 }
 
 function untriedRounds({ shaper, targets, usual }: KnownTest): Requests {

@@ -19,7 +19,7 @@ import { showsFailedConnection } from '../running/output.js';
 import type { TestRun } from '../running/suite-run.js';
 import type { Findings } from './findings.js';
 import { gapsIn } from './gaps.js';
-import { elusiveIn, isElusive } from './omissions.js';
+import { elusiveIn, whyElusive } from './omissions.js';
 
 export interface Results {
   readonly survey: Survey;
@@ -77,7 +77,7 @@ export function reportOf(
   const unconfirmed = [...results.unconfirmed.values()];
   const unchecked = unconfirmed.filter((attempt) => attempt.verdict !== 'no harm');
   const missed = missedIn(attempts, isLarge);
-  const avoidable = missed.filter((step) => !isElusive(step));
+  const avoidable = missed.filter((step) => whyElusive(step) === null);
   const leftOut = [left, unchosen, avoidable, setAside, unchecked, notCovered];
   return {
     verdict,
