@@ -5,6 +5,8 @@ import { expect, test } from 'vitest';
 import { codeBlocksOf, proseOf, ROOT } from './pages.js';
 
 const PAGES = ['README.md', 'CONTRIBUTING.md', 'CHANGELOG.md', ...filesIn('docs', /\.md$/)];
+const SOURCE_FILES = ['src', 'commands'].flatMap((folder) => filesIn(folder, /./));
+const SOURCE_PATH = new RegExp(`^(src|commands|test|bin|lint|${readdirSync(join(ROOT, 'src')).join('|')})/`);
 
 interface ManifestCommand {
   readonly args: object;
@@ -107,4 +109,22 @@ test('every command line in the manual names a command and flags that exist', ()
 test.each(['stats', 'fault jam', 'sim rewind', 'up --node 3', 'node kill n1 -z'])(
   'the check of command lines refuses "%s"',
   (line) => expect(exists(line)).toBe(false),
+);
+
+/** Pages give paths from the root, from `src/`, or from the module that a paragraph describes. So any end of a real path counts. */
+test.each(['CONTRIBUTING.md', ...filesIn('docs', /\.md$/)])(
+  'every path of the source in %s exists',
+  (page) => {
+    const paths = capturesOf(proseOf(page), /`([a-z][a-z\d./-]*)`/g).filter((path) =>
+      page === 'docs/ARCHITECTURE.md'
+        ? /\/$|\.tsx?$/.test(path) || SOURCE_PATH.test(path)
+        : SOURCE_PATH.test(path),
+    );
+    const isReal = (path: string): boolean =>
+      path.startsWith('dist/') ||
+      (/^(test|bin|lint)\//.test(path)
+        ? existsSync(join(ROOT, path))
+        : SOURCE_FILES.some((file) => `/${file}/`.includes(join('/', path, '/'))));
+    expect(paths.filter((path) => !isReal(path))).toEqual([]);
+  },
 );
