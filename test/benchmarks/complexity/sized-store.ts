@@ -5,7 +5,7 @@ import { FORMATS } from '../../../src/contracts/versions/formats.js';
 import { encodeCommand } from '../../../src/server/store/codec/command-codec.js';
 import { Speculation } from '../../../src/server/store/commands/scripts/speculation.js';
 import { commandFor } from '../../../src/server/store/revised-commands.js';
-import { UNTIMED } from '../../server/replica/scripts/script-cluster.js';
+import { UNTIMED } from '../../server/replica/script-cluster.js';
 import { Machine, START_MS } from '../../server/store/machine.js';
 import { requestsIn } from './cases.js';
 

@@ -13,7 +13,7 @@ import { REAL_TIME } from '../etcd/real-time.js';
 import { startHost } from '../node/clients/harness.js';
 import { forward, members, start, until } from '../node/peers/harness.js';
 import { plain } from '../store/machine.js';
-import { ScriptCluster, words } from './scripts/script-cluster.js';
+import { ScriptCluster, words } from './script-cluster.js';
 import { single } from './virtual-cluster.js';
 
 const NOTHING_DONE = expect.stringMatching(/^-?ERR .* bug .* nothing was done/);

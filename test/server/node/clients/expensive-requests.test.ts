@@ -1,6 +1,6 @@
 /** Requests that would keep a node busy for seconds are refused at once, or leave time for other clients. */
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { ScriptCluster, words } from '../../replica/scripts/script-cluster.js';
+import { ScriptCluster, words } from '../../replica/script-cluster.js';
 import { startHost } from './harness.js';
 
 const LONG = `*${'a'.repeat(30_000)}b`;

@@ -8,7 +8,7 @@ import { ScriptAborted } from '../../../../src/server/store/commands/scripts/int
 import { Speculation } from '../../../../src/server/store/commands/scripts/speculation.js';
 import { Store } from '../../../../src/server/store/store.js';
 import { TEST_SEED } from '../../../seed.js';
-import { ABORT, script, UNTIMED, words } from '../../replica/scripts/script-cluster.js';
+import { ABORT, script, UNTIMED, words } from '../../replica/script-cluster.js';
 import { digestOf, Machine, plain, replayed, START_MS } from '../machine.js';
 
 const CONDITIONS = {

@@ -1,7 +1,7 @@
 /** Real nodes with shards on virtual time, with real client servers in front of them. */
 
 import { ShardedNodes } from '../../../replica/engines/shards/sharded-nodes.js';
-import { UNTIMED } from '../../../replica/scripts/script-cluster.js';
+import { UNTIMED } from '../../../replica/script-cluster.js';
 import { type HostOptions, startHost } from '../harness.js';
 
 /** Sends requests in one write, and lets virtual time pass until all are answered. */

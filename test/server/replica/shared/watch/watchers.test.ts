@@ -10,7 +10,7 @@ import {
   type WatchRequest,
 } from '../../../../../src/server/replica/contract/watch-request.js';
 import { WATCHERS_MAX, Watchers } from '../../../../../src/server/replica/shared/watch/watchers.js';
-import { ScriptCluster } from '../../scripts/script-cluster.js';
+import { ScriptCluster } from '../../script-cluster.js';
 import type { VirtualCluster } from '../../virtual-cluster.js';
 
 class Client {

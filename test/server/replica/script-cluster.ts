@@ -1,15 +1,15 @@
 /** Replicas on virtual time that run real Lua. */
 
-import { ErrorReply } from '../../../../src/base/resp/reply.js';
-import { createInterpreter } from '../../../../src/server/scripting/interpreter.js';
-import type { SingleCommand, TransactionCommand } from '../../../../src/server/store/command.js';
+import { ErrorReply } from '../../../src/base/resp/reply.js';
+import { createInterpreter } from '../../../src/server/scripting/interpreter.js';
+import type { SingleCommand, TransactionCommand } from '../../../src/server/store/command.js';
 import {
   type CompiledScript,
   type Interpreter,
   ScriptAborted,
-} from '../../../../src/server/store/commands/scripts/interpreter.js';
-import { plain } from '../../store/machine.js';
-import { single, VirtualCluster } from '../virtual-cluster.js';
+} from '../../../src/server/store/commands/scripts/interpreter.js';
+import { plain } from '../store/machine.js';
+import { single, VirtualCluster } from './virtual-cluster.js';
 
 const lua = createInterpreter();
 

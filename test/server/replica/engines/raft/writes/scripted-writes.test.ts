@@ -1,13 +1,13 @@
 /** The rules that let a Raft leader run scripts ahead of its log. */
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { Random } from '../../../../src/base/random/random.js';
-import type { RaftNodeEngine } from '../../../../src/server/replica/contract/engine.js';
-import type { RaftReplica } from '../../../../src/server/replica/engines/raft/raft-replica.js';
-import type { TransactionCommand } from '../../../../src/server/store/command.js';
-import { Speculation } from '../../../../src/server/store/commands/scripts/speculation.js';
-import { TEST_SEED } from '../../../seed.js';
-import { single } from '../virtual-cluster.js';
-import { COUNT, ScriptCluster, type Sent, script, UNTIMED, words } from './script-cluster.js';
+import { Random } from '../../../../../../src/base/random/random.js';
+import type { RaftNodeEngine } from '../../../../../../src/server/replica/contract/engine.js';
+import type { RaftReplica } from '../../../../../../src/server/replica/engines/raft/raft-replica.js';
+import type { TransactionCommand } from '../../../../../../src/server/store/command.js';
+import { Speculation } from '../../../../../../src/server/store/commands/scripts/speculation.js';
+import { TEST_SEED } from '../../../../../seed.js';
+import { COUNT, ScriptCluster, type Sent, script, UNTIMED, words } from '../../../script-cluster.js';
+import { single } from '../../../virtual-cluster.js';
 
 const start = (): Promise<ScriptCluster> => new ScriptCluster('raft').restart();
 const engineOf = (cluster: ScriptCluster, id: string) => cluster.node(id).replica?.engine as RaftNodeEngine;

@@ -1,6 +1,6 @@
 /** What scripts do on both of conclave's own engines, and what Paxos refuses. */
 import { describe, expect, it } from 'vitest';
-import { ABORT, COUNT, ScriptCluster, script, UNTIMED, words } from './script-cluster.js';
+import { ABORT, COUNT, ScriptCluster, script, UNTIMED, words } from '../script-cluster.js';
 
 const NAME = UNTIMED.nameOf(COUNT);
 const NO_SCRIPT = expect.stringMatching(/^NOSCRIPT/);
