@@ -27,8 +27,10 @@ export async function buildRelease(commit: string): Promise<string> {
       await execa('npm', ['ci', '--ignore-scripts', '--include=dev'], {
         cwd: draft,
       });
-    for (const script of ['bin/bundle.js', 'bin/make-manifest.js'])
-      await execa(process.execPath, [script], { cwd: draft });
+    // Older commits have these scripts at the top of bin.
+    const scripts = existsSync(join(draft, 'bin/build')) ? 'bin/build' : 'bin';
+    for (const script of ['bundle.js', 'make-manifest.js'])
+      await execa(process.execPath, [join(scripts, script)], { cwd: draft });
     if (!existsSync(folder)) renameSync(draft, folder);
     return folder;
   } finally {

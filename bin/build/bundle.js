@@ -12,7 +12,7 @@ import { rolldown } from 'rolldown';
 import { LIBRARIES } from './libraries.js';
 import { licensesOf } from './licenses.js';
 
-const root = fileURLToPath(new URL('..', import.meta.url));
+const root = fileURLToPath(new URL('../..', import.meta.url));
 const commands = readdirSync(join(root, 'commands'), { recursive: true })
   .filter((file) => file.endsWith('.ts'))
   .map((file) => join(parse(file).dir, parse(file).name));

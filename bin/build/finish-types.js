@@ -8,7 +8,7 @@ import { fileURLToPath } from 'node:url';
 import { parseSync } from 'oxc-parser';
 import { LIBRARIES } from './libraries.js';
 
-const types = fileURLToPath(new URL('../dist/types', import.meta.url));
+const types = fileURLToPath(new URL('../../dist/types', import.meta.url));
 const needed = new Set();
 for (const [name, source] of Object.entries(LIBRARIES)) {
   for (const entry of [`${name}.d.mts`, `${name}.d.cts`]) {

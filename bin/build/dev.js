@@ -11,7 +11,7 @@ import { text } from 'node:stream/consumers';
 import { setTimeout as pause } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 
-const root = fileURLToPath(new URL('..', import.meta.url));
+const root = fileURLToPath(new URL('../..', import.meta.url));
 const command = process.argv.slice(2);
 
 /** An editor may write several files at once, or one of them in several steps. */
@@ -56,7 +56,10 @@ async function build() {
 
 /** Runs a script of this folder. It is detached, so that Ctrl-C does not interrupt it while it replaces files. */
 async function runScript(name) {
-  const child = spawn(process.execPath, [join(root, 'bin', name)], { detached: true, stdio: 'pipe' });
+  const child = spawn(process.execPath, [join(root, 'bin', 'build', name)], {
+    detached: true,
+    stdio: 'pipe',
+  });
   const ended = once(child, 'close');
   const output = await Promise.all([text(child.stdout), text(child.stderr)]);
   const [code] = await ended;

@@ -4,7 +4,7 @@
  */
 import { execFileSync } from 'node:child_process';
 import { createRequire } from 'node:module';
-import { requireNode, TO_BUILD } from './node-version.js';
+import { requireNode, TO_BUILD } from '../node-version.js';
 
 requireNode(process, TO_BUILD);
 try {
