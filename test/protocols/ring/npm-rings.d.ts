@@ -15,6 +15,7 @@ declare module 'hashring' {
 }
 
 declare module 'consistent-hash' {
+  /** It picks tokens at random, so two processes disagree on owners. */
   export default class ConsistentHash {
     constructor(options: { readonly range?: number; readonly controlPoints?: number });
     get(key: string): string;
@@ -25,7 +26,7 @@ declare module 'consistent-hash' {
 declare module 'node-hashring' {
   export default class HashRing {
     constructor(nodes: readonly string[], virtualNodes?: number);
-    /** Undefined for some keys: see docs/ENGINES.md. */
+    /** Undefined for some keys if tokens collide. */
     findNode(key: string): string | undefined;
     addNode(node: string): void;
   }
