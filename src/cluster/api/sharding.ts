@@ -2,7 +2,7 @@
 
 import { usageError } from '../../base/errors/user-error.js';
 import { formatCount, listed } from '../../base/text/count.js';
-import type { EngineName } from '../../contracts/report/engines.js';
+import { canShard, type EngineName, type EngineWith } from '../../contracts/report/engines.js';
 import { DEFAULT_REPLICAS, type Sharding } from '../../contracts/shards/slots.js';
 import type { ShardStatus } from './status.js';
 
@@ -13,7 +13,7 @@ export interface ShardingChoice {
   readonly redirects?: boolean | undefined;
 }
 
-const REASONS: Readonly<Record<Exclude<EngineName, 'raft'>, string>> = {
+const REASONS: Readonly<Record<Exclude<EngineName, EngineWith<'canShard'>>, string>> = {
   paxos: 'Paxos decides each key separately, so it has no log to split',
   etcd: 'etcd keeps all keys in one Raft group',
 };
@@ -38,7 +38,7 @@ export function shardingOf(
       `Add, for example, ${written('shards', 16)}.`,
     );
   }
-  if (engine !== 'raft') {
+  if (!canShard(engine)) {
     throw usageError(
       'USAGE',
       `Only a Raft cluster can have shards: ${REASONS[engine]}.`,

@@ -1,6 +1,6 @@
 /** Requests the status of a node, whichever engine its cluster runs. */
 
-import { ENGINES, type EngineName } from '../../contracts/report/engines.js';
+import { ENGINES, type EngineName, hasOwnLog } from '../../contracts/report/engines.js';
 import { type NodeReport, parseReport } from '../../contracts/report/node-report.js';
 import { ClientError } from '../api/client-error.js';
 import { describeAddress } from './node-address.js';
@@ -20,8 +20,7 @@ export async function nodeReport<Engine extends EngineName>(
   timeoutMs: number,
   detail: ReportDetail = 'without digest',
 ): Promise<NodeReport<Engine>> {
-  const { hasOwnData, hasSharedLog } = ENGINES[engine];
-  const options = hasOwnData && hasSharedLog && detail === 'without digest' ? ['NODIGEST'] : [];
+  const options = hasOwnLog(ENGINES[engine]) && detail === 'without digest' ? ['NODIGEST'] : [];
   const reply = await connection.call([engine.toUpperCase(), 'STATUS', ...options], timeoutMs);
   const refusal = clusterError(reply, connection.address);
   if (refusal !== null) throw refusal;

@@ -2,7 +2,7 @@
 
 import { randomBytes, randomUUID } from 'node:crypto';
 import { usageError } from '../../base/errors/user-error.js';
-import type { EngineName } from '../../contracts/report/engines.js';
+import { ENGINES, type EngineName } from '../../contracts/report/engines.js';
 import type { Sharding } from '../../contracts/shards/slots.js';
 import { versionFor } from '../../contracts/versions/formats.js';
 import type { Timing } from './election-timing.js';
@@ -64,7 +64,7 @@ export async function planCluster(home: Home, plan: ClusterPlan): Promise<Cluste
     messageDelayMs: plan.messageDelayMs,
     ephemeral: plan.ephemeral,
     // etcd makes no promise about its data without syncs, so it keeps them.
-    ...(plan.skipsSync && plan.engine !== 'etcd' ? { skipsSync: true } : {}),
+    ...(plan.skipsSync && ENGINES[plan.engine].hasOwnData ? { skipsSync: true } : {}),
     ...(plan.password === undefined ? {} : { password: plan.password }),
     ...(plan.etcdProgram === undefined ? {} : { etcdProgram: plan.etcdProgram }),
     portsFixed: plan.basePort !== undefined,

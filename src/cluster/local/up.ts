@@ -2,7 +2,7 @@
 
 import { UserError, usageError } from '../../base/errors/user-error.js';
 import { readPasswordFile } from '../../base/input/password-file.js';
-import { ENGINES } from '../../contracts/report/engines.js';
+import { ENGINES, hasOwnLog } from '../../contracts/report/engines.js';
 import type { UpOptions, UpRequest, UpResult } from '../api/clusters.js';
 import { checkClusterName, clusterExists, notStartedHere } from '../api/clusters.js';
 import { NodesFailedError } from '../api/control.js';
@@ -336,7 +336,7 @@ async function awaitStart(
     const electionsMs = options.isPatient ? ELECTIONS_MAX * 2 * record.electionTimeoutMs : 0;
     const timeoutMs = Math.max(options.timeoutMs, electionsMs);
     const usable = await awaitUsable(context, started, judge, { ...options, timeoutMs });
-    if (record.engine !== 'raft' || !record.formed) return usable;
+    if (!hasOwnLog(ENGINES[record.engine]) || !record.formed) return usable;
     const ids = record.members.map(({ id }) => id);
     const status = await awaitApplied(context.home, record, ids, options);
     // Applying its log may end a node, as when its data does not fit into the memory.

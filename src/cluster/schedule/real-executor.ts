@@ -3,6 +3,7 @@
 import { UserError, usageError } from '../../base/errors/user-error.js';
 import type { ActionName, FaultPlan } from '../../contracts/faults/fault-kind.js';
 import { planStep } from '../../contracts/faults/plan-fault.js';
+import { hasOwnLog } from '../../contracts/report/engines.js';
 import { type Backend, controlOf, resolveOne } from '../api/backend.js';
 import { parseCondition } from '../api/condition.js';
 import type { Control, NodeAction, Patience } from '../api/control.js';
@@ -153,7 +154,7 @@ async function loseDisk(request: Request): Promise<Partial<BegunAction>> {
 
 async function damageTail(request: Request): Promise<Partial<BegunAction>> {
   const { backend, control, toTheEnd } = request;
-  if (!backend.traits.hasSharedLog || !backend.traits.hasOwnData) {
+  if (!hasOwnLog(backend.traits)) {
     throw new UserError(
       'NOT_SUPPORTED',
       `Only the log of a Raft node can be damaged, and this cluster has ${backend.engine}.`,

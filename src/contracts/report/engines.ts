@@ -17,31 +17,47 @@ export interface EngineTraits {
   readonly hasTransactions: boolean;
   /** Its nodes hold the data themselves. Otherwise each is a gateway to another system that does. */
   readonly hasOwnData: boolean;
+  /** Its keys can be split into shards, each with a log of its own. */
+  readonly canShard: boolean;
 }
 
 export const ENGINES = {
-  raft: { hasLeader: true, hasSharedLog: true, hasTransactions: true, hasOwnData: true },
-  paxos: { hasLeader: false, hasSharedLog: false, hasTransactions: false, hasOwnData: true },
-  etcd: { hasLeader: true, hasSharedLog: true, hasTransactions: true, hasOwnData: false },
+  raft: { hasLeader: true, hasSharedLog: true, hasTransactions: true, hasOwnData: true, canShard: true },
+  paxos: { hasLeader: false, hasSharedLog: false, hasTransactions: false, hasOwnData: true, canShard: false },
+  etcd: { hasLeader: true, hasSharedLog: true, hasTransactions: true, hasOwnData: false, canShard: false },
 } as const satisfies Readonly<Record<string, EngineTraits>>;
 
 /** Chosen when a cluster is created. */
 export type EngineName = keyof typeof ENGINES;
 
-type WithOwnData<Name extends EngineName> = Name extends EngineName
-  ? (typeof ENGINES)[Name]['hasOwnData'] extends true
-    ? Name
-    : never
-  : never;
+export const ENGINE_NAMES = Object.keys(ENGINES) as readonly EngineName[];
+
+export type EngineWith<Trait extends keyof EngineTraits> = {
+  [Name in EngineName]: (typeof ENGINES)[Name][Trait] extends true ? Name : never;
+}[EngineName];
 
 /** The engines whose protocol is part of conclave. The simulator runs only these. */
-export type OwnEngineName = WithOwnData<EngineName>;
+export type OwnEngineName = EngineWith<'hasOwnData'>;
 
-export const OWN_ENGINE_NAMES = (Object.keys(ENGINES) as readonly EngineName[]).filter(
+export const OWN_ENGINE_NAMES = ENGINE_NAMES.filter(
   (name): name is OwnEngineName => ENGINES[name].hasOwnData,
 );
 
-export const ENGINE_NAMES = Object.keys(ENGINES) as readonly EngineName[];
+export function canShard(engine: EngineName): engine is EngineWith<'canShard'> {
+  return ENGINES[engine].canShard;
+}
+
+/** Whether the nodes keep and apply the shared log themselves, so that conclave can look into it. */
+export function hasOwnLog({ hasOwnData, hasSharedLog }: EngineTraits): boolean {
+  return hasOwnData && hasSharedLog;
+}
+
+/** Whether a report comes from an engine with a leader, and so has a role, a term and a commit index. */
+export function isLedReport(
+  report: { readonly engine: EngineName } | null,
+): report is { readonly engine: EngineWith<'hasLeader'> } {
+  return report !== null && ENGINES[report.engine].hasLeader;
+}
 
 /** How a read is answered: with the newest acknowledged value, or from the state of a single node. */
 export const CONSISTENCIES = ['linearizable', 'stale'] as const;

@@ -1,5 +1,6 @@
 /** Decides from the reports of nodes who leads a group, and whether it has a quorum. Every tool takes these figures from here. */
 import { describeNodeFault } from '../faults/node-fault.js';
+import { isLedReport } from './engines.js';
 import { canExchange, isCutOff, type LinkedNode } from './links.js';
 import type { Electorates, Observed } from './membership.js';
 
@@ -49,9 +50,7 @@ export function takesPart(node: SeenNode, nodes: readonly Pick<SeenNode, 'report
  */
 export function leadershipOf(
   nodes: readonly SeenNode[],
-  claims: Claims = new Map(
-    nodes.flatMap(({ id, report }) => (report === null || report.engine === 'paxos' ? [] : [[id, report]])),
-  ),
+  claims: Claims = new Map(nodes.flatMap(({ id, report }) => (isLedReport(report) ? [[id, report]] : []))),
 ): { readonly leader: string | null; readonly term: number | null } {
   const all = [...claims.values()];
   const term = all.length === 0 ? null : Math.max(...all.map((claim) => claim.term));

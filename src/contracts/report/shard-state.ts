@@ -3,7 +3,7 @@
 import { placeShards, type ShardPlacement } from '../shards/placement.js';
 import { type ShardId, type SlotRange, shardIds, slotsOf } from '../shards/slots.js';
 import { countVotes, leadershipOf, type SeenNode, shortfallOf } from './leadership.js';
-import type { Electorates } from './membership.js';
+import type { Electorates, Observed } from './membership.js';
 import type { ReplicaReport, ShardingReport } from './shard-report.js';
 
 export interface ShardState {
@@ -31,10 +31,8 @@ export interface ShardState {
 }
 
 /** The report of the node that knows the newest placement; null if no node reports shards. */
-export function newestSharding(
-  nodes: readonly { readonly sharding: ShardingReport | null }[],
-): ShardingReport | null {
-  const known = nodes.flatMap(({ sharding }) => sharding ?? []);
+export function newestSharding(reports: readonly Observed[]): ShardingReport | null {
+  const known = reports.flatMap((report) => (report.engine === 'raft' ? (report.sharding ?? []) : []));
   return known.sort((one, other) => other.placementVersion - one.placementVersion)[0] ?? null;
 }
 

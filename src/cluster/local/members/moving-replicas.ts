@@ -100,7 +100,7 @@ function movesTo(from: readonly ShardState[], to: readonly ShardState[]): readon
 
 /** If the leader is lost right after a change, the others may not know yet that it is committed. */
 function knowsPlacement(nodes: readonly ObservedNode[]): boolean {
-  const sharding = newestSharding(reportsOf(nodes).filter((report) => report.engine === 'raft'));
+  const sharding = newestSharding(reportsOf(nodes));
   const [voters] = electoratesAmong(nodes);
   return (
     sharding?.holders.length === voters.length && sharding.holders.every(({ name }) => voters.includes(name))

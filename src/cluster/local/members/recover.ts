@@ -3,7 +3,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { UserError, usageError } from '../../../base/errors/user-error.js';
 import { MapReply, type Reply } from '../../../base/resp/reply.js';
-import { ENGINES } from '../../../contracts/report/engines.js';
+import { ENGINES, hasOwnLog } from '../../../contracts/report/engines.js';
 import { hasToStayDown, repairOf } from '../../../server/wal/damage-remedy.js';
 import { DamagedLogError, DamagedSnapshotError } from '../../../server/wal/errors.js';
 import { examineData } from '../../../server/wal/examine-data.js';
@@ -58,10 +58,9 @@ export function examineSurvivor(
       record.members.map((member) => member.id),
     );
     await start({ ...context, record, processes, wait: patience }, [survivor.id]);
-    const { hasOwnData, hasSharedLog } = ENGINES[record.engine];
     return {
       ...survivor,
-      lastWriteMs: hasOwnData && hasSharedLog ? await timeOfLastWrite(record, survivor.id) : null,
+      lastWriteMs: hasOwnLog(ENGINES[record.engine]) ? await timeOfLastWrite(record, survivor.id) : null,
     };
   });
 }

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { UserError, withFileErrors } from '../../../base/errors/user-error.js';
 import { type ProcessIdentity, signalProcess, stateOf } from '../../../base/process/process-identity.js';
 import { pollUntil } from '../../../base/system/poll.js';
+import { ENGINES, hasOwnLog } from '../../../contracts/report/engines.js';
 import { wipeLastBatch } from '../../../server/wal/wipe-last-batch.js';
 import type { ActionPatience, NodeAction, NodeActionResult } from '../../api/control.js';
 import { resolveSelector } from '../../api/selectors.js';
@@ -49,7 +50,7 @@ export async function actOnNodes(
   // The lock is free again, so that a node with a long log can be stopped meanwhile.
   const record = requireClusterRecord(context.home, cluster);
   const ids = results.map(({ id }) => id);
-  if (record.engine === 'raft') await awaitApplied(context.home, record, ids, options);
+  if (hasOwnLog(ENGINES[record.engine])) await awaitApplied(context.home, record, ids, options);
   return results;
 }
 

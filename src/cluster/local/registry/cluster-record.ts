@@ -13,7 +13,7 @@ import { readBounded } from '../../../base/input/read-failure.js';
 import { decodeText } from '../../../base/input/text-encoding.js';
 import { isProcessIdentity, type ProcessIdentity } from '../../../base/process/process-identity.js';
 import type { MemberAddress as Address, EtcdAccess } from '../../../contracts/configuration/configuration.js';
-import { ENGINE_NAMES, type EngineName } from '../../../contracts/report/engines.js';
+import { canShard, ENGINE_NAMES, type EngineName } from '../../../contracts/report/engines.js';
 import { SHARDS_MAX, type Sharding } from '../../../contracts/shards/slots.js';
 import { checkFormat } from '../../../contracts/versions/file-format.js';
 import { FORMATS, versionFor } from '../../../contracts/versions/formats.js';
@@ -297,7 +297,7 @@ export function isRecord(value: unknown): value is ClusterRecord {
   // Without its shards, the nodes of a cluster would take their data for damaged.
   return value.sharding === undefined
     ? value.version <= versionFor('cluster', value)
-    : value.engine === 'raft';
+    : canShard(value.engine);
 }
 
 /** Every cluster whose file can be read; damaged files are reported separately. */

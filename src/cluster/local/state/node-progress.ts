@@ -4,6 +4,7 @@ import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Deadline } from '../../../base/system/poll.js';
 import { PROGRESS_FILE } from '../../../contracts/configuration/configuration.js';
+import { isLedReport } from '../../../contracts/report/engines.js';
 import type { Home } from '../registry/home.js';
 import type { ObservedNode } from './observed-node.js';
 
@@ -63,7 +64,7 @@ interface LogPosition {
 }
 
 function logsOf({ report }: ObservedNode): readonly LogPosition[] {
-  if (report === null || report.engine === 'paxos') return [];
+  if (!isLedReport(report)) return [];
   const held = report.engine === 'raft' ? (report.sharding?.held ?? []) : [];
   return [
     { ...report, group: 'all nodes' },

@@ -3,6 +3,7 @@
  * rules find its leader, its quorum and its troubles.
  */
 
+import { canShard } from '../../../contracts/report/engines.js';
 import type { NodeReport } from '../../../contracts/report/node-report.js';
 import { placementOf, type ShardState, shardStates } from '../../../contracts/report/shard-state.js';
 import { type Sharding, slotsOf } from '../../../contracts/shards/slots.js';
@@ -24,7 +25,7 @@ export function describeShards(
   nodes: readonly ObservedNode[],
   group: Pick<ClusterStatus, 'commitIndex' | 'leader' | 'nodes' | 'quorum' | 'term'>,
 ): readonly ShardStatus[] {
-  if (record.engine !== 'raft') return [];
+  if (!canShard(record.engine)) return [];
   if (record.sharding !== undefined)
     return observeShards(record, nodes).map(
       ({ electorates: _electorates, reports: _reports, ...shard }) => shard,

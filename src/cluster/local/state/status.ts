@@ -1,7 +1,7 @@
 /** The current status of a cluster. Always queried live; nothing is cached. */
 
 import { type ProcessIdentity, refreshStates, stateOf } from '../../../base/process/process-identity.js';
-import type { EngineName } from '../../../contracts/report/engines.js';
+import { type EngineName, isLedReport } from '../../../contracts/report/engines.js';
 import type { EtcdReport } from '../../../contracts/report/etcd-report.js';
 import { countVotes, leadershipOf, shortfallOf } from '../../../contracts/report/leadership.js';
 import { isCutOff } from '../../../contracts/report/links.js';
@@ -33,7 +33,7 @@ export { hasStarted, type ObservedNode, reportsOf };
 
 /** Null if the node did not answer, or if its engine has no leader. */
 export function ledReportOf(report: NodeReport | null): RaftReport | EtcdReport | null {
-  return report === null || report.engine === 'paxos' ? null : report;
+  return isLedReport(report) ? report : null;
 }
 
 /**
@@ -185,8 +185,7 @@ export function summarize(record: ClusterRecord, nodes: readonly ObservedNode[])
   const otherVersions = otherVersionsOf(record, reportsOf(nodes));
   const warnings = nodes[0]?.warnings ?? [];
   const figures = described.flatMap(({ paxos }) => paxos ?? []);
-  const ring =
-    record.sharding && newestSharding(reportsOf(nodes).filter((report) => report.engine === 'raft'));
+  const ring = record.sharding && newestSharding(reportsOf(nodes));
   const status = {
     cluster: record.name,
     engine: record.engine,

@@ -3,6 +3,7 @@
 import { MapReply, type Reply } from '../../../base/resp/reply.js';
 import { toBinary } from '../../../base/text/binary-text.js';
 import { toPrintable } from '../../../base/text/printable.js';
+import { ENGINES, hasOwnLog } from '../../../contracts/report/engines.js';
 import { listOf, readFields, text } from '../../../contracts/report/fields.js';
 import { type HeldRegister, REGISTER_FIELDS } from '../../../contracts/report/paxos-report.js';
 import type { ShardId } from '../../../contracts/shards/slots.js';
@@ -25,8 +26,9 @@ export async function inspectNode(
   node: string,
   shard?: ShardId,
 ): Promise<Inspection> {
-  // Paxos nodes have no shared log.
-  const entries = record.engine === 'raft' ? await inspectLog(record, node, null, shard).catch(() => []) : [];
+  const entries = hasOwnLog(ENGINES[record.engine])
+    ? await inspectLog(record, node, null, shard).catch(() => [])
+    : [];
   return { entries, lines: newestLines(home, record, node) };
 }
 

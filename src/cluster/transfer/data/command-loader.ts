@@ -8,7 +8,7 @@ import { ErrorReply, QUEUED, type Reply, SimpleString } from '../../../base/resp
 import { markStep } from '../../../base/system/step.js';
 import { formatCount, formatNumber } from '../../../base/text/count.js';
 import { toPrintable, toReadable } from '../../../base/text/printable.js';
-import type { EngineTraits } from '../../../contracts/report/engines.js';
+import { type EngineTraits, hasOwnLog } from '../../../contracts/report/engines.js';
 import { ClientError, explainClientError } from '../../api/client-error.js';
 import { nameOf } from '../../api/connection-commands.js';
 import type { Keys, Outcome } from '../../api/keys.js';
@@ -47,8 +47,8 @@ export class CommandLoader {
 
   /** Resolves once there is room for more. */
   async load(commands: readonly FileCommand[]): Promise<void> {
-    const { hasOwnData, hasSharedLog, hasTransactions } = this.traits;
-    const countMax = BATCH_COMMANDS[hasOwnData && hasSharedLog ? 'withOwnLog' : 'without'];
+    const { hasTransactions } = this.traits;
+    const countMax = BATCH_COMMANDS[hasOwnLog(this.traits) ? 'withOwnLog' : 'without'];
     let batch: FileCommand[] = [];
     let bytes = 0;
     for (const command of commands) {

@@ -7,6 +7,7 @@ import {
   type SettingState,
   type Settings,
 } from '../../../cluster/api/settings.js';
+import { canShard } from '../../../contracts/report/engines.js';
 import { type CreationFlags, creationRequest } from '../clusters/creation-flags.js';
 import type { CommandContext } from '../command-context.js';
 import { type DescribedProject, PROJECT_KEYS, type ProjectSettings } from './project-keys.js';
@@ -42,7 +43,7 @@ function overriddenKeys(flags: StartFlags, settings: Settings): readonly string[
     ...(flags.endpoint === false ? ['standalone', 'port', 'bind'] : []),
     ...(asksForEndpoint(flags) ? ['endpoint'] : []),
     ...(flags.shards === undefined ? [] : ['standalone']),
-    ...(flags.standalone || (flags.engine ?? 'raft') !== 'raft' ? ['shards', 'replicas', 'redirects'] : []),
+    ...(flags.standalone || !canShard(flags.engine ?? 'raft') ? ['shards', 'replicas', 'redirects'] : []),
     ...(flags.tempo === undefined ? [] : ['heartbeat', 'election-timeout']),
   ];
 }

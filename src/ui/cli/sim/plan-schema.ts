@@ -3,7 +3,7 @@
 import * as v from 'valibot';
 import { fields } from '../../../base/input/schema.js';
 import { LOCK_TTL_MS_MAX, LOCK_TTL_MS_MIN } from '../../../base/resp/lock-limits.js';
-import { OWN_ENGINE_NAMES } from '../../../contracts/report/engines.js';
+import { canShard, OWN_ENGINE_NAMES } from '../../../contracts/report/engines.js';
 import { SHARDS_MAX } from '../../../contracts/shards/slots.js';
 import { VARIANT_NAMES } from '../../../verify/sim/faults/variants.js';
 import { PLAN_NODES_MAX, type Plan } from '../../../verify/sim/plan.js';
@@ -94,7 +94,7 @@ const anyPlan: v.GenericSchema<unknown, Plan> = fields({
 
 export const planSchema: v.GenericSchema<unknown, Plan> = v.pipe(
   anyPlan,
-  v.check(({ engine, sharding }) => engine === 'raft' || sharding === undefined, 'only Raft can have shards'),
+  v.check(({ engine, sharding }) => canShard(engine) || sharding === undefined, 'only Raft can have shards'),
   v.check(
     ({ engine, lasting }) => engine === 'raft' || lasting === undefined,
     'only Raft can have lasting faults',

@@ -2,7 +2,7 @@
 
 import type { Paint } from '../../../base/text/paint.js';
 import { wrapWords } from '../../../base/text/text-width.js';
-import type { OwnEngineName } from '../../../contracts/report/engines.js';
+import { ENGINES, type OwnEngineName } from '../../../contracts/report/engines.js';
 import type { RunOutcome } from '../../../verify/sim/campaigns/worker-protocol.js';
 import type { PlannedFault } from '../../../verify/sim/faults/planned-fault.js';
 import { lastingText } from '../../../verify/sim/lasting-faults.js';
@@ -69,9 +69,9 @@ export function formatOutcome(outcome: RunOutcome, engine: OwnEngineName, paint:
   const counts = [
     `${secondsText(simulatedMs)} of virtual time`,
     countText(steps, 'step'),
-    engine === 'paxos'
-      ? `${countText(committed, 'value')} chosen`
-      : `${countText(committed, 'entry', 'entries')} committed`,
+    ENGINES[engine].hasSharedLog
+      ? `${countText(committed, 'entry', 'entries')} committed`
+      : `${countText(committed, 'value')} chosen`,
     countText(operations, 'operation'),
   ];
   return `\n${verdict}\n${paint('dim', `${counts.join(', ')}; digest ${digest}`)}\n`;

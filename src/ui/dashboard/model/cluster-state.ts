@@ -2,7 +2,7 @@
 
 import type { EndpointStatus } from '../../../cluster/api/status.js';
 import { describesLinks } from '../../../contracts/faults/node-fault.js';
-import type { EngineName } from '../../../contracts/report/engines.js';
+import { type EngineName, isLedReport } from '../../../contracts/report/engines.js';
 import {
   countVotes,
   leadershipOf,
@@ -240,7 +240,7 @@ export type LedReport = RaftReport | EtcdReport;
 
 /** Null before the first report, and under Paxos. */
 export function ledReport({ report }: NodeState): LedReport | null {
-  return report === null || report.engine === 'paxos' ? null : report;
+  return isLedReport(report) ? report : null;
 }
 
 /** Null before the first report, and under other engines than Paxos. */

@@ -1,4 +1,6 @@
 /** How far a node is behind its leader, computed from both logs as they are shown, so that number and lanes agree. */
+
+import { isLedReport } from '../../../contracts/report/engines.js';
 import type { TermRun } from '../../../contracts/report/raft-report.js';
 import { type ClusterState, isPresent, leaderOf, ledReport, type NodeState } from './cluster-state.js';
 import type { RaftReport } from './observation.js';
@@ -7,7 +9,7 @@ import type { RaftReport } from './observation.js';
 export function lagOf(state: ClusterState, node: NodeState): number | null {
   const leader = leaderOf(state);
   const report = ledReport(node);
-  if (leader === null || !isPresent(leader) || leader.report.engine === 'paxos') return null;
+  if (leader === null || !isPresent(leader) || !isLedReport(leader.report)) return null;
   if (report === null || !isPresent(node)) return null;
   if (leader.report.engine === 'raft' && report.engine === 'raft') {
     return leader.report.lastLogIndex - agreedIndex(leader.report, report);

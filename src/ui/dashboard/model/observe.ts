@@ -1,6 +1,6 @@
 /** Computes the next state from the current state and one observation. */
 
-import { ENGINES } from '../../../contracts/report/engines.js';
+import { ENGINES, isLedReport } from '../../../contracts/report/engines.js';
 import type { ClusterEvent } from '../../../contracts/trace/events.js';
 import { applicationAfter } from './application.js';
 import { clusterAbsent, endpointChanged, membershipChanged } from './change-of-cluster.js';
@@ -180,8 +180,7 @@ function reportTaken(
  */
 function isBehind(report: NodeReport, known: NodeReport): boolean {
   if (report.engine === 'paxos') return known.engine === 'paxos' && report.chosen < known.chosen;
-  if (known.engine === 'paxos') return false;
-  return report.term < known.term || report.commitIndex < known.commitIndex;
+  return isLedReport(known) && (report.term < known.term || report.commitIndex < known.commitIndex);
 }
 
 function proposalsAfter(

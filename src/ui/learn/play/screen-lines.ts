@@ -1,5 +1,6 @@
 /** The screen of `conclave play`: the explanation, the picture beside the logs and the messages in flight, and what the last step did. */
 import { BLANK, beside, fitted, type Line, type Span, spread } from '../../../base/text/span.js';
+import { ENGINES } from '../../../contracts/report/engines.js';
 import { type Frame, isProblem } from '../../../verify/sim/scenario/frame.js';
 import type { ClusterState } from '../../dashboard/model/cluster-state.js';
 import { editedLine } from '../../dashboard/view/panels/console-lines.js';
@@ -144,7 +145,7 @@ function explanationLines({ frames, leftAt, position, script }: Playing, width: 
   const isEmpty = script.frames.length === 1;
   let text = frames[position]?.explanation ?? '';
   if (text === '' && isEmpty && position === 0)
-    text = `Nothing happens by itself here. Select a node with its number, and press ${script.scenario.engine === 'raft' ? 't to time it out' : 'o to propose'} or p to put a value. Then press d to deliver one message, or s to deliver all.`;
+    text = `Nothing happens by itself here. Select a node with its number, and press ${ENGINES[script.scenario.engine].hasLeader ? 't to time it out' : 'o to propose'} or p to put a value. Then press d to deliver one message, or s to deliver all.`;
   else if (text === '' && leftAt !== null && position > leftAt && !isEmpty)
     text = 'You have left the script, so its explanations have stopped. Press r to return to it.';
   const lines = wrapped(text, width).map((row): Line => [{ text: row, colour: 'cyan' }]);

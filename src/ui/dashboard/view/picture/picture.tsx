@@ -2,6 +2,7 @@
 import { type ReactElement, useEffect, useReducer, useRef } from 'react';
 import type { Line } from '../../../../base/text/span.js';
 import type { PeerMessage } from '../../../../contracts/trace/peer-message.js';
+import { subjectOf } from '../../control/view-state.js';
 import { type ClusterState, faultsOf } from '../../model/cluster-state.js';
 import { decisionsPerSecond } from '../../model/decision-history.js';
 import { hasSlowTimer } from '../../model/election-timer.js';
@@ -62,7 +63,7 @@ export function Picture({ state: all, ui, width, height, source, isCalm }: Pictu
   const isLive = ui.frozen === null;
   // A question that went into a partition waits for its timeout, long after the partition has healed.
   const situation = state.nodes.map((node) => `${node.process} ${faultsOf(node)}`).join();
-  const inspect = state.engine === 'paxos' ? source.inspectRegisters : null;
+  const inspect = subjectOf(state.engine) === 'registers' ? source.inspectRegisters : null;
   const registers = usePolled(inspect, ui.key, isLive, situation, state.revision);
   const shown = withNewestRegister(state, isLive ? (registers ?? []) : []);
   const lines = pictureLines(shown, ui, moment, theme, { width, height }) ?? NO_ROOM;
