@@ -15,7 +15,7 @@ export default class Explore extends BaseCommand {
 
 The report has one entry for each cause, with its line: a race, a key that never expires, a lost value, a lock of another owner, a write that was applied twice, a wrong result, or a test that hung. What the client library does by itself is one entry at the end. Each was confirmed by running a test alone. A test that only reports the injected error is no finding.
 
-It works test by test with pytest, Vitest, Jest, Mocha, node:test and Minitest, also behind a script, and needs no change to your project. Any other command counts as one test. The command gets no input, and its output goes into a file for each run. Ctrl-C prints the report so far.
+It works test by test with pytest, Vitest, Jest, Mocha, node:test, Minitest and RSpec, also behind a script, and needs no change to your project. Any other command counts as one test. The command gets no input, and its output goes into a file for each run. Ctrl-C prints the report so far.
 
 The command runs many times, with every step that a plain run reaches. Steps behind a failing test runner run only with --keep-going.
 
