@@ -3,7 +3,7 @@ import { PlayKeys } from '../../src/ui/learn/play/play-keys.js';
 import { PlaySession } from '../../src/ui/learn/play/play-session.js';
 import { screenLines } from '../../src/ui/learn/play/screen-lines.js';
 import { UNICODE } from '../../src/ui/terminal/glyphs.js';
-import { parseScenario } from '../../src/verify/sim/scenario/parse-scenario.js';
+import { parseScenario } from '../../src/verify/sim/scenario/language/parse-scenario.js';
 import { summary, timed } from './harness.js';
 
 const ROUNDS = 20;

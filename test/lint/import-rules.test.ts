@@ -174,6 +174,7 @@ test.each([
   ['server/replica', ['contract', 'shared', 'engines']],
   ['server/replica', ['contract', 'shared', 'services']],
   ['server/replica/engines', ['raft', 'shards']],
+  ['verify/sim', ['world', 'workload', 'faults', 'checkers', 'driver', 'transcript', 'bugs', 'scenario']],
   ['cluster/local', ['registry', 'processes', 'state', 'nodes']],
   ['server/node/clients', ['replies', 'context', 'node-commands', 'requests', 'connections']],
 ])('in %s, the folders %j import only downward', (parent, folders) => {

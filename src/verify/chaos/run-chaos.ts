@@ -8,7 +8,7 @@ import { formatCount } from '../../base/text/count.js';
 import { durationText } from '../../base/text/duration.js';
 import { shellWord } from '../../base/text/shell-word.js';
 import { formatSchedule, type ScheduledStep } from '../../cluster/schedule/schedule.js';
-import { reduceList } from '../sim/reduce-list.js';
+import { reduceList } from '../sim/driver/reduce-list.js';
 import { stepKindOf } from './encounters.js';
 import {
   makeDatedFolder,

@@ -1,21 +1,22 @@
 /**
  * The plan of a run: size and settings of the cluster, behaviour of the clients, and the schedule of faults.
+ * It is plain data, so that it can be displayed, shrunk and replayed.
  */
 
 import type { StepPlan } from '../../contracts/faults/plan-fault.js';
 import type { OwnEngineName } from '../../contracts/report/engines.js';
 import type { Sharding } from '../../contracts/shards/slots.js';
 import type { NodeId } from '../../protocols/consensus/types.js';
+import type { PaxosReplicaSettings } from '../../server/replica/engines/paxos/paxos-parts.js';
 import { WORKLOAD_NAMES, type Workload } from '../workload/workload.js';
-import type { PlannedFault } from './faults/planned-fault.js';
-import type { Latency } from './network.js';
-import type { PaxosPlan } from './paxos-plan.js';
 
 /** `locks`: strings, and clients that compete for locks. `watch`: all types, and clients that watch keys. `cache`: strings, and clients with caches. `order`: strings, and clients that do not wait for replies. */
 export const SIMULATED_WORKLOADS = [...WORKLOAD_NAMES, 'locks', 'watch', 'cache', 'order'] as const;
 export type SimulatedWorkload = (typeof SIMULATED_WORKLOADS)[number];
 
 export type PlannedSharding = Pick<Sharding, 'replicas' | 'shards'>;
+
+export type PaxosPlan = Omit<PaxosReplicaSettings['paxos'], 'requestTicks'>;
 
 export interface Plan {
   readonly seed: number;
@@ -53,6 +54,35 @@ export interface Plan {
   readonly faults: readonly PlannedFault[];
   /** Only for Raft: faults that begin after all other checks, and never end. */
   readonly lasting?: LastingFaults | undefined;
+}
+
+export interface Latency {
+  readonly minMs: number;
+  readonly maxMs: number;
+}
+
+/**
+ * The nodes that a fault strikes. `leader` is the node that leads when the fault begins. `new leader` delays
+ * the fault until shortly after the next election, without changing its length.
+ */
+export type FaultTarget = 'leader' | 'new leader' | readonly NodeId[];
+
+/** The part of a fault that its kind draws. */
+export interface DrawnFault {
+  readonly target: FaultTarget;
+  /** The strength of the fault; its meaning depends on the kind. */
+  readonly amount: number;
+}
+
+/** A fault with its times, in virtual milliseconds since the start. */
+export interface PlannedFault extends DrawnFault {
+  readonly name: string;
+  readonly atMs: number;
+  readonly untilMs: number;
+  /** As in a schedule. They take the place of the target and the amount. */
+  readonly words?: readonly string[];
+  /** Only in the steps of a run: why the fault was not possible. */
+  readonly refusal?: string;
 }
 
 /** How much longer every message and every operation of a disk takes. */

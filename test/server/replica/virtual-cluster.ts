@@ -9,7 +9,7 @@ import { RaftReplica } from '../../../src/server/replica/engines/raft/raft-repli
 import type { SingleCommand } from '../../../src/server/store/command.js';
 import { commandTable } from '../../../src/server/store/commands/command-table.js';
 import type { Interpreter } from '../../../src/server/store/commands/scripts/interpreter.js';
-import { ScriptedCluster } from '../../../src/verify/sim/scripted-cluster.js';
+import { ScriptedCluster } from '../../../src/verify/sim/world/scripted-cluster.js';
 import { plain } from '../store/machine.js';
 import { TUNING } from './paxos-cluster.js';
 

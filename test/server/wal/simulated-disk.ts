@@ -4,7 +4,7 @@
  */
 
 import type { DiskFile, FileSystem } from '../../../src/server/wal/files/file-system.js';
-import { SimulatedDisk as Disk } from '../../../src/verify/sim/disk/simulated-disk.js';
+import { SimulatedDisk as Disk } from '../../../src/verify/sim/world/disk/simulated-disk.js';
 
 /** A small random generator: the same seed gives the same numbers. */
 export function seeded(seed: number): () => number {

@@ -2,7 +2,7 @@
 
 import type { Paint } from '../../../base/text/paint.js';
 import type { CampaignProgress, CampaignResult } from '../../../verify/sim/campaigns/campaign.js';
-import type { ShardCounts } from '../../../verify/sim/shards/shard-counts.js';
+import type { ShardCounts } from '../../../verify/sim/checkers/shard-counts.js';
 import { secondsText } from '../../../verify/sim/transcript/fault-text.js';
 import { countText, nodesText, simulatedText, spanText } from './figures.js';
 import { flagWords, type PlanRequest } from './plan-flags.js';

@@ -16,7 +16,7 @@ import { OWN_ENGINE_NAMES, type OwnEngineName } from '../../../contracts/report/
 import { DEFAULT_REPLICAS, SHARDS_MAX } from '../../../contracts/shards/slots.js';
 import { choicesOf, engineOf } from '../../../verify/sim/bugs/bugs.js';
 import type { PlantedBug } from '../../../verify/sim/bugs/planted-bug.js';
-import { drawPlan } from '../../../verify/sim/draw-plan.js';
+import { drawPlan } from '../../../verify/sim/driver/draw-plan.js';
 import { VARIANT_NAMES } from '../../../verify/sim/faults/variants.js';
 import {
   DEFAULT_DURATION_MS,

@@ -4,9 +4,8 @@ import type { Paint } from '../../../base/text/paint.js';
 import { wrapWords } from '../../../base/text/text-width.js';
 import { ENGINES, type OwnEngineName } from '../../../contracts/report/engines.js';
 import type { RunOutcome } from '../../../verify/sim/campaigns/worker-protocol.js';
-import type { PlannedFault } from '../../../verify/sim/faults/planned-fault.js';
-import { lastingText } from '../../../verify/sim/lasting-faults.js';
-import type { Plan } from '../../../verify/sim/plan.js';
+import { lastingText } from '../../../verify/sim/checkers/final/lasting-faults.js';
+import type { Plan, PlannedFault } from '../../../verify/sim/plan.js';
 import { secondsText } from '../../../verify/sim/transcript/fault-text.js';
 import { countText, nodesText } from './figures.js';
 

@@ -8,9 +8,14 @@ import { withSource } from '../../../base/errors/wrong-value.js';
 import { expandHome, writeUserFile } from '../../../base/input/user-file.js';
 import { shellWord } from '../../../base/text/shell-word.js';
 import { type Frame, isProblem, type Note } from '../../../verify/sim/scenario/frame.js';
-import { checkRoomAfter, parseStatement } from '../../../verify/sim/scenario/parse-scenario.js';
+import { checkRoomAfter, parseStatement } from '../../../verify/sim/scenario/language/parse-scenario.js';
+import {
+  beginningOf,
+  isAction,
+  type Scenario,
+  scenarioText,
+} from '../../../verify/sim/scenario/language/scenario.js';
 import { playScenario } from '../../../verify/sim/scenario/play-scenario.js';
-import { beginningOf, isAction, type Scenario, scenarioText } from '../../../verify/sim/scenario/scenario.js';
 import type { NamedScenario } from './scenario-files.js';
 
 interface Timeline {

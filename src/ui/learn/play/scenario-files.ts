@@ -6,8 +6,8 @@ import { usageError } from '../../../base/errors/user-error.js';
 import { quoted } from '../../../base/errors/wrong-value.js';
 import { readUserFile } from '../../../base/input/user-file.js';
 import { builtFile } from '../../../base/system/built-file.js';
-import { parseScenario } from '../../../verify/sim/scenario/parse-scenario.js';
-import type { Scenario } from '../../../verify/sim/scenario/scenario.js';
+import { parseScenario } from '../../../verify/sim/scenario/language/parse-scenario.js';
+import type { Scenario } from '../../../verify/sim/scenario/language/scenario.js';
 
 const FOLDER = builtFile('..', 'examples', 'scenarios');
 /** Lessons are numbered in the order in which to take them. A letter inserts one, so that the others keep their paths. */

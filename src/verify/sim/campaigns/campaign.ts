@@ -3,9 +3,9 @@
  * beyond the first violation, which only started because of the parallelism, do not count.
  */
 
-import { TraceDigest } from '../digest.js';
+import { addShardCounts, type ShardCounts } from '../checkers/shard-counts.js';
+import { TraceDigest } from '../driver/digest.js';
 import type { Plan } from '../plan.js';
-import { addShardCounts, type ShardCounts } from '../shards/shard-counts.js';
 import type { Violation } from '../violation.js';
 import type { RunOutcome } from './worker-protocol.js';
 

@@ -1,8 +1,8 @@
 /** Simulates a run with the real Lua interpreter, which the simulator itself may not load. */
 import { createInterpreter } from '../../../server/scripting/interpreter.js';
 import type { Interpreter } from '../../../server/store/commands/scripts/interpreter.js';
+import { type RunOptions, type RunResult, Simulation } from '../driver/simulation.js';
 import type { Plan } from '../plan.js';
-import { type RunOptions, type RunResult, Simulation } from '../simulation.js';
 
 /** That of the node whose script is running. */
 let random = (): number => 0;

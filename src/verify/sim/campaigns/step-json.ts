@@ -5,8 +5,8 @@ import { replyToJson } from '../../../base/text/reply-text.js';
 import { shardOfGroup } from '../../../contracts/shards/slots.js';
 import type { ForwardOutcome, ReplicaMessage } from '../../../server/replica/contract/replica-message.js';
 import type { HistoryCommand } from '../../check/history.js';
-import type { Transmission } from '../network.js';
-import type { Step } from '../steps.js';
+import type { Step } from '../driver/steps.js';
+import type { Transmission } from '../world/network.js';
 
 /** Times are in virtual milliseconds, rounded to microseconds. */
 export function stepToJson(step: Step): Record<string, unknown> {

@@ -1,8 +1,8 @@
 /** Writes the transcript of a run line by line, in one of several formats. */
 import { painter } from '../../../base/text/paint.js';
 import { tonePaint } from '../../../base/text/tones.js';
+import type { Step } from '../driver/steps.js';
 import type { Plan } from '../plan.js';
-import type { Step } from '../steps.js';
 import { secondsText } from '../transcript/fault-text.js';
 import { Lanes } from '../transcript/lanes.js';
 import { RowBuilder, type TimedRow } from '../transcript/row-builder.js';

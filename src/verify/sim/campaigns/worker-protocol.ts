@@ -1,6 +1,7 @@
 /** The messages between a command of the simulator and its worker threads: plain data that can be copied. */
+
+import type { RunResult } from '../driver/simulation.js';
 import type { Plan } from '../plan.js';
-import type { RunResult } from '../simulation.js';
 import type { Sighting } from '../transcript/watcher.js';
 
 /** The format and extent of a transcript. */

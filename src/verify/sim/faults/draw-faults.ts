@@ -7,9 +7,8 @@
 import type { Random } from '../../../base/random/random.js';
 import { findKind } from '../../../contracts/faults/catalogue.js';
 import type { NodeId } from '../../../protocols/consensus/types.js';
-import type { Plan } from '../plan.js';
+import type { FaultTarget, LastingFaults, Plan, PlanChoices, PlannedFault } from '../plan.js';
 import { drawMemberChanges } from './draw-member-changes.js';
-import type { FaultTarget, PlannedFault } from './planned-fault.js';
 import { drawTarget, VARIANT_NAMES, VARIANTS } from './variants.js';
 
 const CALM_AT_START_MS = 500;
@@ -37,6 +36,9 @@ const THEMES: readonly (readonly string[])[] = [
 const DAMAGES: readonly string[] = ['damaged-tail', 'lost-disk'];
 const DAMAGED_RUNS = 0.3;
 const SEPARATE: readonly string[] = [...DAMAGES, 'members'];
+
+/** The share of the runs under Raft that end with lasting faults. */
+const LASTING_RUNS = 0.25;
 
 /** Settings shared by all faults of a run. */
 interface Weather {
@@ -74,6 +76,18 @@ export function drawFaults(
       ? drawMemberChanges(random.stream('members'), nodes, founders, durationMs)
       : []),
   ]);
+}
+
+/** `allowed`: the kinds of faults that the user chose. */
+export function drawLastingFaults(random: Random, allowed: PlanChoices['faults']): LastingFaults | undefined {
+  const draw = (kind: string, amounts: readonly number[]): number =>
+    allowed?.includes(kind) === false ? 0 : random.pick(amounts);
+  if (!random.chance(LASTING_RUNS)) return undefined;
+  const lasting = {
+    delayMs: draw('delay', [0, 150, 350, 1_000]),
+    diskMs: draw('slow-disk', [0, 0, 100, 500]),
+  };
+  return lasting.delayMs + lasting.diskMs === 0 ? undefined : lasting;
 }
 
 function drawUsual(

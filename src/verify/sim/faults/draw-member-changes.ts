@@ -5,8 +5,8 @@
 
 import type { Random } from '../../../base/random/random.js';
 import type { NodeId } from '../../../protocols/consensus/types.js';
+import type { PlannedFault } from '../plan.js';
 import { DEMOTED, drawMembers } from './members.js';
-import type { PlannedFault } from './planned-fault.js';
 
 const CALM_AT_START_MS = 500;
 const SPARES_MAX = 4;

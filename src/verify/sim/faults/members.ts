@@ -1,7 +1,7 @@
 /** An operator changes the members of the cluster, while other faults continue. */
 import type { Random } from '../../../base/random/random.js';
-import type { Leaving } from '../membership-goal.js';
-import type { DrawnFault } from './planned-fault.js';
+import type { DrawnFault } from '../plan.js';
+import type { Leaving } from './membership-goal.js';
 
 /** All sizes occur, but most clusters have three voters or more. */
 const SIZES = [1, 2, 3, 3, 4, 5];

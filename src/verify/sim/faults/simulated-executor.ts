@@ -2,16 +2,14 @@
 
 import type { ActionName, Rules } from '../../../contracts/faults/fault-kind.js';
 import { concerns, type NodeFault } from '../../../contracts/faults/node-fault.js';
-import type { ShardId } from '../../../contracts/shards/slots.js';
 import { isQuorum } from '../../../protocols/consensus/quorum.js';
 import type { NodeId } from '../../../protocols/consensus/types.js';
 import type { Loss } from '../../../server/wal/loss.js';
-import type { Network } from '../network.js';
-import type { Operator } from '../operator.js';
-import type { RandomStreams } from '../random-streams.js';
-import { replicaOf } from '../shards/replicas.js';
-import { shardsSurviveLossOf } from '../shards/survival.js';
-import type { SimulatedNode } from '../simulated-node.js';
+import type { Network } from '../world/network.js';
+import type { RandomStreams } from '../world/random-streams.js';
+import { leaderAmong, type SimulatedNode } from '../world/simulated-node.js';
+import type { Operator } from './operator.js';
+import { shardsSurviveLossOf } from './survival.js';
 
 /** The parts of the simulation that a fault may change. */
 export interface FaultContext {
@@ -99,16 +97,6 @@ function beginRule(network: Network, node: SimulatedNode, fault: NodeFault): End
     concerns: (from, to) =>
       (directions !== 'in' && isLink(from, to)) || (directions !== 'out' && isLink(to, from)),
   });
-}
-
-/** The leader of the highest term, in a shard or in the metadata group. */
-export function leaderAmong(
-  nodes: readonly SimulatedNode[],
-  shard: ShardId | null = null,
-): SimulatedNode | undefined {
-  const termOf = ({ replica }: SimulatedNode): number => replicaOf(replica, shard)?.term ?? 0;
-  const leaders = nodes.filter(({ replica }) => replicaOf(replica, shard)?.core.role === 'leader');
-  return leaders.sort((a, b) => termOf(b) - termOf(a))[0];
 }
 
 type NodeChange = (node: SimulatedNode, amount: number) => void;

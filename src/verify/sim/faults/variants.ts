@@ -4,10 +4,10 @@
  */
 import type { Random } from '../../../base/random/random.js';
 import type { NodeId } from '../../../protocols/consensus/types.js';
-import type { LinkFault } from '../network.js';
+import type { DrawnFault, FaultTarget } from '../plan.js';
+import type { LinkFault } from '../world/network.js';
+import { DISK_LATENCY_MS_MAX } from '../world/node-faults.js';
 import { drawMembers, leavingOf } from './members.js';
-import { DISK_LATENCY_MS_MAX } from './node-faults.js';
-import type { DrawnFault, FaultTarget } from './planned-fault.js';
 import { EXECUTORS, type Executor, once, onEach, setting } from './simulated-executor.js';
 
 interface Variant {

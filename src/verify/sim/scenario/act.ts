@@ -1,12 +1,12 @@
 /** Carries out one step of a scenario. */
 import { formatCount } from '../../../base/text/count.js';
 import type { NodeId } from '../../../protocols/consensus/types.js';
-import { addressOf } from '../membership-goal.js';
+import { addressOf } from '../faults/membership-goal.js';
+import type { Flight, ScenarioCluster } from './cluster/scenario-cluster.js';
 import { leaderIn } from './frame.js';
-import type { Action, MessageFilter, NodeSelector } from './scenario.js';
-import type { Flight, ScenarioCluster } from './scenario-cluster.js';
+import type { Action, MessageFilter, NodeSelector } from './language/scenario.js';
+import { badLine } from './language/words.js';
 import { settle, timeOut } from './timers.js';
-import { badLine } from './words.js';
 
 const CHOICES_SHOWN_MAX = 8;
 

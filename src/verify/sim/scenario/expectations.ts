@@ -2,8 +2,8 @@
 import type { BinaryString } from '../../../base/resp/reply.js';
 import { toPrintable } from '../../../base/text/printable.js';
 import { leaderIn, type NodeView, type Snapshot } from './frame.js';
-import type { Expectation } from './scenario.js';
-import { badLine } from './words.js';
+import type { Expectation } from './language/scenario.js';
+import { badLine } from './language/words.js';
 
 /** What was found instead; null if the expectation holds. Throws a usage error if it names a node that does not exist. */
 export function unexpected(expectation: Expectation, snapshot: Snapshot): string | null {

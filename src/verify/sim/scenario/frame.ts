@@ -5,7 +5,7 @@ import type { PeerMessage } from '../../../contracts/trace/peer-message.js';
 import type { Role } from '../../../protocols/consensus/events.js';
 import type { LogIndex, NodeId, Term } from '../../../protocols/consensus/types.js';
 import type { SimulatedReport } from '../transcript/node-report.js';
-import type { MessageKind } from './message-kinds.js';
+import type { MessageKind } from './language/message-kinds.js';
 
 export interface RaftView {
   readonly role: Role | 'pre-candidate';

@@ -9,12 +9,12 @@ import { UserError } from '../../../base/errors/user-error.js';
 import { formatCount, formatNumber } from '../../../base/text/count.js';
 import { sabotageOf } from '../bugs/bugs.js';
 import { act } from './act.js';
+import { ScenarioCluster } from './cluster/scenario-cluster.js';
 import { unexpected } from './expectations.js';
 import { type Frame, fingerprintOf, type Note } from './frame.js';
-import { initialStates } from './initial-logs.js';
-import { type Action, isAction, type Scenario, type Statement } from './scenario.js';
-import { ScenarioCluster } from './scenario-cluster.js';
-import { badLine } from './words.js';
+import { initialStates } from './language/initial-logs.js';
+import { type Action, isAction, type Scenario, type Statement } from './language/scenario.js';
+import { badLine } from './language/words.js';
 
 /** Each frame lists them all. One step can only multiply them by a little, so a check after it is early enough. */
 const FLIGHTS_MAX = 1000;

@@ -4,10 +4,10 @@ import type { NodeId } from '../../../protocols/consensus/types.js';
 import type { RaftCore } from '../../../protocols/raft/core.js';
 import { PaxosReplica } from '../../../server/replica/engines/paxos/paxos-replica.js';
 import { registerOf } from '../../../server/replica/engines/paxos/register-table.js';
+import type { ScenarioCluster } from './cluster/scenario-cluster.js';
+import { ELECTION_TICKS, REPEAT_MS } from './cluster/settings.js';
 import { fingerprintOf } from './frame.js';
-import type { MessageKind } from './message-kinds.js';
-import type { ScenarioCluster } from './scenario-cluster.js';
-import { ELECTION_TICKS, REPEAT_MS } from './settings.js';
+import type { MessageKind } from './language/message-kinds.js';
 
 /** More than any timer of a node takes, with all that it adds to a timeout. Only the backoff of a proposer can be longer. */
 const TICKS_MAX = 100;

@@ -4,7 +4,7 @@
 import { faultAt } from '../../../contracts/faults/fault-words.js';
 import type { NodeId } from '../../../protocols/consensus/types.js';
 import { leavingOf } from '../faults/members.js';
-import type { PlannedFault } from '../faults/planned-fault.js';
+import type { PlannedFault } from '../plan.js';
 
 interface Target {
   /** For example `n1 and n3`, or `the leader`. */

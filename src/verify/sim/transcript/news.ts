@@ -5,7 +5,7 @@
 
 import type { AppendEntries, AppendEntriesResponse, RaftMessage } from '../../../protocols/raft/messages.js';
 import type { ReplicaMessage } from '../../../server/replica/contract/replica-message.js';
-import type { Transmission } from '../network.js';
+import type { Transmission } from '../world/network.js';
 import { messageLabel } from './message-label.js';
 
 /** The latest facts sent in one direction between two nodes. */

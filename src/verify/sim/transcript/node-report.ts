@@ -2,8 +2,8 @@
 
 import type { ObservedPaxos, ObservedRaft } from '../../../contracts/report/node-report.js';
 import type { NodeId } from '../../../protocols/consensus/types.js';
-import type { SimulatedLink } from '../network.js';
-import type { SimulatedNode } from '../simulated-node.js';
+import type { SimulatedLink } from '../world/network.js';
+import type { SimulatedNode } from '../world/simulated-node.js';
 
 export type SimulatedReport = ObservedRaft | ObservedPaxos;
 

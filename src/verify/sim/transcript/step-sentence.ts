@@ -2,7 +2,7 @@
  * Describes steps as sentences, for the events before a violation; null for steps that only carry messages.
  */
 import { describeEvent } from '../../../contracts/trace/describe-event.js';
-import type { Step } from '../steps.js';
+import type { Step } from '../driver/steps.js';
 import { answerText, commandText } from './command-text.js';
 import { faultClause } from './fault-text.js';
 

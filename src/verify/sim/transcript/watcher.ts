@@ -9,10 +9,10 @@ import type { ClusterEvent } from '../../../contracts/trace/events.js';
 import type { SentMessage } from '../../../contracts/trace/peer-message.js';
 import type { NodeId } from '../../../protocols/consensus/types.js';
 import { partsOf, peerMessage } from '../../../server/replica/contract/peer-message.js';
-import type { SimulatedLink, Transmission } from '../network.js';
+import type { Step } from '../driver/steps.js';
 import type { Plan } from '../plan.js';
-import type { ProcessChange, SimulatedNode } from '../simulated-node.js';
-import type { Step } from '../steps.js';
+import type { SimulatedLink, Transmission } from '../world/network.js';
+import type { ProcessChange, SimulatedNode } from '../world/simulated-node.js';
 import { reportOf, type SimulatedReport } from './node-report.js';
 import { stepSentence, violationText } from './step-sentence.js';
 

@@ -21,7 +21,7 @@ import {
 import { planSchema } from '../../../../src/ui/cli/sim/plan-schema.js';
 import { chooseSeeds, seedFlags } from '../../../../src/ui/cli/sim/seeds.js';
 import { hasUnicode } from '../../../../src/ui/terminal/glyphs.js';
-import { drawPlan } from '../../../../src/verify/sim/draw-plan.js';
+import { drawPlan } from '../../../../src/verify/sim/driver/draw-plan.js';
 import type { PlanChoices } from '../../../../src/verify/sim/plan.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'conclave-plans-'));

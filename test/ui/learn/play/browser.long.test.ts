@@ -1,7 +1,7 @@
 /** The page of a scenario in a real browser. */
 import { describe, expect, it } from 'vitest';
 import { scenarioPage } from '../../../../src/ui/learn/play/page/scenario-page.js';
-import { parseScenario } from '../../../../src/verify/sim/scenario/parse-scenario.js';
+import { parseScenario } from '../../../../src/verify/sim/scenario/language/parse-scenario.js';
 import { playScenario } from '../../../../src/verify/sim/scenario/play-scenario.js';
 import { hasBrowser, useBrowser } from '../../../browser.js';
 

@@ -10,8 +10,8 @@ import { findScenario, shippedScenarios } from '../../../../src/ui/learn/play/sc
 import { screenLines } from '../../../../src/ui/learn/play/screen-lines.js';
 import { LEGENDS } from '../../../../src/ui/learn/play/transcript.js';
 import { UNICODE } from '../../../../src/ui/terminal/glyphs.js';
+import { emptyScenario } from '../../../../src/verify/sim/scenario/language/scenario.js';
 import { playScenario } from '../../../../src/verify/sim/scenario/play-scenario.js';
-import { emptyScenario } from '../../../../src/verify/sim/scenario/scenario.js';
 import { TEST_SEED } from '../../../seed.js';
 import { temporaryFolder, temporaryUserFolder } from '../../../temporary-folder.js';
 

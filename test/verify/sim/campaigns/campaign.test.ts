@@ -15,7 +15,7 @@ import {
 } from '../../../../src/verify/sim/campaigns/campaign.js';
 import { simulate } from '../../../../src/verify/sim/campaigns/simulate.js';
 import type { RunOutcome } from '../../../../src/verify/sim/campaigns/worker-protocol.js';
-import { drawPlan } from '../../../../src/verify/sim/draw-plan.js';
+import { drawPlan } from '../../../../src/verify/sim/driver/draw-plan.js';
 
 const plain = (_: string, text: string): string => text;
 const planOf = (seed: number): ReturnType<typeof drawPlan> => drawPlan(seed, { durationMs: 1_000 });

@@ -3,13 +3,16 @@ import { describe, expect, it } from 'vitest';
 import { Random } from '../../../../src/base/random/random.js';
 import { sabotageOf } from '../../../../src/verify/sim/bugs/bugs.js';
 import { act } from '../../../../src/verify/sim/scenario/act.js';
+import { Notes } from '../../../../src/verify/sim/scenario/cluster/notes.js';
+import { ScenarioCluster } from '../../../../src/verify/sim/scenario/cluster/scenario-cluster.js';
+import { SingleDecree } from '../../../../src/verify/sim/scenario/cluster/single-decree.js';
 import { isProblem } from '../../../../src/verify/sim/scenario/frame.js';
-import { Notes } from '../../../../src/verify/sim/scenario/notes.js';
-import { parseScenario, parseStatement } from '../../../../src/verify/sim/scenario/parse-scenario.js';
+import {
+  parseScenario,
+  parseStatement,
+} from '../../../../src/verify/sim/scenario/language/parse-scenario.js';
+import type { Action } from '../../../../src/verify/sim/scenario/language/scenario.js';
 import { playScenario } from '../../../../src/verify/sim/scenario/play-scenario.js';
-import type { Action } from '../../../../src/verify/sim/scenario/scenario.js';
-import { ScenarioCluster } from '../../../../src/verify/sim/scenario/scenario-cluster.js';
-import { SingleDecree } from '../../../../src/verify/sim/scenario/single-decree.js';
 import { TEST_SEED } from '../../../seed.js';
 
 const ONE_VALUE = 'only one value is chosen';

@@ -1,10 +1,10 @@
 /** The headings, steps and reasons of scenarios under Raft. */
 import { describe, expect, it } from 'vitest';
 import { isProblem } from '../../../../src/verify/sim/scenario/frame.js';
-import { initialStates } from '../../../../src/verify/sim/scenario/initial-logs.js';
-import { parseScenario } from '../../../../src/verify/sim/scenario/parse-scenario.js';
+import { initialStates } from '../../../../src/verify/sim/scenario/language/initial-logs.js';
+import { parseScenario } from '../../../../src/verify/sim/scenario/language/parse-scenario.js';
+import { beginningOf, scenarioText } from '../../../../src/verify/sim/scenario/language/scenario.js';
 import { playScenario } from '../../../../src/verify/sim/scenario/play-scenario.js';
-import { beginningOf, scenarioText } from '../../../../src/verify/sim/scenario/scenario.js';
 import { ALL_SCENARIOS } from './scenario-files.js';
 
 const LED = 'timeout n1; settle';

@@ -1,7 +1,7 @@
 /** The scenarios that ship, and those that only pin a planted bug. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { shippedScenarios } from '../../../../src/ui/learn/play/scenario-files.js';
-import { parseScenario } from '../../../../src/verify/sim/scenario/parse-scenario.js';
+import { parseScenario } from '../../../../src/verify/sim/scenario/language/parse-scenario.js';
 
 const BUGS = new URL('bugs/', import.meta.url);
 

@@ -4,11 +4,14 @@ import type { ReplicaMessage } from '../../../../src/server/replica/contract/rep
 import { findScenario, shippedScenarios } from '../../../../src/ui/learn/play/scenario-files.js';
 import { transcriptLines } from '../../../../src/ui/learn/play/transcript.js';
 import { act } from '../../../../src/verify/sim/scenario/act.js';
+import { ScenarioCluster } from '../../../../src/verify/sim/scenario/cluster/scenario-cluster.js';
 import { isProblem } from '../../../../src/verify/sim/scenario/frame.js';
-import { parseScenario, parseStatement } from '../../../../src/verify/sim/scenario/parse-scenario.js';
+import {
+  parseScenario,
+  parseStatement,
+} from '../../../../src/verify/sim/scenario/language/parse-scenario.js';
+import type { Action } from '../../../../src/verify/sim/scenario/language/scenario.js';
 import { playScenario } from '../../../../src/verify/sim/scenario/play-scenario.js';
-import type { Action } from '../../../../src/verify/sim/scenario/scenario.js';
-import { ScenarioCluster } from '../../../../src/verify/sim/scenario/scenario-cluster.js';
 import { ALL_SCENARIOS, VIOLATIONS } from './scenario-files.js';
 
 async function play(text: string, bug: string | null = null) {

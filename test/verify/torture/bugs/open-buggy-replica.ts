@@ -10,7 +10,7 @@ import type { NodeReplica } from '../../../../src/server/replica/contract/node-r
 import { PaxosReplica } from '../../../../src/server/replica/engines/paxos/paxos-replica.js';
 import { RaftReplica } from '../../../../src/server/replica/engines/raft/raft-replica.js';
 import { sabotageOf } from '../../../../src/verify/sim/bugs/bugs.js';
-import { NodeClock } from '../../../../src/verify/sim/clock.js';
+import { NodeClock } from '../../../../src/verify/sim/world/clock.js';
 import { losingPageCache } from './lost-page-cache.js';
 
 /** Set when the program is bundled; null: no bug. */

@@ -20,7 +20,7 @@ import { commandTable } from '../../../../../src/server/store/commands/command-t
 import type { Interpreter } from '../../../../../src/server/store/commands/scripts/interpreter.js';
 import type { FileSystem } from '../../../../../src/server/wal/files/file-system.js';
 import { forwardingTo } from '../../../../../src/server/wal/files/forwarding.js';
-import { EventQueue } from '../../../../../src/verify/sim/event-queue.js';
+import { EventQueue } from '../../../../../src/verify/sim/world/event-queue.js';
 import { plain } from '../../../store/machine.js';
 import { SimulatedDisk } from '../../../wal/simulated-disk.js';
 import { single } from '../../virtual-cluster.js';

@@ -1,0 +1,23 @@
+/** What a run tells the checker of its engine, which checks the invariants after every step. */
+import type { ReplicaEvent } from '../../../contracts/trace/events.js';
+import type { NodeId } from '../../../protocols/consensus/types.js';
+import type { ReplicaMessage } from '../../../server/replica/contract/replica-message.js';
+import type { SimulatedReplica } from '../world/open-replica.js';
+import type { ShardCounts } from './shard-counts.js';
+
+/** Checks one run. All methods but `forget` may throw `ViolationError`. */
+export interface EngineChecker {
+  /** The number of committed entries or chosen values. */
+  readonly committedCount: number;
+  readonly shardCounts?: ShardCounts;
+  /** Called for each event of a node. */
+  recorded?(event: ReplicaEvent): void;
+  /** Called after each step of a node. */
+  stepped(node: NodeId, replica: SimulatedReplica): void;
+  /** Called for each message that a node sends. */
+  sent(message: ReplicaMessage, replica: SimulatedReplica): void;
+  /** Called when the process of a node has ended. */
+  forget(node: NodeId): void;
+  /** Called when a node may have lost acknowledged data. */
+  damaged(node: NodeId): void;
+}

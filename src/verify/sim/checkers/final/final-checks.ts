@@ -1,0 +1,68 @@
+/** What is checked once the faults and clients of a run have stopped. The first violation ends the checks. */
+
+import { findKind } from '../../../../contracts/faults/catalogue.js';
+import { checkHistory } from '../../../check/check-history.js';
+import type { CheckResult } from '../../../check/verdict.js';
+import { judgeMessages } from '../../../workload/judge-messages.js';
+import { ViolationError } from '../../violation.js';
+import { everyPrefixOf, keyPrefixesOf } from '../../workload/key-prefixes.js';
+import type { EndingRun } from './ending-run.js';
+import { checkLastingFaults } from './lasting-faults.js';
+import { Liveness } from './liveness.js';
+import { TimeCheck } from './time-is-right.js';
+
+/** In steps, not in time, because the verdict must be the same on every machine. */
+const BOUNDS = { stepsMax: 500_000, memoryBytesMax: 200_000_000, timeMs: Number.POSITIVE_INFINITY };
+
+/** Resolves to the verdict on the history; null if a violation came before it was checked. */
+export async function runFinalChecks(run: EndingRun): Promise<CheckResult['verdict'] | null> {
+  const { clients, engine, nodes, plan, queue, violated } = run;
+  const recoveryMs = engine.recoveryMs(plan);
+  const liveness = new Liveness(nodes, queue, clients, engine, recoveryMs, violated, everyPrefixOf(plan));
+  await run.runUntil(() => liveness.isOver);
+  const verdict = run.hasViolation() ? null : checkReplies(run);
+  await checkLeasesEnd(run);
+  await checkTime(run);
+  await checkLastingFaults(run);
+  return verdict;
+}
+
+function checkReplies({ clients, plan, subscriptions, violated }: EndingRun): CheckResult['verdict'] {
+  const result = checkHistory(clients.history, { ...BOUNDS, elapsedMs: () => 0 });
+  if (result.verdict === 'Illegal') {
+    const { keys, unplaced } = result.violation;
+    const example = unplaced[0]?.operation;
+    const what = example === undefined ? 'operations' : `the reply to ${example.client}`;
+    const message = `no order of the operations on ${keys.join(', ')} explains ${what}`;
+    violated(new ViolationError('linearizability', message));
+  }
+  const problem = judgeMessages(clients.history, subscriptions, plan.sharding === undefined);
+  if (problem !== null) violated(new ViolationError('messages are right', problem));
+  return result.verdict;
+}
+
+async function checkLeasesEnd(run: EndingRun): Promise<void> {
+  const { engine, lockClients, nodes, violated } = run;
+  if (run.hasViolation() || lockClients === null) return;
+  const missing = lockClients.takeAll(engine.membersAmong(nodes));
+  await runWithinDeadline(run, () => missing.size === 0);
+  for (const name of missing)
+    violated(new ViolationError('leases end', `${name} is still held, though all its clients are gone`));
+}
+
+async function checkTime(run: EndingRun): Promise<void> {
+  const { clients, clientObserver, engine, nodes, plan, violated } = run;
+  const hadWrongClocks = plan.faults.some(({ name }) => findKind(name)?.name === 'clock');
+  if (run.hasViolation() || !hadWrongClocks) return;
+  const members = engine.membersAmong(nodes);
+  const check = new TimeCheck(nodes, members, clients, clientObserver, violated, keyPrefixesOf(plan)[0]);
+  await runWithinDeadline(run, () => check.isOver);
+}
+
+function runWithinDeadline(
+  { engine, plan, queue, runUntil }: EndingRun,
+  isOver: () => boolean,
+): Promise<void> {
+  const deadlineMs = queue.nowMs + engine.recoveryMs(plan);
+  return runUntil(() => isOver() || queue.nowMs > deadlineMs);
+}

@@ -1,0 +1,126 @@
+/** All invariants of Raft that hold after every step, and the classes that check them. */
+
+import { newConfiguration } from '../../../../protocols/consensus/configuration.js';
+import type { LogIndex, NodeId } from '../../../../protocols/consensus/types.js';
+import type { RaftCore } from '../../../../protocols/raft/core.js';
+import type { RaftMessage } from '../../../../protocols/raft/messages.js';
+import type { ReplicaMessage } from '../../../../server/replica/contract/replica-message.js';
+import { RaftReplica } from '../../../../server/replica/engines/raft/raft-replica.js';
+import type { SimulatedReplica } from '../../world/open-replica.js';
+import type { EngineChecker } from '../engine-checker.js';
+import { acknowledgedIsDurable } from './acknowledged-is-durable.js';
+import { committedIsKept } from './committed-is-kept.js';
+import { committedOnAQuorum } from './committed-on-a-quorum.js';
+import { configurationsOverlap } from './configurations-overlap.js';
+import { electionSafety } from './election-safety.js';
+import type { Checker, Committed, Invariant } from './invariant.js';
+import { leaderAppendOnly } from './leader-append-only.js';
+import { leaderCompleteness } from './leader-completeness.js';
+import { logMatching } from './log-matching.js';
+import { LoggedConfigurations } from './logged-configurations.js';
+import { nothingGoesBack } from './nothing-goes-back.js';
+import { NodeObserver, type Observation } from './observation.js';
+import { oneVotePerTerm } from './one-vote-per-term.js';
+import { removedForGood } from './removed-for-good.js';
+import { stateMachineSafety } from './state-machine-safety.js';
+
+export const invariants: readonly Invariant[] = [
+  electionSafety,
+  leaderAppendOnly,
+  logMatching,
+  leaderCompleteness,
+  stateMachineSafety,
+  nothingGoesBack,
+  oneVotePerTerm,
+  acknowledgedIsDurable,
+  committedOnAQuorum,
+  committedIsKept,
+  configurationsOverlap,
+  removedForGood,
+];
+
+export class InvariantChecker {
+  private readonly committed = new Map<LogIndex, Committed>();
+  private readonly configurations: LoggedConfigurations;
+  private readonly checkers: readonly Checker[];
+  /** The few that look at every message. */
+  private readonly messageCheckers: readonly Checker[];
+
+  /** `founders`: the voters at the start. */
+  constructor(founders: readonly NodeId[], checked: readonly Invariant[] = invariants) {
+    this.configurations = new LoggedConfigurations(newConfiguration(founders));
+    const { committed, configurations } = this;
+    this.checkers = checked.map((invariant) => invariant.checker({ configurations, committed }));
+    this.messageCheckers = this.checkers.filter((checker) => checker.sent !== undefined);
+  }
+
+  /** The number of committed entries. */
+  get committedCount(): number {
+    return this.committed.size;
+  }
+
+  /** Throws `ViolationError`. */
+  stepped(observation: Observation): void {
+    for (const change of this.configurations.note(observation)) {
+      for (const checker of this.checkers) checker.reconfigured?.(change);
+    }
+    for (const checker of this.checkers) checker.stepped?.(observation);
+    this.noteCommitted(observation);
+  }
+
+  /** Throws `ViolationError`. */
+  sent(message: RaftMessage, core: RaftCore): void {
+    for (const checker of this.messageCheckers) checker.sent?.(message, core);
+  }
+
+  damaged(node: NodeId): void {
+    for (const checker of this.checkers) checker.damaged?.(node);
+  }
+
+  /** Throws `ViolationError`. */
+  dropped(node: NodeId): void {
+    for (const checker of this.checkers) checker.dropped?.(node);
+  }
+
+  private noteCommitted({ core, before, now }: Observation): void {
+    for (let index = (before?.commitIndex ?? 0) + 1; index <= now.commitIndex; index += 1) {
+      const term = core.termAt(index);
+      if (term !== null && !this.committed.has(index))
+        this.committed.set(index, { term, committedIn: now.term });
+    }
+  }
+}
+
+export class RaftChecker implements EngineChecker {
+  private readonly observers: ReadonlyMap<NodeId, NodeObserver>;
+  private readonly invariants: InvariantChecker;
+
+  constructor(nodes: readonly NodeId[], founders: readonly NodeId[]) {
+    this.observers = new Map(nodes.map((id) => [id, new NodeObserver(id)]));
+    this.invariants = new InvariantChecker(founders);
+  }
+
+  get committedCount(): number {
+    return this.invariants.committedCount;
+  }
+
+  stepped(node: NodeId, replica: SimulatedReplica): void {
+    if (!(replica instanceof RaftReplica)) return;
+    const observation = this.observers.get(node)?.look(replica.core) ?? null;
+    if (observation !== null) this.invariants.stepped(observation);
+  }
+
+  sent(message: ReplicaMessage, replica: SimulatedReplica): void {
+    if (message.type === 'raft' && replica instanceof RaftReplica) {
+      this.invariants.sent(message.message, replica.core);
+    }
+  }
+
+  forget(node: NodeId): void {
+    this.observers.get(node)?.forget();
+  }
+
+  damaged(node: NodeId): void {
+    this.invariants.damaged(node);
+  }
+}

@@ -1,0 +1,196 @@
+/**
+ * Draws the plan of a run from its seed: size and settings of the cluster, behaviour of the clients, and the
+ * schedule of faults. Each seed draws its own mix, so some runs have many crashes and no partitions, and
+ * others the reverse ("swarm testing", Groce et al. 2012).
+ */
+
+import { Random } from '../../../base/random/random.js';
+import type { StepPlan } from '../../../contracts/faults/plan-fault.js';
+import { ENGINES } from '../../../contracts/report/engines.js';
+import { drawWorkload, ofSingleKeys, withApplications } from '../../workload/workload.js';
+import { drawFaults, drawLastingFaults } from '../faults/draw-faults.js';
+import { drawSpareCount } from '../faults/draw-member-changes.js';
+import { DEMOTED, KEPT } from '../faults/members.js';
+import {
+  DEFAULT_DURATION_MS,
+  type LockPlan,
+  numberedNodes,
+  PLAN_NODES_MAX,
+  type Plan,
+  type PlanChoices,
+  type PlannedSchedule,
+  type PlannedSharding,
+} from '../plan.js';
+import { drawPaxosPlan } from './paxos-plan.js';
+
+const FOUNDERS: readonly number[] = [1, 2, 3, 3, 3, 4, 4, 5, 5, 5, 6, 7];
+/** The share of runs in which the members of the cluster change. */
+const CHANGING_RUNS = 0.2;
+/** Most clusters have more nodes than a shard has replicas. */
+const SHARDED_FOUNDERS: readonly number[] = [1, 3, 3, 4, 4, 5, 5, 6];
+/** The share of runs with shards in which the nodes change, and so replicas move. */
+const MOVING_RUNS = 0.75;
+const SHARDED_PAUSE_MS_MAX = 400;
+/** The share of runs whose clients use only strings. */
+const STRING_RUNS = 0.5;
+/** The share of those in which other clients compete for locks. */
+const LOCK_RUNS = 0.4;
+/** The share of the runs with all types in which clients watch keys. */
+const WATCH_RUNS = 0.5;
+const CACHES_PER_NODE = 2;
+/** The share of runs that check the order within a connection. */
+const ORDER_RUNS = 0.25;
+const PIPELINE_RUNS = 0.25;
+const PIPELINE_MAX = 3;
+/** With smaller pieces, a snapshot of long elements takes longer than a node has to catch up. */
+const LONG_ELEMENTS_CHUNK_BYTES_MIN = 1_000;
+/** How long a run continues after its schedule. */
+const AFTER_SCHEDULE_MS = 5_000;
+
+export function drawPlan(seed: number, choices: PlanChoices = {}): Plan {
+  const ofRaft = drawRaftPlan(seed, choices);
+  const drawn = choices.sharding === undefined ? ofRaft : withShards(ofRaft, choices.sharding);
+  const ofEngine = choices.engine === 'paxos' ? asPaxosPlan(drawn) : withPipelines(drawn);
+  const plan = withBursts(withWorkload(ofEngine, choices), choices);
+  if (choices.schedule !== undefined) return withSchedule(plan, choices.schedule, choices.durationMs);
+  const lasting = drawLastingFaults(new Random(seed, 'lasting faults'), choices.faults);
+  return lasting === undefined || plan.engine !== 'raft' ? plan : { ...plan, lasting };
+}
+
+function withShards(plan: Plan, sharding: PlannedSharding): Plan {
+  const { workload } = plan;
+  return {
+    ...plan,
+    sharding,
+    // The groups fill the log together.
+    snapshotLogBytes: new Random(plan.seed, 'shards').pick([500, 2_000, 5_000, 1_000_000]),
+    workload: { ...workload, pauseMsMax: Math.min(workload.pauseMsMax, SHARDED_PAUSE_MS_MAX) },
+  };
+}
+
+/** Without pipelines, a node would rarely take two writes in one turn. */
+function withPipelines(plan: Plan): Plan {
+  if (!new Random(plan.seed, 'pipelines').chance(PIPELINE_RUNS)) return plan;
+  return { ...plan, workload: { ...plan.workload, pipelineMax: PIPELINE_MAX } };
+}
+
+function withBursts(plan: Plan, { workload }: PlanChoices): Plan {
+  const random = new Random(plan.seed, 'bursts');
+  const isDrawn = random.chance(ORDER_RUNS) && workload === undefined;
+  return isDrawn || workload === 'order' ? { ...plan, burstMax: random.pick([3, 6, 12]) } : plan;
+}
+
+/** Draws from streams of its own, so that the rest of the plan is the same for every workload. */
+function withWorkload(plan: Plan, choices: PlanChoices): Plan {
+  const types = new Random(plan.seed, 'types');
+  const drawn = !types.chance(STRING_RUNS) ? 'all' : types.chance(LOCK_RUNS) ? 'locks' : 'strings';
+  const name = choices.workload ?? (drawn === 'all' && types.chance(WATCH_RUNS) ? 'watch' : drawn);
+  if (name === 'strings' || name === 'order') return plan;
+  if (name === 'cache') return plan.engine === 'raft' ? { ...plan, caches: CACHES_PER_NODE } : plan;
+  if (name === 'locks') return { ...plan, locks: drawLockPlan(new Random(plan.seed, 'locks')) };
+  const workload = withApplications(
+    plan.workload,
+    ENGINES[plan.engine],
+    new Random(plan.seed, 'applications'),
+  );
+  const chunkBytesMin = workload.elementBytes === 0 ? 0 : LONG_ELEMENTS_CHUNK_BYTES_MIN;
+  const snapshotChunkBytesMax = Math.max(plan.snapshotChunkBytesMax, chunkBytesMin);
+  const isWatched = name === 'watch' && plan.engine === 'raft';
+  const watchers = new Random(plan.seed, 'watchers').pick([2, 4, 12]);
+  return { ...plan, workload, snapshotChunkBytesMax, ...(isWatched && { watchers }) };
+}
+
+function withSchedule(drawn: Plan, { founders, steps }: PlannedSchedule, chosenMs?: number): Plan {
+  const endMs = steps.reduce((last, { atMs, plan }) => Math.max(last, atMs + (plan.forMs ?? 0)), 0);
+  const durationMs = chosenMs ?? endMs + AFTER_SCHEDULE_MS;
+  const faults = steps
+    .filter(({ atMs }) => atMs < durationMs)
+    .map(({ atMs, plan: { forMs, kind, text } }) => {
+      const isOverAtOnce = kind.isInstant || (kind.isDestructive && !/ add$/i.test(text));
+      const untilMs = Math.min(durationMs, atMs + (forMs ?? (isOverAtOnce ? 0 : durationMs)));
+      return { name: kind.name, atMs, untilMs, target: [], amount: 0, words: text.split(' ') };
+    });
+  const spareCount = steps.reduce((count, { plan }) => count + joiningMax(plan, founders.length), 0);
+  const names = [...new Set([...founders, ...numberedNodes(PLAN_NODES_MAX - founders.length)])];
+  return {
+    ...drawn,
+    durationMs,
+    nodes: names.slice(0, founders.length + spareCount),
+    founders: founders.length,
+    faults,
+  };
+}
+
+/** The most nodes that a step can bring into the cluster. */
+function joiningMax(step: StepPlan, members: number): number {
+  if (!('action' in step) || (step.action !== 'add' && step.action !== 'replace')) return 0;
+  return / (all|followers|majority|minority)$/i.test(step.text) ? members : Math.max(1, step.nodes.length);
+}
+
+/** Adapts the plan to Paxos, which has no leaders to strike and no commands on several keys. */
+function asPaxosPlan(plan: Plan): Plan {
+  const random = new Random(plan.seed, 'paxos');
+  const faults = plan.faults
+    .filter(({ name }) => name !== 'transfer')
+    .map((fault) =>
+      typeof fault.target === 'string' ? { ...fault, target: [random.pick(plan.nodes)] } : fault,
+    )
+    // Paxos refuses to demote voters.
+    .map((fault) =>
+      fault.name === 'members' && fault.amount === DEMOTED ? { ...fault, amount: KEPT } : fault,
+    );
+  return {
+    ...plan,
+    engine: 'paxos',
+    tickMs: random.pick([2, 5, 10]),
+    workload: ofSingleKeys(plan.workload, random),
+    faults,
+  };
+}
+
+function drawRaftPlan(seed: number, choices: PlanChoices): Plan {
+  const random = new Random(seed, 'plan');
+  const durationMs = choices.durationMs ?? DEFAULT_DURATION_MS;
+  const founders =
+    choices.nodeCount ?? random.pick(choices.sharding === undefined ? FOUNDERS : SHARDED_FOUNDERS);
+  const spareCount = changesMembers(random, choices) ? drawSpareCount(random.stream('spares')) : 0;
+  const nodes = numberedNodes(founders + spareCount);
+  const heartbeatTicks = random.integer(1, 4);
+  return {
+    seed,
+    engine: 'raft',
+    durationMs,
+    nodes,
+    founders,
+    tickMs: random.pick([20, 50]),
+    heartbeatTicks,
+    electionTimeoutTicks: heartbeatTicks * random.integer(2, 5),
+    requestTimeoutMs: random.pick([1_000, 3_000]),
+    snapshotLogBytes: random.pick([50, 100, 300, 1_000, 1_000_000]),
+    messageBytesMax: random.pick([1, 100, 100_000]),
+    inflightMessagesMax: random.integer(1, 4),
+    snapshotChunkBytesMax: random.pick([64, 1_000, 100_000]),
+    latency: random.pick([
+      { minMs: 0.1, maxMs: 0.5 },
+      { minMs: 0.5, maxMs: 5 },
+      { minMs: 1, maxMs: 20 },
+    ]),
+    paxos: drawPaxosPlan(random.stream('paxos of the plan')),
+    workload: drawWorkload(random.stream('workload of the plan')),
+    faults: drawFaults(random.stream('faults of the plan'), { nodes, founders, durationMs }, choices.faults),
+  };
+}
+
+/** Whether the members of the cluster change. */
+function changesMembers(random: Random, { faults, sharding }: PlanChoices): boolean {
+  const share = sharding === undefined ? CHANGING_RUNS : MOVING_RUNS;
+  return faults?.includes('members') ?? random.stream('membership').chance(share);
+}
+
+function drawLockPlan(random: Random): LockPlan {
+  return {
+    contenders: random.integer(2, 4),
+    locks: random.pick([1, 1, 2]),
+    ttlMs: random.pick([150, 400, 1_000]),
+  };
+}

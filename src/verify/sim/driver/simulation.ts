@@ -1,0 +1,391 @@
+/**
+ * Simulates one run: a cluster of real replicas, clients and faults on virtual time, in one thread. The same
+ * plan gives the same run, step by step, on every machine.
+ */
+
+import { newConfiguration } from '../../../protocols/consensus/configuration.js';
+import type { NodeId } from '../../../protocols/consensus/types.js';
+import type { Engine } from '../../../server/replica/contract/engine.js';
+import type { Host } from '../../../server/replica/contract/host.js';
+import type { ReplicaMessage } from '../../../server/replica/contract/replica-message.js';
+import type { Interpreter } from '../../../server/store/commands/scripts/interpreter.js';
+import type { CheckResult } from '../../check/verdict.js';
+import type { Subscription } from '../../workload/judge-messages.js';
+import { publishes } from '../../workload/workload.js';
+import type { EngineChecker } from '../checkers/engine-checker.js';
+import type { EndingRun } from '../checkers/final/ending-run.js';
+import { runFinalChecks } from '../checkers/final/final-checks.js';
+import type { ShardCounts } from '../checkers/shard-counts.js';
+import { Nemesis } from '../faults/nemesis.js';
+import { Operator } from '../faults/operator.js';
+import { hasRecoveredShards } from '../faults/survival.js';
+import { foundersOf, type Plan } from '../plan.js';
+import type { Violation, ViolationError } from '../violation.js';
+import { CacheClients } from '../workload/cache-clients.js';
+import { type ClientObserver, Clients } from '../workload/clients.js';
+import { keyPrefixesOf } from '../workload/key-prefixes.js';
+import { LockClients } from '../workload/lock-clients.js';
+import { PipeliningClients } from '../workload/pipelining-clients.js';
+import { WatchClients } from '../workload/watch-clients.js';
+import { EventQueue } from '../world/event-queue.js';
+import { FrontEnd } from '../world/front-end.js';
+import { Network, type SimulatedLink } from '../world/network.js';
+import type { Sabotage } from '../world/open-replica.js';
+import { RandomStreams } from '../world/random-streams.js';
+import { SimulatedNode } from '../world/simulated-node.js';
+import { TraceDigest } from './digest.js';
+import { digestStep } from './digest-steps.js';
+import type { SimulatedEngine } from './engines/engine.js';
+import { paxosEngine } from './engines/paxos.js';
+import { raftEngine } from './engines/raft.js';
+import { shardedEngine } from './engines/sharded.js';
+import type { Step } from './steps.js';
+
+export interface RunOptions {
+  readonly sabotage?: Sabotage;
+  /** Called for every step. */
+  readonly onStep?: (step: Step) => void;
+  /** Called whenever a node or its connections may have changed. */
+  readonly onLook?: (timeMs: number, node: SimulatedNode, linkTo: (peer: NodeId) => SimulatedLink) => void;
+}
+
+export interface RunResult {
+  readonly plan: Plan;
+  readonly violation: Violation | null;
+  /** Digest of all steps. */
+  readonly digest: string;
+  /** Virtual time. */
+  readonly simulatedMs: number;
+  readonly steps: number;
+  readonly committed: number;
+  readonly operations: number;
+  /** The number of messages that subscribers received. */
+  readonly delivered: number;
+  /** The number of times that a client got a lock. */
+  readonly grants: number;
+  /** The number of changes that watchers received. */
+  readonly watched: number;
+  /** The number of reads that the caches of clients answered. */
+  readonly cached: number;
+  /** The places in the plan of the drawn faults that struck no node of the cluster. */
+  readonly idleFaults: readonly number[];
+  /** Only with shards. */
+  readonly shardCounts?: ShardCounts;
+  /** `Unknown`: the history was too hard to check within the bounds. Null: the run ended with a violation. */
+  readonly linearizability: CheckResult['verdict'] | null;
+}
+
+/**
+ * An answer of the disk continues a chain of promises. At one link for each event, the chain would end at a time that depends on
+ * unrelated events. Plans with shared streams were saved from such runs, unless they have shards.
+ */
+const LINKS_AFTER_DISK = 32;
+
+const ENGINES = { raft: raftEngine, paxos: paxosEngine };
+
+export class Simulation {
+  private readonly queue = new EventQueue();
+  private readonly digest = new TraceDigest();
+  private readonly network: Network;
+  private readonly nodes: readonly SimulatedNode[];
+  private readonly byId: ReadonlyMap<NodeId, SimulatedNode>;
+  private readonly engine: SimulatedEngine;
+  private readonly checker: EngineChecker;
+  private readonly clients: Clients;
+  private readonly lockClients: LockClients | null;
+  private readonly watchClients: WatchClients | null;
+  private readonly cacheClients: CacheClients | null;
+  private readonly pipeliningClients: PipeliningClients;
+  private readonly nemesis: Nemesis;
+  private readonly subscriptions: Subscription[] = [];
+  private violation: Violation | null = null;
+  private steps = 0;
+  private linksDue = 0;
+
+  constructor(
+    private readonly plan: Plan,
+    private readonly options: RunOptions,
+    /** `random` is for `math.random`. */
+    private readonly interpreterOf: (random: () => number) => Interpreter,
+  ) {
+    const streams = (name: string): RandomStreams => new RandomStreams(plan, name);
+    this.engine = plan.sharding === undefined ? ENGINES[plan.engine] : shardedEngine(plan.sharding);
+    this.checker = this.engine.checker(plan);
+    this.network = new Network(this.queue, streams('network'), plan.latency, {
+      sent: (transmission) => {
+        this.step({ type: 'sent', timeMs: this.nowMs, transmission });
+        this.observeMessage(transmission.from, transmission.message);
+      },
+      dropped: (transmission, why) => this.step({ type: 'dropped', timeMs: this.nowMs, transmission, why }),
+      arrived: (transmission) => {
+        this.step({ type: 'arrived', timeMs: this.nowMs, transmission });
+        this.byId.get(transmission.to)?.receive(transmission.from, transmission.message);
+      },
+    });
+    this.nodes = plan.nodes.map((id) => this.createNode(id, streams(`node ${id}`)));
+    this.byId = new Map(this.nodes.map((node) => [node.id, node]));
+    this.clients = this.createClients(streams('clients'));
+    this.lockClients = this.createLockClients(streams('lock clients'));
+    this.watchClients = this.createWatchClients(streams('watchers'));
+    this.cacheClients = this.createCacheClients(streams('caches'));
+    this.pipeliningClients = new PipeliningClients(plan, {
+      random: streams('pipelining clients'),
+      observer: this.clientObserver,
+      violated: (error) => this.violated(error),
+    });
+    this.nemesis = this.createNemesis(streams('faults'));
+  }
+
+  async run(): Promise<RunResult> {
+    for (const node of this.nodes.slice(0, this.plan.founders)) node.deploy();
+    await this.runUntil(() => this.queue.nextMs >= this.plan.durationMs);
+    this.calmDown();
+    const verdict = await runFinalChecks(this.endingRun);
+    const { plan, violation, steps } = this;
+    return {
+      plan,
+      violation,
+      digest: this.digest.toString(),
+      simulatedMs: this.nowMs,
+      steps,
+      committed: this.checker.committedCount,
+      operations: this.clients.history.length,
+      delivered: this.subscriptions.reduce((count, { messages }) => count + messages.length, 0),
+      grants: this.lockClients?.grantCount ?? 0,
+      watched: this.watchClients?.changeCount ?? 0,
+      cached: this.cacheClients?.hitCount ?? 0,
+      idleFaults: plan.faults.flatMap((fault, at) =>
+        fault.words !== undefined || this.nemesis.struck.has(fault) ? [] : at,
+      ),
+      ...(this.checker.shardCounts && { shardCounts: this.checker.shardCounts }),
+      linearizability: verdict,
+    };
+  }
+
+  private get nowMs(): number {
+    return this.queue.nowMs;
+  }
+
+  private async runUntil(isOver: () => boolean): Promise<void> {
+    while (this.violation === null && !this.queue.isEmpty && !isOver()) {
+      this.queue.runNext();
+      // Each turn resolves one link of a chain of promises. Longer chains continue with the next events,
+      // always in the same order.
+      await this.nemesis.planning;
+      for (; this.linksDue > 0; this.linksDue -= 1) await null;
+    }
+  }
+
+  private createNode(id: NodeId, random: RandomStreams): SimulatedNode {
+    const { plan } = this;
+    const { sharding } = plan;
+    const ports = {
+      sharding,
+      hasRecoveredShards: (node: SimulatedNode) =>
+        sharding === undefined || hasRecoveredShards(node, this.nodes, sharding),
+      queue: this.queue,
+      random,
+      interpreter: this.interpreterOf(random.of('Lua').next),
+      recoversFrom: this.engine.recoversFrom,
+      openFrontEnd: (engine: Engine, host: Host) => this.openFrontEnd(id, engine, host),
+      send: (from: NodeId, to: NodeId, message: ReplicaMessage) => this.send(from, to, message),
+      record: (id: NodeId, event: Extract<Step, { type: 'event' }>['event']) => {
+        this.step({ type: 'event', timeMs: this.nowMs, node: id, event });
+        this.checker.recorded?.(event);
+        const node = event.type === 'roleChanged' && event.to === 'leader' ? this.byId.get(id) : undefined;
+        if (node !== undefined) this.nemesis.elected(node);
+      },
+      diskAnswered: () => {
+        if (sharding !== undefined || !plan.sharesStreams) this.linksDue = LINKS_AFTER_DISK;
+      },
+      stepped: (node: SimulatedNode) => this.observe(node),
+      changed: (node: SimulatedNode, change: Extract<Step, { type: 'process' }>['change'], why: string) => {
+        this.step({ type: 'process', timeMs: this.nowMs, node: node.id, change, why });
+        if (change === 'damaged') this.checker.damaged(node.id);
+        this.notifyPeers(node, change);
+        this.lookAtAll();
+      },
+      violated: (error: ViolationError) => this.violated(error),
+    };
+    const { sabotage = {} } = this.options;
+    const founders = newConfiguration(foundersOf(plan));
+    return new SimulatedNode(id, founders, this.engine.openReplica(plan, id, sabotage), ports, sabotage);
+  }
+
+  private openFrontEnd(node: NodeId, engine: Engine, host: Host): FrontEnd {
+    const wrap = this.options.sabotage?.wrapRaftLocks;
+    const locks = engine.kind === 'raft' ? wrap?.(engine.locks, engine) : undefined;
+    const frontEnd = new FrontEnd(engine, host, this.plan, locks);
+    this.watchClients?.opened(node, engine, host);
+    this.cacheClients?.opened(node, engine, host);
+    this.pipeliningClients.opened(node, frontEnd, host);
+    if (!publishes(this.plan.workload)) return frontEnd;
+    frontEnd.subscribe(() => {
+      const messages: string[] = [];
+      this.subscriptions.push({ node, messages });
+      return messages;
+    });
+    return frontEnd;
+  }
+
+  private createClients(random: RandomStreams): Clients {
+    const { plan, nodes, queue } = this;
+    return new Clients(
+      plan.workload,
+      2 * plan.requestTimeoutMs,
+      nodes,
+      queue,
+      random,
+      this.clientObserver,
+      keyPrefixesOf(plan),
+    );
+  }
+
+  private createLockClients(random: RandomStreams): LockClients | null {
+    const { clientObserver: observer, clients, nodes, plan, queue } = this;
+    if (plan.locks === undefined) return null;
+    const violated = (error: ViolationError): void => this.violated(error);
+    return new LockClients(plan, plan.locks, { nodes, queue, random, clients, observer, violated });
+  }
+
+  private createWatchClients(random: RandomStreams): WatchClients | null {
+    const { nodes, options, plan, queue } = this;
+    if (plan.watchers === undefined) return null;
+    const violated = (error: ViolationError): void => this.violated(error);
+    return new WatchClients(plan, plan.watchers, {
+      nodes,
+      queue,
+      random,
+      sabotage: options.sabotage ?? {},
+      violated,
+    });
+  }
+
+  private createCacheClients(random: RandomStreams): CacheClients | null {
+    const { options, plan } = this;
+    if (plan.caches === undefined) return null;
+    const violated = (error: ViolationError): void => this.violated(error);
+    return new CacheClients(plan, plan.caches, { random, sabotage: options.sabotage ?? {}, violated });
+  }
+
+  private get clientObserver(): ClientObserver {
+    return {
+      invoked: (client, node, command) =>
+        this.step({ type: 'invoked', timeMs: this.nowMs, client, node, command }),
+      completed: (client, command, reply) =>
+        this.step({ type: 'completed', timeMs: this.nowMs, client, command, reply }),
+    };
+  }
+
+  private createNemesis(random: RandomStreams): Nemesis {
+    const { plan, nodes, network, queue } = this;
+    const operator = new Operator({
+      nodes,
+      queue,
+      random: new RandomStreams(plan, 'operator'),
+      durationMs: plan.durationMs,
+      observer: this.clientObserver,
+    });
+    return new Nemesis(plan.faults, {
+      engine: plan.engine,
+      nodes,
+      network,
+      operator,
+      queue,
+      random,
+      durationMs: plan.durationMs,
+      notify: (phase, fault, struck) => {
+        this.step({ type: 'fault', timeMs: this.nowMs, phase, fault, struck });
+        if (phase === 'begins') this.clients.hurry();
+      },
+    });
+  }
+
+  private send(from: NodeId, to: NodeId, message: ReplicaMessage): boolean {
+    if ((this.byId.get(to)?.replica ?? null) === null) return false;
+    this.network.send(from, to, this.options.sabotage?.alterMessage?.(message) ?? message);
+    return true;
+  }
+
+  /** Connected peers detect when a process stops and when it is back. */
+  private notifyPeers(node: SimulatedNode, change: string): void {
+    const isUp = change === 'started';
+    if (!isUp && change !== 'killed' && change !== 'lost power' && change !== 'failed') return;
+    if (!isUp) this.checker.forget(node.id);
+    for (const peer of this.nodes) {
+      if (peer === node) continue;
+      if (isUp) peer.regainConnection(node.id);
+      else peer.loseConnection(node.id);
+    }
+  }
+
+  private lookAtAll(): void {
+    for (const node of this.nodes) this.lookAt(node);
+  }
+
+  private lookAt(node: SimulatedNode): void {
+    if (this.options.onLook === undefined) return;
+    const linkTo = (peer: NodeId): SimulatedLink => {
+      const condition = this.network.conditionOf(node.id, peer);
+      const isUp = (this.byId.get(peer)?.replica ?? null) !== null;
+      return { connected: condition !== 'cut' && isUp, condition };
+    };
+    this.options.onLook(this.nowMs, node, linkTo);
+  }
+
+  private observe(node: SimulatedNode): void {
+    // Comes before the invariants, which may end the run, so that the final state is visible.
+    this.lookAt(node);
+    if (node.replica === null) return;
+    this.checker.stepped(node.id, node.replica);
+    this.watchClients?.stepped(node.replica);
+  }
+
+  private observeMessage(from: NodeId, message: ReplicaMessage): void {
+    const replica = this.byId.get(from)?.replica ?? null;
+    if (replica !== null) this.checker.sent(message, replica);
+  }
+
+  /** From now on, the cluster has to recover on its own. */
+  private calmDown(): void {
+    this.clients.stop();
+    this.lockClients?.stop();
+    this.watchClients?.stop();
+    this.cacheClients?.stop();
+    this.pipeliningClients.stop();
+    for (const node of this.nodes) {
+      node.resume();
+      node.start();
+    }
+  }
+
+  private get endingRun(): EndingRun {
+    const { clientObserver, clients, engine, lockClients, nodes, plan, queue, subscriptions } = this;
+    return {
+      clientObserver,
+      clients,
+      engine,
+      lockClients,
+      network: this.network,
+      nodes,
+      plan,
+      queue,
+      subscriptions,
+      hasViolation: () => this.violation !== null,
+      runUntil: (isOver) => this.runUntil(isOver),
+      violated: (error) => this.violated(error),
+    };
+  }
+
+  private violated(error: ViolationError): void {
+    if (this.violation !== null) return;
+    this.violation = { invariant: error.invariant, message: error.message, timeMs: this.nowMs };
+    this.step({ type: 'violated', timeMs: this.nowMs, violation: this.violation });
+  }
+
+  private step(step: Step): void {
+    this.steps += 1;
+    digestStep(this.digest, step);
+    this.options.onStep?.(step);
+  }
+}

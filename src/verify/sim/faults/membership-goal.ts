@@ -1,0 +1,67 @@
+/** The members that an operator wants, and the changes that lead there. */
+
+import { isJoint, type MemberChange, NO_CHANGE } from '../../../protocols/consensus/member-change.js';
+import { membersOf } from '../../../protocols/consensus/quorum.js';
+import type { Configuration, MemberAddress, NodeId } from '../../../protocols/consensus/types.js';
+import type { HistoryCommand } from '../../check/history.js';
+
+/**
+ * What becomes of voters that are not among the wanted ones. Removed ones may keep running for a while, with their old
+ * data; kept ones stay voters.
+ */
+export type Leaving = 'demoted' | 'removed' | 'removed and stopped' | 'kept';
+
+export interface MembershipGoal {
+  /** Those that were removed earlier are ignored, because their names cannot come back. */
+  readonly voters: readonly NodeId[];
+  readonly leaving: Leaving;
+}
+
+/** First, new nodes join as learners; then all voters change in one step. Null if there is nothing to do now. */
+export function nextChange(
+  configuration: Configuration,
+  { voters, leaving }: MembershipGoal,
+): MemberChange | null {
+  const wanted = voters.filter((id) => !configuration.removed.includes(id));
+  if (wanted.length === 0 || isJoint(configuration)) return null;
+  const members = membersOf(configuration);
+  const joining = wanted.filter((id) => !members.includes(id));
+  if (joining.length > 0) return { ...NO_CHANGE, add: joining.map(addressOf) };
+  const promote = wanted.filter((id) => !configuration.voters.includes(id));
+  const others = members.filter((id) => !wanted.includes(id));
+  // With shards, a voter is demoted first, which moves its replicas away.
+  const mustDemote =
+    configuration.placement !== undefined && others.some((id) => configuration.voters.includes(id));
+  const step = mustDemote && leaving !== 'kept' ? 'demoted' : leaving;
+  const isTooEarly = configuration.placement !== undefined && promote.length > 0 && !mustDemote;
+  const change = { ...NO_CHANGE, promote, ...changeOfOthers(configuration, isTooEarly ? [] : others, step) };
+  return change.promote.length + change.demote.length + change.remove.length > 0 ? change : null;
+}
+
+function changeOfOthers(
+  { voters }: Configuration,
+  others: readonly NodeId[],
+  leaving: Leaving,
+): Partial<MemberChange> {
+  if (leaving === 'kept') return {};
+  return leaving === 'demoted' ? { demote: others.filter((id) => voters.includes(id)) } : { remove: others };
+}
+
+/** Simulated messages need no address, but every member has one. */
+export function addressOf(id: NodeId): MemberAddress {
+  return { id, host: id, clientPort: 1, peerPort: 1 };
+}
+
+/** For transcripts. */
+export function commandOf({ add, promote, demote, remove, placement }: MemberChange): HistoryCommand {
+  const weightOf = (id: NodeId): readonly string[] =>
+    placement === undefined ? [] : ['WEIGHT', String(placement.weights?.[id] ?? 1)];
+  const parts = {
+    ADD: add.flatMap(({ id }) => [id, ...weightOf(id)]),
+    PROMOTE: promote,
+    DEMOTE: demote,
+    REMOVE: remove,
+  };
+  const words = Object.entries(parts).flatMap(([verb, ids]) => (ids.length === 0 ? [] : [verb, ...ids]));
+  return { kind: 'single', words };
+}

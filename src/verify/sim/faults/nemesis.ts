@@ -1,0 +1,193 @@
+/** Injects the faults of a plan: begins each one when it is due, and ends it later. */
+
+import { UserError } from '../../../base/errors/user-error.js';
+import { normalSelector, resolveSelector, type SelectorContext } from '../../../cluster/api/selectors.js';
+import { planStep, type StepPlan } from '../../../contracts/faults/plan-fault.js';
+import { ENGINES, type OwnEngineName } from '../../../contracts/report/engines.js';
+import { shardIds } from '../../../contracts/shards/slots.js';
+import { votersOf } from '../../../protocols/consensus/quorum.js';
+import type { NodeId } from '../../../protocols/consensus/types.js';
+import type { PlannedFault } from '../plan.js';
+import type { EventQueue } from '../world/event-queue.js';
+import type { Network } from '../world/network.js';
+import type { RandomStreams } from '../world/random-streams.js';
+import { newestLogOf, replicaOf } from '../world/replicas.js';
+import { leaderAmong, type SimulatedNode } from '../world/simulated-node.js';
+import type { Operator } from './operator.js';
+import { beginRules, EXECUTORS, type Executor } from './simulated-executor.js';
+import { VARIANTS } from './variants.js';
+
+/**
+ * A fault that targets a new leader strikes at once or within this time: before, while or after followers
+ * learn of the election.
+ */
+const AFTER_ELECTION_MS_MAX = 30;
+/** A node that a fault has ended starts this long after the fault. */
+const RESTART_MS = 1;
+const POLL_MS = 1;
+
+export interface NemesisPorts {
+  readonly nodes: readonly SimulatedNode[];
+  readonly engine: OwnEngineName;
+  readonly network: Network;
+  readonly operator: Operator;
+  readonly queue: EventQueue;
+  readonly random: RandomStreams;
+  /** All faults end by this time. */
+  readonly durationMs: number;
+  notify(phase: 'begins' | 'ends', fault: PlannedFault, struck: readonly NodeId[]): void;
+}
+
+export class Nemesis {
+  /** A step of the schedule is being planned. Virtual time must stand still until this resolves. */
+  planning: Promise<void> | null = null;
+  /** The planned faults that have begun, with at least one node of the cluster to strike. */
+  readonly struck = new Set<PlannedFault>();
+  private readonly awaitingElection: PlannedFault[] = [];
+  private readonly schedule: readonly PlannedFault[];
+  /** Each ends the rules in one slot. */
+  private readonly slots = new Map<string, () => void>();
+
+  constructor(
+    faults: readonly PlannedFault[],
+    private readonly ports: NemesisPorts,
+  ) {
+    this.schedule = faults.filter(({ words }) => words !== undefined);
+    for (const fault of faults)
+      if (fault.words === undefined) ports.queue.after(fault.atMs, () => this.due(fault));
+    if (this.schedule.length > 0) ports.queue.after(0, () => this.startSchedule());
+  }
+
+  /** Must be called when `node` has become the leader. */
+  elected(node: SimulatedNode): void {
+    const { queue } = this.ports;
+    for (const fault of this.awaitingElection.splice(0)) {
+      const random = this.ports.random.of(`${fault.name} at ${fault.atMs}`);
+      const delayMs = random.chance(0.5) ? 0 : random.between(0, AFTER_ELECTION_MS_MAX);
+      queue.after(delayMs, () => this.strike(fault, [node]));
+    }
+  }
+
+  /** A real cluster is ready when its schedule starts. If the first step was due before that, all are late alike. */
+  private startSchedule(): void {
+    const { engine, nodes, queue } = this.ports;
+    const isStarting = nodes.some(({ isDeployed, replica }) => isDeployed && replica === null);
+    const isElecting = nodes[0]?.groups.some((shard) => leaderAmong(nodes, shard) === undefined);
+    if (ENGINES[engine].hasLeader ? isElecting : isStarting) {
+      queue.after(POLL_MS, () => this.startSchedule());
+      return;
+    }
+    const lateMs = Math.max(0, queue.nowMs - (this.schedule[0]?.atMs ?? 0));
+    for (const fault of this.schedule) {
+      queue.at(Math.max(queue.nowMs, fault.atMs + lateMs), () => {
+        this.planning = this.takeStep(fault);
+      });
+    }
+  }
+
+  private due(fault: PlannedFault): void {
+    const { nodes } = this.ports;
+    const { target } = fault;
+    // The time picks the group, so that a plan without the other faults strikes the same one.
+    const groups = nodes[0]?.groups ?? [];
+    const leader = leaderAmong(nodes, groups[Math.floor(fault.atMs) % groups.length]);
+    if (target === 'new leader') this.awaitingElection.push(fault);
+    else
+      this.strike(
+        fault,
+        nodes.filter((node) => (target === 'leader' ? node === leader : target.includes(node.id))),
+      );
+  }
+
+  private strike(fault: PlannedFault, struck: readonly SimulatedNode[]): void {
+    const variant = VARIANTS[fault.name];
+    const isInTime = this.ports.queue.nowMs < this.ports.durationMs;
+    if (isInTime && struck.some(({ isDeployed }) => isDeployed)) this.struck.add(fault);
+    if (variant !== undefined && struck.length > 0) this.begin(fault, struck, variant.begin);
+  }
+
+  /** As on a real cluster, a step that is not possible is reported and skipped. */
+  private async takeStep(fault: PlannedFault): Promise<void> {
+    const { engine, nodes, notify, queue, random } = this.ports;
+    const members = nodes.filter(({ isDeployed }) => isDeployed).map(({ id }) => id);
+    const running = nodes
+      .filter(({ isPaused, replica }) => replica !== null && !isPaused)
+      .map(({ id }) => id);
+    const leader = leaderAmong(nodes.filter(({ isPaused }) => !isPaused))?.id ?? null;
+    const cluster = {
+      cluster: '',
+      engine,
+      members,
+      voters: members,
+      leader,
+      shards: this.shards,
+      random: random.of('selectors').next,
+    };
+    const resolve = async (typed: string): Promise<readonly string[]> => {
+      const selector = normalSelector(typed, members);
+      const eligible = selector === 'random' && running.length > 0 ? running : members;
+      return resolveSelector(selector, { ...cluster, eligible });
+    };
+    const step = await planStep(fault.words ?? [], { members, resolve }).catch((error: unknown) => {
+      if (!(error instanceof UserError)) throw error;
+      notify('begins', { ...fault, untilMs: queue.nowMs, refusal: error.message }, []);
+    });
+    if (step !== undefined) this.beginStep(fault, step);
+    this.planning = null;
+  }
+
+  /** For selectors. */
+  private get shards(): SelectorContext['shards'] {
+    const { nodes } = this.ports;
+    const running = nodes.filter(({ isPaused }) => !isPaused);
+    return shardIds(nodes[0]?.sharding?.shards ?? 0).map((shard) => {
+      const newest = newestLogOf(
+        nodes.flatMap(({ lastReplica }) => replicaOf(lastReplica, shard)?.core ?? []),
+      );
+      const replicas = newest === undefined ? [] : votersOf(newest.configuration);
+      return { leader: leaderAmong(running, shard)?.id ?? null, replicas };
+    });
+  }
+
+  private beginStep(fault: PlannedFault, step: StepPlan): void {
+    const { nodes, queue } = this.ports;
+    if ('action' in step) {
+      const struck = nodes.filter(({ id }) => step.nodes.includes(id));
+      this.begin({ ...fault, amount: step.delayMs ?? 0 }, struck, EXECUTORS[step.action]);
+      return;
+    }
+    const struck = nodes.filter(({ id }) => (step.parts.get(id) ?? []).length > 0);
+    this.slots.get(step.slot)?.();
+    this.slots.set(
+      step.slot,
+      this.begin(fault, struck, (context) => beginRules(context, step.parts)),
+    );
+    if (step.kind.process !== 'ends') return;
+    for (const node of struck) queue.after(fault.untilMs - fault.atMs + RESTART_MS, () => node.start());
+  }
+
+  /** Returns a function that ends the fault before its time. */
+  private begin(planned: PlannedFault, struck: readonly SimulatedNode[], execute: Executor): () => void {
+    const { queue, durationMs, notify } = this.ports;
+    const atMs = queue.nowMs;
+    const untilMs = Math.min(durationMs, atMs + planned.untilMs - planned.atMs);
+    if (atMs >= durationMs) return () => {};
+    const fault = { ...planned, atMs, untilMs };
+    const names = struck.map((node) => node.id);
+    notify('begins', fault, names);
+    const undo = execute({ ...this.ports, struck, heal: () => this.heal() }, fault.amount);
+    let isOver = false;
+    const end = (): void => {
+      if (isOver) return;
+      isOver = true;
+      notify('ends', fault, names);
+      undo();
+    };
+    queue.after(untilMs - atMs, end);
+    return end;
+  }
+
+  private heal(): void {
+    for (const end of this.slots.values()) end();
+  }
+}

@@ -1,0 +1,72 @@
+/** What a replica gets from a simulated process in place of Node.js: virtual timers, seeded chance and a silent log. */
+
+import { FORMATS } from '../../../contracts/versions/formats.js';
+import type { NodeId } from '../../../protocols/consensus/types.js';
+import type { Host } from '../../../server/replica/contract/host.js';
+import { StepFeed } from '../../../server/replica/contract/step-feed.js';
+import type { Interpreter } from '../../../server/store/commands/scripts/interpreter.js';
+import type { NodeClock } from './clock.js';
+import type { RandomStreams } from './random-streams.js';
+
+/** The delay of `setImmediate`: long enough to batch messages that arrive together. */
+const TURN_MS = 0.02;
+const LOG: Host['log'] = {
+  info: () => {},
+  warn: () => {},
+  // A real node survives a bug in a request. A simulation is there to show it.
+  error: (fields) => {
+    if ('err' in fields) throw fields.err;
+  },
+};
+
+/** Runs `action` in the process, unless that has ended by then. */
+type PlanAction = (delayMs: number, action: () => void) => void;
+
+interface SimulatedProcess extends Pick<Host, 'failed' | 'fileSystem' | 'record' | 'send'> {
+  readonly id: NodeId;
+  readonly clock: NodeClock;
+  readonly random: RandomStreams;
+  readonly interpreter: Interpreter | undefined;
+  readonly plan: PlanAction;
+}
+
+export function simulatedHost({ clock, id, interpreter, plan, random, ...ports }: SimulatedProcess): Host {
+  return {
+    ...ports,
+    log: LOG,
+    ...(interpreter !== undefined && { interpreter }),
+    nowMs: clock.nowMs,
+    wallMs: clock.wallMs,
+    clusterVersion: () => FORMATS.clusterVersion.version,
+    random: (purpose = 'commands') => random.of(purpose).next(),
+    randomBytes: (count) => Uint8Array.from({ length: count }, () => random.of('salts').integer(0, 255)),
+    defer: (action) => plan(TURN_MS, action),
+    after: (delayMs, action) => after(plan, delayMs, action),
+    every: (intervalMs, action) => every(plan, intervalMs, action),
+    flush: () => {},
+    steps: new StepFeed(id, clock.nowMs),
+  };
+}
+
+function after(plan: PlanAction, delayMs: number, action: () => void): () => void {
+  let isCancelled = false;
+  plan(delayMs, () => {
+    if (!isCancelled) action();
+  });
+  return () => {
+    isCancelled = true;
+  };
+}
+
+function every(plan: PlanAction, intervalMs: number, action: () => void): () => void {
+  let isCancelled = false;
+  const again = (): void => {
+    if (isCancelled) return;
+    plan(intervalMs, again);
+    action();
+  };
+  plan(intervalMs, again);
+  return () => {
+    isCancelled = true;
+  };
+}

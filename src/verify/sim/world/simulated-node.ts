@@ -1,0 +1,368 @@
+/**
+ * A simulated node: the replica of a real node, running on virtual time, a simulated network and a simulated
+ * disk. It can be killed, paused and slowed down, and can lose power.
+ */
+
+import { groupOf, type ShardId } from '../../../contracts/shards/slots.js';
+import type { ReplicaEvent } from '../../../contracts/trace/events.js';
+import { type Configuration, GROUP_ID, type NodeId } from '../../../protocols/consensus/types.js';
+import type { Engine } from '../../../server/replica/contract/engine.js';
+import type { Host } from '../../../server/replica/contract/host.js';
+import type { ReplicaMessage } from '../../../server/replica/contract/replica-message.js';
+import type { RaftReplica } from '../../../server/replica/engines/raft/raft-replica.js';
+import type { Interpreter } from '../../../server/store/commands/scripts/interpreter.js';
+import { DiskFailureError, LostWritesError } from '../../../server/wal/errors.js';
+import type { FileSystem } from '../../../server/wal/files/file-system.js';
+import { decodeLoss, encodeLoss, LOSS_FILE, type Loss } from '../../../server/wal/loss.js';
+import { groupFolder } from '../../../server/wal/shared/group-folders.js';
+import type { PlannedSharding } from '../plan.js';
+import { ViolationError } from '../violation.js';
+import { NodeClock } from './clock.js';
+import { damageLastBatch } from './disk/damage.js';
+import { SimulatedDisk } from './disk/simulated-disk.js';
+import type { DiskOperation } from './disk/simulated-file.js';
+import type { EventQueue } from './event-queue.js';
+import type { FrontEnd } from './front-end.js';
+import { NodeFaults } from './node-faults.js';
+import type { OpenReplica, Sabotage, SimulatedReplica } from './open-replica.js';
+import type { RandomStreams } from './random-streams.js';
+import { groupsOf, replicaOf } from './replicas.js';
+import { simulatedHost } from './simulated-host.js';
+
+export type ProcessChange = 'started' | 'killed' | 'lost power' | 'damaged' | 'paused' | 'resumed' | 'failed';
+
+/** What a node needs from the simulation. */
+export interface NodePorts {
+  readonly queue: EventQueue;
+  readonly random: RandomStreams;
+  readonly interpreter?: Interpreter;
+  /** See `SimulatedEngine`. */
+  readonly recoversFrom: readonly Loss['of'][];
+  readonly sharding?: PlannedSharding | undefined;
+  /** Whether the node has recovered in all its shards. */
+  hasRecoveredShards?(node: SimulatedNode): boolean;
+  /** Returns false if there is no connection. */
+  send(from: NodeId, to: NodeId, message: ReplicaMessage): boolean;
+  record(node: NodeId, event: ReplicaEvent): void;
+  /** Called when a process is ready for clients. */
+  openFrontEnd?(engine: Engine, host: Host): FrontEnd;
+  /** Called when an operation of the disk has ended, which continues a chain of promises. */
+  diskAnswered?(): void;
+  /** Called after each step of the node. */
+  stepped(node: SimulatedNode): void;
+  changed(node: SimulatedNode, change: ProcessChange, why: string): void;
+  violated(error: ViolationError): void;
+}
+
+/** One process of the node. A new process shares no memory with an old one. */
+interface Incarnation {
+  replica: SimulatedReplica | null;
+  frontEnd: FrontEnd | null;
+  /** Actions that wait until the process is resumed. */
+  readonly backlog: (() => void)[];
+}
+
+export class SimulatedNode {
+  readonly clock: NodeClock;
+  /** Delay of every action on this node. */
+  slownessMs = 0;
+  readonly faults: NodeFaults;
+  /** Spare nodes are not part of the cluster yet, and retired ones no longer. */
+  isDeployed = false;
+  /** That of the running process, or else of the last one. */
+  lastReplica: SimulatedReplica | null = null;
+  private incarnation: Incarnation | null = null;
+  private paused = false;
+  private damaged = false;
+  /** The node has recovered, but a crash before this is on disk would undo the recovery. */
+  private hasRecovered = false;
+  private readonly disk = new SimulatedDisk();
+
+  constructor(
+    readonly id: NodeId,
+    private readonly founders: Configuration,
+    private readonly openReplica: OpenReplica,
+    private readonly ports: NodePorts,
+    private readonly sabotage: Sabotage = {},
+  ) {
+    this.clock = new NodeClock(() => ports.queue.nowMs);
+    this.faults = new NodeFaults(ports.queue, this.clock, () =>
+      this.plan(0, () => this.replica?.checkDisk()),
+    );
+  }
+
+  /** Null while the process is down or still reading its disk. */
+  get replica(): SimulatedReplica | null {
+    return this.incarnation?.replica ?? null;
+  }
+
+  /** Null until the replica has started. */
+  get frontEnd(): FrontEnd | null {
+    return this.incarnation?.frontEnd ?? null;
+  }
+
+  /** The replica of the metadata group if the engine is Raft, else null. */
+  get raft(): RaftReplica | null {
+    return replicaOf(this.replica, null);
+  }
+
+  get sharding(): PlannedSharding | undefined {
+    return this.ports.sharding;
+  }
+
+  /** The members as this node last knew them. */
+  get configuration(): Configuration {
+    return this.lastReplica?.engine.configuration ?? this.founders;
+  }
+
+  /** The node may have lost acknowledged data and has not recovered yet. */
+  get isDamaged(): boolean {
+    // Replicas that the node gets after its recovery are new, not damaged.
+    this.damaged &&= !this.hasForgottenLoss;
+    return this.damaged;
+  }
+
+  get recoversFrom(): readonly Loss['of'][] {
+    return this.ports.recoversFrom;
+  }
+
+  get isPaused(): boolean {
+    return this.paused;
+  }
+
+  /** Makes the node a part of the run, and starts it. */
+  deploy(): void {
+    this.isDeployed = true;
+    this.start();
+  }
+
+  /** Stops the node for good. */
+  retire(): void {
+    this.isDeployed = false;
+    this.kill();
+  }
+
+  /** Does nothing if the process is running, or if the node is not deployed. */
+  start(): void {
+    if (this.incarnation !== null || !this.isDeployed) return;
+    const incarnation: Incarnation = { replica: null, frontEnd: null, backlog: [] };
+    this.incarnation = incarnation;
+    this.ports.changed(this, 'started', '');
+    const { wrapDisk } = this.sabotage;
+    const disk = this.disk.mount({
+      isAlive: () => this.incarnation === incarnation,
+      hasFault: (type) => this.faults.has(type),
+      perform: (operation, path) => this.perform(incarnation, operation, path),
+      broken: (error) => this.failed(incarnation, error),
+    });
+    const host = this.host(incarnation, wrapDisk?.(disk) ?? disk);
+    this.openReplica(host, this.clock)
+      .then((replica) => {
+        if (this.incarnation !== incarnation) return;
+        incarnation.replica = replica;
+        this.lastReplica = replica;
+        this.run(incarnation, () => {
+          replica.start();
+          incarnation.frontEnd = this.ports.openFrontEnd?.(replica.engine, host) ?? null;
+        });
+      })
+      .catch((error: unknown) => this.failed(incarnation, error));
+  }
+
+  kill(): void {
+    this.end('killed', '');
+  }
+
+  losePower(): void {
+    this.end('lost power', '');
+    this.disk.losePower(this.ports.random.of('power loss').next);
+  }
+
+  /** The process must be down. */
+  damage(of: Loss['of'], random: () => number): void {
+    if (of === 'tail' && !damageLastBatch(this.disk, random)) return;
+    if (of === 'disk') {
+      this.disk.wipe();
+      const note = encodeLoss({ of, reason: 'its disk was lost' });
+      this.disk.put(`/${this.id}/${LOSS_FILE}`, Buffer.from(note));
+    }
+    this.damaged = true;
+    this.hasRecovered = false;
+    this.ports.changed(this, 'damaged', of === 'tail' ? 'end of log' : 'entire disk');
+  }
+
+  /**
+   * Restarts the node on the assumption that the end of its log held no acknowledged data, as an operator can
+   * decide. This is correct unless the node was damaged.
+   */
+  acceptLoss(groups: readonly (ShardId | null)[] = this.groups): void {
+    this.kill();
+    for (const path of groups.map((shard) => `${this.folderOf(shard)}/${LOSS_FILE}`)) {
+      const loss = decodeLoss(Buffer.from(this.disk.names.get(path)?.current ?? []).toString());
+      // A new replica has such a record, too.
+      if (this.sharding === undefined || loss?.of === 'torn') this.disk.delete(path);
+    }
+    this.start();
+  }
+
+  pause(): void {
+    if (this.incarnation === null || this.paused) return;
+    this.paused = true;
+    this.ports.changed(this, 'paused', '');
+  }
+
+  /** Runs the actions that were held back during the pause. */
+  resume(): void {
+    if (!this.paused) return;
+    this.paused = false;
+    const { incarnation } = this;
+    if (incarnation === null) return;
+    this.ports.changed(this, 'resumed', '');
+    for (const action of incarnation.backlog.splice(0)) {
+      this.ports.queue.after(0, () => this.run(incarnation, action));
+    }
+  }
+
+  /** Runs `action` in the current process, unless that has ended by then. */
+  plan(delayMs: number, action: () => void): void {
+    if (this.incarnation !== null) this.planIn(this.incarnation, delayMs, action);
+  }
+
+  private planIn(incarnation: Incarnation, delayMs: number, action: () => void): void {
+    this.ports.queue.after(this.clock.toTrueMs(delayMs) + this.slownessMs, () =>
+      this.run(incarnation, action),
+    );
+  }
+
+  receive(from: NodeId, message: ReplicaMessage): void {
+    const { incarnation } = this;
+    if (incarnation === null) return;
+    const take = (): void => incarnation.replica?.receive(from, message);
+    if (this.slownessMs > 0) this.planIn(incarnation, 0, take);
+    else this.run(incarnation, take);
+  }
+
+  loseConnection(peer: NodeId): void {
+    this.plan(0, () => this.replica?.peerDown(peer));
+  }
+
+  regainConnection(peer: NodeId): void {
+    this.plan(0, () => this.replica?.peerUp(peer));
+  }
+
+  transferLeadership(target: NodeId): void {
+    this.plan(0, () => {
+      for (const shard of this.groups)
+        replicaOf(this.replica, shard)?.engine.transferLeadership(target, () => {});
+    });
+  }
+
+  /** The shards, and null for the metadata group. */
+  get groups(): readonly (ShardId | null)[] {
+    return groupsOf(this.sharding?.shards ?? 0);
+  }
+
+  /** Whether a group's record of a loss would survive a power loss. */
+  keepsLoss(shard: ShardId | null): boolean {
+    return this.disk.keeps(`${this.folderOf(shard)}/${LOSS_FILE}`);
+  }
+
+  hasFilesOf(shard: ShardId): boolean {
+    const prefix = `${this.folderOf(shard)}/`;
+    return [...this.disk.names.keys()].some((path) => path.startsWith(prefix));
+  }
+
+  private get hasForgottenLoss(): boolean {
+    return this.hasRecovered && !this.keepsLoss(null) && (this.ports.hasRecoveredShards?.(this) ?? true);
+  }
+
+  private folderOf(shard: ShardId | null): string {
+    if (this.sharding === undefined) return `/${this.id}`;
+    return groupFolder(`/${this.id}`, shard === null ? GROUP_ID : groupOf(shard));
+  }
+
+  private run(incarnation: Incarnation, action: () => void): void {
+    if (this.incarnation !== incarnation) return;
+    if (this.paused) {
+      incarnation.backlog.push(action);
+      return;
+    }
+    try {
+      action();
+      if (this.incarnation === incarnation) this.ports.stepped(this);
+    } catch (error) {
+      this.failed(incarnation, error);
+    }
+  }
+
+  private end(change: ProcessChange, why: string): void {
+    if (this.incarnation === null) return;
+    // Data torn by a later power loss does not count as damage.
+    this.damaged = this.isDamaged;
+    this.incarnation = null;
+    this.paused = false;
+    this.ports.changed(this, change, why);
+  }
+
+  /** A failing disk ends the process, as on a real node. Any other error is a violation. */
+  private failed(incarnation: Incarnation, error: unknown): void {
+    if (this.incarnation !== incarnation) return;
+    if (error instanceof ViolationError) this.ports.violated(error);
+    else if (error instanceof DiskFailureError) this.end('failed', error.message);
+    // A single-node cluster cannot recover lost data from other nodes, so an operator has to decide.
+    else if (error instanceof LostWritesError) this.acceptLoss();
+    else {
+      const message = error instanceof Error ? `${error.name}: ${error.message}` : String(error);
+      this.ports.violated(
+        new ViolationError('no internal errors', `${this.id} failed with an internal error: ${message}`),
+      );
+    }
+  }
+
+  private perform(incarnation: Incarnation, operation: DiskOperation, path: string): Promise<void> {
+    const { faults, ports } = this;
+    // The names of segments and snapshots depend on the run, so those of one folder share a stream.
+    const files = path.replace(/\/[\da-f-]+\./, '/*.');
+    const delayMs = ports.random.of(operation).of(files).between(0, faults.diskLatencyMsMax);
+    return new Promise((resolve, reject) => {
+      const complete = (): void =>
+        this.planIn(incarnation, delayMs, () => {
+          const error = faults.errorOf(operation);
+          ports.diskAnswered?.();
+          if (error === null) resolve();
+          else reject(error);
+        });
+      if (operation === 'sync' || operation === 'syncFolder') faults.delay('slow', complete);
+      else complete();
+    });
+  }
+
+  private host(incarnation: Incarnation, fileSystem: FileSystem): Host {
+    const { clock, id, ports } = this;
+    return simulatedHost({
+      id,
+      clock,
+      fileSystem,
+      random: ports.random,
+      interpreter: ports.interpreter,
+      plan: (delayMs, action) => this.planIn(incarnation, delayMs, action),
+      send: (to, message) => this.incarnation === incarnation && ports.send(id, to, message),
+      record: (event) => {
+        if (this.incarnation !== incarnation) return;
+        if (event.type === 'recoveryEnded' && event.shard === undefined) this.hasRecovered = true;
+        ports.record(id, event);
+      },
+      failed: (error) => this.failed(incarnation, error),
+    });
+  }
+}
+
+/** The leader of the highest term, in a shard or in the metadata group. */
+export function leaderAmong(
+  nodes: readonly SimulatedNode[],
+  shard: ShardId | null = null,
+): SimulatedNode | undefined {
+  const termOf = ({ replica }: SimulatedNode): number => replicaOf(replica, shard)?.term ?? 0;
+  const leaders = nodes.filter(({ replica }) => replicaOf(replica, shard)?.core.role === 'leader');
+  return leaders.sort((a, b) => termOf(b) - termOf(a))[0];
+}

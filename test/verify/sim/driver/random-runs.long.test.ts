@@ -1,0 +1,32 @@
+/** Random runs violate no invariant. A campaign has many more of them, from a fresh seed. */
+import { expect, it } from 'vitest';
+import { flagWords } from '../../../../src/ui/cli/sim/plan-flags.js';
+import { simulate } from '../../../../src/verify/sim/campaigns/simulate.js';
+import { drawPlan } from '../../../../src/verify/sim/driver/draw-plan.js';
+import type { PlanChoices } from '../../../../src/verify/sim/plan.js';
+import { IS_CAMPAIGN, TEST_SEED } from '../../../seed.js';
+
+const SHARDED = { sharding: { shards: 4, replicas: 3 }, durationMs: 8_000 };
+
+it.for<[name: string, choices: PlanChoices, runs: number, runsInCampaign: number]>([
+  ['Raft', {}, 20, 80],
+  ['Paxos', { engine: 'paxos' }, 3, 15],
+  ['Raft with shards', SHARDED, 2, 20],
+  ['Raft with pipelining clients', { workload: 'order' }, 3, 120],
+  ['Paxos with pipelining clients', { engine: 'paxos', workload: 'order' }, 1, 10],
+  ['Raft with shards and pipelining clients', { ...SHARDED, workload: 'order' }, 1, 25],
+])('%s violates no invariant', { timeout: 600_000 }, async ([, choices, runs, runsInCampaign]) => {
+  const count = IS_CAMPAIGN ? runsInCampaign : runs;
+  const unchecked: number[] = [];
+  let total = 0;
+  for (let seed = TEST_SEED; seed < TEST_SEED + count; seed += 1) {
+    const { violation, linearizability, operations } = await simulate(drawPlan(seed, choices));
+    expect(violation, `conclave sim --seed ${seed}${flagWords({ choices, bug: null })}`).toBeNull();
+    if (linearizability === 'Unknown') unchecked.push(seed);
+    total += operations;
+  }
+  // A single run may have no operations: the disk of the only node may be full all the time.
+  expect(total).toBeGreaterThan(0);
+  const message = `not checked for linearizability: seeds ${unchecked}`;
+  expect(unchecked.length, message).toBeLessThan(count / 20 + 1);
+});
