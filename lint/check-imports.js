@@ -89,14 +89,16 @@ function forbidden(path, targets, packages) {
 /** Why a file may not import another one of its module, or null if it may. */
 function objectionWithin(importer, imported) {
   const hasBoth = (folder) => [importer, imported].every((path) => isWithin(path, `src/${folder}`));
-  const parent = Object.keys(FOUNDATIONS).find(hasBoth);
-  if (parent === undefined) return null;
-  const folders = FOUNDATIONS[parent];
-  const placeOf = (path) => folders.findIndex((folder) => isWithin(path, `src/${parent}/${folder}`));
-  const [own, other] = [placeOf(importer), placeOf(imported)];
-  if (own < 0 || (other >= 0 && other <= own))
-    return barrier(importer.replace('src/', ''), imported.replace('src/', ''));
-  return `within ${parent}, ${folders[own]} may import only ${folders.slice(0, own + 1).join(', ')}`;
+  const parents = Object.keys(FOUNDATIONS).filter(hasBoth);
+  if (parents.length === 0) return null;
+  for (const parent of parents) {
+    const folders = FOUNDATIONS[parent];
+    const placeOf = (path) => folders.findIndex((folder) => isWithin(path, `src/${parent}/${folder}`));
+    const [own, other] = [placeOf(importer), placeOf(imported)];
+    if (own >= 0 && (other < 0 || other > own))
+      return `within ${parent}, ${folders[own]} may import only ${folders.slice(0, own + 1).join(', ')}`;
+  }
+  return barrier(importer.replace('src/', ''), imported.replace('src/', ''));
 }
 
 /** Why one module may not import another, or null if it may. */

@@ -5,3 +5,4 @@ export interface Module {
   readonly packages: readonly string[];
 }
 export const MODULES: ReadonlyMap<string, Module>;
+export const FOUNDATIONS: Readonly<Record<string, readonly string[]>>;

@@ -137,7 +137,7 @@ export const BARRIERS = [
 
 /**
  * The lowest folders within a folder of one module, from the bottom up. Within that folder, each imports only itself and those
- * before it.
+ * before it. A file may take a place too. If a folder has an order of its own, both orders hold.
  */
 export const FOUNDATIONS = {
   'server/replica': [
@@ -166,6 +166,18 @@ export const FOUNDATIONS = {
     'campaigns',
   ],
   'cluster/local': ['registry', 'processes', 'state'],
+  'server/node': [
+    'process',
+    'loop',
+    'feeds',
+    'faults',
+    'etcd',
+    'peers',
+    'clients',
+    'open-replica.ts',
+    'node.ts',
+    'main.ts',
+  ],
   'server/node/clients': [
     'limits',
     'replies',

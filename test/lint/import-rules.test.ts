@@ -1,11 +1,11 @@
 /** Breaks each import rule on purpose, in sources that exist only here, and expects that it is seen. */
 import { spawnSync } from 'node:child_process';
-import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join, posix, resolve } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { importProblems } from '../../lint/check-imports.js';
-import { MODULES } from '../../lint/layers.js';
+import { FOUNDATIONS, MODULES } from '../../lint/layers.js';
 
 const project = resolve(import.meta.dirname, '../..');
 const modules = [...MODULES];
@@ -176,6 +176,9 @@ test.each([
   ['server/replica/engines', ['raft', 'shards']],
   ['verify/sim', ['world', 'workload', 'faults', 'checkers', 'driver', 'transcript', 'bugs', 'scenario']],
   ['cluster/local', ['registry', 'processes', 'state', 'nodes']],
+  ['server/node', ['process', 'loop', 'feeds', 'faults', 'etcd', 'peers', 'clients']],
+  // The order within `clients` and the one around it both hold.
+  ['server/node', ['peers', 'clients/replies', 'clients/requests']],
   ['server/node/clients', ['replies', 'context', 'node-commands', 'requests', 'connections']],
 ])('in %s, the folders %j import only downward', (parent, folders) => {
   const importable = (from: string): string[] =>
@@ -184,6 +187,10 @@ test.each([
         problemsBetween(`${parent}/${from}`, `${parent}/${to}`, (path) => `import '${path}';`).length === 0,
     );
   expect(folders.map(importable)).toEqual(folders.map((_, place) => folders.slice(0, place + 1)));
+});
+
+test.each(['server/node', 'server/node/clients'])('every entry of %s has a place in its order', (parent) => {
+  expect(readdirSync(join(project, 'src', parent)).sort()).toEqual(FOUNDATIONS[parent]!.toSorted());
 });
 
 test.each([

@@ -9,11 +9,11 @@ import {
   type NodeConfiguration,
   REMOVED_CODE,
 } from '../../contracts/configuration/configuration.js';
-import { asFatal, FatalError } from './fatal-error.js';
 import { ClusterNode } from './node.js';
-import { type NodeLog, openLog, rotateLog } from './node-log.js';
-import { markAsStopping } from './process-file.js';
-import { readConfiguration } from './read-configuration.js';
+import { asFatal, FatalError } from './process/fatal-error.js';
+import { type NodeLog, openLog, rotateLog } from './process/node-log.js';
+import { markAsStopping } from './process/process-file.js';
+import { readConfiguration } from './process/read-configuration.js';
 
 const LOG_CHECK_MS = 5000;
 

@@ -30,30 +30,28 @@ import type { FileSystem } from '../wal/files/file-system.js';
 import { type FolderLock, lockFolder } from '../wal/files/folder-lock.js';
 import { nodeFileSystem, unsyncedFileSystem } from '../wal/files/node-file-system.js';
 import { ClientServer } from './clients/connections/client-server.js';
-import { collectGarbageSoon } from './collect-garbage.js';
-import { MemberNames } from './etcd-process/election-events.js';
-import { EtcdProcess } from './etcd-process/etcd-process.js';
-import { EventFeed } from './event-feed.js';
-import { EventLoop } from './event-loop.js';
-import { FatalError, openPort } from './fatal-error.js';
+import { MemberNames } from './etcd/election-events.js';
+import { EtcdProcess } from './etcd/etcd-process.js';
 import { ClientFaults } from './faults/client-faults.js';
 import { ClockFaults } from './faults/clock-faults.js';
 import { CommandFaults } from './faults/command-faults.js';
 import { DiskFaults } from './faults/disk-faults.js';
 import { type FaultInForce, NodeFaults } from './faults/node-faults.js';
 import { RedisFaults } from './faults/redis-faults.js';
-import { watchFolder } from './folder-watch.js';
-import { Idleness } from './idleness.js';
-import { LifeSigns } from './life-signs.js';
-import { LoopPauses } from './loop-pauses.js';
-import { MessageFeed } from './message-feed.js';
-import type { NodeLog } from './node-log.js';
+import { EventFeed } from './feeds/event-feed.js';
+import { MessageFeed } from './feeds/message-feed.js';
+import { EventLoop } from './loop/event-loop.js';
+import { LifeSigns } from './loop/life-signs.js';
+import { LoopPauses } from './loop/loop-pauses.js';
 import { openReplica } from './open-replica.js';
 import { ClusterVersion } from './peers/cluster-version.js';
 import { OWN_OFFER } from './peers/handshake/offer.js';
 import { PeerTransport } from './peers/peer-transport.js';
 import { DEFAULT_TRANSPORT_LIMITS } from './peers/transport-options.js';
-import { hasFirstJournalWriter, markProgress } from './process-file.js';
+import { FatalError, openPort } from './process/fatal-error.js';
+import { watchFolder } from './process/folder-watch.js';
+import type { NodeLog } from './process/node-log.js';
+import { hasFirstJournalWriter, markProgress } from './process/process-file.js';
 
 const RUN_ID_BYTES = 20;
 
@@ -66,6 +64,8 @@ const MEMBER_EVENTS: ReadonlySet<string> = new Set([
 
 const REMOVED = 'removed from the cluster';
 const IDLE_CHECK_MS = 1000;
+/** Several replicas often leave together, and their last users need a moment to let go. */
+const GARBAGE_DELAY_MS = 1000;
 
 /** Everything that runs between start and stop. */
 interface RunningParts {
@@ -99,6 +99,7 @@ export class ClusterNode {
   private parts: RunningParts | null = null;
   private stopWatching = (): void => undefined;
   private idleTimer: NodeJS.Timeout | undefined;
+  private garbageTimer: NodeJS.Timeout | undefined;
   private isStarted = false;
   /** Whether this node has learned that it is no member any more. */
   isRemoved = false;
@@ -257,9 +258,15 @@ export class ClusterNode {
       steps,
       workContinues: this.lifeSigns.workContinues,
       graceMs: this.lifeSigns.graceMs,
-      freeMemory: collectGarbageSoon,
+      freeMemory: () => this.collectGarbageSoon(),
       failed,
     };
+  }
+
+  /** Keys are in large buffers that only a full collection frees, and an idle node may not have one for hours. This needs `--expose-gc`. */
+  private collectGarbageSoon(): void {
+    clearTimeout(this.garbageTimer);
+    this.garbageTimer = setTimeout(() => globalThis.gc?.(), GARBAGE_DELAY_MS).unref();
   }
 
   private applyFaults(faults: readonly FaultInForce[]): void {
@@ -419,4 +426,22 @@ function reachedMembers(engine: Engine): ProcessReport['peers'] | null {
 /** A clock that all nodes of this machine share. `performance.now()` starts with its process. */
 function machineMs(): number {
   return millisecondsOf(process.hrtime.bigint());
+}
+
+type Usage = Pick<ClientServer, 'connections' | 'connectionsReceived'>;
+
+/** How long a node has had no clients. */
+export class Idleness {
+  private received = 0;
+
+  /** `usedMs`: when it was used last, on the monotonic clock. */
+  constructor(private usedMs: number) {}
+
+  /** In milliseconds, at this moment. Call it regularly. */
+  measure({ connections, connectionsReceived }: Usage, nowMs: number): number {
+    // Most commands begin and end between two calls.
+    if (connections > 0 || connectionsReceived > this.received) this.usedMs = nowMs;
+    this.received = connectionsReceived;
+    return nowMs - this.usedMs;
+  }
 }

@@ -1,6 +1,7 @@
 /** Opens this node's replica, with settings derived from the configuration of the node. */
 
 import { existsSync, readFileSync, rmSync } from 'node:fs';
+import { totalmem } from 'node:os';
 import { join } from 'node:path';
 import { type NodeConfiguration, SURVIVOR_FILE } from '../../contracts/configuration/configuration.js';
 import { newConfiguration } from '../../protocols/consensus/configuration.js';
@@ -14,7 +15,6 @@ import { RaftReplica } from '../replica/engines/raft/raft-replica.js';
 import { ShardedReplica } from '../replica/engines/shards/sharded-replica.js';
 import { nodeFileSystem } from '../wal/files/node-file-system.js';
 import { refuseNewerData } from '../wal/newer-data.js';
-import { memoryShare } from './memory-share.js';
 
 /** Fine enough to separate candidates, coarse enough to cost nothing. */
 const TICKS_PER_HEARTBEAT = 5;
@@ -24,6 +24,11 @@ const BACKOFF_MS_MAX = 150;
 const COLLECT_AFTER_MS = 1000;
 const KIBIBYTE = 1024;
 const MEBIBYTE = 1024 * KIBIBYTE;
+/** What a process takes without data. */
+const PROCESS_BYTES = 128 * MEBIBYTE;
+const DATA_BYTES_MIN = 16 * MEBIBYTE;
+/** A database can address 16 GiB, including space that waits to be used again. */
+const DATA_BYTES_MAX = 12 * 1024 * MEBIBYTE;
 
 /** Throws the errors of the `wal` module, and `WrongEngineError`. */
 export async function openReplica(configuration: NodeConfiguration, host: Host): Promise<NodeReplica> {
@@ -55,7 +60,7 @@ async function openEngine(
   }
   // Its client for gRPC is large, and no other engine needs it.
   const { EtcdReplica } = await import('../etcd/etcd-replica.js');
-  const { etcdSettings } = await import('./etcd-settings.js');
+  const { etcdSettings } = await import('./etcd/etcd-settings.js');
   const replica = new EtcdReplica(await etcdSettings(configuration), host);
   // etcd was started to continue alone (see `force-new-cluster`). Once it answers, it has saved that.
   if (isSoleSurvivor) await replica.untilEtcdAnswers();
@@ -111,6 +116,16 @@ function commonSettings(configuration: NodeConfiguration): Omit<CommonSettings, 
     snapshotLogBytes: Math.round(limits.snapshotLogBytes * (1 + rank / (2 * members.length))),
     dataBytesMax: configuration.dataBytesMax ?? memoryShare(members.length),
   };
+}
+
+/**
+ * The default limit on the data of a node. All nodes share one machine or container, and each may fill half of its share, because it has
+ * two copies of the data while it installs a snapshot.
+ */
+export function memoryShare(nodeCount: number): number {
+  const totalBytes = Math.min(totalmem(), process.constrainedMemory() || Number.POSITIVE_INFINITY);
+  const bytes = Math.floor((totalBytes / nodeCount - PROCESS_BYTES) / 2 / MEBIBYTE) * MEBIBYTE;
+  return Math.min(Math.max(bytes, DATA_BYTES_MIN), DATA_BYTES_MAX);
 }
 
 /** Short, so that a proposer that lost does not wait long. An idle node sleeps over its ticks. */

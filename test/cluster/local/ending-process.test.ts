@@ -6,7 +6,7 @@ import { isEnding, type ProcessIdentity, stateOf } from '../../../src/base/proce
 import { actOnNodes } from '../../../src/cluster/local/nodes/node-actions.js';
 import { readNodeProcess } from '../../../src/cluster/local/processes/node-files.js';
 import { settledProcessesOf } from '../../../src/cluster/local/processes/stop-nodes.js';
-import { markAsStopping } from '../../../src/server/node/process-file.js';
+import { markAsStopping } from '../../../src/server/node/process/process-file.js';
 import { World } from './world.js';
 
 /** A process whose entry in /proc is replaced, and how often that was read. */

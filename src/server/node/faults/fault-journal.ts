@@ -10,7 +10,7 @@ import {
   segmentNumberOf,
 } from '../../../contracts/journal/journal-segment.js';
 import { JournalSummary, type StrikeChoice } from '../../../contracts/journal/journal-summary.js';
-import type { NodeLog } from '../node-log.js';
+import type { NodeLog } from '../process/node-log.js';
 
 /** A node that has had no clients reads this much in one turn. */
 const RECORD_BYTES_MAX = 1024 * 1024;

@@ -12,7 +12,7 @@
 import { closeSync, fsyncSync, openSync } from 'node:fs';
 import { join } from 'node:path';
 import { CLUSTER_VERSION_PREFIX, readClusterVersion } from '../../wal/newer-data.js';
-import type { NodeLog } from '../node-log.js';
+import type { NodeLog } from '../process/node-log.js';
 
 export interface Announcement {
   readonly ready: number;

@@ -17,9 +17,9 @@ import type { MemberAddress, NodeId } from '../../../protocols/consensus/types.j
 import type { GroupRole } from '../../replica/contract/node-replica.js';
 import { mayRepeat, type ReplicaMessage, unbatched } from '../../replica/contract/replica-message.js';
 import { type BugLog, encodingFailed } from '../../store/request-bugs.js';
-import { FatalError } from '../fatal-error.js';
 import { LateMessages } from '../faults/late-messages.js';
 import { type LinkDirection, LinkFaults } from '../faults/link-faults.js';
+import { FatalError } from '../process/fatal-error.js';
 import { ConnectionLog } from './connection-log.js';
 import { encodedFrame } from './frames/frame-codec.js';
 import { encodeLifeSign } from './frames/life-sign-codec.js';

@@ -4,8 +4,8 @@ import type { MemberAddress } from '../../../contracts/configuration/configurati
 import type { NodeId } from '../../../protocols/consensus/types.js';
 import type { GroupRole } from '../../replica/contract/node-replica.js';
 import type { ReplicaMessage } from '../../replica/contract/replica-message.js';
-import type { EventLoop } from '../event-loop.js';
-import type { NodeLog } from '../node-log.js';
+import type { EventLoop } from '../loop/event-loop.js';
+import type { NodeLog } from '../process/node-log.js';
 import type { ClusterVersion } from './cluster-version.js';
 import type { Offer } from './handshake/offer.js';
 

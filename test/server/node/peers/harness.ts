@@ -4,7 +4,7 @@ import { createConnection, createServer, type Server, type Socket } from 'node:n
 import { onTestFinished } from 'vitest';
 import type { MemberAddress } from '../../../../src/contracts/configuration/configuration.js';
 import type { NodeId } from '../../../../src/protocols/consensus/types.js';
-import { EventLoop } from '../../../../src/server/node/event-loop.js';
+import { EventLoop } from '../../../../src/server/node/loop/event-loop.js';
 import {
   decodeChallenge,
   freshNonce,

@@ -1,13 +1,13 @@
 /** Every command that clients may send, wherever it runs. One lookup finds all that a session needs to know about it. */
-import type { CommandSpecification } from '../../../../base/resp/catalog/specification.js';
+import { type CommandSpecification, specifySubcommand } from '../../../../base/resp/catalog/specification.js';
 import type { BinaryString } from '../../../../base/resp/reply.js';
 import { upperCase } from '../../../../base/resp/upper-case.js';
 import { type Route, routeOf } from '../../../replica/services/dispatch.js';
+import { CLUSTER_COMMANDS, NO_CLUSTER } from '../../../store/commands/cluster-support.js';
 import { commandTable } from '../../../store/commands/command-table.js';
-import type { NodeCommand } from '../context/node-command.js';
+import { immediately, type NodeCommand } from '../context/node-command.js';
 import type { CommandCatalog } from '../context/server-context.js';
 import { nodeCommands } from './node-commands.js';
-import { standaloneCommands } from './standalone-commands.js';
 import { transactionCommands } from './transaction-commands.js';
 
 /** A command with neither `command` nor `route` controls transactions. */
@@ -18,6 +18,30 @@ interface KnownCommand {
   /** Null unless it is a command of the replicated machine. */
   readonly route: Route | null;
 }
+
+/** The arities of the subcommands of CLUSTER in Redis 7.0, which checks them first. A node offers only some. */
+const CLUSTER_SUBCOMMANDS: ReadonlyMap<string, number> = new Map(
+  (
+    [
+      [2, 'BUMPEPOCH FLUSHSLOTS HELP INFO LINKS MYID NODES SAVECONFIG SHARDS SLOTS'],
+      [3, 'COUNT-FAILURE-REPORTS COUNTKEYSINSLOT FORGET KEYSLOT REPLICAS REPLICATE SET-CONFIG-EPOCH SLAVES'],
+      [4, 'GETKEYSINSLOT'],
+      [-2, 'FAILOVER RESET'],
+      [-3, 'ADDSLOTS DELSLOTS'],
+      [-4, 'ADDSLOTSRANGE DELSLOTSRANGE MEET SETSLOT'],
+    ] as const
+  ).flatMap(([arity, names]) => names.split(' ').map((name) => [name, arity] as const)),
+);
+
+/**
+ * The clients of a standalone endpoint see a Redis without cluster support. A client that gets an answer to SENTINEL takes the server for a
+ * sentinel, so it is an unknown command.
+ */
+const standaloneCommands: ReadonlyMap<string, NodeCommand> = new Map(
+  [...nodeCommands]
+    .filter(([name]) => name !== 'SENTINEL')
+    .map(([name, command]) => [name, CLUSTER_COMMANDS.has(name) ? disabled(command) : command]),
+);
 
 const OF_NODE = bySpelling(nodeCommands);
 const OF_STANDALONE = bySpelling(standaloneCommands);
@@ -45,4 +69,16 @@ function bySpelling(own: ReadonlyMap<string, NodeCommand>): ReadonlyMap<BinarySt
   for (const specification of transactionCommands.values()) add(specification, null);
   for (const command of own.values()) add(command.specification, command);
   return table;
+}
+
+/** As in Redis, MULTI queues it, and the error is one of the replies of EXEC. */
+function disabled({ specification }: NodeCommand): NodeCommand {
+  const all = [...CLUSTER_SUBCOMMANDS].map(
+    ([name, arity]) => [name, specifySubcommand(specification.description, name, arity)] as const,
+  );
+  return {
+    specification: { ...specification, subcommands: specification.subcommands && new Map(all) },
+    inTransaction: true,
+    run: immediately(() => NO_CLUSTER),
+  };
 }

@@ -2,7 +2,7 @@
 
 import { once } from 'node:events';
 import { createServer, type Server, type Socket } from 'node:net';
-import type { NodeLog } from '../../node-log.js';
+import type { NodeLog } from '../../process/node-log.js';
 
 const BACKLOG = 1024;
 const RETRY_MS = 500;

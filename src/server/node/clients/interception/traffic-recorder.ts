@@ -18,7 +18,7 @@ import { millisecondsOf } from '../../../../contracts/trace/steps.js';
 import { isEmptyPoll } from '../../../replica/services/blocking/wait.js';
 import { sha1Of } from '../../../scripting/libraries/redis.js';
 import { runsScript, type SentCommand, shaOf } from '../../faults/command-match.js';
-import type { NodeLog } from '../../node-log.js';
+import type { NodeLog } from '../../process/node-log.js';
 import { NO_REPLY } from '../context/request.js';
 import type { Client } from '../context/server-context.js';
 import { PipelineBatcher } from './pipeline-batcher.js';

@@ -8,7 +8,7 @@ import type { Engine } from '../../../replica/contract/engine.js';
 import { checkVersion } from '../../../store/commands/command-checks.js';
 import { commandTable } from '../../../store/commands/command-table.js';
 import type { Audience } from '../../../store/publication.js';
-import type { EventFeed } from '../../event-feed.js';
+import type { EventFeed } from '../../feeds/event-feed.js';
 
 const CHANNEL = '__conclave__:notes';
 const NOTE_NAMES = ['notify-keyspace-events', 'sentinel-in-use', 'cluster-in-use'] as const;

@@ -11,7 +11,7 @@ import {
   type Reply,
 } from '../../../../base/resp/reply.js';
 import type { Audience, Publication } from '../../../store/publication.js';
-import type { NodeLog } from '../../node-log.js';
+import type { NodeLog } from '../../process/node-log.js';
 
 const SUBSCRIPTION_KINDS = ['channel', 'pattern', 'sharded'] as const;
 export type SubscriptionKind = (typeof SUBSCRIPTION_KINDS)[number];

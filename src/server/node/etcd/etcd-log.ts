@@ -1,7 +1,7 @@
 /** Adds the log of an etcd process to that of its node, as far as it concerns people: elections, warnings and errors. */
 import type { ReplicaEvent } from '../../../contracts/trace/events.js';
-import { FatalError } from '../fatal-error.js';
-import type { NodeLog } from '../node-log.js';
+import { FatalError } from '../process/fatal-error.js';
+import type { NodeLog } from '../process/node-log.js';
 import { electionEvent, type MemberNames } from './election-events.js';
 
 /** etcd logs JSON objects (zap), with a few lines of text among them. */

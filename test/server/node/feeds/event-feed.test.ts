@@ -1,6 +1,6 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
-import type { ClusterEvent } from '../../../src/contracts/trace/events.js';
-import { EventFeed } from '../../../src/server/node/event-feed.js';
+import type { ClusterEvent } from '../../../../src/contracts/trace/events.js';
+import { EventFeed } from '../../../../src/server/node/feeds/event-feed.js';
 
 it('numbers events from 1, and adds the time and the node', () => {
   const feed = new EventFeed('n2', () => 77);

@@ -10,7 +10,7 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { markAsStopping } from '../../../src/server/node/process-file.js';
+import { markAsStopping } from '../../../../src/server/node/process/process-file.js';
 
 let folder: string;
 let file: string;

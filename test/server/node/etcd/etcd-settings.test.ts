@@ -1,9 +1,9 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import type { NodeConfiguration } from '../../../src/contracts/configuration/configuration.js';
-import { etcdSettings } from '../../../src/server/node/etcd-settings.js';
-import { temporaryFolder } from '../../temporary-folder.js';
+import type { NodeConfiguration } from '../../../../src/contracts/configuration/configuration.js';
+import { etcdSettings } from '../../../../src/server/node/etcd/etcd-settings.js';
+import { temporaryFolder } from '../../../temporary-folder.js';
 
 it('names the files of a certificate that cannot be used', async () => {
   const [certificateFile, keyFile] = ['certificate', 'key'].map((name) => join(temporaryFolder(), name));

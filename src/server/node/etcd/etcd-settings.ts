@@ -3,17 +3,17 @@ import { existsSync, renameSync, writeFileSync } from 'node:fs';
 import { readFile, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { createSecureContext } from 'node:tls';
-import { errorMessage } from '../../base/errors/user-error.js';
-import { readBounded } from '../../base/input/read-failure.js';
-import { decodeText } from '../../base/input/text-encoding.js';
+import { errorMessage } from '../../../base/errors/user-error.js';
+import { readBounded } from '../../../base/input/read-failure.js';
+import { decodeText } from '../../../base/input/text-encoding.js';
 import {
   ETCD_CLUSTER_FILE,
   type EtcdAccess,
   type NodeConfiguration,
-} from '../../contracts/configuration/configuration.js';
-import { newConfiguration } from '../../protocols/consensus/configuration.js';
-import type { Certificates, ClusterPin, EtcdSettings } from '../etcd/settings.js';
-import { FatalError } from './fatal-error.js';
+} from '../../../contracts/configuration/configuration.js';
+import { newConfiguration } from '../../../protocols/consensus/configuration.js';
+import type { Certificates, ClusterPin, EtcdSettings } from '../../etcd/settings.js';
+import { FatalError } from '../process/fatal-error.js';
 
 /** Permissions of the group and of others. */
 const NOT_THE_OWNER = 0o077;

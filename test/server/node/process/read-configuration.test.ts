@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { readConfiguration } from '../../../src/server/node/read-configuration.js';
+import { readConfiguration } from '../../../../src/server/node/process/read-configuration.js';
 
 const valid = {
   version: 1,

@@ -3,11 +3,11 @@
  * look at a set. Under load it is thinned out: elections are always complete, of anything else a few a second are.
  */
 
-import type { ShardId } from '../../contracts/shards/slots.js';
-import { isHeartbeat, type PeerMessage, type SentMessage } from '../../contracts/trace/peer-message.js';
-import type { NodeId } from '../../protocols/consensus/types.js';
-import { partsOf, peerMessage } from '../replica/contract/peer-message.js';
-import type { ReplicaMessage } from '../replica/contract/replica-message.js';
+import type { ShardId } from '../../../contracts/shards/slots.js';
+import { isHeartbeat, type PeerMessage, type SentMessage } from '../../../contracts/trace/peer-message.js';
+import type { NodeId } from '../../../protocols/consensus/types.js';
+import { partsOf, peerMessage } from '../../replica/contract/peer-message.js';
+import type { ReplicaMessage } from '../../replica/contract/replica-message.js';
 
 export type MessageListener = (message: SentMessage) => void;
 

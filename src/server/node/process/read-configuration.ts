@@ -3,12 +3,12 @@
 import { readFileSync } from 'node:fs';
 import { isAbsolute } from 'node:path';
 import * as v from 'valibot';
-import { errorMessage } from '../../base/errors/user-error.js';
-import { isLoopback } from '../../base/system/loopback.js';
-import type { NodeConfiguration } from '../../contracts/configuration/configuration.js';
-import { ENGINE_NAMES } from '../../contracts/report/engines.js';
-import { SHARDS_MAX } from '../../contracts/shards/slots.js';
-import { FORMATS } from '../../contracts/versions/formats.js';
+import { errorMessage } from '../../../base/errors/user-error.js';
+import { isLoopback } from '../../../base/system/loopback.js';
+import type { NodeConfiguration } from '../../../contracts/configuration/configuration.js';
+import { ENGINE_NAMES } from '../../../contracts/report/engines.js';
+import { SHARDS_MAX } from '../../../contracts/shards/slots.js';
+import { FORMATS } from '../../../contracts/versions/formats.js';
 import { FatalError } from './fatal-error.js';
 
 /** Each message completes "… must be". */

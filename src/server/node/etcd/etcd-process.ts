@@ -4,12 +4,13 @@
  * etcd, a small shell kills it.
  */
 import { type ChildProcessByStdio, spawn } from 'node:child_process';
+import { createServer } from 'node:net';
 import { createInterface } from 'node:readline';
 import type { Readable, Writable } from 'node:stream';
-import { FatalError } from '../fatal-error.js';
+import { pollUntil } from '../../../base/system/poll.js';
+import { FatalError } from '../process/fatal-error.js';
 import type { MemberNames } from './election-events.js';
 import { EtcdLog, type EtcdLogTargets } from './etcd-log.js';
-import { awaitFreePort } from './free-port.js';
 
 export interface EtcdProcessOptions extends EtcdLogTargets {
   /** An absolute path. */
@@ -25,6 +26,7 @@ export interface EtcdProcessOptions extends EtcdLogTargets {
 /** The shell reads from a pipe that only the node holds open. A line says that etcd has ended already. */
 const WATCH = 'trap "" HUP INT TERM; read -r line || kill -9 "$1"';
 const CLOSE_MS_MAX = 1000;
+const PORT_WAIT_MS_MAX = 2000;
 
 export class EtcdProcess {
   /** Resolves once the process has ended. */
@@ -87,4 +89,18 @@ function watchOver(pid: number): Writable {
 
 function notStarted(program: string, error: Error): FatalError {
   return new FatalError('ETCD_NOT_FOUND', `${program} could not be started: ${error.message}.`);
+}
+
+/** The previous process of a node may still be closing the port. Throws `PORT_TAKEN` if another program keeps listening there. */
+async function awaitFreePort(port: number): Promise<void> {
+  if (await pollUntil({ timeoutMs: PORT_WAIT_MS_MAX }, () => isFree(port))) return;
+  throw new FatalError('PORT_TAKEN', `Port ${port} is in use by another process.`);
+}
+
+function isFree(port: number): Promise<boolean> {
+  return new Promise((resolve) => {
+    const server = createServer();
+    server.once('error', () => resolve(false));
+    server.listen({ port, host: '127.0.0.1', exclusive: true }, () => server.close(() => resolve(true)));
+  });
 }

@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
-import { EventLoop, type RequestTaker } from '../../../src/server/node/event-loop.js';
-import type { Answer } from '../../../src/server/replica/contract/engine.js';
-import type { WriteCommand } from '../../../src/server/store/command.js';
-import { startHost } from './clients/harness.js';
-import { LocalEngine } from './clients/local-engine.js';
+import { EventLoop, type RequestTaker } from '../../../../src/server/node/loop/event-loop.js';
+import type { Answer } from '../../../../src/server/replica/contract/engine.js';
+import type { WriteCommand } from '../../../../src/server/store/command.js';
+import { startHost } from '../clients/harness.js';
+import { LocalEngine } from '../clients/local-engine.js';
 
 /** Connections whose requests take 4 ms each, and a clock that only they advance. */
 class World {

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { hasLost } from '../../../src/server/node/folder-watch.js';
+import { hasLost } from '../../../../src/server/node/process/folder-watch.js';
 
 const holding = (...kept: readonly string[]) => ({ identity: '1:1', kept });
 const before = holding('1.wal', '2.wal', '3.wal');

@@ -2,12 +2,12 @@
 
 import { readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { isProcessIdentity, stateOf } from '../../base/process/process-identity.js';
+import { isProcessIdentity, stateOf } from '../../../base/process/process-identity.js';
 import {
   CONFIGURATION_FILE,
   PROCESS_FILE,
   PROGRESS_FILE,
-} from '../../contracts/configuration/configuration.js';
+} from '../../../contracts/configuration/configuration.js';
 
 /**
  * From now on, the end of this process does not count as a crash, and commands that need the node wait for that end to start it

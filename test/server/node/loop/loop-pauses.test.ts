@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { LoopPauses } from '../../../src/server/node/loop-pauses.js';
+import { LoopPauses } from '../../../../src/server/node/loop/loop-pauses.js';
 
 const TICK_MS = 10;
 

@@ -2,8 +2,8 @@
 import pino from 'pino';
 import { expect, test } from 'vitest';
 import type { ReplicaEvent } from '../../../../src/contracts/trace/events.js';
-import { MemberNames } from '../../../../src/server/node/etcd-process/election-events.js';
-import { EtcdLog } from '../../../../src/server/node/etcd-process/etcd-log.js';
+import { MemberNames } from '../../../../src/server/node/etcd/election-events.js';
+import { EtcdLog } from '../../../../src/server/node/etcd/etcd-log.js';
 
 /** etcd 3.4.23 gave these members the ids in the lines below. */
 const MEMBERS = [7507, 7510].map((peerPort, at) => ({ id: `n${at + 1}`, host: '127.0.0.1', peerPort }));

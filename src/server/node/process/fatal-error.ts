@@ -1,17 +1,17 @@
 /** Why a node could not start or keep running, worded for the person who has to repair it. */
 
-import { errorMessage } from '../../base/errors/user-error.js';
-import { NewerFormatError } from '../../contracts/versions/newer-format.js';
-import { UnknownEntryError } from '../../contracts/versions/unknown-entry.js';
-import { WrongEngineError } from '../replica/shared/data-folder.js';
-import { isAllocationFailure } from '../store/request-bugs.js';
+import { errorMessage } from '../../../base/errors/user-error.js';
+import { NewerFormatError } from '../../../contracts/versions/newer-format.js';
+import { UnknownEntryError } from '../../../contracts/versions/unknown-entry.js';
+import { WrongEngineError } from '../../replica/shared/data-folder.js';
+import { isAllocationFailure } from '../../store/request-bugs.js';
 import {
   DamagedLogError,
   DamagedSnapshotError,
   DiskFailureError,
   FolderLockedError,
   LostWritesError,
-} from '../wal/errors.js';
+} from '../../wal/errors.js';
 
 /** Written to the log as `code`, so that the cluster manager can distinguish the cases. */
 export type FatalCode =

@@ -1,11 +1,11 @@
 /** Long work shows that its node is alive, and leaves room for other work. */
 import { afterEach, expect, it } from 'vitest';
-import { onProgress } from '../../../src/base/progress/work-meter.js';
-import { ReplyWriter } from '../../../src/base/resp/reply-writer.js';
-import { LifeSigns } from '../../../src/server/node/life-signs.js';
-import { LongTasks } from '../../../src/server/replica/shared/long-tasks.js';
-import { inSlices } from '../../../src/server/store/commands/elements/slices.js';
-import { Machine } from '../store/machine.js';
+import { onProgress } from '../../../../src/base/progress/work-meter.js';
+import { ReplyWriter } from '../../../../src/base/resp/reply-writer.js';
+import { LifeSigns } from '../../../../src/server/node/loop/life-signs.js';
+import { LongTasks } from '../../../../src/server/replica/shared/long-tasks.js';
+import { inSlices } from '../../../../src/server/store/commands/elements/slices.js';
+import { Machine } from '../../store/machine.js';
 
 afterEach(() => onProgress(null));
 

@@ -1,8 +1,8 @@
 import { appendFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { rotateLog } from '../../../src/server/node/node-log.js';
-import { temporaryFolder } from '../../temporary-folder.js';
+import { rotateLog } from '../../../../src/server/node/process/node-log.js';
+import { temporaryFolder } from '../../../temporary-folder.js';
 
 it('moves a log aside only once it is long', () => {
   const file = join(temporaryFolder(), 'log');

@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest';
-import { groupOf } from '../../../src/contracts/shards/slots.js';
-import type { SentMessage } from '../../../src/contracts/trace/peer-message.js';
-import { EntryKind, LogEntry } from '../../../src/protocols/consensus/types.js';
-import type { RaftMessage } from '../../../src/protocols/raft/messages.js';
-import { MessageFeed } from '../../../src/server/node/message-feed.js';
-import type { ReplicaMessage } from '../../../src/server/replica/contract/replica-message.js';
+import { groupOf } from '../../../../src/contracts/shards/slots.js';
+import type { SentMessage } from '../../../../src/contracts/trace/peer-message.js';
+import { EntryKind, LogEntry } from '../../../../src/protocols/consensus/types.js';
+import type { RaftMessage } from '../../../../src/protocols/raft/messages.js';
+import { MessageFeed } from '../../../../src/server/node/feeds/message-feed.js';
+import type { ReplicaMessage } from '../../../../src/server/replica/contract/replica-message.js';
 
 function raft(message: Partial<RaftMessage>): ReplicaMessage {
   return { type: 'raft', message: { groupId: 1, from: 'n1', to: 'n2', term: 4, ...message } as RaftMessage };

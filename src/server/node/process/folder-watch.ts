@@ -4,8 +4,8 @@
  */
 import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import { systemErrorCode } from '../../base/errors/user-error.js';
-import { FileChanges } from '../../base/system/file-changes.js';
+import { systemErrorCode } from '../../../base/errors/user-error.js';
+import { FileChanges } from '../../../base/system/file-changes.js';
 import { FatalError } from './fatal-error.js';
 
 const CHECK_MS = 1000;

@@ -1,13 +1,13 @@
 /** The events of this run of the node. The newest are kept, and all are sent to the subscribers. */
 
-import type { ShardId } from '../../contracts/shards/slots.js';
+import type { ShardId } from '../../../contracts/shards/slots.js';
 import {
   type ClusterEvent,
   concernsShard,
   isSample,
   type ReplicaEvent,
-} from '../../contracts/trace/events.js';
-import type { NodeId } from '../../protocols/consensus/types.js';
+} from '../../../contracts/trace/events.js';
+import type { NodeId } from '../../../protocols/consensus/types.js';
 
 const KEPT_EVENTS_MAX = 2000;
 /** Each of up to 64 shards has a sample for every tick. Only its newest one of this period becomes an event. */

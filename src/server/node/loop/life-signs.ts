@@ -2,7 +2,7 @@
  * Shows others that this node makes progress with long work, so that they do not take it for dead. Only the work itself causes a
  * sign (`work-meter.ts`). A node that is suspended or stuck sends none, and is replaced after the usual timeout.
  */
-import type { NodeId } from '../../protocols/consensus/types.js';
+import type { NodeId } from '../../../protocols/consensus/types.js';
 
 /** Signs belong to the same work if they are at most this far apart. It is also the time for a reply to arrive after the work. */
 const GAP_MS_MAX = 1000;
