@@ -1,11 +1,11 @@
 /** Runs Vitest with the reporter on small suites. */
-import { writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { expect, test } from 'vitest';
 import { temporaryFolder } from './temporary-folder.js';
 
-function runSuite(suite: string, strict: string) {
+function runSuite(suite: string, strict: string, failures = '') {
   const root = temporaryFolder();
   writeFileSync(join(root, 'one.test.js'), suite);
   writeFileSync(
@@ -16,7 +16,7 @@ function runSuite(suite: string, strict: string) {
   return execa('vitest', ['run', '--root', root], {
     preferLocal: true,
     reject: false,
-    env: { TEST_STRICT: strict },
+    env: { TEST_STRICT: strict, TEST_FAILURES: failures },
   });
 }
 
@@ -29,7 +29,9 @@ test('a skipped test fails a strict run, and no other', async () => {
   expect(await runSuite(suite, '')).toMatchObject({ exitCode: 0 });
 });
 
-test('a failure comes with the command that repeats it', async () => {
-  const { stdout } = await runSuite("test('fails', () => expect(1).toBe(2));", '');
+test('a failure comes with the command that repeats it, and is saved for the end of the log', async () => {
+  const failures = join(temporaryFolder(), 'failures');
+  const { stdout } = await runSuite("test('fails', () => expect(1).toBe(2));", '', failures);
+  expect(readFileSync(failures, 'utf8')).toMatch(/^FAIL one.test.js > fails\n.*expected 1 to be 2/);
   expect(stdout).toContain('Repeat: TEST_SEED=7 npx vitest run --project long one.test.js');
 });
