@@ -1,8 +1,9 @@
 /** The live view of `status --watch`: the header and nodes of the dashboard, but not full screen. */
 
-import { Box, render, useApp, useInput } from 'ink';
-import { type ReactElement, useSyncExternalStore } from 'react';
+import { Box, render, useApp, useInput, useStdin, useStdout } from 'ink';
+import { type ReactElement, useEffect, useState, useSyncExternalStore } from 'react';
 import { Interruption } from '../../base/system/interruption.js';
+import { keepRawMode, suspend } from '../terminal/suspension.js';
 import type { DashboardSource } from './source.js';
 import { DashboardStore } from './store.js';
 import { Lines } from './view/lines.js';
@@ -11,7 +12,6 @@ import { headerLines } from './view/panels/header-lines.js';
 import { nodeLines } from './view/panels/node-lines.js';
 import { gridLines } from './view/shards/grid-lines.js';
 import { ThemeContext, themeFor, useTheme } from './view/theme.js';
-import { useSuspension } from './view/use-suspension.js';
 import { useTerminalSize } from './view/use-terminal-size.js';
 
 /** Resolves with the exit code when the user quits. The last frame stays on the terminal. */
@@ -76,4 +76,36 @@ export function StatusWatch({ store, onInterrupt }: StatusWatchProps): ReactElem
       <Lines lines={lines} width={columns} />
     </Box>
   );
+}
+
+/** Gives Ink time to clear the view before the process is suspended. */
+const DRAWN_MS = 100;
+/** Ink hides the cursor only once, when it first draws. */
+const SHOW_CURSOR = '\u001b[?25h';
+const HIDE_CURSOR = '\u001b[?25l';
+
+/** Handles Ctrl-Z and other stops. Returns whether to clear the view, because the process is about to be suspended. */
+function useSuspension(): boolean {
+  const { stdin, isRawModeSupported } = useStdin();
+  const { stdout } = useStdout();
+  const [isAway, setAway] = useState(false);
+  useInput((input, key) => {
+    if (key.ctrl && input === 'z') setAway(true);
+  });
+  useEffect(() => keepRawMode(stdin), [stdin]);
+  useEffect(() => {
+    if (!isAway || !isRawModeSupported) return undefined;
+    const leave = (): void => {
+      stdin.setRawMode(false);
+      stdout.write(SHOW_CURSOR);
+    };
+    const enter = (): void => {
+      stdin.setRawMode(true);
+      stdout.write(HIDE_CURSOR);
+      setAway(false);
+    };
+    const timer = setTimeout(() => suspend(leave, enter), DRAWN_MS);
+    return () => clearTimeout(timer);
+  }, [isAway, isRawModeSupported, stdin, stdout]);
+  return isAway;
 }

@@ -1,6 +1,7 @@
 /** Writes the settings with `conf`. */
 
 import { copyFileSync, existsSync } from 'node:fs';
+import type Conf from 'conf';
 import { UserError, withFileErrors } from '../../../base/errors/user-error.js';
 import { readBounded } from '../../../base/input/read-failure.js';
 import { decodeText } from '../../../base/input/text-encoding.js';
@@ -11,7 +12,6 @@ import type { SettingValue } from '../../api/settings.js';
 import type { Home } from '../registry/home.js';
 import { withBriefLock } from '../registry/operation-lock.js';
 import { remove } from '../registry/remove.js';
-import { loadConf } from './load-conf.js';
 import {
   checkSettingName,
   parseSetting,
@@ -111,4 +111,21 @@ async function change(home: Home, next: () => StoredSettings): Promise<void> {
     });
   };
   withBriefLock(home, LOCK_NAME, 'config', save);
+}
+
+const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
+
+/**
+ * A dependency of `conf` ends the process at the first signal, even if there are other listeners, so an
+ * interrupted command could not finish cleaning up. This removes its handlers.
+ */
+async function loadConf(): Promise<typeof Conf> {
+  const before = new Map(SIGNALS.map((signal) => [signal, process.rawListeners(signal)]));
+  const module = await import('conf');
+  for (const [signal, known] of before) {
+    for (const listener of process.rawListeners(signal)) {
+      if (!known.includes(listener)) process.removeListener(signal, listener as NodeJS.SignalsListener);
+    }
+  }
+  return module.default;
 }

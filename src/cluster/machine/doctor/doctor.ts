@@ -8,12 +8,12 @@ import {
   findDamage,
   findFullDisks,
   findLeftovers,
+  findLostProjects,
   findStaleLocks,
   findUnfinished,
   findUnfinishedRebuilds,
 } from './find-files.js';
 import { findClosedFolder, findForeignOwners } from './find-foreign-owners.js';
-import { findLostProjects } from './find-lost-projects.js';
 import { findTakenPorts } from './find-ports.js';
 import { findFailedEndpoints, findForeignPids, findLostProcesses, findOrphans } from './find-processes.js';
 import { findTroubledNodes } from './find-troubled-nodes.js';

@@ -1,8 +1,9 @@
-/** Finds full disks, unfinished operations, and files that are damaged or left over. */
+/** Finds full disks, unfinished operations, and files that are damaged, missing or left over. */
 
 import { accessSync, constants, statfsSync, statSync } from 'node:fs';
 import { UserError, withFileErrors } from '../../../base/errors/user-error.js';
 import { stateOf } from '../../../base/process/process-identity.js';
+import { visible } from '../../../base/text/printable.js';
 import { shellWord } from '../../../base/text/shell-word.js';
 import { clusterOption } from '../../api/clusters.js';
 import { copiesKeys, describeUnfinished, finishingStep, type Operation } from '../../api/operation.js';
@@ -14,6 +15,7 @@ import {
   nodeDataFolder,
   readableRecords,
   readClusterRecord,
+  removalCommand,
 } from '../../local/registry/cluster-record.js';
 import type { Home } from '../../local/registry/home.js';
 import { breakStaleLock, readLock } from '../../local/registry/operation-lock.js';
@@ -216,4 +218,19 @@ export function findUnfinished(home: Home): readonly Problem[] {
         repair: null,
       })),
   );
+}
+
+/** Finds clusters whose checkout is gone. It may only have moved, or be on a disk that is not mounted, so there is no repair. */
+export function findLostProjects(home: Home): readonly Problem[] {
+  return readableRecords(home).flatMap((record): Problem[] => {
+    const { name, project } = record;
+    if (project === undefined || isThere(project.folder)) return [];
+    const message = [
+      `"${name}" belongs to ${visible(project.folder)}, which no longer exists.`,
+      `To keep its data: conclave up -c ${name} && conclave backup ${name}.backup -c ${name}`,
+      `To load that in another checkout: conclave import ${name}.backup`,
+      `To delete the cluster and its data: ${removalCommand(record)}`,
+    ].join('\n       ');
+    return [{ finding: { kind: 'missing project', cluster: name, message, remedy: null }, repair: null }];
+  });
 }

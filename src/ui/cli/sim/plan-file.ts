@@ -8,7 +8,6 @@ import { checkFormat } from '../../../contracts/versions/file-format.js';
 import { FORMATS } from '../../../contracts/versions/formats.js';
 import type { Plan } from '../../../verify/sim/plan.js';
 import { findBug } from './find-bug.js';
-import { convertFirstReleasePlan } from './first-release-plan.js';
 import { planSchema } from './plan-schema.js';
 
 const VERSION = FORMATS.plan.version;
@@ -50,5 +49,34 @@ export function readPlanFile(file: string): PlanInFile {
     bug: bug === null ? null : findBug(bug).name,
     invariant,
     ...(converted === null ? {} : { isConverted: true }),
+  };
+}
+
+type Fields = Readonly<Record<string, unknown>>;
+
+/** By engine and former name. */
+const RENAMED_INVARIANTS: Readonly<Record<string, string>> = {
+  'raft acknowledged is durable': 'acknowledged entries are durable',
+  'raft commit index and term never go back': 'commit index and term never decrease',
+  'raft committed is kept': 'committed entries are kept',
+  'raft committed is on a quorum': 'committed entries are on a majority',
+  'paxos acknowledged is durable': 'accepted values are durable',
+  'paxos chosen stays chosen': 'chosen values stay chosen',
+  'paxos promises never go back': 'promises are kept',
+};
+
+/**
+ * The plan files of release 2cb29b9 say version 1 like later ones, but have no `founders`. Returns the content as it is written today,
+ * still unchecked; null if it is not from that release.
+ */
+function convertFirstReleasePlan(content: unknown): Fields | null {
+  const file: Fields = Object(content);
+  const plan: Fields = Object(file.plan);
+  const { cachedMax, ...paxos }: Fields = Object(plan.paxos);
+  if ('founders' in plan || typeof cachedMax !== 'number' || !Array.isArray(plan.nodes)) return null;
+  return {
+    ...file,
+    plan: { ...plan, founders: plan.nodes.length, paxos: { ...paxos, preparesAhead: cachedMax > 0 } },
+    invariant: RENAMED_INVARIANTS[`${plan.engine} ${file.invariant}`] ?? file.invariant,
   };
 }

@@ -6,7 +6,6 @@ import { ACTING_BINDINGS } from './acting-bindings.js';
 import type { Binding } from './binding.js';
 import type { Abilities, Controller } from './controller.js';
 import { keyBindings, keysHelp } from './keys/key-bindings.js';
-import { LOG_BINDINGS } from './log-bindings.js';
 import { PARTITION_BINDINGS } from './partition-bindings.js';
 import { subjectOf, VIEWS, viewTitle } from './view-state.js';
 
@@ -16,6 +15,25 @@ const PAGE = 10;
 function inGrid(help: string): NonNullable<Binding['withShards']> {
   return { closed: { help }, elsewhere: { help }, fixed: { help } };
 }
+
+const LOG_BINDINGS: readonly Binding[] = [
+  {
+    keys: ['b', 'n'],
+    label: 'b n',
+    hint: 'entry',
+    group: 'log',
+    help: 'select the entry before, or the next one, to see its command',
+    run: (controller, key) => controller.selectEntry(key === 'b' ? -1 : 1),
+  },
+  {
+    keys: ['pageup', 'pagedown'],
+    label: 'PgUp PgDn',
+    hint: null,
+    group: 'log',
+    help: 'the same by ten entries; Esc follows the newest one again',
+    run: (controller, key) => controller.selectEntry(key === 'pageup' ? -PAGE : PAGE),
+  },
+];
 
 const RING_BINDINGS: readonly Binding[] = [
   {

@@ -2,7 +2,14 @@
 
 import { isLedReport } from '../../../contracts/report/engines.js';
 import type { TermRun } from '../../../contracts/report/raft-report.js';
-import { type ClusterState, isPresent, leaderOf, ledReport, type NodeState } from './cluster-state.js';
+import {
+  type ClusterState,
+  isPresent,
+  leaderOf,
+  ledReport,
+  type NodeState,
+  raftReport,
+} from './cluster-state.js';
 import type { RaftReport } from './observation.js';
 
 /** How many of the leader's entries the node lacks. Null without a leader or a current report. */
@@ -33,6 +40,29 @@ function agreedIndex(one: RaftReport, other: RaftReport): number {
   return committed;
 }
 
-export function runAt({ termRuns }: RaftReport, index: number): TermRun | undefined {
+function runAt({ termRuns }: RaftReport, index: number): TermRun | undefined {
   return termRuns.findLast(({ firstIndex }) => firstIndex <= index);
+}
+
+/**
+ * The nodes, with the leader's log extended to its known length. Nodes report at different times, so a follower's report may be newer
+ * than its leader's. Every entry that the follower has from the leader's term is in the leader's log as well.
+ */
+export function withKnownLogs(nodes: readonly NodeState[]): readonly NodeState[] {
+  return nodes.map((node) => {
+    const report = raftReport(node);
+    if (report?.role !== 'leader' || !isPresent(node)) return node;
+    const ends = nodes.map((other) => endFrom(node.id, report.term, other));
+    const lastLogIndex = Math.max(report.lastLogIndex, ...ends);
+    if (lastLogIndex === report.lastLogIndex) return node;
+    const lengthened: RaftReport = { ...report, lastLogIndex };
+    return { ...node, report: lengthened };
+  });
+}
+
+/** The last index of the node's log if its last entry is from that leader's term, otherwise 0. */
+function endFrom(leader: string, term: number, node: NodeState): number {
+  const report = raftReport(node);
+  if (report === null || !isPresent(node) || report.leader !== leader) return 0;
+  return runAt(report, report.lastLogIndex)?.term === term ? report.lastLogIndex : 0;
 }

@@ -6,7 +6,7 @@ import { applicationAfter } from './application.js';
 import { clusterAbsent, endpointChanged, membershipChanged } from './change-of-cluster.js';
 import { type ClusterState, highestCommit, type NodeState } from './cluster-state.js';
 import { recordDecisions } from './decision-history.js';
-import { withKnownLogs } from './known-logs.js';
+import { withKnownLogs } from './lag.js';
 import type { NodeReport, Observation, PaxosReport } from './observation.js';
 import { recordProposals } from './proposal-history.js';
 import { reportAfter } from './report-after-event.js';

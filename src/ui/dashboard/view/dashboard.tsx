@@ -16,17 +16,15 @@ import { LocksView } from './coordination/locks-view.js';
 import { Help } from './help.js';
 import { KeysView } from './keys/keys-view.js';
 import { Lines } from './lines.js';
-import { MessagesView } from './messages-view.js';
-import { Overview } from './overview.js';
+import { GridView, Overview } from './overview.js';
 import { bannerLines } from './panels/banner-lines.js';
 import { footerLine } from './panels/footer-lines.js';
 import { headerLines } from './panels/header-lines.js';
 import { partitionLines } from './panels/partition-lines.js';
 import { explanationLines } from './panels/rule-lines.js';
 import { scrubberLine } from './panels/scrubber-line.js';
-import { RingView } from './ring-view.js';
+import { RingView, ShardRingView } from './ring-view.js';
 import { GROUP_NOTE, REPLAY_NOTE } from './shards/shard-sentences.js';
-import { GridView, ShardRingView } from './shards/shard-views.js';
 import { useTheme } from './theme.js';
 import { useKeys } from './use-keys.js';
 import { useTerminalSize } from './use-terminal-size.js';
@@ -37,6 +35,7 @@ import {
   LinksView,
   LogView,
   MembersView,
+  MessagesView,
   RegistersView,
   TimelineView,
 } from './views.js';

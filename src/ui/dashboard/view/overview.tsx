@@ -13,6 +13,7 @@ import { overviewLayout } from './panels/overview-layout.js';
 import { proposalLines } from './panels/proposal-lines.js';
 import { filteredEntries, timelineLines } from './panels/timeline-lines.js';
 import { Picture } from './picture/picture.js';
+import { gridLines } from './shards/grid-lines.js';
 import { type Theme, useTheme } from './theme.js';
 import type { ViewProps } from './view-props.js';
 
@@ -79,4 +80,20 @@ function TimelinePanel({ state, ui, width, height }: Omit<ViewProps, 'source'>):
   return (
     <Lines lines={[[{ text: 'TIMELINE', dim: true }], ...rows]} width={width} height={Math.max(0, height)} />
   );
+}
+
+/** The results of actions appear in the timeline, so it keeps this share of the height, however many shards there are. */
+const TIMELINE_SHARE = 0.2;
+/** With fewer rows, the timeline has no title. */
+const TITLED_ROWS_MIN = 7;
+
+/** A cluster with shards shows this instead. */
+export function GridView({ state, ui, width, height }: ViewProps): ReactElement {
+  const theme = useTheme();
+  const grid = gridLines(state, ui, theme, { width, height: height - Math.floor(height * TIMELINE_SHARE) });
+  const room = height - grid.length;
+  const title: readonly Line[] = room < TITLED_ROWS_MIN ? [] : [BLANK, [{ text: 'TIMELINE', dim: true }]];
+  const rows = Math.max(0, room - title.length);
+  const timeline = timelineLines(filteredEntries(state, ui.filter), theme, { width, rows }, ui.scroll);
+  return <Lines lines={[...grid, ...title, ...timeline]} width={width} height={height} />;
 }

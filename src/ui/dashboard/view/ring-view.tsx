@@ -5,6 +5,7 @@ import { hintsOf, sceneLines, WHAT_IF_HINTS } from '../../ring/scene-lines.js';
 import { sceneOf, UNCHANGED } from '../../ring/what-if.js';
 import { ringMembersOf } from '../model/cluster-state.js';
 import { Lines } from './lines.js';
+import { shardRingLines } from './shards/shard-ring-lines.js';
 import { useTheme } from './theme.js';
 import type { ViewProps } from './view-props.js';
 
@@ -33,4 +34,10 @@ function whatIfTitle(hasShards: boolean): Line {
     ? ' the ring placed single keys. The real ring places shards.'
     : ' This is not the ring of the cluster, and the cluster is unchanged.';
   return [{ text: ' WHAT IF ', inverse: true, bold: true, colour: 'yellow' }, { text }];
+}
+
+/** With shards, the real ring places them. */
+export function ShardRingView({ state, ui, width, height }: ViewProps): ReactElement {
+  const lines = shardRingLines(state, ui, useTheme(), { width, height });
+  return <Lines lines={lines} width={width} height={height} />;
 }
