@@ -40,6 +40,24 @@ function commandsOfPlugin(main) {
   ]);
 }
 
+/**
+ * The only warnings that are expected say that a lazy import of one of these files saves nothing. `FEWER_FILES` below puts them into
+ * the same file as their importer on purpose.
+ */
+const LOADED_EARLY = [
+  'src/ui/cli/error-report.ts',
+  'src/base/resp/catalog/catalog.ts',
+  'src/cluster/api/selectors.ts',
+  'src/cluster/client/connect-to-node.ts',
+].map((file) => join(root, file));
+
+/** Any other warning fails the build: an import that is not found, for one, would otherwise fail only when a command runs. */
+function rejectUnexpected({ code, id, message }) {
+  if (code === 'INEFFECTIVE_DYNAMIC_IMPORT' && LOADED_EARLY.includes(id)) return;
+  console.error(`${message}\nFix this warning, or name it as expected in bin/build/bundle.js.`);
+  process.exitCode = 1;
+}
+
 /** How all bundles read their sources. */
 const INPUT = {
   cwd: root,
@@ -50,8 +68,9 @@ const INPUT = {
   transform: { define: { 'process.env.NODE_ENV': '"production"' } },
   // Its main file is a UMD module, whose imports a bundler cannot follow. This is the file that its `module` field names.
   resolve: { alias: { 'jsonc-parser': fileURLToPath(import.meta.resolve('jsonc-parser/lib/esm/main.js')) } },
-  checks: { eval: false },
-  onwarn: () => undefined,
+  // This warning depends on how busy the machine is.
+  checks: { pluginTimings: false },
+  onwarn: rejectUnexpected,
 };
 
 /** Halves the download. Lines and function names stay, so stack traces can be read. */
