@@ -55,6 +55,9 @@ function seededTests(): string[] {
     .filter((file) => SEEDED_IMPORT.test(readFileSync(file, 'utf8')));
 }
 
+/** The other projects leave these out, so that each file belongs to one project. */
+const CAMPAIGNS = [...CAMPAIGNS_ONLY, ...(IS_CAMPAIGN ? seededTests() : [])];
+
 /**
  * The size of batches, and whether heartbeats are on time, depend on the processor time that nodes get. So these long tests run
  * after the others, one at a time.
@@ -87,25 +90,22 @@ export default defineConfig({
     // Covers only this process, not the nodes and commands that tests start.
     coverage: { include: ['src/**'], reporter: ['text-summary', 'html'] },
     projects: [
-      { plugins, test: { ...COMMON, name: 'short', include: SHORT, exclude: [LONG, INSTALLED] } },
       {
         plugins,
-        test: { ...COMMON, name: 'long', include: [LONG], exclude: [...ALONE, INSTALLED, ...CAMPAIGNS_ONLY] },
+        test: { ...COMMON, name: 'short', include: SHORT, exclude: [LONG, INSTALLED, ...CAMPAIGNS] },
       },
       {
         plugins,
-        test: {
-          ...COMMON,
-          name: 'campaigns',
-          include: [...CAMPAIGNS_ONLY, ...(IS_CAMPAIGN ? seededTests() : [])],
-        },
+        test: { ...COMMON, name: 'long', include: [LONG], exclude: [...ALONE, INSTALLED, ...CAMPAIGNS] },
       },
+      { plugins, test: { ...COMMON, name: 'campaigns', include: CAMPAIGNS } },
       {
         plugins,
         test: {
           ...COMMON,
           name: 'alone',
           include: ALONE,
+          exclude: CAMPAIGNS,
           fileParallelism: false,
           sequence: { groupOrder: 1 },
         },

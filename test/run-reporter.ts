@@ -21,6 +21,7 @@ export class RunReporter implements Reporter {
       listSlowest(modules);
       rejectSkipped(modules);
     }
+    rejectUnmatchedName(modules);
     console.log(`The tests ran with ${this.settings}`);
     for (const { project, relativeModuleId } of modules.filter((each) => !each.ok()))
       console.log(`Repeat: ${this.settings} npx vitest run --project ${project.name} ${relativeModuleId}`);
@@ -48,6 +49,14 @@ function listSlowest(modules: readonly TestModule[]): void {
   console.log('The slowest files:');
   for (const each of modules.toSorted((one, other) => seconds(other) - seconds(one)).slice(0, SLOWEST_SHOWN))
     console.log(`${String(seconds(each)).padStart(5)} s  ${each.relativeModuleId}`);
+}
+
+/** Vitest itself reports success if the name after `-t` is mistyped. */
+function rejectUnmatchedName(modules: readonly TestModule[]): void {
+  const name = modules[0]?.project.globalConfig.testNamePattern;
+  if (name === undefined || modules.some((each) => each.state() !== 'skipped')) return;
+  console.error(`No test ran: none matches ${name}, or all that match are skipped.`);
+  process.exitCode = 1;
 }
 
 function rejectSkipped(modules: readonly TestModule[]): void {
