@@ -23,7 +23,6 @@ import { headerLines } from './panels/header-lines.js';
 import { partitionLines } from './panels/partition-lines.js';
 import { explanationLines } from './panels/rule-lines.js';
 import { scrubberLine } from './panels/scrubber-line.js';
-import { RingView, ShardRingView } from './ring-view.js';
 import { GROUP_NOTE, REPLAY_NOTE } from './shards/shard-sentences.js';
 import { useTheme } from './theme.js';
 import { useKeys } from './use-keys.js';
@@ -37,6 +36,8 @@ import {
   MembersView,
   MessagesView,
   RegistersView,
+  RingView,
+  ShardRingView,
   TimelineView,
 } from './views.js';
 
