@@ -1,6 +1,7 @@
 /** The nodes as clients of Redis Cluster and Sentinel see them. Without shards, the leader is the master of all slots. */
 
 import { createHash } from 'node:crypto';
+import { isLedReport } from '../../../../contracts/report/engines.js';
 import type { ProcessReport } from '../../../../contracts/report/process-report.js';
 import type { SlotRange } from '../../../../contracts/shards/slots.js';
 import { isQuorum, isVoter, majorityOf } from '../../../../protocols/consensus/quorum.js';
@@ -60,13 +61,13 @@ export function masterFirst(client: Client): readonly MemberAddress[] {
 /** The epoch is the leader's term. Paxos has no number that all nodes share. */
 export function epochOf({ server }: Client): number {
   const status = server.engine.status();
-  return status.engine === 'paxos' ? 0 : status.term;
+  return isLedReport(status) ? status.term : 0;
 }
 
 /** Whether there is a leader or, under Paxos, a connected majority. */
 export function canServe({ server }: Client): boolean {
   const status = server.engine.status();
-  if (status.engine !== 'paxos') return status.leader !== null;
+  if (isLedReport(status)) return status.leader !== null;
   return 1 + connectedMembers(server.information).length >= majorityOf(status.nodes.length);
 }
 

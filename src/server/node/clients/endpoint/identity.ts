@@ -3,6 +3,7 @@
 import { isIP } from 'node:net';
 import { OK } from '../../../../base/resp/reply.js';
 import { upperCase } from '../../../../base/resp/upper-case.js';
+import { isLedReport } from '../../../../contracts/report/engines.js';
 import { SYNTAX_ERROR } from '../../../store/errors.js';
 import { immediately, type NodeBehaviour } from '../context/node-command.js';
 import type { Client } from '../context/server-context.js';
@@ -37,7 +38,7 @@ export function isSoleMaster(client: Client): boolean {
 export function isMaster(client: Client): boolean {
   if (client.endpoint !== null || isSoleMaster(client)) return true;
   const status = client.server.engine.status();
-  return status.engine !== 'paxos' && status.role === 'leader';
+  return isLedReport(status) && status.role === 'leader';
 }
 
 /**

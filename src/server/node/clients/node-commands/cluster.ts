@@ -10,6 +10,7 @@ import {
   type Reply,
 } from '../../../../base/resp/reply.js';
 import { upperCase } from '../../../../base/resp/upper-case.js';
+import { isLedReport } from '../../../../contracts/report/engines.js';
 import type { Answer } from '../../../replica/contract/engine.js';
 import { singleCommand } from '../../../store/command.js';
 import { parseInteger } from '../../../store/commands/integers.js';
@@ -82,7 +83,7 @@ function groupsOf(client: Client): readonly SlotGroup[] {
   if (shards !== null && !isRemote(client)) return new Topology(client.server, shards).groups();
   const status = engine.status();
   const [master = information.address, ...replicas] = masterFirst(client);
-  const offset = status.engine === 'paxos' ? 0 : status.commitIndex;
+  const offset = isLedReport(status) ? status.commitIndex : 0;
   return [
     { slots: [0, SLOT_COUNT - 1], master, replicas, epoch: epochOf(client), offset, isUp: canServe(client) },
   ];

@@ -4,6 +4,7 @@
  */
 import { REDIS_VERSION } from '../../../../base/resp/redis-version.js';
 import { VerbatimReply } from '../../../../base/resp/reply.js';
+import { isLedReport } from '../../../../contracts/report/engines.js';
 import { ETCD_FIELDS } from '../../../../contracts/report/etcd-report.js';
 import { infoFields } from '../../../../contracts/report/fields.js';
 import { PAXOS_FIELDS, roundsPerOperation } from '../../../../contracts/report/paxos-report.js';
@@ -216,7 +217,7 @@ function replicationFields(client: Client): readonly Field[] {
   if (isStandalone(client)) return standaloneReplicationFields(client);
   const { engine, information } = client.server;
   const status = engine.status();
-  if (status.engine === 'paxos' || isSoleMaster(client)) return SOLE_MASTER;
+  if (!isLedReport(status) || isSoleMaster(client)) return SOLE_MASTER;
   if (isMaster(client)) {
     return [
       ['role', 'master'],

@@ -4,6 +4,7 @@
  */
 
 import type { Reply } from '../../../../base/resp/reply.js';
+import { isLedReport } from '../../../../contracts/report/engines.js';
 import type { EtcdStatus } from '../../../../contracts/report/etcd-report.js';
 import type { RaftStatus } from '../../../../contracts/report/raft-report.js';
 import type { NodeId } from '../../../../protocols/consensus/types.js';
@@ -20,7 +21,7 @@ function roleOf(client: Client): Reply {
   if (client.interceptor?.failures.isOnReplica)
     return ['slave', information.address.host, portOf(client), 'connected', 0];
   const status = engine.status();
-  if (status.engine === 'paxos' || isSoleMaster(client)) return ['master', 0, []];
+  if (!isLedReport(status) || isSoleMaster(client)) return ['master', 0, []];
   const members = information.members();
   if (!isMaster(client)) {
     const leader = members.find(({ id }) => id === status.leader);
