@@ -6,7 +6,7 @@
  */
 
 import type { KeySpecification } from './key-specification.js';
-import type { Lookup, WriteTraits } from './traits.js';
+import type { Lookup, ScriptTraits, WriteTraits } from './traits.js';
 
 /** Tells cluster clients and proxies which nodes get a command, how to combine their replies, and whether these may vary. */
 export type Tip =
@@ -50,6 +50,8 @@ interface DescribedCommand extends Traits {
   /** The cluster version that introduced the command, if later than 1. Reads need it too, as they may enter the log. */
   readonly clusterVersion?: number;
   readonly summary: string;
+  /** Set if the command runs a script. */
+  readonly script?: ScriptTraits;
 }
 
 /** A write goes through the log, and a read only looks at keys. */

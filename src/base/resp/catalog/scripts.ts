@@ -4,6 +4,7 @@
  */
 import { APPLICATIONS_VERSION, type CommandDescription, ON_ALL_NODES } from './description.js';
 import { countedKeys } from './key-specification.js';
+import type { ScriptTraits } from './traits.js';
 
 const SCRIPT_FLAGS = ['noscript', 'stale', 'skip_monitor', 'no_mandatory_keys'];
 
@@ -27,6 +28,7 @@ export const scriptCommands = [
   {
     ...RUNS_SCRIPT,
     name: 'EVAL',
+    script: { source: 'text', isReadOnly: false, textForm: 'EVAL', readOnlyForm: 'EVAL_RO' },
     syntax: 'script numkeys [key …] [argument …]',
     since: '2.6.0',
     summary: 'Runs a Lua script atomically',
@@ -34,6 +36,7 @@ export const scriptCommands = [
   {
     ...RUNS_SCRIPT,
     name: 'EVALSHA',
+    script: { source: 'sha', isReadOnly: false, textForm: 'EVAL', readOnlyForm: 'EVALSHA_RO' },
     syntax: 'sha numkeys [key …] [argument …]',
     since: '2.6.0',
     summary: 'Runs a cached Lua script atomically',
@@ -41,6 +44,7 @@ export const scriptCommands = [
   {
     ...RUNS_READING_SCRIPT,
     name: 'EVALSHA_RO',
+    script: { source: 'sha', isReadOnly: true, textForm: 'EVAL_RO', readOnlyForm: 'EVALSHA_RO' },
     syntax: 'sha numkeys [key …] [argument …]',
     since: '7.0.0',
     summary: 'Runs a cached Lua script that may only read',
@@ -48,6 +52,7 @@ export const scriptCommands = [
   {
     ...RUNS_READING_SCRIPT,
     name: 'EVAL_RO',
+    script: { source: 'text', isReadOnly: true, textForm: 'EVAL_RO', readOnlyForm: 'EVAL_RO' },
     syntax: 'script numkeys [key …] [argument …]',
     since: '7.0.0',
     summary: 'Runs a Lua script that may only read',
@@ -78,9 +83,16 @@ export const scriptCommands = [
   },
 ] as const satisfies readonly CommandDescription[];
 
-const NAMES: ReadonlySet<string> = new Set(scriptCommands.map(({ name }) => name));
+const TRAITS: ReadonlyMap<string, ScriptTraits | undefined> = new Map(
+  scriptCommands.map(({ name, script }: CommandDescription) => [name, script]),
+);
 
-/** `name` is in upper case. */
+/** Whether `name`, in upper case, runs a script or manages their cache. */
 export function isScriptCommand(name: string): boolean {
-  return NAMES.has(name);
+  return TRAITS.has(name);
+}
+
+/** Undefined unless `name`, in upper case, runs a script. */
+export function scriptTraits(name: string): ScriptTraits | undefined {
+  return TRAITS.get(name);
 }

@@ -69,8 +69,8 @@ export function calledIn(command: CommandSpecification, words: readonly string[]
 }
 
 /** As in Redis, a command that publishes or runs a script neither reads nor writes itself. */
-function accessFlags({ flags, group, kind, name }: CommandDescription): readonly string[] {
+function accessFlags({ flags, group, kind, script }: CommandDescription): readonly string[] {
   if (kind === 'node' || flags.includes('pubsub')) return [];
-  if (group === 'scripting') return name.endsWith('_RO') ? ['readonly'] : [];
+  if (group === 'scripting') return script?.isReadOnly ? ['readonly'] : [];
   return [kind === 'write' ? 'write' : 'readonly'];
 }

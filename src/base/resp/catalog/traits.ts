@@ -72,6 +72,16 @@ export interface WriteTraits {
   readonly choosesKeys?: boolean;
 }
 
+export interface ScriptTraits {
+  /** What the first argument is: the script itself, or the SHA1 of a cached one. */
+  readonly source: 'text' | 'sha';
+  readonly isReadOnly: boolean;
+  /** The command that does the same with the text of the script. */
+  readonly textForm: string;
+  /** The command that takes the same arguments, and lets the script only read. */
+  readonly readOnlyForm: string;
+}
+
 export function isIdempotentWrite({ effect, isIdempotent }: WriteTraits): boolean {
   return isIdempotent ?? IS_IDEMPOTENT[effect];
 }

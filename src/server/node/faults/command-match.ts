@@ -1,6 +1,7 @@
 /** Decides which commands a fault is about. */
 import { keysOf } from '../../../base/resp/catalog/command-keys.js';
 import { type CommandSpecification, calledIn } from '../../../base/resp/catalog/specification.js';
+import type { ScriptTraits } from '../../../base/resp/catalog/traits.js';
 import { compileGlob } from '../../../base/resp/glob.js';
 import type { BinaryString } from '../../../base/resp/reply.js';
 import { type CommandMatch, type CommandRule, patternBytes } from '../../../contracts/faults/command-rule.js';
@@ -36,7 +37,11 @@ export function compileKeyPattern({ key }: CommandRule): (key: BinaryString) => 
 }
 
 export function runsScript({ specification }: SentCommand): boolean {
-  return specification.name.startsWith('EVAL');
+  return specification.description.script !== undefined;
+}
+
+export function scriptSource({ specification }: SentCommand): ScriptTraits['source'] | undefined {
+  return specification.description.script?.source;
 }
 
 function isNamed(match: CommandMatch, command: SentCommand): boolean {
@@ -49,6 +54,7 @@ function isNamed(match: CommandMatch, command: SentCommand): boolean {
   return flags.includes('write') || (runsScript(command) && !flags.includes('readonly'));
 }
 
-export function shaOf({ words: [name = '', script = ''] }: SentCommand): string {
-  return name.startsWith('EVALSHA') ? script.toLowerCase() : sha1Of(script);
+export function shaOf(command: SentCommand): string {
+  const [, script = ''] = command.words;
+  return scriptSource(command) === 'sha' ? script.toLowerCase() : sha1Of(script);
 }

@@ -6,6 +6,7 @@
  * a flushed script.
  */
 
+import { scriptTraits } from '../../../base/resp/catalog/scripts.js';
 import { type BinaryString, ErrorReply, OK, type Reply } from '../../../base/resp/reply.js';
 import { upperCase } from '../../../base/resp/upper-case.js';
 import type { SingleCommand, TransactionCommand } from '../../store/command.js';
@@ -73,7 +74,8 @@ export class SharedScripts {
     askAll([...commands.keys()], resolveAt, answer, () => {
       const [first] = commands;
       if (request.kind === 'transaction') this.ports.run({ ...request, commands }, answer);
-      else if (first === undefined || first.arguments[0]?.startsWith('EVALSHA')) answer(NO_SCRIPT);
+      else if (first === undefined || scriptTraits(first.arguments[0] ?? '')?.source === 'sha')
+        answer(NO_SCRIPT);
       else this.ports.run(first, answer);
     });
   }
@@ -81,13 +83,15 @@ export class SharedScripts {
   /** Turns EVALSHA into EVAL if its script is known, and stores the text of a valid EVAL. */
   private resolve(command: SingleCommand, done: (resolved: SingleCommand | ErrorReply) => void): void {
     const [verb = '', source = '', ...rest] = command.arguments;
+    const traits = scriptTraits(verb);
     const found = (text: Reply): void => {
-      if (typeof text === 'string') done({ ...command, arguments: [verb.replace('SHA', ''), text, ...rest] });
+      if (typeof text === 'string')
+        done({ ...command, arguments: [traits?.textForm ?? verb, text, ...rest] });
       else done(text instanceof ErrorReply ? text : command);
     };
-    if (verb.startsWith('EVALSHA')) this.recall(source.toLowerCase(), null, found);
+    if (traits?.source === 'sha') this.recall(source.toLowerCase(), null, found);
     else {
-      const name = verb.startsWith('EVAL') ? this.compile(source) : null;
+      const name = traits?.source === 'text' ? this.compile(source) : null;
       if (typeof name === 'string') this.recall(name, source, found);
       else done(command);
     }

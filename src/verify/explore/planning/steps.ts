@@ -1,4 +1,6 @@
 /** The faults that can strike in each test, and which of them the user has chosen. */
+
+import { scriptTraits } from '../../../base/resp/catalog/scripts.js';
 import { toPrintable } from '../../../base/text/printable.js';
 import type { CommandMatch } from '../../../contracts/faults/command-rule.js';
 import {
@@ -126,7 +128,7 @@ export function chosenSteps(tests: readonly KnownTest[], choices: ExploreChoices
 function isMatch(match: CommandMatch, { commands, isTransaction, isWrite }: RecordedRequest): boolean {
   const has = (start: string): boolean => commands.some(({ name }) => name.startsWith(start));
   if (match.type === 'script') return has(SCRIPT_PREFIX + match.sha);
-  if (match.name === '@script' || match.name.startsWith('EVAL')) return has(SCRIPT_PREFIX);
+  if (match.name === '@script' || scriptTraits(match.name) !== undefined) return has(SCRIPT_PREFIX);
   if (match.type === 'class') return isWrite === (match.name === '@write');
   if (match.name === 'EXEC' || match.name === 'MULTI') return isTransaction;
   return has(`${match.name}|`) || commands.some(({ name }) => name === match.name);

@@ -4,6 +4,7 @@
  */
 import { relative } from 'node:path';
 import * as v from 'valibot';
+import { scriptTraits } from '../../../base/resp/catalog/scripts.js';
 import {
   type NotedCommand,
   type Pipeline,
@@ -215,7 +216,8 @@ function isSame(sent: SentWords, { name, keys, words }: NotedCommand): boolean {
   const hasAt = (first: number, noted: readonly string[]): boolean =>
     noted.every((word, at) => isSameWord(sent[first + at], word));
   if (name.startsWith(SCRIPT_PREFIX)) {
-    const isScript = /^EVAL/i.test(sent[0] ?? '') && SCRIPT_PREFIX + sent[1]?.toLowerCase() === name;
+    if (scriptTraits(sent[0]?.toUpperCase() ?? '') === undefined) return false;
+    const isScript = SCRIPT_PREFIX + sent[1]?.toLowerCase() === name;
     return isScript && hasAt(3, keys) && hasAt(3 + Number(sent[2]), words);
   }
   const parts = name.split('|');

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { COMMAND_NAMES, describedCommand, redisSyntax } from '../../../../src/base/resp/catalog/catalog.js';
+import { scriptTraits } from '../../../../src/base/resp/catalog/scripts.js';
 import { commandCatalog } from '../../../../src/server/node/clients/catalog/command-catalog.js';
 
 test('the catalog contains exactly the commands that nodes support', () => {
@@ -29,4 +30,16 @@ test.each(COMMAND_NAMES)('%s has subcommands in upper case, including those that
   expect(subcommands).toEqual(subcommands.map((subcommand) => subcommand.toUpperCase()));
   const harmless = command?.kind === 'node' ? (command.changesNothing ?? []) : [];
   if (harmless !== true) expect(subcommands).toEqual(expect.arrayContaining([...harmless]));
+});
+
+test('the traits of scripts agree with the names that Redis gives its commands', () => {
+  const running = COMMAND_NAMES.filter((name) => scriptTraits(name) !== undefined);
+  expect(running).toEqual(COMMAND_NAMES.filter((name) => name.startsWith('EVAL')));
+  for (const name of running)
+    expect(scriptTraits(name)).toEqual({
+      source: name.includes('SHA') ? 'sha' : 'text',
+      isReadOnly: name.endsWith('_RO'),
+      textForm: name.replace('SHA', ''),
+      readOnlyForm: name.replace(/(_RO)?$/, '_RO'),
+    });
 });

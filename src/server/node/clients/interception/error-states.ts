@@ -4,7 +4,7 @@ import { REDIS_ERRORS, type RedisErrorName } from '../../../../contracts/faults/
 import { flagsOf, type ScriptFlag } from '../../../store/commands/scripts/shebang.js';
 import { Refusal } from '../../../store/refusal.js';
 import type { CommandFault } from '../../faults/command-faults.js';
-import { runsScript, type SentCommand, shaOf } from '../../faults/command-match.js';
+import { runsScript, type SentCommand, scriptSource, shaOf } from '../../faults/command-match.js';
 import type { Client } from '../context/server-context.js';
 import type { Transaction } from '../requests/transaction.js';
 
@@ -87,10 +87,10 @@ export function rejectsFlags(state: string, flags: readonly ScriptFlag[]): boole
 
 /** Null if the script declares none or invalid ones, or if this node has not compiled the script that EVALSHA names. */
 export function declaredFlags(client: Client, script: SentCommand): readonly ScriptFlag[] | null {
-  const [name = '', source = ''] = script.words;
+  const [, source = ''] = script.words;
   try {
     return flagsOf(
-      name.startsWith('EVALSHA') ? (client.server.interpreter.find(shaOf(script))?.text ?? '') : source,
+      scriptSource(script) === 'sha' ? (client.server.interpreter.find(shaOf(script))?.text ?? '') : source,
     );
   } catch (thrown) {
     if (thrown instanceof Refusal) return null;

@@ -1,5 +1,6 @@
 /** What the imitated failures of Redis do to one connection. Replicas never learn of them. */
 import { COMMON_COMMANDS_VERSION } from '../../../../base/resp/catalog/description.js';
+import { scriptTraits } from '../../../../base/resp/catalog/scripts.js';
 import type { CommandSpecification } from '../../../../base/resp/catalog/specification.js';
 import { type BinaryString, ErrorReply, type Reply } from '../../../../base/resp/reply.js';
 import { upperCase } from '../../../../base/resp/upper-case.js';
@@ -71,7 +72,7 @@ export class RedisFailures implements ShownFailures {
       ({ description: { name } }) => !isToolCommand(name) && name !== 'SENTINEL',
     );
     const isRefused = ({ description, flags }: CommandSpecification): boolean =>
-      flags.includes('write') || (description.name.startsWith('EVAL') && !this.canMarkScripts);
+      flags.includes('write') || (description.script !== undefined && !this.canMarkScripts);
     if (this.isOnReplica && served.some(isRefused)) return READ_ONLY_REPLICA;
     return this.loading !== null && served.some(({ flags }) => !flags.includes('loading')) ? LOADING : null;
   }
@@ -80,16 +81,17 @@ export class RedisFailures implements ShownFailures {
     if (!this.isActive) return command;
     const words = command.arguments;
     const [name = '', first = '', text = ''] = words;
-    if (this.isOnReplica) return name.startsWith('EVAL') ? { ...command, isOnReplica: true } : command;
+    const source = scriptTraits(name)?.source;
+    if (this.isOnReplica) return source === undefined ? command : { ...command, isOnReplica: true };
     const { redisFaults } = this.client.server;
     const known = (sha: BinaryString): BinaryString =>
       this.isSpared || !redisFaults.hasForgotten(sha.toLowerCase()) ? sha : UNKNOWN_SHA;
-    if (name.startsWith('EVALSHA')) return { ...command, arguments: words.with(1, known(first)) };
+    if (source === 'sha') return { ...command, arguments: words.with(1, known(first)) };
     const subcommand = name === 'SCRIPT' ? upperCase(first) : null;
     if (subcommand === 'EXISTS')
       return { ...command, arguments: [name, first, ...words.slice(2).map(known)] };
     if (subcommand === 'LOAD') redisFaults.learn(sha1Of(text));
-    else if (name.startsWith('EVAL')) redisFaults.learn(sha1Of(first));
+    else if (source === 'text') redisFaults.learn(sha1Of(first));
     return command;
   }
 

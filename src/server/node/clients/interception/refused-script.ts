@@ -1,4 +1,6 @@
 /** A script under a fault such as `@write error OOM`. Redis runs it until it calls a command that is refused, which a dry run finds out. */
+
+import { scriptTraits } from '../../../../base/resp/catalog/scripts.js';
 import { calledIn } from '../../../../base/resp/catalog/specification.js';
 import { type BinaryString, ErrorReply, type Reply } from '../../../../base/resp/reply.js';
 import { upperCase } from '../../../../base/resp/upper-case.js';
@@ -11,7 +13,7 @@ import { commandTable } from '../../../store/commands/command-table.js';
 import type { CompiledScript, Interpreter, Invocation } from '../../../store/commands/scripts/interpreter.js';
 import { flagsOf } from '../../../store/commands/scripts/shebang.js';
 import type { CommandFault } from '../../faults/command-faults.js';
-import { runsScript, type SentCommand } from '../../faults/command-match.js';
+import { runsScript, type SentCommand, scriptSource } from '../../faults/command-match.js';
 import type { LoneTask, Request } from '../context/request.js';
 import type { Client } from '../context/server-context.js';
 import { declaredFlags, redisError, rejectsFlags, SCRIPT_STATES, stateOf } from './error-states.js';
@@ -55,8 +57,7 @@ export function cachingScript(client: Client, command: SentCommand, rejection: R
   const error = rejection.type === 'answered' ? rejection.reply : null;
   if (!(error instanceof ErrorReply) || !SCRIPT_STATES.includes(error.message.split(' ')[0] ?? ''))
     return rejection;
-  if (!/^EVAL(_RO)?$/.test(command.specification.name) || declaredFlags(client, command) !== null)
-    return rejection;
+  if (scriptSource(command) !== 'text' || declaredFlags(client, command) !== null) return rejection;
   const plain = singleCommand(command.words, client.database);
   const script = client.interceptor?.failures.forEngine(plain) ?? plain;
   return {
@@ -99,7 +100,7 @@ function runRefused(
 /** In this form, a script changes nothing but the script cache. */
 function readOnly(script: SingleCommand): SingleCommand {
   const [name = ''] = script.arguments;
-  return name.endsWith('_RO') ? script : { ...script, arguments: script.arguments.with(0, `${name}_RO`) };
+  return { ...script, arguments: script.arguments.with(0, scriptTraits(name)?.readOnlyForm ?? name) };
 }
 
 class RefusingInterpreter implements Interpreter {

@@ -17,7 +17,7 @@ import {
 import { millisecondsOf } from '../../../../contracts/trace/steps.js';
 import { isEmptyPoll } from '../../../replica/services/blocking/wait.js';
 import { sha1Of } from '../../../scripting/libraries/redis.js';
-import { runsScript, type SentCommand, shaOf } from '../../faults/command-match.js';
+import { runsScript, type SentCommand, scriptSource, shaOf } from '../../faults/command-match.js';
 import type { NodeLog } from '../../process/node-log.js';
 import { NO_REPLY } from '../context/request.js';
 import type { Client } from '../context/server-context.js';
@@ -157,9 +157,9 @@ export class TrafficRecorder {
       });
   }
 
-  private learnTitle({ specification: { name }, words }: SentCommand): void {
+  private learnTitle({ specification: { description, name }, words }: SentCommand): void {
     const source =
-      name === 'SCRIPT|LOAD' ? words[2] : name === 'EVAL' || name === 'EVAL_RO' ? words[1] : undefined;
+      name === 'SCRIPT|LOAD' ? words[2] : description.script?.source === 'text' ? words[1] : undefined;
     if (source !== undefined && this.titles.size < SCRIPTS_MAX)
       this.titles.set(SCRIPT_PREFIX + sha1Of(source), titleOf(source));
   }
@@ -233,7 +233,7 @@ function notedCommands(commands: readonly SentCommand[]): readonly NotedCommand[
       words: words.slice(0, WORDS_MAX).map((word) => word.slice(0, WORD_BYTES_MAX)),
       setsExpiry: setsExpiry(command),
       ...(isTruncated && { isTruncated }),
-      ...(command.specification.name.startsWith('EVALSHA') && { isBySha: true }),
+      ...(scriptSource(command) === 'sha' && { isBySha: true }),
       count: 0,
     };
     const kind = commands.length === 1 ? '' : kindOfCommand(noted);

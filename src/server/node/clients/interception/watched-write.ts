@@ -2,6 +2,7 @@
 
 import { createHash } from 'node:crypto';
 import { describedWrite } from '../../../../base/resp/catalog/catalog.js';
+import { scriptTraits } from '../../../../base/resp/catalog/scripts.js';
 import { type BinaryString, ErrorReply, type Reply } from '../../../../base/resp/reply.js';
 import type { Sending } from '../../../../contracts/faults/repeats.js';
 import { isNothing } from '../../../replica/services/blocking/wait.js';
@@ -132,9 +133,10 @@ function digestOf(write: KeyWrite): string {
 /** EVAL as the EVALSHA that does the same. */
 function byName(words: readonly BinaryString[]): readonly BinaryString[] {
   const [verb = '', script = ''] = words;
-  if (!verb.startsWith('EVAL')) return words;
-  const name = verb.startsWith('EVALSHA') ? script.toLowerCase() : sha1Of(script);
-  return [verb.replace('SHA', ''), name, ...words.slice(2)];
+  const traits = scriptTraits(verb);
+  if (traits === undefined) return words;
+  const name = traits.source === 'sha' ? script.toLowerCase() : sha1Of(script);
+  return [traits.textForm, name, ...words.slice(2)];
 }
 
 function hashOf(value: unknown): string {

@@ -5,6 +5,7 @@
  * Multi-key commands and transactions are deliberately not supported, because registers are independent.
  */
 
+import { scriptTraits } from '../../../../base/resp/catalog/scripts.js';
 import type { ErrorReply, Reply } from '../../../../base/resp/reply.js';
 import type { Consistency } from '../../../../contracts/report/engines.js';
 import type { PaxosStatus } from '../../../../contracts/report/paxos-report.js';
@@ -144,8 +145,9 @@ export class PaxosEngine implements PaxosNodeEngine {
     if (command.kind !== 'single') return notSupported('MULTI');
     const words = command.arguments;
     if (isWithoutKeys(words) || singleKeyOf(words) !== null) return null;
+    const [name = ''] = words;
     // A script reaches its register as EVAL.
-    return notSupported(words[0]?.replace('EVALSHA', 'EVAL') ?? '');
+    return notSupported(scriptTraits(name)?.textForm ?? name);
   }
 
   /**

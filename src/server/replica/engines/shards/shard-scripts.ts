@@ -2,6 +2,8 @@
  * Each shard has its own cache of scripts, but clients of Redis Cluster expect one for each node: after EVAL with one key, they
  * send EVALSHA with any other. So a node remembers the texts that it has seen, and sends one along until a shard has it.
  */
+
+import { scriptTraits } from '../../../../base/resp/catalog/scripts.js';
 import { type BinaryString, ErrorReply, isError, type Reply } from '../../../../base/resp/reply.js';
 import { upperCase } from '../../../../base/resp/upper-case.js';
 import type { Consistency } from '../../../../contracts/report/engines.js';
@@ -74,11 +76,12 @@ export class ShardScripts {
 
   private resolve(shard: Shard, command: SingleCommand): Resolved {
     const [verb = '', source = ''] = command.arguments;
-    if (!verb.startsWith('EVALSHA')) return { command, name: this.remember(command) };
+    const traits = scriptTraits(verb);
+    if (traits?.source !== 'sha') return { command, name: this.remember(command) };
     const name = source.toLowerCase();
     const seen = this.seen.get(name);
     if (seen === undefined || seen.storedIn.has(shard.id)) return { command, name };
-    const words = [verb.replace('SHA', ''), seen.text, ...command.arguments.slice(2)];
+    const words = [traits.textForm, seen.text, ...command.arguments.slice(2)];
     return { command: { ...command, arguments: words }, name };
   }
 
@@ -132,7 +135,7 @@ export class ShardScripts {
     const isLoad = verb === 'SCRIPT' && upperCase(first) === 'LOAD';
     const text = isLoad ? second : first;
     const { interpreter } = this.host;
-    const hasText = isLoad || verb.startsWith('EVAL');
+    const hasText = isLoad || scriptTraits(verb)?.source === 'text';
     if (!hasText || interpreter === undefined || text.length > SCRIPT_BYTES_MAX) return null;
     const name = interpreter.nameOf(text);
     const seen = this.seen.get(name);

@@ -5,7 +5,7 @@
  * Deliberately left out: an engine's limits on the size of a write, and a full disk.
  */
 
-import { isScriptCommand } from '../../../../base/resp/catalog/scripts.js';
+import { isScriptCommand, scriptTraits } from '../../../../base/resp/catalog/scripts.js';
 import { type BinaryString, ErrorReply, type Reply } from '../../../../base/resp/reply.js';
 import { upperCase } from '../../../../base/resp/upper-case.js';
 import type { SingleCommand, TransactionCommand } from '../../../store/command.js';
@@ -117,7 +117,7 @@ async function scriptLoadsFor(
 }
 
 function scriptNamesIn({ arguments: [verb = '', first = '', ...rest] }: SingleCommand): readonly string[] {
-  if (verb.startsWith('EVALSHA')) return [first.toLowerCase()];
+  if (scriptTraits(verb)?.source === 'sha') return [first.toLowerCase()];
   return verb === 'SCRIPT' && upperCase(first) === 'EXISTS' ? rest.map((name) => name.toLowerCase()) : [];
 }
 

@@ -1,5 +1,6 @@
 /** EVAL and its relatives, and SCRIPT. They run on keys whose changes can be dropped, because a script may be aborted. */
 import { APPLICATIONS_VERSION } from '../../../../base/resp/catalog/description.js';
+import { scriptTraits } from '../../../../base/resp/catalog/scripts.js';
 import { type BinaryString, ErrorReply, type Reply, SimpleString } from '../../../../base/resp/reply.js';
 import { replyBytesMax } from '../../../../base/resp/reply-size.js';
 import { upperCase } from '../../../../base/resp/upper-case.js';
@@ -76,10 +77,12 @@ export class Scripts {
     const keyCount = integerArgument(count);
     if (keyCount > words.length - 3) return TOO_MANY_KEYS;
     if (keyCount < 0) return NEGATIVE_KEYS;
-    const script = command.startsWith('EVALSHA')
-      ? this.find(execution, source.toLowerCase())
-      : this.load(execution, source, Origin.Evaluated).script;
-    const permissions = this.permissionsOf(script.text, command.endsWith('_RO'), execution.isOnReplica);
+    const traits = scriptTraits(command);
+    const script =
+      traits?.source === 'sha'
+        ? this.find(execution, source.toLowerCase())
+        : this.load(execution, source, Origin.Evaluated).script;
+    const permissions = this.permissionsOf(script.text, traits?.isReadOnly === true, execution.isOnReplica);
     const slots = this.slotsOf(script.text, keyCount > 0 ? words[3] : undefined);
     const { databaseNumber } = execution;
     const { effects } = this.request;
