@@ -29,8 +29,9 @@ export function milliseconds(ms: number | null): string {
   return ms === null ? '-' : `${significant(ms)} ms`;
 }
 
-export function seconds(ms: number, digits = 1): string {
-  return `${(ms / 1000).toFixed(digits)} s`;
+/** Such as `3.4 s`, with `digits` decimals. */
+export function seconds(ms: number, digits = 1, unit = ' s'): string {
+  return (ms / 1000).toFixed(digits) + unit;
 }
 
 /** Such as `812 bytes`, `4.2 KiB` or `281 MiB`. */

@@ -3,6 +3,7 @@
 import { setMaxListeners } from 'node:events';
 import { UserError } from '../../base/errors/user-error.js';
 import { longSleep } from '../../base/system/long-sleep.js';
+import { seconds } from '../../base/text/figures.js';
 import { findKind } from '../../contracts/faults/catalogue.js';
 import { faultLineOf, faultWithNodes, formatEviction } from '../../contracts/faults/fault-words.js';
 import type { Backend } from '../api/backend.js';
@@ -174,5 +175,5 @@ export function narrateSchedule(run: ScheduleRun, print: (line: string) => void)
 
 /** A line of a running schedule. `atMs`: since its start. */
 export function formatStep(atMs: number, text: string): string {
-  return `${(atMs / 1000).toFixed(1).padStart(7)} s  ${text}\n`;
+  return `${seconds(atMs).padStart(9)}  ${text}\n`;
 }

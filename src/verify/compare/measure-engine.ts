@@ -1,5 +1,6 @@
 /** Measures one engine on a running cluster: warm-up, one client, then all clients with the fault. */
 import { setTimeout as sleep } from 'node:timers/promises';
+import { seconds } from '../../base/text/figures.js';
 import type { Backend } from '../../cluster/api/backend.js';
 import type { Counters, CountersReader } from '../../cluster/api/watch.js';
 import type { Costs, EngineRun, FaultRun, Gaps } from './engine-run.js';
@@ -205,7 +206,7 @@ class Run {
   private async waitUntil(atMs: number, doing = 'measuring'): Promise<void> {
     const { onProgress, signal } = this.measurement;
     for (let leftMs = atMs - performance.now(); leftMs > 0; leftMs = atMs - performance.now()) {
-      onProgress(`${doing}, ${(leftMs / 1000).toFixed(1)} s`);
+      onProgress(`${doing}, ${seconds(leftMs)}`);
       await sleep(Math.min(leftMs, PROGRESS_MS), undefined, { signal });
     }
   }

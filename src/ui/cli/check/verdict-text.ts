@@ -1,6 +1,7 @@
 /** The result of checking a history, as text. */
 
 import { formatCount, formatNumber } from '../../../base/text/count.js';
+import { seconds } from '../../../base/text/figures.js';
 import type { Paint } from '../../../base/text/paint.js';
 import { toPrintableText } from '../../../base/text/printable.js';
 import { formatReply } from '../../../base/text/reply-text.js';
@@ -45,7 +46,7 @@ function formatTally({ result, failed, unanswered, timeMs }: FileReport): string
     ...(failed === 0 ? [] : [`${formatNumber(failed)} failed and ignored`]),
     formatCount(clients, 'client'),
     ...(keyGroups === 0 ? [] : [formatCount(keyGroups, 'key group')]),
-    `${(timeMs / 1000).toFixed(2)} s`,
+    seconds(timeMs, 2),
   ];
   return `${parts.join(', ')}\n`;
 }

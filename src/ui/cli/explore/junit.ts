@@ -1,6 +1,7 @@
 /** An exploration as JUnit XML: a failed case for each finding, and a passed one for each other test that met a fault. */
 import { extname } from 'node:path';
 import xmlbuilder from 'xmlbuilder';
+import { seconds } from '../../../base/text/figures.js';
 import { visible } from '../../../base/text/printable.js';
 import {
   type Attempt,
@@ -101,5 +102,6 @@ function nameOf({ test }: { readonly test: NamedTest | null }): string {
 }
 
 function secondsOf(attempts: readonly Attempt[]): string {
-  return (attempts.reduce((ms, { durationMs }) => ms + durationMs, 0) / 1000).toFixed(3);
+  const totalMs = attempts.reduce((ms, { durationMs }) => ms + durationMs, 0);
+  return seconds(totalMs, 3, '');
 }

@@ -1,9 +1,9 @@
 /** The result of `conclave sim`, as text and as JSON. */
 
+import { seconds } from '../../../base/text/figures.js';
 import type { Paint } from '../../../base/text/paint.js';
 import type { CampaignProgress, CampaignResult } from '../../../verify/sim/campaigns/campaign.js';
 import type { ShardCounts } from '../../../verify/sim/checkers/shard-counts.js';
-import { secondsText } from '../../../verify/sim/transcript/fault-text.js';
 import { countText, nodesText, simulatedText, spanText } from './figures.js';
 import { flagWords, type PlanRequest } from './plan-flags.js';
 
@@ -65,7 +65,7 @@ export function formatViolation(
   const lines = [
     paint('red', `Violated: ${violation.invariant}`),
     `  ${violation.message}`,
-    `  seed ${plan.seed}, ${nodesText(plan)}, after ${secondsText(violation.timeMs)} of virtual time`,
+    `  seed ${plan.seed}, ${nodesText(plan)}, after ${seconds(violation.timeMs, 3)} of virtual time`,
     '',
     'Last events:',
     ...lastLines.map((line) => `  ${line}`),

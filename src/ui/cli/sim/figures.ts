@@ -1,4 +1,5 @@
 /** Formats durations, in virtual and in real time, and counts. */
+import { seconds } from '../../../base/text/figures.js';
 import type { Plan } from '../../../verify/sim/plan.js';
 
 /** For example `3.4 seconds`, `1.9 minutes` or `11.2 hours`. */
@@ -30,7 +31,7 @@ export function nodesText({
 }
 
 function spanParts(timeMs: number): readonly [string, string] {
-  if (timeMs < 100_000) return [(timeMs / 1000).toFixed(1), 'seconds'];
+  if (timeMs < 100_000) return [seconds(timeMs, 1, ''), 'seconds'];
   return timeMs < 5_400_000
     ? [(timeMs / 60_000).toFixed(1), 'minutes']
     : [(timeMs / 3_600_000).toFixed(1), 'hours'];

@@ -1,12 +1,12 @@
 /** The text before and after the transcript of a run. */
 
+import { seconds } from '../../../base/text/figures.js';
 import type { Paint } from '../../../base/text/paint.js';
 import { wrapWords } from '../../../base/text/text-width.js';
 import { ENGINES, type OwnEngineName } from '../../../contracts/report/engines.js';
 import type { RunOutcome } from '../../../verify/sim/campaigns/worker-protocol.js';
 import { lastingText } from '../../../verify/sim/checkers/final/lasting-faults.js';
 import type { Plan, PlannedFault } from '../../../verify/sim/plan.js';
-import { secondsText } from '../../../verify/sim/transcript/fault-text.js';
 import { countText, nodesText } from './figures.js';
 
 const WIDTH = 80;
@@ -29,7 +29,7 @@ export function formatPlan(plan: Plan, bug: string | null, paint: Paint): string
 /** For example `Seed 42: 5 nodes, 3 clients, 20.000 s`. */
 export function planTitle(plan: Plan): string {
   const { seed, workload, durationMs } = plan;
-  return `Seed ${seed}: ${nodesText(plan)}, ${countText(workload.sessions, 'client')}, ${secondsText(durationMs)}`;
+  return `Seed ${seed}: ${nodesText(plan)}, ${countText(workload.sessions, 'client')}, ${seconds(durationMs, 3)}`;
 }
 
 function timingText({
@@ -66,7 +66,7 @@ export function formatOutcome(outcome: RunOutcome, engine: OwnEngineName, paint:
       ? `${paint('green', 'No violation')}${unchecked}`
       : `${paint('red', `Violated: ${violation.invariant}`)}: ${violation.message}`;
   const counts = [
-    `${secondsText(simulatedMs)} of virtual time`,
+    `${seconds(simulatedMs, 3)} of virtual time`,
     countText(steps, 'step'),
     ENGINES[engine].hasSharedLog
       ? `${countText(committed, 'entry', 'entries')} committed`

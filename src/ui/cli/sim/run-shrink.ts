@@ -7,12 +7,13 @@ import { UserError } from '../../../base/errors/user-error.js';
 import { checkWritable } from '../../../base/input/user-file.js';
 import { InterruptedError, isAbort } from '../../../base/system/interruption.js';
 import type { Progress } from '../../../base/system/progress.js';
+import { seconds } from '../../../base/text/figures.js';
 import type { Paint } from '../../../base/text/paint.js';
 import { shellWord } from '../../../base/text/shell-word.js';
 import { withWorkers } from '../../../verify/sim/campaigns/simulation-worker.js';
 import { type Shrunk, shrink, type TryPlan } from '../../../verify/sim/driver/shrink.js';
 import type { Plan } from '../../../verify/sim/plan.js';
-import { faultSentence, secondsText } from '../../../verify/sim/transcript/fault-text.js';
+import { faultSentence } from '../../../verify/sim/transcript/fault-text.js';
 import type { CommandContext } from '../command-context.js';
 import { countText, nodesText } from './figures.js';
 import { writePlanFile } from './plan-file.js';
@@ -92,8 +93,8 @@ export function formatShrunk(
   const { plan, violation, runs, isSmallest } = shrunk;
   const { faults, nodes, workload } = plan;
   const { seed, output } = request;
-  const before = `${countText(original.faults.length, 'fault')}, ${countText(original.workload.sessions, 'client')}, ${secondsText(original.durationMs)}`;
-  const after = `${countText(faults.length, 'fault')}, ${countText(workload.sessions, 'client')}, ${secondsText(plan.durationMs)}`;
+  const before = `${countText(original.faults.length, 'fault')}, ${countText(original.workload.sessions, 'client')}, ${seconds(original.durationMs, 3)}`;
+  const after = `${countText(faults.length, 'fault')}, ${countText(workload.sessions, 'client')}, ${seconds(plan.durationMs, 3)}`;
   const next =
     output === null
       ? `Save it: ${paint('cyan', `conclave sim shrink ${seed}${flagWords(request.plan)} --output plan.json`)}`
@@ -101,7 +102,7 @@ export function formatShrunk(
   const lines = [
     paint('red', `Violated: ${violation.invariant}`),
     `  ${violation.message}`,
-    `  after ${secondsText(violation.timeMs)} of virtual time, on ${nodesText(plan)}`,
+    `  after ${seconds(violation.timeMs, 3)} of virtual time, on ${nodesText(plan)}`,
     '',
     faults.length === 0 ? 'No faults needed.' : 'Faults needed:',
     ...faults.map((fault) => `  ${faultSentence(fault, nodes)}`),

@@ -1,8 +1,8 @@
 /** A run for the dashboard, which receives its events while the run is simulated. */
+import { seconds } from '../../../base/text/figures.js';
 import { SimulationWorker } from '../../../verify/sim/campaigns/simulation-worker.js';
 import type { RunOutcome } from '../../../verify/sim/campaigns/worker-protocol.js';
 import type { Plan } from '../../../verify/sim/plan.js';
-import { secondsText } from '../../../verify/sim/transcript/fault-text.js';
 import type { Sighting } from '../../../verify/sim/transcript/watcher.js';
 import { planTitle } from './replay-text.js';
 
@@ -86,7 +86,7 @@ function moved(sighting: Sighting): Sighting {
 
 function verdictOf({ violation, linearizability }: RunOutcome): string {
   if (violation !== null) {
-    return `VIOLATED at ${secondsText(violation.timeMs)}: ${violation.invariant}: ${violation.message}`;
+    return `VIOLATED at ${seconds(violation.timeMs, 3)}: ${violation.invariant}: ${violation.message}`;
   }
   return linearizability === 'Unknown'
     ? 'No violation, but the history was too hard to check for linearizability.'

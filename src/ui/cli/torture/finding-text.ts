@@ -1,5 +1,6 @@
 /** What a cluster did wrong, as an excerpt of the run: what was acknowledged, what was read then, under which fault. */
 
+import { seconds } from '../../../base/text/figures.js';
 import { toPrintable } from '../../../base/text/printable.js';
 import { formatTable } from '../../../base/text/table.js';
 import { indent } from '../../../base/text/text-width.js';
@@ -82,8 +83,8 @@ function formatViolation(finding: Finding, run: TortureRun): string {
 function cellsOf({ client, command, endedMs, invokedMs, node, outcome, response }: RunOperation): string[] {
   const completed = outcome === 'acknowledged' ? endedMs : null;
   return [
-    seconds(invokedMs),
-    completed === null ? '-' : seconds(completed),
+    seconds(invokedMs, 3, ''),
+    completed === null ? '-' : seconds(completed, 3, ''),
     ...[client, node, formatCommand(command), formatResponse({ completed, response })],
   ];
 }
@@ -105,11 +106,8 @@ const COLUMNS = [
 function formatFaults(faults: readonly FaultPeriod[], run: TortureRun): string {
   if (faults.length === 0) return 'There was no fault at that time.\n';
   const lines = faults.map(
-    (fault) => `  ${seconds(fault.fromMs)} to ${seconds(fault.untilMs)} s  ${formatFault(fault, run)}\n`,
+    (fault) =>
+      `  ${seconds(fault.fromMs, 3, '')} to ${seconds(fault.untilMs, 3)}  ${formatFault(fault, run)}\n`,
   );
   return `Faults at that time:\n${lines.join('')}`;
-}
-
-function seconds(ms: number): string {
-  return (ms / 1000).toFixed(3);
 }

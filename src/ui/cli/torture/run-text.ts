@@ -2,6 +2,7 @@
 
 import { formatCount, formatNumber } from '../../../base/text/count.js';
 import { durationText } from '../../../base/text/duration.js';
+import { seconds } from '../../../base/text/figures.js';
 import type { Paint } from '../../../base/text/paint.js';
 import { type CoordinationFigures, figuresOf } from '../../../verify/torture/figures.js';
 import { shardingText, type TortureRun } from '../../../verify/torture/run.js';
@@ -61,10 +62,6 @@ export function progressText(
   durationMs: number,
 ): string {
   const done = formatCount(tally.acknowledged + tally.refused + tally.unknown, 'operation');
-  const now = phase === 'load' ? `${seconds(elapsedMs)} of ${seconds(durationMs)} s` : `${phase} …`;
+  const now = phase === 'load' ? `${seconds(elapsedMs, 0, '')} of ${seconds(durationMs, 0)}` : `${phase} …`;
   return [now, done, ...faults].join(' · ');
-}
-
-function seconds(ms: number): string {
-  return (ms / 1000).toFixed(0);
 }

@@ -2,6 +2,7 @@
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { listed } from '../../../base/text/count.js';
+import { seconds } from '../../../base/text/figures.js';
 import { ENGINES, type EngineName } from '../../../contracts/report/engines.js';
 import type { ShardId, Sharding } from '../../../contracts/shards/slots.js';
 
@@ -76,10 +77,9 @@ class LeaderNews {
     const seen = await this.look();
     if (missingText(seen) !== null || !this.isWaiting) return;
     this.isWaiting = false;
-    const seconds = ((performance.now() - this.startedMs) / 1000).toFixed(1);
     const { leader, sharding, term } = seen;
     const found = sharding === undefined ? `leader ${leader} (term ${term})` : 'a leader for every shard';
-    this.report(`Found ${found} after ${seconds} s.`);
+    this.report(`Found ${found} after ${seconds(performance.now() - this.startedMs)}.`);
   }
 }
 

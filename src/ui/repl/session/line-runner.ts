@@ -3,6 +3,7 @@
 import { blockingMsOf } from '../../../base/resp/blocking-time.js';
 import type { BinaryString, Reply } from '../../../base/resp/reply.js';
 import { InterruptedError } from '../../../base/system/interruption.js';
+import { seconds } from '../../../base/text/figures.js';
 import { replyToJson, withLines } from '../../../base/text/reply-text.js';
 import { resolveOne } from '../../../cluster/api/backend.js';
 import { ClientError } from '../../../cluster/api/client-error.js';
@@ -227,7 +228,5 @@ const SLOW_MS = 500;
 /** Formats how long a command took, if the user wants to see it. */
 function elapsedText(ms: number, timer: Timer): string | null {
   if (timer === 'off' || (timer === 'auto' && ms <= SLOW_MS)) return null;
-  return ms < 1000
-    ? `(${ms.toFixed(timer === 'on' && ms < 100 ? 1 : 0)} ms)`
-    : `(${(ms / 1000).toFixed(2)} s)`;
+  return ms < 1000 ? `(${ms.toFixed(timer === 'on' && ms < 100 ? 1 : 0)} ms)` : `(${seconds(ms, 2)})`;
 }

@@ -1,9 +1,9 @@
 /** Writes the transcript of a run line by line, in one of several formats. */
+import { seconds } from '../../../base/text/figures.js';
 import { painter } from '../../../base/text/paint.js';
 import { tonePaint } from '../../../base/text/tones.js';
 import type { Step } from '../driver/steps.js';
 import type { Plan } from '../plan.js';
-import { secondsText } from '../transcript/fault-text.js';
 import { Lanes } from '../transcript/lanes.js';
 import { RowBuilder, type TimedRow } from '../transcript/row-builder.js';
 import { stepSentence } from '../transcript/step-sentence.js';
@@ -36,7 +36,7 @@ export function transcriptWriterFor(plan: Plan, options: TranscriptOptions): Tra
 
 function timedSentence(step: Step, plan: Plan): string | null {
   const sentence = stepSentence(step, plan.nodes);
-  return sentence === null ? null : `${secondsText(step.timeMs).padStart(10)}  ${sentence}`;
+  return sentence === null ? null : `${seconds(step.timeMs, 3).padStart(10)}  ${sentence}`;
 }
 
 function isWanted(timeMs: number, { fromMs, toMs }: TranscriptOptions): boolean {

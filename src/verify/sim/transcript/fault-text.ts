@@ -1,6 +1,7 @@
 /**
  * Describes faults as clauses and sentences: `power loss at n2`, `from 1.200 s to 3.400 s: power loss at n2`.
  */
+import { seconds } from '../../../base/text/figures.js';
 import { faultAt } from '../../../contracts/faults/fault-words.js';
 import type { NodeId } from '../../../protocols/consensus/types.js';
 import { leavingOf } from '../faults/members.js';
@@ -73,14 +74,9 @@ export function faultSentence(fault: PlannedFault, nodes: readonly NodeId[]): st
   const { target, atMs, untilMs } = fault;
   const clause = faultClause(fault, nodes);
   if (target === 'new leader') {
-    return `at the first election after ${secondsText(atMs)}, for ${secondsText(untilMs - atMs)}: ${clause}`;
+    return `at the first election after ${seconds(atMs, 3)}, for ${seconds(untilMs - atMs, 3)}: ${clause}`;
   }
-  return `from ${secondsText(atMs)} to ${secondsText(untilMs)}: ${clause}`;
-}
-
-/** For example `3.438 s`. */
-export function secondsText(timeMs: number): string {
-  return `${(timeMs / 1000).toFixed(3)} s`;
+  return `from ${seconds(atMs, 3)} to ${seconds(untilMs, 3)}: ${clause}`;
 }
 
 /** For example `n1, n2 and n4`. */

@@ -1,4 +1,5 @@
 /** The sequence diagram of a run. Each lane shows its node's role and term, such as `L3` for the leader of term 3. */
+import { seconds } from '../../../base/text/figures.js';
 import { type DiagramStyle, SequenceDiagram, type TonedText } from '../../../base/text/sequence-diagram.js';
 import type { NodeId } from '../../../protocols/consensus/types.js';
 import type { NodeState, RowBuilder, TimedRow } from './row-builder.js';
@@ -30,7 +31,7 @@ export class Lanes {
   }
 
   draw(row: TimedRow): readonly string[] {
-    return this.diagram.draw((row.timeMs / 1000).toFixed(3).padStart(TIME_WIDTH), row);
+    return this.diagram.draw(seconds(row.timeMs, 3, '').padStart(TIME_WIDTH), row);
   }
 }
 

@@ -3,6 +3,7 @@
  * that are not news, but these still update the node states.
  */
 
+import { seconds } from '../../../base/text/figures.js';
 import type { SequenceRow } from '../../../base/text/sequence-diagram.js';
 import type { Tone } from '../../../base/text/tones.js';
 import { ENGINES, type EngineName } from '../../../contracts/report/engines.js';
@@ -13,7 +14,7 @@ import type { NodeId, Term } from '../../../protocols/consensus/types.js';
 import type { Step } from '../driver/steps.js';
 import type { Transmission } from '../world/network.js';
 import { answerText, commandText } from './command-text.js';
-import { faultClause, secondsText } from './fault-text.js';
+import { faultClause } from './fault-text.js';
 import { inShard, messageLabel } from './message-label.js';
 import { News } from './news.js';
 import { processPredicate, violationText } from './step-sentence.js';
@@ -135,7 +136,7 @@ export class RowBuilder {
     const clause = faultClause(fault, this.nodes, struck);
     const text =
       phase === 'begins'
-        ? `fault begins: ${clause} (until ${secondsText(fault.untilMs)})`
+        ? `fault begins: ${clause} (until ${seconds(fault.untilMs, 3)})`
         : `fault ends: ${clause}`;
     return { type: 'divider', timeMs, tone: 'change', label: text };
   }

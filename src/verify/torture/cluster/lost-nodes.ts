@@ -1,5 +1,6 @@
 /** Finds nodes whose process ended although no fault ended it. */
 
+import { seconds } from '../../../base/text/figures.js';
 import type { ClusterStatus } from '../../../cluster/api/status.js';
 import type { FaultPeriod } from '../../../cluster/schedule/schedule.js';
 import type { Finding } from '../run.js';
@@ -46,7 +47,7 @@ export class LostNodes {
     return [...lost].map(([node, atMs]) => ({
       type: 'node lost',
       node,
-      message: `The process of ${node} ended after ${(atMs / 1000).toFixed(1)} s, although no fault had ended it.`,
+      message: `The process of ${node} ended after ${seconds(atMs)}, although no fault had ended it.`,
     }));
   }
 }

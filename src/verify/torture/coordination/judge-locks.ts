@@ -1,8 +1,9 @@
 /** Judges what the clients of locks recorded. Of each kind of violation, it reports the first for each lock. */
+import { seconds } from '../../../base/text/figures.js';
 import type { FaultPeriod } from '../../../cluster/schedule/schedule.js';
 import { FencingTokens } from '../../check/fencing-tokens.js';
 import type { Finding } from '../run.js';
-import { type CoordinationRecord, type FencedWrite, type Hold, timeText } from './records.js';
+import type { CoordinationRecord, FencedWrite, Hold } from './records.js';
 
 /** A fault is recorded a moment after it has taken effect. */
 const FAULT_MARGIN_MS = 1000;
@@ -53,7 +54,7 @@ function findOverlap(holds: readonly Hold[]): string | null {
   for (const [place, hold] of holds.entries()) {
     const former = holds[place - 1];
     if (former !== undefined && hold.fromMs < former.untilMs)
-      return `${grantText(hold)}, while ${former.client} held it with the token ${former.token} until ${timeText(former.untilMs)}`;
+      return `${grantText(hold)}, while ${former.client} held it with the token ${former.token} until ${seconds(former.untilMs, 3)}`;
   }
   return null;
 }
@@ -100,9 +101,9 @@ function byStart(one: { readonly fromMs: number }, other: { readonly fromMs: num
 }
 
 function grantText({ client, fromMs, token }: Hold): string {
-  return `${client} got the token ${token} at ${timeText(fromMs)}`;
+  return `${client} got the token ${token} at ${seconds(fromMs, 3)}`;
 }
 
 function writeText({ client, fromMs, token }: FencedWrite): string {
-  return `the write of ${client} with the token ${token} at ${timeText(fromMs)}`;
+  return `the write of ${client} with the token ${token} at ${seconds(fromMs, 3)}`;
 }

@@ -1,6 +1,7 @@
 /** Judges what watchers recorded. The counters say which change has to come next. Reports the first violation of each watch. */
+import { seconds } from '../../../base/text/figures.js';
 import type { Finding } from '../run.js';
-import { COUNTERS, type CoordinationRecord, type SeenRevision, timeText } from './records.js';
+import { COUNTERS, type CoordinationRecord, type SeenRevision } from './records.js';
 
 export function judgeWatches(records: readonly CoordinationRecord[]): readonly Finding[] {
   const newest = new Map<string, SeenRevision>();
@@ -19,7 +20,7 @@ export function judgeWatches(records: readonly CoordinationRecord[]): readonly F
     if (problem !== null)
       findings.set(watch, {
         type: 'wrong change',
-        message: `Watch ${watch} at ${timeText(atMs)}: ${problem}.`,
+        message: `Watch ${watch} at ${seconds(atMs, 3)}: ${problem}.`,
       });
   }
   return [...findings.values()];

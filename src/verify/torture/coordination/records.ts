@@ -57,8 +57,3 @@ export type SeenRevision = v.InferOutput<typeof REVISION>;
 export const COUNTERS: readonly string[] = ['a', 'b'];
 /** Begins the ends of the names of marks. */
 export const MARK = 'mark:';
-
-/** A time of the run, as findings show it. */
-export function timeText(ms: number): string {
-  return `${(ms / 1000).toFixed(3)} s`;
-}

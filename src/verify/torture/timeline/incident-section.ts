@@ -1,5 +1,6 @@
 /** Explains a finding: what happened, what should have happened, and the operations that show it. */
 
+import { seconds } from '../../../base/text/figures.js';
 import { type Html, html } from '../../../base/text/html.js';
 import { toPrintableText } from '../../../base/text/printable.js';
 import { formatReply } from '../../../base/text/reply-text.js';
@@ -12,7 +13,7 @@ import { incidentTitle } from './incident-title.js';
 import type { Incident } from './incidents.js';
 import { orderSection } from './order-section.js';
 import { remarkOnMore, tableOf } from './table.js';
-import { lengthText, momentText } from './time-text.js';
+import { lengthText } from './time-text.js';
 
 /** Only the end of longer lists is shown. */
 const ROWS_MAX = 10;
@@ -44,7 +45,7 @@ function lastOperationText(incident: Incident, { last }: Explanation, run: Tortu
   const faults = faultsAround(run, invoked, atMs)
     .map((fault) => formatFault(fault, run))
     .join('; ');
-  return html`<p>At ${momentText(invoked)}, client ${clipped(toPrintableText(client))} sent
+  return html`<p>At ${seconds(invoked, 4)}, client ${clipped(toPrintableText(client))} sent
 <code>${formatCommand(command)}</code>${node === undefined ? '' : ` to ${node}`}
 and got <code>${formatResponse(last.operation)}</code>. ${missed === null ? '' : missedText(missed)}</p>
 <p>${faults === '' ? 'There was no fault at that time.' : `Faults at that time: ${faults}.`}</p>
@@ -72,5 +73,5 @@ function missedText({ client, command, endedMs, invokedMs, node, outcome }: RunO
       ? `and which was acknowledged ${lengthText(endedMs - invokedMs)} later`
       : 'and whose outcome was unknown';
   return html`The response misses <code>${formatCommand(command)}</code>, which client ${clipped(toPrintableText(client))}
-had sent to ${node} at ${momentText(invokedMs)} ${result}.`;
+had sent to ${node} at ${seconds(invokedMs, 4)} ${result}.`;
 }

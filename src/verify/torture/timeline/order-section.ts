@@ -1,6 +1,7 @@
 /** The order that explains most responses of a violation, and the operations that do not fit into it. */
 
 import { formatCount, formatNumber } from '../../../base/text/count.js';
+import { seconds } from '../../../base/text/figures.js';
 import { type Html, html } from '../../../base/text/html.js';
 import { toPrintableText } from '../../../base/text/printable.js';
 import { formatReply } from '../../../base/text/reply-text.js';
@@ -9,7 +10,7 @@ import { clipped, formatCommand, formatKeys, formatResponse } from '../../check/
 import type { Violation } from '../../check/verdict.js';
 import type { Incident } from './incidents.js';
 import { type Row, remarkOnMore, tableOf } from './table.js';
-import { lengthText, momentText } from './time-text.js';
+import { lengthText } from './time-text.js';
 
 /** Of the operations that do not fit. */
 const ROWS_MAX = 10;
@@ -25,7 +26,7 @@ export function orderSection({ keys, placed, prefix, unplaced }: Violation, inci
         recorded(operation)?.node ?? '',
         formatCommand(command),
         `${formatResponse(operation)}${remark}`,
-        momentText(invoked),
+        seconds(invoked, 4),
         completed === null ? '' : lengthText(completed - invoked),
       ],
       style,

@@ -4,6 +4,7 @@ import { Fragment, type ReactElement } from 'react';
 import { LOCKS_LISTED_MAX } from '../../../../base/resp/lock-limits.js';
 import { formatCount } from '../../../../base/text/count.js';
 import { formatUptime } from '../../../../base/text/duration.js';
+import { seconds } from '../../../../base/text/figures.js';
 import { toPrintable } from '../../../../base/text/printable.js';
 import type { Span } from '../../../../base/text/span.js';
 import type { LockClaim, LockState } from '../../../../cluster/api/locks.js';
@@ -149,7 +150,7 @@ function Lease({ dim, leftMs, ttlMs }: LeaseProps): ReactElement {
   const share = Math.min(1, leftMs / ttlMs);
   const full = Math.ceil(share * BAR_COLUMNS);
   const bar = barFull.repeat(full) + barEmpty.repeat(BAR_COLUMNS - full);
-  const time = leftMs < 60_000 ? `${(leftMs / 1000).toFixed(1)}s` : formatUptime(leftMs);
+  const time = leftMs < 60_000 ? seconds(leftMs, 1, 's') : formatUptime(leftMs);
   return (
     <>
       <Cell text={bar} colour={share < LOW_SHARE ? 'red' : 'green'} dim={dim} width={BAR_COLUMNS + 1} />

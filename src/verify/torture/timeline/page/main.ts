@@ -1,6 +1,6 @@
 /** Starts the timeline: reads the picture from the page, and connects the controls. */
+import { seconds } from '../../../../base/text/figures.js';
 import type { Picture } from '../picture.js';
-import { momentText } from '../time-text.js';
 import { Chart } from './chart.js';
 import { connectControls } from './controls.js';
 import { followGestures } from './gestures.js';
@@ -31,7 +31,7 @@ const chart = new Chart(elementOf('chart'), picture, [
   clients,
 ]);
 const journey = new Journey(chart, picture, ({ fromMs, untilMs }) => {
-  elementOf('range').textContent = `${momentText(fromMs, 3)} to ${momentText(untilMs, 3)}`;
+  elementOf('range').textContent = `${seconds(fromMs, 3)} to ${seconds(untilMs, 3)}`;
 });
 const tooltip = new Tooltip(elementOf('tooltip'));
 const selection = new Selection(picture, chart, journey, clients, tooltip, elementOf('cursor'));

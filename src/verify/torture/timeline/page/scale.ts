@@ -1,5 +1,5 @@
 /** Where times are on the screen, and which of them get a label. */
-import { momentText } from '../time-text.js';
+import { seconds } from '../../../../base/text/figures.js';
 import { lengthOf, type Range } from './range.js';
 
 /** All lengths are in CSS pixels, from the left edge of the chart. */
@@ -44,6 +44,6 @@ export function ticksOf(scale: Scale, gapPx: number): readonly Tick[] {
   const count = Math.max(0, Math.floor(scale.range.untilMs / stepMs) - first + 1);
   return Array.from({ length: count }, (_, place) => {
     const ms = (first + place) * stepMs;
-    return { ms, label: momentText(ms, digits) };
+    return { ms, label: seconds(ms, digits) };
   });
 }

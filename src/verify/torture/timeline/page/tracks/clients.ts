@@ -1,6 +1,7 @@
 /** The operations of each client as bars over time. */
+import { seconds } from '../../../../../base/text/figures.js';
 import { OUTCOMES, type Picture } from '../../picture.js';
-import { lengthText, momentText } from '../../time-text.js';
+import { lengthText } from '../../time-text.js';
 import type { Scale } from '../scale.js';
 import { drawBar, frameBar, LANE_PX } from './bar.js';
 import { Remainders } from './remainders.js';
@@ -99,7 +100,7 @@ export class Clients implements Track {
       command,
       `${OUTCOMES[outcome]}: ${response}`,
       `client ${client} to node ${nodes[node] ?? '?'}`,
-      `at ${momentText(invokedMs)} (${clock} UTC), took ${lengthText(tookMs)}`,
+      `at ${seconds(invokedMs, 4)} (${clock} UTC), took ${lengthText(tookMs)}`,
       ...(this.contradicting.has(place) ? ['contradicts the other responses'] : []),
       ...(this.missed.has(place) ? ['missed by the response that contradicts the others'] : []),
     ];

@@ -1,6 +1,7 @@
 /** Median, 99th percentile and maximum of the latency, on a logarithmic scale. */
+import { seconds } from '../../../../../base/text/figures.js';
 import type { Picture } from '../../picture.js';
-import { lengthText, momentText } from '../../time-text.js';
+import { lengthText } from '../../time-text.js';
 import type { Scale } from '../scale.js';
 import type { Frame, Hint, Track } from './track.js';
 
@@ -53,7 +54,7 @@ export class Latency implements Track {
     if (latencyMs === null) return null;
     const [median, high, max] = latencyMs.map(lengthText);
     return [
-      `${momentText(number * sliceMs, 3)} to ${momentText((number + 1) * sliceMs, 3)}`,
+      `${seconds(number * sliceMs, 3)} to ${seconds((number + 1) * sliceMs, 3)}`,
       `median ${median}`,
       `99 % within ${high}`,
       `maximum ${max}`,

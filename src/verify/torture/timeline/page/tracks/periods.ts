@@ -1,6 +1,7 @@
 /** Periods as labelled boxes: the faults, and the leaders with their terms. Gaps between leaders are times without one. */
+import { seconds } from '../../../../../base/text/figures.js';
 import type { Period } from '../../picture.js';
-import { lengthText, momentText } from '../../time-text.js';
+import { lengthText } from '../../time-text.js';
 import type { Colours } from '../colours.js';
 import type { Scale } from '../scale.js';
 import { arrange, CHARACTER_PX, fittingLabel, type Slot } from './rows.js';
@@ -58,7 +59,7 @@ export class Periods implements Track {
     );
     if (period === undefined) return null;
     const { fromMs, text, untilMs } = period;
-    return [text, `from ${momentText(fromMs, 3)}, for ${lengthText(untilMs - fromMs)}`];
+    return [text, `from ${seconds(fromMs, 3)}, for ${lengthText(untilMs - fromMs)}`];
   }
 
   private drawBox({ colours, pen }: Frame, left: number, right: number, top: number): void {

@@ -1,6 +1,6 @@
 /** The number of operations that ended per second, by outcome. */
+import { seconds } from '../../../../../base/text/figures.js';
 import { OUTCOMES, type Picture } from '../../picture.js';
-import { momentText } from '../../time-text.js';
 import type { Scale } from '../scale.js';
 import type { Frame, Hint, Track } from './track.js';
 
@@ -45,7 +45,7 @@ export class Throughput implements Track {
     const slice = slices[number];
     if (slice === undefined) return null;
     return [
-      `${momentText(number * sliceMs, 3)} to ${momentText((number + 1) * sliceMs, 3)}`,
+      `${seconds(number * sliceMs, 3)} to ${seconds((number + 1) * sliceMs, 3)}`,
       ...OUTCOMES.map(
         (outcome, place) => `${this.perSecond(slice.counts[place] ?? 0)} ${outcome} per second`,
       ),
