@@ -2,9 +2,9 @@
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { InterruptedError, Interruption, isAbort } from '../../../base/system/interruption.js';
-import type { SimulationWorker } from '../../../verify/sim/campaigns/simulation-worker.js';
-import { withWorkers } from '../../../verify/sim/campaigns/simulation-worker.js';
-import type { RunOutcome, RunTask, TimedLine } from '../../../verify/sim/campaigns/worker-protocol.js';
+import { type SimulationWorker, withWorkers } from '../../../verify/sim/campaigns/simulation-worker.js';
+import type { RunOutcome, RunTask } from '../../../verify/sim/campaigns/worker-protocol.js';
+import type { TimedLine } from '../../../verify/sim/transcript/transcript-writer.js';
 import { keepRawMode, suspend } from '../../terminal/suspension.js';
 import type { CommandContext } from '../command-context.js';
 

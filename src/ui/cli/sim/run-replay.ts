@@ -3,7 +3,7 @@
 import { UserError, usageError } from '../../../base/errors/user-error.js';
 import type { Paint } from '../../../base/text/paint.js';
 import { formatJson, visible } from '../../../base/text/printable.js';
-import type { TranscriptOptions } from '../../../verify/sim/campaigns/worker-protocol.js';
+import type { TranscriptOptions } from '../../../verify/sim/transcript/transcript-writer.js';
 import type { Violation } from '../../../verify/sim/violation.js';
 import { hasUnicode } from '../../terminal/glyphs.js';
 import type { CommandContext } from '../command-context.js';

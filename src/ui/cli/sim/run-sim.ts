@@ -14,7 +14,7 @@ import {
   runCampaign,
 } from '../../../verify/sim/campaigns/campaign.js';
 import { type SimulationWorker, withWorkers } from '../../../verify/sim/campaigns/simulation-worker.js';
-import type { TranscriptOptions } from '../../../verify/sim/campaigns/worker-protocol.js';
+import type { TranscriptOptions } from '../../../verify/sim/transcript/transcript-writer.js';
 import type { CommandContext } from '../command-context.js';
 import { progressText } from './campaign-text.js';
 import { countText, simulatedText } from './figures.js';

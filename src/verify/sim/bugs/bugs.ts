@@ -3,7 +3,7 @@
 import type { OwnEngineName } from '../../../contracts/report/engines.js';
 import { DEFAULT_REPLICAS } from '../../../contracts/shards/slots.js';
 import type { PlanChoices } from '../plan.js';
-import type { Sabotage } from '../world/open-replica.js';
+import type { Sabotage } from '../world/replicas.js';
 import { changeSkippedAtSnapshot } from './applications/change-skipped-at-snapshot.js';
 import { cutOffNodeKeepsCaches } from './applications/cut-off-node-keeps-caches.js';
 import { deposedLeaderRenews } from './applications/deposed-leader-renews.js';
@@ -31,7 +31,20 @@ import { configurationAtCommit } from './members/configuration-at-commit.js';
 import { learnerCounted } from './members/learner-counted.js';
 import { oldMajorityDecides } from './members/old-majority-decides.js';
 import { removedLeaderCounts } from './members/removed-leader-counts.js';
-import { paxosBugs } from './paxos/paxos-bugs.js';
+import { ageIgnored } from './paxos/age-ignored.js';
+import { ballotReusedAfterTimeout } from './paxos/ballot-reused-after-timeout.js';
+import { ballotsReusedAfterRestart } from './paxos/ballots-reused-after-restart.js';
+import { changeAppliedTwice } from './paxos/change-applied-twice.js';
+import { cutTailAnswers } from './paxos/cut-tail-answers.js';
+import { highestBallotIgnored } from './paxos/highest-ballot-ignored.js';
+import { newVotersLackValues } from './paxos/new-voters-lack-values.js';
+import { oldMajorityChooses } from './paxos/old-majority-chooses.js';
+import { promiseNotKept } from './paxos/promise-not-kept.js';
+import { promiseNotPersisted } from './paxos/promise-not-persisted.js';
+import { quorumOfOthers } from './paxos/quorum-of-others.js';
+import { readSkipsAccept } from './paxos/read-skips-accept.js';
+import { stalePromiseCounted } from './paxos/stale-promise-counted.js';
+import { tombstoneDroppedEarly } from './paxos/tombstone-dropped-early.js';
 import type { PlantedBug } from './planted-bug.js';
 import { appendWithoutConsistencyCheck } from './replication/append-without-consistency-check.js';
 import { batchAnsweredInPart } from './replication/batch-answered-in-part.js';
@@ -91,6 +104,23 @@ const raftBugs: readonly PlantedBug[] = [
   voteNotPersisted,
   voteWithoutUpToDateCheck,
   wipedNodeVotes,
+];
+
+const paxosBugs: readonly PlantedBug[] = [
+  ageIgnored,
+  ballotReusedAfterTimeout,
+  ballotsReusedAfterRestart,
+  changeAppliedTwice,
+  cutTailAnswers,
+  highestBallotIgnored,
+  newVotersLackValues,
+  oldMajorityChooses,
+  promiseNotKept,
+  promiseNotPersisted,
+  quorumOfOthers,
+  readSkipsAccept,
+  stalePromiseCounted,
+  tombstoneDroppedEarly,
 ];
 
 const shardBugs: readonly PlantedBug[] = [droppedBeforeCommit, formerReplicaReads, oldPlacementFollowed];

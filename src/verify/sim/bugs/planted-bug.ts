@@ -1,7 +1,7 @@
 /** A planted bug leaves out one rule of the protocol on purpose, to show that the checks detect it. */
 
 import type { Plan, SimulatedWorkload } from '../plan.js';
-import type { Sabotage } from '../world/open-replica.js';
+import type { Sabotage } from '../world/replicas.js';
 
 export interface PlantedBug extends Sabotage {
   /** The name for `conclave sim --bug NAME`. */

@@ -1,8 +1,9 @@
 /** A worker thread that simulates runs one after the other. */
 import { Worker } from 'node:worker_threads';
 import { builtFile } from '../../../base/system/built-file.js';
+import type { TimedLine } from '../transcript/transcript-writer.js';
 import type { Sighting } from '../transcript/watcher.js';
-import type { RunOutcome, RunTask, TimedLine, WorkerReply } from './worker-protocol.js';
+import type { RunOutcome, RunTask, WorkerReply } from './worker-protocol.js';
 
 /** Receives the output of a run while it is simulated. */
 export interface RunListener {

@@ -2,22 +2,8 @@
 
 import type { RunResult } from '../driver/simulation.js';
 import type { Plan } from '../plan.js';
+import type { TimedLine, TranscriptOptions } from '../transcript/transcript-writer.js';
 import type { Sighting } from '../transcript/watcher.js';
-
-/** The format and extent of a transcript. */
-export interface TranscriptOptions {
-  /**
-   * `lanes`: text with one lane per node; `json`: one object per step; `sentences`: one sentence per step.
-   */
-  readonly format: 'lanes' | 'json' | 'sentences';
-  /** Include steps that are not news. */
-  readonly isVerbose: boolean;
-  readonly fromMs: number;
-  readonly toMs: number;
-  readonly width: number;
-  readonly isUnicode: boolean;
-  readonly isColoured: boolean;
-}
 
 export interface RunTask {
   readonly plan: Plan;
@@ -25,12 +11,6 @@ export interface RunTask {
   readonly bug: string | null;
   /** `watched`: reports for the dashboard. Null: only the outcome. */
   readonly transcript: TranscriptOptions | 'watched' | null;
-}
-
-/** A line without its line break. */
-export interface TimedLine {
-  readonly timeMs: number;
-  readonly text: string;
 }
 
 export type RunOutcome = Omit<RunResult, 'plan'>;

@@ -4,10 +4,10 @@
  */
 import { parentPort } from 'node:worker_threads';
 import { sabotageOf } from '../bugs/bugs.js';
+import { type TimedLine, transcriptWriterFor } from '../transcript/transcript-writer.js';
 import { Watcher } from '../transcript/watcher.js';
 import { simulate } from './simulate.js';
-import { transcriptWriterFor } from './transcript-writer.js';
-import type { RunTask, TimedLine, WorkerReply } from './worker-protocol.js';
+import type { RunTask, WorkerReply } from './worker-protocol.js';
 
 /** Lines are sent in batches, small enough that the first ones appear quickly. */
 const LINES_AT_ONCE = 100;

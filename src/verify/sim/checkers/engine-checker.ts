@@ -2,7 +2,7 @@
 import type { ReplicaEvent } from '../../../contracts/trace/events.js';
 import type { NodeId } from '../../../protocols/consensus/types.js';
 import type { ReplicaMessage } from '../../../server/replica/contract/replica-message.js';
-import type { SimulatedReplica } from '../world/open-replica.js';
+import type { SimulatedReplica } from '../world/replicas.js';
 import type { ShardCounts } from './shard-counts.js';
 
 /** Checks one run. All methods but `forget` may throw `ViolationError`. */

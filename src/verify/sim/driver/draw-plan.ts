@@ -9,19 +9,18 @@ import type { StepPlan } from '../../../contracts/faults/plan-fault.js';
 import { ENGINES } from '../../../contracts/report/engines.js';
 import { drawWorkload, ofSingleKeys, withApplications } from '../../workload/workload.js';
 import { drawFaults, drawLastingFaults } from '../faults/draw-faults.js';
-import { drawSpareCount } from '../faults/draw-member-changes.js';
-import { DEMOTED, KEPT } from '../faults/members.js';
+import { DEMOTED, drawSpareCount, KEPT } from '../faults/draw-member-changes.js';
 import {
   DEFAULT_DURATION_MS,
   type LockPlan,
   numberedNodes,
+  type PaxosPlan,
   PLAN_NODES_MAX,
   type Plan,
   type PlanChoices,
   type PlannedSchedule,
   type PlannedSharding,
 } from '../plan.js';
-import { drawPaxosPlan } from './paxos-plan.js';
 
 const FOUNDERS: readonly number[] = [1, 2, 3, 3, 3, 4, 4, 5, 5, 5, 6, 7];
 /** The share of runs in which the members of the cluster change. */
@@ -54,7 +53,7 @@ export function drawPlan(seed: number, choices: PlanChoices = {}): Plan {
   const plan = withBursts(withWorkload(ofEngine, choices), choices);
   if (choices.schedule !== undefined) return withSchedule(plan, choices.schedule, choices.durationMs);
   const lasting = drawLastingFaults(new Random(seed, 'lasting faults'), choices.faults);
-  return lasting === undefined || plan.engine !== 'raft' ? plan : { ...plan, lasting };
+  return lasting === undefined || !ENGINES[plan.engine].hasLeader ? plan : { ...plan, lasting };
 }
 
 function withShards(plan: Plan, sharding: PlannedSharding): Plan {
@@ -86,16 +85,13 @@ function withWorkload(plan: Plan, choices: PlanChoices): Plan {
   const drawn = !types.chance(STRING_RUNS) ? 'all' : types.chance(LOCK_RUNS) ? 'locks' : 'strings';
   const name = choices.workload ?? (drawn === 'all' && types.chance(WATCH_RUNS) ? 'watch' : drawn);
   if (name === 'strings' || name === 'order') return plan;
-  if (name === 'cache') return plan.engine === 'raft' ? { ...plan, caches: CACHES_PER_NODE } : plan;
+  const traits = ENGINES[plan.engine];
+  if (name === 'cache') return traits.hasSharedLog ? { ...plan, caches: CACHES_PER_NODE } : plan;
   if (name === 'locks') return { ...plan, locks: drawLockPlan(new Random(plan.seed, 'locks')) };
-  const workload = withApplications(
-    plan.workload,
-    ENGINES[plan.engine],
-    new Random(plan.seed, 'applications'),
-  );
+  const workload = withApplications(plan.workload, traits, new Random(plan.seed, 'applications'));
   const chunkBytesMin = workload.elementBytes === 0 ? 0 : LONG_ELEMENTS_CHUNK_BYTES_MIN;
   const snapshotChunkBytesMax = Math.max(plan.snapshotChunkBytesMax, chunkBytesMin);
-  const isWatched = name === 'watch' && plan.engine === 'raft';
+  const isWatched = name === 'watch' && traits.hasSharedLog;
   const watchers = new Random(plan.seed, 'watchers').pick([2, 4, 12]);
   return { ...plan, workload, snapshotChunkBytesMax, ...(isWatched && { watchers }) };
 }
@@ -192,5 +188,20 @@ function drawLockPlan(random: Random): LockPlan {
     contenders: random.integer(2, 4),
     locks: random.pick([1, 1, 2]),
     ttlMs: random.pick([150, 400, 1_000]),
+  };
+}
+
+/** The limits are small on purpose, so that they are reached often. */
+function drawPaxosPlan(random: Random): PaxosPlan {
+  return {
+    resendTicks: random.integer(2, 10),
+    roundsMax: random.pick([3, 10, 100]),
+    backoffTicksMax: random.pick([1, 4, 16]),
+    waitingPerKeyMax: random.pick([1, 8, 64]),
+    requestsMax: 64,
+    preparesAhead: random.pick([false, true, true, true]),
+    countersReserved: random.pick([2, 10, 1_000]),
+    collectAfterTicks: random.pick([2, 10, 50]),
+    collectedAtOnceMax: random.pick([1, 2, 8]),
   };
 }

@@ -22,7 +22,7 @@ import { hasRecoveredShards } from '../faults/survival.js';
 import { foundersOf, type Plan } from '../plan.js';
 import type { Violation, ViolationError } from '../violation.js';
 import { CacheClients } from '../workload/cache-clients.js';
-import { type ClientObserver, Clients } from '../workload/clients.js';
+import { type ClientObserver, type ClientPorts, Clients } from '../workload/clients.js';
 import { keyPrefixesOf } from '../workload/key-prefixes.js';
 import { LockClients } from '../workload/lock-clients.js';
 import { PipeliningClients } from '../workload/pipelining-clients.js';
@@ -30,11 +30,10 @@ import { WatchClients } from '../workload/watch-clients.js';
 import { EventQueue } from '../world/event-queue.js';
 import { FrontEnd } from '../world/front-end.js';
 import { Network, type SimulatedLink } from '../world/network.js';
-import type { Sabotage } from '../world/open-replica.js';
 import { RandomStreams } from '../world/random-streams.js';
+import type { Sabotage } from '../world/replicas.js';
 import { SimulatedNode } from '../world/simulated-node.js';
-import { TraceDigest } from './digest.js';
-import { digestStep } from './digest-steps.js';
+import { digestStep, TraceDigest } from './digest.js';
 import type { SimulatedEngine } from './engines/engine.js';
 import { paxosEngine } from './engines/paxos.js';
 import { raftEngine } from './engines/raft.js';
@@ -125,14 +124,12 @@ export class Simulation {
     this.nodes = plan.nodes.map((id) => this.createNode(id, streams(`node ${id}`)));
     this.byId = new Map(this.nodes.map((node) => [node.id, node]));
     this.clients = this.createClients(streams('clients'));
-    this.lockClients = this.createLockClients(streams('lock clients'));
-    this.watchClients = this.createWatchClients(streams('watchers'));
-    this.cacheClients = this.createCacheClients(streams('caches'));
-    this.pipeliningClients = new PipeliningClients(plan, {
-      random: streams('pipelining clients'),
-      observer: this.clientObserver,
-      violated: (error) => this.violated(error),
-    });
+    const { caches, locks, watchers } = plan;
+    const ports = (name: string): ClientPorts => this.clientPorts(streams(name));
+    this.lockClients = locks === undefined ? null : new LockClients(plan, locks, ports('lock clients'));
+    this.watchClients = watchers === undefined ? null : new WatchClients(plan, watchers, ports('watchers'));
+    this.cacheClients = caches === undefined ? null : new CacheClients(plan, caches, ports('caches'));
+    this.pipeliningClients = new PipeliningClients(plan, ports('pipelining clients'));
     this.nemesis = this.createNemesis(streams('faults'));
   }
 
@@ -241,31 +238,10 @@ export class Simulation {
     );
   }
 
-  private createLockClients(random: RandomStreams): LockClients | null {
-    const { clientObserver: observer, clients, nodes, plan, queue } = this;
-    if (plan.locks === undefined) return null;
-    const violated = (error: ViolationError): void => this.violated(error);
-    return new LockClients(plan, plan.locks, { nodes, queue, random, clients, observer, violated });
-  }
-
-  private createWatchClients(random: RandomStreams): WatchClients | null {
-    const { nodes, options, plan, queue } = this;
-    if (plan.watchers === undefined) return null;
-    const violated = (error: ViolationError): void => this.violated(error);
-    return new WatchClients(plan, plan.watchers, {
-      nodes,
-      queue,
-      random,
-      sabotage: options.sabotage ?? {},
-      violated,
-    });
-  }
-
-  private createCacheClients(random: RandomStreams): CacheClients | null {
-    const { options, plan } = this;
-    if (plan.caches === undefined) return null;
-    const violated = (error: ViolationError): void => this.violated(error);
-    return new CacheClients(plan, plan.caches, { random, sabotage: options.sabotage ?? {}, violated });
+  private clientPorts(random: RandomStreams): ClientPorts {
+    const { clientObserver: observer, clients, nodes, queue } = this;
+    const { sabotage = {} } = this.options;
+    return { nodes, queue, random, clients, observer, sabotage, violated: (error) => this.violated(error) };
   }
 
   private get clientObserver(): ClientObserver {

@@ -8,10 +8,9 @@ import type { Random } from '../../../base/random/random.js';
 import { findKind } from '../../../contracts/faults/catalogue.js';
 import type { NodeId } from '../../../protocols/consensus/types.js';
 import type { FaultTarget, LastingFaults, Plan, PlanChoices, PlannedFault } from '../plan.js';
-import { drawMemberChanges } from './draw-member-changes.js';
+import { CALM_AT_START_MS, drawMemberChanges } from './draw-member-changes.js';
 import { drawTarget, VARIANT_NAMES, VARIANTS } from './variants.js';
 
-const CALM_AT_START_MS = 500;
 const KINDS_MAX = 8;
 
 /** Faults of the whole network continue for this long after the last other fault of their storm. */

@@ -5,10 +5,10 @@
 
 import type { Random } from '../../../base/random/random.js';
 import type { NodeId } from '../../../protocols/consensus/types.js';
-import type { PlannedFault } from '../plan.js';
-import { DEMOTED, drawMembers } from './members.js';
+import type { DrawnFault, PlannedFault } from '../plan.js';
+import type { Leaving } from './membership-goal.js';
 
-const CALM_AT_START_MS = 500;
+export const CALM_AT_START_MS = 500;
 const SPARES_MAX = 4;
 /** The most spare nodes that one change can add. */
 const JOINING_MAX = 2;
@@ -16,6 +16,24 @@ const JOINING_MAX = 2;
 const NODES_MIN = 4;
 /** How long the operator tries. The shortest changes often remain half done. */
 const LENGTH_MS_MIN = 100;
+
+/** All sizes occur, but most clusters have three voters or more. */
+const SIZES = [1, 2, 3, 3, 4, 5];
+const LEAVING = ['demoted', 'removed', 'removed and stopped', 'kept'] as const satisfies readonly Leaving[];
+
+/** The `amount` that keeps all nodes. */
+export const DEMOTED = LEAVING.indexOf('demoted');
+/** Takes the place of `DEMOTED` under Paxos, and is never drawn. */
+export const KEPT = LEAVING.indexOf('kept');
+
+/** The target is the voters that the operator wants. The amount says what becomes of the other members. */
+export function drawMembers(random: Random, nodes: readonly string[]): DrawnFault {
+  return { target: random.sample(nodes, random.pick(SIZES)), amount: random.integer(0, KEPT - 1) };
+}
+
+export function leavingOf(amount: number): Leaving {
+  return LEAVING[amount] ?? 'removed';
+}
 
 /** The number of nodes that may join later. */
 export function drawSpareCount(random: Random): number {

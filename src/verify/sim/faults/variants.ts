@@ -7,7 +7,7 @@ import type { NodeId } from '../../../protocols/consensus/types.js';
 import type { DrawnFault, FaultTarget } from '../plan.js';
 import type { LinkFault } from '../world/network.js';
 import { DISK_LATENCY_MS_MAX } from '../world/node-faults.js';
-import { drawMembers, leavingOf } from './members.js';
+import { drawMembers, leavingOf } from './draw-member-changes.js';
 import { EXECUTORS, type Executor, once, onEach, setting } from './simulated-executor.js';
 
 interface Variant {

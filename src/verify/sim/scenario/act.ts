@@ -1,5 +1,6 @@
 /** Carries out one step of a scenario. */
 import { formatCount } from '../../../base/text/count.js';
+import { ENGINES } from '../../../contracts/report/engines.js';
 import type { NodeId } from '../../../protocols/consensus/types.js';
 import { addressOf } from '../faults/membership-goal.js';
 import type { Flight, ScenarioCluster } from './cluster/scenario-cluster.js';
@@ -127,7 +128,8 @@ async function onNodes(cluster: ScenarioCluster, { nodes, type }: Of<'nodes'>): 
     if (type === 'kill' || type === 'restart') node.kill();
     if (type === 'start' || type === 'restart') node.start();
     await cluster.rest();
-    if (type === 'heartbeat' || (type === 'timeout' && cluster.engine === 'paxos')) noteSent(cluster, id);
+    if (type === 'heartbeat' || (type === 'timeout' && !ENGINES[cluster.engine].hasLeader))
+      noteSent(cluster, id);
   }
 }
 

@@ -6,14 +6,21 @@
  */
 
 import { UserError } from '../../../base/errors/user-error.js';
+import type { BinaryString } from '../../../base/resp/reply.js';
 import { formatCount, formatNumber } from '../../../base/text/count.js';
+import { toPrintable } from '../../../base/text/printable.js';
 import { sabotageOf } from '../bugs/bugs.js';
 import { act } from './act.js';
 import { ScenarioCluster } from './cluster/scenario-cluster.js';
-import { unexpected } from './expectations.js';
-import { type Frame, fingerprintOf, type Note } from './frame.js';
+import { type Frame, fingerprintOf, leaderIn, type NodeView, type Note, type Snapshot } from './frame.js';
 import { initialStates } from './language/initial-logs.js';
-import { type Action, isAction, type Scenario, type Statement } from './language/scenario.js';
+import {
+  type Action,
+  type Expectation,
+  isAction,
+  type Scenario,
+  type Statement,
+} from './language/scenario.js';
 import { badLine } from './language/words.js';
 
 /** Each frame lists them all. One step can only multiply them by a little, so a check after it is early enough. */
@@ -155,4 +162,45 @@ function looksSame(one: Frame, other: Frame | undefined): boolean {
   const lookOf = ({ messages, nodes, requests }: Frame): string =>
     fingerprintOf(nodes) + JSON.stringify([messages, requests]);
   return other !== undefined && lookOf(one) === lookOf(other);
+}
+
+/** What was found instead; null if the expectation holds. Throws a usage error if it names a node that does not exist. */
+function unexpected(expectation: Expectation, snapshot: Snapshot): string | null {
+  const found = observed(expectation, snapshot) ?? 'none';
+  return found === expectation.wanted ? null : toPrintable(found);
+}
+
+function observed({ key, node: id, subject }: Expectation, snapshot: Snapshot): BinaryString | null {
+  const { chosen, nodes, requests } = snapshot;
+  const node = id === null ? mostAdvanced(nodes) : nodes.find((each) => each.id === id);
+  if (node === undefined)
+    throw badLine(`There is no node ${id}.`, `Choices: ${nodes.map((each) => each.id).join(', ')}.`);
+  const { raft } = node;
+  const register = node.registers.find((each) => each.key === key);
+  switch (subject) {
+    case 'leader':
+      return leaderIn(nodes);
+    case 'role':
+      return node.isUp ? (raft?.role ?? null) : 'down';
+    case 'term':
+      return String(raft?.term);
+    case 'commit':
+      return String(raft?.commitIndex);
+    case 'log':
+      return raft?.log.join(' ') || null;
+    case 'voters':
+      return node.voters.join(' ');
+    case 'value':
+      return (raft?.values ?? chosen).find(([each]) => each === key)?.[1] ?? null;
+    case 'reply':
+      return requests.at(-1)?.reply ?? 'no request';
+    case 'promised':
+      return register?.promised ?? null;
+    case 'accepted':
+      return register?.value ?? null;
+  }
+}
+
+function mostAdvanced(nodes: readonly NodeView[]): NodeView | undefined {
+  return nodes.toSorted((one, other) => (other.raft?.commitIndex ?? 0) - (one.raft?.commitIndex ?? 0))[0];
 }

@@ -1,10 +1,12 @@
 /**
  * Describes faults as clauses and sentences: `power loss at n2`, `from 1.200 s to 3.400 s: power loss at n2`.
  */
-import { seconds } from '../../../base/text/figures.js';
+
+import { listed } from '../../../base/text/count.js';
+import { percent, seconds } from '../../../base/text/figures.js';
 import { faultAt } from '../../../contracts/faults/fault-words.js';
 import type { NodeId } from '../../../protocols/consensus/types.js';
-import { leavingOf } from '../faults/members.js';
+import { leavingOf } from '../faults/draw-member-changes.js';
 import type { PlannedFault } from '../plan.js';
 
 interface Target {
@@ -31,8 +33,8 @@ const clauses: Readonly<Record<string, Clause>> = {
     amount === 0
       ? `messages from ${name} to the others are cut`
       : `messages from the others to ${name} are cut`,
-  loss: ({ name }, amount) => `${percent(amount)} of the messages from and to ${name} are lost`,
-  duplication: (_, amount) => `${percent(amount)} of the messages arrive twice`,
+  loss: ({ name }, amount) => `${percent(amount, 0)} of the messages from and to ${name} are lost`,
+  duplication: (_, amount) => `${percent(amount, 0)} of the messages arrive twice`,
   reorder: (_, amount) => `each message is delayed by up to ${amount} ms`,
   'clogged-link': ({ name }, amount) =>
     `messages ${['from', 'to', 'from and to'][amount]} ${name} are held back`,
@@ -63,7 +65,7 @@ export function faultClause(
   if (words !== undefined) return faultAt(words.join(' '), struck);
   const inOrder = nodes.filter((node) => struck.includes(node));
   const name =
-    inOrder.length > 0 ? listText(inOrder) : target === 'new leader' ? 'the new leader' : 'the leader';
+    inOrder.length > 0 ? listed(inOrder) : target === 'new leader' ? 'the new leader' : 'the leader';
   return (
     clauses[kind]?.({ name, isOne: inOrder.length < 2, struck: inOrder, nodes }, amount) ??
     `${kind} at ${name}`
@@ -77,14 +79,4 @@ export function faultSentence(fault: PlannedFault, nodes: readonly NodeId[]): st
     return `at the first election after ${seconds(atMs, 3)}, for ${seconds(untilMs - atMs, 3)}: ${clause}`;
   }
   return `from ${seconds(atMs, 3)} to ${seconds(untilMs, 3)}: ${clause}`;
-}
-
-/** For example `n1, n2 and n4`. */
-function listText(words: readonly string[]): string {
-  if (words.length < 2) return words.join('');
-  return `${words.slice(0, -1).join(', ')} and ${words.at(-1)}`;
-}
-
-function percent(fraction: number): string {
-  return `${Math.round(100 * fraction)} %`;
 }

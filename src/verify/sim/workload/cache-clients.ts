@@ -10,8 +10,8 @@ import type { Host } from '../../../server/replica/contract/host.js';
 import { Tracking } from '../../../server/replica/services/tracking/tracking.js';
 import type { Plan } from '../plan.js';
 import { ViolationError } from '../violation.js';
-import type { Sabotage } from '../world/open-replica.js';
 import type { RandomStreams } from '../world/random-streams.js';
+import type { ClientPorts } from './clients.js';
 import { keyPrefixesOf } from './key-prefixes.js';
 
 /** Time is counted in steps of the node's process, because a node that is paused or slow cannot send anything either. */
@@ -19,12 +19,6 @@ const STEP_MS = 50;
 const SPARE_STEPS = 2;
 const COUNTERS = 3;
 const WRITE_CHANCE = 0.05;
-
-interface CachePorts {
-  readonly random: RandomStreams;
-  readonly sabotage: Sabotage;
-  violated(error: ViolationError): void;
-}
 
 /** The process of a node, as its clients use it. */
 interface Process {
@@ -51,7 +45,7 @@ export class CacheClients {
   constructor(
     private readonly plan: Plan,
     private readonly count: number,
-    private readonly ports: CachePorts,
+    private readonly ports: ClientPorts,
   ) {
     this.keys = keyPrefixesOf(plan).flatMap((prefix) =>
       Array.from({ length: COUNTERS }, (_, place) => `${prefix}cached:${place}`),

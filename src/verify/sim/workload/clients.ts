@@ -7,8 +7,10 @@ import { ErrorReply, isError, type Reply } from '../../../base/resp/reply.js';
 import type { HistoryCommand, Operation } from '../../check/history.js';
 import { plainReply } from '../../workload/plain-reply.js';
 import { OperationSource, type Workload } from '../../workload/workload.js';
+import type { ViolationError } from '../violation.js';
 import type { EventQueue } from '../world/event-queue.js';
 import type { RandomStreams } from '../world/random-streams.js';
+import type { Sabotage } from '../world/replicas.js';
 import type { SimulatedNode } from '../world/simulated-node.js';
 
 const LATENCY_MS_MAX = 0.5;
@@ -17,6 +19,17 @@ export interface ClientObserver {
   invoked(client: string, node: string, command: HistoryCommand): void;
   /** `null`: the request timed out, and its outcome is unknown. */
   completed(client: string, command: HistoryCommand, reply: Reply | null): void;
+}
+
+/** What a run gives to the clients that check their own replies. */
+export interface ClientPorts {
+  readonly nodes: readonly SimulatedNode[];
+  readonly queue: EventQueue;
+  readonly random: RandomStreams;
+  readonly clients: Pick<Clients, 'send'>;
+  readonly observer: ClientObserver;
+  readonly sabotage: Sabotage;
+  violated(error: ViolationError): void;
 }
 
 /** A sequence of clients, each connected to one node at a time. */

@@ -5,10 +5,8 @@ import { ENGINES } from '../../../contracts/report/engines.js';
 import { single } from '../../workload/operation-log.js';
 import type { LockPlan, Plan } from '../plan.js';
 import { ViolationError } from '../violation.js';
-import type { EventQueue } from '../world/event-queue.js';
-import type { RandomStreams } from '../world/random-streams.js';
 import type { SimulatedNode } from '../world/simulated-node.js';
-import type { ClientObserver, Clients } from './clients.js';
+import type { ClientPorts } from './clients.js';
 import { Contender, type ContenderPorts } from './contender.js';
 import { keyPrefixesOf } from './key-prefixes.js';
 import { LockJudge } from './lock-judge.js';
@@ -17,15 +15,6 @@ const LAST_TTL_MS = 60_000;
 const LAST_WAIT_MS = 1_000;
 const RETRY_MS = 50;
 
-export interface LockClientPorts {
-  readonly nodes: readonly SimulatedNode[];
-  readonly queue: EventQueue;
-  readonly random: RandomStreams;
-  readonly clients: Pick<Clients, 'send'>;
-  readonly observer: ClientObserver;
-  violated(error: ViolationError): void;
-}
-
 export class LockClients {
   private readonly judges: readonly LockJudge[];
   private isStopped = false;
@@ -33,7 +22,7 @@ export class LockClients {
   constructor(
     plan: Plan,
     { contenders, locks, ttlMs }: LockPlan,
-    private readonly ports: LockClientPorts,
+    private readonly ports: ClientPorts,
   ) {
     const { nodes, queue } = ports;
     const nowMs = (): number => queue.nowMs;

@@ -8,8 +8,7 @@ import { plainReply } from '../../workload/plain-reply.js';
 import type { Plan } from '../plan.js';
 import { ViolationError } from '../violation.js';
 import type { FrontEnd } from '../world/front-end.js';
-import type { RandomStreams } from '../world/random-streams.js';
-import type { ClientObserver } from './clients.js';
+import type { ClientPorts } from './clients.js';
 import { keyPrefixesOf } from './key-prefixes.js';
 
 /** Between the writes of a burst, so that they travel in separate messages. */
@@ -17,27 +16,21 @@ const GAP_MS_MAX = 8;
 /** Between bursts, for each write of a burst and each node. So all runs have about the same load. */
 const PAUSE_MS_MAX = 50;
 
-interface PipeliningDependencies {
-  readonly random: RandomStreams;
-  readonly observer: ClientObserver;
-  violated(error: ViolationError): void;
-}
-
 export class PipeliningClients {
   private connections = 0;
   private isStopped = false;
 
   constructor(
     private readonly plan: Plan,
-    private readonly dependencies: PipeliningDependencies,
+    private readonly ports: ClientPorts,
   ) {}
 
   /** Call it when a process is ready for clients. The connection lasts as long as the process, whatever errors it gets. */
   opened(node: NodeId, frontEnd: FrontEnd, host: Host): void {
     const { burstMax, nodes } = this.plan;
     if (burstMax === undefined) return;
-    const { observer, violated } = this.dependencies;
-    const random = this.dependencies.random.of(node);
+    const { observer, violated } = this.ports;
+    const random = this.ports.random.of(node);
     this.connections += 1;
     const client = `p${this.connections}`;
     const checker = new ConnectionOrderChecker(`${random.pick(keyPrefixesOf(this.plan))}order:${client}`);

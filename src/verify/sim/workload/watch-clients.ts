@@ -14,11 +14,10 @@ import type { WatchHandle } from '../../../server/replica/shared/watch/watcher.j
 import type { ChangeFeed } from '../../../server/store/changes/change.js';
 import type { Plan } from '../plan.js';
 import { ViolationError } from '../violation.js';
-import type { EventQueue } from '../world/event-queue.js';
-import type { Sabotage, SimulatedReplica } from '../world/open-replica.js';
 import type { RandomStreams } from '../world/random-streams.js';
-import { replicaOf } from '../world/replicas.js';
+import { replicaOf, type SimulatedReplica } from '../world/replicas.js';
 import type { SimulatedNode } from '../world/simulated-node.js';
+import type { ClientPorts } from './clients.js';
 import { keyPrefixesOf } from './key-prefixes.js';
 import { TrueChanges } from './true-changes.js';
 
@@ -27,14 +26,6 @@ const PAUSE_MS_MAX = 200;
 const STAY_MS_MAX = 6 * WATCH_PROGRESS_MS;
 /** After so many answers COMPACTED in a row, a client starts afresh. */
 const REFUSALS_MAX = 3;
-
-interface WatchPorts {
-  readonly nodes: readonly SimulatedNode[];
-  readonly queue: EventQueue;
-  readonly random: RandomStreams;
-  readonly sabotage: Sabotage;
-  violated(error: ViolationError): void;
-}
 
 /** The keys that have one order of revisions: those of a shard, or all. */
 interface Keys {
@@ -63,7 +54,7 @@ export class WatchClients {
   constructor(
     private readonly plan: Plan,
     count: number,
-    private readonly ports: WatchPorts,
+    private readonly ports: ClientPorts,
   ) {
     this.keys = keyPrefixesOf(plan).map((prefix) => {
       const shard = plan.sharding === undefined ? null : shardOfKey(prefix, plan.sharding.shards);

@@ -5,10 +5,9 @@
 
 import { FaultyLink, type LinkCondition } from '../../../contracts/faults/faulty-link.js';
 import type { LinkRule } from '../../../contracts/faults/link-rule.js';
-import type { NodeId } from '../../../protocols/consensus/types.js';
+import { LogEntry, type NodeId } from '../../../protocols/consensus/types.js';
 import { mayRepeat, type ReplicaMessage } from '../../../server/replica/contract/replica-message.js';
 import type { Latency } from '../plan.js';
-import { copyOf } from './copy-message.js';
 import type { EventQueue } from './event-queue.js';
 import type { RandomStreams } from './random-streams.js';
 
@@ -128,6 +127,23 @@ export class Network {
     for (const fault of this.faults) if (fault.clogged === true && fault.concerns(from, to)) return true;
     return false;
   }
+}
+
+/** Copies a message, so that sender and receiver share no bytes. */
+export function copyOf(message: ReplicaMessage): ReplicaMessage {
+  if (message.type === 'forward') return { ...message, payload: message.payload.slice() };
+  if (message.type === 'shard' && 'payload' in message.message)
+    return { ...message, message: { ...message.message, payload: message.message.payload.slice() } };
+  if (message.type !== 'raft') return message;
+  const inner = message.message;
+  if (inner.type === 'installSnapshot') {
+    return { type: 'raft', message: { ...inner, data: inner.data.slice() } };
+  }
+  if (inner.type !== 'appendEntries' || inner.entries.length === 0) return message;
+  const entries = inner.entries.map(({ index, term, kind, data }) => {
+    return new LogEntry(index, term, kind, data.slice());
+  });
+  return { type: 'raft', message: { ...inner, entries } };
 }
 
 const NUMBER_BYTES = 4;

@@ -11,8 +11,8 @@ import type { ReplicaMessage } from '../../../server/replica/contract/replica-me
 import type { ViolationError } from '../violation.js';
 import type { NodeClock } from './clock.js';
 import { EventQueue } from './event-queue.js';
-import type { Sabotage, SimulatedReplica } from './open-replica.js';
 import { RandomStreams } from './random-streams.js';
+import type { Sabotage, SimulatedReplica } from './replicas.js';
 import { type ProcessChange, SimulatedNode } from './simulated-node.js';
 
 /** More links than any chain of promises has between two operations of a disk. */

@@ -24,9 +24,8 @@ import type { DiskOperation } from './disk/simulated-file.js';
 import type { EventQueue } from './event-queue.js';
 import type { FrontEnd } from './front-end.js';
 import { NodeFaults } from './node-faults.js';
-import type { OpenReplica, Sabotage, SimulatedReplica } from './open-replica.js';
 import type { RandomStreams } from './random-streams.js';
-import { groupsOf, replicaOf } from './replicas.js';
+import { groupsOf, type OpenReplica, replicaOf, type Sabotage, type SimulatedReplica } from './replicas.js';
 import { simulatedHost } from './simulated-host.js';
 
 export type ProcessChange = 'started' | 'killed' | 'lost power' | 'damaged' | 'paused' | 'resumed' | 'failed';

@@ -4,10 +4,10 @@ import { OK } from '../../../../src/base/resp/reply.js';
 import { ShardedReplica } from '../../../../src/server/replica/engines/shards/sharded-replica.js';
 import { flagWords, parsePlanFlags, planOf } from '../../../../src/ui/cli/sim/plan-flags.js';
 import { simulate } from '../../../../src/verify/sim/campaigns/simulate.js';
-import { stepToJson } from '../../../../src/verify/sim/campaigns/step-json.js';
 import type { RunOptions } from '../../../../src/verify/sim/driver/simulation.js';
 import type { Step } from '../../../../src/verify/sim/driver/steps.js';
 import { RowBuilder } from '../../../../src/verify/sim/transcript/row-builder.js';
+import { stepToJson } from '../../../../src/verify/sim/transcript/step-json.js';
 import { planWith } from './shard-plans.js';
 
 it('replicas leave a demoted node and return to it, and a node is demoted before it is removed', async () => {

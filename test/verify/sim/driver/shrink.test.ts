@@ -11,7 +11,7 @@ import {
 } from '../../../../src/verify/sim/driver/shrink.js';
 import type { Plan, PlannedFault } from '../../../../src/verify/sim/plan.js';
 import { ViolationError } from '../../../../src/verify/sim/violation.js';
-import type { Sabotage } from '../../../../src/verify/sim/world/open-replica.js';
+import type { Sabotage } from '../../../../src/verify/sim/world/replicas.js';
 
 function fault(name: string, atMs: number, untilMs: number): PlannedFault {
   return { name, atMs, untilMs, target: ['n2'], amount: 0 };

@@ -4,7 +4,7 @@ import { OK } from '../../../../src/base/resp/reply.js';
 import { simulate } from '../../../../src/verify/sim/campaigns/simulate.js';
 import { drawPlan } from '../../../../src/verify/sim/driver/draw-plan.js';
 import type { Step } from '../../../../src/verify/sim/driver/steps.js';
-import { leavingOf } from '../../../../src/verify/sim/faults/members.js';
+import { leavingOf } from '../../../../src/verify/sim/faults/draw-member-changes.js';
 import type { Plan } from '../../../../src/verify/sim/plan.js';
 
 /** Three founders and the spare node n4. Each change has three seconds. */

@@ -8,7 +8,7 @@ import { simulate } from '../../../../src/verify/sim/campaigns/simulate.js';
 import { drawPlan } from '../../../../src/verify/sim/driver/draw-plan.js';
 import type { Step } from '../../../../src/verify/sim/driver/steps.js';
 import type { Plan, PlannedFault } from '../../../../src/verify/sim/plan.js';
-import type { Sabotage } from '../../../../src/verify/sim/world/open-replica.js';
+import type { Sabotage } from '../../../../src/verify/sim/world/replicas.js';
 import {
   APPLICATION_KINDS,
   type ApplicationKind,

@@ -2,7 +2,7 @@
 import type { NodeId } from '../../../../protocols/consensus/types.js';
 import type { ReplicaMessage } from '../../../../server/replica/contract/replica-message.js';
 import { PaxosReplica } from '../../../../server/replica/engines/paxos/paxos-replica.js';
-import type { SimulatedReplica } from '../../world/open-replica.js';
+import type { SimulatedReplica } from '../../world/replicas.js';
 import type { EngineChecker } from '../engine-checker.js';
 import { acknowledgedIsDurable } from './acknowledged-is-durable.js';
 import { chosenByAMajority } from './chosen-by-a-majority.js';

@@ -6,7 +6,7 @@ import type { RaftCore } from '../../../../protocols/raft/core.js';
 import type { RaftMessage } from '../../../../protocols/raft/messages.js';
 import type { ReplicaMessage } from '../../../../server/replica/contract/replica-message.js';
 import { RaftReplica } from '../../../../server/replica/engines/raft/raft-replica.js';
-import type { SimulatedReplica } from '../../world/open-replica.js';
+import type { SimulatedReplica } from '../../world/replicas.js';
 import type { EngineChecker } from '../engine-checker.js';
 import { acknowledgedIsDurable } from './acknowledged-is-durable.js';
 import { committedIsKept } from './committed-is-kept.js';

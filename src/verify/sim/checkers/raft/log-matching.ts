@@ -2,9 +2,7 @@
 import type { LogEntry, Term } from '../../../../protocols/consensus/types.js';
 import { ViolationError } from '../../violation.js';
 import type { Invariant } from './invariant.js';
-
-/** More entries than any run has. */
-const INDEXES_MAX = 2 ** 32;
+import { keyOf } from './observation.js';
 
 interface KnownEntry {
   /** Null if unknown, because the entry before was in a snapshot. */
@@ -25,7 +23,7 @@ export const logMatching: Invariant = {
         for (const entry of appended) {
           const termBefore = core.termAt(entry.index - 1);
           const fingerprint = fingerprintOf(entry);
-          const key = entry.term * INDEXES_MAX + entry.index;
+          const key = keyOf(entry.index, entry.term);
           const same = known.get(key);
           if (same === undefined) known.set(key, { termBefore, fingerprint });
           else if (same.fingerprint !== fingerprint || differ(same.termBefore, termBefore)) {

@@ -11,10 +11,7 @@ import {
   type NodeId,
   type Term,
 } from '../../../../protocols/consensus/types.js';
-import type { Observation } from './observation.js';
-
-/** More entries than any run has. */
-const INDEXES_MAX = 2 ** 32;
+import { keyOf, type Observation } from './observation.js';
 
 const NOTHING: readonly Reconfiguration[] = [];
 
@@ -50,8 +47,4 @@ export class LoggedConfigurations {
     }
     return changes;
   }
-}
-
-function keyOf(index: LogIndex, term: Term): number {
-  return term * INDEXES_MAX + index;
 }

@@ -86,3 +86,11 @@ function isUnchanged(core: RaftCore, before: NodeState): boolean {
     core.lastLogTerm === before.lastLogTerm
   );
 }
+
+/** More entries than any run has. */
+const INDEXES_MAX = 2 ** 32;
+
+/** Identifies an entry in a map. */
+export function keyOf(index: LogIndex, term: Term): number {
+  return term * INDEXES_MAX + index;
+}

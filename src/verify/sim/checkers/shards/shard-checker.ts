@@ -8,8 +8,7 @@ import type { RaftReplica } from '../../../../server/replica/engines/raft/raft-r
 import { ShardedReplica } from '../../../../server/replica/engines/shards/sharded-replica.js';
 import type { PlannedSharding } from '../../plan.js';
 import { ViolationError } from '../../violation.js';
-import type { SimulatedReplica } from '../../world/open-replica.js';
-import { groupsOf, replicaOf } from '../../world/replicas.js';
+import { groupsOf, replicaOf, type SimulatedReplica } from '../../world/replicas.js';
 import type { EngineChecker } from '../engine-checker.js';
 import type { Invariant } from '../raft/invariant.js';
 import { InvariantChecker, invariants } from '../raft/invariants.js';

@@ -7,7 +7,7 @@ import type { Loss } from '../../../../server/wal/loss.js';
 import type { EngineChecker } from '../../checkers/engine-checker.js';
 import type { RecoveryRules } from '../../checkers/final/ending-run.js';
 import type { Plan } from '../../plan.js';
-import type { OpenReplica, Sabotage } from '../../world/open-replica.js';
+import type { OpenReplica, Sabotage } from '../../world/replicas.js';
 
 export interface SimulatedEngine extends RecoveryRules {
   /** The kinds of data loss that a node can recover from. */

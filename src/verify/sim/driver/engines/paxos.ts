@@ -7,7 +7,7 @@ import type { PaxosReplicaSettings } from '../../../../server/replica/engines/pa
 import { PaxosReplica } from '../../../../server/replica/engines/paxos/paxos-replica.js';
 import { PaxosInvariants } from '../../checkers/paxos/invariants.js';
 import { foundersOf, type Plan } from '../../plan.js';
-import { SEGMENT_BYTES } from '../../world/open-replica.js';
+import { SEGMENT_BYTES } from '../../world/replicas.js';
 import type { SimulatedEngine } from './engine.js';
 
 /**

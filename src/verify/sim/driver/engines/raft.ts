@@ -8,7 +8,7 @@ import { RaftReplica } from '../../../../server/replica/engines/raft/raft-replic
 import { RaftChecker } from '../../checkers/raft/invariants.js';
 import { foundersOf, type Plan } from '../../plan.js';
 import { ViolationError } from '../../violation.js';
-import { SEGMENT_BYTES } from '../../world/open-replica.js';
+import { SEGMENT_BYTES } from '../../world/replicas.js';
 import type { SimulatedEngine } from './engine.js';
 
 const MEBIBYTE = 1_048_576;

@@ -12,7 +12,7 @@ import { shownContent } from '../../../../server/store/single-key.js';
 import { plainReply } from '../../../workload/plain-reply.js';
 import { payloadText } from '../../transcript/command-text.js';
 import { reportOf } from '../../transcript/node-report.js';
-import type { SimulatedReplica } from '../../world/open-replica.js';
+import type { SimulatedReplica } from '../../world/replicas.js';
 import type { SimulatedNode } from '../../world/simulated-node.js';
 import type { NodeView, RaftView } from '../frame.js';
 import type { Decisions } from './decisions.js';

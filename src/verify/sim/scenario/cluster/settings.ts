@@ -16,7 +16,7 @@ import type { RaftReplicaSettings } from '../../../../server/replica/engines/raf
 import { type MakeRaftCore, RaftReplica } from '../../../../server/replica/engines/raft/raft-replica.js';
 import { recoverMachine } from '../../../../server/replica/engines/raft/recover-machine.js';
 import { appendDurably } from '../../../../server/replica/shared/data-folder.js';
-import { SEGMENT_BYTES, type SimulatedReplica } from '../../world/open-replica.js';
+import { SEGMENT_BYTES, type SimulatedReplica } from '../../world/replicas.js';
 import type { InitialState } from '../language/initial-logs.js';
 
 const NEVER = 2 ** 40;

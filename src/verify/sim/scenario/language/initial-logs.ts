@@ -1,5 +1,6 @@
 /** The heading `log`: the logs with which Raft nodes start, and the rules that such logs obey in every run of Raft. */
 import { listed } from '../../../../base/text/count.js';
+import { ENGINES } from '../../../../contracts/report/engines.js';
 import type { HardState, NodeId, Term } from '../../../../protocols/consensus/types.js';
 import type { LogHeading, Scenario } from './scenario.js';
 import { badLine, choose, NODE_NAMES, type Words } from './words.js';
@@ -59,7 +60,8 @@ export function initialStates({ logs, nodeCount }: Scenario): readonly InitialSt
 /** Throws a usage error if the heading does not fit the cluster or the logs above it. */
 export function checkLog(heading: LogHeading, { engine, logs, nodeCount }: Scenario): void {
   const { log, node } = heading;
-  if (engine !== 'raft') throw badLine('"log" needs the engine raft.', 'Paxos has no log. Remove this line.');
+  if (!ENGINES[engine].hasSharedLog)
+    throw badLine('"log" needs the engine raft.', 'Paxos has no log. Remove this line.');
   const number = NODE_NAMES.indexOf(node) + 1;
   if (number > nodeCount) throw badLine(`There is no node ${node}.`, `Add the heading: nodes ${number}`);
   for (const other of logs.slice(0, logs.indexOf(heading))) {

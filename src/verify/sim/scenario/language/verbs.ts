@@ -1,6 +1,6 @@
 /** The steps and expectations of a scenario: how each is written, and what its words mean. */
 import { toPrintable } from '../../../../base/text/printable.js';
-import type { OwnEngineName } from '../../../../contracts/report/engines.js';
+import { ENGINES, type OwnEngineName } from '../../../../contracts/report/engines.js';
 import { ROLES } from '../../../../protocols/consensus/events.js';
 import { ELECTION_KINDS, MESSAGE_KINDS, type MessageKind } from './message-kinds.js';
 import type { Action, Expectation, NodeSelector, Rewind } from './scenario.js';
@@ -132,7 +132,7 @@ function targetOf(words: Words): NodeSelector | null {
 
 function kindsOf(words: Words, engine: OwnEngineName): readonly MessageKind[] | null {
   if (words.isEmpty) return null;
-  const known = [...MESSAGE_KINDS[engine], ...(engine === 'raft' ? (['votes'] as const) : [])];
+  const known = [...MESSAGE_KINDS[engine], ...(ENGINES[engine].hasLeader ? (['votes'] as const) : [])];
   return words
     .next('a kind of message')
     .split(',')

@@ -18,7 +18,7 @@ import { invariants } from '../../../../../src/verify/sim/checkers/raft/invarian
 import type { Observation } from '../../../../../src/verify/sim/checkers/raft/observation.js';
 import { shardInvariants } from '../../../../../src/verify/sim/checkers/shards/shard-checker.js';
 import { drawPlan } from '../../../../../src/verify/sim/driver/draw-plan.js';
-import type { Sabotage } from '../../../../../src/verify/sim/world/open-replica.js';
+import type { Sabotage } from '../../../../../src/verify/sim/world/replicas.js';
 
 const VOTERS = ['n1', 'n2', 'n3'];
 

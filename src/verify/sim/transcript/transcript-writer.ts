@@ -4,14 +4,35 @@ import { painter } from '../../../base/text/paint.js';
 import { tonePaint } from '../../../base/text/tones.js';
 import type { Step } from '../driver/steps.js';
 import type { Plan } from '../plan.js';
-import { Lanes } from '../transcript/lanes.js';
-import { RowBuilder, type TimedRow } from '../transcript/row-builder.js';
-import { stepSentence } from '../transcript/step-sentence.js';
+import { Lanes } from './lanes.js';
+import { RowBuilder, type TimedRow } from './row-builder.js';
 import { stepToJson } from './step-json.js';
-import type { TimedLine, TranscriptOptions } from './worker-protocol.js';
+import { stepSentence } from './step-sentence.js';
 
 /** The names of the nodes are repeated after this many lines. */
 const HEADER_EVERY_LINES = 50;
+
+/** The format and extent of a transcript. */
+export interface TranscriptOptions {
+  /**
+   * `lanes`: text with one lane per node; `json`: one object per step; `sentences`: one sentence per step.
+   */
+  readonly format: 'lanes' | 'json' | 'sentences';
+  /** Include steps that are not news. */
+  readonly isVerbose: boolean;
+  readonly fromMs: number;
+  readonly toMs: number;
+  readonly width: number;
+  readonly isUnicode: boolean;
+  readonly isColoured: boolean;
+}
+
+/** A line without its line break. */
+export interface TimedLine {
+  readonly timeMs: number;
+  readonly text: string;
+}
+
 export interface TranscriptWriter {
   /** Must be called for every step, in order. Returns no lines for steps that are not shown. */
   write(step: Step): readonly TimedLine[];
