@@ -9,12 +9,9 @@ import { engineFlag } from '../src/ui/cli/clusters/engine-flag.js';
 import { shardFlags } from '../src/ui/cli/clusters/shard-flags.js';
 import { commandTableOf } from '../src/ui/cli/command-table.js';
 import type { CommandLine } from '../src/ui/dashboard/command-line.js';
-import type { DemoPlan } from '../src/ui/learn/demo/run-demo.js';
 import type { Stage } from '../src/ui/learn/demo/stage.js';
+import type { DemoPlan } from '../src/ui/learn/demo/stories/story-of.js';
 import { glyphsFor } from '../src/ui/terminal/glyphs.js';
-
-/** For each action on the cluster of the tour. */
-const TIMEOUT_MS = 10_000;
 
 const AFTER_RING = 'Your turn: conclave ring show --nodes 5 --virtual-nodes 2\n';
 
@@ -80,36 +77,33 @@ In a pipe or with --text, prints the same story with real events and measured ti
   }
 
   private async guide(plan: DemoPlan, isReadonly: boolean, signal: AbortSignal): Promise<void> {
-    const [{ nodesFor }, { openTour }] = await Promise.all([
-      import('../src/ui/learn/demo/steps.js'),
-      import('../src/ui/learn/tour/open-tour.js'),
-    ]);
-    const { clusters } = this;
-    const endedBy = await clusters.withEphemeral('demo', async (start) => {
-      const backend = await start({ ...plan, nodes: nodesFor(plan.sharding), wait: false }, signal);
-      const commandLine = isReadonly ? null : await this.openSession(backend.name);
-      return openTour({ clusters, backend, commandLine, timeoutMs: TIMEOUT_MS, signal });
-    });
+    const { runTour } = await import('../src/ui/learn/demo/tour.js');
+    const endedBy = await runTour(
+      this.clusters,
+      plan,
+      isReadonly ? null : this.openSession.bind(this),
+      signal,
+    );
     if (endedBy === null) this.print('The demo cluster was deleted. Your turn: conclave up\n');
     else this.context.setExitCode(128 + constants.signals[endedBy]);
   }
 
-  private async openSession(cluster: string): Promise<CommandLine> {
+  private async openSession(cluster: string, timeoutMs: number): Promise<CommandLine> {
     const { openPanelSession } = await import('../src/ui/repl/panel-session.js');
     const table = commandTableOf(this.config);
     const { clusters } = this;
-    return openPanelSession({ table, clusters, timeoutMs: TIMEOUT_MS, cluster, timeout: null });
+    return openPanelSession({ table, clusters, timeoutMs, cluster, timeout: null });
   }
 
   private async guideRing(): Promise<void> {
-    const { openRingTour } = await import('../src/ui/learn/tour/ring-tour.js');
+    const { openRingTour } = await import('../src/ui/learn/demo/ring-tour.js');
     const endedBy = await this.context.interruptible(openRingTour);
     if (endedBy === null) this.print(AFTER_RING);
     else this.context.setExitCode(128 + constants.signals[endedBy]);
   }
 
   private async printRingStory(): Promise<unknown> {
-    const { tellRingStory } = await import('../src/ui/learn/demo/ring-story.js');
+    const { tellRingStory } = await import('../src/ui/learn/demo/stories/ring.js');
     return this.onStage((stage) => tellRingStory(stage, glyphsFor(process.env), this.paint), AFTER_RING);
   }
 

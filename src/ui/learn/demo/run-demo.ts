@@ -1,42 +1,55 @@
-/** Runs the demo as a printed story, on a temporary cluster. */
-
+/** Shows a story as text: performs its steps on a temporary cluster. */
 import { InterruptedError, isAbort } from '../../../base/system/interruption.js';
-import type { Clusters } from '../../../cluster/api/clusters.js';
-import type { Tempo } from '../../../cluster/api/settings.js';
-import { ENGINES, type EngineName } from '../../../contracts/report/engines.js';
-import type { Sharding } from '../../../contracts/shards/slots.js';
-import { narratePaxos, type PaxosDemoResult } from './paxos-story.js';
-import { narrateRaft, type RaftDemoResult } from './raft-story.js';
-import { narrateShards, type ShardDemoResult } from './shard-story.js';
+import type { Clusters, StartCluster } from '../../../cluster/api/clusters.js';
+import { DemoCluster, since, TIMEOUT_MS } from './demo-cluster.js';
 import { AudienceLeftError, type Stage } from './stage.js';
+import { type DemoPlan, nodesFor, storyOf } from './stories/story-of.js';
 
-export interface DemoPlan {
-  readonly engine: EngineName;
-  readonly tempo: Tempo;
-  readonly sharding?: Sharding | undefined;
-}
-
-type DemoResult = RaftDemoResult | PaxosDemoResult | ShardDemoResult;
-
-/** Null if the user quit before the end. Throws `InterruptedError` on Ctrl-C. */
+/** Returns the JSON result, or null if the user quit before the end. Throws `InterruptedError` on Ctrl-C. */
 export async function runDemo(
   clusters: Clusters,
-  { engine, sharding, tempo }: DemoPlan,
+  plan: DemoPlan,
   stage: Stage,
   signal: AbortSignal,
-): Promise<DemoResult | null> {
-  const narrate = ENGINES[engine].hasLeader ? narrateRaft : narratePaxos;
+): Promise<object | null> {
   try {
-    const result = await clusters.withEphemeral<DemoResult>('demo', (start) =>
-      sharding === undefined
-        ? narrate({ start, tempo, stage, signal }, engine)
-        : narrateShards({ start, tempo, stage, signal }, sharding),
-    );
+    const result = await clusters.withEphemeral('demo', (start) => perform(start, plan, stage, signal));
     stage.title('Done: the processes have stopped and their data is deleted');
     return result;
   } catch (error) {
     if (error instanceof AudienceLeftError) return null;
     if (!isAbort(error)) throw error;
     throw new InterruptedError('Interrupted; the demo cluster was deleted.');
+  }
+}
+
+async function perform(
+  start: StartCluster,
+  plan: DemoPlan,
+  stage: Stage,
+  signal: AbortSignal,
+): Promise<object> {
+  const nodes = nodesFor(plan);
+  stage.title(
+    `Start: ${nodes === 3 ? 'three' : 'five'} real processes, each with its own port and data folder`,
+  );
+  const startedMs = performance.now();
+  const backend = await start({ ...plan, nodes, wait: true }, signal);
+  for (const node of (await backend.describe(TIMEOUT_MS)).nodes) {
+    stage.say(`${node.id}: pid ${node.pid}, listening on ${node.host}:${node.port}`);
+  }
+  stage.say(`ready in ${since(startedMs)} ms`);
+  await stage.next();
+  const demo = new DemoCluster(backend, stage, signal);
+  try {
+    const result = { engine: plan.engine };
+    for (const step of Object.values(storyOf(plan).steps)) {
+      if (step.perform === undefined) continue;
+      Object.assign(result, await step.perform(demo, result));
+      await stage.next();
+    }
+    return result;
+  } finally {
+    demo.close();
   }
 }

@@ -3,6 +3,9 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Paint } from '../../../base/text/paint.js';
 import { keepRawMode, suspend } from '../../terminal/suspension.js';
 
+/** With its indentation, a line of this width fits 80 columns. */
+export const TEXT_COLUMNS = 76;
+
 export interface Stage {
   /** The heading of a step. */
   title(text: string): void;

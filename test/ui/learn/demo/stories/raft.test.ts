@@ -1,17 +1,14 @@
 /** The guided tour of a Raft cluster: what happens in the cluster completes its steps. */
 import { describe, expect, it } from 'vitest';
-import type { Observation } from '../../../../src/ui/dashboard/model/observation.js';
-import { commandsFor, KEYS } from '../../../../src/ui/learn/tour/instructions.js';
-import {
-  RAFT_TOUR_START,
-  type RaftProgress,
-  raftProgressAfter,
-} from '../../../../src/ui/learn/tour/raft-progress.js';
-import { electionMoment, raftTourText } from '../../../../src/ui/learn/tour/raft-text.js';
-import { tourOf } from '../../../../src/ui/learn/tour/scripts.js';
-import { leaderReport, NOON_MS, report, reported, stateAfter } from '../../dashboard/cluster.js';
-import { Desk } from '../../dashboard/hand-fed-source.js';
-import { Shown } from '../../dashboard/view/shown.js';
+import type { Observation } from '../../../../../src/ui/dashboard/model/observation.js';
+import { commandsFor, keysFor } from '../../../../../src/ui/learn/demo/instructions.js';
+import { RAFT_STORY, type RaftProgress } from '../../../../../src/ui/learn/demo/stories/raft.js';
+import { captionOf, momentBetween, progressAfter, Tour } from '../../../../../src/ui/learn/demo/tour.js';
+import { leaderReport, NOON_MS, report, reported, stateAfter } from '../../../dashboard/cluster.js';
+import { Desk } from '../../../dashboard/hand-fed-source.js';
+import { Shown } from '../../../dashboard/view/shown.js';
+
+const KEYS = keysFor('Up/Down');
 
 /** Term 3 has begun with entry 17. */
 const BEGUN = { termRuns: [{ term: 3, firstIndex: 17 }] };
@@ -60,11 +57,11 @@ const STORY = [
 
 /** The progress after all observations up to this step. */
 function progressAt(step: string): RaftProgress {
-  let progress = RAFT_TOUR_START;
+  let progress = RAFT_STORY.start;
   const seen: Observation[] = [];
   for (const [name, observations] of STORY) {
     seen.push(...observations);
-    progress = raftProgressAfter(progress, stateAfter(...seen));
+    progress = progressAfter(RAFT_STORY, progress, stateAfter(...seen));
     expect(progress.step).toBe(name);
     if (name === step) return progress;
   }
@@ -78,42 +75,44 @@ describe('the steps of the tour', () => {
 
   it('do not complete when the same state is seen again', () => {
     const led = stateAfter(...LED);
-    expect(raftProgressAfter(raftProgressAfter(RAFT_TOUR_START, led), led).step).toBe('write');
+    expect(progressAfter(RAFT_STORY, progressAfter(RAFT_STORY, RAFT_STORY.start, led), led).step).toBe(
+      'write',
+    );
     const failedOver = stateAfter(...LED, ...WRITTEN, ...KILLED, ...FAILED_OVER);
     // The no-op entry of the new leader does not count as a write.
-    expect(raftProgressAfter(progressAt('write again'), failedOver).step).toBe('write again');
+    expect(progressAfter(RAFT_STORY, progressAt('write again'), failedOver).step).toBe('write again');
   });
 
   it('are skipped if the leader is killed before the first write', () => {
-    const progress = raftProgressAfter(progressAt('write'), stateAfter(...LED, ...KILLED));
+    const progress = progressAfter(RAFT_STORY, progressAt('write'), stateAfter(...LED, ...KILLED));
     expect(progress.step).toBe('fail over');
     const state = stateAfter(...LED, ...KILLED, ...FAILED_OVER, ...STARTED);
-    expect(raftProgressAfter(progress, state).step).toBe('catch up');
+    expect(progressAfter(RAFT_STORY, progress, state).step).toBe('catch up');
   });
 
   it('follow a transfer of leadership, and ask to kill the current leader', () => {
     const state = stateAfter(...LED, reported('n1', report()), leads('n2'));
-    expect(raftProgressAfter(progressAt('kill'), state)).toEqual({ step: 'kill', leader: 'n2' });
+    expect(progressAfter(RAFT_STORY, progressAt('kill'), state)).toEqual({ step: 'kill', leader: 'n2' });
   });
 
   it('do not take an election for a transfer, even if it is seen before the end of the old leader', () => {
     for (const lost of [LED, [reported('n1', null, 'running')]]) {
       const state = stateAfter(...LED, ...WRITTEN, ...lost, ...FAILED_OVER);
-      expect(raftProgressAfter(progressAt('kill'), state)).toEqual({ step: 'kill', leader: 'n1' });
+      expect(progressAfter(RAFT_STORY, progressAt('kill'), state)).toEqual({ step: 'kill', leader: 'n1' });
     }
   });
 
   it('wait while there is no quorum, and say how to restore it', () => {
     const state = stateAfter(...LED, ...KILLED, reported('n2', null, 'crashed'));
-    const progress = raftProgressAfter(progressAt('kill'), state);
+    const progress = progressAfter(RAFT_STORY, progressAt('kill'), state);
     expect(progress.step).toBe('fail over');
-    expect(raftTourText(progress, state, KEYS)[1]).toMatch(/^No quorum\. Select n1 /);
+    expect(captionOf(RAFT_STORY, progress, state, KEYS)[1]).toMatch(/^No quorum\. Select n1 /);
   });
 });
 
 describe('a decisive moment', () => {
   const moment = (before: string, after: string): readonly string[] | null =>
-    electionMoment(progressAt(before), progressAt(after), stateAfter(...LED));
+    momentBetween(RAFT_STORY, progressAt(before), progressAt(after), stateAfter(...LED));
 
   it('is the election of a leader', () => {
     expect(moment('elect', 'write')?.[0]).toBe('n1 won the election. The screen is frozen here.');
@@ -128,14 +127,14 @@ describe('a decisive moment', () => {
   it('is an election that is seen together with the end of the old leader', () => {
     const before = progressAt('kill');
     const state = stateAfter(...LED, ...WRITTEN, ...KILLED, ...FAILED_OVER);
-    const after = raftProgressAfter(before, state);
+    const after = progressAfter(RAFT_STORY, before, state);
     expect(after.step).toBe('write again');
-    expect(electionMoment(before, after, state)?.[0]).toContain('n2 won the election.');
+    expect(momentBetween(RAFT_STORY, before, after, state)?.[0]).toContain('n2 won the election.');
   });
 
   it('freezes the screen until Space or an action, and the tour continues behind it', async () => {
     const desk = new Desk();
-    const tour = tourOf('raft', desk.store, KEYS);
+    const tour = new Tour(desk.store, RAFT_STORY, KEYS);
     const shown = await Shown.open(desk, { caption: tour, columns: 80 });
     const stop = tour.subscribe(() => {
       const note = tour.takeMoment?.() ?? null;
@@ -159,7 +158,7 @@ describe('a decisive moment', () => {
 describe('a step that fails', () => {
   it('shows the error of its action and what to do, until the next action', async () => {
     const desk = new Desk();
-    const shown = await Shown.open(desk, { caption: tourOf('raft', desk.store, KEYS), columns: 80 });
+    const shown = await Shown.open(desk, { caption: new Tour(desk.store, RAFT_STORY, KEYS), columns: 80 });
     await desk.feed(...LED, reported('n3', null, 'paused'));
     desk.actions.failure = new Error('It did not work.');
     desk.press('K');
@@ -172,7 +171,7 @@ describe('a step that fails', () => {
 
   it('says what has not come for 20 s, and why', async () => {
     const desk = new Desk();
-    const tour = tourOf('raft', desk.store, KEYS);
+    const tour = new Tour(desk.store, RAFT_STORY, KEYS);
     const stop = tour.subscribe(() => undefined);
     const isolatedAt = (ms: number): Observation =>
       reported('n1', report({ leader: null, faults: ['isolated'] }), 'running', NOON_MS + ms);
@@ -188,7 +187,7 @@ describe('a step that fails', () => {
   });
 
   it('does not claim that a node is back that went down again', () => {
-    const [text] = raftTourText(progressAt('catch up'), stateAfter(...LED, ...KILLED), KEYS);
+    const [text] = captionOf(RAFT_STORY, progressAt('catch up'), stateAfter(...LED, ...KILLED), KEYS);
     expect(text).toBe('7 of 8: n1 went down again before it had caught up.');
   });
 });
@@ -197,7 +196,7 @@ describe('the text of the tour', () => {
   it('fits 60 columns at every step', () => {
     for (const [step] of STORY) {
       for (const instructions of [KEYS, commandsFor('demo')]) {
-        for (const line of raftTourText(progressAt(step), stateAfter(...LED), instructions)) {
+        for (const line of captionOf(RAFT_STORY, progressAt(step), stateAfter(...LED), instructions)) {
           expect(line.length).toBeLessThanOrEqual(60);
         }
       }
@@ -206,16 +205,16 @@ describe('the text of the tour', () => {
 
   it('names keys, or commands if the dashboard is read-only', () => {
     const state = stateAfter(...LED);
-    expect(raftTourText(progressAt('kill'), state, KEYS)[1]).toContain('press K');
-    expect(raftTourText(progressAt('kill'), state, commandsFor('demo'))[1]).toBe(
+    expect(captionOf(RAFT_STORY, progressAt('kill'), state, KEYS)[1]).toContain('press K');
+    expect(captionOf(RAFT_STORY, progressAt('kill'), state, commandsFor('demo'))[1]).toBe(
       'In another shell: conclave node kill n1 -c demo',
     );
-    expect(raftTourText(progressAt('done'), state, KEYS)[1]).toContain('press P, then Enter');
+    expect(captionOf(RAFT_STORY, progressAt('done'), state, KEYS)[1]).toContain('press P, then Enter');
   });
 
   it('appears at the top of the dashboard, and follows the cluster', async () => {
     const desk = new Desk();
-    const tour = tourOf('raft', desk.store, KEYS);
+    const tour = new Tour(desk.store, RAFT_STORY, KEYS);
     const shown = await Shown.open(desk, { caption: tour, columns: 80 });
     expect(shown.text).toContain('1 of 8: Three nodes, and no leader yet.');
     await desk.feed(...LED);

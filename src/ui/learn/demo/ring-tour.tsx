@@ -11,9 +11,9 @@ import { editedLine } from '../../dashboard/view/panels/console-lines.js';
 import { ThemeContext, themeFor, useTheme } from '../../dashboard/view/theme.js';
 import { useKeys } from '../../dashboard/view/use-keys.js';
 import { useTerminalSize } from '../../dashboard/view/use-terminal-size.js';
-import { LESSON, LESSON_MEMBERS } from '../../ring/lesson.js';
 import { hintsOf, sceneLines, WHAT_IF_HINTS } from '../../ring/scene-lines.js';
 import { sceneOf, WHAT_IF_KEYS, type WhatIf, whatIfAfter } from '../../ring/what-if.js';
+import { LESSON, LESSON_MEMBERS } from './stories/ring.js';
 
 /** Resolves once the terminal is restored, with the signal that ended the tour or null if the user quit. */
 export async function openRingTour(signal: AbortSignal): Promise<NodeJS.Signals | null> {

@@ -1,22 +1,22 @@
 import { expect, test } from 'vitest';
-import { emptyState } from '../../../../src/ui/dashboard/model/cluster-state.js';
-import { observe } from '../../../../src/ui/dashboard/model/observe.js';
-import { SHARD_KEYS } from '../../../../src/ui/learn/tour/instructions.js';
-import { SHARD_TOUR_START, shardProgressAfter } from '../../../../src/ui/learn/tour/shard-progress.js';
-import { shardTourText } from '../../../../src/ui/learn/tour/shard-text.js';
-import { membership } from '../../dashboard/cluster.js';
-import { placed, type ShardedScene, shardedReports } from '../../dashboard/sharded-cluster.js';
+import { emptyState } from '../../../../../src/ui/dashboard/model/cluster-state.js';
+import { observe } from '../../../../../src/ui/dashboard/model/observe.js';
+import { keysFor } from '../../../../../src/ui/learn/demo/instructions.js';
+import { SHARD_STORY } from '../../../../../src/ui/learn/demo/stories/shards.js';
+import { captionOf, progressAfter } from '../../../../../src/ui/learn/demo/tour.js';
+import { membership } from '../../../dashboard/cluster.js';
+import { placed, type ShardedScene, shardedReports } from '../../../dashboard/sharded-cluster.js';
 
 test('the tour follows a write, a failover and a move', () => {
-  let progress = SHARD_TOUR_START;
+  let progress = SHARD_STORY.start;
   const textAt = (changes: Partial<ShardedScene>): string => {
     const scene = { nodes: 5, shards: 8, ...changes };
     const state = shardedReports(scene).reduce(
       observe,
       emptyState({ ...membership(scene.nodes), shards: 8 }),
     );
-    progress = shardProgressAfter(progress, state);
-    return shardTourText(progress, state, SHARD_KEYS).join('\n');
+    progress = progressAfter(SHARD_STORY, progress, state);
+    return captionOf(SHARD_STORY, progress, state, keysFor('Left/Right')).join('\n');
   };
   const [leader = '', heir] = placed(5, 8)[2] ?? [];
   const spared = placed(5, 8).filter(([first]) => first !== leader).length;

@@ -1,9 +1,8 @@
 /** What the duel tells is read from the messages of the proposer. */
 import { expect, test } from 'vitest';
-import { proposalIn } from '../../../../src/contracts/trace/proposal.js';
-import type { PlacedStep, Step } from '../../../../src/contracts/trace/steps.js';
-import type { Move } from '../../../../src/ui/learn/demo/duel.js';
-import { eventsOf, lessonOf } from '../../../../src/ui/learn/demo/duel-text.js';
+import { proposalIn } from '../../../../../src/contracts/trace/proposal.js';
+import type { PlacedStep, Step } from '../../../../../src/contracts/trace/steps.js';
+import { eventsOf, lessonOf, type Move } from '../../../../../src/ui/learn/demo/stories/duel.js';
 
 const key = '\0duel';
 const MOVE: Move = { proposer: 'n1', cutOff: null, command: ['APPEND', 'duel', 'C'] };

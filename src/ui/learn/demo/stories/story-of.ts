@@ -1,0 +1,27 @@
+/** Chooses the story for a cluster, and the number of nodes that it needs. */
+import type { Tempo } from '../../../../cluster/api/settings.js';
+import { ENGINES, type EngineName } from '../../../../contracts/report/engines.js';
+import type { Sharding } from '../../../../contracts/shards/slots.js';
+import type { Story } from '../story.js';
+import type { GuidedDuel } from './duel.js';
+import { PAXOS_STORY, paxosStoryWith } from './paxos.js';
+import { RAFT_STORY } from './raft.js';
+import { SHARD_STORY } from './shards.js';
+
+export interface DemoPlan {
+  readonly engine: EngineName;
+  readonly tempo: Tempo;
+  readonly sharding?: Sharding | undefined;
+}
+
+/** `duel`: only for a tour that may change the cluster. */
+export function storyOf({ engine, sharding }: DemoPlan, duel: GuidedDuel | null = null): Story {
+  if (sharding !== undefined) return SHARD_STORY;
+  if (ENGINES[engine].hasLeader) return RAFT_STORY;
+  return duel === null ? PAXOS_STORY : paxosStoryWith(duel);
+}
+
+/** With shards, there are more nodes than a shard has replicas, so that each node has only some of the keys. */
+export function nodesFor({ sharding }: DemoPlan): 3 | 5 {
+  return sharding === undefined ? 3 : 5;
+}
