@@ -222,6 +222,7 @@ const cases: Readonly<Record<string, { kept: (run: Run) => Run; broken: (run: Ru
 
 describe('the invariant', () => {
   it.each(invariants.map(({ name }) => name))('%s accepts correct runs and detects violations', (name) => {
+    expect(cases[name], 'Add the invariant to the cases in this file').toBeDefined();
     const { kept, broken } = cases[name] as (typeof cases)[string];
     expect(() => kept(new Run(name))).not.toThrow();
     expect(() => broken(kept(new Run(name)))).toThrow(expect.objectContaining({ invariant: name }));
@@ -230,6 +231,7 @@ describe('the invariant', () => {
   it.each(invariants)('$name is documented', ({ name, promise }) => {
     const page = readFileSync(new URL('../../../../../docs/VERIFICATION.md', import.meta.url), 'utf8');
     const row = page.split('\n').find((line) => line.startsWith(`| ${name} `));
+    expect(row, 'Add the invariant to the table in docs/VERIFICATION.md').toBeDefined();
     expect(row, name).toContain(promise);
   });
 });
