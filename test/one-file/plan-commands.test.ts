@@ -29,7 +29,7 @@ beforeEach(() => {
 });
 
 test('the build stays current if only tests, pages, caches and the times of files change', () => {
-  for (const path of ['test/b.ts', 'docs/A.md', 'dist/code-cache/a', 'src/deep/a.ts']) write(path, '1');
+  for (const path of ['test/b.ts', 'docs/a.md', 'dist/code-cache/a', 'src/deep/a.ts']) write(path, '1');
   expect(builds()).toBe(false);
 });
 
