@@ -189,9 +189,14 @@ test.each([
   expect(folders.map(importable)).toEqual(folders.map((_, place) => folders.slice(0, place + 1)));
 });
 
-test.each(['server/node', 'server/node/clients'])('every entry of %s has a place in its order', (parent) => {
-  expect(readdirSync(join(project, 'src', parent)).sort()).toEqual(FOUNDATIONS[parent]!.toSorted());
-});
+test.each(['server/node', 'server/node/clients', 'verify/sim'])(
+  'every entry of %s has a place in its order',
+  (parent) => {
+    expect(readdirSync(join(project, 'src', parent)).sort()).toEqual(
+      FOUNDATIONS[parent]!.filter((path) => !path.includes('/')).sort(),
+    );
+  },
+);
 
 test.each([
   ['services', 'engines'],
