@@ -1,5 +1,5 @@
 /// <reference lib="esnext.disposable" preserve="true" />
-/** A cluster as tests see it. Everything here is public; docs/LIBRARY.md describes it. */
+/** A cluster as tests see it. Everything here is public; docs/TESTING.md introduces it. */
 import type { EngineName } from '../../contracts/report/engines.js';
 import type { ClusterAccess } from './client.js';
 
@@ -54,7 +54,7 @@ export type WaitCondition =
   | `${'leader' | 'healthy' | 'converged'}:${string}`
   | `commit:${string}>=${number}`;
 
-/** What happens to a command; docs/TESTING.md describes each. For example `delay 2s` or `error READONLY`. */
+/** What happens to a command; `conclave fault command --help` describes each. For example `delay 2s` or `error READONLY`. */
 export type CommandEffect =
   | 'lose-reply'
   | 'lose-later-replies'

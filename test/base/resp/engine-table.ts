@@ -7,7 +7,7 @@ import { fixedRange, hasMovableKeys } from '../../../src/base/resp/catalog/key-s
 const COLUMNS = ['all engines', 'all; on Paxos with one key', 'Raft and etcd', 'only Raft'] as const;
 type Column = (typeof COLUMNS)[number];
 
-/** They have a table of their own in docs/REDIS.md. */
+/** They have a section of their own in docs/REDIS.md. */
 const OWN_COMMANDS = [
   'BACKUP',
   'CHANGES',

@@ -1,4 +1,4 @@
-/** Calls from plain JavaScript: wrong types are rejected with the errors listed in docs/LIBRARY.md. */
+/** Calls from plain JavaScript: wrong types are rejected with a `RingError` and its code. */
 import { describe, expect, it, test } from 'vitest';
 import {
   BoundedLoads,
