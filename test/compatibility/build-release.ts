@@ -1,10 +1,12 @@
 /** Builds an earlier commit of conclave, so that it can write data or run nodes. */
 import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, symlinkSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { execa } from 'execa';
 
 const PROJECT = fileURLToPath(new URL('../..', import.meta.url));
+/** Release 0.5.0. The other releases borrow its packages if they can, so that one installation serves all. */
+const LENDING_RELEASE = '9db13796';
 
 /**
  * Returns the folder of the build, whose program is `bin/run.js`. It has no type declarations, which take longest to build.
@@ -22,7 +24,9 @@ export async function buildRelease(commit: string): Promise<string> {
       '-xC',
       draft,
     ]);
-    if (hasSameDependencies(draft)) symlinkSync(join(PROJECT, 'node_modules'), join(draft, 'node_modules'));
+    const lender = commit === LENDING_RELEASE ? null : await buildRelease(LENDING_RELEASE);
+    if (lender !== null && hasSameDependencies(draft, lender))
+      symlinkSync(resolve(lender, 'node_modules'), join(draft, 'node_modules'));
     else
       await execa('npm', ['ci', '--ignore-scripts', '--include=dev'], {
         cwd: draft,
@@ -38,9 +42,9 @@ export async function buildRelease(commit: string): Promise<string> {
   }
 }
 
-/** Whether this project has every direct dependency of the release in the same version, which saves an installation. */
-function hasSameDependencies(release: string): boolean {
-  const [theirs, ours] = [release, PROJECT].map(
+/** Whether the lender has every direct dependency of the release in the same version. */
+function hasSameDependencies(release: string, lender: string): boolean {
+  const [theirs, ours] = [release, lender].map(
     (root) => JSON.parse(readFileSync(join(root, 'package-lock.json'), 'utf8')).packages,
   );
   const { dependencies, devDependencies } = theirs[''];
