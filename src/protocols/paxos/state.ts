@@ -17,9 +17,7 @@ import { Voters } from './voters.js';
 
 /** What waits for the disk: a message, a reservation of counters up to this one, or the end of copying. */
 export type Held =
-  | PaxosMessage
-  | { readonly type: 'reserved'; readonly counter: number }
-  | { readonly type: 'copied' };
+  PaxosMessage | { readonly type: 'reserved'; readonly counter: number } | { readonly type: 'copied' };
 
 /**
  * - `recalling`, `raising`: neither the acceptor nor the proposer may send anything.

@@ -3,16 +3,7 @@ import type { Keys } from '../../cluster/api/keys.js';
 import type { ShardId } from '../../contracts/shards/slots.js';
 
 export type NodeAction =
-  | 'kill'
-  | 'pause'
-  | 'resume'
-  | 'start'
-  | 'stop'
-  | 'restart'
-  | 'transfer'
-  | 'isolate'
-  | 'heal'
-  | 'remove';
+  'kill' | 'pause' | 'resume' | 'start' | 'stop' | 'restart' | 'transfer' | 'isolate' | 'heal' | 'remove';
 
 export interface DashboardActions {
   /** Whether nodes can be started, stopped and disturbed. */

@@ -13,7 +13,7 @@ import {
   SignatureKind,
   SymbolFlags,
   type Type,
-} from 'typescript/unstable/sync';
+} from 'typescript/sync';
 
 /** Who makes a value. A new field breaks programs that make it, and a new `null` those that get it. */
 type Maker = 'program' | 'conclave' | 'unknown';
@@ -36,7 +36,7 @@ export function typeFacts(root: string, isWanted: (name: string) => boolean): re
       settings,
       JSON.stringify({ compilerOptions: { strict: true, module: 'nodenext', lib: ['es2023'], types: [] } }),
     );
-    const project = api.updateSnapshot({ openProjects: [settings] }).getProjects()[0] as Project;
+    const project = api.createSnapshot({ openProjects: [settings] }).getProjects()[0] as Project;
     const { checker } = project;
     const exported = modules.flatMap((name) =>
       checker

@@ -11,8 +11,7 @@ type Words = readonly string[];
  * With `access`, it returns or copies data of the key. `not_key` marks a name that only has a hash slot.
  */
 export type KeyUse =
-  | `${'RO' | 'RW' | 'OW' | 'RM'}${'' | ' access'}${'' | ' update' | ' insert' | ' delete'}`
-  | 'not_key';
+  `${'RO' | 'RW' | 'OW' | 'RM'}${'' | ' access'}${'' | ' update' | ' insert' | ' delete'}` | 'not_key';
 
 export interface KeyRange {
   readonly first: number;

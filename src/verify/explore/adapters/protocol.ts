@@ -63,8 +63,7 @@ export const COVERAGE_RUNNER = 'coverage';
 
 /** Each is one line of JSON on the socket of `GATE_VARIABLE`. The answer to `exit` is the code to exit with. */
 export type GateMessage =
-  | ({ readonly type: 'start' } & RunnerId)
-  | { readonly type: 'exit'; readonly code: number };
+  ({ readonly type: 'start' } & RunnerId) | { readonly type: 'exit'; readonly code: number };
 
 /** Adapters note only the start of a longer word. A recording keeps no more than that either. */
 export const SENT_BYTES_MAX = 16 * 1024;
