@@ -21,7 +21,7 @@ export interface Committed {
 
 /** Checks one run. Every method may throw `ViolationError`. */
 export interface Checker {
-  /** Called after each step of a node. */
+  /** Called after each step that has changed the `NodeState` of a node. */
   stepped?(observation: Observation): void;
   /** Called for each new configuration in a log, before `stepped`. */
   reconfigured?(change: Reconfiguration): void;
