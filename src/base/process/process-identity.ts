@@ -24,8 +24,10 @@ interface Observation {
   readonly startTime: string;
 }
 
-/** One of the process flags of Linux (`PF_EXITING` in `sched.h`). */
-const EXITING_FLAG = 0x4;
+/** Two of the process flags of Linux (`PF_EXITING` and `PF_SIGNALED` in `sched.h`). */
+const EXITING_FLAGS = 0x4 | 0x400;
+/** A process that was killed gets those flags only when it next runs. Until then, its pending signals have this bit. */
+const SIGKILL_BIT = 1 << 8;
 
 const UTC = ' UTC';
 const ZONE_STEP_MS = 15 * 60_000;
@@ -157,7 +159,7 @@ export function parseStat(text: string): Observation {
   const fields = text.slice(text.lastIndexOf(')') + 2).split(' ');
   const state = stateOfLetter(fields[0] ?? '');
   const startTime = fields[19] ?? '';
-  const isExiting = (Number(fields[6]) & EXITING_FLAG) !== 0;
+  const isExiting = (Number(fields[6]) & EXITING_FLAGS) !== 0 || (Number(fields[28]) & SIGKILL_BIT) !== 0;
   // The main thread may exit before the others, which keep the files and sockets of the process open.
   const threads = Number(fields[17]);
   if (state === 'ended' && threads > 1) return { state: 'running', isEnding: true, startTime };

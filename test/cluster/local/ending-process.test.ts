@@ -1,11 +1,17 @@
 /** A process that is still stopping or exiting is neither running nor gone, so starting its node again has to wait. */
+
+import { once } from 'node:events';
 import fs from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
-import { afterAll, afterEach, beforeAll, beforeEach, expect, it, vi } from 'vitest';
+import { type AddressInfo, createServer } from 'node:net';
+import { afterAll, afterEach, beforeAll, beforeEach, expect, it, onTestFinished, vi } from 'vitest';
 import { isEnding, type ProcessIdentity, stateOf } from '../../../src/base/process/process-identity.js';
 import { actOnNodes } from '../../../src/cluster/local/nodes/node-actions.js';
 import { readNodeProcess } from '../../../src/cluster/local/processes/node-files.js';
 import { settledProcessesOf } from '../../../src/cluster/local/processes/stop-nodes.js';
+import { requireClusterRecord } from '../../../src/cluster/local/registry/cluster-record.js';
+import { ENDPOINT, writeEndpoint } from '../../../src/cluster/local/registry/endpoint-file.js';
+import { endpointStatus } from '../../../src/cluster/local/state/endpoint-status.js';
 import { markAsStopping } from '../../../src/server/node/process/process-file.js';
 import { World } from './world.js';
 
@@ -105,4 +111,19 @@ it.runIf(isLinux)('a node whose process ends while it is looked for has no proce
     const isSeenEnded = watched.reads > readsBeforeEnd;
     expect(found.get('n1')).toHaveLength(isSeenEnded ? 0 : 1);
   }
+});
+
+it.runIf(isLinux)('a server on the port of an exiting endpoint is not taken for it', async () => {
+  await endingNode();
+  const { home } = world;
+  let connections = 0;
+  const other = createServer((socket) => socket.end(`-ERR ${++connections}\r\n`)).listen(0, '127.0.0.1');
+  onTestFinished(() => void other.close());
+  await once(other, 'listening');
+  // The copy names the exiting process as that of the endpoint.
+  fs.cpSync(home.nodeFolder('default', 'n1'), home.nodeFolder('default', ENDPOINT), { recursive: true });
+  writeEndpoint(home, 'default', { port: (other.address() as AddressInfo).port, standalone: false });
+  const status = await endpointStatus(home, requireClusterRecord(home, 'default'), 30_000);
+  expect(status).toMatchObject({ pid: watched.pid, reachable: false });
+  expect(connections).toBe(0);
 });

@@ -46,6 +46,11 @@ test('distinguishes an exiting process from a running one, whatever its name', (
   expect(parseStat(stat('R', 0x400004))).toEqual({ state: 'running', isEnding: true, startTime: '987654' });
   expect(parseStat(stat('T', 0x400000)).state).toBe('paused');
   expect(parseStat(stat('Z', 0x40000c, 1)).state).toBe('ended');
+  // It was killed, but has not run since. A pending SIGTERM may still be handled.
+  const withPending = (signals: number): string => `${stat('R', 0x400000)} 0 0 0 0 0 ${signals} 0`;
+  expect(parseStat(withPending(1 << 8)).isEnding).toBe(true);
+  expect(parseStat(withPending(1 << 14)).isEnding).toBe(false);
+  expect(parseStat(stat('R', 0x400400)).isEnding).toBe(true);
   // Its main thread has ended, but others keep its files open.
   expect(parseStat(stat('Z', 0x40000c, 2))).toMatchObject({ state: 'running', isEnding: true });
 });

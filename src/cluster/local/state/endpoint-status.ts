@@ -1,7 +1,7 @@
 /** Finds out whether the endpoint of a cluster works. Every tool that reports on it asks here. */
 
 import { connect } from 'node:net';
-import { stateOf } from '../../../base/process/process-identity.js';
+import { isEnding, stateOf } from '../../../base/process/process-identity.js';
 import type { ClusterStatus, EndpointStatus } from '../../api/status.js';
 import { answerTimeoutMs } from '../../api/timeouts.js';
 import { processesOf, readIfAllowed } from '../processes/stop-nodes.js';
@@ -26,9 +26,13 @@ export async function endpointStatus(
     onFile !== null && stateOf(onFile) !== 'ended'
       ? onFile
       : processesOf(home, name, [ENDPOINT]).get(ENDPOINT)?.[0];
-  // Without the process, whatever listens on the port is another server, which must get no request.
+  // Without the process, whatever listens on the port is another server, which must get no request. A process that is exiting
+  // may have released the port already.
   const reachable =
-    alive !== undefined && stateOf(alive) === 'running' && (await answers(host, port, alive.pid, timeoutMs));
+    alive !== undefined &&
+    !isEnding(alive) &&
+    stateOf(alive) === 'running' &&
+    (await answers(host, port, alive.pid, timeoutMs));
   const process = reachable ? 'running' : nodeProcessStateNow(home, name, ENDPOINT, alive ?? onFile);
   return {
     host,
