@@ -194,18 +194,20 @@ test('a second process cannot use the same data folder', async () => {
 
 test('a node reports file and offset of a damaged log, and can be rebuilt as the error suggests', async () => {
   const cluster = await Cluster.up({ timing: 'default', nodes: 3 });
-  const connection = await cluster.connect('n1');
-  for (const value of ['the needle in the log', 'after', 'and more']) {
-    expect(await call(connection, 'SET', 'k', value)).toEqual(OK);
-  }
-  await cluster.converged();
-  await cluster.signal('n2', 'SIGKILL');
   const { dataFolder } = cluster.configuration('n2');
   const file = join(
     dataFolder,
     'log',
     readdirSync(join(dataFolder, 'log')).find((name) => name.endsWith('.wal'))!,
   );
+  const connection = await cluster.connect('n1');
+  for (const value of ['the needle in the log', 'after', 'and more']) {
+    expect(await call(connection, 'SET', 'k', value)).toEqual(OK);
+    // A follower that lags would write all three in its last batch, and a node repairs damage to that batch by itself.
+    await expect.poll(() => readFileSync(file).includes(value)).toBe(true);
+  }
+  await cluster.converged();
+  await cluster.signal('n2', 'SIGKILL');
   const bytes = readFileSync(file);
   const place = bytes.indexOf('needle');
   expect(place).toBeGreaterThan(0);
