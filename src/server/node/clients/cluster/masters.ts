@@ -1,7 +1,7 @@
 /** The nodes as clients of Redis Cluster and Sentinel see them. Without shards, the leader is the master of all slots. */
 
 import { createHash } from 'node:crypto';
-import { isLedReport } from '../../../../contracts/report/engines.js';
+import { ENGINES, isLedReport } from '../../../../contracts/report/engines.js';
 import type { ProcessReport } from '../../../../contracts/report/process-report.js';
 import type { SlotRange } from '../../../../contracts/shards/slots.js';
 import { isQuorum, isVoter, majorityOf } from '../../../../protocols/consensus/quorum.js';
@@ -75,6 +75,15 @@ export function isReachable(client: Client, id: string): boolean {
   const { configuration, information } = client.server;
   if (id === configuration.nodeId) return true;
   return information.peers().some((peer) => peer.id === id && peer.connected && !isCut(peer));
+}
+
+/**
+ * Whether the connection to a node is lost without a partition, as when its process has ended. Gateways to etcd have no connections to
+ * each other, so they cannot tell.
+ */
+export function isDisconnected({ server: { engine, information } }: Client, id: NodeId): boolean {
+  if (!ENGINES[engine.kind].hasOwnData) return false;
+  return information.peers().some((peer) => peer.id === id && !peer.connected && !isCut(peer));
 }
 
 function isCut({ receiving, sending }: ProcessReport['peers'][number]): boolean {

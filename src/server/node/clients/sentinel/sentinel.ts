@@ -6,7 +6,7 @@ import { ErrorReply, MapReply, NULL_ARRAY, type Reply, SimpleString } from '../.
 import { upperCase } from '../../../../base/resp/upper-case.js';
 import { majorityOf } from '../../../../protocols/consensus/quorum.js';
 import type { MemberAddress } from '../../../../protocols/consensus/types.js';
-import { canServe, epochOf, isReachable, masterFirst, nodeHash } from '../cluster/masters.js';
+import { canServe, epochOf, isDisconnected, isReachable, masterFirst, nodeHash } from '../cluster/masters.js';
 import { immediately, type NodeBehaviour } from '../context/node-command.js';
 import type { Client } from '../context/server-context.js';
 
@@ -90,17 +90,23 @@ function describeReplica(client: Client, replica: MemberAddress, master: MemberA
   ]);
 }
 
-/** A master is never shown as down: a node that is cut off names one that its clients may still reach. */
+/**
+ * A master is never `s_down`: a node that is cut off names one that its clients may still reach. A crashed one is `disconnected` until
+ * the election, as in Redis. Without that flag, node-redis 5 would try its address for ever.
+ */
+function flagsOf(client: Client, member: MemberAddress, role: string): string {
+  if (role === 'master') return isDisconnected(client, member.id) ? 'master,disconnected' : role;
+  const isUp = role === 'slave' ? isHealthyReplica(client, member) : isReachable(client, member.id);
+  return isUp ? role : `s_down,${role},disconnected`;
+}
+
 function describe(client: Client, member: MemberAddress, role: string, name: string, more: Fields): Reply {
-  const isUp =
-    role === 'master' ||
-    (role === 'slave' ? isHealthyReplica(client, member) : isReachable(client, member.id));
   const fields: Fields = [
     ['name', name],
     ['ip', member.host],
     ['port', member.clientPort],
     ['runid', nodeHash(client, member.id)],
-    ['flags', isUp ? role : `s_down,${role},disconnected`],
+    ['flags', flagsOf(client, member, role)],
     ...more,
   ];
   return new MapReply(fields.map(([field, value]) => [field, String(value)]));

@@ -29,6 +29,21 @@ it('describes the leader as the master, and the other nodes as replicas and sent
   ]);
 });
 
+it.each([
+  ['whose process has ended', 'master,disconnected', 'raft', 'ok'],
+  ['beyond a partition', 'master', 'raft', 'cut'],
+  ['whose member of etcd is out of reach', 'master', 'etcd', 'ok'],
+] as const)('gives a leader %s the flags %s', async (_, flags, kind, sending) => {
+  const host = await startHost({
+    information: { peers: () => [{ id: 'n2', connected: false, sending, receiving: 'ok' }] },
+  });
+  Object.assign(host.engine, { kind, statusChanges: { role: 'follower', leader: 'n2' } });
+  const client = await host.connect();
+  await client.call('HELLO 3');
+  const master = { port: '7402', flags };
+  expect(await client.ask('SENTINEL MASTER test', 'SENTINEL MASTERS')).toMatchObject([master, [master]]);
+});
+
 it('offers no replica as healthy while it knows no leader, not even itself', async () => {
   const host = await startHost();
   host.events.record({ type: 'leaderChanged', term: 4, leader: 'n2' });
