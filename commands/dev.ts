@@ -69,11 +69,10 @@ Exits with the code of the command, with 128 plus the number of the signal that 
       const backend = this.backend(flags);
       this.warnOfMissingKeys(backend);
       const variables = environmentOf(backend, this.clusters.files.folder);
-      this.remark(
-        `Cluster "${name}" is ready at ${bracketed(variables.REDIS_HOST ?? '')}:${variables.REDIS_PORT}.\n`,
-      );
-      if (command.length === 0) await this.printEvents(backend);
-      else await this.runCommand({ command, stdio, environment: { ...process.env, ...variables } });
+      const ready = `Cluster "${name}" is ready at ${bracketed(variables.REDIS_HOST ?? '')}:${variables.REDIS_PORT}.\n`;
+      if (command.length === 0) return this.printEvents(backend, ready);
+      this.remark(ready);
+      await this.runCommand({ command, stdio, environment: { ...process.env, ...variables } });
     };
     await this.clusters.whileUsing(name, work, () =>
       this.remark(`Stopped cluster "${name}". Its data is kept.\n`),
@@ -117,18 +116,20 @@ Exits with the code of the command, with 128 plus the number of the signal that 
   }
 
   /** Commits are left out, because they would bury the application's own lines. */
-  private printEvents({ watch }: Backend): Promise<void> {
+  private printEvents({ watch }: Backend, ready: string): Promise<void> {
     const show = (event: ClusterEvent): void => {
       if (!isSample(event))
         this.context.write(`${this.jsonEnabled() ? formatJson(event) : formatEvent(event, this.paint)}\n`);
     };
-    return this.follow((signal) =>
-      streamEvents(
+    return this.follow((signal) => {
+      // A script may send a signal as soon as it reads this line, so the handlers must be in place.
+      this.remark(ready);
+      return streamEvents(
         watch,
         { nodes: null, recentCount: 0, types: [], membersCheckMs: MEMBERS_CHECK_MS },
         show,
         signal,
-      ),
-    );
+      );
+    });
   }
 }

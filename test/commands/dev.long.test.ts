@@ -49,6 +49,16 @@ test('two dev share one cluster and one load, and it stops when the last is kill
   expect(again.stderr).not.toContain('Warning');
 });
 
+test('dev stops its cluster if a signal comes the moment that it is ready', async () => {
+  const { child, outcome } = conclave.start(['dev', '--nodes', '1']);
+  onTestFinished(() => void child.kill('SIGKILL'));
+  child.stderr!.on('data', (chunk) => {
+    if (chunk.includes('is ready')) child.kill('SIGTERM');
+  });
+  expect(await outcome).toMatchObject({ code: 143, stderr: expect.stringContaining('Stopped cluster') });
+  expect(conclave.pids()).toEqual([]);
+});
+
 test('without a file, dev adds a standalone endpoint, and a cluster that up has asked for stays', async () => {
   const { stdout } = await conclave.run(['dev', '--nodes', '1', '--', ...SELF, 'up', '--json']);
   expect(JSON.parse(stdout)).toMatchObject({ cluster: 'default', endpoint: { standalone: true } });
