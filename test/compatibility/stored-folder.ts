@@ -18,7 +18,8 @@ export function storedFolders(): readonly string[] {
 /** The paths of all files, relative to `folder`. */
 export function filesIn(folder: string): readonly string[] {
   const paths = readdirSync(folder, { recursive: true, encoding: 'utf8' });
-  return paths.filter((path) => statSync(join(folder, path)).isFile()).sort();
+  // A running node may rename a temporary file after it was listed.
+  return paths.filter((path) => statSync(join(folder, path), { throwIfNoEntry: false })?.isFile()).sort();
 }
 
 export function pack(folder: string, name: string): void {
