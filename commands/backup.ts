@@ -36,6 +36,8 @@ The file appears under its name only once it is complete, and replaces an older 
 
   static override flags = { ...atFlag };
 
+  protected override isHarmless = true;
+
   async run(): Promise<unknown> {
     const { args, flags } = await this.parse(Backup);
     const isStreamed = args.file === '-';

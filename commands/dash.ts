@@ -28,6 +28,7 @@ In a pipe, prints one event per line; with --json, as JSON.`;
 
   async run(): Promise<undefined> {
     const { flags } = await this.parse(Dash);
+    this.isHarmless = flags.readonly || this.jsonEnabled() || !process.stdout.isTTY;
     const backend = this.backend(flags);
     const { LiveSource } = await import('../src/ui/dashboard/live/live-source.js');
     const source = new LiveSource(backend, () => this.clusters.open(backend.name));

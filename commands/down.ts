@@ -44,6 +44,11 @@ export default class Down extends BaseCommand {
   async run(): Promise<unknown> {
     const { flags } = await this.parse(Down);
     if (flags.all) return this.stopAll(flags);
+    const fallback = this.clusters.settings.unusableProject && this.clusters.settings.value('cluster');
+    this.isHarmless =
+      fallback === null ||
+      (!flags.wipe &&
+        (await this.clusters.list()).every(({ ephemeral, name }) => !ephemeral || name !== fallback));
     const cluster = this.clusterName(flags);
     try {
       const backend = this.backend(flags);

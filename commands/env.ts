@@ -24,6 +24,8 @@ export default class Env extends BaseCommand {
     })(),
   };
 
+  protected override isHarmless = true;
+
   async run(): Promise<Readonly<Record<string, string>>> {
     const { flags } = await this.parse(Env);
     const backend = this.backend(flags);

@@ -53,6 +53,8 @@ With shards, an event names its shard. Elections and commits without one are tho
     text: boolean({ description: 'Print a time and a sentence instead of JSON.' }),
   };
 
+  protected override isHarmless = true;
+
   async run(): Promise<readonly ClusterEvent[] | undefined> {
     const { args, flags } = await this.parse(Events);
     const { count, type: types = [] } = flags;

@@ -1,6 +1,7 @@
 /** `conclave exec`. */
 
 import { usageError } from '../src/base/errors/user-error.js';
+import { changesNothing } from '../src/base/resp/catalog/read-commands.js';
 import type { BinaryString, Reply } from '../src/base/resp/reply.js';
 import { toBinary } from '../src/base/text/binary-text.js';
 import { formatJson } from '../src/base/text/printable.js';
@@ -39,6 +40,7 @@ export default class Exec extends KeyCommand {
   async run(): Promise<unknown> {
     const { args, flags } = await this.parse(Exec);
     const request = args.command.map(toBinary);
+    this.isHarmless = changesNothing(request);
     refuseUnanswered(request);
     if (flags.fence !== undefined) refuseFollowed(request, 'It writes nothing, so leave out --fence.');
     if (!this.context.ownsTerminal && leavesState(request)) {

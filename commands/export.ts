@@ -44,6 +44,8 @@ The file appears only once it is complete, and replaces an older one. If its nam
     match: matchFlag('Export only keys'),
   };
 
+  protected override isHarmless = true;
+
   async run(): Promise<unknown> {
     const { args, flags } = await this.parse(Export);
     const isStreamed = args.file === '-';

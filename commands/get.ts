@@ -36,6 +36,8 @@ Exits with code 1 if the key does not exist.`;
     }),
   };
 
+  protected override isHarmless = true;
+
   async run(): Promise<unknown> {
     const { args, flags } = await this.parse(Get);
     const key = toBinary(args.key);

@@ -31,6 +31,7 @@ export default class Locks extends KeyCommand {
 
   async run(): Promise<unknown> {
     const { args, flags } = await this.parse(Locks);
+    this.isHarmless = flags.break === undefined;
     const name = args.name === undefined ? null : lockNameOf(args.name);
     if (flags.break) {
       if (name !== null) return this.breakLock(this.access(flags), name);

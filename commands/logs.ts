@@ -34,6 +34,8 @@ export default class Logs extends BaseCommand {
     }),
   };
 
+  protected override isHarmless = true;
+
   async run(): Promise<unknown> {
     const { args, flags } = await this.parse(Logs);
     const backend = this.backend(flags);

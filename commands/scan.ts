@@ -73,6 +73,8 @@ export default class Scan extends KeyCommand {
   /** Items have been streamed, and the JSON object still needs its end. */
   private isJsonOpen = false;
 
+  protected override isHarmless = true;
+
   async run(): Promise<unknown> {
     const { args, flags } = await this.parse(Scan);
     const { prefix = '' } = args;

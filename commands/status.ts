@@ -18,6 +18,8 @@ export default class Status extends BaseCommand {
 
   static override flags = { watch: boolean({ char: 'w', description: 'Keep updating until Ctrl-C.' }) };
 
+  protected override isHarmless = true;
+
   async run(): Promise<ClusterStatus | undefined> {
     const { flags } = await this.parse(Status);
     const backend = this.backend(flags);

@@ -44,6 +44,8 @@ Nodes that cannot start are reported, and the others keep running. Exits with co
     rollback: boolean({ allowNo: true, default: true, description: 'Undo everything on failure.' }),
   };
 
+  protected override isHarmless = true;
+
   async run(): Promise<ClusterStatus & Pick<UpResult, 'failed' | 'unapplied'>> {
     const { flags, raw } = await this.parse(Up);
     const project = await this.project(flags);

@@ -38,6 +38,8 @@ Exits with code 1 if the cluster does not reach the state within --timeout. With
     }),
   };
 
+  protected override isHarmless = true;
+
   async run(): Promise<ClusterStatus> {
     const { flags } = await this.parse(Wait);
     const backend = this.backend(flags);

@@ -51,6 +51,8 @@ Exits with code 0 after --count changes, with 1 if the next changes are no longe
     }),
   };
 
+  protected override isHarmless = true;
+
   async run(): Promise<void> {
     const { own, command } = splitWords(this.argv);
     const { args, flags } = await this.parse(Watch, own);

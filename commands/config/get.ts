@@ -17,6 +17,8 @@ export default class ConfigGet extends BaseCommand {
     }),
   };
 
+  protected override isHarmless = true;
+
   async run(): Promise<ListedSetting> {
     const { args, flags } = await this.parse(ConfigGet);
     const { settings } = this.clusters;

@@ -11,6 +11,8 @@ export default class ConfigList extends BaseCommand {
     'Most settings are the default for the flag of the same name. Flags override environment variables such as CONCLAVE_CLUSTER, which override the conclave.config.json of a project, which overrides your settings.';
   static override examples = ['<%= config.bin %> config list'];
 
+  protected override isHarmless = true;
+
   async run(): Promise<{ settings: readonly ListedSetting[] }> {
     const { flags } = await this.parse(ConfigList);
     const settings = settingsWithin(await this.project(flags), this.clusters.settings);

@@ -10,6 +10,8 @@ export default class FaultList extends BaseCommand {
     'Includes the faults of nodes that are down, which they will have once they start. A fault for single commands shows how often it has struck.';
   static override examples = ['<%= config.bin %> fault list', '<%= config.bin %> fault list --json'];
 
+  protected override isHarmless = true;
+
   async run(): Promise<{ readonly cluster: string; readonly faults: readonly ClusterFault[] }> {
     const { flags } = await this.parse(FaultList);
     const backend = this.backend(flags);

@@ -16,6 +16,8 @@ export default class LeaderShow extends BaseCommand {
 
   static override flags = { shard: shardFlag };
 
+  protected override isHarmless = true;
+
   async run(): Promise<{ leader: string; term: number }> {
     const { flags } = await this.parse(LeaderShow);
     const backend = this.backend(flags);

@@ -1,7 +1,9 @@
 /** The user's defaults for flags and for the REPL. */
 
 import { parseChoice } from '../../base/errors/did-you-mean.js';
+import { type UserError, usageError } from '../../base/errors/user-error.js';
 import { readFrom } from '../../base/errors/wrong-value.js';
+import { visible } from '../../base/text/printable.js';
 import type { Consistency, EngineName } from '../../contracts/report/engines.js';
 
 export const TEMPOS = ['normal', 'slow'] as const;
@@ -82,12 +84,34 @@ export interface Project {
   readonly cluster: string;
 }
 
+/** Its file belongs to another user, or is missing although the folder has a cluster. */
+export interface UnusableProject extends Project {
+  readonly problem: 'foreign' | 'missing';
+}
+
+export function describeUnusable({ cluster, file, problem }: UnusableProject): string {
+  return problem === 'foreign'
+    ? `${visible(file)} is not used, because it belongs to another user.`
+    : `${visible(file)} is missing, although its folder has the cluster "${cluster}".`;
+}
+
+/** For whatever could change the `fallback` cluster, which the user has not named and most likely does not mean. */
+export function unnamedClusterError(project: UnusableProject, fallback: string): UserError {
+  return usageError(
+    'CLUSTER_NOT_NAMED',
+    `${describeUnusable(project)} So it is unclear which cluster you mean. Nothing was done.`,
+    project.problem === 'foreign'
+      ? `Run the command as the owner of the file, or name a cluster, as in: -c ${fallback}`
+      : `Name one with -c ${project.cluster} or -c ${fallback}, or write the file again: conclave init`,
+  );
+}
+
 /** All methods throw a usage error for an unknown name, and list the known ones. */
 export interface Settings {
   /** The project that the working directory is in. */
   readonly project: Project | null;
-  /** The file of a project that is not used, because it belongs to another user. */
-  readonly foreignFile: string | null;
+  /** The project that would apply if its file were in order. */
+  readonly unusableProject: UnusableProject | null;
   /** The value from the configuration, else the built-in default; ignores the environment. A project chooses `cluster`. */
   value<Name extends SettingName>(name: Name): SettingValues[Name];
   /** Every setting with the value that applies if no flag is given. */

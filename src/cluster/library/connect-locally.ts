@@ -8,6 +8,7 @@ import type { NodeAddress } from '../api/backend.js';
 import { ClientError } from '../api/client-error.js';
 import { checkClusterName, PORT_MAX } from '../api/clusters.js';
 import type { ConnectionSettings } from '../api/connection-commands.js';
+import { unnamedClusterError } from '../api/settings.js';
 import { connectToAny } from '../client/connect-to-any.js';
 import type { ConnectOptions as Handshake } from '../client/connect-to-node.js';
 import { nodeReport } from '../client/node-report.js';
@@ -36,6 +37,9 @@ export async function connectLocally(cluster: unknown, options: ConnectOptions):
 function byName(given: string | undefined, timeoutMs: number): LocalAccess {
   const clusters = LocalClusters.of(process.env);
   const name = given ?? (process.env.CONCLAVE_CLUSTER || clusters.settings.value('cluster'));
+  const { unusableProject } = clusters.settings;
+  if (unusableProject !== null && given === undefined && !process.env.CONCLAVE_CLUSTER)
+    throw unnamedClusterError(unusableProject, name);
   checkClusterName(name);
   return LocalAccess.of(clusters.open(name), timeoutMs);
 }

@@ -12,6 +12,7 @@ import { withoutPasswords } from '../../base/text/url-passwords.js';
 import type { Backend } from '../../cluster/api/backend.js';
 import { type Clusters, checkClusterName, clusterOption } from '../../cluster/api/clusters.js';
 import { finishingAdvice, loadsFiles } from '../../cluster/api/operation.js';
+import { describeUnusable, unnamedClusterError } from '../../cluster/api/settings.js';
 import { type CommandContext, processContext } from './command-context.js';
 import { FoldedArguments } from './flags/folded-arguments.js';
 import { givenFlags } from './flags/given-flags.js';
@@ -65,6 +66,9 @@ export abstract class BaseCommand extends Command {
   /** The names of the flags that the user typed for this command. Known after `parse`. */
   protected typedFlags: readonly string[] = [];
 
+  /** The command changes no data and disturbs no node, so it may fall back on a cluster that the user might not mean. */
+  protected isHarmless = false;
+
   /** The command line names the cluster, or the user has already been told why it is not that of the project. */
   private isChoiceClear = false;
 
@@ -92,6 +96,9 @@ export abstract class BaseCommand extends Command {
   /** The name of the chosen cluster: the flag overrides the environment, then come the project and the settings. */
   protected clusterName(flags: GlobalFlags): string {
     const name = flags.cluster ?? this.clusters.settings.value('cluster');
+    const { unusableProject } = this.clusters.settings;
+    if (unusableProject !== null && flags.cluster === undefined && !this.isHarmless)
+      throw unnamedClusterError(unusableProject, name);
     if (!this.isChoiceClear) this.warnOfUnusedProject(name);
     this.isChoiceClear = true;
     return name;
@@ -107,15 +114,15 @@ export abstract class BaseCommand extends Command {
 
   private warnOfUnusedProject(chosen: string): void {
     const { clusters } = this;
-    const { foreignFile, project } = clusters.settings;
-    const file = foreignFile ?? project?.file;
+    const { project, unusableProject } = clusters.settings;
     // Under `run` and `explore`, the temporary cluster is the one that is meant.
-    if (file === undefined || chosen === project?.cluster || clusters.isTemporary(chosen)) return;
-    this.warning(
-      project === null
-        ? `${visible(file)} is not used, because it belongs to another user. This command uses the cluster "${chosen}".`
-        : `CONCLAVE_CLUSTER overrides ${visible(file)}, so this command uses the cluster "${chosen}". To use that of the project: unset CONCLAVE_CLUSTER`,
-    );
+    if (chosen === (project ?? unusableProject)?.cluster || clusters.isTemporary(chosen)) return;
+    if (unusableProject !== null)
+      this.warning(`${describeUnusable(unusableProject)} This command uses the cluster "${chosen}".`);
+    if (project !== null)
+      this.warning(
+        `CONCLAVE_CLUSTER overrides ${visible(project.file)}, so this command uses the cluster "${chosen}". To use that of the project: unset CONCLAVE_CLUSTER`,
+      );
   }
 
   /** The chosen cluster. Throws if it does not exist, and lists those that do. */

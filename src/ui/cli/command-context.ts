@@ -69,7 +69,7 @@ export const processContext: CommandContext = {
   /** The only place that chooses the backend. */
   get clusters() {
     const clusters = LocalClusters.of(process.env);
-    adviseWithin(clusters.settings.project);
+    adviseWithin(clusters.settings.project ?? clusters.settings.unusableProject);
     return clusters;
   },
   write: writeOutput,

@@ -14,15 +14,15 @@ import { findSetting, listSettings } from './settings-sources.js';
 
 export class LocalSettings implements Settings {
   readonly project: Project | null;
-  readonly foreignFile: string | null;
+  readonly unusableProject: Settings['unusableProject'];
 
   constructor(
     private readonly home: Home,
     workingDirectory: string,
   ) {
-    const found = findProject(workingDirectory);
+    const found = findProject(workingDirectory, home);
     this.project = found.project;
-    this.foreignFile = found.foreignFile;
+    this.unusableProject = found.unusableProject;
   }
 
   value<Name extends SettingName>(name: Name): SettingValues[Name] {

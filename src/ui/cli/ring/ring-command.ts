@@ -46,6 +46,8 @@ export interface RingFlags extends GlobalFlags {
 }
 
 export abstract class RingCommand extends BaseCommand {
+  protected override isHarmless = true;
+
   /** Uses `--nodes`, or the nodes of the cluster, which does not have to run. Throws a `UserError`. */
   protected ring(flags: RingFlags): Ring {
     const nodes = flags.nodes ?? this.cluster(flags).nodes.map(({ id }) => id);

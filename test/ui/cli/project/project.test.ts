@@ -2,12 +2,15 @@
 import { execFileSync } from 'node:child_process';
 import { chownSync, mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, expect, test, vi } from 'vitest';
+import { afterEach, beforeAll, describe, expect, test, vi } from 'vitest';
 import Up from '../../../../commands/up.js';
+import { saveClusterRecord } from '../../../../src/cluster/local/registry/registry.js';
 import { clusterNameOf, findProject } from '../../../../src/cluster/local/settings/find-project.js';
 import { PROJECT_KEYS, projectSchema, REFUSED_KEYS } from '../../../../src/ui/cli/project/project-keys.js';
 import { projectRequest } from '../../../../src/ui/cli/project/project-request.js';
 import { readProject } from '../../../../src/ui/cli/project/read-project.js';
+import { clusterRecord } from '../../../cluster/local/cluster-record.js';
+import { freePort } from '../../../cluster/local/free-ports.js';
 import { collectingContext } from '../commands-in-process.js';
 import { Checkout } from './checkout.js';
 
@@ -29,12 +32,83 @@ test('the name of a checkout never changes, and is valid for any folder', () => 
 });
 
 test('the nearest file is found from below, and through a link', () => {
-  const { cluster, file, folder } = new Checkout({});
+  const { cluster, file, folder, home } = new Checkout({});
   mkdirSync(join(folder, 'a/b'), { recursive: true });
   symlinkSync(join(folder, 'a/b'), join(folder, '../link'));
-  expect(findProject(join(folder, '..')).project).toBeNull();
+  expect(findProject(join(folder, '..'), home).project).toBeNull();
   writeFileSync(join(folder, '../conclave.config.json'), '{}');
-  expect(findProject(join(folder, '../link')).project).toEqual({ cluster, file, folder });
+  expect(findProject(join(folder, '../link'), home).project).toEqual({ cluster, file, folder });
+});
+
+test('the search ends at a worktree or a clone within the checkout, but not at a submodule or a package', () => {
+  const { folder, home } = new Checkout({});
+  const git = (...words: string[]) =>
+    execFileSync(
+      'git',
+      ['-c', 'user.name=x', '-c', 'user.email=x@localhost', '-c', 'protocol.file.allow=always', ...words],
+      { cwd: folder, stdio: 'ignore' },
+    );
+  const found = (path: string) => {
+    mkdirSync(join(folder, path), { recursive: true });
+    return findProject(join(folder, path), home).project?.folder ?? null;
+  };
+  git('init', 'embedded');
+  git('-C', 'embedded', 'commit', '--allow-empty', '-m', 'First');
+  expect(found('embedded')).toBe(folder);
+  git('init');
+  git('commit', '--allow-empty', '-m', 'First');
+  git('worktree', 'add', 'trees/old');
+  git('clone', '.', 'clone');
+  git('submodule', 'add', join(folder, 'embedded'), 'worktrees/module');
+  git('submodule', 'add', join(folder, 'embedded'), 'embedded');
+  expect(['trees/old', 'trees/old/src', 'clone/src'].map(found)).toEqual([null, null, null]);
+  for (const path of ['worktrees/module', 'embedded', 'packages/web']) expect(found(path)).toBe(folder);
+  writeFileSync(join(folder, 'trees/old/conclave.config.json'), '{}');
+  expect(found('trees/old/src')).toBe(join(folder, 'trees/old'));
+});
+
+describe.each(['missing', 'foreign'])('with a %s file', (problem) => {
+  const words = problem === 'missing' ? 'is missing, although its folder has' : 'belongs to another user';
+  const maySetOwner = problem === 'missing' || process.getuid?.() === 0;
+  let port: number;
+  beforeAll(async () => {
+    port = await freePort();
+  });
+  const checkout = () => {
+    const made = new Checkout({});
+    const members = [{ id: 'n1', host: '127.0.0.1', clientPort: port }];
+    saveClusterRecord(made.home, clusterRecord(members, { name: made.cluster }));
+    saveClusterRecord(made.home, clusterRecord(members));
+    if (problem === 'missing') rmSync(made.file);
+    else chownSync(made.file, 12_345, 12_345);
+    return made;
+  };
+
+  test.runIf(maySetOwner).each([
+    ['reset', '--yes'],
+    ['import', 'keys.redis'],
+    ['put', 'a', '1'],
+    ['del', '--match', '*', '--yes'],
+    ['exec', '--', 'FLUSHALL'],
+    ['exec', '--', 'EVAL', 'return 1', '0'],
+    ['repl', '-e', 'FLUSHALL'],
+    ['dev', '--', 'true'],
+    ['down', '--wipe', '--yes'],
+    ['node kill', 'all'],
+  ])('%s %s stops', async (command, ...rest) => {
+    expect(await checkout().run(command, ...rest)).toMatchObject({
+      code: 2,
+      stderr: expect.stringMatching(`${words}.* unclear which cluster you mean. Nothing was done`),
+    });
+  });
+
+  test.runIf(maySetOwner)('a harmless command warns, and a named cluster can be changed', async () => {
+    const made = checkout();
+    for (const command of ['status', 'down'])
+      expect(await made.run(command)).toMatchObject({ code: 0, stderr: expect.stringContaining(words) });
+    expect(await made.run('down', '--wipe', '--yes', '-c', 'default')).toMatchObject({ code: 0, stderr: '' });
+    expect(made.clusters.names()).toEqual([made.cluster]);
+  });
 });
 
 test('comments, trailing commas, units and links within the project work', async () => {
