@@ -48,7 +48,7 @@ The file appears under its name only once it is complete, and replaces an older 
         'Name a file, or use a pipe without --json: conclave backup - | gzip > FILE',
       );
     }
-    const backend = this.backend(flags);
+    const backend = await this.wokenBackend(flags);
     const timeoutMs = this.timeoutMs(flags);
     const node = flags.at === undefined ? null : await resolveOne(backend, flags.at, timeoutMs);
     const request = { backend, file: isStreamed ? new StandardOutput() : args.file, node, timeoutMs };

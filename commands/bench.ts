@@ -26,7 +26,7 @@ Exits with code 1 if no request succeeds.`;
     const { flags } = await this.parse(Bench);
     const plan = planOf(flags);
     this.requireFirstDatabase();
-    const backend = this.backend(flags);
+    const backend = await this.wokenBackend(flags);
     const [{ runBench }, { formatBench }, { benchToJson }, { glyphsFor }] = await Promise.all([
       import('../src/ui/cli/bench/run-bench.js'),
       import('../src/ui/cli/bench/bench-text.js'),

@@ -29,7 +29,7 @@ In a pipe, prints one event per line; with --json, as JSON.`;
   async run(): Promise<undefined> {
     const { flags } = await this.parse(Dash);
     this.isHarmless = flags.readonly || this.jsonEnabled() || !process.stdout.isTTY;
-    const backend = this.backend(flags);
+    const backend = await this.wokenBackend(flags);
     const { LiveSource } = await import('../src/ui/dashboard/live/live-source.js');
     const source = new LiveSource(backend, () => this.clusters.open(backend.name));
     const { isTerminal, printDashboard } = await import('../src/ui/dashboard/plain/print-dashboard.js');
@@ -66,6 +66,7 @@ In a pipe, prints one event per line; with --json, as JSON.`;
     return openPanelSession({
       table: commandTableOf(this.config),
       clusters: this.clusters,
+      wake: (cluster) => this.wake(cluster, flags),
       timeoutMs: this.timeoutMs(flags),
       cluster: this.clusterName(flags),
       timeout: flags.timeout ?? null,

@@ -48,7 +48,7 @@ export default class Del extends KeyCommand {
         'Keys and --match cannot be combined.',
         "Quote the pattern, so that the shell does not expand it: --match 'session:*'",
       );
-    const access = this.access(flags);
+    const access = await this.access(flags);
     const deleted =
       match === undefined
         ? await withKeys(access, (cluster) => cluster.delete(keys.map(toBinary), fence))

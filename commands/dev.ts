@@ -1,13 +1,20 @@
 /** `conclave dev`. */
+import { randomUUID } from 'node:crypto';
 import { string } from '@oclif/core/args';
 import { inheritedDescriptors } from '../src/base/process/proc-files.js';
+import { withMark } from '../src/base/process/process-family.js';
 import type { ProgramOrder } from '../src/base/process/program-thread.js';
-import { checkCommand, ProgramError, runProgram } from '../src/base/process/run-program.js';
+import { checkCommand, type ProgramEnd, ProgramError, runProgram } from '../src/base/process/run-program.js';
 import { Supervisor } from '../src/base/process/supervisor.js';
 import { InterruptedError } from '../src/base/system/interruption.js';
 import { formatJson } from '../src/base/text/printable.js';
 import type { Backend } from '../src/cluster/api/backend.js';
-import type { UpRequest } from '../src/cluster/api/clusters.js';
+import {
+  clusterOption,
+  DAEMON_CONNECT_MS,
+  type Daemons,
+  type UpRequest,
+} from '../src/cluster/api/clusters.js';
 import { bracketed, environmentOf } from '../src/cluster/api/environment.js';
 import { type ClusterEvent, isSample } from '../src/contracts/trace/events.js';
 import { BaseCommand, type GlobalFlags } from '../src/ui/cli/base-command.js';
@@ -15,7 +22,7 @@ import { creationFlags } from '../src/ui/cli/clusters/creation-flags.js';
 import { formatFailures } from '../src/ui/cli/clusters/failures-text.js';
 import { warnOfReaders } from '../src/ui/cli/clusters/given-password.js';
 import { START_PROGRESS_LINE_MS } from '../src/ui/cli/clusters/start-progress.js';
-import { formatLoaded, runUp } from '../src/ui/cli/clusters/up-command.js';
+import { formatChangedData, formatLoaded, runUp } from '../src/ui/cli/clusters/up-command.js';
 import { givenFlags } from '../src/ui/cli/flags/given-flags.js';
 import { dataFlag } from '../src/ui/cli/flags/value-flags.js';
 import { streamEvents } from '../src/ui/cli/logs/event-stream.js';
@@ -34,7 +41,7 @@ export default class Dev extends BaseCommand {
   static override description =
     `Starts the cluster if needed, and runs everything after "--" with REDIS_URL and the other variables of "conclave env". Without a command, stays in the foreground and prints the events of the cluster, as a Procfile needs it.
 
-A cluster that "dev" started stops when the last "dev" that uses it has ended, even by SIGKILL. After "conclave up", it keeps running. A new cluster gets a standalone endpoint, or a plain one with shards, unless you choose otherwise. "conclave init" gives each checkout a cluster of its own.
+A cluster that "dev" started stops when its last user has ended, even by SIGKILL. Its users are "dev", a daemon of your command that is connected to it, and the commands on its data, which start it again. After "conclave up", it keeps running. A new cluster gets a standalone endpoint, or a plain one with shards, unless you choose otherwise. "conclave init" gives each checkout a cluster of its own.
 
 Exits with the code of the command, with 128 plus the number of the signal that ended it, or with 127 if it does not exist. With --json, events and errors of conclave are JSON.`;
   static override examples = [
@@ -64,19 +71,24 @@ Exits with the code of the command, with 128 plus the number of the signal that 
       givenFlags(flags, raw),
       this.context,
     );
-    const work = async (): Promise<void> => {
+    const use = await this.clusters.join(name);
+    try {
       await this.start({ ...shape, name, wait: true, rollback: true, isForDev: true }, flags);
       const backend = this.backend(flags);
       this.warnOfMissingKeys(backend);
       const variables = environmentOf(backend, this.clusters.files.folder);
       const ready = `Cluster "${name}" is ready at ${bracketed(variables.REDIS_HOST ?? '')}:${variables.REDIS_PORT}.\n`;
-      if (command.length === 0) return this.printEvents(backend, ready);
+      if (command.length === 0) return await this.printEvents(backend, ready);
       this.remark(ready);
-      await this.runCommand({ command, stdio, environment: { ...process.env, ...variables } });
-    };
-    await this.clusters.whileUsing(name, work, () =>
-      this.remark(`Stopped cluster "${name}". Its data is kept.\n`),
-    );
+      const mark = randomUUID();
+      const environment = withMark({ ...process.env, ...variables }, mark);
+      const { interruption } = await this.runCommand({ command, stdio, environment });
+      // After Ctrl-C, a detached process is no daemon that is still starting.
+      const daemons = await use.handOver(mark, interruption === null);
+      if (daemons !== null) this.remark(describeDaemons(name, daemons));
+    } finally {
+      if (await use.leave()) this.remark(`Stopped cluster "${name}". Its data is kept.\n`);
+    }
   }
 
   override async catch(error: Error): Promise<void> {
@@ -85,31 +97,34 @@ Exits with the code of the command, with 128 plus the number of the signal that 
   }
 
   private async start(request: UpRequest, flags: GlobalFlags): Promise<void> {
-    const {
-      failed,
-      loaded = [],
-      unapplied = [],
-    } = await runUp(this.clusters, request, {
+    const result = await runUp(this.clusters, request, {
       timeoutMs: this.timeoutMs(flags),
       isPatient: flags.timeout === undefined,
       progress: this.progress(START_PROGRESS_LINE_MS),
       interruptible: this.context.interruptible,
     });
-    this.remark(formatLoaded(loaded) + warnOfReaders(request.defaults.passwordFile) + formatFailures(failed));
+    const { failed, loaded = [], unapplied = [] } = result;
+    this.remark(
+      formatLoaded(loaded) +
+        warnOfReaders(request.defaults.passwordFile) +
+        formatFailures(failed) +
+        formatChangedData(result),
+    );
     for (const setting of unapplied) this.warning(describeUnapplied(setting));
     // A signal during the last step of the start must not be lost.
     if (this.context.interruption !== null) throw new InterruptedError('Interrupted.');
   }
 
-  private async runCommand(order: ProgramOrder): Promise<void> {
-    const supervisor = new Supervisor();
+  private async runCommand(order: ProgramOrder): Promise<ProgramEnd> {
+    const supervisor = new Supervisor({ sparesDetached: true });
     try {
       await supervisor.ready;
-      const { exitCode } = await runProgram(order, supervisor, {
+      const end = await runProgram(order, supervisor, {
         started: () => undefined,
         graceMs: () => CHILDREN_GRACE_MS,
       });
-      this.context.setExitCode(exitCode);
+      this.context.setExitCode(end.exitCode);
+      return end;
     } finally {
       supervisor.dismiss();
     }
@@ -132,4 +147,11 @@ Exits with the code of the command, with 128 plus the number of the signal that 
       );
     });
   }
+}
+
+function describeDaemons(name: string, { clients, running }: Daemons): string {
+  const stop = `To stop it now: conclave down${clusterOption(name)}`;
+  return clients.length > 0
+    ? `Cluster "${name}" keeps running while process ${clients[0]}, which your command started, is its client. ${stop}\n`
+    : `Your command has left process ${running[0]} running. If it connects within ${DAEMON_CONNECT_MS / 1000} s, cluster "${name}" keeps running for it. ${stop}\n`;
 }

@@ -20,7 +20,7 @@ Exits with code 1 if your change was not written. The error then names a file th
 
   async run(): Promise<unknown> {
     const { args, flags } = await this.parse(Edit);
-    const access = this.access({ ...flags, consistency: 'linearizable' });
+    const access = await this.access({ ...flags, consistency: 'linearizable' });
     const { lendTerminal } = this.context;
     if (lendTerminal === undefined) {
       throw usageError(

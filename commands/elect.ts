@@ -44,11 +44,13 @@ export default class Elect extends HoldingCommand {
     const { args, flags } = await this.parse(Elect);
     const { command, own } = this.split([args.name, ...(args.words ?? [])]);
     const name = lockNameOf(args.name);
+    this.isHarmless = flags.observe;
     if (flags.observe) {
       if ((args.words?.[0] ?? flags.ttl ?? flags.wait) !== undefined)
         throw this.wrongUsage('--observe takes no value, command, --ttl or --wait.');
+      const access = await this.access(flags);
       return this.follow((signal) =>
-        withKeys(this.access(flags), async ({ locks }) => {
+        withKeys(access, async ({ locks }) => {
           for await (const leader of locks.observe(name, signal)) this.show(name, leader);
         }),
       );

@@ -47,8 +47,8 @@ export default class Exec extends KeyCommand {
       const message = 'This command changes its connection, and "exec" does not use that of the REPL.';
       throw usageError('NOT_HERE', message, 'Type the Redis command on a line of its own.');
     }
-    if (isFollowed(request)) return this.listen(this.access(flags), request);
-    const access = this.access(flags);
+    if (isFollowed(request)) return this.listen(await this.access(flags), request);
+    const access = await this.access(flags);
     const { confirmCommand, formatValue } = this.context;
     await confirmCommand?.(access.backend, request, access.timeoutMs);
     const reply = await withKeys(access, (keys) =>

@@ -57,7 +57,7 @@ The file appears only once it is complete, and replaces an older one. If its nam
       );
     const { match, prefix = '' } = flags;
     const choice = match === undefined ? { prefix: toBinary(prefix) } : { pattern: patternBytes(match) };
-    const backend = this.backend(flags);
+    const backend = await this.wokenBackend(flags);
     const target = isStreamed ? new StandardOutput('export') : args.file;
     const exported = await this.transfer(flags, (options) =>
       runExport(

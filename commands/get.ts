@@ -41,7 +41,7 @@ Exits with code 1 if the key does not exist.`;
   async run(): Promise<unknown> {
     const { args, flags } = await this.parse(Get);
     const key = toBinary(args.key);
-    const value = await withKeys(this.access(flags), (keys) => getAnyKey(keys, key, flags.limit));
+    const value = await withKeys(await this.access(flags), (keys) => getAnyKey(keys, key, flags.limit));
     if (typeof value !== 'string') return { ...toJsonField('key', key), ...this.show(value, flags.limit) };
     if (!this.jsonEnabled()) {
       const { showsValues, endsValues, formatValue = toPrintable } = this.context;

@@ -38,7 +38,7 @@ If the cluster refuses a command, the import stops and exits with code 1. The er
         'Standard input must be a pipe or a file.',
         'To type commands: conclave repl',
       );
-    const backend = this.backend(flags);
+    const backend = await this.wokenBackend(flags);
     const loaded = await this.transfer(flags, (options) => runImport(backend, args.file, options));
     this.printLoaded(loaded);
     return { cluster: backend.name, ...loaded[0] };

@@ -30,7 +30,9 @@ export default class Incr extends KeyCommand {
   async run(): Promise<unknown> {
     const { args, flags } = await this.parse(Incr);
     const key = toBinary(args.key);
-    const value = await withKeys(this.access(flags), (keys) => keys.increment(key, flags.by, flags.fence));
+    const value = await withKeys(await this.access(flags), (keys) =>
+      keys.increment(key, flags.by, flags.fence),
+    );
     this.print(`${value}\n`);
     return { ...toJsonField('key', key), value: Number.isSafeInteger(Number(value)) ? Number(value) : value };
   }

@@ -34,14 +34,14 @@ export default class Locks extends KeyCommand {
     this.isHarmless = flags.break === undefined;
     const name = args.name === undefined ? null : lockNameOf(args.name);
     if (flags.break) {
-      if (name !== null) return this.breakLock(this.access(flags), name);
+      if (name !== null) return this.breakLock(await this.access(flags), name);
       throw usageError(
         'USAGE',
         '--break needs the name of a lock.',
         'Example: conclave locks --break deploy',
       );
     }
-    const found = await withKeys(this.access(flags), async ({ locks }) =>
+    const found = await withKeys(await this.access(flags), async ({ locks }) =>
       name === null ? locks.list() : [await locks.info(name)],
     );
     this.print(found.length === 0 ? 'No lock is held.\n' : formatLocks(found));

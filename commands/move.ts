@@ -73,6 +73,7 @@ Either side may be a URL of Redis 7 or later, or of any node of a Redis Cluster:
 
   async run(): Promise<unknown> {
     const { flags } = await this.parse(Move);
+    for (const side of [flags.from, flags.to]) if (typeof side === 'string') await this.wake(side, flags);
     const sides = await moveSides(flags, this.clusters, this.context);
     const { from, to } = sides;
     this.remark(literalRemark(flags.prefix, 'prefix', () => 'Give only the text with which the keys begin.'));

@@ -46,7 +46,7 @@ If the command fails with UNKNOWN_OUTCOME, the value may or may not be written. 
 
   async run(): Promise<unknown> {
     const { args, flags } = await this.parse(Put);
-    const access = this.access(flags);
+    const access = await this.access(flags);
     const options = {
       fence: flags.fence,
       ttlMs: flags.ttl,

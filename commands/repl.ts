@@ -47,6 +47,7 @@ With -e or -f, or in a pipe, runs the lines without a prompt or colours and stop
     const basis = {
       table: commandTableOf(this.config),
       clusters: this.clusters,
+      wake: (cluster: string) => this.wake(cluster, flags),
       timeoutMs: this.timeoutMs(flags),
       settings: {
         cluster: this.clusterName(flags),
@@ -56,6 +57,8 @@ With -e or -f, or in a pipe, runs the lines without a prompt or colours and stop
         mode: this.jsonEnabled() ? ('json' as const) : ('text' as const),
       },
     };
+    // The REPL also opens on a cluster that cannot start, and its first command on data then reports why.
+    await basis.wake(basis.settings.cluster).catch(() => undefined);
     const { execute = [], file = null } = flags;
     const request = { executed: execute, file, keepsGoing: flags['keep-going'] };
     this.context.setExitCode(await startRepl(basis, request));

@@ -33,7 +33,7 @@ In the REPL, "reset" is Redis's RESET, which resets only the connection.`;
 
   async run(): Promise<unknown> {
     const { flags } = await this.parse(Reset);
-    const backend = this.backend(flags);
+    const backend = await this.wokenBackend(flags);
     const project = flags.data === undefined ? await this.project(flags) : null;
     const files = flags.data ?? (project === null ? backend.dataFiles : project.settings.data) ?? [];
     const loading = files.length === 0 ? '' : `, and load ${listed(files.map(toPrintableText))}`;

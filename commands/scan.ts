@@ -87,7 +87,7 @@ export default class Scan extends KeyCommand {
     const choice =
       flags.match === undefined ? { prefix: toBinary(prefix) } : { pattern: patternBytes(flags.match) };
     const limit = flags.all ? Number.POSITIVE_INFINITY : flags.limit;
-    const { complete, count, items } = await withKeys(this.access(flags), (cluster) =>
+    const { complete, count, items } = await withKeys(await this.access(flags), (cluster) =>
       flags.all && !this.context.embedsJson
         ? this.stream(cluster, choice, flags.values)
         : this.list(cluster, choice, flags.values, limit),

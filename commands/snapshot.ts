@@ -27,7 +27,7 @@ Prints the last log entry in each snapshot, and the size of the log before and a
 
   async run(): Promise<unknown> {
     const { args, flags } = await this.parse(Snapshot);
-    const backend = this.backend(flags);
+    const backend = await this.wokenBackend(flags);
     const { failed, nodes } = await this.context.interruptible((signal) =>
       takeSnapshots(backend, args.selector, { timeoutMs: this.timeoutMs(flags), signal }, this.progress()),
     );

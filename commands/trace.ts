@@ -29,7 +29,7 @@ An arrow that ends in "✗" was lost; one that ends in "?" went to a node that r
 
   async run(): Promise<unknown> {
     const { args, flags } = await this.parse(Trace);
-    const backend = this.backend(flags);
+    const backend = await this.wokenBackend(flags);
     const { commandTableOf } = await import('../src/ui/cli/command-table.js');
     const { printTrace } = await import('../src/ui/cli/trace/print-trace.js');
     const { redisSyntax } = await import('../src/base/resp/catalog/catalog.js');

@@ -8,7 +8,7 @@ import { creationFlags } from '../src/ui/cli/clusters/creation-flags.js';
 import { formatFailures } from '../src/ui/cli/clusters/failures-text.js';
 import { warnOfReaders } from '../src/ui/cli/clusters/given-password.js';
 import { START_PROGRESS_LINE_MS } from '../src/ui/cli/clusters/start-progress.js';
-import { formatUpResult, runUp } from '../src/ui/cli/clusters/up-command.js';
+import { formatChangedData, formatUpResult, runUp } from '../src/ui/cli/clusters/up-command.js';
 import { givenFlags } from '../src/ui/cli/flags/given-flags.js';
 import { dataFlag } from '../src/ui/cli/flags/value-flags.js';
 import { describeUnapplied, projectRequest } from '../src/ui/cli/project/project-request.js';
@@ -63,7 +63,11 @@ Nodes that cannot start are reported, and the others keep running. Exits with co
     });
     const isImplied = project !== null && flags.cluster === undefined;
     this.print(formatUpResult(result, this.paint, isImplied ? '' : undefined));
-    this.remark(warnOfReaders(request.defaults.passwordFile) + formatFailures(result.failed));
+    this.remark(
+      warnOfReaders(request.defaults.passwordFile) +
+        formatFailures(result.failed) +
+        formatChangedData(result),
+    );
     const { failed, status, unapplied = [] } = result;
     for (const setting of unapplied) this.warning(describeUnapplied(setting));
     return { ...status, failed, ...(project && { unapplied }) };

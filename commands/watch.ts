@@ -72,9 +72,10 @@ Exits with code 0 after --count changes, with 1 if the next changes are no longe
       if (state.kind === 'live' && !initial) position ??= state.revisions?.map((revision) => revision + 1);
       this.remark(stateLine(state));
     };
+    const access = await this.access({ ...flags, consistency: 'linearizable' });
     const program = command && { command, supervisor: new Supervisor() };
     await this.follow((signal) =>
-      withKeys(this.access({ ...flags, consistency: 'linearizable' }), async (keys) => {
+      withKeys(access, async (keys) => {
         for await (const change of keys.watchChanges({ ...scope, from, initial, signal, onState })) {
           if (program === null) this.show(change);
           else await runForChange(program.command, change, program.supervisor, signal);

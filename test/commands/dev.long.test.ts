@@ -1,8 +1,13 @@
 /** `init`, `dev` and the clusters of projects, with real processes. */
+
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, onTestFinished, test } from 'vitest';
-import { identityOf } from '../../src/base/process/process-identity.js';
+import { identityOf, signalProcess, stateOf } from '../../src/base/process/process-identity.js';
+import { findNodeProcesses } from '../../src/cluster/local/processes/process-table.js';
+import { readClusterRecord } from '../../src/cluster/local/registry/cluster-record.js';
 import { eventually } from '../eventually.js';
 import { ROOT } from '../examples/pages.js';
 import { Checkout } from '../ui/cli/project/checkout.js';
@@ -67,7 +72,7 @@ test('without a file, dev adds a standalone endpoint, and a cluster that up has 
 });
 
 test('up applies what it can of a changed file, and its advice for the rest keeps the data', async () => {
-  const checkout = new Checkout({ nodes: 1, tempo: 'normal' }, conclave.home);
+  const checkout = new Checkout({ nodes: 1, heartbeat: 60 }, conclave.home);
   const up = async () => JSON.parse((await checkout.run('up', '--json')).stdout);
   await up();
   await checkout.run('put', 'a', 'kept');
@@ -76,7 +81,7 @@ test('up applies what it can of a changed file, and its advice for the rest keep
   checkout.edit({ ...changed, nodes: 2 });
   expect(await up()).toMatchObject({
     endpoint: { standalone: true },
-    unapplied: ['tempo', 'data', 'nodes', 'engine', 'max-memory'].map((key) => ({ key })),
+    unapplied: ['heartbeat', 'data', 'nodes', 'engine', 'max-memory'].map((key) => ({ key })),
   });
   expect((await checkout.run('up', '--nodes', '2')).code).toBe(2);
   checkout.edit('<<<<<<< HEAD');
@@ -94,6 +99,139 @@ test('up applies what it can of a changed file, and its advice for the rest keep
   }
   expect(await up()).toMatchObject({ engine: 'paxos', unapplied: [] });
   expect((await checkout.run('get', 'a')).stdout.trim()).toBe('kept');
+});
+
+test('commands on data wake a cluster that rests, and keep it only while they run', async () => {
+  const checkout = new Checkout({ nodes: 1 }, conclave.home);
+  const dev = await startDev(checkout);
+  const repl = spawn(process.execPath, [SELF[1]!, 'repl'], {
+    cwd: checkout.folder,
+    env: { ...process.env, CONCLAVE_HOME: conclave.home.folder },
+  });
+  onTestFinished(() => void repl.kill('SIGKILL'));
+  const type = async (line: string) => {
+    repl.stdin.write(`${line}\n`);
+    return String((await once(repl.stdout, 'data'))[0]).trim();
+  };
+  expect(await type('INCR a')).toContain('1');
+  dev.child.kill('SIGTERM');
+  await dev.outcome;
+  expect(await type('INCR a')).toContain('2');
+  repl.kill('SIGKILL');
+  await eventually(() => expect(readClusterRecord(conclave.home, checkout.cluster)?.isResting).toBe(true));
+
+  expect((await checkout.run('status')).stdout).toMatch(/engine raft {3}stopped\n/);
+  expect((await checkout.run('ls')).stdout).toContain('stopped');
+  expect((await checkout.run('wait', '--for', 'leader', '--timeout', '50ms')).stderr).toContain(
+    '" is stopped.',
+  );
+  expect(conclave.pids()).toEqual([]);
+
+  const together = await Promise.all(
+    [1, 2, 3].map(() => conclave.run(['incr', 'a'], { cwd: checkout.folder })),
+  );
+  expect(together.map(({ stdout }) => stdout.trim()).sort()).toEqual(['3', '4', '5']);
+  await checkout.run('export', join(checkout.folder, 'saved.redis'));
+  expect(readFileSync(join(checkout.folder, 'saved.redis'), 'utf8')).toContain('SET a 5');
+  expect(await checkout.run('reset', '--yes')).toMatchObject({ code: 0 });
+  expect(conclave.pids()).toEqual([]);
+
+  await checkout.run('down');
+  expect(await checkout.run('get', 'a')).toMatchObject({
+    code: 1,
+    stderr: expect.stringContaining('" is stopped.'),
+  });
+  expect(conclave.pids()).toEqual([]);
+});
+
+test('nodes that the user has killed or stopped under dev stay down', async () => {
+  const checkout = new Checkout({ nodes: 1 }, conclave.home);
+  const dev = await startDev(checkout);
+  await checkout.run('node kill', 'all');
+  expect((await checkout.run('get', 'a')).stderr).toContain('n1 crashed');
+  dev.child.kill('SIGTERM');
+  await dev.outcome;
+  expect((await checkout.run('get', 'a')).stderr).toContain('" is stopped.');
+});
+
+/** A command that leaves a process in a session of its own, prints its pid, and then runs `rest`. That process connects on SIGUSR2. */
+function detaching(rest = '') {
+  const daemon = `process.on('SIGUSR2', () => require('net').connect(process.env.REDIS_PORT, '127.0.0.1').on('error', () => {}));
+    setTimeout(() => {}, 600_000); console.log()`;
+  const script = `const child = require('child_process').spawn(process.execPath, ['-e', process.argv[1]], { detached: true, stdio: ['ignore', 'pipe', 'ignore'] });
+    child.stdout.once('data', () => { console.error('pid ' + child.pid + ' '); child.stdout.destroy(); child.unref(); ${rest} })`;
+  return ['--', process.execPath, '-e', script, daemon];
+}
+
+function daemonIn(text: string) {
+  const daemon = identityOf(Number(/pid (\d+) /.exec(text)![1]))!;
+  onTestFinished(() => void signalProcess(daemon, 'SIGKILL'));
+  return daemon;
+}
+
+test.each(['SIGINT', 'SIGKILL'] as const)(
+  '%s spares what the command has detached, and stops the cluster',
+  async (signal) => {
+    const attached = `console.error('worker ' + require('child_process').spawn('sleep', ['600']).pid + ' ')`;
+    const dev = await startDev(new Checkout({ nodes: 1 }, conclave.home), detaching(attached), /worker \d+ /);
+    const daemon = daemonIn(dev.text);
+    dev.child.kill(signal);
+    await dev.outcome;
+    await eventually(() =>
+      expect([conclave.pids(), identityOf(Number(/worker (\d+)/.exec(dev.text)![1]))]).toEqual([[], null]),
+    );
+    expect(stateOf(daemon)).toBe('running');
+  },
+);
+
+test('a daemon keeps the cluster if it connects after dev has exited, and not otherwise', async () => {
+  const leave = async () => {
+    const checkout = new Checkout({ nodes: 1 }, conclave.home);
+    const { code, stderr } = await conclave.run(['dev', ...detaching()], { cwd: checkout.folder });
+    expect([code, stderr]).toEqual([0, expect.stringContaining('If it connects within 10 s')]);
+    const isRunning = () =>
+      findNodeProcesses(conclave.home).some(({ cluster }) => cluster === checkout.cluster);
+    return { daemon: daemonIn(stderr), isRunning };
+  };
+  const server = await leave();
+  signalProcess(server.daemon, 'SIGUSR2');
+  const builder = await leave();
+  await eventually(() => expect(builder.isRunning()).toBe(false));
+  expect([server.isRunning(), stateOf(builder.daemon)]).toEqual([true, 'running']);
+  signalProcess(server.daemon, 'SIGKILL');
+  await eventually(() => expect(conclave.pids()).toEqual([]));
+});
+
+test('a start says that a file of data has changed, and nothing about a removed default', async () => {
+  const checkout = new Checkout(
+    { nodes: 1, engine: 'raft', tempo: 'normal', data: ['keys.redis'] },
+    conclave.home,
+  );
+  const file = join(checkout.folder, 'keys.redis');
+  const remarks = async (content: string) => {
+    writeFileSync(file, content);
+    return (await checkout.run('up')).stderr;
+  };
+  await remarks('SET a 1\n');
+  checkout.edit({ nodes: 1, data: ['keys.redis'] });
+  expect(await remarks('SET a 1\n')).toBe('');
+  expect(await remarks('SET a 2\n')).toMatch(/^\S*keys.redis has changed since it was loaded\..*\n$/);
+  await checkout.run('reset', '--yes');
+  expect(await remarks('SET a 2\n')).toBe('');
+  writeFileSync(file, 'SET a 3\n');
+  await checkout.run('import', file);
+  checkout.edit({ data: ['keys.redis'] });
+  expect(await remarks('SET a 3\n')).toMatch(/^Warning: "nodes" .* was removed.*\nPut the key back.*\n$/);
+});
+
+test("a project's file neither chooses nor replaces the password of an open endpoint", async () => {
+  const checkout = new Checkout({ nodes: 1, 'password-file': 'pulled' }, conclave.home);
+  for (const name of ['pulled', 'mine']) writeFileSync(join(checkout.folder, name), name, { mode: 0o600 });
+  expect((await checkout.run('up', '--bind', '0.0.0.0')).stderr).toContain('cannot choose its password');
+  await checkout.run('up', '--bind', '0.0.0.0', '--password-file', join(checkout.folder, 'mine'));
+  await checkout.run('down');
+  expect((await checkout.run('up')).stderr).toContain('cannot replace its password');
+  expect(checkout.clusters.open(checkout.cluster).password).toBe('mine');
 });
 
 test('two checkouts run side by side, and one that is deleted keeps its data', async () => {

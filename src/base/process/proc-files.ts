@@ -6,6 +6,8 @@ const DESCRIPTORS = '/proc/self/fd';
 interface ProcessFacts {
   readonly parent: number;
   readonly group: number;
+  /** A bit for each of the first 31 signals that it ignores. */
+  readonly ignoredSignals: number;
   /** Null while it runs; 0 if no signal ended it. */
   readonly endingSignal: number | null;
 }
@@ -18,6 +20,7 @@ export function factsOf(pid: number): ProcessFacts | null {
     return {
       parent: Number(fields[1]),
       group: Number(fields[2]),
+      ignoredSignals: Number(fields[30]),
       endingSignal: fields[0] === 'Z' ? Number(fields[49]) & 0x7f : null,
     };
   } catch {

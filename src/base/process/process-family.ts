@@ -2,7 +2,7 @@
  * Ends a command with all that it has started. The command shares the process group of conclave, and so its terminal: a signal to
  * the group would hit others too. So its processes are found by their parents, and orphans by a mark in their environment.
  */
-import { execFile } from 'node:child_process';
+import { execFile, execFileSync } from 'node:child_process';
 import { readdirSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
@@ -15,20 +15,34 @@ export const SPARED_VARIABLE = 'CONCLAVE_OWN_PROCESS';
 const POLL_MS = 20;
 /** Processes of another user cannot be suspended, and may start new ones for ever. */
 const ROUNDS_MAX = 20;
+/** The bits of SIGHUP and SIGINT, and that of SIGTERM. */
+const HANGUP_AND_INTERRUPT = 0b11;
+const TERMINATE = 1 << 14;
 
 interface Running {
   readonly pid: number;
   readonly parent: number;
+  readonly group: number;
+  /** It ignores hangups and Ctrl-C, but not SIGTERM, as after `nohup COMMAND &`. Only Linux shows this. */
+  readonly isShielded?: boolean;
   readonly environment: string;
 }
 
 export class ProcessFamily {
   private known = new Set<number>();
 
-  /** `mark`: a text that only the environment of the command has. */
-  constructor(private readonly mark: string) {}
+  /**
+   * `mark`: a text that only the environment of the command has. `foreground`: the process group of conclave, if what the
+   * command has detached is to be spared, as Ctrl-C in a shell spares it.
+   */
+  constructor(
+    private readonly mark: string,
+    private foreground: readonly number[] | null = null,
+  ) {}
 
+  /** Adds the command itself, which may become the leader of a group. */
   add(pid: number): void {
+    this.foreground &&= [...this.foreground, pid];
     this.known.add(pid);
   }
 
@@ -66,7 +80,8 @@ export class ProcessFamily {
     return suspended.size > 0;
   }
 
-  private async find(): Promise<readonly number[]> {
+  /** The pids of the members that are running. */
+  async find(): Promise<readonly number[]> {
     const listed = process.platform === 'linux' ? listFromProc() : await listFromPs();
     const all = listed.filter(({ environment }) => !environment.includes(`${SPARED_VARIABLE}=`));
     const roots = all.filter(
@@ -77,8 +92,22 @@ export class ProcessFamily {
     for (const member of this.known) {
       for (const { parent, pid } of all) if (parent === member) this.known.add(pid);
     }
-    return [...this.known];
+    const { foreground } = this;
+    const isAttached = ({ group, isShielded, pid }: Running): boolean =>
+      foreground === null || foreground.includes(pid) || (foreground.includes(group) && !isShielded);
+    return all.filter((one) => this.known.has(one.pid) && isAttached(one)).map(({ pid }) => pid);
   }
+}
+
+/** A command under several supervisors, as with nested locks, carries the mark of each. */
+export function withMark(environment: NodeJS.ProcessEnv, mark: string): NodeJS.ProcessEnv {
+  return { ...environment, CONCLAVE_LOCK_MARKS: `${environment.CONCLAVE_LOCK_MARKS ?? ''} ${mark}`.trim() };
+}
+
+export function ownProcessGroup(): number {
+  return (
+    factsOf(process.pid)?.group ?? Number(execFileSync('/bin/ps', ['-o', 'pgid=', '-p', String(process.pid)]))
+  );
 }
 
 function send(signal: NodeJS.Signals, pids: Iterable<number>): void {
@@ -96,7 +125,13 @@ function listFromProc(): readonly Running[] {
     const pid = Number(name);
     const facts = Number.isInteger(pid) ? factsOf(pid) : null;
     return facts?.endingSignal === null
-      ? { pid, parent: facts.parent, environment: visibleEnvironmentOf(pid) }
+      ? {
+          pid,
+          parent: facts.parent,
+          group: facts.group,
+          isShielded: (facts.ignoredSignals & (HANGUP_AND_INTERRUPT | TERMINATE)) === HANGUP_AND_INTERRUPT,
+          environment: visibleEnvironmentOf(pid),
+        }
       : [];
   });
 }
@@ -114,13 +149,14 @@ export async function listFromPs(): Promise<readonly Running[]> {
   const options = { encoding: 'latin1', maxBuffer: Number.POSITIVE_INFINITY } as const;
   const { stdout: table } = await promisify(execFile)(
     '/bin/ps',
-    ['-axEww', '-o', 'pid=,ppid=,stat=,command='],
+    ['-axEww', '-o', 'pid=,ppid=,pgid=,stat=,command='],
     options,
   );
-  return [...table.matchAll(/^ *(\d+) +(\d+) +[^Z ]\S* *(.*)$/gm)].map(
-    ([, pid, parent, environment = '']) => ({
+  return [...table.matchAll(/^ *(\d+) +(\d+) +(\d+) +[^Z ]\S* *(.*)$/gm)].map(
+    ([, pid, parent, group, environment = '']) => ({
       pid: Number(pid),
       parent: Number(parent),
+      group: Number(group),
       environment,
     }),
   );

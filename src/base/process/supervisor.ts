@@ -8,7 +8,7 @@ import { randomUUID } from 'node:crypto';
 import { Worker } from 'node:worker_threads';
 import { UserError } from '../errors/user-error.js';
 import { builtFile } from '../system/built-file.js';
-import { ProcessFamily } from './process-family.js';
+import { ownProcessGroup, ProcessFamily, withMark } from './process-family.js';
 
 /** From SIGTERM to SIGKILL, unless a lease says otherwise. */
 export const GRACE_MS = 1000;
@@ -18,6 +18,7 @@ const SIGNAL_EXIT_CODES = { least: 129, most: 192 };
 export interface GuardOrder {
   /** See `ProcessFamily`. */
   readonly mark: string;
+  readonly foreground: readonly number[] | null;
   /** Null while the command is not running. */
   readonly pid: number | null;
   /** By `machineTimeMs`; null without a lease. Unlike a duration, it stays right if the order is late. */
@@ -48,7 +49,11 @@ export class Supervisor {
     this.spareThread = null;
   });
 
-  constructor() {
+  private readonly foreground: GuardOrder['foreground'];
+
+  /** `sparesDetached`: what the command has detached on purpose, such as a browser, is never ended. */
+  constructor({ sparesDetached = false } = {}) {
+    this.foreground = sparesDetached ? [ownProcessGroup()] : null;
     this.ready = new Promise((resolve, reject) => {
       const fail = (): void =>
         reject(
@@ -69,11 +74,10 @@ export class Supervisor {
   /** Call it before a command starts. Returns the environment to give it. */
   begin(environment: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
     const mark = randomUUID();
-    this.command = { mark, family: new ProcessFamily(mark), pid: null };
+    this.command = { mark, family: new ProcessFamily(mark, this.foreground), pid: null };
     this.ending = null;
     this.instructGuard();
-    // A command under several supervisors, as with nested locks, carries the mark of each.
-    return { ...environment, CONCLAVE_LOCK_MARKS: `${environment.CONCLAVE_LOCK_MARKS ?? ''} ${mark}`.trim() };
+    return withMark(environment, mark);
   }
 
   /** A thread that waits for one `ProgramOrder`. */
@@ -126,8 +130,13 @@ export class Supervisor {
   }
 
   private instructGuard(): void {
-    const { command, killAtMs } = this;
-    const order: GuardOrder | null = command && { mark: command.mark, pid: command.pid, killAtMs };
+    const { command, foreground, killAtMs } = this;
+    const order: GuardOrder | null = command && {
+      mark: command.mark,
+      foreground,
+      pid: command.pid,
+      killAtMs,
+    };
     this.guard.stdin.write(`${JSON.stringify(order)}\n`);
   }
 }

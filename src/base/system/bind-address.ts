@@ -22,9 +22,13 @@ export function parseBindAddress(text: string): string {
   );
 }
 
+export function isBeyondLoopback(bind: string | undefined): boolean {
+  return bind !== undefined && !isLoopback(bind);
+}
+
 /** Whether clients from beyond this machine could use the cluster without a password. */
 export function isExposed(bind: string | undefined, hasPassword: boolean): boolean {
-  return bind !== undefined && !hasPassword && !isLoopback(bind);
+  return !hasPassword && isBeyondLoopback(bind);
 }
 
 /** Throws a usage error. `written` is how the user writes the choices that it names. */

@@ -6,7 +6,7 @@ import type { ShardId, Sharding } from '../../contracts/shards/slots.js';
 import type { Condition } from './condition.js';
 import type { Control, Patience, WaitPatience } from './control.js';
 import type { Keys, KeysOptions } from './keys.js';
-import type { Operation, OperationState } from './operation.js';
+import type { Operation, OperationEnd, OperationState } from './operation.js';
 import type { ClusterStatus } from './status.js';
 import type { Watch } from './watch.js';
 
@@ -77,7 +77,11 @@ export interface Backend {
   /** Operations of several steps that have begun and not ended. */
   readonly operations: readonly Operation[];
   /** Saves the state of an operation that copies keys. Throws `CLUSTER_BUSY` if another process is working on it. */
-  markOperation(operation: Operation, state: OperationState, patience: Patience): Promise<void>;
+  markOperation(
+    operation: Operation,
+    state: OperationState,
+    patience: Patience & OperationEnd,
+  ): Promise<void>;
   /** Where moves note what they write into this cluster. It is deleted when the last one ends. */
   readonly moveJournalFile: string;
   /** Null if conclave did not start the processes. */

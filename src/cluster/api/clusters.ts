@@ -81,7 +81,7 @@ export interface UpRequest extends EndpointChoice {
   readonly operation?: Operation;
   /** The values of `usedKeys` in this request come from the project's file, so an existing cluster need not match them. */
   readonly project?: { readonly summary: ProjectSummary; readonly usedKeys: readonly string[] };
-  /** This process becomes a user of the cluster, within `whileUsing`. A new cluster gets an endpoint by default. */
+  /** This process has joined the cluster as a user. A new cluster gets an endpoint by default. */
   readonly isForDev?: true;
   /** For new clusters. */
   readonly defaults: {
@@ -113,6 +113,8 @@ export interface UpResult {
   readonly endpointChange?: 'started' | 'resumed' | 'restarted' | 'removed' | undefined;
   /** The files of `data`, if this call has loaded them. */
   readonly loaded?: readonly string[] | undefined;
+  /** The files of `data` that have changed since they were loaded. */
+  readonly changedData?: readonly string[];
   readonly unapplied?: readonly UnappliedSetting[];
   readonly started: readonly string[];
   /** Nodes that failed to start; the others are a quorum. */
@@ -214,6 +216,26 @@ export type StartCluster = (request: EphemeralRequest, signal: AbortSignal) => P
 /** What moves save about their target. */
 export type MoveNotes = Pick<Backend, 'markOperation' | 'moveJournalFile' | 'operations'>;
 
+/** How long a cluster waits for a daemon that has no connection to it. */
+export const DAEMON_CONNECT_MS = 10_000;
+
+/** The pids of what a command has left running. */
+export interface Daemons {
+  readonly running: readonly number[];
+  /** Those that are connected to the cluster. */
+  readonly clients: readonly number[];
+}
+
+export interface ClusterUse {
+  /** Resolves with whether the cluster has stopped. */
+  leave(): Promise<boolean>;
+  /**
+   * Keeps the cluster beyond `leave`, while a process that has `mark` in its environment is a client. Null if there is none. With
+   * `awaitsClients`, the processes may connect later.
+   */
+  handOver(mark: string, awaitsClients: boolean): Promise<Daemons | null>;
+}
+
 export interface Clusters {
   /** Absolute paths to show: the home folder, the settings, and the history of the REPL. */
   readonly files: { readonly folder: string; readonly settings: string; readonly history: string };
@@ -229,10 +251,12 @@ export interface Clusters {
   /** Creates the cluster, or starts those nodes of an existing one that are down. */
   up(request: UpRequest, options: UpOptions): Promise<UpResult>;
   /**
-   * Runs `work`, which calls `up` with `isForDev`. Afterwards, or if this process is killed, the cluster stops, unless it has other
-   * users or a plain `up` has asked for it.
+   * Makes this process a user of the cluster, before it calls `up` with `isForDev`. When the last user leaves or is killed, the cluster
+   * stops and rests, unless a plain `up` has asked for it.
    */
-  whileUsing<T>(name: string, work: () => Promise<T>, onStop: () => void): Promise<T>;
+  join(name: string): Promise<ClusterUse>;
+  /** Like `join`, and starts the cluster if it rests. Null if the cluster does not depend on its users. */
+  wake(name: string, options: UpOptions): Promise<ClusterUse | null>;
   /** Registers a running etcd cluster under a new name. */
   attach(request: AttachRequest, patience: Patience): Promise<AttachResult>;
   /** For a server that is not one of these clusters. `id` identifies it, and contains no password. */

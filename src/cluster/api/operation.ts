@@ -67,6 +67,11 @@ export type Operation = Restore | Move | Load | DataChange | Recovery | Upgrade 
 /** `stopped`: unfinished, and no one is working on it. */
 export type OperationState = 'running' | 'stopped' | 'ended';
 
+export interface OperationEnd {
+  /** The files that the operation has loaded. */
+  readonly loaded?: readonly string[];
+}
+
 /** As `status --json` prints it. */
 export interface UnfinishedOperation extends Intent {
   readonly kind: Operation['kind'];

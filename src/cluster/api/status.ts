@@ -153,3 +153,8 @@ export interface Leadership {
   readonly leader: string;
   readonly term: number | null;
 }
+
+/** No node runs, and none has crashed. */
+export function isStopped({ nodes }: { readonly nodes: readonly Pick<NodeStatus, 'process'>[] }): boolean {
+  return nodes.length > 0 && nodes.every(({ process }) => process === 'stopped');
+}

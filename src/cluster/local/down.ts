@@ -8,7 +8,7 @@ import { type ClusterRecord, requireClusterRecord } from './registry/cluster-rec
 import { ENDPOINT } from './registry/endpoint-file.js';
 import type { Home } from './registry/home.js';
 import { type LockWait, withOperationLock } from './registry/operation-lock.js';
-import { removeCluster, setClusterAside } from './registry/registry.js';
+import { keepStopped, removeCluster, setClusterAside } from './registry/registry.js';
 import { queryNode } from './state/node-probe.js';
 
 /**
@@ -44,7 +44,10 @@ export function takeDown(
     const nodes = await stopCluster(home, record, graceMs);
     const wiped = wipe !== false || record.ephemeral;
     const result = { cluster: name, nodes, wiped };
-    if (!wiped) return result;
+    if (!wiped) {
+      keepStopped(home, record);
+      return result;
+    }
     await requireNoAnswers(record);
     if (wipe === 'keep files') return { ...result, setAside: setClusterAside(home, name) };
     removeCluster(home, name);

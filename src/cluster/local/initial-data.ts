@@ -9,6 +9,7 @@ import { clusterOption, type UpOptions, type UpRequest } from '../api/clusters.j
 import { type Operation, operationOf } from '../api/operation.js';
 import type { ClusterRecord } from './registry/cluster-record.js';
 import type { Home } from './registry/home.js';
+import { digestsOf } from './registry/loaded-files.js';
 import { ownIdentity } from './registry/operation-lock.js';
 import { endOperation, saveOperation } from './registry/operations.js';
 
@@ -48,6 +49,7 @@ export async function withInitialData<T>(
   return withCheckedData(files, options, (load) =>
     start({ ...request, ...endpoint, operation, wait: true }, async (record) => {
       const backend = backendOf(saveOperation(home, record, { ...operation, worker: ownIdentity() }));
+      const loaded = await digestsOf(files);
       try {
         // Commands such as RPUSH must not run twice.
         if (begun !== undefined) await emptyCluster(backend, options);
@@ -56,7 +58,7 @@ export async function withInitialData<T>(
         if (!(error instanceof UserError) || existing !== null || !request.rollback) throw error;
         throw new UserError(error.code, `${error.message}\nThe new cluster was removed again.`, error.hint);
       }
-      return endOperation(home, record, operation, { data: files });
+      return endOperation(home, record, operation, { data: files, loaded });
     }),
   );
 }

@@ -11,7 +11,7 @@ import { clusterOption } from '../api/clusters.js';
 import type { Condition } from '../api/condition.js';
 import type { Control, Patience, WaitPatience } from '../api/control.js';
 import type { Keys, KeysOptions } from '../api/keys.js';
-import type { Operation, OperationState } from '../api/operation.js';
+import type { Operation, OperationEnd, OperationState } from '../api/operation.js';
 import type { ClusterStatus } from '../api/status.js';
 import { answerTimeoutMs } from '../api/timeouts.js';
 import type { Watch } from '../api/watch.js';
@@ -157,7 +157,11 @@ export class LocalBackend implements Backend {
     return this.record.operations ?? [];
   }
 
-  async markOperation(operation: Operation, state: OperationState, patience: Patience): Promise<void> {
+  async markOperation(
+    operation: Operation,
+    state: OperationState,
+    patience: Patience & OperationEnd,
+  ): Promise<void> {
     const { markOperation } = await import('./registry/operations.js');
     await markOperation(this.home, this.opened, operation, state, patience);
   }

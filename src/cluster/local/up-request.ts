@@ -1,10 +1,12 @@
 /** Checks a request of `up`, mostly against a cluster that already exists. */
 
 import { usageError } from '../../base/errors/user-error.js';
+import { isBeyondLoopback } from '../../base/system/bind-address.js';
 import { formatCount } from '../../base/text/count.js';
 import { ENGINES, type EngineName } from '../../contracts/report/engines.js';
 import { DEFAULT_REPLICAS, type Sharding } from '../../contracts/shards/slots.js';
 import { clusterOption, resizeCommands, type UpRequest } from '../api/clusters.js';
+import { PROJECT_FILE } from '../api/settings.js';
 import { shardingFlags, shardingOf } from '../api/sharding.js';
 import { chooseTiming } from './election-timing.js';
 import { findEtcd } from './processes/etcd-settings.js';
@@ -132,5 +134,16 @@ export function withMemoryLimit(
     'CLUSTER_DIFFERS',
     `The cluster "${record.name}" is running with another memory limit.`,
     `Stop its nodes first (conclave node stop all${clusterOption(record.name)}), then bring it up with the new limit.`,
+  );
+}
+
+/** Everyone with a clone may know a password that the project's file names. `bound`: where the endpoint listens now. */
+export function checkPasswordSource({ bind, project }: UpRequest, bound: string | undefined): void {
+  if (!isBeyondLoopback(bind) || isBeyondLoopback(bound) || !project?.usedKeys.includes('password-file'))
+    return;
+  throw usageError(
+    'USAGE',
+    `--bind ${bind} opens the cluster to other machines, so ${PROJECT_FILE} cannot choose its password.`,
+    'Add --password-file FILE, with a password that is not committed.',
   );
 }

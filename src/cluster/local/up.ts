@@ -17,11 +17,12 @@ import {
   checkEndpointPlace,
   stopEndpoint,
   stopHungEndpoint,
+  tryStartEndpoint,
 } from './endpoint/endpoint-process.js';
 import { type DataContext, type Fill, withInitialData } from './initial-data.js';
 import { type ClusterPlan, moveToFreePorts, planCluster } from './new-cluster.js';
 import { findEtcd } from './processes/etcd-settings.js';
-import type { ClusterContext } from './processes/launch.js';
+import { type ClusterContext, nodeEntryFile } from './processes/launch.js';
 import { NodeEndedError } from './processes/node-exit.js';
 import { describeFailures, type FailedNode, requireQuorum } from './processes/node-failure.js';
 import { forgetEtcdData } from './processes/node-files.js';
@@ -36,6 +37,7 @@ import {
   removalCommand,
   settledMembersOf,
 } from './registry/cluster-record.js';
+import { knownEndpoint } from './registry/endpoint-file.js';
 import type { Home } from './registry/home.js';
 import { withoutRemovedVoters } from './registry/intact-data.js';
 import { type LockOwner, ownIdentity, withOperationLock } from './registry/operation-lock.js';
@@ -48,7 +50,14 @@ import { awaitUsable, findEnded, type Judge } from './state/await-cluster.js';
 import { endpointStatus, withEndpoint } from './state/endpoint-status.js';
 import { clusterStatus, observeNodes, withUnfinished } from './state/status.js';
 import { describeProblem, groupTroubles } from './state/trouble.js';
-import { checkSameShape, newSharding, withEtcdProgram, withMemoryLimit, withTiming } from './up-request.js';
+import {
+  checkPasswordSource,
+  checkSameShape,
+  newSharding,
+  withEtcdProgram,
+  withMemoryLimit,
+  withTiming,
+} from './up-request.js';
 
 const PORT_ATTEMPTS_MAX = 5;
 /** A few split votes in a row are bad luck; more are a fault. */
@@ -62,7 +71,7 @@ export interface StartedCluster extends Omit<UpResult, 'ephemeral'> {
 
 /**
  * Creates the cluster, or starts those nodes of an existing one that are down. Throws a `UserError` after
- * rolling back allIds that this call started. The exception: if nodes fail and too few are left for a quorum,
+ * rolling back everything that this call started. The exception: if nodes fail and too few are left for a quorum,
  * those that started keep running.
  */
 export function bringUp(
@@ -80,6 +89,7 @@ export function bringUp(
   return withOperationLock(home, request.name, 'up', { ...options, keepsWaiting }, async () => {
     const existing = readClusterRecord(home, request.name);
     checkEndpointChoice(request, request.sharding?.shards !== undefined);
+    checkPasswordSource(request, knownEndpoint(home, request.name)?.bind);
     if (existing === null)
       return withInitialData(
         context,
@@ -224,6 +234,15 @@ export async function restartCluster(
   const recovery = request.wait ? operationOf(existing, 'recover') : undefined;
   const record = recovery === undefined ? started.record : endOperation(home, started.record, recovery);
   return { ...started, record, status: withUnfinished(home, record, started.status) };
+}
+
+/** Starts a resting cluster for a command on its data, which needs no endpoint. The caller holds the operation lock. */
+export async function resumeCluster(home: Home, record: ClusterRecord, options: UpOptions): Promise<void> {
+  const defaults = { nodes: 1, engine: record.engine, tempo: 'normal' } as const;
+  const request = { name: record.name, defaults, wait: true, rollback: true };
+  const started = await startMissing({ home, entryFile: nodeEntryFile() }, record, request, options);
+  await tryStartEndpoint(home, record.name);
+  saveClusterRecord(home, { ...started.record, formed: true, isResting: undefined });
 }
 
 async function startMissing(

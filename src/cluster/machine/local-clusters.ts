@@ -9,6 +9,7 @@ import type {
   AttachRequest,
   AttachResult,
   Clusters,
+  ClusterUse,
   Finding,
   ListedCluster,
   MoveNotes,
@@ -87,9 +88,16 @@ export class LocalClusters implements Clusters {
     return { ...result, ephemeral: record.ephemeral };
   }
 
-  async whileUsing<T>(name: string, work: () => Promise<T>, onStop: () => void): Promise<T> {
-    const { whileUsing } = await import('../local/development/dev-users.js');
-    return whileUsing(this.home, name, work, onStop);
+  async join(name: string): Promise<ClusterUse> {
+    const { joinCluster } = await import('../local/development/use-cluster.js');
+    return joinCluster(this.home, name);
+  }
+
+  async wake(name: string, options: UpOptions): Promise<ClusterUse | null> {
+    const record = readClusterRecord(this.home, name);
+    if (!record?.dev?.stopsAfterLast && !record?.isResting) return null;
+    const { wakeCluster } = await import('../local/development/use-cluster.js');
+    return wakeCluster(this.home, name, options);
   }
 
   async attach(request: AttachRequest, patience: Patience): Promise<AttachResult> {

@@ -10,7 +10,12 @@ import type { Paint } from '../../base/text/paint.js';
 import { visible } from '../../base/text/printable.js';
 import { withoutPasswords } from '../../base/text/url-passwords.js';
 import type { Backend } from '../../cluster/api/backend.js';
-import { type Clusters, checkClusterName, clusterOption } from '../../cluster/api/clusters.js';
+import {
+  type Clusters,
+  type ClusterUse,
+  checkClusterName,
+  clusterOption,
+} from '../../cluster/api/clusters.js';
 import { finishingAdvice, loadsFiles } from '../../cluster/api/operation.js';
 import { describeUnusable, unnamedClusterError } from '../../cluster/api/settings.js';
 import { type CommandContext, processContext } from './command-context.js';
@@ -69,6 +74,8 @@ export abstract class BaseCommand extends Command {
   /** The command changes no data and disturbs no node, so it may fall back on a cluster that the user might not mean. */
   protected isHarmless = false;
 
+  private readonly uses = new Map<string, ClusterUse>();
+
   /** The command line names the cluster, or the user has already been told why it is not that of the project. */
   private isChoiceClear = false;
 
@@ -82,7 +89,14 @@ export abstract class BaseCommand extends Command {
       return result;
     } catch (error) {
       return await this.catch(error as Error);
+    } finally {
+      await this.finally(undefined);
     }
+  }
+
+  protected override async finally(_: Error | undefined): Promise<void> {
+    for (const use of this.uses.values())
+      await use.leave().catch((error: Error) => this.warning(error.message));
   }
 
   protected get clusters(): Clusters {
@@ -128,6 +142,22 @@ export abstract class BaseCommand extends Command {
   /** The chosen cluster. Throws if it does not exist, and lists those that do. */
   protected backend(flags: GlobalFlags): Backend {
     return this.clusters.open(this.clusterName(flags));
+  }
+
+  /** The chosen cluster, for work on its data. */
+  protected async wokenBackend(flags: GlobalFlags): Promise<Backend> {
+    await this.wake(this.clusterName(flags), flags);
+    return this.backend(flags);
+  }
+
+  /** Starts a cluster that rests after `dev`, and keeps it from resting until this command ends. */
+  protected async wake(name: string, flags: GlobalFlags): Promise<void> {
+    if (this.uses.has(name)) return;
+    const progress = this.progress();
+    const onProgress = (): void => progress.update(`Starting "${name}" …`);
+    const options = { timeoutMs: this.timeoutMs(flags), isPatient: flags.timeout === undefined, onProgress };
+    const use = await this.clusters.wake(name, options).finally(() => progress.clear());
+    if (use !== null) this.uses.set(name, use);
   }
 
   /** Keeps the user from taking a part of the data for all of it. */

@@ -4,7 +4,7 @@ import { readSwitch } from '../../cluster/api/settings.js';
 import { openSession, type ReplSession } from './session/session.js';
 import type { SessionOptions } from './session/session-options.js';
 
-interface PanelOptions extends Pick<SessionOptions, 'table' | 'clusters' | 'timeoutMs'> {
+interface PanelOptions extends Pick<SessionOptions, 'table' | 'clusters' | 'timeoutMs' | 'wake'> {
   readonly cluster: string;
   /** In milliseconds; null: the `timeout` setting. */
   readonly timeout: number | null;

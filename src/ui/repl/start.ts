@@ -18,7 +18,7 @@ export interface ReplRequest {
   readonly keepsGoing: boolean;
 }
 
-export interface ReplBasis extends Pick<SessionOptions, 'table' | 'clusters' | 'timeoutMs'> {
+export interface ReplBasis extends Pick<SessionOptions, 'table' | 'clusters' | 'timeoutMs' | 'wake'> {
   /** The settings from the flags; the others start with their defaults. */
   readonly settings: Omit<SettingValues, 'timer' | 'output' | SwitchName>;
 }

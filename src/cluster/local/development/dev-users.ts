@@ -1,27 +1,40 @@
 /**
- * Stops a cluster that `dev` has started when its last user has ended. The users are in the cluster's record. They join and leave
- * under the operation lock, so no one joins a cluster that is being stopped.
+ * Lets a cluster that `dev` has started rest when its last user has ended. Each user holds a lock of its own, so joining waits for no
+ * operation. A user takes its lock and then looks at the operation lock, while a stop takes the operation lock and then looks for users.
+ * So at least one of them sees the other.
  */
 
-import { UserError } from '../../../base/errors/user-error.js';
-import { type ProcessIdentity, stateOf } from '../../../base/process/process-identity.js';
-import { builtFile } from '../../../base/system/built-file.js';
+import { stateOf } from '../../../base/process/process-identity.js';
 import type { UpRequest } from '../../api/clusters.js';
 import { stopCluster } from '../down.js';
-import { OwnerWatch } from '../ephemeral/owner-watch.js';
 import { findNodeProcesses } from '../processes/process-table.js';
 import { type ClusterRecord, readClusterRecord } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
-import { type LockWait, ownIdentity, withOperationLock } from '../registry/operation-lock.js';
+import {
+  type LockWait,
+  listLocks,
+  readLock,
+  releaseLock,
+  withOperationLock,
+} from '../registry/operation-lock.js';
 import { saveClusterRecord } from '../registry/registry.js';
 
-const LOCK_WAIT_MS = 5000;
+/** The operation that stops a cluster for its rest, or starts it again. */
+export const RESTING_OPERATION = 'dev';
 
-/** Adds this process to the users. Save the result before any node starts, so that a kill at any moment leaves none running. */
+/** No cluster can have this name. */
+export function userLock(cluster: string, pid: number): string {
+  return `.user-${pid}-${cluster}`;
+}
+
+export function hasProcesses(home: Home, name: string): boolean {
+  return findNodeProcesses(home).some(({ cluster }) => cluster === name);
+}
+
+/** For a start by a user. Save the result before any node starts, so that a kill at any moment leaves none running. */
 export function withDevUser(home: Home, record: ClusterRecord): ClusterRecord {
-  const isRunning = findNodeProcesses(home).some(({ cluster }) => cluster === record.name);
-  const users = [...otherUsers(record, process.pid), ownIdentity()];
-  return { ...record, dev: { users, stopsAfterLast: !isRunning || record.dev?.stopsAfterLast === true } };
+  const { users = [], stopsAfterLast = false } = record.dev ?? {};
+  return { ...record, dev: { users, stopsAfterLast: stopsAfterLast || !hasProcesses(home, record.name) } };
 }
 
 /** For a new cluster. Applications expect one address, and most of them a single Redis. */
@@ -30,42 +43,35 @@ export function withDevEndpoint(request: UpRequest, sharding: UpRequest['shardin
   return { ...request, endpoint: true, standalone: request.standalone ?? sharding?.shards === undefined };
 }
 
-/** See `Clusters.whileUsing`. */
-export async function whileUsing<T>(
-  home: Home,
-  name: string,
-  work: () => Promise<T>,
-  onStop: () => void,
-): Promise<T> {
-  const watch = new OwnerWatch([builtFile('cli', 'leave-cluster.js'), home.folder, String(process.pid)]);
-  watch.begin(name);
-  const leave = async (): Promise<void> => {
-    try {
-      if (await leaveCluster(home, name, process.pid, { timeoutMs: LOCK_WAIT_MS })) onStop();
-      watch.end();
-    } catch (error) {
-      // The watch tries again when this process has ended, and waits for as long as it takes.
-      if (!(error instanceof UserError) || error.code !== 'CLUSTER_BUSY') throw error;
-    }
-  };
-  return work().finally(leave);
-}
-
 /** Returns whether it has stopped the cluster. Unlike `down`, it keeps the data of an ephemeral one. */
 export async function leaveCluster(home: Home, name: string, pid: number, wait: LockWait): Promise<boolean> {
-  if (!readClusterRecord(home, name)?.dev?.users.some((user) => user.pid === pid)) return false;
-  return withOperationLock(home, name, 'dev', { ...wait, isOptional: true }, async () => {
+  releaseLock(home, userLock(name, pid));
+  const unused = (): ClusterRecord | null => {
     const record = readClusterRecord(home, name);
-    if (record?.dev === undefined) return false;
-    const users = otherUsers(record, pid);
-    const stops = users.length === 0 && record.dev.stopsAfterLast;
-    if (stops) await stopCluster(home, record);
-    saveClusterRecord(home, { ...record, dev: users.length === 0 ? undefined : { ...record.dev, users } });
-    return stops;
+    return record?.dev?.stopsAfterLast && !hasOtherUsers(home, record, pid) ? record : null;
+  };
+  if (unused() === null) return false;
+  return withOperationLock(home, name, RESTING_OPERATION, { ...wait, isOptional: true }, async () => {
+    const record = unused();
+    if (record === null) return false;
+    const nodes = await stopCluster(home, record);
+    // If no node was running, the user has stopped them, and they stay stopped.
+    const rests = record.isResting || nodes.some(({ outcome }) => outcome !== 'was not running');
+    saveClusterRecord(home, { ...record, dev: undefined, isResting: rests || undefined });
+    return true;
   });
 }
 
-/** The one that leaves is named, because a killed process can still look alive after its files are closed. */
-function otherUsers({ dev }: ClusterRecord, pid: number): readonly ProcessIdentity[] {
-  return (dev?.users ?? []).filter((user) => user.pid !== pid && stateOf(user) !== 'ended');
+/** Also removes the locks of users that have ended. */
+export function hasOtherUsers(home: Home, { dev, name }: ClusterRecord, pid: number): boolean {
+  const isHeld = (lock: string): boolean => {
+    const isStale = readLock(home, lock)?.stale;
+    if (isStale) releaseLock(home, lock);
+    return isStale === false;
+  };
+  const others = listLocks(home).filter((lock) => {
+    const holder = Number(/^\.user-(\d+)-/.exec(lock)?.[1]);
+    return holder !== pid && lock === userLock(name, holder) && isHeld(lock);
+  });
+  return others.length > 0 || (dev?.users ?? []).some((user) => stateOf(user) !== 'ended');
 }

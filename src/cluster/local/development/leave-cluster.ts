@@ -1,6 +1,15 @@
-/** The program that leaves a cluster for a `dev` that has ended without doing so: `leave-cluster.js HOME PID CLUSTER`. */
+/**
+ * The program that leaves a cluster for a user that has ended: `leave-cluster.js HOME PID CLUSTER`. With `0 CLUSTER MARK`, it is itself
+ * a user, for the daemons that have this mark.
+ */
 import { Home } from '../registry/home.js';
+import { awaitDaemons } from './daemons.js';
 import { leaveCluster } from './dev-users.js';
 
-const [folder = '', pid = '', cluster = ''] = process.argv.slice(2);
-await leaveCluster(new Home(folder), cluster, Number(pid), { timeoutMs: Number.POSITIVE_INFINITY });
+const [folder = '', pid = '', cluster = '', mark] = process.argv.slice(2);
+const home = new Home(folder);
+try {
+  if (mark !== undefined) await awaitDaemons(home, cluster, mark);
+} finally {
+  await leaveCluster(home, cluster, Number(pid) || process.pid, { timeoutMs: Number.POSITIVE_INFINITY });
+}

@@ -38,6 +38,11 @@ export class OwnerWatch {
     this.shell.stdin.write(`${cluster}\n`);
   }
 
+  /** Starts the cleanup although the owner is still running. */
+  cleanUp(): void {
+    this.shell.stdin.end();
+  }
+
   /** Call it once the owner has cleaned up. */
   end(): void {
     // A thread that ended before the shell would leave it behind as a zombie.

@@ -3,6 +3,7 @@
 import { UserError } from '../../../base/errors/user-error.js';
 import { durationText } from '../../../base/text/duration.js';
 import { ClientError } from '../../api/client-error.js';
+import { isStopped } from '../../api/status.js';
 import type { ClusterRecord } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
 import { shardGroups } from '../state/shard-status.js';
@@ -42,7 +43,8 @@ export async function explainRefusal(
   if (diagnosis !== null) {
     const isDown = nodes.every(({ process }) => process === 'stopped' || process === 'crashed');
     const effect = waitedMs === null ? '' : ` Nothing was done; gave up after ${durationText(waitedMs)}.`;
-    const message = `${diagnosis.subject} has no quorum: ${diagnosis.problem}.${effect}`;
+    const state = isStopped({ nodes }) ? 'is stopped' : `has no quorum: ${diagnosis.problem}`;
+    const message = `${diagnosis.subject} ${state}.${effect}`;
     const code = error.code === 'WRONG_PASSWORD' ? error.code : isDown ? 'UNREACHABLE' : 'NO_QUORUM';
     return new UserError(code, message, diagnosis.hint);
   }

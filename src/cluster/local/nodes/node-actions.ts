@@ -25,6 +25,7 @@ import {
   votingMembersOf,
 } from '../registry/cluster-record.js';
 import { type LockWait, withOperationLock } from '../registry/operation-lock.js';
+import { keepStopped } from '../registry/registry.js';
 import { observeFor } from '../state/after-election.js';
 import { awaitApplied } from '../state/await-applied.js';
 import { observeNodes } from '../state/status.js';
@@ -66,6 +67,8 @@ function actUnderLock(
   // Actions that only send signals must work on a full disk, too.
   const isOptional = !STARTING.includes(action);
   const act = async (): Promise<readonly NodeActionResult[]> => {
+    const found = requireClusterRecord(home, cluster);
+    if (found.isResting) keepStopped(home, found);
     const record = requireClusterRecord(home, cluster);
     const members = record.members.map((member) => member.id);
     const processes = STARTING.includes(action)

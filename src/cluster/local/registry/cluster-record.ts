@@ -40,6 +40,13 @@ interface AttachedEtcd {
 /** `worker`: the process of an operation that does not hold the operation lock all the time. */
 export type SavedOperation = Operation & { readonly worker?: ProcessIdentity };
 
+export interface FileDigest {
+  readonly file: string;
+  /** The time of the last change of its inode. */
+  readonly changedMs: number;
+  readonly sha256: string;
+}
+
 export interface ClusterRecord {
   readonly version: number;
   readonly name: string;
@@ -76,14 +83,18 @@ export interface ClusterRecord {
   readonly formed: boolean;
   /** Absolute paths of the files that filled the new cluster. */
   readonly data?: readonly string[];
+  /** The files of data, as they were when they were last loaded. */
+  readonly loaded?: readonly FileDigest[];
   /** Operations that have begun and not ended, oldest first. */
   readonly operations?: readonly SavedOperation[];
   /** How often each node was started. A node that was started has data that it must not lose. */
   readonly runs?: Readonly<Record<string, number>>;
   /** The project that the cluster belongs to, as it was at the last start from there. */
   readonly project?: ProjectSummary | undefined;
-  /** The processes of `dev` that use the cluster. Some may have ended. */
+  /** Present while the cluster runs for its users. `users` has those of version 0.6, which held no locks; some may have ended. */
   readonly dev?: { readonly users: readonly ProcessIdentity[]; readonly stopsAfterLast: boolean } | undefined;
+  /** It has stopped because its last user ended, so a command on its data may start it again. */
+  readonly isResting?: true | undefined;
   readonly createdMs: number;
 }
 
@@ -286,6 +297,8 @@ const RECORD = v.object({
   ),
   project: v.optional(v.object({ folder: v.string(), keys: texts, data: texts })),
   dev: v.optional(v.object({ users: v.array(v.custom(isProcessIdentity)), stopsAfterLast: v.boolean() })),
+  isResting: v.optional(v.literal(true)),
+  loaded: v.optional(v.array(v.object({ file: v.string(), changedMs: v.number(), sha256: v.string() }))),
   unfinishedMove: v.optional(move),
   // The gateway checks the rest when it starts.
   attached: v.optional(v.object({ access: v.object({ endpoints: texts }) })),

@@ -22,7 +22,7 @@ import { makeFolder } from '../../../base/system/make-folder.js';
 import { Deadline, poll } from '../../../base/system/poll.js';
 import { tryParseJson } from '../../../base/text/json.js';
 import type { Home } from './home.js';
-import { isAbsence } from './presence.js';
+import { isAbsence, listFolder } from './presence.js';
 import { removeIfEmpty } from './registry.js';
 import { remove } from './remove.js';
 
@@ -84,6 +84,11 @@ export function readLock(home: Home, cluster: string): { owner: LockOwner | null
     if (isForbidden(error)) return { owner: null, stale: false };
     throw explainReadError(error, file);
   }
+}
+
+/** The names of all locks, including stale ones. */
+export function listLocks(home: Home): readonly string[] {
+  return listFolder(home.locksFolder).flatMap((file) => /^(.*)\.lock$/.exec(file)?.[1] ?? []);
 }
 
 /** Removes the lock if its owner no longer runs. Returns whether the lock is free now. */

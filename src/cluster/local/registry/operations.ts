@@ -5,12 +5,14 @@ import { clusterChanged } from '../../api/clusters.js';
 import {
   isSameOperation,
   type Operation,
+  type OperationEnd,
   type OperationState,
   operationOf,
   type UnfinishedOperation,
 } from '../../api/operation.js';
 import { type ClusterRecord, readClusterRecord, type SavedOperation } from './cluster-record.js';
 import type { Home } from './home.js';
+import { digestsAfter } from './loaded-files.js';
 import { busyError, type LockWait, ownIdentity, readLock, withOperationLock } from './operation-lock.js';
 import { isSameCluster, presentRecord } from './present-record.js';
 import { saveClusterRecord } from './registry.js';
@@ -67,7 +69,7 @@ export function markOperation(
   known: ClusterRecord,
   operation: Operation,
   state: OperationState,
-  wait: LockWait,
+  wait: LockWait & Pick<OperationEnd, 'loaded'>,
 ): Promise<void> {
   return withOperationLock(home, known.name, operation.kind, wait, async () => {
     const record = readClusterRecord(home, known.name);
@@ -81,8 +83,14 @@ export function markOperation(
     }
     if (state !== 'ended') {
       saveOperation(home, record, state === 'running' ? { ...operation, worker: ownIdentity() } : operation);
-    } else if (operationOf(endOperation(home, record, operation), 'move') === undefined) {
-      remove(home.moveJournalFile(known.name));
+      return;
     }
+    const ended = endOperation(
+      home,
+      record,
+      operation,
+      wait.loaded && { loaded: await digestsAfter(record, operation, wait.loaded) },
+    );
+    if (operationOf(ended, 'move') === undefined) remove(home.moveJournalFile(known.name));
   });
 }

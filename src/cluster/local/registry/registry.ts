@@ -2,7 +2,7 @@
 
 import { renameSync, rmdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { withFileErrors } from '../../../base/errors/user-error.js';
+import { UserError, withFileErrors } from '../../../base/errors/user-error.js';
 import { makeFolder } from '../../../base/system/make-folder.js';
 import { markStep } from '../../../base/system/step.js';
 import { versionFor } from '../../../contracts/versions/formats.js';
@@ -22,6 +22,16 @@ export function saveClusterRecord(home: Home, record: ClusterRecord): void {
     writeJson(home.recordFile(record.name), saved);
     markStep();
   });
+}
+
+/** Keeps commands on data from starting the cluster, because the user has taken over. Stopping must also work on a full disk. */
+export function keepStopped(home: Home, record: ClusterRecord): void {
+  if (!record.dev && !record.isResting) return;
+  try {
+    saveClusterRecord(home, { ...record, dev: undefined, isResting: undefined });
+  } catch (error) {
+    if (!(error instanceof UserError) || !['DISK_FULL', 'DISK_READ_ONLY'].includes(error.code)) throw error;
+  }
 }
 
 /**

@@ -7,6 +7,7 @@ import { cuttersOf } from '../../../contracts/report/links.js';
 import type { NodeReport } from '../../../contracts/report/node-report.js';
 import { clusterOption } from '../../api/clusters.js';
 import { nameShards } from '../../api/sharding.js';
+import { isStopped } from '../../api/status.js';
 import { PREFIX } from '../processes/etcd-settings.js';
 import {
   type ClusterRecord,
@@ -244,7 +245,9 @@ export function noLeaderError(
   const reason = diagnosis === null ? '' : `: ${diagnosis.problem}`;
   return new UserError(
     'NO_LEADER',
-    `${subject} "${record.name}" has no leader right now${reason}.`,
+    isStopped({ nodes })
+      ? `The cluster "${record.name}" is stopped, so it has no leader.`
+      : `${subject} "${record.name}" has no leader right now${reason}.`,
     diagnosis?.hint ?? `Wait for one with: conclave wait --for leader${clusterOption(record.name)}`,
   );
 }

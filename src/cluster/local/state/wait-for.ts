@@ -8,7 +8,7 @@ import { chooseShard } from '../../../contracts/shards/shard-choice.js';
 import { clusterOption } from '../../api/clusters.js';
 import { fillingOf, finishingAdvice } from '../../api/operation.js';
 import { nameShards } from '../../api/sharding.js';
-import { type ClusterStatus, describeApplyingNodes, describeEndpoint } from '../../api/status.js';
+import { type ClusterStatus, describeApplyingNodes, describeEndpoint, isStopped } from '../../api/status.js';
 import { answerTimeoutMs } from '../../api/timeouts.js';
 import type { ClusterRecord } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
@@ -70,6 +70,7 @@ export async function waitFor(
       (await missingByRound(context, requirement));
     if (missing === null) return withEndpoint(summarize(record, nodes), endpoint);
     if (deadline.isOver) {
+      const timedOut = `Timed out after ${durationText(timeoutMs)} waiting for "${requirement.name}"`;
       const isSilent = missing === missingAnswers(settledAmong(nodes));
       const diagnosis = isSilent
         ? describeProblem(home, record, groupTroubles(nodes))
@@ -80,7 +81,7 @@ export async function waitFor(
       if (ofEndpoint !== null && ofEndpoint !== missing) reasons.push(ofEndpoint);
       throw new UserError(
         'TIMEOUT',
-        `Timed out after ${durationText(timeoutMs)} waiting for "${requirement.name}": ${reasons.join('; ')}.`,
+        `${timedOut}: ${isStopped({ nodes }) ? `"${record.name}" is stopped` : reasons.join('; ')}.`,
         diagnosis?.hint ??
           (ofEndpoint === null ? null : `Run: conclave up${clusterOption(record.name)}`) ??
           (filling === undefined ? generalHint(record, requirement) : finishingAdvice(filling)),

@@ -18,7 +18,7 @@ import {
   removalCommand,
 } from '../../local/registry/cluster-record.js';
 import type { Home } from '../../local/registry/home.js';
-import { breakStaleLock, readLock } from '../../local/registry/operation-lock.js';
+import { breakStaleLock, listLocks, readLock } from '../../local/registry/operation-lock.js';
 import { unfinishedOf } from '../../local/registry/operations.js';
 import { isThere, listFolder } from '../../local/registry/presence.js';
 import { saveClusterRecord, setAside, setClusterAside } from '../../local/registry/registry.js';
@@ -28,9 +28,7 @@ import { repairSettings, settingsAside } from '../../local/settings/settings-fil
 import { type Problem, problemOfError, underLock } from './findings.js';
 
 export function findStaleLocks(home: Home): readonly Problem[] {
-  return listFolder(home.locksFolder)
-    .filter((file) => file.endsWith('.lock'))
-    .map((file) => file.slice(0, -'.lock'.length))
+  return listLocks(home)
     .filter((cluster) => readLock(home, cluster)?.stale === true)
     .map((cluster) => ({
       finding: {

@@ -81,13 +81,13 @@ export function runReset(
   });
 }
 
-async function asOperation<T>(
+async function asOperation(
   backend: Backend,
   operation: Operation,
   { signal, timeoutMs }: DataOptions,
-  work: () => Promise<T>,
+  work: () => Promise<readonly LoadedFile[]>,
   isExplained: (error: unknown) => boolean = () => false,
-): Promise<T> {
+): Promise<readonly LoadedFile[]> {
   await backend.markOperation(operation, 'running', { signal, timeoutMs });
   const result = await work().catch(async (error: unknown) => {
     await backend.markOperation(operation, isExplained(error) ? 'ended' : 'stopped', { timeoutMs });
@@ -97,6 +97,6 @@ async function asOperation<T>(
     const hints = [...(error.hint === null ? [] : [error.hint]), finishingAdvice(operation)];
     throw new UserError(error.code, `${error.message}\n${state}`, hints.join('\n'));
   });
-  await backend.markOperation(operation, 'ended', { timeoutMs });
+  await backend.markOperation(operation, 'ended', { timeoutMs, loaded: result.map(({ file }) => file) });
   return result;
 }

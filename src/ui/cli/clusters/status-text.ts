@@ -13,6 +13,7 @@ import {
   describeApplyingNodes,
   describeEndpoint,
   endpointState,
+  isStopped,
   type NodeProcessState,
   type NodeStatus,
   type PartialMembership,
@@ -156,6 +157,13 @@ function formatHeadline(status: ClusterStatus, paint: Paint): string {
     ...(password ? ['password'] : []),
     ...(status.skipsSync ? ['no disk sync'] : []),
   ];
+  if (isStopped(status))
+    return [
+      ...cluster,
+      ...(sharding ? [describeSharding(sharding)] : []),
+      paint('dim', 'stopped'),
+      ...options,
+    ].join('   ');
   if (sharding === undefined) return [...cluster, ...group, ...options].join('   ');
   return [
     [...cluster, describeSharding(sharding), describeServing(status, paint)].join('   '),

@@ -1,8 +1,9 @@
 /** Runs `up` with a progress line and a clean end on Ctrl-C, and formats its result. */
 
+import { relative } from 'node:path';
 import { InterruptedError, isAbort } from '../../../base/system/interruption.js';
 import type { Progress } from '../../../base/system/progress.js';
-import { formatCount } from '../../../base/text/count.js';
+import { formatCount, listed } from '../../../base/text/count.js';
 import type { Paint } from '../../../base/text/paint.js';
 import { toPrintableText } from '../../../base/text/printable.js';
 import {
@@ -97,4 +98,12 @@ export function formatUpResult(
 
 export function formatLoaded(files: readonly string[]): string {
   return files.map((file) => `Loaded ${toPrintableText(file)}.\n`).join('');
+}
+
+/** One line, or nothing. */
+export function formatChangedData({ changedData = [], status }: UpResult): string {
+  if (changedData.length === 0) return '';
+  const [verb, pronoun] = changedData.length === 1 ? ['has', 'it was'] : ['have', 'they were'];
+  const files = listed(changedData.map((file) => toPrintableText(relative('.', file))));
+  return `${files} ${verb} changed since ${pronoun} loaded. To delete all keys and load the data again: conclave reset${clusterOption(status.cluster)}\n`;
 }

@@ -34,9 +34,9 @@ export abstract class KeyCommand extends BaseCommand {
     return flags.consistency ?? this.clusters.settings.value('consistency');
   }
 
-  protected access(flags: KeyFlags): Access {
+  protected async access(flags: KeyFlags): Promise<Access> {
     const { at } = flags;
-    const backend = this.backend(flags);
+    const backend = await this.wokenBackend(flags);
     this.warnOfMissingKeys(backend);
     return {
       backend,

@@ -82,7 +82,7 @@ export abstract class HoldingCommand extends KeyCommand {
     const onQueued = process.stderr.isTTY
       ? () => this.remark(`Waiting for ${toPrintable(name)}…\n`)
       : undefined;
-    await withKeys(this.access(flags), async ({ locks }) => {
+    await withKeys(await this.access(flags), async ({ locks }) => {
       let supervisor: Supervisor | undefined;
       try {
         const [lock, ready] = await context.interruptible(async (signal) => {
@@ -115,7 +115,7 @@ export abstract class HoldingCommand extends KeyCommand {
   }
 
   /** The REPL has no terminal to give to a command, so the user does the work, and Ctrl-C releases the lock. */
-  private holdInSession(
+  private async holdInSession(
     name: BinaryString,
     value: BinaryString | undefined,
     flags: HoldingFlags,
@@ -123,7 +123,7 @@ export abstract class HoldingCommand extends KeyCommand {
     const { ttl: ttlMs = LEASE_MS_DEFAULT, wait: waitMs } = flags;
     const onQueued = (): void => this.remark(`Waiting for ${toPrintable(name)}…\n`);
     // The session closes its own connections on Ctrl-C, before the lock could be released.
-    const access = { ...this.access(flags), context: processContext };
+    const access = { ...(await this.access(flags)), context: processContext };
     return this.follow((signal) =>
       withKeys(access, async ({ locks }) => {
         try {

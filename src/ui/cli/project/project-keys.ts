@@ -43,7 +43,11 @@ export const PROJECT_KEYS: ReadonlyMap<string, KeyDeclaration> = new Map(
 /** The content of `SCHEMA_FILE`. Editors learn from the two `allow` fields that the file is JSON with comments. */
 export function projectSchema(): object {
   const properties = [...PROJECT_KEYS].map(([key, declaration]) => {
-    const { description, multiple } = declaration;
+    const { multiple } = declaration;
+    const description =
+      key === 'bind'
+        ? 'Add the endpoint, and let it also listen on this loopback address, such as 127.0.0.2.'
+        : declaration.description;
     const one = valueSchema(declaration);
     return [key, { description, ...(multiple ? { anyOf: [{ type: 'array', items: one }, one] } : one) }];
   });

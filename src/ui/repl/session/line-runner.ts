@@ -9,6 +9,7 @@ import { resolveOne } from '../../../cluster/api/backend.js';
 import { ClientError } from '../../../cluster/api/client-error.js';
 import { isFollowed } from '../../../cluster/api/connection-commands.js';
 import type { Access } from '../../cli/cluster-access.js';
+import { worksOnKeys } from '../../cli/command-table.js';
 import { replyTable } from '../../cli/keys/collection-table.js';
 import { followReplies } from '../../cli/keys/follow-replies.js';
 import { lookForLeader } from '../prompt/leader-watch.js';
@@ -136,7 +137,9 @@ export class LineRunner {
   }
 
   private async carryOut(run: Run, request: Request): Promise<void> {
-    const { settings, table } = this.options;
+    const { settings, table, wake } = this.options;
+    if (request.kind === 'redis' || (request.kind === 'verb' && worksOnKeys(request.entry)))
+      await wake?.(settings.cluster);
     switch (request.kind) {
       case 'nothing':
       case 'leave':

@@ -7,6 +7,8 @@ export interface SessionOptions {
   /** The commands of the command line. */
   readonly table: CommandTable;
   readonly clusters: Clusters;
+  /** Starts a cluster that rests, and keeps it running for the rest of the session. */
+  readonly wake?: (cluster: string) => Promise<void>;
   /** The initial settings; the session changes them. */
   readonly settings: SettingValues;
   /** The timeout of a Redis command unless `.timeout` is set. */

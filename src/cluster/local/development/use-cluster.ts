@@ -1,0 +1,115 @@
+/** Makes this process a user of a cluster that rests without users, and wakes the cluster for it. */
+
+import { spawn } from 'node:child_process';
+import { UserError } from '../../../base/errors/user-error.js';
+import { identityOf } from '../../../base/process/process-identity.js';
+import { builtFile } from '../../../base/system/built-file.js';
+import type { ClusterUse, UpOptions } from '../../api/clusters.js';
+import { OwnerWatch } from '../ephemeral/owner-watch.js';
+import { ownEnvironment } from '../processes/own-environment.js';
+import { type ClusterRecord, readClusterRecord } from '../registry/cluster-record.js';
+import type { Home } from '../registry/home.js';
+import { ownIdentity, readLock, takeFreeLock, withOperationLock } from '../registry/operation-lock.js';
+import { saveClusterRecord } from '../registry/registry.js';
+import { findDaemons } from './daemons.js';
+import {
+  hasOtherUsers,
+  hasProcesses,
+  leaveCluster,
+  RESTING_OPERATION,
+  userLock,
+  withDevUser,
+} from './dev-users.js';
+
+const LOCK_WAIT_MS = 5000;
+
+/** The commands of a REPL share its lock. The key is the file of the lock. */
+const held = new Map<string, { count: number; readonly watch: OwnerWatch }>();
+
+/** See `Clusters.join`. */
+export function joinCluster(home: Home, name: string): ClusterUse {
+  const lock = userLock(name, process.pid);
+  const leaving = (pid: number): readonly string[] => [
+    builtFile('cli', 'leave-cluster.js'),
+    home.folder,
+    String(pid),
+  ];
+  const use = held.get(home.lockFile(lock)) ?? { count: 0, watch: new OwnerWatch(leaving(process.pid)) };
+  if (use.count === 0) {
+    use.watch.begin(name);
+    try {
+      takeFreeLock(home, lock, { process: ownIdentity(), operation: 'use' });
+    } catch (error) {
+      use.watch.end();
+      throw error;
+    }
+    held.set(home.lockFile(lock), use);
+  }
+  use.count += 1;
+  return {
+    leave: async () => {
+      use.count -= 1;
+      if (use.count > 0) return false;
+      held.delete(home.lockFile(lock));
+      try {
+        const hasStopped = await leaveCluster(home, name, process.pid, { timeoutMs: LOCK_WAIT_MS });
+        use.watch.end();
+        return hasStopped;
+      } catch (error) {
+        if (!(error instanceof UserError) || error.code !== 'CLUSTER_BUSY') throw error;
+        // The watch waits for as long as it takes.
+        use.watch.cleanUp();
+        return false;
+      }
+    },
+    handOver: async (mark, awaitsClients) => {
+      const record = readClusterRecord(home, name);
+      const daemons = record?.dev?.stopsAfterLast ? await findDaemons(home, record, mark) : null;
+      if (daemons === null || (awaitsClients ? daemons.running : daemons.clients).length === 0) return null;
+      // As an argument, the mark does not make the keeper look like a daemon.
+      const keeper = spawn(process.execPath, [...leaving(0), name, mark], {
+        detached: true,
+        stdio: 'ignore',
+        cwd: '/',
+        env: ownEnvironment(),
+      }).on('error', () => undefined);
+      keeper.unref();
+      const identity = keeper.pid === undefined ? null : identityOf(keeper.pid);
+      if (identity === null) return null;
+      takeFreeLock(home, userLock(name, identity.pid), { process: identity, operation: 'use' });
+      return daemons;
+    },
+  };
+}
+
+/** See `Clusters.wake`. */
+export async function wakeCluster(home: Home, name: string, options: UpOptions): Promise<ClusterUse> {
+  const isJoined = held.has(home.lockFile(userLock(name, process.pid)));
+  const use = joinCluster(home, name);
+  try {
+    const isChanging = readLock(home, name)?.owner?.operation === RESTING_OPERATION;
+    if (isJoined || (!isChanging && restingRecord(home, name) === null)) return use;
+    const keepsWaiting = (): boolean => options.isPatient;
+    await withOperationLock(home, name, RESTING_OPERATION, { ...options, keepsWaiting }, async () => {
+      const resting = restingRecord(home, name);
+      if (resting === null) return;
+      const record = withDevUser(home, resting);
+      saveClusterRecord(home, record);
+      const { resumeCluster } = await import('../up.js');
+      await resumeCluster(home, record, options);
+    });
+    return use;
+  } catch (error) {
+    await use.leave();
+    throw error;
+  }
+}
+
+/** Null unless the cluster rests. That includes one whose users have ended along with its nodes, as in a reboot. */
+function restingRecord(home: Home, name: string): ClusterRecord | null {
+  const record = readClusterRecord(home, name);
+  if (record === null) return null;
+  const isUnused =
+    record.isResting || (record.dev?.stopsAfterLast && !hasOtherUsers(home, record, process.pid));
+  return isUnused && !hasProcesses(home, name) ? record : null;
+}
