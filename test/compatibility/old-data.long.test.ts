@@ -1,5 +1,7 @@
 /** Everything that a release stored opens with the plain command. `record.js` made the fixtures. */
+import { readFileSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import { Redis } from 'ioredis';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { endpointFile } from '../../src/cluster/local/registry/endpoint-file.js';
@@ -12,7 +14,7 @@ import { isProblem } from '../../src/verify/sim/scenario/frame.js';
 import { playScenario } from '../../src/verify/sim/scenario/play-scenario.js';
 import type { Conclave } from '../commands/conclave.js';
 import { hasEtcd } from '../server/etcd/etcd-cluster.js';
-import { readAllKeys, SAMPLE_KEYS, withClient } from './sample-keys.js';
+import { EXPIRY_MS, readAllKeys, SAMPLE_KEYS, withClient } from './sample-keys.js';
 import {
   countVisitors,
   LONG_FAULT_MATCHES,
@@ -23,15 +25,17 @@ import {
   VISITORS,
 } from './sample-structures.js';
 import { readJson, storedFolders } from './stored-folder.js';
-import { filesLike, storedHome } from './stored-home.js';
+import { filesLike, storedHome, storedProject } from './stored-home.js';
 
 const FILES = storedFolders().filter((name) => name.endsWith('-files'));
-const CLUSTERS = storedFolders().filter((name) => !FILES.includes(name));
+const PROJECTS = storedFolders().filter((name) => name.endsWith('-project'));
+const CLUSTERS = storedFolders().filter((name) => ![...FILES, ...PROJECTS].includes(name));
 const isLater = (name: string): boolean => !name.startsWith('2cb29b9');
 const hasStructures = (name: string): boolean => isLater(name) && !name.startsWith('7a08f8db');
 const hasCommandFaults = (name: string): boolean => hasStructures(name) && !name.startsWith('925ddaf8');
 const hasScenarios = (name: string): boolean => hasCommandFaults(name) && !name.startsWith('39aee077');
 const hasRaces = (name: string): boolean => hasScenarios(name) && !name.startsWith('176a9502');
+const hasProjects = (name: string): boolean => hasRaces(name) && !name.startsWith('9db13796');
 
 async function expectFaultContinues(conclave: Conclave, name: string): Promise<void> {
   const { faults } = await conclave.json('fault', 'list');
@@ -49,6 +53,9 @@ async function expectFaultContinues(conclave: Conclave, name: string): Promise<v
   await withClient(conclave.home.folder, async (client) => {
     await client.set('brief', 'value', 'EX', 3600);
     expect(await client.getrange('brief', 0, -1)).toBe('');
+    if (!hasProjects(name)) return;
+    const sha = String(await client.script('LOAD', 'return 1'));
+    await expect(client.evalsha(sha, 1, 'forgetful')).rejects.toThrow('NOSCRIPT');
   });
 }
 
@@ -56,6 +63,15 @@ async function expectStandalone({ home }: Conclave): Promise<void> {
   const { port } = readJson(endpointFile(home, 'default'));
   const client = new Redis({ host: '127.0.0.1', port, password: 'open sesame' });
   expect(await client.info().finally(() => client.disconnect())).toContain('redis_mode:standalone');
+}
+
+/** Runs in the stored folder, because accepted findings name their places relative to it. */
+async function explore(conclave: Conclave, application: string, ...flags: string[]): Promise<unknown> {
+  const { code, stdout } = await conclave.run(['explore', '--json', ...flags, '--', 'node', application], {
+    cwd: conclave.home.folder,
+    env: { NODE_PATH: fileURLToPath(new URL('../../node_modules', import.meta.url)) },
+  });
+  return { code, ...JSON.parse(stdout) };
 }
 
 test.for(CLUSTERS)('the cluster %s starts with all its keys, and works', async (name, { skip }) => {
@@ -109,6 +125,45 @@ test.each(CLUSTERS.filter((name) => isLater(name) && /raft|shards/.test(name)))(
   },
 );
 
+test.each(CLUSTERS.filter((name) => hasProjects(name) && name.endsWith('raft')))(
+  'the export of %s is loaded',
+  async (name) => {
+    const conclave = await storedHome(name);
+    await conclave.output('down', '--wipe', '--yes');
+    await conclave.output('up', '--nodes', '1', '--data', join(conclave.home.folder, 'keys.redis.gz'));
+    // Times to live count from the moment of loading, so keys expire later than they did.
+    const keys = (await readAllKeys(conclave.home.folder)).map(([database, key, value, expiresAtMs]) => [
+      database,
+      key,
+      value,
+      Math.min(expiresAtMs, EXPIRY_MS),
+    ]);
+    expect(keys).toEqual(SAMPLE_KEYS);
+    expect(await countVisitors(conclave.home.folder)).toEqual([VISITORS.length, VISITORS.length]);
+    const notBefore = (read: unknown): unknown =>
+      read === EXPIRY_MS ? expect.toSatisfy((expiresAtMs) => expiresAtMs >= EXPIRY_MS) : read;
+    expect(await readCollections(conclave.home.folder)).toEqual(
+      SAMPLE_COLLECTIONS.map((reads) => reads.map(notBefore)),
+    );
+  },
+);
+
+test.each(PROJECTS)('the folder of %s finds its cluster, and its file still applies', async (name) => {
+  const { conclave, cluster, folder } = await storedProject(name);
+  const json = async (...args: string[]): Promise<unknown> =>
+    JSON.parse((await conclave.run([...args, '--json'], { cwd: join(folder, 'fixtures') })).stdout);
+  expect(await json('up', '--election-timeout', '3s')).toMatchObject({
+    cluster,
+    endpoint: { standalone: true, reachable: true },
+    unapplied: [],
+  });
+  const keys = (): Promise<string> => conclave.output('scan', '--values', '--cluster', cluster);
+  expect(await keys()).toBe('user:1\tAda Lovelace\nuser:2\tGrace\n');
+  expect(await conclave.json('env', '--cluster', cluster)).toMatchObject({ REDIS_PASSWORD: 'open sesame' });
+  expect(await json('reset', '--yes')).toMatchObject({ cluster });
+  expect(await keys()).toBe('user:1\tAda Lovelace\n');
+});
+
 describe.each(FILES)('%s', (name) => {
   test('the settings apply', async () => {
     const conclave = await storedHome(name);
@@ -161,10 +216,8 @@ describe.each(FILES.filter(hasScenarios))('%s', (name) => {
 
   test('the accepted finding is still recognized', async () => {
     const conclave = await storedHome(name);
-    const [file] = filesLike(conclave, /conclave-accepted.json/);
-    const [application] = filesLike(conclave, /application.cjs/);
-    const flags = ['--json', '--effects', 'lose-reply', '--accepted', file];
-    expect(JSON.parse(await conclave.output('explore', ...flags, '--', 'node', application))).toMatchObject({
+    expect(await explore(conclave, 'application.cjs', '--effects', 'lose-reply')).toMatchObject({
+      code: 0,
       findings: [],
       accepted: [{ harm: 'applied twice', reason: 'Harmless.' }],
       unusedAccepted: [],
@@ -176,13 +229,27 @@ test.each(FILES.filter(hasRaces))(
   'a key that never expires is still accepted by the file of %s',
   async (name) => {
     const conclave = await storedHome(name);
-    const [file] = filesLike(conclave, /limiter.json/);
-    const [application] = filesLike(conclave, /limiter.cjs/);
-    const flags = ['--json', '--effects', 'cut-off', '--accepted', file];
-    expect(JSON.parse(await conclave.output('explore', ...flags, '--', 'node', application))).toMatchObject({
+    const flags = ['--effects', 'cut-off', '--accepted', 'limiter.json'];
+    expect(await explore(conclave, 'limiter.cjs', ...flags)).toMatchObject({
+      code: 0,
       findings: [],
       accepted: [{ harm: 'never expires', reason: 'Rare.' }],
       unusedAccepted: [],
     });
   },
 );
+
+test.each(FILES.filter(hasProjects))('a finding that %s accepted covers only its function', async (name) => {
+  const conclave = await storedHome(name);
+  const flags = ['--effects', 'cut-off', '--accepted', 'visits.json'];
+  expect(await explore(conclave, 'visits.cjs', ...flags)).toMatchObject({
+    findings: [],
+    accepted: [{ harm: 'never expires', reason: 'Rare.' }],
+  });
+  const [file] = filesLike(conclave, /visits.cjs/);
+  writeFileSync(file, readFileSync(file, 'utf8').replace('countVisit', 'countOrder'));
+  expect(await explore(conclave, 'visits.cjs', ...flags)).toMatchObject({
+    findings: [{ harm: 'never expires' }],
+    unusedAccepted: [{ sentFrom: { file: 'visits.cjs', function: 'countVisit' } }],
+  });
+});

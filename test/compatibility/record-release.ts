@@ -1,5 +1,5 @@
 /** Has an earlier commit store everything that it can, and packs the results. See `record.js`. */
-import { cpSync, existsSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -29,6 +29,22 @@ const hasCommandFaults = existsSync(join(release, 'commands/fault/command.ts'));
 const hasScenarios = existsSync(join(release, 'commands/play.ts'));
 /** The harms and effects between two requests came with the lessons that have start states. */
 const hasRaces = existsSync(join(release, 'examples/scenarios/04a-figure-7.txt'));
+/** Exports, `forget-scripts` and the places of accepted findings came with them. */
+const hasProjects = existsSync(join(release, 'commands/init.ts'));
+
+const PROJECT_FILE = `{
+  // The release allows comments, and a comma after the last item.
+  "nodes": 1,
+  "engine": "raft",
+  "standalone": true,
+  "bind": "127.0.0.1",
+  "election-timeout": "3s",
+  "heartbeat": 200,
+  "max-memory": "64MB",
+  "password-file": "password",
+  "data": ["fixtures/keys.redis"],
+}
+`;
 
 /** Gives its counter a time to live in a second request, which `explore` finds. */
 const EXPIRING_APPLICATION = `const { hostname, port } = new URL(process.env.REDIS_URL);
@@ -45,8 +61,17 @@ const RETRYING_APPLICATION = `const { hostname, port } = new URL(process.env.RED
   socket.on('data', () => process.exit()).on('error', () => {}).on('close', send).write('INCR order:17\\r\\n');
 })();`;
 
+/** Has the flaw of `EXPIRING_APPLICATION`, with a client library that tells `explore` the place. */
+const PLACED_APPLICATION = `const redis = new (require('ioredis'))(process.env.REDIS_URL);
+(async function countVisit() {
+  if ((await redis.incr('visits')) === 1) await redis.expire('visits', 60);
+})().finally(() => process.exit());`;
+
 async function run(home: string, line: string, build = release): Promise<string> {
-  const options = { cwd: home, env: { CONCLAVE_HOME: home, CONCLAVE_CLUSTER: 'default' } };
+  const options = {
+    cwd: home,
+    env: { CONCLAVE_HOME: home, CONCLAVE_CLUSTER: 'default', NODE_PATH: join(build, 'node_modules') },
+  };
   return (await execa('node', [join(build, 'bin/run.js'), ...line.split(' ')], options)).stdout;
 }
 
@@ -110,12 +135,14 @@ async function recordCluster(home: string, engine: string): Promise<void> {
   }
   await writeSamples(home, 'late');
   if (!isFirst) await run(home, 'backup keys.backup');
+  if (hasProjects && engine === 'raft') await run(home, 'export keys.redis.gz');
   if (hasCommandFaults && engine === 'raft') {
     await run(home, `up --standalone${hasScenarios ? ' --bind 127.0.0.1' : ''}`);
     await run(home, COMMAND_FAULT);
     await meetCommandFault(home);
     if (hasScenarios) await fillJournal(home);
     if (hasRaces) await run(home, 'fault command GETRANGE expire --times 1');
+    if (hasProjects) await run(home, 'fault command EVALSHA forget-scripts --key forgetful --times 1');
   }
   if (nodes > 1) await run(home, 'node stop n3');
   await run(home, 'node kill all');
@@ -138,6 +165,21 @@ async function recordShards(home: string): Promise<void> {
   await run(home, 'node stop n3');
   await run(home, 'node kill all');
   pack(home, `${commit}-shards`);
+}
+
+/** The cluster rests after `dev`, and has a key that its file of data lacks. The folder's name is not valid for a cluster. */
+async function recordProject(home: string): Promise<void> {
+  const cwd = join(home, 'Café Shop');
+  mkdirSync(join(cwd, 'fixtures'), { recursive: true });
+  writeFileSync(join(cwd, 'conclave.config.json'), PROJECT_FILE);
+  writeFileSync(join(cwd, 'password'), 'open sesame', { mode: 0o600 });
+  writeFileSync(join(cwd, 'fixtures/keys.redis'), '# The first user.\nSET user:1 "Ada Lovelace"\n');
+  const program = join(release, 'bin/run.js');
+  await execa('node', [program, 'dev', '--', 'node', program, 'put', 'user:2', 'Grace'], {
+    cwd,
+    env: { CONCLAVE_HOME: home, CONCLAVE_CLUSTER: undefined },
+  });
+  pack(home, `${commit}-project`);
 }
 
 async function recordFiles(home: string): Promise<void> {
@@ -171,6 +213,10 @@ async function recordFiles(home: string): Promise<void> {
       writeFileSync(join(home, 'limiter.cjs'), EXPIRING_APPLICATION);
       await run(home, 'explore --effects cut-off --accepted limiter.json --accept Rare. -- node limiter.cjs');
     }
+    if (hasProjects) {
+      writeFileSync(join(home, 'visits.cjs'), PLACED_APPLICATION);
+      await run(home, 'explore --effects cut-off --accepted visits.json --accept Rare. -- node visits.cjs');
+    }
     rmSync(join(home, 'explorations'), { recursive: true, force: true });
   }
   pack(home, `${commit}-files`);
@@ -181,3 +227,4 @@ for (const engine of isFirst ? ['raft', 'paxos'] : ['raft', 'paxos', 'etcd']) {
   await inHome((home) => recordCluster(home, engine));
 }
 if (hasStructures) await inHome(recordShards);
+if (hasProjects) await inHome(recordProject);

@@ -1,7 +1,8 @@
 /** A stored folder as the home of a test. */
-import { existsSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { onTestFinished } from 'vitest';
+import { createHash } from 'node:crypto';
+import { existsSync, readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
+import { expect, onTestFinished } from 'vitest';
 import { findProgram } from '../../src/base/system/programs.js';
 import { endpointFile } from '../../src/cluster/local/registry/endpoint-file.js';
 import { freeBasePort, freePort } from '../cluster/local/free-ports.js';
@@ -13,20 +14,49 @@ export async function storedHome(name: string): Promise<Conclave> {
   const conclave = new Conclave();
   onTestFinished(() => conclave.remove());
   unpack(name, conclave.home.folder);
-  const file = conclave.home.recordFile('default');
-  if (!existsSync(file)) return conclave;
+  if (existsSync(conclave.home.recordFile('default'))) await adaptToMachine(conclave, 'default');
+  return conclave;
+}
+
+interface StoredProject {
+  readonly conclave: Conclave;
+  readonly folder: string;
+  readonly cluster: string;
+}
+
+/** The name of a project's cluster follows from its path, so this gives it the name that the release would have chosen here. */
+export async function storedProject(name: string): Promise<StoredProject> {
+  const conclave = await storedHome(name);
+  const clusters = join(conclave.home.folder, 'clusters');
+  const [stored = ''] = readdirSync(clusters).filter((one) => existsSync(conclave.home.recordFile(one)));
+  const storedFolder: string = readJson(conclave.home.recordFile(stored)).project.folder;
+  const nameAt = (path: string): string =>
+    `cafe-shop-${createHash('sha256').update(path).digest('hex').slice(0, 8)}`;
+  expect(stored).toBe(nameAt(storedFolder));
+  const folder = join(conclave.home.folder, basename(storedFolder));
+  const cluster = nameAt(folder);
+  renameSync(join(clusters, stored), join(clusters, cluster));
+  for (const file of filesLike(conclave, /^clusters.*\.json$/)) {
+    const text = readFileSync(file, 'utf8');
+    writeFileSync(file, text.replaceAll(dirname(storedFolder), dirname(folder)).replaceAll(stored, cluster));
+  }
+  await adaptToMachine(conclave, cluster);
+  return { conclave, folder, cluster };
+}
+
+async function adaptToMachine({ home }: Conclave, cluster: string): Promise<void> {
+  const file = home.recordFile(cluster);
   const record = readJson(file);
   const base = await freeBasePort(record.members.length);
   for (const [at, member] of record.members.entries()) {
     Object.assign(member, { clientPort: base + at, peerPort: base + at + 100 });
     member.etcdPort &&= await freePort();
   }
-  const endpoint = endpointFile(conclave.home, 'default');
+  const endpoint = endpointFile(home, cluster);
   if (existsSync(endpoint))
     writeFileSync(endpoint, JSON.stringify({ ...readJson(endpoint), port: await freePort() }));
   record.etcdProgram &&= findProgram('etcd', process.env);
   writeFileSync(file, `${JSON.stringify(record, null, 2)}\n`);
-  return conclave;
 }
 
 /** The absolute paths of the files that match; there must be one. */

@@ -21,6 +21,15 @@ const THIRD = '925ddaf8';
 const FOURTH = '39aee077';
 const FIFTH = '176a9502';
 const SIXTH = '9db13796';
+const SEVENTH = '18e7c9e3';
+/** For each release, an effect of a later one. The latest release has them all. */
+const UNKNOWN_EFFECTS: Readonly<Record<string, string>> = {
+  [SECOND]: 'lose-reply',
+  [THIRD]: 'lose-reply',
+  [FOURTH]: 'silence',
+  [FIFTH]: 'cut-off',
+  [SIXTH]: 'forget-scripts',
+};
 const SEED = 1;
 const PAUSE_MS = 15;
 const GAP_MS_MAX = 1000;
@@ -53,7 +62,7 @@ async function expectAdvice(conclave: Conclave): Promise<void> {
     otherVersions: [{ nodes: ['n1', 'n2', 'n3'] }],
   });
   for (const command of ['status', 'doctor']) {
-    expect((await conclave.run([command])).stdout).toMatch(/run conclave 0\.[1-5]\.0.*Run: conclave upgrade/);
+    expect((await conclave.run([command])).stdout).toMatch(/run conclave 0\.[1-6]\.0.*Run: conclave upgrade/);
   }
 }
 
@@ -91,12 +100,12 @@ async function interruptUpgrade(conclave: Conclave, signal: NodeJS.Signals): Pro
 describe.skipIf(!hasHistory)('an upgrade (needs the Git history)', BUILDING, () => {
   it.for([
     // Each kind of cluster comes from the oldest and from the newest release that lets it keep serving.
-    ...[SECOND, SIXTH].flatMap((commit) => ENGINE_NAMES.map((engine) => [commit, engine, []] as const)),
-    ...[THIRD, SIXTH].map((commit) => [commit, 'raft', ['--shards', '4']] as const),
+    ...[SECOND, SEVENTH].flatMap((commit) => ENGINE_NAMES.map((engine) => [commit, engine, []] as const)),
+    ...[THIRD, SEVENTH].map((commit) => [commit, 'raft', ['--shards', '4']] as const),
     // Only this release forwards runs of writes without their order.
     [FOURTH, 'raft', []] as const,
-    // This one lacks only the effects between two requests.
-    [FIFTH, 'raft', []] as const,
+    // These lack only some effects of faults.
+    ...[FIFTH, SIXTH].map((commit) => [commit, 'raft', []] as const),
   ])(`from %s keeps serving under %s %j (seed ${SEED})`, async ([commit, engine, flags], { skip }) => {
     skip(engine === 'etcd' && !hasEtcd, 'needs etcd');
     const { conclave } = await oldCluster(
@@ -108,9 +117,9 @@ describe.skipIf(!hasHistory)('an upgrade (needs the Git history)', BUILDING, () 
       `${ELECTION_TIMEOUT_MS}`,
     );
     await expectAdvice(conclave);
-    const unknownEffect = commit === FIFTH ? 'cut-off' : commit === FOURTH ? 'silence' : 'lose-reply';
-    if (commit !== SIXTH)
-      expect((await conclave.failure('fault', 'command', 'GET', unknownEffect)).code).toBe('UPGRADE_NEEDED');
+    const effect = UNKNOWN_EFFECTS[commit];
+    if (effect !== undefined)
+      expect((await conclave.failure('fault', 'command', 'EVALSHA', effect)).code).toBe('UPGRADE_NEEDED');
     const clients = new HistoryClients(
       requireClusterRecord(conclave.home, 'default'),
       engine,

@@ -1,4 +1,4 @@
-/** The commands, flags and error codes of a built copy of conclave. */
+/** The commands, flags, error codes and keys of a project's file, in a built copy of conclave. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Command, Config } from '@oclif/core';
@@ -55,6 +55,26 @@ function valueFacts(name: string, value: Value): readonly string[] {
     ...(value.options ?? []).map((option) => `${name} accepts ${option}`),
     ...(usual === undefined ? [] : [`${name} defaults to ${JSON.stringify(usual)}`]),
   ];
+}
+
+interface KeySchema {
+  readonly type?: string | readonly string[];
+  readonly enum?: readonly string[];
+  readonly anyOf?: readonly KeySchema[];
+}
+
+/** Another test keeps the JSON Schema equal to what conclave reads. */
+export function projectKeyFacts(root: string): readonly string[] {
+  const { properties } = JSON.parse(readFileSync(join(root, 'conclave.schema.json'), 'utf8'));
+  const accepted = ({ anyOf = [], enum: options = [], type = [] }: KeySchema): readonly string[] => [
+    ...[type].flat(),
+    ...options.map((option) => `"${option}"`),
+    ...anyOf.flatMap(accepted),
+  ];
+  return Object.entries<KeySchema>(properties).flatMap(([key, schema]) => [
+    key,
+    ...accepted(schema).map((value) => `${key} accepts ${value}`),
+  ]);
 }
 
 /** Most errors are hard to cause, so their codes are read from the source: words such as NO_QUORUM, and all that an error is made with. */

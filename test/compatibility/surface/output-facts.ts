@@ -2,7 +2,8 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { Conclave } from '../../commands/conclave.js';
+import { Conclave, type Outcome, type RunOptions } from '../../commands/conclave.js';
+import { RUN } from '../../commands/run-file.js';
 
 /** Writes once, and succeeds whatever becomes of the write. */
 const APPLICATION = `const { hostname, port } = new URL(process.env.REDIS_URL);
@@ -18,17 +19,26 @@ export async function outputFacts(lines: readonly string[], program?: string): P
     writeFileSync(join(folder, 'illegal.ndjson'), historyOfRead('never written'));
     writeFileSync(join(folder, 'schedule.txt'), '0s delay 1ms\n100ms heal\n');
     writeFileSync(join(folder, 'application.cjs'), APPLICATION);
+    writeFileSync(join(folder, 'data.redis'), 'SET k v\n');
     const facts: string[] = [];
+    let options: RunOptions = {};
     for (const line of lines) {
+      if (line === 'cd') {
+        options = { cwd: folder };
+        continue;
+      }
       const words = line
         .replace(/^\? /, '')
         .replace(/ -- |$/, ' --json$&')
         .split(' ');
-      const { code, stdout } = await conclave.run(words.map((word) => word.replace('@', folder)));
+      const args = words.map((word) => word.replace('@', folder));
+      const { code, stdout } = await (args[0] === 'edit'
+        ? runInTerminal([program ?? RUN, ...args], conclave, options)
+        : conclave.run(args, options));
       if (line.startsWith('?')) continue;
       // Streams print one value a line.
       const values = stdout
-        .split(/\n(?=[{[])/)
+        .split(/(?<![[,])\n(?=[{[])/)
         .filter(Boolean)
         .map((text) => JSON.parse(text));
       const printed = values.flatMap((value) =>
@@ -41,6 +51,22 @@ export async function outputFacts(lines: readonly string[], program?: string): P
     conclave.remove();
     rmSync(folder, { recursive: true });
   }
+}
+
+/** `edit` needs a terminal. Its editor changes nothing. */
+async function runInTerminal(
+  args: string[],
+  { home }: Conclave,
+  { cwd = '.' }: RunOptions,
+): Promise<Pick<Outcome, 'code' | 'stdout'>> {
+  const { spawn } = await import('@lydell/node-pty');
+  const env = { CONCLAVE_HOME: home.folder, NO_COLOR: '1', VISUAL: 'true' };
+  const terminal = spawn(process.execPath, args, { cwd, env });
+  let stdout = '';
+  terminal.onData((text) => {
+    stdout += text;
+  });
+  return new Promise((done) => terminal.onExit(({ exitCode }) => done({ code: exitCode, stdout })));
 }
 
 function historyOfRead(response: string | null): string {

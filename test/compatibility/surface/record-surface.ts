@@ -3,7 +3,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { buildRelease } from '../build-release.js';
-import { commandFacts, commandsOf, errorCodes } from './command-facts.js';
+import { commandFacts, commandsOf, errorCodes, projectKeyFacts } from './command-facts.js';
 import { outputFacts } from './output-facts.js';
 import { LONG_SCRIPTS, QUICK_SCRIPTS } from './scripts.js';
 import { typeFacts } from './type-facts.js';
@@ -21,6 +21,7 @@ async function save(part: string, find: () => Promise<readonly string[]>): Promi
 
 await save('commands', async () => commandFacts(await commandsOf(root)));
 await save('error-codes', async () => errorCodes(root));
+await save('project-keys', async () => projectKeyFacts(root));
 await save('types', async () => {
   await execa('npm', ['run', 'build'], { cwd: root });
   return typeFacts(root, () => true);

@@ -1,6 +1,6 @@
 /**
  * Command lines whose JSON and exit codes are recorded. `@` is a temporary folder. Of a line that starts with `?`, nothing is recorded.
- * A line names its facts, so add lines instead of changing them.
+ * The lines after `cd` run in that folder. A line names its facts, so add lines instead of changing them.
  */
 const SETTLE = '? wait --for converged';
 const FAULTS = [
@@ -52,6 +52,9 @@ export const QUICK_SCRIPTS: Readonly<Record<string, readonly string[]>> = {
     'up --nodes 100',
     'up --cluster a/b',
     'doctor',
+    'down --if-exists',
+    'down',
+    'ring lookup k --nodes redis1:6379,redis2:6379',
   ],
   'one-node': [
     'up --nodes 1',
@@ -84,6 +87,16 @@ export const QUICK_SCRIPTS: Readonly<Record<string, readonly string[]>> = {
     'events --type roleChanged',
     'logs --grep leader',
     'backup @/backup',
+    'export @/keys.redis',
+    'export @/some.redis.gz --match k*',
+    'export -',
+    'import @/keys.redis',
+    'import @/backup',
+    'import @/schedule.txt',
+    'import @/missing',
+    'scan --all --values',
+    'del --match n* --yes',
+    'del',
     'snapshot',
     'node kill n9',
     'up --nodes 3',
@@ -163,6 +176,8 @@ export const LONG_SCRIPTS: Readonly<Record<string, readonly string[]>> = {
     'fault list',
     'status',
     'fault command GET stale-read --skip 1',
+    'fault command EVALSHA forget-scripts',
+    'fault command HGET error OOM --skip-nil',
     'fault like redis',
     'fault failover',
     'fault loading 100ms',
@@ -170,6 +185,23 @@ export const LONG_SCRIPTS: Readonly<Record<string, readonly string[]>> = {
     'run --nodes 1 --explore -- node @/application.cjs',
     'explore --effects lose-reply -- node @/application.cjs',
     'demo --ring',
+  ],
+  project: [
+    'cd',
+    'init',
+    'init --timeout 1s',
+    'config list',
+    'config get standalone',
+    'dev --nodes 1 --data @/data.redis -- false',
+    'dev -- @/missing',
+    'up',
+    'ls',
+    'env --shell dotenv',
+    'edit k',
+    'edit missing',
+    'reset',
+    'reset --yes --data @/data.redis',
+    'down --all',
   ],
   shards: [
     '? up --nodes 4 --shards 4',

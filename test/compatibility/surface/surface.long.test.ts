@@ -1,6 +1,7 @@
 /** The rest of the public surface: commands that need several nodes, another engine, or some seconds. */
 import { expect, test } from 'vitest';
 import { hasEtcd } from '../../server/etcd/etcd-cluster.js';
+import { hasPseudoTerminal } from '../../ui/terminal/pseudo-terminal.js';
 import { breaks, recorded } from './facts.js';
 import { outputFacts } from './output-facts.js';
 import { LONG_SCRIPTS } from './scripts.js';
@@ -9,6 +10,7 @@ test.for(Object.entries(LONG_SCRIPTS))(
   '%s: JSON, exit codes and Redis commands are as released',
   async ([part, lines], { skip }) => {
     skip(part === 'etcd' && !hasEtcd, 'needs etcd');
+    skip(part === 'project' && !hasPseudoTerminal, 'needs a pseudo-terminal');
     expect(breaks(recorded(part), await outputFacts(lines))).toEqual([]);
   },
 );

@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url';
 import type { Command } from '@oclif/core';
 import { describe, expect, test } from 'vitest';
 import { temporaryFolder } from '../../temporary-folder.js';
-import { commandFacts, commandsOf, errorCodes } from './command-facts.js';
+import { commandFacts, commandsOf, errorCodes, projectKeyFacts } from './command-facts.js';
 import { breaks, recorded } from './facts.js';
 import { fieldFacts, outputFacts } from './output-facts.js';
 import { QUICK_SCRIPTS } from './scripts.js';
@@ -20,6 +20,10 @@ test('every released command, argument and flag exists', () => {
 
 test('every released error code is still used', () => {
   expect(breaks(recorded('error-codes'), errorCodes(ROOT, /(?<=')[A-Z_]+(?=')/g))).toEqual([]);
+});
+
+test("every released key of a project's file exists", () => {
+  expect(breaks(recorded('project-keys'), projectKeyFacts(ROOT))).toEqual([]);
 });
 
 test('every released type has its shape', () => {
