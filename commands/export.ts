@@ -20,7 +20,7 @@ export default class Export extends DataCommand {
   static override description =
     `Covers all types and databases. Keys, fields and members are sorted, so that git can compare two exports, and times to live count from the moment of loading. Load the file with "conclave import FILE", or into Redis with "redis-cli < FILE". A warning names what commands cannot express, such as locks.
 
-The file appears only once it is complete, and replaces an older one. If its name ends in .gz, it is compressed. For a copy with checksums and exact expiry times, use "conclave backup".`;
+The file appears only once it is complete, and replaces an older one, whose permissions it keeps. If its name ends in .gz, it is compressed. For a copy with checksums and exact expiry times, use "conclave backup".`;
   static override examples = [
     '<%= config.bin %> export fixtures/keys.redis',
     '<%= config.bin %> export users.redis --prefix user:',

@@ -1,14 +1,15 @@
 /** A file that gets its name only once it is complete and on disk, so a half-written one is never mistaken for it. */
 import { randomUUID } from 'node:crypto';
-import { realpathSync, statSync } from 'node:fs';
+import { lstatSync, readlinkSync, type Stats, statSync } from 'node:fs';
 import { type FileHandle, open, rename, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
-import { usageError } from '../../../base/errors/user-error.js';
+import { dirname, isAbsolute, join } from 'node:path';
+import { UserError, usageError } from '../../../base/errors/user-error.js';
 import { writeFailure } from '../../../base/input/user-file.js';
 
-/** Only the owner may read the data, as in the folder of the cluster. */
+/** Only the owner may read the data of a new file, as in the folder of the cluster. */
 const MODE = 0o600;
+const GROUP_RIGHTS = 0o070;
 
 export class NewFile {
   private bytes = 0;
@@ -26,18 +27,16 @@ export class NewFile {
     return this.bytes;
   }
 
-  /** An existing file of this name is kept until `finish`. */
+  /** An existing file of this name is kept until `finish`, and passes on its owner and permissions. */
   static async create(name: string): Promise<NewFile> {
-    const existing = statSync(name, { throwIfNoEntry: false });
-    if (existing !== undefined && !existing.isFile()) {
-      throw usageError('FILE_FAILED', `${name} is not a regular file.`, 'Give the name of a new file.');
-    }
-    const target = existing === undefined ? name : realpathSync(name);
-    const draft = `${target}.${process.pid}.part`;
     try {
+      if (statSync(name, { throwIfNoEntry: false })?.isFile() === false)
+        throw usageError('FILE_FAILED', `${name} is not a regular file.`, 'Give the name of a new file.');
+      const target = followLinks(name);
+      const draft = `${target}.${process.pid}.part`;
       return new NewFile(name, target, draft, await open(draft, 'w', MODE));
     } catch (error) {
-      throw writeFailure(error, name);
+      throw error instanceof UserError ? error : writeFailure(error, name);
     }
   }
 
@@ -53,6 +52,8 @@ export class NewFile {
   /** The file is complete: makes it durable and gives it its name. */
   async finish(): Promise<void> {
     await this.attempt(async () => {
+      const replaced = statSync(this.target, { throwIfNoEntry: false });
+      if (replaced !== undefined) await inheritAccess(this.file, replaced);
       await this.file.sync();
       await this.file.close();
       await rename(this.draft, this.target);
@@ -74,6 +75,26 @@ export class NewFile {
       throw writeFailure(error, this.name);
     }
   }
+}
+
+/** Unlike `realpath`, it also follows a link to a file that does not exist yet. */
+function followLinks(path: string): string {
+  if (!lstatSync(path, { throwIfNoEntry: false })?.isSymbolicLink()) return path;
+  const target = readlinkSync(path);
+  return followLinks(isAbsolute(target) ? target : `${dirname(path)}/${target}`);
+}
+
+async function inheritAccess(file: FileHandle, { gid, mode, uid }: Stats): Promise<void> {
+  // Only root can give a file away, and other users only to their own groups.
+  await file
+    .chown(uid, gid)
+    .catch(() => file.chown(-1, gid))
+    .catch(() => undefined);
+  const own = await file.stat();
+  // Another group must not gain the rights of the former one.
+  const rights = mode & 0o777 & ~(own.gid === gid ? 0 : GROUP_RIGHTS);
+  // A file system without permissions gives all files the same ones, and refuses to change them.
+  if (rights !== (own.mode & 0o777)) await file.chmod(rights);
 }
 
 /** Opens a temporary file for reading and writing. It has no name, so it disappears however the process ends. */
