@@ -94,12 +94,31 @@ function elementCommands(key: BinaryString, [kind, ...words]: Element): readonly
         ],
       ];
     case 'state':
-      return [['XSETID', key, first, 'ENTRIESADDED', second, 'MAXDELETEDID', third]];
+      return stateCommands(key, first, second, third);
     case 'position':
       return [['XGROUP', 'SETID', key, first, second, 'ENTRIESREAD', third]];
     default:
       return [['XADD', key, ...words]];
   }
+}
+
+/** XSETID refuses a last id below the deleted one that it is given, but Redis 7.0 and conclave can lower it afterwards. */
+function stateCommands(
+  key: BinaryString,
+  lastId: string,
+  added: string,
+  deletedId: string,
+): readonly Command[] {
+  const counts = ['ENTRIESADDED', added, 'MAXDELETEDID', deletedId];
+  if (numberOfId(lastId) >= numberOfId(deletedId)) return [['XSETID', key, lastId, ...counts]];
+  return [
+    ['XSETID', key, deletedId, ...counts],
+    ['XSETID', key, lastId],
+  ];
+}
+
+function numberOfId(id: string): bigint {
+  return id.split('-').reduce((number, half) => (number << 64n) + BigInt(half), 0n);
 }
 
 /** Unlike XDEL, trimming leaves no highest deleted id behind. */

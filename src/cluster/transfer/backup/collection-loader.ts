@@ -64,7 +64,7 @@ export class CollectionLoader {
         await Promise.all(some.map((command) => this.keys.send(command, BOUND)));
       }
     } catch (error) {
-      throw nameRejectedKey(error, [record]);
+      throw explainLoweredId(error, record.key, commands) ?? nameRejectedKey(error, [record]);
     }
     if (part.type === 'stream') await this.checkEntriesRead(record.key, commands);
     return true;
@@ -75,7 +75,7 @@ export class CollectionLoader {
     key: BinaryString,
     commands: readonly (readonly BinaryString[])[],
   ): Promise<void> {
-    const added = Number(commands.findLast(([name]) => name === 'XSETID')?.[4] ?? 0);
+    const added = Number(stateIn(commands)?.[4] ?? 0);
     const ahead = commands.filter(
       (words) => words[0] === 'XGROUP' && words[1] === 'SETID' && Number(words.at(-1)) > added,
     );
@@ -92,4 +92,24 @@ export class CollectionLoader {
       );
     }
   }
+}
+
+/** The command that sets the counts of a stream. */
+function stateIn(commands: readonly (readonly BinaryString[])[]): readonly BinaryString[] | undefined {
+  return commands.find((words) => words[0] === 'XSETID' && words[3] === 'ENTRIESADDED');
+}
+
+/** Newer releases of Redis refuse a last id below that of a deleted entry. */
+function explainLoweredId(
+  error: unknown,
+  key: BinaryString,
+  commands: readonly (readonly BinaryString[])[],
+): UserError | null {
+  if (!(error instanceof UserError && error.message.includes('current max_deleted_entry_id'))) return null;
+  const deletedId = stateIn(commands)?.at(-1);
+  return new UserError(
+    'NOT_SUPPORTED',
+    `The last id of the stream ${toPrintable(key)} is below that of its deleted entry ${deletedId}, which the target does not allow.`,
+    `Raise it in the source: XSETID ${quoteBytes(key)} ${deletedId}`,
+  );
 }
