@@ -9,6 +9,7 @@ import type { EngineTraits } from '../../../contracts/report/engines.js';
 import type { Backend } from '../../api/backend.js';
 import { ClientError } from '../../api/client-error.js';
 import type { Keys } from '../../api/keys.js';
+import { type MeasureClocks, toServerClock } from './clocks.js';
 import { CollectionLoader, type LoadOptions } from './collection-loader.js';
 import { deleteCommands, fillCommands, loadCommands } from './load-commands.js';
 import { nameRejectedKey } from './name-rejected-key.js';
@@ -52,7 +53,7 @@ export class KeyLoader {
     private readonly keys: Pick<Keys, 'send'>,
     private readonly traits: LoadTraits,
     readonly counts = new LoadCounts(),
-    private readonly options: LoadOptions = {},
+    private readonly options: LoadOptions & { readonly clocks?: MeasureClocks } = {},
   ) {
     const atOnce = COMMANDS_AT_ONCE[traits.hasTransactions ? 'withTransactions' : 'without'];
     this.collections = new CollectionLoader(keys, atOnce, options);
@@ -78,9 +79,11 @@ export class KeyLoader {
     this.options.partial?.clear();
   }
 
-  /** Resolves once there is room for more. Pass all parts of a collection, in their order. */
+  /** Resolves once there is room for more. Pass all parts of a collection, in their order, with times by this machine's clock. */
   async load(records: readonly ArchivedKey[]): Promise<void> {
-    await this.send(records.filter(this.isAlive), 'written');
+    const { clocks } = this.options;
+    const alive = records.filter(this.isAlive);
+    await this.send(clocks === undefined ? alive : await toServerClock(alive, clocks), 'written');
   }
 
   /** Like `load`, but deletes the keys. */

@@ -4,6 +4,7 @@ import type { Progress } from '../../../base/system/progress.js';
 import { formatNumber } from '../../../base/text/count.js';
 import type { Backend } from '../../api/backend.js';
 import { requireRestored } from '../../api/operation.js';
+import { clusterClocks } from './clocks.js';
 import { NewFile } from './new-file.js';
 import { withOwnKeys } from './own-keys.js';
 import { type BackupSink, type SavedKeys, saveKeys } from './save-keys.js';
@@ -29,8 +30,15 @@ export async function runBackup(
   const nodes = node === null ? null : [node];
   try {
     return await withOwnKeys(backend, { nodes, timeoutMs }, signal, (keys) =>
-      saveKeys(backend, copiesOf(backend, keys, { nodes, timeoutMs, signal }), file, (saved, about) =>
-        progress.update(`Saved ${formatNumber(saved)} of about ${formatNumber(Math.max(saved, about))} keys`),
+      saveKeys(
+        backend,
+        copiesOf(backend, keys, { nodes, timeoutMs, signal }),
+        clusterClocks(backend, keys, timeoutMs),
+        file,
+        (saved, about) =>
+          progress.update(
+            `Saved ${formatNumber(saved)} of about ${formatNumber(Math.max(saved, about))} keys`,
+          ),
       ),
     );
   } finally {

@@ -1,7 +1,10 @@
 /** Copies all keys of a running cluster to a file. */
 import { crc32 } from 'node:zlib';
+import { OutputBuffer } from '../../../base/bytes/output-buffer.js';
 import { ArchiveWriter } from '../../../contracts/archive/archive-writer.js';
+import { type ArchivedPiece, readRecords, writeRecord } from '../../../contracts/archive/record.js';
 import type { Backend } from '../../api/backend.js';
+import { fromServerClock, type MeasureClocks } from './clocks.js';
 import type { KeyCopies, ShardMoment } from './copied-keys.js';
 import type { NewFile } from './new-file.js';
 
@@ -25,6 +28,7 @@ export interface SavedKeys {
 export async function saveKeys(
   { engine, name, password, sharding }: Backend,
   copies: KeyCopies,
+  clocks: MeasureClocks,
   file: BackupSink,
   onProgress: (saved: number, about: number) => void,
 ): Promise<SavedKeys> {
@@ -45,7 +49,7 @@ export async function saveKeys(
     }),
   );
   for await (const piece of copy.pieces) {
-    await file.write(writer.add(piece));
+    await file.write(writer.add(await onOwnClock(piece, clocks)));
     onProgress(writer.keyCount, keyCount);
   }
   const ending = await copy.ending?.();
@@ -59,4 +63,12 @@ export async function saveKeys(
     savedAt,
     ...(ending && { shards: ending.shards }),
   };
+}
+
+async function onOwnClock(piece: ArchivedPiece, clocks: MeasureClocks): Promise<ArchivedPiece> {
+  // Usually the clocks agree, and the piece need not be decoded.
+  if ((await clocks()) === null) return piece;
+  const output = new OutputBuffer();
+  for (const record of await fromServerClock(readRecords(piece.bytes), clocks)) writeRecord(output, record);
+  return { ...piece, bytes: Buffer.concat(output.take()) };
 }

@@ -17,6 +17,7 @@ import { type ArchivedKey, endsKey } from '../../../contracts/archive/record.js'
 import type { Backend } from '../../api/backend.js';
 import type { KeyChoice } from '../../api/keys.js';
 import { requireRestored } from '../../api/operation.js';
+import { clusterClocks } from '../backup/clocks.js';
 import { NewFile, openUnnamedFile } from '../backup/new-file.js';
 import { withOwnKeys } from '../backup/own-keys.js';
 import type { BackupSink } from '../backup/save-keys.js';
@@ -55,7 +56,8 @@ export async function runExport(
     const sorter = new KeySorter(scratch);
     const access = { nodes: null, timeoutMs, signal };
     const locks = await withOwnKeys(backend, access, signal, async (keys) => {
-      const reading = clusterSource(copiesOf(backend, keys, access)).read(
+      const clocks = clusterClocks(backend, keys, timeoutMs);
+      const reading = clusterSource(copiesOf(backend, keys, access), clocks).read(
         ({ key }) => matches(key),
         (read, about) => onProgress?.(`Read ${formatNumber(read)} of about ${formatNumber(about)} keys`),
       );

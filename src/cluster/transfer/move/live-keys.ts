@@ -6,6 +6,7 @@ import {
   type KeyHead,
   readRecords,
 } from '../../../contracts/archive/record.js';
+import { fromServerClock, type MeasureClocks } from '../backup/clocks.js';
 import type { KeyCopies } from '../backup/copied-keys.js';
 import { type Fingerprint, Fingerprinter } from './fingerprint.js';
 
@@ -37,6 +38,7 @@ export interface KeySource {
   count(): Promise<number>;
   /** The highest token of any lock as of the last reading. Left out where there are no locks. */
   highestToken?(): number | null;
+  /** Times are by this machine's clock. */
   read(isWanted: KeyChoice, onRead: OnRead): AsyncIterable<readonly SourceRecord[]>;
   /** Those of the keys that certainly do not exist. Left out where a reading proves that, because a majority confirms it. */
   absent?(keys: readonly SourceRecord[]): Promise<readonly SourceRecord[]>;
@@ -50,7 +52,7 @@ export interface LiveRecord {
   readonly fingerprint: Fingerprint | null;
 }
 
-export function clusterSource(copies: KeyCopies): KeySource {
+export function clusterSource(copies: KeyCopies, clocks: MeasureClocks): KeySource {
   let highestToken: number | null = null;
   return {
     highestToken: () => highestToken,
@@ -60,7 +62,7 @@ export function clusterSource(copies: KeyCopies): KeySource {
       highestToken = report.highestToken;
       let read = 0;
       for await (const { bytes, keyCount } of pieces) {
-        yield readRecords(bytes).filter(isWanted);
+        yield await fromServerClock(readRecords(bytes).filter(isWanted), clocks);
         read += keyCount;
         onRead(read, Math.max(read, report.keyCount));
       }

@@ -3,6 +3,7 @@ import type { BinaryString } from '../../../base/resp/reply.js';
 import type { Backend } from '../../api/backend.js';
 import type { MoveNotes } from '../../api/clusters.js';
 import type { Keys } from '../../api/keys.js';
+import type { MeasureClocks } from '../backup/clocks.js';
 import type { LoadTraits } from '../backup/key-loader.js';
 import type { Certificates, RedisAddress } from '../redis/redis-address.js';
 import type { KeyChoice, KeySource } from './live-keys.js';
@@ -37,6 +38,7 @@ export function scopeOf(request: MoveRequest): KeyChoice {
 export interface SideConnection extends Pick<Keys, 'send'> {
   readonly source: KeySource;
   readonly traits: LoadTraits;
+  readonly clocks: MeasureClocks;
 }
 
 /** Whether a URL names a database. Only database 0 of the other side then takes part. */

@@ -148,6 +148,7 @@ class Move {
       withSide(to, request, this.signal, ({ source: target }) =>
         withSide(to, request, this.signal, async (writer) => {
           const loader = new KeyLoader(writer, writer.traits, this.counts, {
+            clocks: writer.clocks,
             partial: new PartialKeys(journal, prefix),
           });
           const result = await work({ source, target, journal, loader });

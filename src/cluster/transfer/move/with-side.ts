@@ -1,9 +1,13 @@
 /** Gives a move a connection to one of its sides, which ends with its work. */
+import { type ClockMemory, clusterClocks } from '../backup/clocks.js';
 import { loadTraitsOf } from '../backup/key-loader.js';
 import { withOwnKeys } from '../backup/own-keys.js';
 import { copiesOf } from '../backup/shard-copies.js';
 import { clusterSource } from './live-keys.js';
 import { type MoveRequest, type MoveSide, type SideConnection, scopeOf } from './move-side.js';
+
+/** All connections to a side must convert times alike, or a key would differ from its copy. */
+const clockMemories = new WeakMap<MoveSide, ClockMemory>();
 
 /** Aborting `signal` ends all operations. */
 export async function withSide<T>(
@@ -13,15 +17,19 @@ export async function withSide<T>(
   work: (connection: SideConnection) => Promise<T>,
 ): Promise<T> {
   const { timeoutMs } = request;
+  const memory = clockMemories.get(side) ?? {};
+  clockMemories.set(side, memory);
   if (side.engine === 'redis') {
     const { withRedis } = await import('../redis/with-redis.js');
-    return withRedis(side, side === request.from ? scopeOf(request) : null, timeoutMs, signal, work);
+    return withRedis(side, side === request.from ? scopeOf(request) : null, memory, timeoutMs, signal, work);
   }
-  return withOwnKeys(side, { nodes: null, timeoutMs }, signal, (keys) =>
-    work({
+  return withOwnKeys(side, { nodes: null, timeoutMs }, signal, (keys) => {
+    const clocks = clusterClocks(side, keys, timeoutMs, memory);
+    return work({
       send: (command, options) => keys.send(command, options),
-      source: clusterSource(copiesOf(side, keys, { nodes: null, timeoutMs, signal })),
+      source: clusterSource(copiesOf(side, keys, { nodes: null, timeoutMs, signal }), clocks),
       traits: loadTraitsOf(side),
-    }),
-  );
+      clocks,
+    });
+  });
 }

@@ -1,8 +1,10 @@
 /** The connections to one side of a move that has a URL: to a server of Redis, to a Redis Cluster, or to a node of conclave. */
 
 import { UserError } from '../../../base/errors/user-error.js';
+import { keySlot } from '../../../base/resp/key-slot.js';
 import type { BinaryString } from '../../../base/resp/reply.js';
 import { ClientError, explainClientError } from '../../api/client-error.js';
+import { type ClockOffsets, measureOffset, offsetsOf } from '../backup/clocks.js';
 import type { Certificates, RedisAddress } from './redis-address.js';
 import { RedisCluster } from './redis-cluster.js';
 import { RedisRefusal } from './redis-errors.js';
@@ -22,6 +24,7 @@ export class RedisConnection {
   private readonly upstream = new Map<string, RedisServer>();
   private cluster: RedisCluster | null = null;
   private isClosed = false;
+  private runsRaft = false;
   /** The server is a node of conclave, which serves all slots and all databases. */
   isConclave = false;
   /** The server is a node of conclave with shards. */
@@ -108,10 +111,39 @@ export class RedisConnection {
     throw server.unsuitable('is a replica whose master cannot be found', 'Use the address of its master.');
   }
 
+  async measureClocks(): Promise<ClockOffsets> {
+    const leaders = this.runsRaft ? await this.measureLeaders() : undefined;
+    if (leaders !== undefined) return leaders;
+    const { servers } = this;
+    const offsetsMs = await Promise.all(servers.map(offsetOfServer));
+    return offsetsOf(offsetsMs, (key) => servers.indexOf(this.ownerOf(key)));
+  }
+
   /** Rejects all pending commands. */
   close(): void {
     this.isClosed = true;
     for (const server of this.opened) server.close();
+  }
+
+  /** Under Raft, keys expire by the clocks of their leaders. Undefined if the server hides them, or they cannot be reached from here. */
+  private async measureLeaders(): Promise<ClockOffsets | undefined> {
+    try {
+      const ranges = (await this.seed.send(['CLUSTER', 'SLOTS'])) as [number, number, [string, number]][];
+      const leaders = new Map(ranges.map(([, , [host, port]]) => [port, { host, port }]));
+      const offsetsMs = new Map<number, number>();
+      for (const [port, place] of leaders)
+        offsetsMs.set(port, await offsetOfServer(await this.connect(place)));
+      return offsetsOf(
+        ranges.map(([, , [, port]]) => offsetsMs.get(port) ?? 0),
+        (key) => {
+          const slot = keySlot(key);
+          return ranges.findIndex(([first, last]) => first <= slot && slot <= last);
+        },
+      );
+    } catch (error) {
+      if (error instanceof UserError || error instanceof ClientError) return undefined;
+      throw error;
+    }
   }
 
   /** Null for a master. Throws if the server is loading its keys, or is a replica that gets no changes. */
@@ -157,6 +189,7 @@ export class RedisConnection {
         return [];
       throw error;
     });
+    this.runsRaft = Array.isArray(status) && status.length > 0;
     this.hasShards =
       Array.isArray(status) &&
       status.some((name, at) => name === 'sharding' && Array.isArray(status[at + 1]));
@@ -175,6 +208,14 @@ export class RedisConnection {
     this.opened.push(server);
     return server;
   }
+}
+
+/** A move needs no right to use TIME. A server that does not tell its time is taken to have the right one. */
+function offsetOfServer(server: RedisServer): Promise<number> {
+  return measureOffset(async () => {
+    const field = await server.information('server');
+    return Number(field('server_time_usec')) / 1000 || Date.now();
+  });
 }
 
 /** While a replica loads in the background, it still serves its earlier keys. */

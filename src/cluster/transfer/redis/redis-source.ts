@@ -5,6 +5,7 @@ import { toPrintable } from '../../../base/text/printable.js';
 import { type Reading, readParts } from '../../../contracts/archive/collection-parts.js';
 import { isCollectionType } from '../../../contracts/archive/elements.js';
 import { endsKey, type KeyHead } from '../../../contracts/archive/record.js';
+import { fromServerClock, type MeasureClocks } from '../backup/clocks.js';
 import type { KeyChoice, KeySource, Loss, OnRead, ServerState, SourceRecord } from '../move/live-keys.js';
 import { findExpiringFields, hasExpiringField, mayHaveExpiringFields } from './expiring-fields.js';
 import { CHECK_CLUSTER } from './redis-cluster.js';
@@ -34,6 +35,7 @@ export class RedisSource implements KeySource {
   constructor(
     private readonly connection: RedisConnection,
     private readonly copied: KeyChoice | null,
+    private readonly clocks: MeasureClocks,
   ) {}
 
   /** Throws if the keys hold something that a move would lose. */
@@ -63,7 +65,8 @@ export class RedisSource implements KeySource {
         for await (const keys of scan(server)) {
           const wanted = keys.filter((key) => isWanted({ database, key }));
           this.refuseStray(server, wanted);
-          yield* this.readKeys(database, wanted, checksFields);
+          for await (const records of this.readKeys(database, wanted, checksFields))
+            yield await fromServerClock(records, this.clocks);
           read += keys.length;
           onRead(read, Math.max(read, about));
         }
@@ -178,7 +181,8 @@ export class RedisSource implements KeySource {
     if (type === 'hash' && checksFields && (await unlessChanged(hasExpiringField(send, key))))
       return { first: { ...head, value: '(hash with fields that expire)', unknownType: type } };
     const losses = new Set<Loss>();
-    const reading = readParts(head, type, Date.now);
+    const offsetMs = type === 'stream' ? ((await this.clocks())?.(key) ?? 0) : 0;
+    const reading = readParts(head, type, () => Date.now() + offsetMs);
     const next = async (): Promise<SourceRecord> =>
       (await unlessChanged(this.nextPart(reading, key, losses))) ?? changedMeanwhile(key);
     return unlessChanged(this.nextPart(reading, key, losses)).then((first) =>

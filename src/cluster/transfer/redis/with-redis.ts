@@ -1,5 +1,6 @@
 /** Gives a move a connection to Redis, which ends with its work. Only a move with a URL loads this file, and ioredis with it. */
 import { UserError } from '../../../base/errors/user-error.js';
+import { type ClockMemory, measuredOnce } from '../backup/clocks.js';
 import type { KeyChoice } from '../move/live-keys.js';
 import type { RedisSide, SideConnection } from '../move/move-side.js';
 import { RedisConnection } from './redis-connection.js';
@@ -10,6 +11,7 @@ import { RedisSource } from './redis-source.js';
 export async function withRedis<T>(
   { address, certificates }: RedisSide,
   copied: KeyChoice | null,
+  clockMemory: ClockMemory,
   timeoutMs: number,
   signal: AbortSignal,
   work: (connection: SideConnection) => Promise<T>,
@@ -22,10 +24,12 @@ export async function withRedis<T>(
     await connection.open();
     const send = sendWithDatabases(connection);
     await send(['SELECT', '0']);
+    const clocks = measuredOnce(() => connection.measureClocks(), clockMemory);
     // A command on several keys needs them in one slot.
     return await work({
       send,
-      source: new RedisSource(connection, copied),
+      clocks,
+      source: new RedisSource(connection, copied, clocks),
       traits: { hasTransactions: !connection.isCluster, hasSlots: connection.hasShards },
     });
   } catch (error) {

@@ -273,8 +273,8 @@ async function openSides({ from, to }: Pair): Promise<Sides> {
   const [source, target, writer] = [await from.keys(options), await to.keys(options), await to.keys(options)];
   onTestFinished(() => [source, target, writer].forEach((keys) => void keys.close()));
   return {
-    source: clusterSource(wholeCopies(source)),
-    target: clusterSource(wholeCopies(target)),
+    source: clusterSource(wholeCopies(source), async () => null),
+    target: clusterSource(wholeCopies(target), async () => null),
     journal: to.moveJournalFile,
     loader: new KeyLoader(writer, to.traits),
   };
