@@ -3,20 +3,21 @@
 import { usageError } from '../src/base/errors/user-error.js';
 import { requireStandardInput } from '../src/base/input/standard-input.js';
 import { runImport } from '../src/cluster/transfer/data/run-import.js';
-import { DataCommand } from '../src/ui/cli/backup/data-command.js';
+import { DataCommand, skipInvalidFlag } from '../src/ui/cli/backup/data-command.js';
 import { fileArgument } from '../src/ui/cli/flags/value-flags.js';
 
 export default class Import extends DataCommand {
   static override summary = 'Load a file of Redis commands, or a backup, into a cluster.';
   static override description =
-    `The file has one command on each line, as you type them in redis-cli; a line that begins with # is a comment. It may also be RESP, as for "redis-cli --pipe", or a backup of conclave, whose keys replace those of the same name. Each may be compressed with gzip.
+    `The file has one command on each line, as you type them in redis-cli; a line that begins with # is a comment. It may also be RESP, as for "redis-cli --pipe" or in an append-only file, or a backup of conclave, whose keys replace those of the same name. Each may be compressed with gzip.
 
-The whole file is checked first, so a syntax error changes nothing. Only commands on data are allowed, with scripts, SELECT and transactions.
+The whole file is checked first, so a syntax error or a command that the engine lacks changes nothing; the error lists the first 20 such lines. Only commands on data are allowed, with scripts, SELECT and transactions. Commands without an effect, such as PING and SAVE, are passed over.
 
-If the cluster refuses a command, the import stops and exits with code 1. The error names the line and says what was loaded, which may include later lines that were already on their way.`;
+If the cluster refuses a command, the import stops and exits with code 1, also with --skip-invalid. The error names the line and says what was loaded, which may include later lines that were already on their way.`;
   static override examples = [
     '<%= config.bin %> import fixtures/keys.redis',
     '<%= config.bin %> import monday.backup.gz --cluster test',
+    '<%= config.bin %> import movies.redis --skip-invalid',
     './make-users | <%= config.bin %> import -',
   ];
 
@@ -27,6 +28,8 @@ If the cluster refuses a command, the import stops and exits with code 1. The er
       description: 'File to load; "-" is standard input.',
     }),
   };
+
+  static override flags = { ...skipInvalidFlag };
 
   async run(): Promise<unknown> {
     const { args, flags } = await this.parse(Import);

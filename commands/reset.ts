@@ -4,14 +4,14 @@ import { boolean } from '@oclif/core/flags';
 import { listed } from '../src/base/text/count.js';
 import { toPrintableText } from '../src/base/text/printable.js';
 import { runReset } from '../src/cluster/transfer/data/run-import.js';
-import { DataCommand } from '../src/ui/cli/backup/data-command.js';
+import { DataCommand, skipInvalidFlag } from '../src/ui/cli/backup/data-command.js';
 import { dataFlag } from '../src/ui/cli/flags/value-flags.js';
 import { confirm } from '../src/ui/terminal/confirm.js';
 
 export default class Reset extends DataCommand {
   static override summary = 'Delete all keys, and load the initial data again.';
   static override description =
-    `Loads the files that "data" names in conclave.config.json, or, outside a project, those that "up --data" loaded. Without any, the cluster stays empty. The files are checked before anything is deleted.
+    `Loads the files that "data" names in conclave.config.json, or, outside a project, those that "up --data" loaded. Without any, the cluster stays empty. A file may also be a backup. The files are checked before anything is deleted, also against the limits of the engine.
 
 The cluster keeps running at the same address. Applications stay connected, and see the keys disappear and come back. Locks and cached scripts are kept.
 
@@ -28,6 +28,7 @@ In the REPL, "reset" is Redis's RESET, which resets only the connection.`;
       ...dataFlag,
       description: 'File to load instead of the usual ones. Can be repeated.',
     } as typeof dataFlag,
+    ...skipInvalidFlag,
     yes: boolean({ char: 'y', description: 'Skip the confirmation.' }),
   };
 

@@ -18,7 +18,7 @@ import { projectRequest } from '../src/ui/cli/project/project-request.js';
 export default class Restore extends BaseCommand {
   static override summary = 'Create a cluster from a backup.';
   static override description =
-    `Checks the whole file, creates a new cluster and loads all keys with their expiry times. Keys that have expired since the backup are left out. The cluster may have another engine, size or number of shards than the one that was saved; it has shards only with --shards. An existing cluster is refused.
+    `Checks the whole file, creates a new cluster and loads all keys with their expiry times. Keys that have expired since the backup are left out. The cluster may have another engine, size or number of shards than the one that was saved; it has shards only with --shards. An existing cluster is refused; "conclave reset --data FILE" replaces its keys with those of a backup.
 
 Returns when the cluster has all keys; connect applications only then. After a failure or an interruption, the new cluster is removed again. If the command is killed, run it again: it adds the missing keys, and keeps those that were written since.`;
   static override examples = [

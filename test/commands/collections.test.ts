@@ -1,11 +1,11 @@
 /** The tools on collections, and the limits of Paxos, on one real node. */
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { COMMAND_GROUPS } from '../../src/base/resp/catalog/catalog.js';
+import { PAXOS_COLLECTION_BYTES_MAX } from '../../src/base/resp/limits.js';
 import { isError, type Reply } from '../../src/base/resp/reply.js';
 import type { ClusterStatus } from '../../src/cluster/api/status.js';
 import { connectToNode } from '../../src/cluster/client/connect-to-node.js';
 import type { NodeConnection } from '../../src/cluster/client/node-connection.js';
-import { COLLECTION_BYTES_MAX } from '../../src/server/store/single-key.js';
 import { columnOf, shortestCall } from '../base/resp/engine-table.js';
 import { Conclave } from './conclave.js';
 
@@ -83,7 +83,9 @@ test('the REPL lists a group of commands', async () => {
 test('Paxos knows the types of its keys, and refuses a collection beyond its limit', async () => {
   expect(await call('SCAN', '0', 'TYPE', 'zset', 'COUNT', '100')).toEqual(['0', ['a:zset']]);
   expect(JSON.stringify(await call('PAXOS', 'REGISTER', 'list'))).toMatch(/\(list of \d+ bytes\)/);
-  expect(isError(await call('RPUSH', 'list', 'x'.repeat(COLLECTION_BYTES_MAX)), 'NOTSUPPORTED')).toBe(true);
+  expect(isError(await call('RPUSH', 'list', 'x'.repeat(PAXOS_COLLECTION_BYTES_MAX)), 'NOTSUPPORTED')).toBe(
+    true,
+  );
   expect(await call('LLEN', 'list')).toBe(250);
 });
 

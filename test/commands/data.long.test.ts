@@ -107,6 +107,31 @@ for (const shape of [
       expect(message).toContain(`everything up to line ${counted + 2}, except line 2.`);
     });
 
+    test('reset deletes nothing if the engine would refuse a line, and --skip-invalid loads the others', async () => {
+      const many = Array.from({ length: 130 }, (_, number) => ` many:${number} v`).join('');
+      const file = fileWith(`SET first 1\n${shape.includes('raft') ? 'PUBLISH a b' : `MSET${many}`}\nPING`);
+      await conclave.output('put', 'kept', '1');
+      const { hint, message } = await conclave.failure('reset', '--yes', '--data', file);
+      expect(`${message} ${hint}`).toMatch(/^Line 2 .* Nothing was changed.* --skip-invalid/s);
+      expect(await conclave.output('get', 'kept')).toBe('1');
+      const { stderr, stdout } = await conclave.run(['reset', '--yes', '--data', file, '--skip-invalid']);
+      expect(stderr).toMatch(/^Warning: Skipping 1 invalid line .*\nLine 2: /);
+      expect(stdout).toMatch(/Loaded 1 command .* passed over 1 without effect, and skipped 1 as invalid/);
+      expect(await conclave.output('scan')).toBe('first\n');
+    });
+
+    test('a stream whose last id is below a deleted one returns from an export and from a backup', async () => {
+      const send = senderTo(port);
+      await conclave.output('import', fileWith('XADD s 5-0 a b\nXADD s 6-0 a b\nXDEL s 6-0\nXSETID s 5-0'));
+      const before = await send(['XINFO', 'STREAM', 's']);
+      for (const command of ['export', 'backup']) {
+        const file = fileWith('');
+        await conclave.output(command, file);
+        await conclave.output('reset', '--yes', '--data', file);
+        expect(await send(['XINFO', 'STREAM', 's'])).toEqual(before);
+      }
+    });
+
     test('a failure of a transaction is named, and its commands never run outside of it', async () => {
       const { message } = await conclave.failure(
         'import',
@@ -161,6 +186,37 @@ describe('on one node', () => {
     expect(await conclave.failure('reset', '--yes', '--data', file)).toMatchObject({ code: 'BAD_DATA' });
     expect(await conclave.failure('reset')).toMatchObject({ code: 'CONFIRMATION_NEEDED' });
     expect(await conclave.output('repl', '-e', 'reset', '-e', 'get kept')).toBe('RESET\n1\n');
+  });
+
+  test('restore onto a cluster advises the reset that loads the backup', async () => {
+    const file = fileWith('', 'monday.backup');
+    await conclave.output('put', 'day', 'monday');
+    await conclave.output('backup', file);
+    await conclave.output('put', 'day', 'tuesday');
+    const { code, hint } = await conclave.failure('restore', file);
+    expect([code, hint?.includes('--wipe')]).toEqual(['CLUSTER_EXISTS', false]);
+    await conclave.output(
+      ...String(hint)
+        .replace(/.*: conclave /s, '')
+        .split(' '),
+      '--yes',
+    );
+    expect(await conclave.output('get', 'day')).toBe('monday');
+  });
+
+  test('data that Paxos cannot hold is refused before a cluster is created', async () => {
+    const backup = fileWith('');
+    await conclave.output('import', fileWith(`RPUSH big ${'x'.repeat(1_100_000)}`));
+    await conclave.output('backup', backup);
+    await conclave.output('del', 'big');
+    for (const words of [
+      ['up', '--data', fileWith('MSET a 1 b 2')],
+      ['up', '--data', backup],
+      ['restore', backup],
+    ]) {
+      const { code, message } = await conclave.failure(...words, '-c', 'small', '--engine', 'paxos');
+      expect([code, message.includes('removed again')]).toEqual(['NOT_SUPPORTED', false]);
+    }
   });
 
   test('in a project, reset loads the files that its settings name now', async () => {

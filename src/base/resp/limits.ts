@@ -36,6 +36,12 @@ export const REQUEST_ARGUMENTS_MAX = 256 * KIBIBYTE;
 /** A transaction is encoded as one entry, and answered as one reply, each without interruption. */
 export const TRANSACTION_COMMANDS_MAX = 128 * KIBIBYTE;
 
+/** Every command sends the whole state to all acceptors, and each of them writes it to its disk. */
+export const PAXOS_COLLECTION_BYTES_MAX = MEBIBYTE;
+
+/** For an etcd that conclave starts, so that values may be as long as in other clusters. The rest is for the key, and for others in the same request. */
+export const ETCD_REQUEST_BYTES_MAX = VALUE_BYTES_MAX + 2 * MEBIBYTE;
+
 /** One whole reply, including that of a transaction. */
 export const REPLY_BYTES_MAX = 64 * MEBIBYTE;
 

@@ -35,6 +35,12 @@ export class Progress {
     this.lineWrittenMs = performance.now();
   }
 
+  /** Writes a line that stays. */
+  warn(text: string): void {
+    this.clear();
+    this.stream?.write(`Warning: ${text}\n`);
+  }
+
   /** Clears the progress line. */
   clear(): void {
     if (this.shown !== '') this.stream?.write('\r\u001b[K');

@@ -103,6 +103,7 @@ export interface UpOptions extends StartPatience {
   readonly isPatient: boolean;
   /** Gets a line of progress while `data` is checked and loaded. */
   readonly onData?: ((text: string) => void) | undefined;
+  readonly onDataWarning?: ((text: string) => void) | undefined;
   /** Called once, if another operation on the cluster has to finish first. */
   readonly onWait?: ((operation: string, pid: number) => void) | undefined;
 }

@@ -26,7 +26,7 @@ export async function withInitialData<T>(
   { backendOf, home }: DataContext,
   existing: ClusterRecord | null,
   request: UpRequest,
-  { onData, signal = new AbortController().signal, timeoutMs }: UpOptions,
+  { onData, onDataWarning, signal = new AbortController().signal, timeoutMs }: UpOptions,
   start: (request: UpRequest, fill?: Fill) => Promise<T>,
 ): Promise<T> {
   const begun = operationOf(existing ?? {}, 'load');
@@ -45,8 +45,12 @@ export async function withInitialData<T>(
     endpoint,
   };
   const { emptyCluster, withCheckedData } = await import('../transfer/data/data-files.js');
-  const options = { cluster: request.name, timeoutMs, signal, onProgress: onData };
-  return withCheckedData(files, options, (load) =>
+  const options = { cluster: request.name, timeoutMs, signal, onProgress: onData, onWarning: onDataWarning };
+  const target = existing ?? {
+    engine: request.engine ?? request.defaults.engine,
+    sharding: request.sharding,
+  };
+  return withCheckedData(files, target, options, (load) =>
     start({ ...request, ...endpoint, operation, wait: true }, async (record) => {
       const backend = backendOf(saveOperation(home, record, { ...operation, worker: ownIdentity() }));
       const loaded = await digestsOf(files);

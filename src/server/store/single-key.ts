@@ -8,6 +8,7 @@
 
 import { keysOf } from '../../base/resp/catalog/command-keys.js';
 import { isScriptCommand } from '../../base/resp/catalog/scripts.js';
+import { PAXOS_COLLECTION_BYTES_MAX } from '../../base/resp/limits.js';
 import { type BinaryString, ErrorReply, type Reply } from '../../base/resp/reply.js';
 import { upperCase } from '../../base/resp/upper-case.js';
 import { UnknownEntryError } from '../../contracts/versions/unknown-entry.js';
@@ -28,11 +29,9 @@ import { SingleRecord } from './keyspace/single-record.js';
 import { refuse } from './refusal.js';
 
 const TIME_BYTES = 8;
-/** Every command sends the whole state to all acceptors, and each of them writes it to its disk. */
-export const COLLECTION_BYTES_MAX = 1024 * 1024;
 
 const COLLECTION_TOO_LARGE = new ErrorReply(
-  `NOTSUPPORTED under Paxos a collection may have at most ${COLLECTION_BYTES_MAX} bytes, because each command replicates it whole; nothing was done. Use several keys, or Raft`,
+  `NOTSUPPORTED under Paxos a collection may have at most ${PAXOS_COLLECTION_BYTES_MAX} bytes, because each command replicates it whole; nothing was done. Use several keys, or Raft`,
 );
 
 const OTHER_KEY = new ErrorReply(
@@ -134,7 +133,7 @@ export class SingleKeyMachine {
     const reply = this.reply(command);
     const after = this.key.record;
     if (after === before && before !== null) return { state, reply };
-    if (after !== null && isCollection(after.encoding) && after.valueLength > COLLECTION_BYTES_MAX) {
+    if (after !== null && isCollection(after.encoding) && after.valueLength > PAXOS_COLLECTION_BYTES_MAX) {
       return { state, reply: COLLECTION_TOO_LARGE };
     }
     return { state: after === null ? null : encodeState(after), reply };

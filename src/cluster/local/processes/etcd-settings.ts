@@ -3,7 +3,7 @@
 import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { UserError } from '../../../base/errors/user-error.js';
-import { VALUE_BYTES_MAX } from '../../../base/resp/limits.js';
+import { ETCD_REQUEST_BYTES_MAX } from '../../../base/resp/limits.js';
 import { findProgram, isExecutable } from '../../../base/system/programs.js';
 import { type NodeConfiguration, SURVIVOR_FILE } from '../../../contracts/configuration/configuration.js';
 import type { ClusterRecord, MemberAddress } from '../registry/cluster-record.js';
@@ -14,8 +14,6 @@ export const PREFIX = 'conclave/';
 const HEARTBEATS_MIN = 5;
 /** The most that etcd recommends. */
 const QUOTA_BYTES = 8 * 1024 ** 3;
-/** So that values may be as long as in other clusters. The rest is for the key, and for others in the same request. */
-const REQUEST_BYTES_MAX = VALUE_BYTES_MAX + 2 * 1024 ** 2;
 /** How long etcd keeps former values. It would keep all of them otherwise, and refuse writes once its quota is used up. */
 const HISTORY_KEPT = '5m';
 
@@ -74,7 +72,7 @@ export function etcdSettings(
     'heartbeat-interval': Math.min(heartbeatMs, Math.floor(electionTimeoutMs / HEARTBEATS_MIN)),
     'election-timeout': electionTimeoutMs,
     'quota-backend-bytes': QUOTA_BYTES,
-    'max-request-bytes': REQUEST_BYTES_MAX,
+    'max-request-bytes': ETCD_REQUEST_BYTES_MAX,
     // conclave changes the members by it (see members/etcd-members.ts).
     'enable-grpc-gateway': true,
     'auto-compaction-mode': 'periodic',

@@ -29,7 +29,7 @@ const FAULTS = {
 
 export class ArchiveFile {
   private constructor(
-    private readonly name: string,
+    readonly name: string,
     private readonly file: FileHandle,
     /** The size of the file, in bytes. */
     readonly length: number,
@@ -67,14 +67,17 @@ export class ArchiveFile {
     }
   }
 
-  /** Reads the whole file. Throws a usage error with what is wrong and where. */
-  async check(signal: AbortSignal, onProgress: (bytes: number) => void): Promise<CheckedArchive> {
+  /** Reads the whole file. Throws a usage error with what is wrong and where. `onPart` also gets the bytes read so far. */
+  async check(
+    signal: AbortSignal,
+    onPart: (bytes: number, keys: readonly ArchivedKey[]) => void,
+  ): Promise<CheckedArchive> {
     return this.explained(async () => {
       const reader = this.reader();
       const description = await reader.open();
-      while ((await reader.next()) !== null) {
+      for (let keys = await reader.next(); keys !== null; keys = await reader.next()) {
         signal.throwIfAborted();
-        onProgress(reader.position);
+        onPart(reader.position, keys);
       }
       const { highestToken, keyCount } = reader;
       return { ...description, ...(highestToken === null ? {} : { highestToken }), keys: keyCount };

@@ -19,7 +19,9 @@ import {
 } from '../../api/clusters.js';
 import type { Patience } from '../../api/control.js';
 import { type Operation, operationOf } from '../../api/operation.js';
+import { CollectionGrowth } from '../data/collection-growth.js';
 import { ArchiveFile, type CheckedArchive } from './archive-file.js';
+import { clusterClocks } from './clocks.js';
 import { KeyLoader, LoadCounts, loadTraitsOf } from './key-loader.js';
 import { WRITE_MS_MIN, withOwnKeys } from './own-keys.js';
 import { PartialKeys } from './partial-keys.js';
@@ -58,10 +60,15 @@ export async function runRestore(
   try {
     // Checked again when the cluster is created; this saves reading a long file for nothing.
     if (existing !== null && operationOf(existing, 'restore') === undefined)
-      throw clusterExists(name, existing.removalCommand);
-    const archive = await file.check(signal, (bytes) =>
-      progress.update(`Checked ${sizeText(bytes)} of ${sizeText(file.length)}`),
+      throw alreadyExists(existing, request);
+    const growth = CollectionGrowth.under(
+      existing?.engine ?? request.cluster.engine ?? request.cluster.defaults.engine,
     );
+    const archive = await file.check(signal, (bytes, records) => {
+      growth?.addRecords(records, file.name);
+      progress.update(`Checked ${sizeText(bytes)} of ${sizeText(file.length)}`);
+    });
+    if (growth?.warning) progress.warn(growth.warning);
     const path = request.received === undefined ? shellWord(resolve(request.file)) : '-';
     const operation: Operation = {
       kind: 'restore',
@@ -80,6 +87,7 @@ export async function runRestore(
           await raiseTokens(keys, archive.highestToken ?? null);
           // What clients have written since the first attempt is newer than the backup.
           const loader = new KeyLoader(keys, loadTraitsOf(backend), counts, {
+            clocks: clusterClocks(backend, keys, request.timeoutMs),
             keepsExisting: existing !== null,
             partial: new PartialKeys(backend.moveJournalFile, ''),
           });
@@ -104,6 +112,16 @@ export async function runRestore(
     progress.clear();
     await file.close();
   }
+}
+
+function alreadyExists({ name, removalCommand }: Backend, { file, received }: RestoreRequest): UserError {
+  const { code, message } = clusterExists(name, removalCommand);
+  const reset = `conclave reset --data ${received === undefined ? shellWord(file) : 'FILE'} -c ${name}`;
+  return new UserError(
+    code,
+    message,
+    `To restore beside it, choose another name with --cluster NAME.\nTo replace all its keys with those of the backup: ${reset}`,
+  );
 }
 
 /** The cluster may have been used since the first attempt, so it is kept if `load` fails. */

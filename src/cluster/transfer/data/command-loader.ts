@@ -43,19 +43,19 @@ export class CommandLoader {
     private readonly keys: Pick<Keys, 'pipeline'>,
     private readonly traits: EngineTraits,
     private readonly name: string,
+    private readonly onProgress: (loaded: number) => void,
   ) {}
 
   /** Resolves once there is room for more. */
   async load(commands: readonly FileCommand[]): Promise<void> {
-    const { hasTransactions } = this.traits;
     const countMax = BATCH_COMMANDS[hasOwnLog(this.traits) ? 'withOwnLog' : 'without'];
     let batch: FileCommand[] = [];
     let bytes = 0;
     for (const command of commands) {
       batch.push(command);
       bytes += requestBytes(command.words);
-      // The commands behind a refused MULTI must not run by themselves, and long ones must not pile up.
-      const mustWait = bytes >= BATCH_BYTES || (!hasTransactions && nameOf(command.words) === 'MULTI');
+      // Long commands must not pile up.
+      const mustWait = bytes >= BATCH_BYTES;
       if (batch.length < countMax && !mustWait) continue;
       await this.send(batch);
       if (mustWait) await this.finish();
@@ -97,6 +97,7 @@ export class CommandLoader {
         this.count(command, outcome);
       }
     });
+    this.onProgress(this.loaded);
     markStep();
   }
 

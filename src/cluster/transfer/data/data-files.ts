@@ -10,12 +10,16 @@ import type { Backend } from '../../api/backend.js';
 import { deleteAllKeys } from '../../api/key-deletion.js';
 import type { Keys } from '../../api/keys.js';
 import { ArchiveFile } from '../backup/archive-file.js';
-import { KeyLoader, loadTraitsOf } from '../backup/key-loader.js';
+import { clusterClocks } from '../backup/clocks.js';
+import { KeyLoader, LoadCounts, loadTraitsOf } from '../backup/key-loader.js';
 import { WRITE_MS_MIN, withOwnKeys } from '../backup/own-keys.js';
 import { raiseTokens } from '../backup/raise-tokens.js';
+import { type BadLines, LISTED_MAX } from './bad-lines.js';
+import { CollectionGrowth } from './collection-growth.js';
 import { CommandChecker } from './command-checker.js';
 import { CommandLoader } from './command-loader.js';
 import { DataInput } from './data-input.js';
+import type { DataTarget } from './engine-limits.js';
 import { type FileCommand, readRespCommands, readTextCommands } from './read-commands.js';
 
 export interface DataOptions {
@@ -27,9 +31,24 @@ export interface DataOptions {
   readonly onProgress?: ((text: string) => void) | undefined;
 }
 
-/** As `--json` prints it. `expired` counts the keys that were left out because they have expired since the backup. */
+export interface LoadingOptions extends DataOptions {
+  /** Whether `--skip-invalid` is given. Left out if the command has no such flag. */
+  readonly skipsInvalid?: boolean | undefined;
+  /** Gets whole sentences, before anything is changed. */
+  readonly onWarning?: ((text: string) => void) | undefined;
+}
+
+/**
+ * As `--json` prints it. `ignored` counts the commands that change nothing, and `skipped` those that `--skip-invalid` has left out.
+ * `expired` counts the keys that have expired since the backup.
+ */
 export type LoadedFile = { readonly file: string } & (
-  | { readonly format: 'commands' | 'resp'; readonly commands: number }
+  | {
+      readonly format: 'commands' | 'resp';
+      readonly commands: number;
+      readonly ignored: number;
+      readonly skipped: number;
+    }
   | { readonly format: 'backup'; readonly keys: number; readonly expired: number }
 );
 
@@ -40,18 +59,20 @@ type LoadFile = (backend: Backend, keys: Keys) => Promise<LoadedFile>;
 type OpenFile = DataInput | ArchiveFile;
 
 const RDB_START = /^(?:REDIS\d{4}|VALKEY\d{3})/;
-const RESP_START = /^[\r\n]*\*\d/;
+const RESP_START = /^(?:#.*\r\n|[\r\n])*\*\d/;
 
 /** Calls `work` only if all files pass their check. They stay open meanwhile, so replacing one does not change what is loaded. */
 export async function withCheckedData<T>(
   paths: readonly string[],
-  options: DataOptions,
+  target: DataTarget,
+  options: LoadingOptions,
   work: (load: LoadData) => Promise<T>,
 ): Promise<T> {
   const opened: OpenFile[] = [];
   try {
     const loads: LoadFile[] = [];
-    for (const path of paths) loads.push(await checkFile(path, options, opened).catch(throwUnchanged));
+    for (const path of paths)
+      loads.push(await checkFile(path, target, options, opened).catch(throwUnchanged));
     return await work(async (backend) => {
       const loaded: LoadedFile[] = [];
       for (const load of loads)
@@ -89,72 +110,116 @@ function withWriter<T>(backend: Backend, options: DataOptions, work: (keys: Keys
 
 function throwUnchanged(error: unknown): never {
   if (!(error instanceof UserError)) throw error;
-  throw new UserError(error.code, `${error.message} Nothing was changed.`, error.hint, error.kind);
+  throw new UserError(
+    error.code,
+    error.message.replace(/$/m, ' Nothing was changed.'),
+    error.hint,
+    error.kind,
+  );
 }
 
-async function checkFile(path: string, options: DataOptions, opened: OpenFile[]): Promise<LoadFile> {
+async function checkFile(
+  path: string,
+  target: DataTarget,
+  options: LoadingOptions,
+  opened: OpenFile[],
+): Promise<LoadFile> {
   const input = await DataInput.open(path, options.signal);
   opened.push(input);
   const start = await input.start();
   if (RDB_START.test(start)) throw await rdbError(input, options.cluster);
   if (start.length < BEGINNING_BYTES || !isBeginning(Buffer.from(start, 'latin1')))
-    return checkCommands(path, input, RESP_START.test(start) ? 'resp' : 'commands', options);
+    return checkCommands(path, input, RESP_START.test(start) ? 'resp' : 'commands', target, options);
   const archive = (await input.isPlainFile())
     ? await ArchiveFile.open(path)
     : await ArchiveFile.receive(input.name, input.chunks());
   opened.push(archive);
-  return checkBackup(path, archive, options);
+  return checkBackup(path, archive, target, options);
 }
 
 async function checkCommands(
   file: string,
   input: DataInput,
   format: 'commands' | 'resp',
-  { onProgress, signal }: DataOptions,
+  target: DataTarget,
+  { onProgress, onWarning, signal, skipsInvalid }: LoadingOptions,
 ): Promise<LoadFile> {
   const { name } = input;
   const read = format === 'resp' ? readRespCommands : readTextCommands;
-  // The second reading checks too, since the file may have been edited in place.
-  async function* checked(): AsyncGenerator<readonly FileCommand[]> {
-    const checker = new CommandChecker(name);
+  async function* checked(checker: CommandChecker): AsyncGenerator<readonly FileCommand[]> {
     for await (const commands of read(input.chunks(), name)) {
       signal.throwIfAborted();
-      for (const command of commands) checker.check(command);
-      yield commands;
+      yield checker.check(commands);
     }
     checker.end();
   }
+  const first = new CommandChecker(name, target);
+  const { badLines } = first;
   let total = 0;
-  for await (const { length } of checked()) {
+  const refusal = (isWhole: boolean): UserError =>
+    badLines.error(isWhole, total === 0 ? [] : skippingAdvice(badLines, file, skipsInvalid));
+  for await (const { length } of checked(first)) {
     total += length;
+    // The input may be endless, or no file of commands at all.
+    if (badLines.count > LISTED_MAX && !(skipsInvalid && badLines.canBeSkipped)) throw refusal(false);
     onProgress?.(`Checked ${formatNumber(total)} commands`);
   }
+  if (badLines.count > 0) {
+    if (!skipsInvalid || !badLines.canBeSkipped || total === 0) throw refusal(true);
+    onWarning?.(badLines.warning(first.skipped));
+  }
+  if (first.growth?.warning) onWarning?.(first.growth.warning);
   return async ({ traits }, keys) => {
-    const loader = new CommandLoader(keys, traits, name);
+    const loader = new CommandLoader(keys, traits, name, (loaded) =>
+      onProgress?.(`Loaded ${formatNumber(loaded)} of ${formatNumber(total)} commands`),
+    );
+    // The second reading checks too, since the file may have been edited in place.
+    const second = new CommandChecker(name, target);
     let count = 0;
-    for await (const commands of checked()) {
+    for await (const commands of checked(second)) {
+      if (second.badLines.count > badLines.count || !second.badLines.canBeSkipped) break;
       count += commands.length;
       await loader.load(commands);
-      onProgress?.(`Loaded ${formatNumber(loader.loaded)} of ${formatNumber(total)} commands`);
     }
     await loader.finish();
-    if (count === total) return { file, format, commands: loader.loaded };
+    const { ignored, skipped } = second;
+    if (count === total && skipped === first.skipped)
+      return { file, format, commands: loader.loaded, ignored, skipped };
     throw new UserError('FILE_FAILED', `${name} changed while it was being loaded.`, 'Load it again.');
   };
+}
+
+function skippingAdvice(
+  { canBeSkipped }: BadLines,
+  file: string,
+  skipsInvalid: boolean | undefined,
+): readonly string[] {
+  if (!canBeSkipped)
+    return skipsInvalid
+      ? ['--skip-invalid does not help here, because the other lines would load wrong data.']
+      : [];
+  return skipsInvalid === undefined
+    ? [`To load the other lines into a running cluster: conclave import ${shellWord(file)} --skip-invalid`]
+    : ['To load the other lines, add --skip-invalid.'];
 }
 
 async function checkBackup(
   file: string,
   archive: ArchiveFile,
-  { onProgress, signal }: DataOptions,
+  { engine }: DataTarget,
+  { onProgress, onWarning, signal, timeoutMs }: LoadingOptions,
 ): Promise<LoadFile> {
-  const content = await archive.check(signal, (bytes) =>
-    onProgress?.(`Checked ${sizeText(bytes)} of ${sizeText(archive.length)}`),
-  );
+  const growth = CollectionGrowth.under(engine);
+  const content = await archive.check(signal, (bytes, records) => {
+    growth?.addRecords(records, archive.name);
+    onProgress?.(`Checked ${sizeText(bytes)} of ${sizeText(archive.length)}`);
+  });
+  if (growth?.warning) onWarning?.(growth.warning);
   return async (backend, keys) => {
     await raiseTokens(keys, content.highestToken ?? null);
-    const loader = new KeyLoader(keys, loadTraitsOf(backend));
-    const { counts } = loader;
+    const counts = new LoadCounts();
+    const clocks = clusterClocks(backend, keys, timeoutMs);
+    const loader = new KeyLoader(keys, loadTraitsOf(backend), counts, { clocks });
     await archive.read(async (part) => {
       await loader.load(part);
       onProgress?.(`Loaded ${formatNumber(counts.written)} of ${formatNumber(content.keys)} keys`);

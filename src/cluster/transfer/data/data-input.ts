@@ -12,7 +12,8 @@ import type { BinaryString } from '../../../base/resp/reply.js';
 import { openUnnamedFile } from '../backup/new-file.js';
 
 const CHUNK_BYTES = 64 * 1024;
-const START_BYTES = 16;
+/** The annotations of an append-only file come before its first command. */
+const START_BYTES = 256;
 const GZIP_START = '\x1f\x8b';
 
 export class DataInput {

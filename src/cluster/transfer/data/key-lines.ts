@@ -36,7 +36,7 @@ export function keyLines(
   ].map(lineOf);
 }
 
-function lineOf(words: readonly BinaryString[]): string {
+export function lineOf(words: readonly BinaryString[]): string {
   return `${words.map(quotedWord).join(' ')}\n`;
 }
 

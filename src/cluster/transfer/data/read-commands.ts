@@ -1,18 +1,21 @@
 /** Splits a file into commands: lines as redis-cli reads them, or RESP as `redis-cli --pipe` sends it. */
 
-import { type UserError, usageError } from '../../../base/errors/user-error.js';
-import { type LineSource, lineText, splitLines } from '../../../base/input/lines.js';
+import { splitLines } from '../../../base/input/lines.js';
 import { REQUEST_ARGUMENTS_MAX, REQUEST_BYTES_MAX, VALUE_BYTES_MAX } from '../../../base/resp/limits.js';
 import { ProtocolError } from '../../../base/resp/protocol-error.js';
 import type { BinaryString } from '../../../base/resp/reply.js';
 import { RequestDecoder } from '../../../base/resp/request-decoder.js';
 import { splitArguments } from '../../../base/resp/split-arguments.js';
+import { toText } from '../../../base/text/binary-text.js';
 import { toPrintable } from '../../../base/text/printable.js';
+import { excerptOf, Flaw } from './bad-lines.js';
 
 export interface FileCommand {
   /** The line on which it begins, from 1. */
   readonly line: number;
+  /** Only the first one if the command cannot be read. */
   readonly words: readonly BinaryString[];
+  readonly unreadable?: { readonly flaw: Flaw; readonly excerpt: string };
 }
 
 /** A field and a value of the greatest length fit, even if every byte is escaped. */
@@ -29,17 +32,12 @@ const LINE_FEED = 10;
 const CARRIAGE_RETURN = 13;
 const RESP_HINT = 'In RESP, every line ends with CR LF, and a length counts bytes, not characters.';
 
-export function badLine(name: string, line: number, problem: string, hint: string): UserError {
-  return usageError('BAD_DATA', `Line ${line} of ${name}: ${problem}.`, hint);
-}
-
-/** Yields a few commands at a time. Throws usage errors. */
+/** Yields a few commands at a time. Throws a usage error if the file has no lines of text. */
 export async function* readTextCommands(
   chunks: AsyncIterable<Buffer>,
   name: string,
 ): AsyncGenerator<readonly FileCommand[]> {
-  const bytesHint = 'Write other bytes within double quotes, as in "\\xff".';
-  const source = { name, lineBytesMax: LINE_BYTES_MAX, code: 'BAD_DATA', item: 'command', bytesHint };
+  const source = { name, lineBytesMax: LINE_BYTES_MAX, code: 'BAD_DATA', item: 'command' };
   let line = 0;
   for await (const { lines } of splitLines(chunks, source)) {
     const commands: FileCommand[] = [];
@@ -47,14 +45,14 @@ export async function* readTextCommands(
       line += 1;
       if (COMMENT_OR_BLANK.test(text)) continue;
       const isSimple = text.length <= SIMPLE_LINE_BYTES_MAX && SIMPLE_LINE.test(text);
-      const words = isSimple ? simpleWords(text) : parseWords(text, line, source);
-      if (words.length > 0) commands.push({ line, words });
+      const command = isSimple ? { line, words: simpleWords(text) } : parseLine(text, line);
+      if (command.words.length > 0) commands.push(command);
     }
     yield commands;
   }
 }
 
-/** Gives the same words as `parseWords` for a simple line, in much less time. */
+/** Gives the same words as `parseLine` for a simple line, in much less time. */
 function simpleWords(text: BinaryString): readonly BinaryString[] {
   const words: BinaryString[] = [];
   for (let at = 0; at < text.length; ) {
@@ -68,72 +66,96 @@ function simpleWords(text: BinaryString): readonly BinaryString[] {
 }
 
 /** Rejects what redis-cli would store as data although the author hardly meant that. */
-function parseWords(text: BinaryString, line: number, source: LineSource): readonly BinaryString[] {
-  const fail = (problem: string, hint: string): never => {
-    throw badLine(source.name, line, problem, hint);
-  };
+function parseLine(text: BinaryString, line: number): FileCommand {
+  let wordAt = 0;
+  const unreadable = (problem: string, hint: string): FileCommand => ({
+    line,
+    words: [/\w+/.exec(text)?.[0] ?? ''],
+    unreadable: { flaw: new Flaw(problem, hint), excerpt: excerptOf(text, wordAt) },
+  });
   if (text.includes('\0'))
-    fail('it contains a zero byte', 'Check that this is a file of commands. Write that byte as "\\x00".');
+    return unreadable(
+      'it contains a zero byte',
+      'Check that this is a file of commands. Write that byte as "\\x00".',
+    );
   const isAscii = !NOT_ASCII.test(text);
-  if (!isAscii) lineText(text, line, source);
+  if (!isAscii && toText(text) === null) {
+    wordAt = text.lastIndexOf(' ', text.search(NOT_ASCII)) + 1;
+    return unreadable(
+      'it is not UTF-8',
+      'If the file is in another encoding, such as Windows-1252, save it as UTF-8. Write other bytes within double quotes, as in "\\xff".',
+    );
+  }
+  let suspect: FileCommand | undefined;
   const words = splitArguments(text, (at, before) => {
+    wordAt = at;
+    TYPOGRAPHY.lastIndex = at;
     // SORT has the option GET #.
     if (text.startsWith('# ', at) && text.slice(at + 1).trim() !== '' && !/^get$/i.test(before.at(-1) ?? ''))
-      fail(
+      suspect = unreadable(
         'the # may be a comment or a value',
         'Put a comment on a line of its own, or quote the value: "#"',
       );
-    TYPOGRAPHY.lastIndex = at;
-    if (!isAscii && TYPOGRAPHY.test(text))
-      fail(
+    else if (!isAscii && TYPOGRAPHY.test(text))
+      suspect = unreadable(
         'it has a typographic quote or a no-break space outside quotes',
         'Replace it with a plain one. If it belongs to the value, put the value in plain double quotes.',
       );
-    return before.length > REQUEST_ARGUMENTS_MAX;
+    return suspect !== undefined || before.length > REQUEST_ARGUMENTS_MAX;
   });
-  return (
-    words ??
-    fail(
-      'a quote is not closed, or is closed in the middle of a word',
-      'Quote the whole word: "two words". Inside "…", write \\" for a quote and \\n for a line break.',
-    )
+  if (words !== null) return suspect ?? { line, words };
+  return unreadable(
+    'a quote is not closed, or is closed in the middle of a word',
+    'Quote the whole word: "two words". Inside "…", write \\" for a quote and \\n for a line break.',
   );
 }
 
-/** Like `readTextCommands`, for RESP. */
+/** Like `readTextCommands`, for RESP. It ends at a command whose length is wrong, since the next one cannot be found then. */
 export async function* readRespCommands(
   chunks: AsyncIterable<Buffer>,
-  name: string,
 ): AsyncGenerator<readonly FileCommand[]> {
   const decoder = new RequestDecoder({ requestBytesMax: REQUEST_BYTES_MAX }, { authenticated: true });
   let [line, lineFeeds] = [1, 0];
   let previousByte: number | undefined;
+  const commands: FileCommand[] = [];
+  const unreadable = (flaw: Flaw, name = ''): FileCommand => ({
+    line,
+    words: [name],
+    unreadable: { flaw, excerpt: excerptOf(name) },
+  });
   try {
     for await (const chunk of chunks) {
       decoder.push(chunk);
-      const commands: FileCommand[] = [];
       let start = 0;
       for (let words = decoder.next(); words !== null; words = decoder.next()) {
         const refusal = decoder.refusalOfGiven;
-        if (refusal !== null) throw badLine(name, line, refusal.detail, 'Split the command up.');
         const end = chunk.length - decoder.pendingBytes;
-        // Like Redis, the decoder skips these two bytes unseen, so a wrong length would cut a value short.
-        if (chunk[end - 1] !== LINE_FEED || (chunk[end - 2] ?? previousByte) !== CARRIAGE_RETURN)
-          throw new ProtocolError('the last argument does not have its stated length');
-        commands.push({ line, words });
+        // An append-only file of Redis may have annotations, such as #TS:1700000000.
+        if (!words[0]?.startsWith('#')) {
+          // Like Redis, the decoder skips these two bytes unseen, so a wrong length would cut a value short.
+          if (chunk[end - 1] !== LINE_FEED || (chunk[end - 2] ?? previousByte) !== CARRIAGE_RETURN)
+            throw new ProtocolError('the last argument does not have its stated length');
+          commands.push(
+            refusal === null
+              ? { line, words }
+              : unreadable(new Flaw(refusal.detail, 'Split the command up.'), words[0]),
+          );
+        }
         lineFeeds += countLineFeeds(chunk, start, end);
         line = lineFeeds + 1;
         start = end;
       }
       lineFeeds += countLineFeeds(chunk, start, chunk.length);
       previousByte = chunk.at(-1);
-      yield commands;
+      yield commands.splice(0);
     }
+    if (decoder.isHalfRequestPending)
+      yield [unreadable(new Flaw('the file ends within this command', RESP_HINT))];
   } catch (error) {
     if (!(error instanceof ProtocolError)) throw error;
-    throw badLine(name, line, `this command is not valid RESP: ${toPrintable(error.detail)}`, RESP_HINT);
+    const problem = `this command is not valid RESP: ${toPrintable(error.detail)}`;
+    yield [...commands, unreadable(new Flaw(problem, RESP_HINT).asFatal())];
   }
-  if (decoder.isHalfRequestPending) throw badLine(name, line, 'the file ends within this command', RESP_HINT);
 }
 
 function countLineFeeds(bytes: Buffer, start: number, end: number): number {

@@ -20,6 +20,7 @@ import {
   type DataOptions,
   emptyCluster,
   type LoadedFile,
+  type LoadingOptions,
   requireServing,
   withCheckedData,
 } from './data-files.js';
@@ -28,15 +29,15 @@ import {
 export function runImport(
   backend: Backend,
   file: string,
-  options: DataOptions,
+  options: LoadingOptions,
 ): Promise<readonly LoadedFile[]> {
   requireRestored(backend);
   const path = file === '-' ? file : shellWord(resolve(file));
   const operation: Operation = {
     kind: 'import',
-    command: `conclave import ${path} -c ${backend.name}`,
+    command: `conclave import ${path}${skipFlag(options)} -c ${backend.name}`,
   };
-  return withCheckedData([file], options, async (load) => {
+  return withCheckedData([file], backend, options, async (load) => {
     await requireServing(backend, options);
     const isRepeat = backend.operations.some((one) => isSameOperation(one, operation));
     // That error says exactly what was loaded, so later commands have nothing to add.
@@ -55,7 +56,7 @@ interface ResetRequest {
 export function runReset(
   backend: Backend,
   { confirm, files }: ResetRequest,
-  options: DataOptions,
+  options: LoadingOptions,
 ): Promise<readonly LoadedFile[]> {
   // Only `up` can finish the first load, because it also starts the endpoint.
   requireRestored({
@@ -65,9 +66,9 @@ export function runReset(
   const flags = files.map((file) => ` --data ${shellWord(file)}`).join('');
   const operation: Operation = {
     kind: 'reset',
-    command: `conclave reset${flags} -c ${backend.name}`,
+    command: `conclave reset${flags}${skipFlag(options)} -c ${backend.name}`,
   };
-  return withCheckedData(files, options, async (load) => {
+  return withCheckedData(files, backend, options, async (load) => {
     await requireServing(backend, options);
     await confirm();
     const superseded = backend.operations.filter((one) => copiesKeys(one) && one.kind !== 'reset');
@@ -79,6 +80,10 @@ export function runReset(
       return load(backend);
     });
   });
+}
+
+function skipFlag({ skipsInvalid }: LoadingOptions): string {
+  return skipsInvalid ? ' --skip-invalid' : '';
 }
 
 async function asOperation(

@@ -41,6 +41,7 @@ export async function runUp(
         signal,
         onProgress: (status) => showStart(progress, status),
         onData: (text) => progress.update(text),
+        onDataWarning: (text) => progress.warn(text),
         onWait: (operation, pid) => progress.update(`Waiting for "${operation}" (process ${pid}) …`),
       }),
     );

@@ -190,7 +190,7 @@ export class ReusedCluster {
   private async loadData(backend: Backend): Promise<void> {
     const { cluster, timeoutMs } = this.setup;
     const options = { cluster: backend.name, timeoutMs, signal: this.signal };
-    await withCheckedData(cluster.data ?? [], options, (load) => load(backend));
+    await withCheckedData(cluster.data ?? [], backend, options, (load) => load(backend));
   }
 
   /** False if a new cluster would be quicker. */
