@@ -22,8 +22,8 @@ let lastClient: Socket | null = null;
 export async function relay(client: Socket, router: Router, greeting: readonly Buffer[]): Promise<void> {
   const refused = new Set<Route>();
   for (;;) {
-    const route = await router.choose(refused);
-    if (client.destroyed) return;
+    const route = await router.assign(client, refused);
+    if (client.destroyed) return void route?.clients.delete(client);
     if (route === null) return void client.resume().end(NO_NODE, () => client.destroy());
     if (await join(client, route, greeting)) return;
     refused.add(route);
@@ -55,7 +55,6 @@ async function join(
     clients.delete(client);
     node.destroy();
   };
-  clients.add(client);
   client.once('close', leave);
   node.on('error', () => undefined);
   try {

@@ -2,6 +2,8 @@
  * Decides which node gets a new connection, and when a node loses its connections. Nodes are checked only while there are
  * clients, so an unused endpoint causes no messages in the cluster.
  *
+ * A node knows only its own clients, as in PUBLISH, CLIENT LIST and MONITOR. So a new connection joins the open ones, whichever node leads.
+ *
  * It ticks only while a request waits, a connection needs a node, or a node with clients is in doubt. A node that passes a check after a
  * request has arrived is expected to keep that waiting, as for BLPOP. Such clients and subscribers rely on the routine checks.
  */
@@ -17,14 +19,16 @@ const DOUBT_ELECTIONS = 3;
 const DOUBT_MS_MIN = 900;
 /** After an election, the nodes do not all serve again at the same moment. */
 const MISSES_MAX = 3;
-/** How long a new connection waits for the preferred node once another one could serve it. */
+/** How long the first connection waits for the preferred node once another one could serve it. */
 const PREFERENCE_MS = 50;
-/** The first check of a node is slow. Without this wait, the first client would get the quickest node, and all others the preferred one. */
+/** The first check of a node is slow. Without this wait, the clients would get the quickest node instead of the preferred one. */
 const FIRST_CHECK_MS = 500;
 
 export interface Route {
   readonly check: NodeCheck;
   readonly clients: Set<Socket>;
+  /** When it last went from no client to one. */
+  occupiedMs: number;
   readonly requests: OpenRequests;
   /** The ticks since its last successful check in which another node had one. */
   misses: number;
@@ -32,6 +36,20 @@ export interface Route {
 
 function ageMs(sinceMs: number | null): number {
   return sinceMs === null ? 0 : performance.now() - sinceMs;
+}
+
+/** Several nodes have clients only if one has refused a connection. */
+function longestOccupied(routes: readonly Route[]): Route | undefined {
+  return routes
+    .filter(({ clients }) => clients.size > 0)
+    .sort((one, other) => one.occupiedMs - other.occupiedMs)[0];
+}
+
+/** The client counts at once, so that those which wait with it get the same node. */
+function admit(client: Socket, route: Route): Route {
+  if (route.clients.size === 0) route.occupiedMs = performance.now();
+  route.clients.add(client);
+  return route;
 }
 
 export class Router {
@@ -109,33 +127,45 @@ export class Router {
   }
 
   /**
-   * A node that has passed a check since this call, so never one that failed just before it. Without a majority, any node that
-   * answers: it explains that to the client. Null if there is none. `refused`: those that did not accept the connection.
+   * Adds the client to a node that has passed a check since this call, so never to one that failed just before it. Without a majority, a
+   * node that answers will do: it explains that to the client. Null if there is none. `refused`: those that did not accept the connection.
    */
-  async choose(refused: ReadonlySet<Route>): Promise<Route | null> {
+  async assign(client: Socket, refused: ReadonlySet<Route>): Promise<Route | null> {
     const sinceMs = performance.now();
     let deadlineMs = sinceMs + 2 * this.doubtMs;
     for (const route of this.routes.values()) this.check(route);
     for (;;) {
       this.planTick();
       await once(this.news, 'news');
+      if (client.destroyed) return null;
       const routes = this.byPreference().filter((route) => !refused.has(route));
-      if (routes.some(({ check }) => check.isFirst && ageMs(check.doubtedMs) < FIRST_CHECK_MS)) continue;
       const serving = routes.find(({ check }) => check.servedMs >= sinceMs);
+      const occupied = longestOccupied(routes);
+      if (occupied !== undefined) {
+        // The wait ends either way: a node that stays silent, or fails while another one serves, loses its clients.
+        const isLastResort =
+          serving === undefined && performance.now() >= deadlineMs && this.answers(occupied);
+        const isBusy = ageMs(sinceMs) > TICK_MS && this.isWorking(occupied, this.doubtMs);
+        if (occupied.check.servedMs >= sinceMs || isLastResort || isBusy) return admit(client, occupied);
+        continue;
+      }
+      if (routes.some(({ check }) => check.isFirst && ageMs(check.doubtedMs) < FIRST_CHECK_MS)) continue;
       const preferred = routes.find(({ check }) => ageMs(check.doubtedMs) < TICK_MS);
       if (serving !== undefined) {
-        if (serving === preferred) return serving;
+        if (serving === preferred) return admit(client, serving);
         deadlineMs = Math.min(deadlineMs, performance.now() + PREFERENCE_MS);
       }
-      if (performance.now() >= deadlineMs) {
-        return (
-          serving ??
-          routes.find(({ check }) => ageMs(check.silentMs) < this.doubtMs) ??
-          routes.find((route) => this.isWorking(route, this.doubtMs)) ??
-          null
-        );
-      }
+      if (performance.now() < deadlineMs) continue;
+      const route =
+        serving ??
+        routes.find((one) => this.answers(one)) ??
+        routes.find((one) => this.isWorking(one, this.doubtMs));
+      return route === undefined ? null : admit(client, route);
     }
+  }
+
+  private answers({ check }: Route): boolean {
+    return ageMs(check.silentMs) < this.doubtMs;
   }
 
   /** Long work keeps a node from passing its checks, but its clients will get their replies. */
@@ -145,7 +175,7 @@ export class Router {
 
   /** The most slots that a node which answers can serve. */
   private mostSlots(): number {
-    const answering = [...this.routes.values()].filter(({ check }) => ageMs(check.silentMs) < this.doubtMs);
+    const answering = [...this.routes.values()].filter((route) => this.answers(route));
     return Math.max(0, ...answering.map(({ check }) => check.slots));
   }
 
@@ -153,7 +183,7 @@ export class Router {
     return Math.max(DOUBT_MS_MIN, DOUBT_ELECTIONS * this.cluster.electionTimeoutMs);
   }
 
-  /** The leader saves a hop. Without one, all clients share a node, so that their proposals do not conflict. */
+  /** The leader saves a hop. */
   private byPreference(): readonly Route[] {
     return [...this.routes.values()].sort(
       (one, other) => Number(other.check.leads) - Number(one.check.leads),
@@ -180,6 +210,7 @@ export class Router {
         () => this.mostSlots(),
       ),
       clients: new Set(),
+      occupiedMs: 0,
       // Ticks keep a fixed rhythm, so the first request after a rest waits only half a tick for its check, on average.
       requests: new OpenRequests(() => this.planTick(TICK_MS - (Date.now() % TICK_MS))),
       misses: 0,

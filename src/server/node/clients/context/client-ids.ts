@@ -1,5 +1,5 @@
 /**
- * The IDs of clients. Connections through the endpoint may end up on different nodes, where the ID of one must not name another
+ * The IDs of clients. A client may use an ID after it has moved to another node, where that must not name another
  * client. So an ID is the number of the connection, followed by five digits with the port of its node.
  */
 const PORTS = 100_000;
