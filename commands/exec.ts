@@ -22,7 +22,7 @@ import { fenceFlag } from '../src/ui/cli/locks/fence-flag.js';
 export default class Exec extends KeyCommand {
   static override summary = 'Send any Redis command.';
   static override description =
-    'Sends everything after "--" unchanged, and prints the reply as redis-cli does. On a terminal, hashes, sorted sets with scores and streams are tables. Exits with code 1 if the reply is an error.\n\nSUBSCRIBE, PSUBSCRIBE, SSUBSCRIBE, MONITOR and CHANGES FOLLOW print what arrives until Ctrl-C. With --json, each reply is one line.';
+    'Sends everything after "--" unchanged, and prints the reply as redis-cli does. On a terminal, hashes, sorted sets with scores and streams are tables. Exits with code 1 if the reply is an error.\n\nSUBSCRIBE, PSUBSCRIBE, SSUBSCRIBE, MONITOR and CHANGES FOLLOW print what arrives until Ctrl-C. With --json, each reply is one line.\n\nCommands about clients, such as MONITOR, CLIENT LIST, INFO and PUBLISH, go to the node that your application is connected to, unless --at names another.';
   static override examples = [
     '<%= config.bin %> exec -- PING',
     '<%= config.bin %> exec -- MSET a 1 b 2',
@@ -47,8 +47,8 @@ export default class Exec extends KeyCommand {
       const message = 'This command changes its connection, and "exec" does not use that of the REPL.';
       throw usageError('NOT_HERE', message, 'Type the Redis command on a line of its own.');
     }
-    if (isFollowed(request)) return this.listen(await this.access(flags), request);
-    const access = await this.access(flags);
+    const access = { ...(await this.access(flags)), joinsApplication: true };
+    if (isFollowed(request)) return this.listen(access, request);
     const { confirmCommand, formatValue } = this.context;
     await confirmCommand?.(access.backend, request, access.timeoutMs);
     const reply = await withKeys(access, (keys) =>

@@ -11,6 +11,19 @@ const SETUP = [
   ...['AUTH', 'HELLO', 'READONLY', 'READWRITE', 'SHARD SELECT', 'SHARD DEFAULT'],
   ...['CLIENT SETNAME', 'CLIENT SETINFO', 'CLIENT NO-EVICT', 'CLIENT NO-TOUCH'],
 ];
+/** These show or change what a node knows of its own clients, or make the connection one that they count. */
+const ABOUT_CLIENTS = [
+  'CLIENT',
+  'CONFIG',
+  'INFO',
+  'MONITOR',
+  'PUBSUB',
+  'SUBSCRIBE',
+  'PSUBSCRIBE',
+  'SSUBSCRIBE',
+];
+/** These count the subscribers of their node, or bind the connection to its node for commands that are not known yet. */
+const NEAR_CLIENTS = ['PUBLISH', 'SPUBLISH', 'MULTI', 'WATCH'];
 const UNANSWERED: readonly (readonly [start: string, reason: string, hint: string])[] = [
   ['EVENTS FOLLOW', 'has a reply that never ends', 'Use: conclave events --follow'],
   ['TRACE FOLLOW', 'has a reply that never ends', 'Use: conclave trace COMMAND'],
@@ -82,6 +95,16 @@ export function nameOf([name = '']: Words): string {
 /** Whether the node keeps sending after the command, so that it needs `Keys.follow`. */
 export function isFollowed(words: Words): boolean {
   return commandAmong(FOLLOWED, words) !== undefined;
+}
+
+/** Whether the command is of use only on the node of the application. */
+export function isAboutClients(words: Words): boolean {
+  return ABOUT_CLIENTS.includes(nameOf(words));
+}
+
+/** Whether the command works on any node, but may have a better reply on that of the application. */
+export function isBetterNearClients(words: Words): boolean {
+  return NEAR_CLIENTS.includes(nameOf(words));
 }
 
 export function isReset(words: Words): boolean {

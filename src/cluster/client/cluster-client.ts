@@ -14,8 +14,9 @@ import { shardOfKey } from '../../contracts/shards/slots.js';
 import type { NodeAddress } from '../api/backend.js';
 import type { ChangesRequest, KeyChange } from '../api/changes.js';
 import { ClientError } from '../api/client-error.js';
-import { isReset } from '../api/connection-commands.js';
+import { isAboutClients, isBetterNearClients, isReset, nameOf } from '../api/connection-commands.js';
 import type { CallOptions, CallWatcher, Following, Outcome } from '../api/keys.js';
+import { type ApplicationNode, findApplicationNode, unanswered } from './application-node.js';
 import { connectToAny } from './connect-to-any.js';
 import { Attempt, type ClusterClientOptions, clientClosed, databaseOf, handshakeOf } from './failover.js';
 import { followCommand } from './follow-command.js';
@@ -37,6 +38,12 @@ const OTHER_NODE_MS_MAX = 1000;
 /** For the round trip to the node on a busy machine. */
 const PATIENCE_MARGIN_MS = 300;
 
+/** The endpoint and the nodes may each take this share of a command's time to say where the application is. */
+const SEARCH_SHARE = 1 / 3;
+const SEARCH_MS_MAX = 5000;
+/** A search costs many times as much as a PUBLISH, so a script does not pay for one on each line. */
+const SEARCH_PAUSE_MS = 250;
+
 /** The longest delay of a timer: 24 days. */
 const TIMER_MS_MAX = 2 ** 31 - 1;
 
@@ -51,6 +58,7 @@ export class ClusterClient {
   /** The version of the settings that each connection has. One with an older version gets no more commands. */
   private readonly versions = new WeakMap<NodeConnection, number | undefined>();
   private readonly closing = new AbortController();
+  private searchedMs = Number.NEGATIVE_INFINITY;
 
   /** Connects on the first command. */
   constructor(private readonly options: ClusterClientOptions) {
@@ -75,8 +83,11 @@ export class ClusterClient {
     // RESET must clear the settings even if no node accepts them any more.
     if (isReset(commandArguments)) this.options.settings?.reset();
     const attempt = new Attempt(this.options.members, this.options.timeoutMs);
+    const joined =
+      !isBound && this.needsSearch(commandArguments) ? await this.joinApplication(attempt) : null;
     for (;;) {
-      const connection = await this.connect(attempt, isBound);
+      const isJoined = joined !== null && joined === this.usable(attempt);
+      const connection = isJoined ? joined : await this.connect(attempt, isBound);
       const askedAt = performance.now();
       const ask = (): Promise<Reply | ClientError> => this.ask(connection, commandArguments, attempt);
       const askOther = (): Promise<Reply | ClientError | null> =>
@@ -95,6 +106,35 @@ export class ClusterClient {
       if (outcome.code === 'OVERLOADED') await attempt.backOff(outcome);
       else attempt.refused(connection.address, outcome, performance.now() - askedAt);
     }
+  }
+
+  private needsSearch(command: readonly BinaryString[]): boolean {
+    if (this.options.joinsApplication !== true) return false;
+    const isRecent = this.connectedTo !== null && performance.now() - this.searchedMs < SEARCH_PAUSE_MS;
+    return isAboutClients(command) || (isBetterNearClients(command) && !isRecent);
+  }
+
+  /** Null if any node will do. */
+  private async findApplication(attempt: Attempt): Promise<ApplicationNode | null> {
+    const { cluster, entrances, members, password } = this.options;
+    if (entrances === undefined || cluster === undefined || members().length === 1) return null;
+    const timeoutMs = Math.min(Math.ceil(attempt.remainingMs() * SEARCH_SHARE), SEARCH_MS_MAX);
+    const options = { cluster: cluster(), password, timeoutMs, signal: this.closing.signal };
+    return findApplicationNode(await entrances(timeoutMs), options);
+  }
+
+  /** Moves the connection to the node of the application, where later commands use it too. Null if any node will do. */
+  private async joinApplication(attempt: Attempt): Promise<NodeConnection | null> {
+    const found = await this.findApplication(attempt);
+    this.searchedMs = performance.now();
+    if (found === null) return null;
+    found.reservation?.close();
+    const present = this.usable(attempt);
+    if (present?.address.id === found.address.id) return present;
+    const opened = await this.open(attempt, [found.address]).catch(unanswered);
+    if (this.isClosed) opened?.close();
+    else if (opened !== null) this.adopt(opened);
+    return opened;
   }
 
   /**
@@ -133,11 +173,22 @@ export class ClusterClient {
   /** See `Keys.follow`. */
   async follow(command: readonly BinaryString[], onReply: (reply: Reply) => void): Promise<Following> {
     const attempt = new Attempt(this.options.members, this.options.timeoutMs);
-    const connection = await this.open(attempt, attempt.left);
-    // So that closing the client closes it.
-    this.retired.push(connection);
-    if (this.isClosed) connection.close();
-    return followCommand(connection, command, attempt.remainingMs(), onReply);
+    const found = this.needsSearch(command) ? await this.findApplication(attempt) : null;
+    const release = (): void => found?.reservation?.close();
+    try {
+      const connection = await this.open(attempt, found === null ? attempt.left : [found.address]);
+      // So that closing the client closes it.
+      this.retired.push(connection);
+      if (this.isClosed) connection.close();
+      const following = await followCommand(connection, command, attempt.remainingMs(), onReply);
+      void following.ended.then(release);
+      // A node that the endpoint has given up still gets Pub/Sub messages, but no longer the commands of the application.
+      if (nameOf(command) === 'MONITOR') void found?.reservation?.ended.then(following.close);
+      return following;
+    } catch (error) {
+      release();
+      throw error;
+    }
   }
 
   /** See `Keys.watchChanges`. */

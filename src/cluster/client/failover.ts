@@ -8,6 +8,7 @@ import type { Sharding } from '../../contracts/shards/slots.js';
 import type { NodeAddress } from '../api/backend.js';
 import { ClientError } from '../api/client-error.js';
 import type { KeysOptions } from '../api/keys.js';
+import type { Entrances } from './application-node.js';
 import type { ClusterIdentity, ConnectOptions } from './connect-to-node.js';
 
 /** How long to wait before retrying on an overloaded cluster. */
@@ -15,9 +16,12 @@ const OVERLOADED_PAUSE_MS = 50;
 /** Another node is tried only if at least this many times the duration of the last refusal is left. */
 const RETRY_TIME_FACTOR = 1.25;
 
-export interface ClusterClientOptions extends Pick<KeysOptions, 'database' | 'isProbe' | 'settings'> {
+export interface ClusterClientOptions
+  extends Pick<KeysOptions, 'database' | 'isProbe' | 'joinsApplication' | 'settings'> {
   /** The members at this moment, in the order in which they are tried. Called whenever another node is needed. */
   readonly members: () => readonly NodeAddress[];
+  /** `joinsApplication` needs this, and `cluster`. */
+  readonly entrances?: (timeoutMs: number) => Promise<Entrances>;
   /** One char per byte; null: no password. */
   readonly password: string | null;
   /** Only nodes of this cluster are used. Called for each connection, since a recovery changes its id. */

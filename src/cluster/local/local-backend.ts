@@ -15,6 +15,7 @@ import type { Operation, OperationEnd, OperationState } from '../api/operation.j
 import type { ClusterStatus } from '../api/status.js';
 import { answerTimeoutMs } from '../api/timeouts.js';
 import type { Watch } from '../api/watch.js';
+import type { Entrances } from '../client/application-node.js';
 import { LocalControl } from './local-control.js';
 import {
   type ClusterRecord,
@@ -137,7 +138,17 @@ export class LocalBackend implements Backend {
     const cluster = (): ClusterRecord => this.record;
     const { password, patienceMs } = this;
     const { sharding } = this.record;
-    const options = { ...given, members, password, cluster, sharding, patienceMs };
+    const entrances = async (timeoutMs: number): Promise<Entrances> =>
+      (await import('./state/entrances.js')).entrancesOf(this.home, this.record, timeoutMs);
+    const options = {
+      ...given,
+      members,
+      ...(nodes === null && { entrances }),
+      password,
+      cluster,
+      sharding,
+      patienceMs,
+    };
     return new ClusterKeys(options, this.traits);
   }
 

@@ -12,16 +12,22 @@ export interface Access {
   readonly timeoutMs: number;
   /** See `KeysOptions`. */
   readonly isProbe?: boolean;
+  /** See `KeysOptions`. */
+  readonly joinsApplication?: boolean;
   readonly context: CommandContext;
 }
 
 /** Runs `work` with the keys. Errors of the cluster are explained by the state of its nodes. */
 export async function withKeys<T>(access: Access, work: (keys: Keys) => Promise<T>): Promise<T> {
-  const { at, backend, consistency, context, isProbe, timeoutMs } = access;
+  const { at, backend, consistency, context, isProbe, joinsApplication, timeoutMs } = access;
   const nodes = at === undefined ? null : [await resolveOne(backend, at, timeoutMs)];
   const startedMs = performance.now();
   try {
-    return await context.withKeys(backend, { nodes, consistency, timeoutMs, isProbe }, work);
+    return await context.withKeys(
+      backend,
+      { nodes, consistency, timeoutMs, isProbe, joinsApplication },
+      work,
+    );
   } catch (error) {
     throw await backend.explain(error, nodes, performance.now() - startedMs);
   }

@@ -205,7 +205,7 @@ export class LineRunner {
   private async route(run: Run): Promise<Route> {
     const { at, backend, consistency, timeoutMs } = this.access(run);
     const nodes = at === undefined ? null : [await resolveOne(backend, at, timeoutMs)];
-    return { backend, options: { nodes, consistency, timeoutMs } };
+    return { backend, options: { nodes, consistency, timeoutMs, joinsApplication: true } };
   }
 
   private access(run: Run): Access {
