@@ -128,7 +128,9 @@ test.skipIf(!hasProgram('redis-server')).for(IS_CAMPAIGN ? ['raft', 'etcd'] : ['
     };
 
     await add(ROLES);
-    const events = IS_CAMPAIGN ? [...EVENTS, ...EVENTS, ...EVENTS] : EVENTS;
+    // conclave cannot cut the links of etcd.
+    const round = EVENTS.filter((event) => engine !== 'etcd' || !event.startsWith('isolate'));
+    const events = IS_CAMPAIGN ? [...round, ...round, ...round] : round;
     for (const event of shuffled(events, random)) {
       const [action = '', whose] = event.split(' ');
       const { leader, nodes }: ClusterStatus = await cluster.json('status');
