@@ -2,7 +2,13 @@
 import { option } from '@oclif/core/flags';
 import { environmentOf } from '../src/cluster/api/environment.js';
 import { BaseCommand } from '../src/ui/cli/base-command.js';
-import { exportText, idleWarning, SHELLS, stoppedWarning } from '../src/ui/cli/env/shell-text.js';
+import {
+  dotenvWarning,
+  exportText,
+  idleWarning,
+  SHELLS,
+  stoppedWarning,
+} from '../src/ui/cli/env/shell-text.js';
 
 export default class Env extends BaseCommand {
   static override summary = 'Print environment variables with the addresses of a cluster.';
@@ -32,6 +38,7 @@ export default class Env extends BaseCommand {
     this.warnOfMissingKeys(backend);
     const variables = environmentOf(backend, this.clusters.files.folder);
     this.print(exportText(variables, flags.shell));
+    if (flags.shell === 'dotenv') this.remark(dotenvWarning(variables));
     if (backend.stopsWhenIdle) this.remark(idleWarning(backend));
     if (backend.endpointPort !== null) this.remark(stoppedWarning(await backend.describe()));
     return variables;

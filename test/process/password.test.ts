@@ -9,7 +9,7 @@ import { createClient } from 'redis';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { Cluster, hasProgram } from './cluster.js';
 
-const PASSWORD = 'open sésame';
+const PASSWORD = 'open sésame $now';
 const folder = mkdtempSync(join(tmpdir(), 'conclave-password-'));
 const file = join(folder, 'password');
 writeFileSync(file, `${PASSWORD}\n`);
@@ -23,6 +23,13 @@ describe.each(['raft', 'paxos'])('a %s cluster with a password', (engine) => {
   afterAll(() => cluster.close());
 
   const portOf = (id: string): number => cluster.member(id).clientPort;
+
+  it('warns that a reader of dotenv files changes the password', async () => {
+    const warning = async (shell: string): Promise<string> =>
+      (await cluster.run('env', '--shell', shell)).stderr;
+    expect(await warning('dotenv')).toContain('dotenv-expand may change REDIS_PASSWORD');
+    expect(await warning('sh')).toBe('');
+  });
 
   it('accepts ioredis with the password', async () => {
     const client = new Redis({ port: portOf('n2'), password: PASSWORD, maxRetriesPerRequest: 0 });

@@ -1,8 +1,8 @@
 /** The commands of `conclave env`, read by real shells. */
-import { execFileSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
 import { parseEnv } from 'node:util';
 import { describe, expect, test } from 'vitest';
-import { exportText, type Shell } from '../../../src/ui/cli/env/shell-text.js';
+import { dotenvWarning, exportText, type Shell } from '../../../src/ui/cli/env/shell-text.js';
 import { hasProgram } from '../../process/cluster.js';
 
 const VARIABLES = {
@@ -49,3 +49,30 @@ test.each(["it's $HOME", `'"`, 'end\\'])(
     expect(() => exportText({ A }, 'dotenv')).toThrow('A has quotes or backslashes');
   },
 );
+
+const PYTHON = '/usr/bin/python3';
+const READ_DOTENV = 'import dotenv, json, sys; print(json.dumps(dotenv.dotenv_values(stream=sys.stdin)))';
+
+test.skipIf(spawnSync(PYTHON, ['-c', 'import dotenv']).status !== 0)(
+  'the warning names python-dotenv for just the values that it changes (needs python-dotenv)',
+  () => {
+    const pieces = ['a', '$', '{', '}', '\\', '"', ' #'];
+    const pairs = pieces.flatMap((one) => pieces.map((other) => one + other));
+    const values = pairs.flatMap((one) => pairs.map((other) => `${one}${other}z`));
+    const variables = Object.fromEntries(values.map((value, at) => [`V${at}`, value]));
+    const input = exportText(variables, 'dotenv');
+    const read = JSON.parse(execFileSync(PYTHON, ['-c', READ_DOTENV], { input, encoding: 'utf8' }));
+    expect(values.filter((A) => dotenvWarning({ A }).includes('python-dotenv'))).toEqual(
+      values.filter((value, at) => read[`V${at}`] !== value),
+    );
+  },
+);
+
+test('the warning names dotenv-expand for what looks like a variable or a command, and shows no value', () => {
+  for (const REDIS_PASSWORD of ['pa$word', 'pa$1', 'pa$(true)', 'pa\\$']) {
+    const warning = dotenvWarning({ REDIS_PASSWORD });
+    expect(warning).toMatch(/^Warning: dotenv-expand may change REDIS_PASSWORD.*\nUse REDIS_URL/);
+    expect(warning).not.toContain(REDIS_PASSWORD);
+  }
+  expect(dotenvWarning({ A: 'price$', B: '$-$', C: 'a\\b' })).toBe('');
+});

@@ -46,6 +46,23 @@ function dotenvWord(name: string, value: string): string {
   );
 }
 
+/** What these readers replace even within single quotes. No escape helps, because other readers would keep it. */
+const DOTENV_REPLACEMENTS: readonly (readonly [reader: string, replaced: RegExp])[] = [
+  ['python-dotenv', /\\\\|\$\{[^}]*\}/],
+  ['dotenv-expand', /\\\$|\$[\w{(]/],
+];
+
+/** Empty if all known readers of a dotenv file get every value unchanged. It shows no value, since that may be a password. */
+export function dotenvWarning(variables: Readonly<Record<string, string>>): string {
+  const lines = Object.entries(variables).flatMap(([name, value]) => {
+    const readers = DOTENV_REPLACEMENTS.flatMap(([reader, replaced]) => (replaced.test(value) ? reader : []));
+    if (readers.length === 0) return [];
+    const instead = name === 'REDIS_PASSWORD' ? 'Use REDIS_URL, which has it encoded, or pass' : 'Pass';
+    return `Warning: ${readers.join(' and ')} may change ${name}, because it has a $ or a backslash.\n${instead} the variables directly: conclave dev -- COMMAND\n`;
+  });
+  return lines.join('');
+}
+
 /** PowerShell takes typographic quotes for straight ones. */
 export function powerShellWord(text: string): string {
   return `'${text.replaceAll(/['\u2018-\u201B]/g, '$&$&')}'`;
