@@ -10,7 +10,7 @@ import { atFlag, KeyCommand } from '../src/ui/cli/keys/key-flags.js';
 export default class Edit extends KeyCommand {
   static override summary = 'Change a string in your editor.';
   static override description =
-    `Opens the value in $VISUAL, $EDITOR or vi, and writes it back only if nobody has changed it meanwhile. The key keeps its time to live. A final line break is dropped unless the value had one.
+    `Opens the value in $VISUAL, $EDITOR or vi, and writes it back only if nobody has changed it meanwhile. With TERM=dumb, $EDITOR comes first, and vi is not tried. The key keeps its time to live. A final line break is dropped unless the value had one.
 
 Exits with code 1 if your change was not written. The error then names a file that has your version.`;
   static override examples = ['<%= config.bin %> edit product:1'];

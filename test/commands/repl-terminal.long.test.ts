@@ -2,6 +2,7 @@
 import { readFileSync, statSync } from 'node:fs';
 import { afterAll, afterEach, beforeAll, expect } from 'vitest';
 import type { ClusterStatus } from '../../src/cluster/api/status.js';
+import { hasProgram } from '../process/cluster.js';
 import { ctrl, PseudoTerminal, type TerminalOptions } from '../ui/terminal/pseudo-terminal.js';
 import { terminalTest } from '../ui/terminal/terminal-test.js';
 import { Conclave } from './conclave.js';
@@ -269,12 +270,26 @@ terminalTest('the line can still be edited after SIGSTOP and fg', async () => {
   expect(terminal.leftovers).toEqual([]);
 });
 
+terminalTest('Ctrl-C in less with -K is no failure of the pager', async ({ skip }) => {
+  skip(!hasProgram('less'), 'needs less');
+  const terminal = await open({ rows: 10, env: { PAGER: 'less', LESS: '-K -Ppaging' } });
+  terminal.send('COMMAND LIST\r');
+  await terminal.waitFor('paging');
+  terminal.send(ctrl('C'));
+  await terminal.until(() => PROMPT.test(lastLine(terminal)), 'a prompt');
+  await ask(terminal, 'PING', 'PONG');
+  expect(terminal.raw).not.toContain('failed');
+});
+
 for (const TERM of ['xterm-256color', 'dumb']) {
   terminalTest(
     `under ${TERM}, a quote continues, the editor gets the keyboard, and FLUSHDB asks`,
     async () => {
       const VISUAL = 'ask() { echo Value?; read -r value; echo "$value" >"$1"; }; ask';
-      const terminal = await open({ rows: 100, env: { TERM, VISUAL, CONCLAVE_PRETTY: 'off' } });
+      const terminal = await open({
+        rows: 100,
+        env: { TERM, VISUAL, EDITOR: undefined, CONCLAVE_PRETTY: 'off' },
+      });
       await ask(terminal, 'SELECT 5', 'db 5>');
       await ask(terminal, "put a '[1,\r2]'\rget a", '"[1,\\n2]"');
       terminal.send('edit a\r');

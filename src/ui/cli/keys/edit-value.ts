@@ -26,13 +26,13 @@ export async function editValue(key: BinaryString, context: EditContext): Promis
   const original = await withKeys((keys) => keys.get(key));
   if (original === null)
     throw new UserError('KEY_NOT_FOUND', `There is no key ${toPrintable(key)}.`, 'Create it with put.');
-  const editor = environment.VISUAL?.trim() || environment.EDITOR?.trim() || 'vi';
+  const editor = chooseEditor(environment);
   const file = writeDraft(original);
   const exitCode = await lendTerminal(() => runUserProgram(editor, { file, environment }));
   const edited = readDraft(file, original);
   const isChanged = edited !== original;
   try {
-    if (exitCode !== 0) throw editorFailed(editor, exitCode);
+    if (exitCode !== 0) throw editorFailed(editor, exitCode, environment);
     if (isChanged) await withKeys((keys) => writeBack(keys, key, original, edited));
   } catch (error) {
     if (isChanged) {
@@ -44,6 +44,18 @@ export async function editValue(key: BinaryString, context: EditContext): Promis
   }
   removeDraft(file);
   return isChanged;
+}
+
+/** $VISUAL and vi need a terminal that can move its cursor. */
+function chooseEditor({ EDITOR = '', TERM, VISUAL = '' }: NodeJS.ProcessEnv): string {
+  if (TERM !== 'dumb') return VISUAL.trim() || EDITOR.trim() || 'vi';
+  const editor = EDITOR.trim() || VISUAL.trim();
+  if (editor !== '') return editor;
+  throw new UserError(
+    'EDITOR_FAILED',
+    'Nothing was written: vi does not work with TERM=dumb, and no other editor is set.',
+    'Choose one in your shell: export EDITOR=ed',
+  );
 }
 
 async function writeBack(
@@ -87,13 +99,13 @@ function removeDraft(file: string): void {
   rmSync(dirname(file), { recursive: true, force: true });
 }
 
-function editorFailed(editor: string, exitCode: number | null): UserError {
+function editorFailed(editor: string, exitCode: number | null, { TERM }: NodeJS.ProcessEnv): UserError {
   const start = `Nothing was written: the editor "${editor}"`;
   if (NOT_STARTED.includes(exitCode))
     return new UserError(
       'EDITOR_FAILED',
       `${start} could not be started.`,
-      'Choose another in your shell: export VISUAL=nano',
+      `Choose another in your shell: export ${TERM === 'dumb' ? 'EDITOR=ed' : 'VISUAL=nano'}`,
     );
   return new UserError(
     'EDITOR_FAILED',

@@ -55,8 +55,15 @@ export class PagedSink implements Sink {
     // With -R, less shows colours. Another pager might show their codes.
     const input = Buffer.from(/\bless\b/.test(PAGER) ? text : stripVTControlCharacters(text));
     const environment = { ...process.env, LESS: `-R ${LESS}` };
+    // With -K, less ends on Ctrl-C, and its exit code looks like that of a failure.
+    let isInterrupted = false;
+    const noteInterrupt = (): void => {
+      isInterrupted = true;
+    };
+    process.on('SIGINT', noteInterrupt);
     const code = await terminal.lend(() => runUserProgram(PAGER, { input, environment })).catch(() => 1);
-    if (code !== null && code > 0 && code <= FAILURE_CODE_MAX)
+    process.off('SIGINT', noteInterrupt);
+    if (!isInterrupted && code !== null && code > 0 && code <= FAILURE_CODE_MAX)
       this.writeMessage(`The pager "${PAGER}" failed. Set PAGER to another, or type: .pager off\n`);
     else this.held = this.held.filter(({ isMessage }) => isMessage);
   }

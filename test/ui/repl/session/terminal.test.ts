@@ -77,6 +77,7 @@ test('an edit keeps the time to live, and a refused one stays in a file', async 
     .keys({ nodes: null, consistency: 'linearizable', timeoutMs: 5000 });
   const folder = temporaryFolder();
   vi.stubEnv('TMPDIR', folder);
+  vi.stubEnv('TERM', 'xterm');
   vi.stubEnv('VISUAL', 'echo 2 >');
   await type('SET a 1 EX 1000');
   expect(await type('edit a')).toBe('OK\n');
@@ -92,6 +93,21 @@ test('an edit keeps the time to live, and a refused one stays in a file', async 
   expect(kept(await type('edit a'))).toBe('aborted\n');
   expect(await other.get('a')).toBe('theirs');
   other.close();
+});
+
+test('under TERM=dumb, edit prefers EDITOR to VISUAL, and does not try vi', async () => {
+  const { type } = await open();
+  await type('SET a 1');
+  for (const [TERM, EDITOR, VISUAL, output, value] of [
+    ['dumb', 'echo line >', 'echo screen >', 'OK', 'line'],
+    ['xterm', 'echo line >', 'echo screen >', 'OK', 'screen'],
+    ['dumb', '', 'echo only >', 'OK', 'only'],
+    ['dumb', '', '', 'export EDITOR=ed', 'only'],
+  ]) {
+    for (const [name, text] of Object.entries({ TERM, EDITOR, VISUAL })) vi.stubEnv(name, text);
+    expect(await type('edit a')).toContain(output);
+    expect(await type('get a')).toBe(`${value}\n`);
+  }
 });
 
 test('every way to flush asks, with the cluster and the number of keys', async () => {
