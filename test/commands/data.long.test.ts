@@ -188,6 +188,16 @@ describe('on one node', () => {
     expect(await conclave.output('repl', '-e', 'reset', '-e', 'get kept')).toBe('RESET\n1\n');
   });
 
+  test('a script that fails in an import is not called rejected, also within a transaction', async () => {
+    const script = `EVAL "redis.call('INCR', KEYS[1]) error('no')" 1 half\n`;
+    for (const content of [script, `MULTI\n${script}EXEC\n`]) {
+      const { hint, message } = await conclave.failure('import', fileWith(content));
+      expect(message).toContain('The script failed');
+      expect(hint).toContain('wrote before the error is kept');
+    }
+    expect(await conclave.output('exec', '--', 'GETDEL', 'half')).toContain('2');
+  });
+
   test('restore onto a cluster advises the reset that loads the backup', async () => {
     const file = fileWith('', 'monday.backup');
     await conclave.output('put', 'day', 'monday');

@@ -8,6 +8,7 @@ import { toReadable } from '../../base/text/printable.js';
 import { APPLYING } from '../../contracts/report/applying.js';
 import type { NodeAddress } from '../api/backend.js';
 import { ClientError, type ClientErrorCode } from '../api/client-error.js';
+import { failedScript } from '../api/failed-script.js';
 import { describeAddress } from './node-address.js';
 
 type Meaning = readonly [code: ClientErrorCode, hint: string];
@@ -59,11 +60,15 @@ const HASH_TAGS =
   'With shards, keys that are used together need the same hash tag, as in {user:1}:name and {user:1}:mail.';
 
 /** An error reply of the cluster as a `UserError`, with the first word of the reply as its code. */
-export function refusedBy({ code, detail }: ErrorReply, name: string): UserError {
+export function refusedBy(reply: ErrorReply, name: string): UserError {
+  const { detail } = reply;
+  const code = reply.code === null || reply.code === 'ERR' ? 'REFUSED' : reply.code;
+  const failed = failedScript(reply, name, code);
+  if (failed !== null) return failed;
   const isTooNew = detail.startsWith('unknown command') && describedCommand(name) !== undefined;
   const hint = code === 'CROSSSLOT' ? HASH_TAGS : null;
   return new UserError(
-    code === null || code === 'ERR' ? 'REFUSED' : code,
+    code,
     `The cluster rejected the command: ${toReadable(detail)}`,
     isTooNew ? 'Its nodes run an earlier version of conclave. See: conclave upgrade --help' : hint,
   );

@@ -11,6 +11,7 @@ import { toPrintable, toReadable } from '../../../base/text/printable.js';
 import { type EngineTraits, hasOwnLog } from '../../../contracts/report/engines.js';
 import { ClientError, explainClientError } from '../../api/client-error.js';
 import { nameOf } from '../../api/connection-commands.js';
+import { failedScript } from '../../api/failed-script.js';
 import type { Keys, Outcome } from '../../api/keys.js';
 import { requestBytes } from './command-checker.js';
 import type { FileCommand } from './read-commands.js';
@@ -103,7 +104,7 @@ export class CommandLoader {
 
   private endTransaction(outcome: Outcome): void {
     for (const [place, command] of this.queued.splice(0).entries()) {
-      if (Array.isArray(outcome)) this.count(command, outcomeOf(outcome[place]));
+      if (Array.isArray(outcome)) this.count(command, outcomeOf(outcome[place], command));
       else if (outcome instanceof Error) this.count(command, outcome);
     }
   }
@@ -133,10 +134,10 @@ export class CommandLoader {
   }
 }
 
-function outcomeOf(reply: Reply): Outcome {
+function outcomeOf(reply: Reply, { words }: FileCommand): Outcome {
   if (!(reply instanceof ErrorReply)) return reply;
-  return new UserError(
-    'REFUSED',
-    `The cluster rejected it within its transaction: ${toReadable(reply.message)}`,
+  return (
+    failedScript(reply, words[0] ?? '', 'REFUSED') ??
+    new UserError('REFUSED', `The cluster rejected it within its transaction: ${toReadable(reply.message)}`)
   );
 }
