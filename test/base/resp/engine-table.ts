@@ -22,8 +22,8 @@ const OWN_COMMANDS = [
   'SNAPSHOT',
   'TRACE',
 ];
-/** Only FLUSH is accepted, and does nothing. The page names the rest among the commands that conclave lacks. */
-const UNSUPPORTED = 'FUNCTION';
+/** A node refuses them, except for FUNCTION FLUSH, which does nothing. The page names them among the commands that conclave lacks. */
+const UNSUPPORTED = ['FUNCTION', 'SAVE', 'SHUTDOWN'];
 const BEYOND_ONE_KEY = ['FLUSHALL', 'FLUSHDB', 'MOVE', 'SENTINEL'];
 
 /** As few arguments as the command accepts. Each is 1, which is also a valid number of keys. */
@@ -49,7 +49,7 @@ export function columnOf(command: CommandDescription): Column {
 
 export function engineTable(): string {
   const rows = [...COMMAND_GROUPS].map(([group, commands]) => {
-    const listed = commands.filter(({ name }) => !OWN_COMMANDS.includes(name) && name !== UNSUPPORTED);
+    const listed = commands.filter(({ name }) => !OWN_COMMANDS.includes(name) && !UNSUPPORTED.includes(name));
     const names = COLUMNS.map((column) =>
       listed.filter((one) => columnOf(one) === column).map(({ name }) => name),
     );
