@@ -1,5 +1,7 @@
 /** `conclave trace`. */
+
 import { boolean } from '@oclif/core/flags';
+import { missingCommand } from '../src/base/resp/catalog/missing-commands.js';
 import { formatDuration } from '../src/base/text/duration.js';
 import { commandArgument, fileFlag } from '../src/ui/cli/flags/value-flags.js';
 import { atFlag, KeyCommand } from '../src/ui/cli/keys/key-flags.js';
@@ -42,7 +44,7 @@ An arrow that ends in "✗" was lost; one that ends in "?" went to a node that r
       ],
       backend,
       table: commandTableOf(this.config),
-      isRedisCommand: (word) => redisSyntax(word) !== undefined,
+      isRedisCommand: (word) => redisSyntax(word) !== undefined || missingCommand([word]) !== null,
       context: this.context,
       svgFile: flags.svg,
       isList: flags.list,

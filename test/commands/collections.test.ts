@@ -96,3 +96,32 @@ test('Paxos refuses exactly those commands on keys that the table in REDIS.md ex
   const excluded = commands.filter((command) => !columnOf(command).startsWith('all'));
   expect(refused.map(({ name }) => name)).toEqual(excluded.map(({ name }) => name));
 });
+
+test('a script is called rejected only if it cannot have written', async () => {
+  const endings = ["error('no')", "return redis.error_reply('MINE no')", "redis.call('LPOP', KEYS[1])"];
+  for (const [at, ending] of endings.entries()) {
+    const script = `redis.call('SET', KEYS[1], ${at}) ${ending}`;
+    expect(await conclave.failure('exec', '--', 'eval', script, '1', 'half')).toMatchObject({
+      code: ['REFUSED', 'MINE', 'WRONGTYPE'][at],
+      message: expect.stringMatching(/^The script failed: /),
+      hint: expect.stringContaining('wrote before the error is kept'),
+    });
+    expect(await call('GET', 'half')).toBe(String(at));
+  }
+  for (const line of [
+    'EVAL ( 0',
+    'EVAL return 1',
+    'EVAL',
+    `EVALSHA ${'0'.repeat(40)} 0`,
+    'EVAL_RO error() 0',
+  ]) {
+    const { message } = await conclave.failure('exec', '--', ...line.split(' '));
+    expect(message, line).toMatch(/^The cluster rejected the command: /);
+  }
+});
+
+test('trace does not take a command that conclave lacks for a typo of its own', async () => {
+  expect((await conclave.run(['trace', '--', 'arget'])).stderr).toContain(
+    'does not support the Redis command',
+  );
+});

@@ -5,6 +5,7 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vites
 import { Random } from '../../src/base/random/random.js';
 import { describedCommand } from '../../src/base/resp/catalog/catalog.js';
 import { keysOf } from '../../src/base/resp/catalog/command-keys.js';
+import { MISSING_COMMANDS } from '../../src/base/resp/catalog/missing-commands.js';
 import { commandCatalog } from '../../src/server/node/clients/catalog/command-catalog.js';
 import { freePort } from '../cluster/local/free-ports.js';
 import { TEST_SEED } from '../seed.js';
@@ -15,6 +16,7 @@ import { startRedis } from './redis-comparison/comparison.js';
 
 const OURS = commandCatalog.all().flatMap((command) => [command, ...(command.subcommands?.values() ?? [])]);
 const OUR_NAMES = new Set(OURS.map(({ name }) => name.toLowerCase()));
+const CURRENT_REDIS = process.env.CONCLAVE_CURRENT_REDIS ?? '';
 const PAGE = fileURLToPath(new URL('../../docs/REDIS.md', import.meta.url));
 const MISSING_LIST = /(?<=^### Commands that conclave lacks\n[^#]*```text\n)[^`]*/m;
 /** Numbers of keys, and the options that decide where keys are or what happens to them. */
@@ -119,6 +121,20 @@ describe.skipIf(!hasProgram('redis-server'))('COMMAND answers like redis-server 
     await expect(page.replace(MISSING_LIST, missingList(missing))).toMatchFileSnapshot(PAGE);
   });
 });
+
+it.skipIf(CURRENT_REDIS === '')(
+  'conclave has or knows that it lacks each command of Redis 8.8 (needs CONCLAVE_CURRENT_REDIS)',
+  async () => {
+    const port = await freePort();
+    onTestFinished(await startRedis(port, CURRENT_REDIS));
+    const redis = await TestClient.open(port);
+    onTestFinished(() => redis.destroy());
+    const missing = ((await redis.call('COMMAND LIST')) as string[])
+      .filter((name) => !OUR_NAMES.has(name) && (!name.includes('|') || OUR_NAMES.has(name.split('|')[0]!)))
+      .map((name) => name.toUpperCase());
+    expect(MISSING_COMMANDS.toSorted()).toEqual(missing.sort());
+  },
+);
 
 /** Whole commands first, then a line for each command that lacks only some subcommands. */
 function missingList(names: readonly string[]): string {

@@ -3,6 +3,7 @@
 import type { Hook } from '@oclif/core/hooks';
 import { closest } from '../../base/errors/did-you-mean.js';
 import { usageError } from '../../base/errors/user-error.js';
+import { missingCommand, notSupported } from '../../base/resp/catalog/missing-commands.js';
 import { painterFor } from '../../base/text/paint.js';
 import { formatJson } from '../../base/text/printable.js';
 import { findKind } from '../../contracts/faults/catalogue.js';
@@ -10,7 +11,6 @@ import { writeOutput } from '../terminal/standard-streams.js';
 import { describeError, EXIT_USAGE, formatReport, reportToJson } from './error-report.js';
 import { familiarCommands, fitsRedis, redisCommands, runHint } from './familiar-command.js';
 import { splitGlobalFlags } from './flags/global-flags.js';
-import { OTHER_REDIS_COMMANDS } from './other-redis-commands.js';
 
 const LIST_ALL = 'List all commands: conclave --help';
 
@@ -108,15 +108,17 @@ export function unknownCommand(
   // Any word after `ring` could be a key.
   const isTypo = first === 'ring' && closest(line[1] ?? second, subcommands) !== null;
   const familiar = isTypo ? [] : familiarCommands(line);
-  const isOwnTopic = subcommands.length > 0 && !fitsRedis(splitGlobalFlags(line).others);
-  const commands = familiar.length > 0 || isOwnTopic ? familiar : redisCommands(line);
-  if (commands.length > 0) return { message, hint: commandsHint(commands, known) };
-  if (OTHER_REDIS_COMMANDS.has(first.toUpperCase())) {
+  if (familiar.length > 0) return { message, hint: commandsHint(familiar, known) };
+  const { others } = splitGlobalFlags(line);
+  const missing = missingCommand(others);
+  if (missing !== null) {
     return {
-      message: `conclave does not support the Redis command "${first}".`,
+      message: `${notSupported(missing)}.`,
       hint: 'List the supported commands with: conclave exec -- COMMAND LIST',
     };
   }
+  const commands = subcommands.length > 0 && !fitsRedis(others) ? [] : redisCommands(line);
+  if (commands.length > 0) return { message, hint: commandsHint(commands, known) };
   if (first.startsWith('-'))
     return {
       message,

@@ -3,11 +3,11 @@
  * only work on data: it cannot change nodes, faults, locks or settings.
  */
 
-import { closest } from '../../../base/errors/did-you-mean.js';
 import { blockingMsOf } from '../../../base/resp/blocking-time.js';
 import { COMMAND_NAMES, describedCommand, redisSyntax } from '../../../base/resp/catalog/catalog.js';
 import { keysOf } from '../../../base/resp/catalog/command-keys.js';
 import type { CommandDescription } from '../../../base/resp/catalog/description.js';
+import { closestCommand, missingCommand, notSupported } from '../../../base/resp/catalog/missing-commands.js';
 import {
   DATABASE_COUNT,
   KEY_BYTES_MAX,
@@ -173,6 +173,8 @@ export class CommandChecker {
   }
 
   private flawOf(words: Words): Flaw | null {
+    const missing = missingCommand(words);
+    if (missing !== null) return new Flaw(notSupported(missing), 'Remove it, or load this file into Redis.');
     const known = describedCommand(words[0] ?? '');
     // The search for a similar name takes long, and no one would see its result.
     if (known === undefined && this.badLines.isFull) return UNLISTED;
@@ -224,7 +226,7 @@ export class CommandChecker {
   }
 
   private failUnknown(word: BinaryString): never {
-    const meant = closest(word.slice(0, SHOWN_BYTES).toUpperCase(), COMMAND_NAMES);
+    const meant = closestCommand(word.slice(0, SHOWN_BYTES).toUpperCase());
     return this.fail(
       `${shown(word)} is not a Redis command that conclave has`,
       meant === null

@@ -1,8 +1,10 @@
 /** Faults for single commands. Every node has the whole rule, since a client may connect to any. */
-import { closest, parseChoice, suggest } from '../../../base/errors/did-you-mean.js';
+
+import { parseChoice, suggest } from '../../../base/errors/did-you-mean.js';
 import { usageError } from '../../../base/errors/user-error.js';
 import { quoted } from '../../../base/errors/wrong-value.js';
 import { COMMAND_NAMES, describedCommand } from '../../../base/resp/catalog/catalog.js';
+import { closestCommand, missingCommand, notSupported } from '../../../base/resp/catalog/missing-commands.js';
 import { calledIn, specify } from '../../../base/resp/catalog/specification.js';
 import { parseWhole } from '../../../base/text/duration.js';
 import {
@@ -174,9 +176,11 @@ export function parseMatch(text: string): CommandMatch {
 
 function parseCommandName(text: string): string {
   const [name = '', ...rest] = text.toUpperCase().split('|');
+  const missing = missingCommand([name, ...rest]);
+  if (missing !== null) throw usageError('UNKNOWN_COMMAND', `${notSupported(missing)}.`, `Name ${MATCHES}.`);
   const described = describedCommand(name);
   if (described === undefined) {
-    const meant = closest(name, [...COMMAND_NAMES, ...COMMAND_CLASSES]);
+    const meant = closestCommand(name, [...COMMAND_NAMES, ...COMMAND_CLASSES]);
     const hint = `${meant === null ? '' : `Did you mean ${meant}? `}Name ${MATCHES}.`;
     throw usageError('UNKNOWN_COMMAND', `Unknown command ${quoted(text)}.`, hint);
   }

@@ -3,6 +3,7 @@
 import { closest } from '../../../base/errors/did-you-mean.js';
 import { usageError } from '../../../base/errors/user-error.js';
 import { COMMAND_GROUPS, describedCommand } from '../../../base/resp/catalog/catalog.js';
+import { missingCommand, notSupported } from '../../../base/resp/catalog/missing-commands.js';
 import { SWITCHES } from '../../../cluster/api/settings.js';
 import { COMMAND_GROUPS as TASKS } from '../../cli/command-groups.js';
 import type { CommandTable } from '../../cli/command-table.js';
@@ -34,13 +35,16 @@ async function textFor(about: readonly string[], verbs: Verbs, table: CommandTab
   if (isTopic) return section(`Commands of ${first}`, verbs.commandsOf(first).map(verbRow));
   if (found !== null) return table.help(found.entry.name);
   const command = describedCommand(first);
-  if (command !== undefined) {
+  const missing = missingCommand(about);
+  if (command !== undefined && missing === null) {
     const { group, name, summary, syntax } = command;
     return `${`${name} ${syntax}`.trimEnd()}\n${REDIS_REMARK}${summary} More of its kind: help @${group}\n`;
   }
   const familiar = familiarCommands(about);
   if (familiar.length > 0)
     throw usageError('UNKNOWN_COMMAND', `There is no command "${about.join(' ')}".`, runHint(familiar));
+  if (missing !== null)
+    throw usageError('UNKNOWN_COMMAND', `${notSupported(missing)}.`, 'List all commands with: help');
   const meant = closest(first, [...verbs.firstWords, ...HELP_TOPICS.keys()]);
   throw usageError(
     'UNKNOWN_COMMAND',

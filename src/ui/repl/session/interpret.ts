@@ -3,6 +3,7 @@
 import { usageError } from '../../../base/errors/user-error.js';
 import { quoted } from '../../../base/errors/wrong-value.js';
 import { redisSyntax } from '../../../base/resp/catalog/catalog.js';
+import { missingCommand } from '../../../base/resp/catalog/missing-commands.js';
 import type { BinaryString } from '../../../base/resp/reply.js';
 import { toText } from '../../../base/text/binary-text.js';
 import { unknownCommand } from '../../cli/command-not-found.js';
@@ -10,7 +11,6 @@ import { type CommandEntry, worksOnKeys } from '../../cli/command-table.js';
 import { familiarCommands, fitsRedis } from '../../cli/familiar-command.js';
 import { FoldedArguments } from '../../cli/flags/folded-arguments.js';
 import { commandFirst, splitGlobalFlags } from '../../cli/flags/global-flags.js';
-import { OTHER_REDIS_COMMANDS } from '../../cli/other-redis-commands.js';
 import { meansRedis } from './shared-names.js';
 import type { Verbs } from './verbs.js';
 
@@ -124,7 +124,7 @@ function notAVerb(
 
 function isOfOtherTool(texts: readonly string[]): boolean {
   const [first = ''] = texts;
-  const isRedis = redisSyntax(first) !== undefined || OTHER_REDIS_COMMANDS.has(first.toUpperCase());
+  const isRedis = redisSyntax(first) !== undefined || missingCommand(texts) !== null;
   // No node accepts what other tools put after these two, as in `endpoint status` or `cluster health`.
   const isShared = first === 'endpoint' || (first === 'cluster' && texts.length > 1);
   return (!isRedis || isShared) && first === first.toLowerCase() && familiarCommands(texts).length > 0;

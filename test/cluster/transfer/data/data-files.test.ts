@@ -164,6 +164,15 @@ test('each bad line is listed with an excerpt that shows the place, and with its
   expect(error.hint).toMatch(/For line 3: Did you mean SET.*add --skip-invalid\.$/s);
 });
 
+test.each(['BF.ADD', 'hexpire', 'FUNCTION LOAD'])(
+  '%s is called a command that conclave lacks, and no typo',
+  async (name) => {
+    const { hint, message } = await check(`${name} seen a`).catch((thrown) => thrown);
+    expect(message).toContain(`conclave does not support the Redis command "${name}".`);
+    expect(hint).not.toContain('Did you mean');
+  },
+);
+
 test('only the first 20 bad lines are listed, also when they are skipped', async () => {
   const content = `SET a 1\n${repeated(25, (number) => `NONSENSE ${number}\n`)}`;
   const texts = [await check(content).catch(({ message }) => message)];

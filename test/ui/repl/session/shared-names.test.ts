@@ -1,7 +1,7 @@
 /** Words such as `watch` and `config` mean the commands of conclave, without taking those of Redis away. */
 import { expect, test } from 'vitest';
 import { redisSyntax } from '../../../../src/base/resp/catalog/catalog.js';
-import { OTHER_REDIS_COMMANDS } from '../../../../src/ui/cli/other-redis-commands.js';
+import { missingCommand } from '../../../../src/base/resp/catalog/missing-commands.js';
 import { interpret } from '../../../../src/ui/repl/session/interpret.js';
 import { parseLine } from '../../../../src/ui/repl/session/parse-line.js';
 import { Verbs } from '../../../../src/ui/repl/session/verbs.js';
@@ -45,9 +45,7 @@ const SHARED: Readonly<Record<string, readonly [readonly string[], readonly stri
 };
 
 test.each(
-  verbs.firstWords.filter(
-    (word) => redisSyntax(word) !== undefined || OTHER_REDIS_COMMANDS.has(word.toUpperCase()),
-  ),
+  verbs.firstWords.filter((word) => redisSyntax(word) !== undefined || missingCommand([word]) !== null),
 )('a line with %s goes to Redis if only Redis accepts it', (word) => {
   const [own, redis] = SHARED[word]!;
   const isForRedis = (rest: string): boolean =>

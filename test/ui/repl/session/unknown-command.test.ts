@@ -2,12 +2,13 @@
 import { expect, it } from 'vitest';
 import { UserError } from '../../../../src/base/errors/user-error.js';
 import { COMMAND_NAMES } from '../../../../src/base/resp/catalog/catalog.js';
-import { OTHER_REDIS_COMMANDS } from '../../../../src/ui/cli/other-redis-commands.js';
+import { MISSING_COMMANDS } from '../../../../src/base/resp/catalog/missing-commands.js';
 import {
   explainOtherCommand,
   explainUnknownCommand,
 } from '../../../../src/ui/repl/session/unknown-command.js';
 import { Verbs } from '../../../../src/ui/repl/session/verbs.js';
+import { openTestSession } from '../open-test-session.js';
 
 const rejected = new UserError('REFUSED', "The cluster rejected the command: unknown command 'x'");
 const explain = (name: string): unknown =>
@@ -21,6 +22,30 @@ it.each(['GEOADD', 'geoadd', 'RESTORE', 'dump'])('%s is not mistaken for a typo'
   });
 });
 
+it('says that it lacks the newer commands of Redis and those of its modules, wherever one is named', async () => {
+  const { ask } = await openTestSession();
+  for (const name of [
+    'HEXPIRE',
+    'hgetdel',
+    'vsim',
+    'BF.ADD',
+    'json.set',
+    'CLUSTER MYSHARDID',
+    'function load',
+  ]) {
+    for (const line of [name, `exec ${name} k`, `help ${name}`])
+      expect(await ask(line), line).toContain(`conclave does not support the Redis command "${name}".`);
+    expect(await ask(`fault command ${name.replace(' ', '|')} lose-reply`)).toContain(
+      `conclave does not support the Redis command "${name.toUpperCase()}".`,
+    );
+  }
+});
+
+it('suggests no other command for a typo of one that it lacks', () => {
+  expect(explain('HEXPIER')).toMatchObject({ hint: 'List all commands with: help' });
+  expect(explainOtherCommand(rejected, ['HEXPIER'])).toBe(rejected);
+});
+
 it('suggests a similar command for a typo', () => {
   expect(explain('GTE')).toMatchObject({ hint: 'Did you mean "GET"?' });
   const { message } = rejected;
@@ -29,7 +54,7 @@ it('suggests a similar command for a typo', () => {
 });
 
 it('conclave supports none of the listed commands', () => {
-  expect(COMMAND_NAMES.filter((name) => OTHER_REDIS_COMMANDS.has(name))).toEqual([]);
+  expect(COMMAND_NAMES.filter((name) => MISSING_COMMANDS.includes(name))).toEqual([]);
 });
 
 it('recognises an unknown command by its name, not by the text of the error', () => {

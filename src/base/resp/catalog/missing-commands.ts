@@ -1,0 +1,47 @@
+/** The commands of Redis 8.8 that conclave lacks, so that they are not mistaken for typos. A test compares them with a real server's. */
+import { closest } from '../../errors/did-you-mean.js';
+import { upperCase } from '../upper-case.js';
+import { COMMAND_NAMES } from './catalog.js';
+
+/** As COMMAND LIST names them. A subcommand is listed only if conclave has its command. */
+export const MISSING_COMMANDS: readonly string[] =
+  `ARCOUNT ARDEL ARDELRANGE ARGET ARGETRANGE ARGREP ARINFO ARINSERT ARLASTITEMS ARLEN ARMGET ARMSET ARNEXT AROP ARRING
+  ARSCAN ARSEEK ARSET BGREWRITEAOF BGSAVE DEBUG DUMP FAILOVER FCALL FCALL_RO GEOADD GEODIST GEOHASH GEOPOS GEORADIUS
+  GEORADIUS_RO GEORADIUSBYMEMBER GEORADIUSBYMEMBER_RO GEOSEARCH GEOSEARCHSTORE HEXPIRE HEXPIREAT HEXPIRETIME HGETDEL
+  HGETEX HOTKEYS HPERSIST HPEXPIRE HPEXPIREAT HPEXPIRETIME HPTTL HSETEX HTTL INCREX LASTSAVE LOLWUT MIGRATE MODULE
+  MSETEX PSYNC REPLCONF REPLICAOF RESTORE RESTORE-ASKING SLAVEOF SYNC TRIMSLOTS VADD VCARD VDIM VEMB VGETATTR VINFO
+  VISMEMBER VLINKS VRANDMEMBER VRANGE VREM VSETATTR VSIM WAITAOF XACKDEL XCFGSET XDELEX XIDMPRECORD XNACK
+  ACL|CAT ACL|DELUSER ACL|DRYRUN ACL|GENPASS ACL|GETUSER ACL|LIST ACL|LOAD ACL|LOG ACL|SAVE ACL|SETUSER
+  CLIENT|NO-TOUCH CLIENT|SETINFO
+  CLUSTER|ADDSLOTS CLUSTER|ADDSLOTSRANGE CLUSTER|BUMPEPOCH CLUSTER|COUNT-FAILURE-REPORTS CLUSTER|DELSLOTS
+  CLUSTER|DELSLOTSRANGE CLUSTER|FAILOVER CLUSTER|FLUSHSLOTS CLUSTER|FORGET CLUSTER|MEET CLUSTER|MIGRATION
+  CLUSTER|MYSHARDID CLUSTER|REPLICATE CLUSTER|RESET CLUSTER|SAVECONFIG CLUSTER|SET-CONFIG-EPOCH CLUSTER|SETSLOT
+  CLUSTER|SLOT-STATS CLUSTER|SYNCSLOTS
+  FUNCTION|DELETE FUNCTION|DUMP FUNCTION|HELP FUNCTION|KILL FUNCTION|LIST FUNCTION|LOAD FUNCTION|RESTORE FUNCTION|STATS
+  MEMORY|DOCTOR MEMORY|MALLOC-STATS MEMORY|PURGE SCRIPT|DEBUG`.split(/\s+/);
+
+const MISSING: ReadonlySet<string> = new Set(MISSING_COMMANDS);
+const MISSING_PARENTS: ReadonlySet<string> = new Set(
+  MISSING_COMMANDS.flatMap((name) => name.split('|').slice(0, -1)),
+);
+/** The modules for probabilistic types, JSON, search and time series give all their commands these prefixes. */
+const MODULE_COMMAND = /^(?:BF|CF|CMS|TDIGEST|TOPK|JSON|_?FT|SEARCH|TS|TIMESERIES)\.\w{1,40}$/;
+
+/** The first word, or the first two, if they name something that Redis has and conclave lacks. Otherwise null. */
+export function missingCommand([name = '', subcommand = '']: readonly string[]): string | null {
+  const upper = upperCase(name);
+  if (MISSING_PARENTS.has(upper))
+    return MISSING.has(`${upper}|${upperCase(subcommand)}`) ? `${name} ${subcommand}` : null;
+  return MISSING.has(upper) || MODULE_COMMAND.test(upper) ? name : null;
+}
+
+/** `missing` comes from `missingCommand`. The text is a sentence without its full stop. */
+export function notSupported(missing: string): string {
+  return `conclave does not support the Redis command "${missing}"`;
+}
+
+/** Null also if the word is closer to a missing command: EXPIRE in place of HEXPIER would expire a whole hash. */
+export function closestCommand(word: string, candidates: readonly string[] = COMMAND_NAMES): string | null {
+  const meant = closest(word, [...candidates, ...MISSING_COMMANDS]);
+  return meant !== null && MISSING.has(meant) ? null : meant;
+}
