@@ -103,7 +103,7 @@ function elementCommands(key: BinaryString, [kind, ...words]: Element): readonly
 }
 
 /** XSETID refuses a last id below the deleted one that it is given, but Redis 7.0 and conclave can lower it afterwards. */
-function stateCommands(
+export function stateCommands(
   key: BinaryString,
   lastId: string,
   added: string,

@@ -22,6 +22,7 @@ import { toBinary } from '../../../base/text/binary-text.js';
 import { formatNumber } from '../../../base/text/count.js';
 import { sizeText } from '../../../base/text/figures.js';
 import { quoteBytes } from '../../../base/text/printable.js';
+import { stateCommands } from '../backup/collection-commands.js';
 import { BadLines, EXCERPT_BYTES, excerptOf, Flaw } from './bad-lines.js';
 import { CollectionGrowth } from './collection-growth.js';
 import { type DataTarget, refusalOfCommand, refusalOfTransaction } from './engine-limits.js';
@@ -56,7 +57,17 @@ const WITHOUT_EFFECT: ReadonlySet<string> = new Set([
   ...['CONFIG GET', 'MODULE LIST', 'ACL WHOAMI', 'CLUSTER INFO', 'CLUSTER NODES', 'SLOWLOG GET'],
 ]);
 const HAS_SUBCOMMAND = new Set([...WITHOUT_EFFECT].flatMap((name) => name.split(' ').slice(0, -1)));
+const EXPORTED_STATE = /^(\d+-\d+) ENTRIESADDED (\d+) MAXDELETEDID (\d+-\d+)$/;
 const UNLISTED = new Flaw('it is not a Redis command that conclave has', '');
+
+/** Exports of release 0.6 set the whole state of a stream with one command, even if it takes two. */
+function inSteps(command: FileCommand): readonly FileCommand[] {
+  const [, key = '', ...rest] = command.words;
+  const state = rest.length === 5 ? EXPORTED_STATE.exec(rest.join(' ')) : null;
+  if (state === null) return [command];
+  const [, lastId = '', added = '', deletedId = ''] = state;
+  return stateCommands(key, lastId, added, deletedId).map((words) => ({ ...command, words }));
+}
 
 function changesNothing(name: string, words: Words): boolean {
   return WITHOUT_EFFECT.has(HAS_SUBCOMMAND.has(name) ? `${name} ${upperCase(words[1] ?? '')}` : name);
@@ -160,7 +171,8 @@ export class CommandChecker {
   private pass(command: FileCommand, hasEffect = true): void {
     const flaw = hasEffect ? this.growth?.add(command.words) : null;
     if (flaw) this.report(command, flaw);
-    this.passed.push(command);
+    if (command.words[0] === 'XSETID') this.passed.push(...inSteps(command));
+    else this.passed.push(command);
   }
 
   private report({ line, unreadable, words }: FileCommand, flaw: Flaw): void {

@@ -149,6 +149,13 @@ test('the annotations of an append-only file are no commands', async () => {
   expect(await sent(content, RAFT, readRespCommands)).toEqual(['SET a #TS:1\r\n', 'DEL b']);
 });
 
+test('the line that release 0.6 exported for a stream with a lowered last id is sent in two steps', async () => {
+  expect(await sent('XSETID s 5-0 ENTRIESADDED 2 MAXDELETEDID 6-0')).toEqual([
+    'XSETID s 6-0 ENTRIESADDED 2 MAXDELETEDID 6-0',
+    'XSETID s 5-0',
+  ]);
+});
+
 test('each bad line is listed with an excerpt that shows the place, and with its hint', async () => {
   const content = `SET a 1\nHSET film plot "${'long '.repeat(50)}" year "1968\nSETT b \x1b\nPUBLISH news hi\n`;
   const error = await check(content, RAFT, { skipsInvalid: false }).catch((thrown) => thrown);
