@@ -2,11 +2,10 @@
 
 import { constants } from 'node:os';
 import { boolean, option } from '@oclif/core/flags';
-import { TEMPOS } from '../src/cluster/api/settings.js';
 import { shardingOf } from '../src/cluster/api/sharding.js';
+import { TEMPOS } from '../src/contracts/settings/cluster-settings.js';
 import { BaseCommand } from '../src/ui/cli/base-command.js';
-import { engineFlag } from '../src/ui/cli/clusters/engine-flag.js';
-import { shardFlags } from '../src/ui/cli/clusters/shard-flags.js';
+import { settingFlag } from '../src/ui/cli/clusters/setting-flags.js';
 import { commandTableOf } from '../src/ui/cli/command-table.js';
 import type { CommandLine } from '../src/ui/dashboard/command-line.js';
 import type { Stage } from '../src/ui/learn/demo/stage.js';
@@ -38,10 +37,12 @@ In a pipe or with --text, prints the same story with real events and measured ti
   static override needsProcess = true;
 
   static override flags = {
-    engine: engineFlag(
+    engine: settingFlag(
+      'engine',
+      'run',
       'Consensus engine: raft and etcd have to elect a new leader; paxos has no leader to lose.',
     ),
-    shards: shardFlags.shards,
+    shards: settingFlag('shards'),
     ring: boolean({
       description: 'Tour the consistent-hash ring, without a cluster.',
       exclusive: ['engine', 'shards', 'tempo'],

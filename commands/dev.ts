@@ -9,34 +9,20 @@ import { Supervisor } from '../src/base/process/supervisor.js';
 import { InterruptedError } from '../src/base/system/interruption.js';
 import { formatJson } from '../src/base/text/printable.js';
 import type { Backend } from '../src/cluster/api/backend.js';
-import {
-  clusterOption,
-  DAEMON_CONNECT_MS,
-  type Daemons,
-  type UpRequest,
-} from '../src/cluster/api/clusters.js';
+import { clusterOption, DAEMON_CONNECT_MS, type Daemons } from '../src/cluster/api/clusters.js';
 import { bracketed, environmentOf } from '../src/cluster/api/environment.js';
 import { type ClusterEvent, isSample } from '../src/contracts/trace/events.js';
-import { BaseCommand, type GlobalFlags } from '../src/ui/cli/base-command.js';
-import { creationFlags } from '../src/ui/cli/clusters/creation-flags.js';
-import { formatFailures } from '../src/ui/cli/clusters/failures-text.js';
-import { warnOfReaders } from '../src/ui/cli/clusters/given-password.js';
-import { START_PROGRESS_LINE_MS } from '../src/ui/cli/clusters/start-progress.js';
-import { formatChangedData, formatLoaded, runUp } from '../src/ui/cli/clusters/up-command.js';
-import { givenFlags } from '../src/ui/cli/flags/given-flags.js';
-import { dataFlag } from '../src/ui/cli/flags/value-flags.js';
+import { settingFlags } from '../src/ui/cli/clusters/setting-flags.js';
+import { formatLoaded, StartCommand } from '../src/ui/cli/clusters/up-command.js';
 import { streamEvents } from '../src/ui/cli/logs/event-stream.js';
 import { formatEvent } from '../src/ui/cli/logs/event-text.js';
-import { describeUnapplied, projectRequest } from '../src/ui/cli/project/project-request.js';
 
 /** After a signal, npm can end before the worker that it started has finished its job. */
 const CHILDREN_GRACE_MS = 10_000;
 /** `dev` waits all day, and this check is all that wakes it. */
 const MEMBERS_CHECK_MS = 5000;
 
-const { ephemeral: _, ...lastingFlags } = creationFlags;
-
-export default class Dev extends BaseCommand {
+export default class Dev extends StartCommand {
   static override summary = 'Run your application with a cluster that keeps its data.';
   static override description =
     `Starts the cluster if needed, and runs everything after "--" with REDIS_URL and the other variables of "conclave env". Without a command, stays in the foreground and prints the events of the cluster, as a Procfile needs it.
@@ -57,23 +43,22 @@ Exits with the code of the command, with 128 plus the number of the signal that 
     command: string({ multiple: true, ignoreStdin: true, description: 'Command with its arguments.' }),
   };
 
-  static override flags = { ...lastingFlags, data: dataFlag };
+  static override flags = settingFlags('dev');
 
   async run(): Promise<void> {
     const { args, flags, raw } = await this.parse(Dev);
     const { command = [] } = args;
     if (command.length > 0) checkCommand(command);
     const stdio = inheritedDescriptors();
-    const name = this.clusterName(flags);
-    const shape = await projectRequest(
-      await this.project(flags),
-      flags,
-      givenFlags(flags, raw),
-      this.context,
-    );
+    const request = { ...(await this.wanted(flags, raw)), purpose: 'dev' } as const;
+    const { name } = request;
     const use = await this.clusters.join(name);
     try {
-      await this.start({ ...shape, name, wait: true, rollback: true, isForDev: true }, flags);
+      const result = await this.context.interruptible((signal) => this.start(request, flags, signal));
+      this.remark(formatLoaded(result.loaded ?? []));
+      this.remarkOn(request, result);
+      // A signal during the last step of the start must not be lost.
+      if (this.context.interruption !== null) throw new InterruptedError('Interrupted.');
       const backend = this.backend(flags);
       this.warnOfMissingKeys(backend);
       const variables = environmentOf(backend, this.clusters.files.folder);
@@ -94,25 +79,6 @@ Exits with the code of the command, with 128 plus the number of the signal that 
   override async catch(error: Error): Promise<void> {
     await super.catch(error);
     if (error instanceof ProgramError) this.context.setExitCode(error.exitCode);
-  }
-
-  private async start(request: UpRequest, flags: GlobalFlags): Promise<void> {
-    const result = await runUp(this.clusters, request, {
-      timeoutMs: this.timeoutMs(flags),
-      isPatient: flags.timeout === undefined,
-      progress: this.progress(START_PROGRESS_LINE_MS),
-      interruptible: this.context.interruptible,
-    });
-    const { failed, loaded = [], unapplied = [] } = result;
-    this.remark(
-      formatLoaded(loaded) +
-        warnOfReaders(request.defaults.passwordFile) +
-        formatFailures(failed) +
-        formatChangedData(result),
-    );
-    for (const setting of unapplied) this.warning(describeUnapplied(setting));
-    // A signal during the last step of the start must not be lost.
-    if (this.context.interruption !== null) throw new InterruptedError('Interrupted.');
   }
 
   private async runCommand(order: ProgramOrder): Promise<ProgramEnd> {

@@ -3,6 +3,7 @@
 import { inheritedDescriptors } from '../src/base/process/proc-files.js';
 import { checkCommand, ProgramError } from '../src/base/process/run-program.js';
 import { BaseCommand } from '../src/ui/cli/base-command.js';
+import { settingFlag } from '../src/ui/cli/clusters/setting-flags.js';
 import { checkExploreFlags, exploreFlags } from '../src/ui/cli/explore/explore-flags.js';
 import { exploreTests } from '../src/ui/cli/explore/run-explore.js';
 import { commandArgument } from '../src/ui/cli/flags/value-flags.js';
@@ -36,10 +37,7 @@ Exits with code 1 if there is a finding that is not accepted, or if nothing was 
   static override flags = {
     ...exploreFlags,
     ...clusterFlags,
-    nodes: {
-      ...clusterFlags.nodes,
-      description: 'Number of nodes (default: 1, since these faults need no more).',
-    },
+    nodes: settingFlag('nodes', 'run', 'Number of nodes (default: 1, since these faults need no more).'),
   };
 
   async run(): Promise<void> {

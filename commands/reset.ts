@@ -5,7 +5,7 @@ import { listed } from '../src/base/text/count.js';
 import { toPrintableText } from '../src/base/text/printable.js';
 import { runReset } from '../src/cluster/transfer/data/run-import.js';
 import { DataCommand, skipInvalidFlag } from '../src/ui/cli/backup/data-command.js';
-import { dataFlag } from '../src/ui/cli/flags/value-flags.js';
+import { settingFlag } from '../src/ui/cli/clusters/setting-flags.js';
 import { confirm } from '../src/ui/terminal/confirm.js';
 
 export default class Reset extends DataCommand {
@@ -24,10 +24,7 @@ In the REPL, "reset" is Redis's RESET, which resets only the connection.`;
   static override needsProcess = true;
 
   static override flags = {
-    data: {
-      ...dataFlag,
-      description: 'File to load instead of the usual ones. Can be repeated.',
-    } as typeof dataFlag,
+    data: settingFlag('data', 'up', 'File to load instead of the usual ones. Can be repeated.'),
     ...skipInvalidFlag,
     yes: boolean({ char: 'y', description: 'Skip the confirmation.' }),
   };

@@ -6,16 +6,11 @@ import type { UpRequest, UpResult } from '../src/cluster/api/clusters.js';
 import { ArchiveFile } from '../src/cluster/transfer/backup/archive-file.js';
 import { runRestore } from '../src/cluster/transfer/backup/run-restore.js';
 import { formatRestored, restoreWarnings } from '../src/ui/cli/backup/backup-text.js';
-import { BaseCommand } from '../src/ui/cli/base-command.js';
-import { creationFlags } from '../src/ui/cli/clusters/creation-flags.js';
-import { formatFailures } from '../src/ui/cli/clusters/failures-text.js';
-import { warnOfReaders } from '../src/ui/cli/clusters/given-password.js';
-import { formatUpResult, runUp } from '../src/ui/cli/clusters/up-command.js';
-import { givenFlags } from '../src/ui/cli/flags/given-flags.js';
+import { settingFlags } from '../src/ui/cli/clusters/setting-flags.js';
+import { formatUpResult, StartCommand } from '../src/ui/cli/clusters/up-command.js';
 import { fileArgument } from '../src/ui/cli/flags/value-flags.js';
-import { projectRequest } from '../src/ui/cli/project/project-request.js';
 
-export default class Restore extends BaseCommand {
+export default class Restore extends StartCommand {
   static override summary = 'Create a cluster from a backup.';
   static override description =
     `Checks the whole file, creates a new cluster and loads all keys with their expiry times. Keys that have expired since the backup are left out. The cluster may have another engine, size or number of shards than the one that was saved; it has shards only with --shards. An existing cluster is refused; "conclave reset --data FILE" replaces its keys with those of a backup.
@@ -39,7 +34,7 @@ Returns when the cluster has all keys; connect applications only then. After a f
     }),
   };
 
-  static override flags = creationFlags;
+  static override flags = settingFlags('restore');
 
   async run(): Promise<unknown> {
     const { args, flags, raw } = await this.parse(Restore);
@@ -52,33 +47,22 @@ Returns when the cluster has all keys; connect applications only then. After a f
         'For example: gunzip < FILE | conclave restore -',
       );
     }
-    // The backup takes the place of the project's data.
-    const { data: _, ...creation } = await projectRequest(
-      await this.project(flags),
-      flags,
-      givenFlags(flags, raw),
-      this.context,
-    );
+    const wanted = await this.wanted(flags, raw);
     const request = {
       file: args.file,
       received: isStreamed ? await ArchiveFile.receive('Standard input', standardInput()) : undefined,
-      cluster: { ...creation, name: this.clusterName(flags) },
+      // The backup takes the place of the project's data.
+      cluster: { ...wanted, settings: { ...wanted.settings, data: undefined } },
       timeoutMs: this.timeoutMs(flags),
     };
     const restored = await this.context.interruptible((signal) => {
       const progress = this.progress();
-      const up = (cluster: UpRequest): Promise<UpResult> =>
-        runUp(this.clusters, cluster, {
-          timeoutMs: request.timeoutMs,
-          isPatient: flags.timeout === undefined,
-          progress,
-          interruptible: (work) => work(signal),
-        });
+      const up = (cluster: UpRequest): Promise<UpResult> => this.start(cluster, flags, signal, progress);
       return runRestore(this.clusters, { ...request, up }, signal, progress);
     });
     const { archive, expired, keys, up } = restored;
     this.print(formatRestored(restored) + formatUpResult(up, this.paint));
-    this.remark(warnOfReaders(creation.defaults.passwordFile) + formatFailures(up.failed));
+    this.remarkOn(wanted, up);
     const warnings = restoreWarnings(restored);
     for (const warning of warnings) this.remark(`Warning: ${warning}\n`);
     return {

@@ -1,19 +1,13 @@
 /** `conclave up`. */
 
 import { boolean } from '@oclif/core/flags';
-import type { UpRequest, UpResult } from '../src/cluster/api/clusters.js';
+import type { UpPlan, UpResult } from '../src/cluster/api/clusters.js';
 import type { ClusterStatus } from '../src/cluster/api/status.js';
-import { BaseCommand } from '../src/ui/cli/base-command.js';
-import { creationFlags } from '../src/ui/cli/clusters/creation-flags.js';
-import { formatFailures } from '../src/ui/cli/clusters/failures-text.js';
-import { warnOfReaders } from '../src/ui/cli/clusters/given-password.js';
-import { START_PROGRESS_LINE_MS } from '../src/ui/cli/clusters/start-progress.js';
-import { formatChangedData, formatUpResult, runUp } from '../src/ui/cli/clusters/up-command.js';
-import { givenFlags } from '../src/ui/cli/flags/given-flags.js';
-import { dataFlag } from '../src/ui/cli/flags/value-flags.js';
-import { describeUnapplied, projectRequest } from '../src/ui/cli/project/project-request.js';
+import { settingFlags } from '../src/ui/cli/clusters/setting-flags.js';
+import { formatPlan, formatUpResult, StartCommand } from '../src/ui/cli/clusters/up-command.js';
+import { EXIT_USAGE } from '../src/ui/cli/error-report.js';
 
-export default class Up extends BaseCommand {
+export default class Up extends StartCommand {
   static override summary = 'Start a cluster.';
   static override description =
     `Creates a cluster, restarts a stopped one with its data, or starts the missing nodes of a running one. The nodes are processes that keep running after this command. Returns when the cluster is ready: it has a leader, with shards one for each, or, under Paxos, every node reaches a majority.
@@ -33,43 +27,37 @@ Nodes that cannot start are reported, and the others keep running. Exits with co
     '<%= config.bin %> up --engine paxos --cluster leaderless',
     '<%= config.bin %> up --engine etcd --cluster store',
     '<%= config.bin %> up --tempo slow',
+    '<%= config.bin %> up --dry-run',
     '<%= config.bin %> up --password-file secret.txt',
     '<%= config.bin %> up --ephemeral --cluster test --json',
   ];
 
   static override flags = {
-    ...creationFlags,
-    data: dataFlag,
+    ...settingFlags('up'),
+    'dry-run': boolean({
+      description: 'Print what would be done, and change nothing. Ports and files of data are not checked.',
+    }),
     wait: boolean({ allowNo: true, default: true, description: 'Wait until the cluster is ready.' }),
     rollback: boolean({ allowNo: true, default: true, description: 'Undo everything on failure.' }),
   };
 
   protected override isHarmless = true;
 
-  async run(): Promise<ClusterStatus & Pick<UpResult, 'failed' | 'unapplied'>> {
+  async run(): Promise<UpPlan | (ClusterStatus & Pick<UpResult, 'failed' | 'unapplied'>)> {
     const { flags, raw } = await this.parse(Up);
-    const project = await this.project(flags);
-    const request: UpRequest = {
-      ...(await projectRequest(project, flags, givenFlags(flags, raw), this.context)),
-      name: this.clusterName(flags),
-      wait: flags.wait,
-      rollback: flags.rollback,
-    };
-    const result = await runUp(this.clusters, request, {
-      timeoutMs: this.timeoutMs(flags),
-      isPatient: flags.timeout === undefined,
-      progress: this.progress(START_PROGRESS_LINE_MS),
-      interruptible: this.context.interruptible,
-    });
-    const isImplied = project !== null && flags.cluster === undefined;
-    this.print(formatUpResult(result, this.paint, isImplied ? '' : undefined));
-    this.remark(
-      warnOfReaders(request.defaults.passwordFile) +
-        formatFailures(result.failed) +
-        formatChangedData(result),
+    const request = { ...(await this.wanted(flags, raw)), wait: flags.wait, rollback: flags.rollback };
+    if (flags['dry-run']) {
+      const plan = await this.clusters.plan(request);
+      this.print(formatPlan(plan));
+      if (plan.refused.length > 0) this.context.setExitCode(EXIT_USAGE);
+      return plan;
+    }
+    const result = await this.context.interruptible((signal) => this.start(request, flags, signal));
+    this.print(
+      formatUpResult(result, this.paint, request.project && flags.cluster === undefined ? '' : undefined),
     );
+    this.remarkOn(request, result);
     const { failed, status, unapplied = [] } = result;
-    for (const setting of unapplied) this.warning(describeUnapplied(setting));
-    return { ...status, failed, ...(project && { unapplied }) };
+    return { ...status, failed, ...(request.project && { unapplied }) };
   }
 }

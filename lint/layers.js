@@ -32,6 +32,7 @@ const LAYERS = {
     trace: PURE,
     archive: PURE,
     configuration: PURE,
+    settings: PURE,
     shards: PURE,
     etcd: pureWith('protobufjs'),
   },
@@ -45,6 +46,7 @@ const LAYERS = {
   },
   cluster: {
     api: PURE,
+    settings: NODE,
     client: NODE,
     local: nodeWith('execa', 'conf', 'valibot'),
     attached: NODE,

@@ -2,7 +2,7 @@
 import { string } from '@oclif/core/args';
 import { visible } from '../../src/base/text/printable.js';
 import { BaseCommand } from '../../src/ui/cli/base-command.js';
-import { type ListedSetting, settingsWithin } from '../../src/ui/cli/project/project-request.js';
+import { type ListedSetting, settingsWithin } from '../../src/ui/cli/project/wanted-cluster.js';
 
 export default class ConfigGet extends BaseCommand {
   static override summary = 'Print a setting.';

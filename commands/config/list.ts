@@ -3,7 +3,7 @@
 import { visible } from '../../src/base/text/printable.js';
 import { formatTable } from '../../src/base/text/table.js';
 import { BaseCommand } from '../../src/ui/cli/base-command.js';
-import { type ListedSetting, settingsWithin } from '../../src/ui/cli/project/project-request.js';
+import { type ListedSetting, settingsWithin } from '../../src/ui/cli/project/wanted-cluster.js';
 
 export default class ConfigList extends BaseCommand {
   static override summary = 'List all settings.';

@@ -5,7 +5,7 @@ import { usageError } from '../../src/base/errors/user-error.js';
 import { quoted, readFrom } from '../../src/base/errors/wrong-value.js';
 import { parseWhole } from '../../src/base/text/duration.js';
 import { numberOf } from '../../src/base/text/numbers.js';
-import { NODES_MAX } from '../../src/cluster/api/clusters.js';
+import { NODES_MAX } from '../../src/contracts/settings/cluster-settings.js';
 import { reasonAgainstWeight } from '../../src/contracts/shards/placement.js';
 import { MemberCommand } from '../../src/ui/cli/clusters/member-command.js';
 import type { NodeActionOutput } from '../../src/ui/cli/clusters/node-action-command.js';

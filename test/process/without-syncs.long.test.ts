@@ -131,8 +131,8 @@ test.each([
 
 test('the line that repeats a run keeps --sync', () => {
   const cluster = { nodes: 1, engine: 'raft', tempo: 'normal', wait: true } as const;
-  expect(clusterWords({ cluster: { ...cluster, skipsSync: false }, faults: [] })).toContain('--sync');
-  expect(clusterWords({ cluster: { ...cluster, skipsSync: true }, faults: [] })).not.toContain('--sync');
+  expect(clusterWords({ cluster: { ...cluster, sync: true }, faults: [] })).toContain('--sync');
+  expect(clusterWords({ cluster: { ...cluster, sync: false }, faults: [] })).not.toContain('--sync');
 });
 
 test('a temporary cluster that does not ask otherwise syncs, as those of torture, compare and demo', async () => {

@@ -5,7 +5,7 @@ import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import type { Tempo } from '../../src/cluster/api/settings.js';
+import type { Tempo } from '../../src/contracts/settings/cluster-settings.js';
 import { RUN } from '../commands/run-file.js';
 import { PseudoTerminal } from '../ui/terminal/pseudo-terminal.js';
 

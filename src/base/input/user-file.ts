@@ -49,3 +49,9 @@ export function writeFailure(error: unknown, file: string): UserError {
   const reason = error instanceof Error ? error.message.replace(/, .*$/, '') : String(error);
   return new UserError('FILE_FAILED', `Cannot write ${file}: ${reason}.`, 'Choose another file.');
 }
+
+/** A file name as the user has typed it. Throws a usage error. */
+export function parsePath(text: string): string {
+  if (text.trim() !== '') return expandHome(text);
+  throw usageError('BAD_PATH', `"${text}" is not a file name.`);
+}

@@ -1,15 +1,13 @@
 /** The clusters of this user: list, open, create and examine them. */
 
 import { UserError, usageError } from '../../base/errors/user-error.js';
-import type { EngineName } from '../../contracts/report/engines.js';
 import { reasonAgainstName } from '../../contracts/report/node-names.js';
+import type { ClusterSettings } from '../../contracts/settings/cluster-settings.js';
 import type { Sharding } from '../../contracts/shards/slots.js';
 import type { Backend } from './backend.js';
 import type { NodeFailure, Patience, StartPatience } from './control.js';
-import type { EndpointChoice } from './endpoint.js';
 import type { Operation } from './operation.js';
-import type { Project, Settings, Tempo } from './settings.js';
-import type { ShardingChoice } from './sharding.js';
+import type { Project, Settings } from './settings.js';
 import type { ClusterStatus, EndpointStatus } from './status.js';
 
 export interface ListedCluster {
@@ -33,13 +31,6 @@ export interface ListedCluster {
   readonly problem: string | null;
 }
 
-/** They all run on one machine. */
-export const NODES_MAX = 9;
-export const TIMING_MS_MAX = 600_000;
-/** Lower ports are reserved for root. */
-export const PORT_MIN = 1024;
-export const PORT_MAX = 65_535;
-
 /** What a cluster remembers of its project, to notice changes of the file. */
 export interface ProjectSummary {
   readonly folder: string;
@@ -47,55 +38,52 @@ export interface ProjectSummary {
   readonly data: readonly string[];
 }
 
-/** A key of the project's file from which the cluster still differs. */
-export interface UnappliedSetting {
+/** A setting from which the cluster differs, and which a start cannot apply. `hint` is the remedy. */
+export interface Difference {
   readonly key: string;
   readonly reason: string;
   readonly hint: string;
 }
 
-export interface UpRequest extends EndpointChoice {
+export interface UpRequest {
   readonly name: string;
-  /** Undefined: taken from the existing cluster, or from `defaults` for a new one. */
-  readonly nodes?: number | undefined;
-  readonly engine?: EngineName | undefined;
-  /** Without `shards`, every node of a new cluster has every key. An existing cluster must match what is given. */
-  readonly sharding?: ShardingChoice | undefined;
-  readonly ephemeral?: boolean | undefined;
-  /** A new cluster need not survive a power failure, because it is deleted when its owner ends. */
-  readonly skipsSync?: boolean | undefined;
-  readonly basePort?: number | undefined;
-  readonly heartbeatMs?: number | undefined;
-  readonly electionTimeoutMs?: number | undefined;
-  readonly tempo?: Tempo | undefined;
-  /** The memory that the data of each node may take; undefined: a share of the machine's. */
-  readonly dataBytesMax?: number | undefined;
+  /** An existing cluster must have these values, or get them now. Loading `data` implies `wait`. */
+  readonly settings: ClusterSettings;
+  /** The values of a new cluster for what `settings` leaves open. */
+  readonly defaults?: ClusterSettings;
+  /** The content of the `password-file` in `settings`, or a password that the caller has chosen. */
   readonly password?: string | undefined;
-  /** The path of the etcd program, for the engine `etcd`; undefined: the one on the path. */
-  readonly etcdProgram?: string | undefined;
-  /** Absolute paths of the files that fill a new cluster before its endpoint starts. Loading them implies `wait`. */
-  readonly data?: readonly string[] | undefined;
+  /** Where the search for the ports of a new cluster starts; undefined: at the user's `base-port`. */
+  readonly firstPort?: number;
   /** Refuse an existing cluster instead of starting it. */
   readonly isNew?: true;
   /** Saved with a new cluster, as an operation that this process is working on. */
   readonly operation?: Operation;
   /** The values of `usedKeys` in this request come from the project's file, so an existing cluster need not match them. */
   readonly project?: { readonly summary: ProjectSummary; readonly usedKeys: readonly string[] };
-  /** This process has joined the cluster as a user. A new cluster gets an endpoint by default. */
-  readonly isForDev?: true;
-  /** For new clusters. */
-  readonly defaults: {
-    readonly nodes: number;
-    readonly engine: EngineName;
-    readonly tempo: Tempo;
-    readonly passwordFile?: string | undefined;
-    /** Where the search for free ports starts; undefined: at the `base-port` setting. */
-    readonly firstPort?: number | undefined;
-  };
+  /**
+   * By default the cluster runs until `down`. For `dev` and `wake`, it runs while it has users, and `dev` gives a new one an endpoint.
+   * `wake` and `recover` load no data.
+   */
+  readonly purpose?: 'dev' | 'wake' | 'recover';
   /** False: return as soon as the processes have started. */
   readonly wait: boolean;
   /** False: keep everything after a failure, for inspection. */
   readonly rollback: boolean;
+}
+
+/** As `up --dry-run --json` prints it. */
+export interface UpPlan {
+  readonly cluster: string;
+  /** In their order. */
+  readonly steps: readonly {
+    readonly action: 'create' | 'change' | 'start' | 'load' | 'endpoint' | 'keep';
+    readonly text: string;
+  }[];
+  /** Keys of the project's file, without which the start continues. */
+  readonly unapplied: readonly Difference[];
+  /** Flags that make the start fail. */
+  readonly refused: readonly Difference[];
 }
 
 export interface UpOptions extends StartPatience {
@@ -116,7 +104,7 @@ export interface UpResult {
   readonly loaded?: readonly string[] | undefined;
   /** The files of `data` that have changed since they were loaded. */
   readonly changedData?: readonly string[];
-  readonly unapplied?: readonly UnappliedSetting[];
+  readonly unapplied?: readonly Difference[];
   readonly started: readonly string[];
   /** Nodes that failed to start; the others are a quorum. */
   readonly failed: readonly NodeFailure[];
@@ -199,20 +187,9 @@ export interface Finding {
   readonly isOver?: true;
 }
 
-export interface EphemeralRequest
-  extends EndpointChoice,
-    Pick<UpRequest, 'data' | 'dataBytesMax' | 'password' | 'skipsSync'> {
-  /** Where `password` came from, for the command that repeats a run. */
-  readonly passwordFile?: string | undefined;
-  readonly sharding?: Sharding | undefined;
-  readonly engine: EngineName;
-  readonly nodes: number;
-  readonly tempo: Tempo;
-  /** True: return once the cluster can serve. False: as soon as its processes run. */
-  readonly wait: boolean;
-}
+export interface TemporaryRequest extends ClusterSettings, Pick<UpRequest, 'password' | 'wait'> {}
 
-export type StartCluster = (request: EphemeralRequest, signal: AbortSignal) => Promise<Backend>;
+export type StartCluster = (request: TemporaryRequest, signal: AbortSignal) => Promise<Backend>;
 
 /** What moves save about their target. */
 export type MoveNotes = Pick<Backend, 'markOperation' | 'moveJournalFile' | 'operations'>;
@@ -251,8 +228,10 @@ export interface Clusters {
   find(name: string): Backend | null;
   /** Creates the cluster, or starts those nodes of an existing one that are down. */
   up(request: UpRequest, options: UpOptions): Promise<UpResult>;
+  /** What `up` would do. Changes nothing. */
+  plan(request: UpRequest): Promise<UpPlan>;
   /**
-   * Makes this process a user of the cluster, before it calls `up` with `isForDev`. When the last user leaves or is killed, the cluster
+   * Makes this process a user of the cluster, before it calls `up` for `dev`. When the last user leaves or is killed, the cluster
    * stops and rests, unless a plain `up` has asked for it.
    */
   join(name: string): Promise<ClusterUse>;

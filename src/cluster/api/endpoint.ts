@@ -1,34 +1,10 @@
 /** Checks what kind of endpoint a cluster is to have. */
 import { usageError } from '../../base/errors/user-error.js';
+import type { ClusterSettings } from '../../contracts/settings/cluster-settings.js';
+import { asFlag, type Spelling } from './sharding.js';
 
-/** As the user gave it. Undefined: no change. */
-export interface EndpointChoice {
-  /** Adds or removes the endpoint. */
-  readonly endpoint?: boolean | undefined;
-  /** Whether the endpoint answers as one Redis without cluster support. True also adds the endpoint. */
-  readonly standalone?: boolean | undefined;
-  /** The endpoint gets this port or does not start. It also adds the endpoint. */
-  readonly port?: number | undefined;
-  /** An address from `parseBindAddress`, on which the endpoint listens as well as on loopback. It also adds the endpoint. */
-  readonly bind?: string | undefined;
-}
-
-/** How the user writes the choices that the errors name. */
-interface Spelling {
-  readonly standalone: string;
-  readonly endpoint: string;
-  readonly noEndpoint: string;
-  readonly port: string;
-  readonly bind: string;
-}
-
-const FLAGS: Spelling = {
-  standalone: '--standalone',
-  endpoint: '--endpoint',
-  noEndpoint: '--no-endpoint',
-  port: '--port',
-  bind: '--bind',
-};
+/** What is undefined does not change. `port`, `bind` and a true `standalone` also add the endpoint. */
+export type EndpointChoice = Pick<ClusterSettings, 'endpoint' | 'standalone' | 'port' | 'bind'>;
 
 export function asksForEndpoint({ bind, endpoint, port, standalone }: EndpointChoice): boolean {
   return Boolean(endpoint || standalone) || port !== undefined || bind !== undefined;
@@ -38,13 +14,13 @@ export function asksForEndpoint({ bind, endpoint, port, standalone }: EndpointCh
 export function checkEndpointChoice(
   { bind, endpoint, port, standalone }: EndpointChoice,
   hasShards: boolean,
-  written: Spelling = FLAGS,
+  written: Spelling = asFlag,
 ): void {
   if (endpoint === false && (port ?? bind) !== undefined) {
     throw usageError(
       'USAGE',
-      `${port === undefined ? written.bind : written.port} says where the endpoint listens, so it needs the endpoint.`,
-      `Leave out ${written.noEndpoint}.`,
+      `${written(port === undefined ? 'bind' : 'port')} says where the endpoint listens, so it needs the endpoint.`,
+      `Leave out ${written('endpoint', false)}.`,
     );
   }
   if (standalone !== true) return;
@@ -52,14 +28,14 @@ export function checkEndpointChoice(
     throw usageError(
       'USAGE',
       'A cluster with shards cannot be standalone: a single Redis combines any keys in a command, transaction or script, and shards cannot combine keys of several slots.',
-      `Use ${written.endpoint} instead of ${written.standalone}, or a cluster without shards.`,
+      `Use ${written('endpoint', true)} instead of ${written('standalone', true)}, or a cluster without shards.`,
     );
   }
   if (endpoint === false) {
     throw usageError(
       'USAGE',
-      `${written.standalone} needs the endpoint, which is what answers as a single Redis.`,
-      `Leave out ${written.noEndpoint}.`,
+      `${written('standalone', true)} needs the endpoint, which is what answers as a single Redis.`,
+      `Leave out ${written('endpoint', false)}.`,
     );
   }
 }

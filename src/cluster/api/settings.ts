@@ -5,10 +5,7 @@ import { type UserError, usageError } from '../../base/errors/user-error.js';
 import { readFrom } from '../../base/errors/wrong-value.js';
 import { visible } from '../../base/text/printable.js';
 import type { Consistency, EngineName } from '../../contracts/report/engines.js';
-
-export const TEMPOS = ['normal', 'slow'] as const;
-/** `slow` lengthens every timeout, so that people can follow an election. */
-export type Tempo = (typeof TEMPOS)[number];
+import type { Tempo } from '../../contracts/settings/cluster-settings.js';
 
 export const SWITCH_VALUES = ['on', 'off'] as const;
 export type Switch = (typeof SWITCH_VALUES)[number];
@@ -28,7 +25,7 @@ export function readSwitch(settings: Settings, name: SwitchName): Switch {
 }
 
 /** For example `CONCLAVE_BASE_PORT` for `base-port`. */
-export function environmentNameOf(name: SettingName): string {
+export function environmentNameOf(name: string): string {
   return `CONCLAVE_${name.toUpperCase().replaceAll('-', '_')}`;
 }
 

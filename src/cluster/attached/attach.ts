@@ -15,9 +15,8 @@ import {
 import type { Patience } from '../api/control.js';
 import type { ClusterStatus } from '../api/status.js';
 import { quorumRead } from '../client/quorum-read.js';
-import { chooseTiming } from '../local/election-timing.js';
-import { portsOfOthers } from '../local/new-cluster.js';
 import { PREFIX } from '../local/processes/etcd-settings.js';
+import { portsOfOthers } from '../local/processes/port-users.js';
 import { stopGraceMs, stopNodes } from '../local/processes/stop-nodes.js';
 import {
   type ClusterRecord,
@@ -31,6 +30,7 @@ import { chooseFreePorts, LOOPBACK } from '../local/registry/ports.js';
 import { removeCluster, saveClusterRecord } from '../local/registry/registry.js';
 import { writeWhole } from '../local/registry/write-whole.js';
 import { findBasePort } from '../local/settings/settings-sources.js';
+import { chooseTiming } from '../local/start/election-timing.js';
 import { observeLocalNodes } from '../local/state/status.js';
 import { AttachedBackend } from './attached-backend.js';
 import { checkEndpoint } from './check-endpoint.js';

@@ -74,6 +74,6 @@ function knowsMembers({ connecting, etcdMembers, rejected }: EtcdReport): boolea
 async function moveGateway(home: Home, cluster: string, error: UserError): Promise<void> {
   const record = requireClusterRecord(home, cluster);
   if (record.attached === undefined || record.attached.isGatewayKept) throw error;
-  const { moveToFreePorts } = await import('../local/new-cluster.js');
+  const { moveToFreePorts } = await import('../local/start/new-cluster.js');
   saveClusterRecord(home, await moveToFreePorts(home, record, new Set(record.members.flatMap(portsOf))));
 }

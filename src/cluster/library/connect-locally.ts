@@ -3,10 +3,11 @@
 import { usageError } from '../../base/errors/user-error.js';
 import { WAIT_MS_MAX } from '../../base/text/duration.js';
 import { ENGINES } from '../../contracts/report/engines.js';
+import { PORT_MAX } from '../../contracts/settings/cluster-settings.js';
 import type { Sharding } from '../../contracts/shards/slots.js';
 import type { NodeAddress } from '../api/backend.js';
 import { ClientError } from '../api/client-error.js';
-import { checkClusterName, PORT_MAX } from '../api/clusters.js';
+import { checkClusterName } from '../api/clusters.js';
 import type { ConnectionSettings } from '../api/connection-commands.js';
 import { unnamedClusterError } from '../api/settings.js';
 import { connectToAny } from '../client/connect-to-any.js';

@@ -3,68 +3,30 @@
 import { resolve as resolvePath } from 'node:path';
 import { usageError } from '../../base/errors/user-error.js';
 import { parsePassword } from '../../base/input/password-file.js';
-import { checkProtected, parseBindAddress } from '../../base/system/bind-address.js';
+import { checkProtected } from '../../base/system/bind-address.js';
 import { alternatives } from '../../base/text/count.js';
 import { WAIT_MS_MAX } from '../../base/text/duration.js';
-import { ENGINE_NAMES, type EngineName } from '../../contracts/report/engines.js';
-import { SHARDS_MAX } from '../../contracts/shards/slots.js';
-import { NODES_MAX, PORT_MAX, PORT_MIN } from '../api/clusters.js';
-import { checkEndpointChoice } from '../api/endpoint.js';
-import { parseMemoryLimit } from '../api/memory-limit.js';
-import { shardingOf } from '../api/sharding.js';
+import {
+  CLUSTER_SETTINGS,
+  type ClusterSettings,
+  type Setting,
+  settingsFor,
+} from '../../contracts/settings/cluster-settings.js';
 import { withEphemeralCluster } from '../local/ephemeral-cluster.js';
 import { temporaryHome } from '../local/registry/home.js';
+import { checkSettings, parseSettingValue } from '../settings/read-settings.js';
 import { TIMEOUT_MS } from './given-values.js';
 import { LocalTestCluster } from './local-test-cluster.js';
 import type { ClusterOptions } from './test-cluster.js';
 
-const ENDPOINT_OPTIONS = {
-  standalone: 'standalone: true',
-  endpoint: 'endpoint: true',
-  noEndpoint: 'endpoint: false',
-  port: 'port',
-  bind: 'bind',
-  password: 'the option password',
-};
-
 /** Does the work of `startCluster`, in the thread that calls it. */
 export function startLocalCluster(options: ClusterOptions = {}): Promise<LocalTestCluster> {
-  const {
-    endpoint,
-    engine = 'raft',
-    nodes = 3,
-    password,
-    port,
-    standalone,
-    timeoutMs = TIMEOUT_MS,
-  } = options;
+  const { password, timeoutMs = TIMEOUT_MS } = options;
   return new Promise((resolve, reject) => {
-    checkOptions({ ...options, nodes, engine });
-    const sharding = shardingOf(options, { engine, nodes }, asOption);
-    checkEndpointChoice(options, sharding !== undefined, ENDPOINT_OPTIONS);
-    const bind = options.bind === undefined ? undefined : parseBindAddress(String(options.bind));
-    checkProtected(bind, password !== undefined, ENDPOINT_OPTIONS);
-    const dataBytesMax =
-      options.maxMemory === undefined ? undefined : parseMemoryLimit(String(options.maxMemory));
-    const data = dataFilesOf(options);
+    const settings = settingsOf(options);
     const home = temporaryHome();
     const removed = withEphemeralCluster(home, 'default', async (start) => {
-      const request = {
-        endpoint,
-        standalone,
-        port,
-        bind,
-        password,
-        engine,
-        nodes,
-        sharding,
-        data,
-        dataBytesMax,
-        skipsSync: !options.sync,
-        tempo: 'normal',
-        wait: true,
-      } as const;
-      const backend = await start(request, new AbortController().signal);
+      const backend = await start({ ...settings, password, wait: true }, new AbortController().signal);
       await new Promise<void>((end) => {
         const stop = (): Promise<void> => {
           end();
@@ -79,51 +41,58 @@ export function startLocalCluster(options: ClusterOptions = {}): Promise<LocalTe
   });
 }
 
-/** Also for callers without types. */
-function checkOptions({
-  engine,
-  nodes,
-  password,
-  port,
-  redirects,
-  replicas,
-  shards,
-  standalone,
-  sync,
-}: ClusterOptions & { readonly engine: EngineName }): void {
-  checkCount('nodes', nodes, NODES_MAX);
-  checkCount('shards', shards, SHARDS_MAX);
-  checkCount('replicas', replicas, NODES_MAX);
-  checkCount('port', port, PORT_MAX, PORT_MIN);
+/** Such as `electionTimeoutMs` for `election-timeout`. */
+export function optionNameOf(name: string, { value }: Setting): string {
+  return (
+    name.replaceAll(/-(.)/g, (_, letter) => letter.toUpperCase()) +
+    (value.type === 'milliseconds' ? 'Ms' : '')
+  );
+}
+
+/** Checks the options, also for callers without types. */
+function settingsOf({ endpoint, password, ...others }: ClusterOptions): ClusterSettings {
+  // Earlier releases took any value for `endpoint`.
+  const options: Readonly<Record<string, unknown>> = {
+    ...others,
+    endpoint: endpoint === false ? false : Boolean(endpoint) || undefined,
+  };
+  const given = settingsFor('library').flatMap(([name, setting]) => {
+    const option = optionNameOf(name, setting);
+    return options[option] === undefined ? [] : [[name, readOption(option, setting, options[option])]];
+  });
+  const settings: ClusterSettings = {
+    nodes: CLUSTER_SETTINGS.nodes.default,
+    sync: false,
+    ...Object.fromEntries(given),
+  };
   if (
     password !== undefined &&
     (typeof password !== 'string' || parsePassword(Buffer.from(password), 'The option password') !== password)
   )
     throw usageError('USAGE', 'password must be one line of text.');
-  for (const [name, value] of Object.entries({ redirects, standalone, sync })) {
-    if (value !== undefined && typeof value !== 'boolean')
-      throw usageError('USAGE', `${name} must be true or false, not ${JSON.stringify(value)}.`);
-  }
-  if (!ENGINE_NAMES.includes(engine)) {
-    throw usageError('USAGE', `engine must be ${alternatives(ENGINE_NAMES)}, not ${engine}.`);
-  }
-}
-
-function dataFilesOf({ data = [] }: ClusterOptions): readonly string[] {
-  return [data].flat().map((file) => {
-    if (typeof file === 'string' && file !== '') return resolvePath(file);
-    throw usageError('USAGE', `data must be a path or a list of paths, not ${JSON.stringify(data)}.`);
-  });
-}
-
-function checkCount(name: string, count: number | undefined, most: number, least = 1): void {
-  if (count === undefined || (Number.isInteger(count) && count >= least && count <= most)) return;
-  throw usageError(
-    'BAD_NUMBER',
-    `${name} must be a whole number from ${least} to ${most}, not ${JSON.stringify(count)}.`,
+  checkSettings(settings, (name, value) =>
+    value === undefined ? name : `${name}: ${JSON.stringify(value)}`,
   );
+  checkProtected(settings.bind, password !== undefined, { bind: 'bind', password: 'the option password' });
+  return settings;
 }
 
-function asOption(name: string, value?: number | string): string {
-  return value === undefined ? name : `${name}: ${JSON.stringify(value)}`;
+function readOption(option: string, setting: Setting, given: unknown): unknown {
+  const { value } = setting;
+  const refuse = (expected: string, code = 'USAGE'): never => {
+    throw usageError(code, `${option} must be ${expected}, not ${JSON.stringify(given)}.`);
+  };
+  if (value.type === 'switch') return typeof given === 'boolean' ? given : refuse('true or false');
+  if (value.type === 'choice')
+    return value.choices.includes(String(given)) ? given : refuse(alternatives(value.choices));
+  if (value.type === 'files')
+    return [given]
+      .flat()
+      .map((file) =>
+        typeof file === 'string' && file !== '' ? resolvePath(file) : refuse('a path or a list of paths'),
+      );
+  if (value.type === 'size' || !('minimum' in value)) return parseSettingValue(setting, String(given));
+  const isInRange =
+    Number.isInteger(given) && Number(given) >= value.minimum && Number(given) <= value.maximum;
+  return isInRange ? given : refuse(`a whole number from ${value.minimum} to ${value.maximum}`, 'BAD_NUMBER');
 }

@@ -30,6 +30,16 @@ export interface ClusterOptions {
   readonly redirects?: boolean | undefined;
   /** Memory for the data of each node, in bytes or such as `'64mb'`; by default a share of the machine's. */
   readonly maxMemory?: number | string | undefined;
+  /** The interval of heartbeats in milliseconds; 50 by default. */
+  readonly heartbeatMs?: number | undefined;
+  /** The shortest election timeout in milliseconds; 300 by default. Raise it if a busy machine causes elections. */
+  readonly electionTimeoutMs?: number | undefined;
+  /** `slow` makes heartbeats and elections slow enough to follow. Default: `normal`. */
+  readonly tempo?: 'normal' | 'slow' | undefined;
+  /** The client port of the first node. If a port is taken, the start fails with `PORT_TAKEN`. By default free ones. */
+  readonly basePort?: number | undefined;
+  /** The path of the etcd program, for the engine `etcd`; by default the one on the path. */
+  readonly etcdBinary?: string | undefined;
   /** How long each operation may take, in milliseconds; 10,000 by default. */
   readonly timeoutMs?: number | undefined;
 }

@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import type { ProcessIdentity } from '../../base/process/process-identity.js';
 import { builtFile } from '../../base/system/built-file.js';
 import type { Backend } from '../api/backend.js';
-import type { EphemeralRequest, StartCluster } from '../api/clusters.js';
+import type { StartCluster, TemporaryRequest } from '../api/clusters.js';
 import { takeDown } from './down.js';
 import { OwnerWatch } from './ephemeral/owner-watch.js';
 import { takePortBlock } from './ephemeral/port-block.js';
@@ -13,7 +13,7 @@ import { type ClusterRecord, listClusterNames } from './registry/cluster-record.
 import { type Home, temporaryNameLock } from './registry/home.js';
 import { ownIdentity, releaseLock, takeFreeLock } from './registry/operation-lock.js';
 import { removeIfEmpty } from './registry/registry.js';
-import { bringUp } from './up.js';
+import { bringUp } from './start/start-cluster.js';
 
 /** Other commands may be starting nodes of the cluster. */
 const LOCK_WAIT_MS = 20_000;
@@ -51,11 +51,17 @@ async function start(
   home: Home,
   name: string,
   firstPort: number,
-  { tempo, ...shape }: EphemeralRequest,
+  { password, wait, ...settings }: TemporaryRequest,
   signal: AbortSignal,
 ): Promise<Backend> {
-  const defaults = { nodes: shape.nodes, engine: shape.engine, tempo, firstPort };
-  const request = { ...shape, name, ephemeral: true, defaults, rollback: true };
+  const request = {
+    name,
+    settings: { ...settings, ephemeral: true },
+    password,
+    firstPort,
+    wait,
+    rollback: true,
+  };
   const options = { timeoutMs: START_MS_MAX, isPatient: true, signal };
   const backendOf = (record: ClusterRecord): Backend => new LocalBackend(home, record);
   const { record } = await bringUp({ home, backendOf, entryFile: nodeEntryFile() }, request, options);

@@ -15,6 +15,7 @@ import type {
   MoveNotes,
   StartCluster,
   UpOptions,
+  UpPlan,
   UpRequest,
   UpResult,
 } from '../api/clusters.js';
@@ -80,12 +81,17 @@ export class LocalClusters implements Clusters {
 
   async up(request: UpRequest, options: UpOptions): Promise<UpResult> {
     const [{ bringUp }, { nodeEntryFile }] = await Promise.all([
-      import('../local/up.js'),
+      import('../local/start/start-cluster.js'),
       import('../local/processes/launch.js'),
     ]);
     const context = { home: this.home, entryFile: nodeEntryFile(), backendOf: this.backendOf.bind(this) };
     const { record, ...result } = await bringUp(context, request, options);
     return { ...result, ephemeral: record.ephemeral };
+  }
+
+  async plan(request: UpRequest): Promise<UpPlan> {
+    const { previewStart } = await import('../local/start/start-cluster.js');
+    return previewStart(this.home, request);
   }
 
   async join(name: string): Promise<ClusterUse> {

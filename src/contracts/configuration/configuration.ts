@@ -2,6 +2,7 @@
 
 import type { MemberAddress, NodeId } from '../../protocols/consensus/types.js';
 import type { EngineName } from '../report/engines.js';
+import type { StoredSettings } from '../settings/cluster-settings.js';
 import type { Sharding } from '../shards/slots.js';
 
 /**
@@ -45,7 +46,7 @@ export const SURVIVOR_FILE = 'sole-survivor';
 export type { MemberAddress };
 
 /** One node's own view of its cluster. Ports and folders are fixed: a node never chooses them itself. */
-export interface NodeConfiguration {
+export interface NodeConfiguration extends StoredSettings {
   /** Format of this file. A node rejects versions that it does not know. */
   readonly version: number;
   /** The version of fault journals that the node writes. Only the other nodes read it; earlier releases leave it out. */
@@ -73,8 +74,6 @@ export interface NodeConfiguration {
   readonly limits: NodeLimits;
   /** The node writes its files without syncing them, so they survive its process but not a power failure. */
   readonly skipsSync?: boolean | undefined;
-  /** The memory that the data of each node may take; undefined: a share of the machine's. */
-  readonly dataBytesMax?: number | undefined;
   /** Only under Raft. Left out: every node has every key. */
   readonly sharding?: Sharding | undefined;
   /** Only for the engine `etcd`: how to reach the cluster that has the data. */

@@ -11,14 +11,14 @@ import { formatCount } from '../../base/text/count.js';
 import type { Paint } from '../../base/text/paint.js';
 import { shellWord } from '../../base/text/shell-word.js';
 import { type Backend, controlOf } from '../../cluster/api/backend.js';
-import type { Clusters, EphemeralRequest } from '../../cluster/api/clusters.js';
+import type { Clusters, TemporaryRequest } from '../../cluster/api/clusters.js';
 import { environmentOf } from '../../cluster/api/environment.js';
 import { beginFault } from '../../cluster/api/faults/begin-fault.js';
 import type { ClusterFault } from '../../cluster/api/faults/fault-control.js';
-import { shardingFlags } from '../../cluster/api/sharding.js';
 import type { NodeLogLine } from '../../cluster/api/watch.js';
 import { formatStep, narrateSchedule } from '../../cluster/schedule/run-schedule.js';
 import type { ScheduledStep } from '../../cluster/schedule/schedule.js';
+import { settingWords } from '../../cluster/settings/read-settings.js';
 import { faultLineOf } from '../../contracts/faults/fault-words.js';
 import { repeatsText } from '../../contracts/faults/repeats.js';
 import type { TrafficCounts } from '../../contracts/recording/recording.js';
@@ -32,7 +32,7 @@ export interface TrialSetup extends Omit<ProgramOrder, 'environment'> {
     writeMessage(text: string): void;
     interruptible<T>(work: (signal: AbortSignal) => Promise<T>): Promise<T>;
   };
-  readonly cluster: EphemeralRequest;
+  readonly cluster: TemporaryRequest;
   /** In force before the command starts. */
   readonly faults: readonly (readonly string[])[];
   readonly timeoutMs: number;
@@ -66,16 +66,13 @@ export function repeatingCommand(setup: TrialSetup, flags: string): string {
 
 /** The flags that give the same cluster, quoted for a shell. They name size and engine, since settings may differ elsewhere. */
 export function clusterWords({ cluster, faults }: Pick<TrialSetup, 'cluster' | 'faults'>): readonly string[] {
+  const { endpoint = false, standalone } = cluster;
   return [
-    `--nodes ${cluster.nodes} --engine ${cluster.engine}`,
-    cluster.standalone ? '--standalone' : cluster.endpoint ? '--endpoint' : '--no-endpoint',
-    ...(cluster.skipsSync ? [] : ['--sync']),
-    ...(cluster.port === undefined ? [] : [`--port ${cluster.port}`]),
-    ...(cluster.bind === undefined ? [] : [`--bind ${cluster.bind}`]),
-    ...(cluster.passwordFile === undefined ? [] : [`--password-file ${shellWord(cluster.passwordFile)}`]),
-    ...(cluster.sharding === undefined ? [] : [shardingFlags(cluster.sharding)]),
-    ...(cluster.dataBytesMax === undefined ? [] : [`--max-memory ${cluster.dataBytesMax}`]),
-    ...(cluster.data ?? []).map((file) => `--data ${shellWord(file)}`),
+    ...settingWords({
+      ...cluster,
+      standalone: standalone || undefined,
+      endpoint: standalone ? undefined : endpoint,
+    }),
     ...faults.map((fault) => `--fault ${shellWord(faultValueOf(fault))}`),
   ];
 }

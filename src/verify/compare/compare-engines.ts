@@ -31,7 +31,7 @@ function runEngine(engine: EngineName, request: CompareRequest): Promise<EngineR
   const onProgress = (doing: string): void => request.onProgress(`${engine}: ${doing}`);
   return clusters.withEphemeral(`compare-${engine}`, async (start) => {
     onProgress('starting');
-    const backend = await start({ engine, nodes: plan.nodes, tempo: 'normal', wait: true }, signal);
+    const backend = await start({ engine, nodes: plan.nodes, wait: true }, signal);
     await backend.waitFor(parseCondition('healthy'), { timeoutMs: HEALTHY_MS_MAX, signal });
     return measureEngine({ backend, plan, signal, onProgress });
   });

@@ -1,20 +1,17 @@
 /** Choices about shards: flags, selectors, conditions, schedules, and the record of a cluster. */
 import { expect, test } from 'vitest';
-import type { UpRequest } from '../../../src/cluster/api/clusters.js';
 import { parseCondition } from '../../../src/cluster/api/condition.js';
 import { normalSelector, resolveSelector, type SelectorContext } from '../../../src/cluster/api/selectors.js';
-import { type ShardingChoice, shardingOf } from '../../../src/cluster/api/sharding.js';
+import { shardingOf } from '../../../src/cluster/api/sharding.js';
 import { startLocalCluster } from '../../../src/cluster/library/start-cluster.js';
 import { isRecord } from '../../../src/cluster/local/registry/cluster-record.js';
 import { summarize } from '../../../src/cluster/local/state/status.js';
-import { checkSameShape, newSharding } from '../../../src/cluster/local/up-request.js';
 import { readSchedule } from '../../../src/cluster/schedule/schedule.js';
 import { versionFor } from '../../../src/contracts/versions/formats.js';
 import { observed, RECORD } from '../local/state/observed-shards.js';
 
 const members = RECORD.members.map(({ id }) => id);
 const { shards } = summarize(RECORD, observed());
-const requestOf = (sharding: ShardingChoice): UpRequest => ({ sharding }) as UpRequest;
 
 function select(typed: string, changes: Partial<SelectorContext> = {}): readonly string[] {
   const nodes = { members, voters: members, eligible: members, leader: 'n1', shards };
@@ -79,16 +76,6 @@ test.each([
   expect(() => shardingOf(choice, cluster)).toThrow(message);
 });
 
-test('a new cluster is checked against the engine and size of the settings', () => {
-  expect(newSharding(requestOf({ shards: 4 }), 'raft', 1)).toEqual({
-    shards: 4,
-    replicas: 3,
-    redirects: false,
-  });
-  expect(() => newSharding(requestOf({ shards: 4, replicas: 5 }), 'raft', 3)).toThrow('need 5 nodes');
-  expect(() => newSharding(requestOf({ shards: 4 }), 'paxos', 3)).toThrow('Only a Raft cluster');
-});
-
 test('the library refuses bad options in its own words', async () => {
   await expect(startLocalCluster({ shards: 65 })).rejects.toThrow(
     'shards must be a whole number from 1 to 64',
@@ -96,23 +83,6 @@ test('the library refuses bad options in its own words', async () => {
   await expect(startLocalCluster({ replicas: 2 })).rejects.toMatchObject({
     hint: 'Add, for example, shards: 16.',
   });
-});
-
-test('an existing cluster must have the shards that are given', () => {
-  for (const same of [{}, { shards: 16 }, { shards: 16, replicas: 3 }]) {
-    expect(() => checkSameShape(RECORD, requestOf(same))).not.toThrow();
-  }
-  for (const other of [{ shards: 8 }, { shards: 16, replicas: 5 }, { shards: 16, redirects: true }]) {
-    expect(() => checkSameShape(RECORD, requestOf(other))).toThrow(
-      expect.objectContaining({
-        code: 'CLUSTER_DIFFERS',
-        hint: expect.stringContaining('conclave move --from default'),
-      }),
-    );
-  }
-  expect(() => checkSameShape({ ...RECORD, sharding: undefined }, requestOf({ shards: 1 }))).toThrow(
-    'has no shards',
-  );
 });
 
 test('only a cluster with shards gets the new formats', () => {

@@ -1,10 +1,10 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, describe, expect, test } from 'vitest';
+import { afterAll, expect, test } from 'vitest';
 import { parsePassword, readPasswordFile } from '../../../src/base/input/password-file.js';
 import type { ClusterRecord } from '../../../src/cluster/local/registry/cluster-record.js';
-import { clientPassword, withPassword } from '../../../src/cluster/local/registry/password.js';
+import { clientPassword } from '../../../src/cluster/local/registry/password.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'conclave-password-'));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -48,20 +48,4 @@ test('an error names the file but never shows its content', () => {
 test('clients send the password as UTF-8 bytes', () => {
   expect(clientPassword(record)).toBeNull();
   expect(clientPassword({ ...record, password: 'ü' })).toBe('\u00c3\u00bc');
-});
-
-describe('the password of an existing cluster', () => {
-  test('can change only while no node runs', () => {
-    expect(withPassword(record, 'new', true)).toEqual({ ...record, password: 'new' });
-    expect(() => withPassword(record, 'new', false)).toThrow(/running with no password/);
-    expect(() => withPassword({ ...record, password: 'old' }, 'new', false)).toThrow(
-      expect.objectContaining({ code: 'CLUSTER_DIFFERS', message: expect.not.stringContaining('old') }),
-    );
-  });
-
-  test('stays the same if the same one or none is given', () => {
-    const protectedRecord = { ...record, password: 'same' };
-    expect(withPassword(protectedRecord, 'same', false)).toBe(protectedRecord);
-    expect(withPassword(protectedRecord, undefined, true)).toBe(protectedRecord);
-  });
 });

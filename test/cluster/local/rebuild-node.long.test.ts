@@ -37,7 +37,7 @@ it('changes nothing unless the node is down and a majority of the others is inta
 it('waits until nodes that have just started elect a leader', async () => {
   world.behave({ n1: 'elects late', n2: 'elects late' });
   // The wait lasts a few election timeouts, and here it includes the start of the processes.
-  await world.up({ wait: false, electionTimeoutMs: 5000 });
+  await world.up({ wait: false, 'election-timeout': 5000 });
   await act('stop', 'n3');
   await expect(rebuild()).resolves.toMatchObject({ outcome: 'rebuilt' });
 });

@@ -39,7 +39,7 @@ test('creates a cluster whose files only the owner may read', async () => {
 test('a new cluster of real nodes is up without waiting for an election timeout', async () => {
   Object.assign(world.context, { entryFile: nodeEntryFile() });
   // With the usual timeout, the other nodes would not wait for a first node that starts slowly.
-  const { record } = await world.up({ electionTimeoutMs: 60_000 }, { timeoutMs: 30_000 });
+  const { record } = await world.up({ 'election-timeout': 60_000 }, { timeoutMs: 30_000 });
   const redis = new Redis(record.members[0]?.clientPort ?? 0, '127.0.0.1');
   const events = (await redis.call('EVENTS', 'COUNT', '100')) as string[];
   redis.disconnect();
@@ -92,7 +92,7 @@ test('chooses other ports if one is taken before the node binds it', async () =>
 
 test('never changes ports that the user chose', async () => {
   world.behave({ n2: 'port taken' });
-  await expect(world.up({ basePort: await freeBasePort(3) })).rejects.toMatchObject({
+  await expect(world.up({ 'base-port': await freeBasePort(3) })).rejects.toMatchObject({
     code: 'PORT_TAKEN',
     message: expect.stringContaining('n2'),
   });
@@ -103,7 +103,7 @@ test('never changes ports that the user chose', async () => {
 test('reports a chosen port that is taken', async () => {
   const basePort = await freeBasePort(3);
   const blocker = createServer().listen(basePort + 1, '127.0.0.1');
-  await expect(world.up({ basePort })).rejects.toMatchObject({
+  await expect(world.up({ 'base-port': basePort })).rejects.toMatchObject({
     code: 'PORT_TAKEN',
     message: expect.stringContaining(String(basePort + 1)),
   });
@@ -197,7 +197,7 @@ test('two clusters can be created concurrently', async () => {
 
 test('a cluster cannot change its size or ports, become ephemeral, or change its timing while it runs', async () => {
   await world.up();
-  for (const request of [{ nodes: 5 }, { basePort: 20_000 }, { ephemeral: true }, { heartbeatMs: 10 }]) {
+  for (const request of [{ nodes: 5 }, { 'base-port': 20_000 }, { ephemeral: true }, { heartbeat: 10 }]) {
     await expect(world.up(request)).rejects.toMatchObject({ code: 'CLUSTER_DIFFERS', kind: 'usage' });
   }
   expect((await world.up({ nodes: 3 })).outcome).toBe('already running');

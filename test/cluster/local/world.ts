@@ -11,7 +11,8 @@ import { LocalBackend } from '../../../src/cluster/local/local-backend.js';
 import type { ClusterContext } from '../../../src/cluster/local/processes/launch.js';
 import { findNodeProcesses } from '../../../src/cluster/local/processes/process-table.js';
 import { Home } from '../../../src/cluster/local/registry/home.js';
-import { bringUp, type StartedCluster } from '../../../src/cluster/local/up.js';
+import { bringUp, type StartedCluster } from '../../../src/cluster/local/start/start-cluster.js';
+import type { ClusterSettings } from '../../../src/contracts/settings/cluster-settings.js';
 
 export class World {
   readonly home = new Home(mkdtempSync(join(tmpdir(), 'conclave-test-')));
@@ -25,16 +26,19 @@ export class World {
     process.env.FAKE_NODE = JSON.stringify(behaviours);
   }
 
-  up(request: Partial<UpRequest> = {}, options: Partial<UpOptions> = {}): Promise<StartedCluster> {
+  up(
+    {
+      name = 'default',
+      password,
+      rollback = true,
+      wait = true,
+      ...settings
+    }: ClusterSettings & Partial<UpRequest> = {},
+    options: Partial<UpOptions> = {},
+  ): Promise<StartedCluster> {
     return bringUp(
       { ...this.context, backendOf: (record) => new LocalBackend(this.home, record) },
-      {
-        name: 'default',
-        defaults: { nodes: 3, engine: 'raft', tempo: 'normal' },
-        wait: true,
-        rollback: true,
-        ...request,
-      },
+      { name, password, rollback, settings, wait },
       { timeoutMs: 10_000, isPatient: false, ...options },
     );
   }

@@ -5,9 +5,7 @@
  */
 
 import { stateOf } from '../../../base/process/process-identity.js';
-import type { UpRequest } from '../../api/clusters.js';
 import { stopCluster } from '../down.js';
-import { findNodeProcesses } from '../processes/process-table.js';
 import { type ClusterRecord, readClusterRecord } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
 import {
@@ -25,22 +23,6 @@ export const RESTING_OPERATION = 'dev';
 /** No cluster can have this name. */
 export function userLock(cluster: string, pid: number): string {
   return `.user-${pid}-${cluster}`;
-}
-
-export function hasProcesses(home: Home, name: string): boolean {
-  return findNodeProcesses(home).some(({ cluster }) => cluster === name);
-}
-
-/** For a start by a user. Save the result before any node starts, so that a kill at any moment leaves none running. */
-export function withDevUser(home: Home, record: ClusterRecord): ClusterRecord {
-  const { users = [], stopsAfterLast = false } = record.dev ?? {};
-  return { ...record, dev: { users, stopsAfterLast: stopsAfterLast || !hasProcesses(home, record.name) } };
-}
-
-/** For a new cluster. Applications expect one address, and most of them a single Redis. */
-export function withDevEndpoint(request: UpRequest, sharding: UpRequest['sharding']): UpRequest {
-  if (!request.isForDev || request.endpoint !== undefined) return request;
-  return { ...request, endpoint: true, standalone: request.standalone ?? sharding?.shards === undefined };
 }
 
 /** Returns whether it has stopped the cluster. Unlike `down`, it keeps the data of an ephemeral one. */

@@ -7,19 +7,12 @@ import { builtFile } from '../../../base/system/built-file.js';
 import type { ClusterUse, UpOptions } from '../../api/clusters.js';
 import { OwnerWatch } from '../ephemeral/owner-watch.js';
 import { ownEnvironment } from '../processes/own-environment.js';
-import { type ClusterRecord, readClusterRecord } from '../registry/cluster-record.js';
+import { findNodeProcesses } from '../processes/process-table.js';
+import { readClusterRecord } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
 import { ownIdentity, readLock, takeFreeLock, withOperationLock } from '../registry/operation-lock.js';
-import { saveClusterRecord } from '../registry/registry.js';
 import { findDaemons } from './daemons.js';
-import {
-  hasOtherUsers,
-  hasProcesses,
-  leaveCluster,
-  RESTING_OPERATION,
-  userLock,
-  withDevUser,
-} from './dev-users.js';
+import { hasOtherUsers, leaveCluster, RESTING_OPERATION, userLock } from './dev-users.js';
 
 const LOCK_WAIT_MS = 5000;
 
@@ -88,15 +81,16 @@ export async function wakeCluster(home: Home, name: string, options: UpOptions):
   const use = joinCluster(home, name);
   try {
     const isChanging = readLock(home, name)?.owner?.operation === RESTING_OPERATION;
-    if (isJoined || (!isChanging && restingRecord(home, name) === null)) return use;
+    if (isJoined || (!isChanging && !isResting(home, name))) return use;
     const keepsWaiting = (): boolean => options.isPatient;
     await withOperationLock(home, name, RESTING_OPERATION, { ...options, keepsWaiting }, async () => {
-      const resting = restingRecord(home, name);
-      if (resting === null) return;
-      const record = withDevUser(home, resting);
-      saveClusterRecord(home, record);
-      const { resumeCluster } = await import('../up.js');
-      await resumeCluster(home, record, options);
+      if (!isResting(home, name)) return;
+      const [{ startLocked }, { nodeEntryFile }] = await Promise.all([
+        import('../start/start-cluster.js'),
+        import('../processes/launch.js'),
+      ]);
+      const request = { name, settings: {}, purpose: 'wake', wait: true, rollback: true } as const;
+      await startLocked({ home, entryFile: nodeEntryFile() }, request, options);
     });
     return use;
   } catch (error) {
@@ -105,11 +99,10 @@ export async function wakeCluster(home: Home, name: string, options: UpOptions):
   }
 }
 
-/** Null unless the cluster rests. That includes one whose users have ended along with its nodes, as in a reboot. */
-function restingRecord(home: Home, name: string): ClusterRecord | null {
+/** That includes a cluster whose users have ended along with its nodes, as in a reboot. */
+function isResting(home: Home, name: string): boolean {
   const record = readClusterRecord(home, name);
-  if (record === null) return null;
   const isUnused =
-    record.isResting || (record.dev?.stopsAfterLast && !hasOtherUsers(home, record, process.pid));
-  return isUnused && !hasProcesses(home, name) ? record : null;
+    record?.isResting || (record?.dev?.stopsAfterLast && !hasOtherUsers(home, record, process.pid));
+  return Boolean(isUnused) && findNodeProcesses(home).every(({ cluster }) => cluster !== name);
 }

@@ -2,20 +2,20 @@
 
 import { spawn } from 'node:child_process';
 import { closeSync, openSync } from 'node:fs';
+import { isDeepStrictEqual } from 'node:util';
 import { UserError, withFileErrors } from '../../../base/errors/user-error.js';
 import { identityOf, signalProcess } from '../../../base/process/process-identity.js';
-import { checkProtected } from '../../../base/system/bind-address.js';
 import { builtFile } from '../../../base/system/built-file.js';
-import { clusterOption, type UpRequest } from '../../api/clusters.js';
-import { asksForEndpoint, type EndpointChoice } from '../../api/endpoint.js';
+import { clusterOption, type UpResult } from '../../api/clusters.js';
+import type { EndpointChoice } from '../../api/endpoint.js';
 import { type EndpointStatus, endpointState } from '../../api/status.js';
-import { portsOfOthers } from '../new-cluster.js';
 import { recordProcess } from '../processes/launch.js';
 import { ownEnvironment } from '../processes/own-environment.js';
 import {
   clusterListeningOn,
   describeReservation,
   nameListener,
+  portsOfOthers,
   stopAdvice,
 } from '../processes/port-users.js';
 import { settledProcessesOf, stopNodes } from '../processes/stop-nodes.js';
@@ -23,6 +23,7 @@ import { type ClusterRecord, readableRecords } from '../registry/cluster-record.
 import {
   ENDPOINT,
   type EndpointSettings,
+  endpointAfter,
   endpointFile,
   knownEndpoint,
   LISTENING,
@@ -43,13 +44,12 @@ const PORT_ATTEMPTS_MAX = 5;
 /** Throws if the endpoint cannot listen where the request says. Call it before anything is started or changed. */
 export async function checkEndpointPlace(
   home: Home,
-  { bind, endpoint, name, port }: UpRequest,
-  hasPassword: boolean,
+  name: string,
+  { bind, endpoint, port }: EndpointChoice,
 ): Promise<void> {
   if (endpoint === false) return;
   const present = knownEndpoint(home, name);
   const address = bind ?? present?.bind;
-  checkProtected(address, hasPassword);
   // The present port may be in use by the endpoint itself.
   const newPort = port === present?.port ? undefined : port;
   if (newPort === undefined && bind === undefined) return;
@@ -86,6 +86,29 @@ function noSuchAddress(bind: string | undefined, hint: string): UserError {
   );
 }
 
+/** Like `arrangeEndpoint`, but also replaces an endpoint that hangs, and says what was done. */
+export async function changeEndpoint(
+  home: Home,
+  record: ClusterRecord,
+  choice: EndpointChoice,
+  isNew: boolean,
+): Promise<{ readonly status: EndpointStatus | null; readonly change: UpResult['endpointChange'] }> {
+  const before = isNew ? null : await stopHungEndpoint(home, record);
+  await arrangeEndpoint(home, record, choice);
+  const status = await endpointStatus(home, record);
+  return { status, change: changeBetween(before, status) };
+}
+
+function changeBetween(
+  before: EndpointStatus | null,
+  after: EndpointStatus | null,
+): UpResult['endpointChange'] {
+  if (after === null) return before === null ? undefined : 'removed';
+  if (before === null || before.pid === null) return 'started';
+  if (before.pid !== after.pid) return 'restarted';
+  return before.process === 'paused' ? 'resumed' : undefined;
+}
+
 /** What is not chosen stays as it is. If the endpoint cannot start with a change, it keeps its settings. */
 export async function arrangeEndpoint(
   home: Home,
@@ -95,11 +118,10 @@ export async function arrangeEndpoint(
   const { name } = record;
   if (choice.endpoint === false) return removeEndpoint(home, name);
   const present = readEndpoint(home, name);
-  if (present === null && !asksForEndpoint(choice)) return;
-  const { port = present?.port, standalone = present?.standalone ?? false } = choice;
-  const bind = choice.bind === LOOPBACK ? undefined : (choice.bind ?? present?.bind);
-  if (present !== null && port === present.port && standalone === present.standalone && bind === present.bind)
-    return startEndpoint(home, name);
+  const wanted = endpointAfter(present, choice);
+  if (wanted === null) return;
+  if (isDeepStrictEqual(wanted, present)) return startEndpoint(home, name);
+  const { bind, port, standalone } = wanted;
   // Clients ask what the server is when they connect, so they must connect again. The endpoint of a deleted folder may still run too.
   await stopEndpoint(home, name);
   if (port === undefined) return addEndpoint(home, record, { bind, standalone });

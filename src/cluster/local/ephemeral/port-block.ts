@@ -5,7 +5,7 @@
  */
 import { createServer, type Server } from 'node:net';
 import { UserError } from '../../../base/errors/user-error.js';
-import { PORT_MAX } from '../../api/clusters.js';
+import { PORT_MAX } from '../../../contracts/settings/cluster-settings.js';
 import type { Home } from '../registry/home.js';
 import { LOOPBACK, PORT_DISTANCE, PORTS_OF_NODE_MAX } from '../registry/ports.js';
 import { findSetting } from '../settings/settings-sources.js';

@@ -6,8 +6,9 @@
 import { UserError, usageError } from '../../../base/errors/user-error.js';
 import { ENGINES } from '../../../contracts/report/engines.js';
 import type { ShardState } from '../../../contracts/report/shard-state.js';
+import { NODES_MAX } from '../../../contracts/settings/cluster-settings.js';
 import { reasonAgainstWeight } from '../../../contracts/shards/placement.js';
-import { clusterOption, NODES_MAX } from '../../api/clusters.js';
+import { clusterOption } from '../../api/clusters.js';
 import type { AddRequest, NodeActionResult } from '../../api/control.js';
 import type { MemberChange } from '../../api/operation.js';
 import { addCommand } from '../../api/operation-commands.js';

@@ -31,10 +31,10 @@ import { type LockWait, withOperationLock } from '../registry/operation-lock.js'
 import { clientPassword } from '../registry/password.js';
 import { recoveredFrom } from '../registry/recovered-cluster.js';
 import { saveClusterRecord } from '../registry/registry.js';
+import { startLocked } from '../start/start-cluster.js';
 import { compareCopies, hasOneLog, rankCopies } from '../state/best-copy.js';
 import { observeNodes } from '../state/status.js';
 import { canServe } from '../state/trouble.js';
-import { restartCluster } from '../up.js';
 import { findLostShards } from './lost-shards.js';
 
 /**
@@ -95,9 +95,8 @@ export function recover(
       record = recoveredFrom(record, id, { others, intact: merged });
       saveClusterRecord(home, record);
     }
-    const defaults = { nodes: 1, engine: record.engine, tempo: 'normal' } as const;
-    const request = { name: cluster, defaults, wait: true, rollback: false };
-    return (await restartCluster(context, record, request, { ...wait, isPatient: true })).status;
+    const request = { name: cluster, settings: {}, purpose: 'recover', wait: true, rollback: false } as const;
+    return (await startLocked(context, request, { ...wait, isPatient: true })).status;
   });
 }
 

@@ -7,6 +7,7 @@ import { isProcessIdentity, type ProcessIdentity } from '../../../base/process/p
 import { makeFolder } from '../../../base/system/make-folder.js';
 import { tryParseJson } from '../../../base/text/json.js';
 import { ETCD_FILE, type NodeConfiguration } from '../../../contracts/configuration/configuration.js';
+import { storedSettingsOf } from '../../../contracts/settings/cluster-settings.js';
 import { FORMATS, versionFor } from '../../../contracts/versions/formats.js';
 import { type ClusterRecord, foundersOf, nodeDataFolder } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
@@ -35,7 +36,7 @@ export function writeNodeConfiguration(home: Home, record: ClusterRecord, node: 
     electionTimeoutMs: record.electionTimeoutMs,
     messageDelayMs: record.messageDelayMs ?? 0,
     password: record.password ?? null,
-    dataBytesMax: record.dataBytesMax,
+    ...storedSettingsOf(record),
     skipsSync: record.skipsSync,
     limits: nodeLimits(record.electionTimeoutMs),
     ...etcdPart(record, node),

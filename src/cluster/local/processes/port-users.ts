@@ -1,7 +1,12 @@
 /** Tells which of the user's clusters has a port, so that an error does not blame another program for it. */
 
 import { visible } from '../../../base/text/printable.js';
-import { type ClusterRecord, readableRecords, removalCommand } from '../registry/cluster-record.js';
+import {
+  type ClusterRecord,
+  listClusterNames,
+  readableRecords,
+  removalCommand,
+} from '../registry/cluster-record.js';
 import { ENDPOINT, knownEndpoint } from '../registry/endpoint-file.js';
 import type { Home } from '../registry/home.js';
 import { portsOf } from '../registry/ports.js';
@@ -13,6 +18,13 @@ export function clusterListeningOn(home: Home, port: number, except: string): Cl
   const listens = (record: ClusterRecord): boolean =>
     processes.some(({ cluster, node }) => cluster === record.name && node === partWith(home, record, port));
   return readableRecords(home).find((record) => record.name !== except && listens(record)) ?? null;
+}
+
+/** Clusters keep their ports, so those of stopped clusters are not free either. Nor is that of any endpoint. */
+export function portsOfOthers(home: Home, name: string): Set<number> {
+  const others = readableRecords(home).filter((record) => record.name !== name);
+  const endpoints = listClusterNames(home).flatMap((one) => knownEndpoint(home, one)?.port ?? []);
+  return new Set([...endpoints, ...others.flatMap(({ members }) => members.flatMap(portsOf))]);
 }
 
 /** Why a new node cannot have a port that is in the files of a cluster. Stopping that cluster would not help. */

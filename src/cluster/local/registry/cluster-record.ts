@@ -14,6 +14,7 @@ import { decodeText } from '../../../base/input/text-encoding.js';
 import { isProcessIdentity, type ProcessIdentity } from '../../../base/process/process-identity.js';
 import type { MemberAddress as Address, EtcdAccess } from '../../../contracts/configuration/configuration.js';
 import { canShard, ENGINE_NAMES, type EngineName } from '../../../contracts/report/engines.js';
+import { STORED_SETTINGS, type StoredSettings } from '../../../contracts/settings/cluster-settings.js';
 import { SHARDS_MAX, type Sharding } from '../../../contracts/shards/slots.js';
 import { checkFormat } from '../../../contracts/versions/file-format.js';
 import { FORMATS, versionFor } from '../../../contracts/versions/formats.js';
@@ -47,7 +48,7 @@ export interface FileDigest {
   readonly sha256: string;
 }
 
-export interface ClusterRecord {
+export interface ClusterRecord extends StoredSettings {
   readonly version: number;
   readonly name: string;
   readonly clusterId: string;
@@ -65,8 +66,6 @@ export interface ClusterRecord {
   readonly electionTimeoutMs: number;
   /** Delays every message between nodes by this much. Missing: no delay. */
   readonly messageDelayMs?: number;
-  /** The memory that the data of each node may take; undefined: a share of the machine's. */
-  readonly dataBytesMax?: number | undefined;
   /** The password of clients; left out if they need none. */
   readonly password?: string;
   /** The program that each node runs beside itself; only under `etcd`. An absolute path. */
@@ -285,7 +284,10 @@ const RECORD = v.object({
   ...v.entriesFromList(['ephemeral', 'portsFixed', 'formed'], v.boolean()),
   ...v.entriesFromList(['founders', 'learners', 'joining', 'data'], v.optional(texts)),
   ...v.entriesFromList(['password', 'etcdProgram'], v.optional(v.string())),
-  ...v.entriesFromList(['dataBytesMax', 'messageDelayMs'], v.optional(v.number())),
+  ...Object.fromEntries(
+    STORED_SETTINGS.map(({ field, type }) => [field, v.optional(v.custom((value) => typeof value === type))]),
+  ),
+  messageDelayMs: v.optional(v.number()),
   sharding: v.optional(sharding),
   members: v.pipe(v.array(member), v.nonEmpty()),
   operations: v.optional(v.array(operation)),

@@ -4,9 +4,11 @@ import { join } from 'node:path';
 import { UserError, withFileErrors } from '../../../base/errors/user-error.js';
 import { ALL_ADDRESSES, ALL_IPV4_ADDRESSES } from '../../../base/system/bind-address.js';
 import { makeFolder } from '../../../base/system/make-folder.js';
+import { PORT_MAX, PORT_MIN } from '../../../contracts/settings/cluster-settings.js';
 import { checkFormat } from '../../../contracts/versions/file-format.js';
 import { FORMATS } from '../../../contracts/versions/formats.js';
-import { clusterOption, PORT_MAX, PORT_MIN } from '../../api/clusters.js';
+import { clusterOption } from '../../api/clusters.js';
+import { asksForEndpoint, type EndpointChoice } from '../../api/endpoint.js';
 import { readJsonFile } from './cluster-record.js';
 import type { Home } from './home.js';
 import { LOOPBACK } from './ports.js';
@@ -30,6 +32,16 @@ export interface EndpointSettings {
   readonly standalone: boolean;
   /** It listens on this address as well as on loopback. */
   readonly bind?: string | undefined;
+}
+
+/** What is not chosen stays as it is. Null: no endpoint. A new one has no port yet, unless that is chosen. */
+export function endpointAfter(
+  present: EndpointSettings | null,
+  choice: EndpointChoice,
+): (Omit<EndpointSettings, 'port'> & Pick<EndpointChoice, 'port'>) | null {
+  if (choice.endpoint === false || (present === null && !asksForEndpoint(choice))) return null;
+  const { bind = present?.bind, port = present?.port, standalone = present?.standalone ?? false } = choice;
+  return { port, standalone, bind: bind === LOOPBACK ? undefined : bind };
 }
 
 /** The address to give to clients, which cannot connect to a wildcard. */

@@ -1,7 +1,7 @@
 /** Chooses ports on the loopback interface. Another program may still take one before the node binds it. */
 import { createServer } from 'node:net';
 import { systemErrorCode, UserError, usageError } from '../../../base/errors/user-error.js';
-import { PORT_MAX, PORT_MIN } from '../../api/clusters.js';
+import { PORT_MAX, PORT_MIN } from '../../../contracts/settings/cluster-settings.js';
 
 export const LOOPBACK = '127.0.0.1';
 /** How far the ports of one purpose are above those of the previous one. */

@@ -4,6 +4,7 @@
 import { lstatSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { UserError } from '../../../base/errors/user-error.js';
+import { storedSettingsOf } from '../../../contracts/settings/cluster-settings.js';
 import { checkFormat } from '../../../contracts/versions/file-format.js';
 import { versionFor } from '../../../contracts/versions/formats.js';
 import { type ClusterRecord, isObject, isRecord, readJsonFile } from './cluster-record.js';
@@ -48,7 +49,7 @@ function parseConfiguration(home: Home, name: string, file: string): ClusterReco
     heartbeatMs,
     electionTimeoutMs,
     messageDelayMs,
-    dataBytesMax: configuration.dataBytesMax,
+    ...storedSettingsOf(configuration),
     ...(isSameList(founders, members) ? {} : { founders }),
     ...(password === null ? {} : { password }),
     ...(typeof etcdProgram === 'string' ? { etcdProgram } : {}),

@@ -7,8 +7,9 @@ import { readFrom } from '../../../base/errors/wrong-value.js';
 import { alternatives } from '../../../base/text/count.js';
 import { parseDuration, parseWhole } from '../../../base/text/duration.js';
 import { CONSISTENCIES, ENGINE_NAMES } from '../../../contracts/report/engines.js';
+import { CLUSTER_SETTINGS, NODES_MAX, TEMPOS } from '../../../contracts/settings/cluster-settings.js';
 import { checkFormat } from '../../../contracts/versions/file-format.js';
-import { checkClusterName, NODES_MAX } from '../../api/clusters.js';
+import { checkClusterName } from '../../api/clusters.js';
 import {
   SETTING_NAMES,
   type SettingName,
@@ -17,7 +18,6 @@ import {
   SWITCHES,
   type Switch,
   type SwitchName,
-  TEMPOS,
 } from '../../api/settings.js';
 import { isObject, readJsonFile } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
@@ -54,7 +54,7 @@ export const SETTINGS: { readonly [Name in SettingName]: SettingDefinition<Setti
   },
   nodes: {
     description: `number of nodes in a new cluster, 1 to ${NODES_MAX}`,
-    builtIn: 3,
+    builtIn: CLUSTER_SETTINGS.nodes.default,
     parse: (text) => parseWhole(text, 1, NODES_MAX),
   },
   'base-port': {
@@ -64,12 +64,12 @@ export const SETTINGS: { readonly [Name in SettingName]: SettingDefinition<Setti
   },
   engine: {
     description: `${alternatives(ENGINE_NAMES)}, for new clusters`,
-    builtIn: 'raft',
+    builtIn: CLUSTER_SETTINGS.engine.default,
     parse: (text) => parseChoice(text, ENGINE_NAMES),
   },
   tempo: {
     description: 'normal or slow, for new clusters',
-    builtIn: 'normal',
+    builtIn: CLUSTER_SETTINGS.tempo.default,
     parse: (text) => parseChoice(text, TEMPOS),
   },
   'password-file': {

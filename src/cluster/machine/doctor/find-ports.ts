@@ -2,7 +2,6 @@
 
 import { listed } from '../../../base/text/count.js';
 import { clusterOption } from '../../api/clusters.js';
-import { moveToFreePorts } from '../../local/new-cluster.js';
 import { clusterListeningOn, nameListener, stopAdvice } from '../../local/processes/port-users.js';
 import { processesOf } from '../../local/processes/stop-nodes.js';
 import type { ClusterRecord } from '../../local/registry/cluster-record.js';
@@ -10,6 +9,7 @@ import { readableRecords } from '../../local/registry/cluster-record.js';
 import type { Home } from '../../local/registry/home.js';
 import { isPortFree, portsOf } from '../../local/registry/ports.js';
 import { saveClusterRecord } from '../../local/registry/registry.js';
+import { moveToFreePorts } from '../../local/start/new-cluster.js';
 import { type Problem, underLock } from './findings.js';
 
 export async function findTakenPorts(home: Home): Promise<readonly Problem[]> {

@@ -7,6 +7,7 @@ import { errorMessage } from '../../../base/errors/user-error.js';
 import { isLoopback } from '../../../base/system/loopback.js';
 import type { NodeConfiguration } from '../../../contracts/configuration/configuration.js';
 import { ENGINE_NAMES } from '../../../contracts/report/engines.js';
+import { STORED_SETTINGS } from '../../../contracts/settings/cluster-settings.js';
 import { SHARDS_MAX } from '../../../contracts/shards/slots.js';
 import { FORMATS } from '../../../contracts/versions/formats.js';
 import { FatalError } from './fatal-error.js';
@@ -15,6 +16,8 @@ import { FatalError } from './fatal-error.js';
 const text = v.message(v.pipe(v.string(), v.nonEmpty()), 'a non-empty string');
 const whole = (least: number): v.GenericSchema<number> =>
   v.message(v.pipe(v.number(), v.safeInteger(), v.minValue(least)), `a whole number of at least ${least}`);
+
+const STORED_TYPES = { boolean: v.boolean(), number: whole(0), string: v.string() };
 
 const NODE = v.object({
   version: whole(1),
@@ -28,7 +31,7 @@ const NODE = v.object({
   messageDelayMs: whole(0),
   password: v.nullable(text),
   skipsSync: v.optional(v.boolean()),
-  dataBytesMax: v.optional(whole(1)),
+  ...Object.fromEntries(STORED_SETTINGS.map(({ field, type }) => [field, v.optional(STORED_TYPES[type])])),
   sharding: v.optional(
     v.object({
       shards: v.pipe(whole(1), v.maxValue(SHARDS_MAX)),

@@ -1,61 +1,86 @@
-/** Runs `up` with a progress line and a clean end on Ctrl-C, and formats its result. */
+/** What `up`, `dev` and `restore` share: they read the wanted cluster, start it, and report the result. */
 
 import { relative } from 'node:path';
 import { InterruptedError, isAbort } from '../../../base/system/interruption.js';
-import type { Progress } from '../../../base/system/progress.js';
 import { formatCount, listed } from '../../../base/text/count.js';
 import type { Paint } from '../../../base/text/paint.js';
 import { toPrintableText } from '../../../base/text/printable.js';
-import {
-  type Clusters,
-  clusterOption,
-  type UpRequest,
-  type UpResult,
-} from '../../../cluster/api/clusters.js';
+import { clusterOption, type UpPlan, type UpRequest, type UpResult } from '../../../cluster/api/clusters.js';
 import { settledNodesOf } from '../../../cluster/api/status.js';
 import { ENGINES } from '../../../contracts/report/engines.js';
-import type { CommandContext } from '../command-context.js';
-import { showStart } from './start-progress.js';
+import type { ClusterSettings } from '../../../contracts/settings/cluster-settings.js';
+import { BaseCommand, type GlobalFlags } from '../base-command.js';
+import { givenFlags, type Tokens } from '../flags/given-flags.js';
+import { describeUnapplied, wantedCluster } from '../project/wanted-cluster.js';
+import { formatFailures } from './failures-text.js';
+import { warnOfReaders } from './given-password.js';
+import { START_PROGRESS_LINE_MS, showStart } from './start-progress.js';
 import { formatStatus } from './status-text.js';
 
-export interface UpCommandOptions {
-  readonly timeoutMs: number;
-  /** Wait longer than `timeoutMs` if elections in this cluster take longer. */
-  readonly isPatient: boolean;
-  readonly progress: Progress;
-  readonly interruptible: CommandContext['interruptible'];
-}
+export abstract class StartCommand extends BaseCommand {
+  /** `tokens`: the command line as oclif has parsed it. */
+  protected async wanted(flags: ClusterSettings & GlobalFlags, tokens: Tokens): Promise<UpRequest> {
+    const wanted = await wantedCluster(
+      await this.project(flags),
+      flags,
+      givenFlags(flags, tokens),
+      this.context,
+    );
+    return { ...wanted, name: this.clusterName(flags), wait: true, rollback: true };
+  }
 
-/** On Ctrl-C, throws `InterruptedError` after the rollback. */
-export async function runUp(
-  clusters: Clusters,
-  request: UpRequest,
-  options: UpCommandOptions,
-): Promise<UpResult> {
-  const { progress } = options;
-  try {
-    return await options.interruptible((signal) =>
-      clusters.up(request, {
-        timeoutMs: options.timeoutMs,
-        isPatient: options.isPatient,
+  /** Shows the progress. After Ctrl-C has aborted `signal`, it throws `InterruptedError` once the rollback is done. */
+  protected async start(
+    request: UpRequest,
+    flags: GlobalFlags,
+    signal: AbortSignal,
+    progress = this.progress(START_PROGRESS_LINE_MS),
+  ): Promise<UpResult> {
+    try {
+      return await this.clusters.up(request, {
+        timeoutMs: this.timeoutMs(flags),
+        isPatient: flags.timeout === undefined,
         signal,
         onProgress: (status) => showStart(progress, status),
         onData: (text) => progress.update(text),
         onDataWarning: (text) => progress.warn(text),
         onWait: (operation, pid) => progress.update(`Waiting for "${operation}" (process ${pid}) …`),
-      }),
-    );
-  } catch (error) {
-    progress.clear();
-    if (!isAbort(error)) throw error;
-    throw new InterruptedError(
-      request.rollback
-        ? 'Interrupted; all changes were rolled back.'
-        : `Interrupted; nodes that were started keep running. See: conclave status${clusterOption(request.name)}`,
-    );
-  } finally {
-    progress.clear();
+      });
+    } catch (error) {
+      if (!isAbort(error)) throw error;
+      throw new InterruptedError(
+        request.rollback
+          ? 'Interrupted; all changes were rolled back.'
+          : `Interrupted; nodes that were started keep running. See: conclave status${clusterOption(request.name)}`,
+      );
+    } finally {
+      progress.clear();
+    }
   }
+
+  /** Says on standard error what the user should know although the start has succeeded. */
+  protected remarkOn({ defaults }: UpRequest, result: UpResult): void {
+    this.remark(
+      warnOfReaders(defaults?.['password-file']) + formatFailures(result.failed) + formatChangedData(result),
+    );
+    for (const setting of result.unapplied ?? []) this.warning(describeUnapplied(setting));
+  }
+}
+
+export function formatPlan({ cluster, refused, steps, unapplied }: UpPlan): string {
+  const todo = steps.map(({ text }, position) => `${position + 1}. ${toPrintableText(text)}`);
+  const refusals = refused.map(
+    ({ hint, key, reason }) => `--${key} would make the start fail. ${reason}\n${hint}`,
+  );
+  const skipped = unapplied.map((one) => describeUnapplied(one, 'would not be'));
+  const isDone = steps.length + refused.length === 0;
+  return [
+    ...todo,
+    ...(isDone ? [`Cluster "${cluster}" is already running.`] : []),
+    ...refusals,
+    ...skipped,
+    'Nothing was changed.\n',
+  ].join('\n');
 }
 
 /** The outcome, the status and commands to try next. `option` selects the cluster in those. */
@@ -102,7 +127,7 @@ export function formatLoaded(files: readonly string[]): string {
 }
 
 /** One line, or nothing. */
-export function formatChangedData({ changedData = [], status }: UpResult): string {
+function formatChangedData({ changedData = [], status }: UpResult): string {
   if (changedData.length === 0) return '';
   const [verb, pronoun] = changedData.length === 1 ? ['has', 'it was'] : ['have', 'they were'];
   const files = listed(changedData.map((file) => toPrintableText(relative('.', file))));

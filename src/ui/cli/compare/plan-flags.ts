@@ -5,8 +5,8 @@ import { usageError } from '../../../base/errors/user-error.js';
 import { quoted } from '../../../base/errors/wrong-value.js';
 import { parseDuration } from '../../../base/text/duration.js';
 import { wholeOf } from '../../../base/text/numbers.js';
-import { NODES_MAX } from '../../../cluster/api/clusters.js';
 import { FAULT_KINDS, findKind, requireKind, spellingsOf } from '../../../contracts/faults/catalogue.js';
+import { NODES_MAX } from '../../../contracts/settings/cluster-settings.js';
 import { type ComparePlan, FAULTS } from '../../../verify/compare/plan.js';
 import { reading, wholeFlag } from '../flags/value-flags.js';
 

@@ -1,7 +1,7 @@
 /** Separates flags on the command line from those set by the environment or by default. */
 
 /** The command line as parsed by oclif. */
-type Tokens = ReadonlyArray<{ readonly type: string; readonly flag?: string }>;
+export type Tokens = ReadonlyArray<{ readonly type: string; readonly flag?: string }>;
 
 /** The flags that are on the command line. */
 export function givenFlags<Flags extends object>(flags: Flags, tokens: Tokens): Partial<Flags> {

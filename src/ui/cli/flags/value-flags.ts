@@ -1,5 +1,4 @@
 /** Flags and arguments that are parsed with the command line, so errors can name the flag or variable with the wrong value. */
-import { resolve } from 'node:path';
 import { custom as customArgument, string as textArgument } from '@oclif/core/args';
 import type { Command } from '@oclif/core/command';
 import { custom } from '@oclif/core/flags';
@@ -7,19 +6,12 @@ import type { FlagInput } from '@oclif/core/interfaces';
 import { parseChoice } from '../../../base/errors/did-you-mean.js';
 import { usageError } from '../../../base/errors/user-error.js';
 import { quoted, withSource } from '../../../base/errors/wrong-value.js';
-import { expandHome } from '../../../base/input/user-file.js';
+import { expandHome, parsePath } from '../../../base/input/user-file.js';
 import { parseDuration, parseWhole } from '../../../base/text/duration.js';
 import { flagSource, type SourceFlag } from './flag-source.js';
 
 /** Throws usage errors. They need not name the flag. */
 type Read<Value> = (text: string) => Value | Promise<Value>;
-
-/** What a flag says about its values, for the key of the same name in a project's file. */
-export type ValueKind = {
-  readonly range?: { readonly minimum: number; readonly maximum: number };
-  readonly hasUnit?: boolean;
-  readonly isFile?: boolean;
-};
 
 /** A `parse` function for oclif's `custom`: converts the text with `read`. */
 export function reading<Value>(read: Read<Value>) {
@@ -57,31 +49,7 @@ export const commandArgument = textArgument({
 export const fileArgument = customArgument<string>({ parse: async (text) => expandHome(text) });
 
 /** A file name. */
-export const fileFlag = custom<string>({
-  ...({ isFile: true } satisfies ValueKind),
-  parse: reading((text) => {
-    if (text.trim() !== '') return expandHome(text);
-    throw usageError('BAD_PATH', `"${text}" is not a file name.`);
-  }),
-});
-
-/** The files that fill a cluster, as absolute paths. */
-export const dataFlag = custom<string>({
-  ...({ isFile: true } satisfies ValueKind),
-  parse: reading((text) => {
-    if (text.trim() !== '' && text !== '-') return resolve(expandHome(text));
-    throw usageError(
-      'BAD_PATH',
-      `"${text}" is not a file name.`,
-      'To load standard input: conclave import -',
-    );
-  }),
-})({
-  multiple: true,
-  multipleNonGreedy: true,
-  description: 'File of Redis commands, or a backup, that fills a new cluster. Can be repeated.',
-  helpValue: 'FILE',
-});
+export const fileFlag = custom<string>({ parse: reading(parsePath) });
 
 /** The name of a node. Checks only the syntax; the cluster checks whether the node exists. `hint`: for the error. */
 export function nodeFlag(hint: string) {
@@ -95,8 +63,5 @@ export function nodeFlag(hint: string) {
 
 /** A whole number within bounds. `read`: for a number that may have a unit. */
 export function wholeFlag(least: number, most = Number.MAX_SAFE_INTEGER, read?: (text: string) => number) {
-  return custom<number>({
-    ...({ range: { minimum: least, maximum: most }, hasUnit: read !== undefined } satisfies ValueKind),
-    parse: reading((text) => parseWhole(text, least, most, read)),
-  });
+  return custom<number>({ parse: reading((text) => parseWhole(text, least, most, read)) });
 }

@@ -2,9 +2,9 @@
 import { realpathSync, statSync } from 'node:fs';
 import { isAbsolute, relative, resolve } from 'node:path';
 import { type Node, type ParseError, parseTree, printParseErrorCode } from 'jsonc-parser';
-import { parseChoice, suggest } from '../../../base/errors/did-you-mean.js';
+import { suggest } from '../../../base/errors/did-you-mean.js';
 import { UserError, usageError } from '../../../base/errors/user-error.js';
-import { quoted, withSource } from '../../../base/errors/wrong-value.js';
+import { quoted, readFrom, withSource } from '../../../base/errors/wrong-value.js';
 import { readFailure } from '../../../base/input/read-failure.js';
 import { lineAt } from '../../../base/input/text-encoding.js';
 import { readUserFile } from '../../../base/input/user-file.js';
@@ -12,22 +12,17 @@ import { isLoopback } from '../../../base/system/loopback.js';
 import { checkEndpointChoice } from '../../../cluster/api/endpoint.js';
 import type { Project } from '../../../cluster/api/settings.js';
 import { shardingOf } from '../../../cluster/api/sharding.js';
-import { type KeyDeclaration, PROJECT_KEYS, type ProjectSettings, REFUSED_KEYS } from './project-keys.js';
+import { parseSettingValue } from '../../../cluster/settings/read-settings.js';
+import type { ClusterSettings, Setting } from '../../../contracts/settings/cluster-settings.js';
+import { PROJECT_KEYS, REFUSED_KEYS } from './project-keys.js';
 
 const CODE = 'BAD_PROJECT_FILE';
 const FILE_BYTES_MAX = 64 * 1024;
 const EXAMPLE = 'Example: { "nodes": 3, "standalone": true }';
 const PATH_HINT = 'Name a file within the project, relative to its folder.';
-const SPELLING = {
-  standalone: '"standalone"',
-  endpoint: '"endpoint"',
-  noEndpoint: '"endpoint": false',
-  port: '"port"',
-  bind: '"bind"',
-};
 
 /** Throws a usage error that names the line of the first mistake. */
-export async function readProject({ file, folder }: Project): Promise<ProjectSettings> {
+export async function readProject({ file, folder }: Project): Promise<ClusterSettings> {
   const real = fileWithin(folder, file);
   if (statSync(real).size > FILE_BYTES_MAX)
     throw usageError(
@@ -55,16 +50,17 @@ export async function readProject({ file, folder }: Project): Promise<ProjectSet
     const declaration = await at(name, () => declarationOf(key, places.has(key)));
     places.set(key, name);
     const values: unknown[] = [];
-    for (const item of declaration.multiple && value.type === 'array' ? (value.children ?? []) : [value])
+    const isList = declaration.value.type === 'files';
+    for (const item of isList && value.type === 'array' ? (value.children ?? []) : [value])
       values.push(await at(item, () => readValue(key, declaration, item, folder)));
-    entries.push([key, declaration.multiple ? values : values[0]]);
+    entries.push([key, isList ? values : values[0]]);
   }
-  const settings: ProjectSettings = Object.fromEntries(entries);
+  const settings: ClusterSettings = Object.fromEntries(entries);
   await at(places.get('shards') ?? places.get('replicas') ?? places.get('redirects'), () =>
     shardingOf(settings, settings, asKey),
   );
   await at(places.get('standalone') ?? places.get('endpoint'), () =>
-    checkEndpointChoice(settings, settings.shards !== undefined, SPELLING),
+    checkEndpointChoice(settings, settings.shards !== undefined, asKey),
   );
   return settings;
 }
@@ -97,7 +93,7 @@ function propertiesOf(text: string, file: string): readonly Node[] {
   throw usageError(CODE, `${file} does not contain an object with settings.`, EXAMPLE);
 }
 
-function declarationOf(key: string, isRepeated: boolean): KeyDeclaration {
+function declarationOf(key: string, isRepeated: boolean): Setting {
   if (isRepeated) throw usageError(CODE, `"${key}" is set twice.`, 'Remove one of them.');
   const declaration = PROJECT_KEYS.get(key);
   if (declaration !== undefined) return declaration;
@@ -111,37 +107,31 @@ function declarationOf(key: string, isRepeated: boolean): KeyDeclaration {
   );
 }
 
-async function readValue(
-  key: string,
-  declaration: KeyDeclaration,
-  { type, value }: Node,
-  folder: string,
-): Promise<unknown> {
-  if (declaration.type === 'boolean') {
+function readValue(key: string, setting: Setting, { type, value }: Node, folder: string): unknown {
+  const kind = setting.value.type;
+  const description = setting.descriptionFor?.file ?? setting.description;
+  if (kind === 'switch') {
     if (type === 'boolean') return value;
     throw usageError(CODE, `"${key}" must be true or false.`, `Example: "${key}": true`);
   }
   if (type !== 'string' && type !== 'number')
     throw usageError(
       CODE,
-      `"${key}" must be ${declaration.range ? 'a number' : 'text'}.`,
-      declaration.description,
+      `"${key}" must be ${'minimum' in setting.value ? 'a number' : 'text'}.`,
+      description,
     );
   const text = String(value);
-  if (declaration.options !== undefined) return parseChoice(text, declaration.options);
-  if (declaration.isFile) {
+  if (kind === 'file' || kind === 'files') {
     if (isAbsolute(text) || /^~\/|\0/.test(text))
       throw usageError(CODE, `${quoted(text)} is not a relative path.`, PATH_HINT);
     return fileWithin(folder, text);
   }
-  const parsed = await declaration.parse(text, { argv: [] }, { name: key }).catch((error: unknown) => {
-    if (!(error instanceof UserError)) throw error;
-    throw usageError(
-      CODE,
-      error.message.replace(`--${key}`, `"${key}"`),
-      error.hint ?? declaration.description,
-    );
-  });
+  let parsed: number | string;
+  try {
+    parsed = readFrom(`"${key}"`, text, (one) => parseSettingValue(setting, one));
+  } catch (error) {
+    throw error instanceof UserError ? usageError(CODE, error.message, error.hint ?? description) : error;
+  }
   if (key !== 'bind' || isLoopback(String(parsed))) return parsed;
   throw usageError(
     CODE,
@@ -166,6 +156,6 @@ function fileWithin(folder: string, path: string): string {
   }
 }
 
-function asKey(name: string, value?: number | string): string {
+function asKey(name: string, value?: boolean | number | string): string {
   return value === undefined ? `"${name}"` : `"${name}": ${JSON.stringify(value)}`;
 }

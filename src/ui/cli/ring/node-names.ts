@@ -3,7 +3,7 @@
 import { usageError } from '../../../base/errors/user-error.js';
 import { quoted } from '../../../base/errors/wrong-value.js';
 import { splitList } from '../../../base/text/list.js';
-import { PORT_MAX } from '../../../cluster/api/clusters.js';
+import { PORT_MAX } from '../../../contracts/settings/cluster-settings.js';
 
 export interface NamedNode {
   readonly name: string;

@@ -3,12 +3,12 @@
 import { closest, findChoice } from '../../../base/errors/did-you-mean.js';
 import { usageError } from '../../../base/errors/user-error.js';
 import { splitList } from '../../../base/text/list.js';
-import { NODES_MAX } from '../../../cluster/api/clusters.js';
 import { normalSelector, resolveSelector } from '../../../cluster/api/selectors.js';
 import { type CheckedStep, readSchedule } from '../../../cluster/schedule/schedule.js';
 import { isForApplicationsOnly, type StepPlan } from '../../../contracts/faults/plan-fault.js';
 import { ENGINES } from '../../../contracts/report/engines.js';
 import { reasonAgainstName, SELECTOR_WORDS } from '../../../contracts/report/node-names.js';
+import { NODES_MAX } from '../../../contracts/settings/cluster-settings.js';
 import { shardIds } from '../../../contracts/shards/slots.js';
 import { numberedNodes, type PlanChoices, type PlannedSchedule } from '../../../verify/sim/plan.js';
 

@@ -8,11 +8,11 @@ import { alternatives } from '../../../base/text/count.js';
 import { formatDuration, parseWhole } from '../../../base/text/duration.js';
 import { splitList } from '../../../base/text/list.js';
 import { shellWord } from '../../../base/text/shell-word.js';
-import { NODES_MAX } from '../../../cluster/api/clusters.js';
 import { shardingOf } from '../../../cluster/api/sharding.js';
 import { FAULT_KINDS, findKind, requireKind } from '../../../contracts/faults/catalogue.js';
 import type { FaultKind } from '../../../contracts/faults/fault-kind.js';
 import { OWN_ENGINE_NAMES, type OwnEngineName } from '../../../contracts/report/engines.js';
+import { NODES_MAX } from '../../../contracts/settings/cluster-settings.js';
 import { DEFAULT_REPLICAS, SHARDS_MAX } from '../../../contracts/shards/slots.js';
 import { choicesOf, engineOf } from '../../../verify/sim/bugs/bugs.js';
 import type { PlantedBug } from '../../../verify/sim/bugs/planted-bug.js';
@@ -25,7 +25,7 @@ import {
   SIMULATED_WORKLOADS,
   type SimulatedWorkload,
 } from '../../../verify/sim/plan.js';
-import { shardFlags } from '../clusters/shard-flags.js';
+import { settingFlag } from '../clusters/setting-flags.js';
 import type { CommandContext } from '../command-context.js';
 import { readTextFile } from '../faults/text-file.js';
 import { durationFlag, fileFlag, reading, wholeFlag } from '../flags/value-flags.js';
@@ -62,7 +62,7 @@ export const planFlags = {
     description: `Number of shards, 1 to ${SHARDS_MAX}; only under raft. Default: none, unless the planted bug needs them.`,
     helpValue: 'COUNT',
   }),
-  replicas: shardFlags.replicas,
+  replicas: settingFlag('replicas'),
   workload: option({
     options: SIMULATED_WORKLOADS,
     description:

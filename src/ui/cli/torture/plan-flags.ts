@@ -5,13 +5,13 @@ import { boolean, custom, option } from '@oclif/core/flags';
 import { usageError } from '../../../base/errors/user-error.js';
 import { alternatives } from '../../../base/text/count.js';
 import { durationText } from '../../../base/text/duration.js';
-import { NODES_MAX } from '../../../cluster/api/clusters.js';
 import { type ShardingChoice, shardingOf } from '../../../cluster/api/sharding.js';
 import { DRAWABLE_KINDS, DRAWN_KINDS, parseDrawnKinds } from '../../../cluster/schedule/draw-schedule.js';
 import { ENGINE_NAMES, ENGINES, type EngineName } from '../../../contracts/report/engines.js';
+import { NODES_MAX } from '../../../contracts/settings/cluster-settings.js';
 import type { TorturePlan } from '../../../verify/torture/plan.js';
 import { WORKLOAD_NAMES, type WorkloadName } from '../../../verify/workload/workload.js';
-import { shardFlags } from '../clusters/shard-flags.js';
+import { settingFlag } from '../clusters/setting-flags.js';
 import { durationFlag, fileFlag, reading, wholeFlag } from '../flags/value-flags.js';
 
 const NODES_MIN = 3;
@@ -43,8 +43,8 @@ export const tortureFlags = {
     description: `Number of nodes, ${NODES_MIN} to ${NODES_MAX} (default: ${NODES}).`,
     helpValue: 'COUNT',
   }),
-  shards: shardFlags.shards,
-  replicas: shardFlags.replicas,
+  shards: settingFlag('shards'),
+  replicas: settingFlag('replicas'),
   time: durationFlag({
     char: 't',
     default: 60_000,

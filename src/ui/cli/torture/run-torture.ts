@@ -78,7 +78,7 @@ function record(request: TortureRequest, signal: AbortSignal): Promise<Recording
   return clusters.withEphemeral('torture', async (start) => {
     progress.update('Starting the cluster …');
     const { engine, nodes, sharding } = plan;
-    const backend = await start({ engine, nodes, sharding, tempo: 'normal', wait: true }, signal);
+    const backend = await start({ engine, nodes, ...sharding, wait: true }, signal);
     return recordOn(backend, '', request, signal);
   });
 }

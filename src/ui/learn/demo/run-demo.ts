@@ -34,7 +34,7 @@ async function perform(
     `Start: ${nodes === 3 ? 'three' : 'five'} real processes, each with its own port and data folder`,
   );
   const startedMs = performance.now();
-  const backend = await start({ ...plan, nodes, wait: true }, signal);
+  const backend = await start({ ...plan, ...plan.sharding, nodes, wait: true }, signal);
   for (const node of (await backend.describe(TIMEOUT_MS)).nodes) {
     stage.say(`${node.id}: pid ${node.pid}, listening on ${node.host}:${node.port}`);
   }

@@ -28,7 +28,7 @@ export function runTour(
   signal: AbortSignal,
 ): Promise<NodeJS.Signals | null> {
   return clusters.withEphemeral('demo', async (start) => {
-    const backend = await start({ ...plan, nodes: nodesFor(plan), wait: false }, signal);
+    const backend = await start({ ...plan, ...plan.sharding, nodes: nodesFor(plan), wait: false }, signal);
     const commandLine = (await openSession?.(backend.name, TIMEOUT_MS)) ?? null;
     const { openDashboard } = await import('../../dashboard/open-dashboard.js');
     const hasShards = plan.sharding !== undefined;

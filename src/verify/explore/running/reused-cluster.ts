@@ -4,7 +4,7 @@ import { UserError } from '../../../base/errors/user-error.js';
 import { DATABASE_COUNT } from '../../../base/resp/limits.js';
 import { type Backend, controlOf } from '../../../cluster/api/backend.js';
 import { ClientError } from '../../../cluster/api/client-error.js';
-import type { Clusters, EphemeralRequest } from '../../../cluster/api/clusters.js';
+import type { Clusters, TemporaryRequest } from '../../../cluster/api/clusters.js';
 import { environmentOf } from '../../../cluster/api/environment.js';
 import { beginFault } from '../../../cluster/api/faults/begin-fault.js';
 import type { Keys } from '../../../cluster/api/keys.js';
@@ -19,7 +19,7 @@ const NEW_RUN = { notesRequests: true, keepsClients: false };
 const NEW_PHASE = { notesRequests: true, keepsClients: true };
 
 export interface ClusterSetup {
-  readonly cluster: EphemeralRequest;
+  readonly cluster: TemporaryRequest;
   /** In force during every run. */
   readonly faults: readonly (readonly string[])[];
   readonly timeoutMs: number;

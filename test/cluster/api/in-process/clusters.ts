@@ -38,7 +38,7 @@ export class ClustersInProcess extends LocalClusters {
   }
 
   override async withEphemeral<T>(purpose: string, work: (start: StartCluster) => Promise<T>): Promise<T> {
-    const start: StartCluster = async ({ engine, nodes }) => {
+    const start: StartCluster = async ({ engine = 'raft', nodes = 3 }) => {
       const cluster = await ClusterInProcess.start(purpose, engine, nodes);
       this.ephemeral.push(cluster);
       return cluster;

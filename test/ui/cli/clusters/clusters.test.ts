@@ -1,23 +1,20 @@
 /** The output of the commands that manage clusters. */
 import { describe, expect, test, vi } from 'vitest';
-import { Progress } from '../../../../src/base/system/progress.js';
 import { painter } from '../../../../src/base/text/paint.js';
-import type {
-  Clusters,
-  Finding,
-  ListedCluster,
-  UpRequest,
-  UpResult,
-} from '../../../../src/cluster/api/clusters.js';
+import type { Finding, ListedCluster, UpRequest, UpResult } from '../../../../src/cluster/api/clusters.js';
 import type { NodeStatus } from '../../../../src/cluster/api/status.js';
+import { Home } from '../../../../src/cluster/local/registry/home.js';
+import { LocalClusters } from '../../../../src/cluster/machine/local-clusters.js';
 import { formatClusters } from '../../../../src/ui/cli/clusters/cluster-list-text.js';
 import { formatDownResult } from '../../../../src/ui/cli/clusters/down-text.js';
 import { formatFindings } from '../../../../src/ui/cli/clusters/findings-text.js';
 import { formatStatus } from '../../../../src/ui/cli/clusters/status-text.js';
-import { formatUpResult, runUp } from '../../../../src/ui/cli/clusters/up-command.js';
+import { formatUpResult } from '../../../../src/ui/cli/clusters/up-command.js';
 import { ClusterInProcess } from '../../../cluster/api/in-process/cluster.js';
 import { eventually } from '../../../eventually.js';
+import { temporaryFolder } from '../../../temporary-folder.js';
 import { openTestSession } from '../../repl/open-test-session.js';
+import { collectingContext, commandsInProcess } from '../commands-in-process.js';
 
 const paint = painter(false);
 
@@ -115,23 +112,18 @@ describe('up', () => {
     [false, 'Interrupted; nodes that were started keep running. See: conclave status'],
   ])('with rollback %s, Ctrl-C reports "%s"', async (rollback, message) => {
     const interrupt = new AbortController();
-    const clusters = {
+    const clusters = Object.assign(new LocalClusters(new Home(temporaryFolder())), {
       up: async (_: UpRequest, { signal }: { signal: AbortSignal }) => {
         interrupt.abort();
         signal.throwIfAborted();
       },
-    } as unknown as Clusters;
-    const manner = {
-      timeoutMs: 1,
-      isPatient: true,
-      progress: new Progress(null),
-      interruptible: <T>(work: (signal: AbortSignal) => Promise<T>) => work(interrupt.signal),
-    };
-    const request = { name: 'default', rollback } as UpRequest;
-    await expect(runUp(clusters, request, manner)).rejects.toMatchObject({
-      name: 'InterruptedError',
-      message,
     });
+    const { context, outcome } = collectingContext(clusters);
+    await (await commandsInProcess()).run('up', rollback ? [] : ['--no-rollback'], {
+      ...context,
+      interruptible: (work) => work(interrupt.signal),
+    });
+    expect(outcome()).toMatchObject({ code: 130, stderr: `Error: ${message}\n` });
   });
 });
 

@@ -7,8 +7,8 @@ import Up from '../../../../commands/up.js';
 import { saveClusterRecord } from '../../../../src/cluster/local/registry/registry.js';
 import { clusterNameOf, findProject } from '../../../../src/cluster/local/settings/find-project.js';
 import { PROJECT_KEYS, projectSchema, REFUSED_KEYS } from '../../../../src/ui/cli/project/project-keys.js';
-import { projectRequest } from '../../../../src/ui/cli/project/project-request.js';
 import { readProject } from '../../../../src/ui/cli/project/read-project.js';
+import { wantedCluster } from '../../../../src/ui/cli/project/wanted-cluster.js';
 import { clusterRecord } from '../../../cluster/local/cluster-record.js';
 import { freePort } from '../../../cluster/local/free-ports.js';
 import { collectingContext } from '../commands-in-process.js';
@@ -199,8 +199,8 @@ test('a flag overrides its key, and those that would contradict it', async () =>
   const checkout = new Checkout({ nodes: 5, engine: 'paxos', standalone: true, port: 7000 });
   const flags = { nodes: 1, endpoint: false };
   const project = { ...checkout, settings: await readProject(checkout) };
-  const request = await projectRequest(project, flags, flags, collectingContext(checkout.clusters).context);
-  expect(request).toMatchObject({ ...flags, engine: 'paxos', standalone: undefined, port: undefined });
+  const request = await wantedCluster(project, flags, flags, collectingContext(checkout.clusters).context);
+  expect(request.settings).toEqual({ ...flags, engine: 'paxos' });
 });
 
 test('only a CONCLAVE_CLUSTER that overrides the file causes a warning', async () => {

@@ -1,6 +1,7 @@
 /** Chooses the story for a cluster, and the number of nodes that it needs. */
-import type { Tempo } from '../../../../cluster/api/settings.js';
+
 import { ENGINES, type EngineName } from '../../../../contracts/report/engines.js';
+import type { Tempo } from '../../../../contracts/settings/cluster-settings.js';
 import type { Sharding } from '../../../../contracts/shards/slots.js';
 import type { Story } from '../story.js';
 import type { GuidedDuel } from './duel.js';

@@ -1,7 +1,7 @@
 /** The heartbeat, the election timeout and the message delay of a cluster. */
-import { usageError } from '../../base/errors/user-error.js';
-import { TIMING_MS_MAX } from '../api/clusters.js';
-import type { Tempo } from '../api/settings.js';
+import { usageError } from '../../../base/errors/user-error.js';
+import type { Tempo } from '../../../contracts/settings/cluster-settings.js';
+import { TIMING_MS_MAX } from '../../../contracts/settings/cluster-settings.js';
 
 export interface Timing {
   readonly heartbeatMs: number;

@@ -1,5 +1,5 @@
-/** Puts a project's file into the order of the settings: flag, environment, file, and then the user's configuration. */
-import type { UnappliedSetting, UpRequest } from '../../../cluster/api/clusters.js';
+/** Reads which cluster a command wants. Each setting comes from a flag, the environment, the project's file, or the user's configuration. */
+import type { Difference, UpRequest } from '../../../cluster/api/clusters.js';
 import { asksForEndpoint } from '../../../cluster/api/endpoint.js';
 import {
   PROJECT_FILE,
@@ -7,36 +7,48 @@ import {
   type SettingState,
   type Settings,
 } from '../../../cluster/api/settings.js';
+import { checkSettings } from '../../../cluster/settings/read-settings.js';
 import { canShard } from '../../../contracts/report/engines.js';
-import { type CreationFlags, creationRequest } from '../clusters/creation-flags.js';
+import type { ClusterSettings } from '../../../contracts/settings/cluster-settings.js';
+import { readGivenPassword, warnOfSpace } from '../clusters/given-password.js';
 import type { CommandContext } from '../command-context.js';
-import { type DescribedProject, PROJECT_KEYS, type ProjectSettings } from './project-keys.js';
+import { type DescribedProject, PROJECT_KEYS } from './project-keys.js';
 
-type StartFlags = CreationFlags & Pick<ProjectSettings, 'data'>;
-
-/** Like `creationRequest`, with the project's values for what neither a flag nor the environment sets. */
-export async function projectRequest(
+/** `given`: those of `flags` that are on the command line. The others come from the environment, and apply only to a new cluster. */
+export async function wantedCluster(
   project: DescribedProject | null,
-  flags: StartFlags,
-  given: Partial<StartFlags>,
+  flags: ClusterSettings,
+  given: ClusterSettings,
   context: CommandContext,
-): Promise<Omit<UpRequest, 'name' | 'wait' | 'rollback'>> {
-  if (project === null) return { ...(await creationRequest(flags, given, context)), data: flags.data };
-  const { folder, settings } = project;
-  const overridden = overriddenKeys(flags, context.clusters.settings);
-  const used: ProjectSettings = Object.fromEntries(
-    Object.entries(settings).filter(([key]) => !overridden.includes(key)),
-  );
-  const summary = { folder, keys: Object.keys(settings), data: settings.data ?? [] };
+): Promise<Pick<UpRequest, 'defaults' | 'password' | 'project' | 'settings'>> {
+  const own = context.clusters.settings;
+  const overridden = project === null ? [] : overriddenKeys(flags, own);
+  const used = Object.entries(project?.settings ?? {}).filter(([key]) => !overridden.includes(key));
+  const settings: ClusterSettings = { ...Object.fromEntries(used), ...given };
+  checkSettings(settings);
+  const { engine = own.value('engine'), nodes = own.value('nodes'), tempo = own.value('tempo') } = flags;
+  const passwordFile = settings['password-file'];
+  const defaultFile = (passwordFile ?? flags['password-file'] ?? own.value('password-file')) || undefined;
+  if (passwordFile === undefined && defaultFile !== undefined) await warnOfSpace(defaultFile, context);
   return {
-    ...(await creationRequest({ ...flags, ...used }, { ...given, ...used }, context)),
-    data: flags.data ?? settings.data,
-    project: { summary, usedKeys: Object.keys(used) },
+    settings,
+    defaults: { engine, nodes, tempo, 'password-file': defaultFile },
+    password: passwordFile === undefined ? undefined : await readGivenPassword(passwordFile, context),
+    ...(project && {
+      project: {
+        summary: {
+          folder: project.folder,
+          keys: Object.keys(project.settings),
+          data: project.settings.data ?? [],
+        },
+        usedKeys: used.map(([key]) => key),
+      },
+    }),
   };
 }
 
 /** A flag also overrides the keys that would contradict it. */
-function overriddenKeys(flags: StartFlags, settings: Settings): readonly string[] {
+function overriddenKeys(flags: ClusterSettings, settings: Settings): readonly string[] {
   return [
     ...Object.entries(flags).flatMap(([name, value]) => (value === undefined ? [] : [name])),
     ...settings.list().flatMap(({ name, source }) => (source === 'environment' ? [name] : [])),
@@ -48,8 +60,8 @@ function overriddenKeys(flags: StartFlags, settings: Settings): readonly string[
   ];
 }
 
-export function describeUnapplied({ hint, key, reason }: UnappliedSetting): string {
-  return `"${key}" in ${PROJECT_FILE} was not applied. ${reason}\n${hint}`;
+export function describeUnapplied({ hint, key, reason }: Difference, verb = 'was not'): string {
+  return `"${key}" in ${PROJECT_FILE} ${verb} applied. ${reason}\n${hint}`;
 }
 
 export interface ListedSetting extends Pick<SettingState, 'description'> {

@@ -1,0 +1,125 @@
+/** Says how a wanted cluster differs from the one that exists, and what it takes to change that. Everything here is pure. */
+
+import { formatCount } from '../../../base/text/count.js';
+import { ENGINES } from '../../../contracts/report/engines.js';
+import {
+  CLUSTER_SETTINGS,
+  type ClusterSettingName,
+  STORED_SETTINGS,
+} from '../../../contracts/settings/cluster-settings.js';
+import type { Sharding } from '../../../contracts/shards/slots.js';
+import { clusterOption, resizeCommands } from '../../api/clusters.js';
+import { shardingFlags } from '../../api/sharding.js';
+import { type ClusterRecord, removalCommand, settledMembersOf } from '../registry/cluster-record.js';
+import type { Shape } from './shape.js';
+
+/** Settings that are compared together. */
+export interface Aspect {
+  readonly keys: readonly [ClusterSettingName, ...ClusterSettingName[]];
+  readonly fields: readonly (keyof Shape)[];
+  /** Completes "The cluster already exists, and", or, if a restart can apply the change, "The cluster is running with". */
+  readonly describe: (own: Shape, wanted: Shape) => string;
+}
+
+const ASPECTS: readonly Aspect[] = [
+  {
+    keys: ['nodes'],
+    fields: ['nodes'],
+    describe: (own, { nodes }) => `it has ${own.nodes} nodes, not ${nodes}`,
+  },
+  {
+    keys: ['engine'],
+    fields: ['engine'],
+    describe: (own, { engine }) => `it runs ${own.engine}, not ${engine}`,
+  },
+  {
+    keys: ['shards', 'replicas', 'redirects'],
+    fields: ['sharding'],
+    describe: (own, wanted) => describeShards(own.sharding, wanted.sharding),
+  },
+  {
+    keys: ['base-port'],
+    fields: ['basePort'],
+    describe: (own, { basePort }) => `its ports start at ${own.basePort}, not ${basePort}`,
+  },
+  { keys: ['ephemeral'], fields: ['ephemeral'], describe: () => 'it is not ephemeral' },
+  {
+    keys: ['tempo', 'heartbeat', 'election-timeout'],
+    fields: ['heartbeatMs', 'electionTimeoutMs', 'messageDelayMs'],
+    describe: (own) =>
+      `a heartbeat of ${own.heartbeatMs} ms and an election timeout of ${own.electionTimeoutMs} ms`,
+  },
+  ...STORED_SETTINGS.map(
+    ({ field, name }): Aspect => ({
+      keys: [name],
+      fields: [field],
+      describe: () => `another ${CLUSTER_SETTINGS[name].noun ?? name}`,
+    }),
+  ),
+  {
+    keys: ['password-file'],
+    fields: ['password'],
+    describe: (own) => `${own.password ? 'a different' : 'no'} password`,
+  },
+];
+
+export function differingAspects(own: Shape, wanted: Shape): readonly Aspect[] {
+  return ASPECTS.filter(({ fields }) =>
+    fields.some((field) => JSON.stringify(own[field]) !== JSON.stringify(wanted[field])),
+  );
+}
+
+/** Nodes read such settings when they start, and all must have the same. */
+export function appliesAtRestart({ keys: [key] }: Aspect): boolean {
+  return CLUSTER_SETTINGS[key].changes === 'restart';
+}
+
+export function reasonFor({ name }: ClusterRecord, aspect: Aspect, own: Shape, wanted: Shape): string {
+  const state = appliesAtRestart(aspect) ? 'is running with' : 'already exists, and';
+  return `The cluster "${name}" ${state} ${aspect.describe(own, wanted)}.`;
+}
+
+/** A flag is meant for one command, so its remedy may be another cluster. A key of a project's file needs this cluster to change. */
+export function remedyFor(
+  record: ClusterRecord,
+  aspect: Aspect,
+  wanted: Shape,
+  source: 'flag' | 'file',
+): string {
+  const [key] = aspect.keys;
+  const option = clusterOption(record.name);
+  if (appliesAtRestart(aspect)) {
+    const stop = `conclave ${record.ephemeral ? 'node stop all' : 'down'}${option}`;
+    return source === 'file'
+      ? `It applies from the next start: ${stop} && conclave up${option}`
+      : `Take it down first (${stop}), then bring it up with the new setting.`;
+  }
+  if (key === 'nodes' && ENGINES[record.engine].hasOwnData) {
+    const ids = settledMembersOf(record).map(({ id }) => id);
+    const change =
+      wanted.nodes > ids.length
+        ? `add ${wanted.nodes - ids.length}`
+        : `remove ${ids.slice(wanted.nodes).join(',')}`;
+    return `To change its size while it runs: conclave node ${change}${option}`;
+  }
+  if (source === 'file') return rebuildRemedy(record);
+  if (key === 'nodes')
+    return `To change its size, copy the data to another cluster: ${resizeCommands(record)}`;
+  if (key === 'shards' && wanted.sharding !== undefined)
+    return `Shards are fixed when a cluster is created. Copy the data to another one: conclave up ${shardingFlags(wanted.sharding)} -c NAME ; conclave move --from ${record.name} --to NAME`;
+  return `Delete it first (${removalCommand(record)}), or create another one with --cluster NAME.`;
+}
+
+export function rebuildRemedy({ name }: ClusterRecord): string {
+  const steps = ['backup keys.backup', 'down --wipe --keep-files', 'restore keys.backup'];
+  return `To create the cluster again with its keys: ${steps.map((step) => `conclave ${step}${clusterOption(name)}`).join(' && ')}`;
+}
+
+function describeShards(own: Sharding | undefined, wanted: Sharding | undefined): string {
+  if (own === undefined) return 'it has no shards';
+  if (own.shards !== wanted?.shards)
+    return `it has ${formatCount(own.shards, 'shard')}, not ${wanted?.shards}`;
+  if (own.replicas !== wanted.replicas)
+    return `its shards have ${formatCount(own.replicas, 'replica')}, not ${wanted.replicas}`;
+  return `it ${own.redirects ? 'redirects' : 'does not redirect'} clients`;
+}

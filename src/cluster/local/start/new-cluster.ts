@@ -1,0 +1,75 @@
+/** Makes the record of a new cluster, with its ID, its secret and its ports. */
+
+import { randomBytes, randomUUID } from 'node:crypto';
+import { usageError } from '../../../base/errors/user-error.js';
+import { ENGINES } from '../../../contracts/report/engines.js';
+import { versionFor } from '../../../contracts/versions/formats.js';
+import type { UpRequest } from '../../api/clusters.js';
+import { findEtcd } from '../processes/etcd-settings.js';
+import { describeReservation, portsOfOthers } from '../processes/port-users.js';
+import type { ClusterRecord } from '../registry/cluster-record.js';
+import type { Home } from '../registry/home.js';
+import { ownIdentity } from '../registry/operation-lock.js';
+import { chooseFreePorts, LOOPBACK, portsOf, requirePorts } from '../registry/ports.js';
+import { findBasePort } from '../settings/settings-sources.js';
+import type { StartPlan } from './plan.js';
+
+/** Writes nothing. Throws `PORT_TAKEN` if the user chose the ports and one is not free. */
+export async function newRecord(home: Home, request: UpRequest, plan: StartPlan): Promise<ClusterRecord> {
+  const { firstPort, name, operation, project, settings } = request;
+  const { basePort, nodes, password, sharding, ...shape } = plan.shape;
+  const { hasOwnData } = ENGINES[shape.engine];
+  const etcdProgram = hasOwnData ? undefined : findEtcd(settings['etcd-binary'], process.env);
+  const reserved = portsOfOthers(home, name);
+  const endpointPort = plan.endpoint.port;
+  if (endpointPort !== undefined && basePort === undefined) reserved.add(endpointPort);
+  const needs = { forEtcd: !hasOwnData };
+  const reservationOf = (port: number): string | null =>
+    reserved.has(port) ? describeReservation(home, port) : null;
+  const ports =
+    basePort === undefined
+      ? await chooseFreePorts(nodes, firstPort ?? findBasePort(home, process.env), reserved, needs)
+      : await requirePorts(nodes, basePort, reservationOf, needs);
+  if (ports.flatMap(portsOf).some((port) => port === endpointPort)) {
+    throw usageError(
+      'BAD_PORT',
+      `With --base-port ${basePort}, a node needs port ${endpointPort}, so the endpoint cannot have it.`,
+      'Choose another --port, or leave out --base-port.',
+    );
+  }
+  return {
+    version: versionFor('cluster', plan.shape),
+    name,
+    clusterId: randomUUID(),
+    clusterSecret: randomBytes(32).toString('hex'),
+    ...shape,
+    ...(sharding && { sharding }),
+    members: ports.map((pair, position) => ({ id: `n${position + 1}`, host: LOOPBACK, ...pair })),
+    // etcd makes no promise about its data without syncs, so it keeps them.
+    ...(settings.sync === false && hasOwnData && { skipsSync: true }),
+    ...(password !== undefined && { password }),
+    ...(etcdProgram && { etcdProgram }),
+    ...(plan.data && { data: plan.data }),
+    ...(project && { project: project.summary }),
+    ...(operation && { operations: [{ ...operation, worker: ownIdentity() }] }),
+    portsFixed: basePort !== undefined,
+    formed: false,
+    createdMs: Date.now(),
+  };
+}
+
+/** The same cluster on the next free ports that are not in `avoid`. */
+export async function moveToFreePorts(
+  home: Home,
+  record: ClusterRecord,
+  avoid: ReadonlySet<number>,
+): Promise<ClusterRecord> {
+  const reserved = new Set([...portsOfOthers(home, record.name), ...avoid]);
+  const first = Math.min(...record.members.map(({ clientPort }) => clientPort));
+  const needs = { forEtcd: record.etcdProgram !== undefined };
+  const ports = await chooseFreePorts(record.members.length, first, reserved, needs);
+  return {
+    ...record,
+    members: record.members.map((member, position) => ({ ...member, ...ports[position] })),
+  };
+}

@@ -1,0 +1,193 @@
+/** Decides what a start does. Everything here is pure, and the plan is plain data. */
+
+import { usageError } from '../../../base/errors/user-error.js';
+import { checkProtected, isBeyondLoopback } from '../../../base/system/bind-address.js';
+import { formatCount, listed } from '../../../base/text/count.js';
+import { CLUSTER_SETTINGS, STORED_SETTINGS } from '../../../contracts/settings/cluster-settings.js';
+import { DEFAULT_REPLICAS } from '../../../contracts/shards/slots.js';
+import {
+  clusterExists,
+  type Difference,
+  notStartedHere,
+  type UpPlan,
+  type UpRequest,
+} from '../../api/clusters.js';
+import { checkEndpointChoice, type EndpointChoice } from '../../api/endpoint.js';
+import { operationOf } from '../../api/operation.js';
+import { PROJECT_FILE } from '../../api/settings.js';
+import { describeSharding, shardingOf } from '../../api/sharding.js';
+import { type ClusterRecord, removalCommand } from '../registry/cluster-record.js';
+import { endpointAfter } from '../registry/endpoint-file.js';
+import { appliesAtRestart, differingAspects, reasonFor, remedyFor } from './differences.js';
+import { type Existing, editsSinceStart, type Observed, unappliedKeys } from './project-edits.js';
+import { changedShape, newShape, type Shape, shapeOf } from './shape.js';
+
+export interface StartPlan extends Pick<UpPlan, 'refused' | 'unapplied'> {
+  /** The settings of the cluster once it runs. */
+  readonly shape: Shape;
+  /** What changes in the record of an existing cluster before its nodes start. */
+  readonly changes: Partial<ClusterRecord>;
+  /** The names of the settings in `changes`. */
+  readonly changedKeys: readonly string[];
+  /** The nodes to start. */
+  readonly nodes: readonly string[];
+  /** The files to load; null if no load is due. A load that was killed starts over, even without files. */
+  readonly data: readonly string[] | null;
+  readonly endpoint: EndpointChoice;
+}
+
+/** Throws usage errors for a request that makes no sense. */
+export function planStart(request: UpRequest, observed: Observed): StartPlan {
+  const { endpoint, record } = observed;
+  const { bind } = request.settings;
+  if (record?.attached !== undefined) throw notStartedHere(record.name);
+  if (record !== null && request.isNew) throw clusterExists(record.name, removalCommand(record));
+  // Everyone with a clone may know a password that the project's file names.
+  if (
+    isBeyondLoopback(bind) &&
+    !isBeyondLoopback(endpoint?.bind) &&
+    request.project?.usedKeys.includes('password-file')
+  )
+    throw usageError(
+      'USAGE',
+      `--bind ${bind} opens the cluster to other machines, so ${PROJECT_FILE} cannot choose its password.`,
+      'Add --password-file FILE, with a password that is not committed.',
+    );
+  const plan = record === null ? planCreation(request) : planChanges(request, { ...observed, record });
+  checkEndpointChoice(plan.endpoint, plan.shape.sharding !== undefined);
+  checkProtected(endpointAfter(endpoint, plan.endpoint)?.bind, Boolean(plan.shape.password));
+  return plan;
+}
+
+function planCreation(request: UpRequest): StartPlan {
+  const { settings } = request;
+  const shape = newShape(request);
+  // The default fits a cluster of any size: a small one gets more replicas as it grows.
+  shardingOf(settings, {
+    engine: shape.engine,
+    nodes: settings.replicas === DEFAULT_REPLICAS ? undefined : shape.nodes,
+  });
+  checkEngine(request, shape);
+  const nodes = Array.from({ length: shape.nodes }, (_, position) => `n${position + 1}`);
+  const data = settings.data?.length ? settings.data : null;
+  return {
+    shape,
+    changes: {},
+    changedKeys: [],
+    nodes,
+    data,
+    endpoint: newEndpoint(request, shape),
+    unapplied: [],
+    refused: [],
+  };
+}
+
+function planChanges(wanted: UpRequest, existing: Existing): StartPlan {
+  const { down, isStopped, record } = existing;
+  const unapplied = unappliedKeys(wanted, existing);
+  const request = withoutKeys(wanted, unapplied);
+  const { purpose, settings } = request;
+  const own = shapeOf(record);
+  checkEngine(request, own);
+  const shape = changedShape(own, request);
+  const aspects = differingAspects(own, shape);
+  const applied = aspects.filter((aspect) => isStopped && appliesAtRestart(aspect));
+  const refused: Difference[] = aspects
+    .filter((aspect) => !applied.includes(aspect))
+    .map((aspect) => ({
+      key: aspect.keys.find((key) => settings[key] !== undefined) ?? aspect.keys[0],
+      reason: reasonFor(record, aspect, own, shape),
+      hint: remedyFor(record, aspect, shape, 'flag'),
+    }));
+  if (settings['etcd-binary'] !== undefined && record.etcdProgram === undefined)
+    refused.push({
+      key: 'etcd-binary',
+      reason: `The cluster "${record.name}" does not run etcd, so it needs no etcd program.`,
+      hint: 'Leave out --etcd-binary, or create another cluster: conclave up --engine etcd --cluster NAME',
+    });
+  const load = purpose === 'wake' || purpose === 'recover' ? undefined : operationOf(record, 'load');
+  // The command that created the cluster was killed before it could add the endpoint.
+  const isStillNew = isStopped && !record.formed && existing.endpoint === null;
+  const chosen = isStillNew ? newEndpoint(request, shape) : endpointChoiceOf(settings);
+  const edits = editsSinceStart(wanted, existing, newEndpoint(wanted, newShape(wanted)));
+  return {
+    shape,
+    changes: Object.fromEntries(
+      applied.flatMap(({ fields }) => fields.map((field) => [field, shape[field]])),
+    ),
+    changedKeys: [...applied.flatMap(({ keys }) => keys), 'etcd-binary' as const].filter(
+      (key) => settings[key] !== undefined,
+    ),
+    nodes: down,
+    data: load === undefined ? null : (settings.data ?? record.data ?? []),
+    endpoint: { ...(chosen.endpoint !== false && load?.endpoint), ...chosen },
+    unapplied: [...edits.filter(({ key }) => key !== 'data' || load === undefined), ...unapplied],
+    refused,
+  };
+}
+
+function withoutKeys(request: UpRequest, differences: readonly Difference[]): UpRequest {
+  const keys = differences.map(({ key }) => key);
+  const settings = Object.fromEntries(
+    Object.entries(request.settings).filter(([key]) => !keys.includes(key)),
+  );
+  return { ...request, settings, password: keys.includes('password-file') ? undefined : request.password };
+}
+
+function checkEngine({ settings }: UpRequest, { engine }: Shape): void {
+  for (const { name } of STORED_SETTINGS) {
+    const refusal = CLUSTER_SETTINGS[name].refusedBy?.[engine];
+    if (refusal !== undefined && settings[name]) throw usageError('USAGE', refusal, `Leave out --${name}.`);
+  }
+}
+
+/** Applications expect one address, and most of them a single Redis. */
+function newEndpoint({ purpose, settings }: UpRequest, { sharding }: Shape): EndpointChoice {
+  const isForDev = purpose === 'dev' && settings.endpoint === undefined;
+  return {
+    ...(isForDev && { endpoint: true, standalone: sharding === undefined }),
+    ...endpointChoiceOf(settings),
+  };
+}
+
+/** Leaves out what is undefined, so that the result can be spread over another choice. */
+function endpointChoiceOf({ bind, endpoint, port, standalone }: EndpointChoice): EndpointChoice {
+  return Object.fromEntries(
+    Object.entries({ bind, endpoint, port, standalone }).filter(([, value]) => value !== undefined),
+  );
+}
+
+/** The plan in words. It shows no password. */
+export function describePlan({ name }: UpRequest, observed: Observed, plan: StartPlan): UpPlan {
+  const { changedKeys, data, nodes, refused, shape, unapplied } = plan;
+  const { endpoint: present, isEndpointRunning, record } = observed;
+  const endpoint = endpointAfter(present, plan.endpoint);
+  const isSame = JSON.stringify(endpoint) === JSON.stringify(endpointAfter(present, {}));
+  const verb = present === null ? 'Add' : isSame ? 'Start' : 'Restart';
+  const kind = endpoint?.standalone ? 'standalone endpoint' : 'endpoint';
+  const place = `${endpoint?.port ? `port ${endpoint.port}` : 'a free port'}${endpoint?.bind ? `, also at ${endpoint.bind}` : ''}`;
+  const shards = shape.sharding === undefined ? '' : ` and ${describeSharding(shape.sharding)}`;
+  const steps: readonly (readonly [UpPlan['steps'][number]['action'], string | false])[] = [
+    [
+      'create',
+      record === null &&
+        `Create the ${shape.engine} cluster "${name}" with ${formatCount(shape.nodes, 'node')}${shards}.`,
+    ],
+    ['change', changedKeys.length > 0 && `Change ${listed(changedKeys)}.`],
+    ['start', nodes.length > 0 && `Start ${nodes.join(', ')}.`],
+    [
+      'load',
+      data !== null &&
+        `${record === null ? 'Load' : 'Delete the keys of an unfinished load, and load'} ${listed(data) || 'nothing'}.`,
+    ],
+    ['endpoint', endpoint === null && present !== null && 'Remove the endpoint.'],
+    ['endpoint', endpoint !== null && !(isSame && isEndpointRunning) && `${verb} the ${kind} on ${place}.`],
+    [
+      'keep',
+      record?.dev?.stopsAfterLast === true && 'Keep the cluster running after its last user has ended.',
+    ],
+  ];
+  const taken =
+    refused.length > 0 ? [] : steps.flatMap(([action, text]) => (text === false ? [] : { action, text }));
+  return { cluster: name, steps: taken, unapplied, refused };
+}

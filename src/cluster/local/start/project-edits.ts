@@ -1,0 +1,89 @@
+/** Compares a project's file with its existing cluster. Unlike a flag, a key that cannot be applied is no error: it comes with a pull. */
+import { isDeepStrictEqual } from 'node:util';
+import { isBeyondLoopback } from '../../../base/system/bind-address.js';
+import { CLUSTER_SETTINGS, type ClusterSettingName } from '../../../contracts/settings/cluster-settings.js';
+import { clusterOption, type Difference, type UpRequest } from '../../api/clusters.js';
+import { asksForEndpoint, type EndpointChoice } from '../../api/endpoint.js';
+import type { ClusterRecord } from '../registry/cluster-record.js';
+import type { EndpointSettings } from '../registry/endpoint-file.js';
+import { appliesAtRestart, differingAspects, reasonFor, rebuildRemedy, remedyFor } from './differences.js';
+import { changedShape, newShape, shapeOf } from './shape.js';
+
+/** What a start finds. */
+export interface Observed {
+  /** Null if the cluster does not exist. */
+  readonly record: ClusterRecord | null;
+  readonly endpoint: EndpointSettings | null;
+  readonly isEndpointRunning: boolean;
+  /** The nodes that the cluster needs and that have no process. */
+  readonly down: readonly string[];
+  /** All nodes are down. */
+  readonly isStopped: boolean;
+}
+
+export type Existing = Observed & { readonly record: ClusterRecord };
+
+/** The keys of the file that the cluster cannot get now. */
+export function unappliedKeys(
+  request: UpRequest,
+  { endpoint, isStopped, record }: Existing,
+): readonly Difference[] {
+  const usedKeys = request.project?.usedKeys ?? [];
+  const own = shapeOf(record);
+  const wanted = changedShape(own, request);
+  const option = clusterOption(record.name);
+  const differences = differingAspects(own, wanted).flatMap((aspect): readonly Difference[] => {
+    const [first] = aspect.keys;
+    const refusal = CLUSTER_SETTINGS[first].refusedBy?.[record.engine];
+    if (refusal !== undefined) return [{ key: first, reason: refusal, hint: rebuildRemedy(record) }];
+    if (first === 'password-file' && isBeyondLoopback(endpoint?.bind)) {
+      const reason =
+        'The endpoint is open to other machines, so a file that comes with a pull cannot replace its password.';
+      const hint = `To replace it yourself: conclave down${option} && conclave up --password-file FILE${option}`;
+      return [{ key: first, reason, hint }];
+    }
+    if (isStopped && appliesAtRestart(aspect)) return [];
+    const [reason, hint] = [
+      reasonFor(record, aspect, own, wanted),
+      remedyFor(record, aspect, wanted, 'file'),
+    ];
+    return (first === 'shards' ? [first] : aspect.keys).map((key) => ({ key, reason, hint }));
+  });
+  if (request.settings.standalone && record.sharding !== undefined)
+    differences.push({
+      key: 'standalone',
+      reason: `The cluster "${record.name}" has shards.`,
+      hint: rebuildRemedy(record),
+    });
+  return differences.filter(({ key }) => usedKeys.includes(key));
+}
+
+/** The cluster itself does not show these edits, so only the first start after one can name it. `fresh`: the endpoint of a new cluster. */
+export function editsSinceStart(
+  request: UpRequest,
+  { endpoint, record }: Existing,
+  fresh: EndpointChoice,
+): readonly Difference[] {
+  const [before, now] = [record.project, request.project?.summary];
+  if (before === undefined || now === undefined) return [];
+  const [own, usual] = [shapeOf(record), newShape(request)];
+  const differing: readonly (ClusterSettingName | false)[] = [
+    ...differingAspects(own, usual).flatMap(({ keys }) => keys),
+    Boolean(endpoint?.standalone) !== Boolean(fresh.standalone) && 'standalone',
+    (endpoint !== null) !== asksForEndpoint(fresh) && 'endpoint',
+    endpoint?.port !== fresh.port && 'port',
+    endpoint?.bind !== fresh.bind && 'bind',
+  ];
+  const removed = before.keys
+    .filter((key) => !now.keys.includes(key) && differing.some((one) => one === key))
+    .map((key) => ({
+      key,
+      reason: 'The key was removed, but the cluster keeps its last value.',
+      hint: 'Put the key back with the value that you want, and conclave will apply it or tell you how.',
+    }));
+  if (now.data.length === 0 || isDeepStrictEqual(before.data, now.data)) return removed;
+  const option = clusterOption(record.name);
+  const reason = 'The list of files has changed, but a start loads them only into a new cluster.';
+  const hint = `To add the keys of a file: conclave import FILE${option}\nTo delete all keys and load the list: conclave reset${option}`;
+  return [...removed, { key: 'data', reason, hint }];
+}

@@ -1,0 +1,70 @@
+/** The settings of a cluster with all defaults filled in, so that the wanted cluster can be compared with the one that exists. */
+import type { EngineName } from '../../../contracts/report/engines.js';
+import {
+  CLUSTER_SETTINGS,
+  STORED_SETTINGS,
+  type StoredSettings,
+  storedSettingsOf,
+} from '../../../contracts/settings/cluster-settings.js';
+import { DEFAULT_REPLICAS, type Sharding } from '../../../contracts/shards/slots.js';
+import type { UpRequest } from '../../api/clusters.js';
+import { type ClusterRecord, settledMembersOf } from '../registry/cluster-record.js';
+import { chooseTiming, type Timing } from './election-timing.js';
+
+export interface Shape extends Timing, StoredSettings {
+  readonly nodes: number;
+  readonly engine: EngineName;
+  readonly sharding?: Sharding | undefined;
+  readonly ephemeral: boolean;
+  /** Undefined: the next free ports. */
+  readonly basePort?: number | undefined;
+  readonly password?: string | undefined;
+}
+
+type Wanted = Pick<UpRequest, 'defaults' | 'password' | 'settings'>;
+
+export function shapeOf(record: ClusterRecord): Shape {
+  const {
+    electionTimeoutMs,
+    engine,
+    ephemeral,
+    heartbeatMs,
+    messageDelayMs = 0,
+    password,
+    sharding,
+  } = record;
+  const members = settledMembersOf(record);
+  const own = { electionTimeoutMs, engine, ephemeral, heartbeatMs, messageDelayMs, password, sharding };
+  return { ...own, ...storedSettingsOf(record), nodes: members.length, basePort: members[0]?.clientPort };
+}
+
+export function newShape({ defaults = {}, password, settings }: Wanted): Shape {
+  const { engine = CLUSTER_SETTINGS.engine.default, nodes = CLUSTER_SETTINGS.nodes.default } = defaults;
+  const tempo = settings.tempo ?? defaults.tempo ?? CLUSTER_SETTINGS.tempo.default;
+  const base = { ...chooseTiming(tempo), engine, nodes, ephemeral: false };
+  return changedShape(base, { password, settings: { ...settings, tempo } });
+}
+
+/** Keeps what the request does not set. Throws `BAD_TIMING`. */
+export function changedShape(base: Shape, { password = base.password, settings }: Wanted): Shape {
+  const { 'election-timeout': electionTimeoutMs, heartbeat, shards, tempo } = settings;
+  const {
+    replicas = base.sharding?.replicas ?? DEFAULT_REPLICAS,
+    redirects = base.sharding?.redirects ?? false,
+  } = settings;
+  const stored = STORED_SETTINGS.flatMap(({ field, name }) =>
+    settings[name] === undefined ? [] : [[field, settings[name]]],
+  );
+  return {
+    ...base,
+    ...Object.fromEntries(stored),
+    ...((tempo ?? heartbeat ?? electionTimeoutMs) !== undefined &&
+      chooseTiming(tempo ?? 'normal', heartbeat, electionTimeoutMs)),
+    nodes: settings.nodes ?? base.nodes,
+    engine: settings.engine ?? base.engine,
+    sharding: shards === undefined ? base.sharding : { shards, replicas, redirects },
+    ephemeral: settings.ephemeral || base.ephemeral,
+    basePort: settings['base-port'] ?? base.basePort,
+    password,
+  };
+}

@@ -1,0 +1,243 @@
+/** Starts a cluster, for `up`, `dev`, `restore` and temporary clusters alike: observe what exists, plan, and apply. */
+
+import { isDeepStrictEqual } from 'node:util';
+import { usageError } from '../../../base/errors/user-error.js';
+import { readPasswordFile } from '../../../base/input/password-file.js';
+import {
+  checkClusterName,
+  type UpOptions,
+  type UpPlan,
+  type UpRequest,
+  type UpResult,
+} from '../../api/clusters.js';
+import { NodesFailedError } from '../../api/control.js';
+import { operationOf } from '../../api/operation.js';
+import type { ClusterStatus } from '../../api/status.js';
+import {
+  arrangeEndpoint,
+  changeEndpoint,
+  checkEndpointPlace,
+  stopEndpoint,
+  tryStartEndpoint,
+} from '../endpoint/endpoint-process.js';
+import { findEtcd } from '../processes/etcd-settings.js';
+import { NodeEndedError } from '../processes/node-exit.js';
+import { processesBeforeStart, stopNodes } from '../processes/stop-nodes.js';
+import {
+  type ClusterRecord,
+  connectionKeyOf,
+  neededMembersOf,
+  readClusterRecord,
+  requireClusterRecord,
+} from '../registry/cluster-record.js';
+import { ENDPOINT, knownEndpoint } from '../registry/endpoint-file.js';
+import type { Home } from '../registry/home.js';
+import { changedFiles } from '../registry/loaded-files.js';
+import { type LockOwner, withOperationLock } from '../registry/operation-lock.js';
+import { endOperation } from '../registry/operations.js';
+import { removeCluster, saveClusterRecord } from '../registry/registry.js';
+import { withEndpoint } from '../state/endpoint-status.js';
+import { clusterStatus, withUnfinished } from '../state/status.js';
+import {
+  type NodesOptions,
+  ROLLBACK_GRACE_MS,
+  type RunningNodes,
+  startMissingNodes,
+  startNewNodes,
+} from './await-nodes.js';
+import { type StartContext, withInitialData } from './initial-data.js';
+import { newRecord } from './new-cluster.js';
+import { describePlan, planStart, type StartPlan } from './plan.js';
+import type { Observed } from './project-edits.js';
+
+export type StartedCluster = Omit<UpResult, 'ephemeral'> & RunningNodes;
+
+/** See `startLocked`. */
+export function bringUp(
+  context: StartContext,
+  request: UpRequest,
+  options: UpOptions,
+): Promise<StartedCluster> {
+  const { name, purpose, settings } = request;
+  checkClusterName(name);
+  // Another `up` may be loading data, which takes as long as the files require. The lines of a Procfile always wait for each other.
+  const keepsWaiting = (owner: LockOwner | null): boolean =>
+    options.isPatient &&
+    owner?.operation === 'up' &&
+    (purpose === 'dev' || (settings.data ?? readClusterRecord(context.home, name)?.data ?? []).length > 0);
+  return withOperationLock(context.home, name, 'up', { ...options, keepsWaiting }, () =>
+    startLocked(context, request, options),
+  );
+}
+
+/**
+ * Creates the cluster, or starts those nodes of an existing one that are down. The caller holds the operation lock. After a failure, a new
+ * cluster is removed again. An existing one gets its nodes stopped again, unless they have started and only a later step has failed.
+ */
+export async function startLocked(
+  context: StartContext,
+  request: UpRequest,
+  options: UpOptions,
+): Promise<StartedCluster> {
+  const { home } = context;
+  const observed = await observe(home, request.name);
+  const plan = planStart(withDefaultPassword(request, observed), observed);
+  requireNoRefusal(plan);
+  await checkEndpointPlace(home, request.name, plan.endpoint);
+  return withInitialData(context, request, plan, options, async (load) => {
+    const isNew = observed.record === null;
+    const planned = await recordOf(
+      home,
+      { ...request, ...(load && { operation: load.operation }) },
+      observed,
+      plan,
+    );
+    const nodesOptions = {
+      ...options,
+      wait: request.wait || load !== null,
+      endpointPort: plan.endpoint.port,
+    };
+    let nodes: RunningNodes | undefined;
+    try {
+      nodes = isNew
+        ? await startBesideEndpoint(context, planned, plan, nodesOptions)
+        : await startMissingNodes(context, planned, plan.nodes, nodesOptions);
+      const loaded = load === null ? nodes.record : await load.run(nodes.record);
+      const status = load === null ? nodes.status : await clusterStatus(home, loaded);
+      if (plan.endpoint.standalone) requireUpgraded(status);
+      // A command on data needs no endpoint, so it also runs if another checkout has taken the port.
+      if (request.purpose === 'wake') await tryStartEndpoint(home, request.name);
+      const endpoint =
+        request.purpose === 'wake' ? null : await changeEndpoint(home, loaded, plan.endpoint, isNew);
+      const record = saveOutcome(home, request, planned);
+      return {
+        ...nodes,
+        record,
+        outcome: isNew
+          ? 'created'
+          : observed.isStopped
+            ? 'restarted'
+            : plan.nodes.length > 0
+              ? 'completed'
+              : 'already running',
+        status: withUnfinished(home, record, withEndpoint(status, endpoint?.status ?? null)),
+        endpointChange: endpoint?.change,
+        loaded: plan.data ?? undefined,
+        changedData: await changedFiles(record, request.project?.summary.data ?? record.data ?? []),
+        unapplied: plan.unapplied,
+      };
+    } catch (error) {
+      // Nodes that have failed have exited on their own, and the others are sound.
+      const keepsNodes = !isNew && (nodes !== undefined || error instanceof NodesFailedError);
+      if (!request.rollback || keepsNodes) throw error;
+      await stopNodes(home, request.name, isNew ? [ENDPOINT, ...plan.nodes] : plan.nodes, ROLLBACK_GRACE_MS);
+      if (isNew) removeCluster(home, request.name);
+      throw isNew && error instanceof NodeEndedError ? error.afterRollback() : error;
+    }
+  });
+}
+
+/** See `Clusters.plan`. */
+export async function previewStart(home: Home, request: UpRequest): Promise<UpPlan> {
+  const observed = await observe(home, request.name);
+  return describePlan(request, observed, planStart(withDefaultPassword(request, observed), observed));
+}
+
+async function observe(home: Home, name: string): Promise<Observed> {
+  const record = readClusterRecord(home, name);
+  const ids = record === null ? [] : neededMembersOf(record);
+  const processes = record && (await processesBeforeStart(home, record, [...ids, ENDPOINT]));
+  const isRunning = (id: string): boolean => (processes?.get(id) ?? []).length > 0;
+  const down = ids.filter((id) => !isRunning(id));
+  const endpoint = knownEndpoint(home, name);
+  return {
+    record,
+    endpoint,
+    isEndpointRunning: isRunning(ENDPOINT),
+    down,
+    isStopped: down.length === ids.length,
+  };
+}
+
+/** The file may be a pipe, so it is read only if a new cluster needs it. */
+function withDefaultPassword(request: UpRequest, { record }: Observed): UpRequest {
+  const file = request.defaults?.['password-file'];
+  return record === null && request.password === undefined && file
+    ? { ...request, password: readPasswordFile(file) }
+    : request;
+}
+
+function requireNoRefusal({ refused }: StartPlan): void {
+  if (refused.length === 0) return;
+  const [reasons, hints] = [refused.map(({ reason }) => reason), new Set(refused.map(({ hint }) => hint))];
+  throw usageError('CLUSTER_DIFFERS', reasons.join('\n'), [...hints].join('\n'));
+}
+
+/** The record is saved before any node starts. So it has to say by then that the cluster stops with its users. */
+async function recordOf(
+  home: Home,
+  request: UpRequest,
+  observed: Observed,
+  plan: StartPlan,
+): Promise<ClusterRecord> {
+  const { purpose, settings } = request;
+  const etcdProgram =
+    observed.record && settings['etcd-binary'] && findEtcd(settings['etcd-binary'], process.env);
+  const record = observed.record ?? (await newRecord(home, request, plan));
+  const startsForUser =
+    (purpose === 'dev' || purpose === 'wake') && observed.isStopped && !observed.isEndpointRunning;
+  return {
+    ...record,
+    ...plan.changes,
+    ...(etcdProgram && { etcdProgram }),
+    ...(startsForUser && { dev: { users: record.dev?.users ?? [], stopsAfterLast: true } }),
+  };
+}
+
+/** No client knows a port that conclave chooses, so such an endpoint can start beside the nodes. A later step reports its failure. */
+async function startBesideEndpoint(
+  context: StartContext,
+  record: ClusterRecord,
+  { data, endpoint }: StartPlan,
+  options: NodesOptions,
+): Promise<RunningNodes> {
+  const starting = startNewNodes(context, record, options);
+  if (data === null && endpoint.port === undefined && readClusterRecord(context.home, record.name) !== null)
+    await Promise.allSettled([starting, arrangeEndpoint(context.home, record, endpoint)]);
+  const nodes = await starting;
+  // The nodes have moved to other ports, which the endpoint must know before its first client.
+  if (connectionKeyOf(nodes.record) !== connectionKeyOf(record))
+    await stopEndpoint(context.home, record.name);
+  return nodes;
+}
+
+/** It is the node that answers a client of the endpoint, and one of an earlier release always calls itself a cluster. */
+function requireUpgraded({ cluster, otherVersions = [] }: ClusterStatus): void {
+  const older = otherVersions.find(({ command }) => command !== null);
+  if (older === undefined) return;
+  throw usageError(
+    'CLUSTER_DIFFERS',
+    `The cluster "${cluster}" still runs conclave ${older.version} on ${older.nodes.join(', ')}, so it cannot become standalone yet.`,
+    `Upgrade it first: ${older.command}`,
+  );
+}
+
+/** A start that has waited for the cluster is also the last step of a recovery. */
+function saveOutcome(
+  home: Home,
+  { name, project, purpose, wait }: UpRequest,
+  planned: ClusterRecord,
+): ClusterRecord {
+  const present = requireClusterRecord(home, name);
+  const { etcdProgram } = planned;
+  const record = {
+    ...present,
+    ...(etcdProgram && { etcdProgram }),
+    ...(project && { project: project.summary }),
+    ...(present.dev && purpose === undefined && { dev: undefined }),
+    ...(present.isResting && { isResting: undefined }),
+  };
+  if (!isDeepStrictEqual(record, present)) saveClusterRecord(home, record);
+  const recovery = wait ? operationOf(record, 'recover') : undefined;
+  return recovery === undefined ? record : endOperation(home, record, recovery);
+}

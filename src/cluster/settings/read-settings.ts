@@ -1,0 +1,65 @@
+/** Parses and checks the settings of a cluster, whoever has set them. All functions throw usage errors. */
+import { resolve } from 'node:path';
+import { parseChoice } from '../../base/errors/did-you-mean.js';
+import { usageError } from '../../base/errors/user-error.js';
+import { parsePath } from '../../base/input/user-file.js';
+import { parseBindAddress } from '../../base/system/bind-address.js';
+import { durationOf, parseWhole } from '../../base/text/duration.js';
+import { parseSize } from '../../base/text/numbers.js';
+import { shellWord } from '../../base/text/shell-word.js';
+import {
+  type ClusterSettings,
+  type Setting,
+  settingsFor,
+} from '../../contracts/settings/cluster-settings.js';
+import { checkEndpointChoice } from '../api/endpoint.js';
+import { asFlag, type Spelling, shardingOf } from '../api/sharding.js';
+
+/** Parses one value, or one item of a list. A switch has no text. */
+export function parseSettingValue({ noun = 'size', value }: Setting, text: string): number | string {
+  switch (value.type) {
+    case 'count':
+    case 'port':
+      return parseWhole(text, value.minimum, value.maximum);
+    case 'milliseconds':
+      return parseWhole(text, value.minimum, value.maximum, (duration) => durationOf(duration, 1));
+    case 'size': {
+      const bytes = parseSize(text);
+      if (bytes >= value.minimum && bytes <= value.maximum) return bytes;
+      const range = `at least ${value.minimum / 2 ** 10}kb and at most ${value.maximum / 2 ** 30}gb`;
+      throw usageError(
+        'BAD_SIZE',
+        `A ${noun} must be ${range}, not ${bytes} bytes.`,
+        'Examples: 512mb, 2gb.',
+      );
+    }
+    case 'choice':
+      return parseChoice(text, value.choices);
+    case 'address':
+      return parseBindAddress(text);
+    case 'files':
+      if (text.trim() !== '' && text !== '-') return resolve(parsePath(text));
+      throw usageError(
+        'BAD_PATH',
+        `"${text}" is not a file name.`,
+        'To load standard input: conclave import -',
+      );
+    default:
+      return parsePath(text);
+  }
+}
+
+/** Checks the settings against each other. */
+export function checkSettings(settings: ClusterSettings, written: Spelling = asFlag): void {
+  checkEndpointChoice(settings, shardingOf(settings, settings, written) !== undefined, written);
+}
+
+/** The flags that give these settings, quoted for a shell. Switches that are off and cannot be negated are left out. */
+export function settingWords(settings: ClusterSettings): readonly string[] {
+  return settingsFor().flatMap(([name, { value: type }]) =>
+    [settings[name] ?? []].flat().flatMap((value) => {
+      if (value === false && !('isNegatable' in type)) return [];
+      return asFlag(name, typeof value === 'string' ? shellWord(value) : value);
+    }),
+  );
+}

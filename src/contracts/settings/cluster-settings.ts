@@ -1,0 +1,259 @@
+/**
+ * The settings of a cluster. The flags of every command that starts one, the keys of a project's file and their schema, the options of
+ * `startCluster`, the stored record, the configuration of a node, and the table in the manual are all made from this table.
+ */
+import { ENGINE_NAMES, type EngineName } from '../report/engines.js';
+import { DEFAULT_REPLICAS, SHARDS_MAX } from '../shards/slots.js';
+
+/** They all run on one machine. */
+export const NODES_MAX = 9;
+export const TIMING_MS_MAX = 600_000;
+/** Lower ports are reserved for root. */
+export const PORT_MIN = 1024;
+export const PORT_MAX = 65_535;
+
+export const TEMPOS = ['normal', 'slow'] as const;
+/** `slow` lengthens every timeout, so that people can follow an election. */
+export type Tempo = (typeof TEMPOS)[number];
+
+export type ValueType =
+  | { readonly type: 'switch'; readonly isNegatable?: true }
+  | {
+      readonly type: 'count' | 'port' | 'milliseconds' | 'size';
+      readonly minimum: number;
+      readonly maximum: number;
+    }
+  | { readonly type: 'choice'; readonly choices: readonly string[] }
+  | { readonly type: 'address' | 'file' | 'files' };
+
+/** Who sets a setting. `run` includes `explore`, and `file` is that of a project. */
+export type Setter = 'up' | 'dev' | 'restore' | 'file' | 'run' | 'library';
+
+/** When a changed value applies to a cluster that exists, in the words of the manual. */
+export const CHANGES = {
+  'at once': 'at once; clients connect again',
+  restart: 'when the cluster starts after a stop',
+  members: 'when you add or remove nodes',
+  rebuild: 'when you restore the cluster from a backup',
+  reset: 'when you reset the cluster',
+  never: 'never',
+} as const;
+
+export interface Setting {
+  readonly value: ValueType;
+  readonly description: string;
+  /** For the setters to which `description` does not apply. */
+  readonly descriptionFor?: Readonly<Partial<Record<Setter, string>>>;
+  /** The value of a new cluster, unless the user has configured another. */
+  readonly default?: boolean | number | string;
+  readonly changes: keyof typeof CHANGES;
+  /**
+   * The name under which the value is stored in `cluster.json`, and reaches each node in its `NodeConfiguration`. A setting without one
+   * needs code of its own in `cluster/local/start`.
+   */
+  readonly field?: string;
+  /** How messages refer to it, as in "running with another memory limit". The default is its name. */
+  readonly noun?: string;
+  /** The setters that cannot set it, each with the reason. */
+  readonly notFor?: Readonly<Partial<Record<Setter, string>>>;
+  /** The engines that refuse it, each with its message. */
+  readonly refusedBy?: Readonly<Partial<Record<EngineName, string>>>;
+  /** The commands whose flag also reads a variable, such as `CONCLAVE_TEMPO` for `tempo`. */
+  readonly hasVariable?: 'all' | 'except run';
+}
+
+const PORT = { type: 'port', minimum: PORT_MIN, maximum: PORT_MAX } as const;
+const ALWAYS_SYNCS = 'a cluster that keeps its data always syncs';
+
+const TABLE = {
+  nodes: {
+    value: { type: 'count', minimum: 1, maximum: NODES_MAX },
+    description: `Number of nodes in a new cluster, 1 to ${NODES_MAX} (default: 3).`,
+    default: 3,
+    changes: 'members',
+    hasVariable: 'all',
+  },
+  engine: {
+    value: { type: 'choice', choices: ENGINE_NAMES },
+    description:
+      'Consensus engine of a new cluster: raft has a leader and one log; paxos decides each key separately; etcd runs an etcd cluster behind the nodes.',
+    default: 'raft',
+    changes: 'rebuild',
+    hasVariable: 'all',
+  },
+  shards: {
+    value: { type: 'count', minimum: 1, maximum: SHARDS_MAX },
+    description: `Split the keys of a new cluster into this many shards, each a Raft group on some of the nodes; 1 to ${SHARDS_MAX}.`,
+    changes: 'rebuild',
+  },
+  replicas: {
+    value: { type: 'count', minimum: 1, maximum: NODES_MAX },
+    description: `With --shards, the number of nodes that have each shard (default: ${DEFAULT_REPLICAS}).`,
+    default: DEFAULT_REPLICAS,
+    changes: 'rebuild',
+  },
+  redirects: {
+    value: { type: 'switch' },
+    description: 'With --shards, answer MOVED as Redis Cluster does, instead of forwarding.',
+    changes: 'rebuild',
+  },
+  standalone: {
+    value: { type: 'switch', isNegatable: true },
+    description:
+      'Add the endpoint, and let it answer as one ordinary Redis, for clients that are not written for a cluster. It stays until --no-standalone. Not with --shards.',
+    descriptionFor: {
+      run: 'Give the command the endpoint, and let it answer as one ordinary Redis, for clients that are not written for a cluster. Not with --shards.',
+    },
+    changes: 'at once',
+  },
+  endpoint: {
+    value: { type: 'switch', isNegatable: true },
+    description:
+      'Add one port for the whole cluster, which passes each connection to a node that can serve. It stays until --no-endpoint.',
+    descriptionFor: {
+      run: 'Give the command one address that survives the loss of a node (default: only with --chaos or --schedule, and for exploring).',
+    },
+    changes: 'at once',
+  },
+  port: {
+    value: PORT,
+    description:
+      'Add the endpoint, on this port of localhost, such as 6379. It is an error if the port is taken (default: a free port).',
+    changes: 'at once',
+  },
+  bind: {
+    value: { type: 'address' },
+    description:
+      'Add the endpoint, and let it also listen on this IP address, such as 0.0.0.0 for applications in containers. Beyond loopback, it needs a password.',
+    descriptionFor: {
+      file: 'Add the endpoint, and let it also listen on this loopback address, such as 127.0.0.2.',
+    },
+    changes: 'at once',
+  },
+  ephemeral: {
+    value: { type: 'switch' },
+    description: 'Delete the cluster and its data at "conclave down"; both survive a reboot.',
+    changes: 'rebuild',
+    notFor: {
+      file: '"down" would then delete data without asking',
+      dev: 'its cluster keeps the data',
+      run: 'a temporary cluster is deleted anyway',
+      library: 'a temporary cluster is deleted anyway',
+    },
+  },
+  'base-port': {
+    value: PORT,
+    description:
+      'First client port of a new cluster; peer ports start 100 higher, those of etcd 200 (default: the first free ports from the base-port setting, 7401).',
+    descriptionFor: {
+      run: 'First client port; peer ports start 100 higher, those of etcd 200 (default: free ports).',
+    },
+    changes: 'rebuild',
+  },
+  heartbeat: {
+    value: { type: 'milliseconds', minimum: 1, maximum: TIMING_MS_MAX },
+    description: 'Heartbeat interval in milliseconds, or with a unit.',
+    changes: 'restart',
+  },
+  'election-timeout': {
+    value: { type: 'milliseconds', minimum: 2, maximum: TIMING_MS_MAX },
+    description: 'Minimum election timeout in milliseconds; each timeout is random, up to twice this.',
+    changes: 'restart',
+  },
+  'max-memory': {
+    // A smaller number most likely lacks its unit. A larger one most likely has the wrong unit, and would limit nothing.
+    value: { type: 'size', minimum: 64 * 2 ** 10, maximum: 512 * 2 ** 30 },
+    description:
+      'Memory for the keys and values of each node, such as 512mb; beyond it, writes that add data are rejected (default: a share of the memory of this machine or container).',
+    changes: 'restart',
+    field: 'dataBytesMax',
+    noun: 'memory limit',
+    refusedBy: { etcd: 'A memory limit does not apply to etcd, which has a quota of its own.' },
+  },
+  'etcd-binary': {
+    value: { type: 'file' },
+    description: 'The etcd program, for --engine etcd (default: the one on the path).',
+    changes: 'restart',
+    notFor: { file: 'a project must not choose a program to run' },
+  },
+  tempo: {
+    value: { type: 'choice', choices: TEMPOS },
+    description: 'Speed of heartbeats and elections; slow makes them easy to follow.',
+    default: 'normal',
+    changes: 'restart',
+    hasVariable: 'except run',
+  },
+  'password-file': {
+    value: { type: 'file' },
+    description:
+      'File with the password that clients must send; "-" reads standard input. Warns if other users can read the file. Replaces the password of a stopped cluster.',
+    descriptionFor: {
+      run: 'File with the password that clients must send; "-" reads standard input. The command finds it in REDIS_URL and REDIS_PASSWORD.',
+    },
+    changes: 'restart',
+    notFor: { library: 'it has the option "password" instead' },
+    hasVariable: 'except run',
+  },
+  data: {
+    value: { type: 'files' },
+    description: 'File of Redis commands, or a backup, that fills a new cluster. Can be repeated.',
+    changes: 'reset',
+    notFor: { restore: 'the backup takes its place' },
+  },
+  sync: {
+    value: { type: 'switch' },
+    description: 'Sync each write to disk before acknowledging it, as a cluster of "conclave up" does.',
+    changes: 'never',
+    notFor: { up: ALWAYS_SYNCS, dev: ALWAYS_SYNCS, restore: ALWAYS_SYNCS, file: ALWAYS_SYNCS },
+  },
+} as const satisfies Readonly<Record<string, Setting>>;
+
+type Table = typeof TABLE;
+export type ClusterSettingName = keyof Table;
+
+export const CLUSTER_SETTINGS: Table & Readonly<Record<ClusterSettingName, Setting>> = TABLE;
+
+type ValueOf<Type extends ValueType> = Type extends { readonly choices: readonly (infer Choice)[] }
+  ? Choice
+  : Type extends { readonly minimum: number }
+    ? number
+    : Type['type'] extends 'switch'
+      ? boolean
+      : Type['type'] extends 'files'
+        ? readonly string[]
+        : string;
+
+/** Parsed values. Durations are in milliseconds and sizes in bytes. */
+export type ClusterSettings = {
+  readonly [Name in ClusterSettingName]?: ValueOf<Table[Name]['value']> | undefined;
+};
+
+export type SettableBy<Who extends Setter> = {
+  [Name in ClusterSettingName]: Table[Name] extends { readonly notFor: Record<Who, string> } ? never : Name;
+}[ClusterSettingName];
+
+/** The settings that have a `field`, by that name. */
+export type StoredSettings = {
+  readonly [Name in ClusterSettingName as Table[Name] extends { readonly field: infer Field extends string }
+    ? Field
+    : never]?: ClusterSettings[Name];
+};
+
+/** In the order of the table. Without a setter, all of them. */
+export function settingsFor(setter?: Setter): readonly (readonly [ClusterSettingName, Setting])[] {
+  const all = Object.entries(TABLE) as [ClusterSettingName, Setting][];
+  return all.filter(([, { notFor }]) => setter === undefined || notFor?.[setter] === undefined);
+}
+
+/** The settings that have a `field`, each with the type of its value in JSON. */
+export const STORED_SETTINGS = settingsFor().flatMap(([name, { field, value }]) => {
+  const type = value.type === 'switch' ? 'boolean' : 'minimum' in value ? 'number' : 'string';
+  return field === undefined ? [] : [{ name, field: field as keyof StoredSettings, type } as const];
+});
+
+/** Copies the stored settings out of a record or a configuration. */
+export function storedSettingsOf(source: StoredSettings): StoredSettings {
+  return Object.fromEntries(
+    STORED_SETTINGS.flatMap(({ field }) => (source[field] === undefined ? [] : [[field, source[field]]])),
+  );
+}

@@ -1,0 +1,199 @@
+/** The plan of a start, for every setting. No node runs here. */
+import { describe, expect, test } from 'vitest';
+import type { UpRequest } from '../../../../src/cluster/api/clusters.js';
+import type { ClusterRecord } from '../../../../src/cluster/local/registry/cluster-record.js';
+import { describePlan, planStart } from '../../../../src/cluster/local/start/plan.js';
+import {
+  CLUSTER_SETTINGS,
+  type ClusterSettings,
+  STORED_SETTINGS,
+  settingsFor,
+} from '../../../../src/contracts/settings/cluster-settings.js';
+import { clusterRecord } from '../cluster-record.js';
+
+const IDS = ['n1', 'n2', 'n3'];
+const MEMBERS = IDS.map((id, at) => ({ id, host: '127.0.0.1', clientPort: 7401 + at }));
+const SHARDED = { sharding: { shards: 16, replicas: 3, redirects: false } };
+const SUMMARY = { folder: '/shop', keys: [], data: [] };
+
+function planOf(
+  state: 'new' | 'running' | 'stopped',
+  request: Partial<UpRequest>,
+  record: Partial<ClusterRecord> = {},
+) {
+  const observed = {
+    record: state === 'new' ? null : clusterRecord(MEMBERS, record),
+    endpoint: state === 'new' ? null : { port: 7404, standalone: false, bind: undefined },
+    isEndpointRunning: state === 'running',
+    down: state === 'stopped' ? IDS : [],
+    isStopped: state !== 'running',
+  };
+  const whole = { name: 'default', settings: {}, wait: true, rollback: true, ...request };
+  const plan = planStart(whole, observed);
+  return { ...plan, texts: describePlan(whole, observed, plan).steps.map(({ text }) => text) };
+}
+
+interface Change {
+  readonly settings: ClusterSettings;
+  readonly record?: Partial<ClusterRecord>;
+  /** A part of the step that applies it, or of the reason against it. */
+  readonly says: string;
+  readonly changes?: Partial<ClusterRecord>;
+}
+
+/** A setting with a `field` needs no row: its row is made from the table. */
+const CHANGES: Record<string, Change> = {
+  nodes: { settings: { nodes: 5 }, says: 'it has 3 nodes, not 5' },
+  engine: { settings: { engine: 'paxos' }, says: 'it runs raft, not paxos' },
+  shards: { settings: { shards: 8 }, record: SHARDED, says: 'it has 16 shards, not 8' },
+  replicas: { settings: { shards: 16, replicas: 5 }, record: SHARDED, says: 'have 3 replicas, not 5' },
+  redirects: { settings: { shards: 16, redirects: true }, record: SHARDED, says: 'does not redirect' },
+  standalone: { settings: { standalone: true }, says: 'Restart the standalone endpoint on port 7404.' },
+  endpoint: { settings: { endpoint: false }, says: 'Remove the endpoint.' },
+  port: { settings: { port: 6379 }, says: 'Restart the endpoint on port 6379.' },
+  bind: { settings: { bind: '127.0.0.2' }, says: 'Restart the endpoint on port 7404, also at 127.0.0.2.' },
+  ephemeral: { settings: { ephemeral: true }, says: 'it is not ephemeral' },
+  'base-port': { settings: { 'base-port': 9000 }, says: 'its ports start at 7401, not 9000' },
+  heartbeat: {
+    settings: { heartbeat: 100 },
+    says: 'a heartbeat of 50 ms',
+    changes: { heartbeatMs: 100, electionTimeoutMs: 600 },
+  },
+  'election-timeout': {
+    settings: { 'election-timeout': 900 },
+    says: 'an election timeout of 300 ms',
+    changes: { electionTimeoutMs: 900 },
+  },
+  tempo: { settings: { tempo: 'slow' }, says: 'a heartbeat of 50 ms', changes: { messageDelayMs: 500 } },
+  'password-file': {
+    settings: { 'password-file': '/secret' },
+    says: 'running with no password',
+    changes: { password: 'sesame' },
+  },
+  ...Object.fromEntries(
+    STORED_SETTINGS.map(({ field, name, type }) => {
+      const value = { boolean: true, number: 2 ** 20, string: 'x' }[type];
+      return [
+        name,
+        { settings: { [name]: value }, says: 'running with another', changes: { [field]: value } },
+      ];
+    }),
+  ),
+};
+
+test('every setting of up is tried here', () => {
+  expect([...Object.keys(CHANGES), 'data', 'etcd-binary'].sort()).toEqual(
+    settingsFor('up')
+      .map(([name]) => name)
+      .sort(),
+  );
+});
+
+describe.each(['running', 'stopped'] as const)('on a %s cluster', (state) => {
+  const usual = planOf(state, {}).texts;
+
+  test('no setting means no change', () => {
+    expect(usual).toEqual(
+      state === 'running' ? [] : ['Start n1, n2, n3.', 'Start the endpoint on port 7404.'],
+    );
+  });
+
+  test.each(Object.entries(CHANGES))(
+    '%s changes when the table says',
+    (name, { changes, record, says, settings }) => {
+      const when = CLUSTER_SETTINGS[name as keyof ClusterSettings].changes;
+      const request = { settings, password: settings['password-file'] && 'sesame' };
+      const byFlag = planOf(state, request, record);
+      const byFile = planOf(
+        state,
+        { ...request, project: { summary: SUMMARY, usedKeys: Object.keys(settings) } },
+        record,
+      );
+      if (when === 'at once' || (when === 'restart' && state === 'stopped')) {
+        expect(byFlag).toMatchObject({ refused: [], unapplied: [], changes: changes ?? {} });
+        expect(byFlag.texts).toContain(when === 'at once' ? says : `Change ${name}.`);
+        expect(byFile).toEqual(byFlag);
+        return;
+      }
+      const difference = {
+        reason: expect.stringContaining(says),
+        hint: expect.stringContaining('conclave '),
+      };
+      expect(byFlag).toMatchObject({ refused: [difference], texts: [] });
+      expect(byFile).toMatchObject({ refused: [], unapplied: [difference], texts: usual });
+      expect(byFile.changes).toEqual({});
+    },
+  );
+
+  test('the values that it has are no change', () => {
+    const settings = {
+      nodes: 3,
+      engine: 'raft',
+      shards: 16,
+      replicas: 3,
+      tempo: 'normal',
+      'base-port': 7401,
+    } as const;
+    for (const password of ['same', undefined])
+      expect(planOf(state, { settings, password }, { ...SHARDED, password: 'same' })).toMatchObject({
+        refused: [],
+        texts: usual,
+        shape: { password: 'same' },
+      });
+  });
+
+  test('data is loaded only if the first load is unfinished', () => {
+    const settings = { data: ['/keys.redis'] };
+    const operations = [{ kind: 'load', command: 'conclave up', endpoint: { standalone: true } }] as const;
+    expect(planOf(state, { settings }).data).toBeNull();
+    expect(planOf(state, { settings }, { operations })).toMatchObject({
+      ...settings,
+      endpoint: { standalone: true },
+    });
+    expect(planOf(state, { purpose: 'wake' }, { operations }).data).toBeNull();
+  });
+
+  test('only a cluster with etcd takes another program', () => {
+    const settings = { 'etcd-binary': '/bin/etcd' };
+    expect(planOf(state, { settings }).refused).toMatchObject([{ key: 'etcd-binary' }]);
+    expect(planOf(state, { settings }, { engine: 'etcd', etcdProgram: '/old' }).texts).toContain(
+      'Change etcd-binary.',
+    );
+  });
+});
+
+test('no plan shows a password', () => {
+  const { refused } = planOf('running', { password: 'new' }, { password: 'old' });
+  expect(refused).toMatchObject([{ reason: expect.stringContaining('a different password') }]);
+  expect(JSON.stringify(refused)).not.toContain('old');
+});
+
+test('the advice for other shards keeps the data', () => {
+  expect(planOf('running', { settings: { shards: 1 } }).refused).toMatchObject([
+    {
+      reason: expect.stringContaining('has no shards'),
+      hint: expect.stringContaining('conclave move --from default'),
+    },
+  ]);
+});
+
+test('a new cluster is checked against the engine and size of the defaults', () => {
+  const { sharding } = planOf('new', { settings: { shards: 4 }, defaults: { nodes: 1 } }).shape;
+  expect(sharding).toEqual({ shards: 4, replicas: 3, redirects: false });
+  expect(() => planOf('new', { settings: { shards: 4, replicas: 5 } })).toThrow('need 5 nodes');
+  expect(() => planOf('new', { settings: { shards: 4 }, defaults: { engine: 'paxos' } })).toThrow(
+    'Only a Raft cluster',
+  );
+  expect(() => planOf('new', { settings: { 'max-memory': 2 ** 20, engine: 'etcd' } })).toThrow(
+    'does not apply to etcd',
+  );
+});
+
+test('dev gives a new cluster its endpoint after the data', () => {
+  expect(planOf('new', { purpose: 'dev', settings: { nodes: 1, data: ['/keys.redis'] } }).texts).toEqual([
+    'Create the raft cluster "default" with 1 node.',
+    'Start n1.',
+    'Load /keys.redis.',
+    'Add the standalone endpoint on a free port.',
+  ]);
+});
