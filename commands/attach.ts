@@ -1,6 +1,7 @@
 /** `conclave attach`. */
 import { boolean, custom, string } from '@oclif/core/flags';
 import type { AttachResult } from '../src/cluster/api/clusters.js';
+import { clusterOption } from '../src/cluster/api/clusters.js';
 import { BaseCommand } from '../src/ui/cli/base-command.js';
 import { attachRequest, formatAttachResult, parseEndpoints } from '../src/ui/cli/clusters/attach-text.js';
 import { fileFlag, reading } from '../src/ui/cli/flags/value-flags.js';
@@ -58,7 +59,9 @@ Exits with code 1 if no member of etcd can be used.`;
     const result = await this.context.interruptible((signal) =>
       this.clusters.attach(request, { timeoutMs: this.timeoutMs(flags), signal }),
     );
-    this.print(formatAttachResult(request, result, this.paint));
+    this.print(
+      formatAttachResult(request, result, this.paint, clusterOption(this.clusters.named(request.name))),
+    );
     return result;
   }
 }

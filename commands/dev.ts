@@ -56,7 +56,7 @@ Exits with the code of the command, with 128 plus the number of the signal that 
     try {
       const result = await this.context.interruptible((signal) => this.start(request, flags, signal));
       this.remark(formatLoaded(result.loaded ?? []));
-      this.remarkOn(request, result);
+      this.remarkOn(request, flags, result);
       // A signal during the last step of the start must not be lost.
       if (this.context.interruption !== null) throw new InterruptedError('Interrupted.');
       const backend = this.backend(flags);
@@ -70,7 +70,7 @@ Exits with the code of the command, with 128 plus the number of the signal that 
       const { interruption } = await this.runCommand({ command, stdio, environment });
       // After Ctrl-C, a detached process is no daemon that is still starting.
       const daemons = await use.handOver(mark, interruption === null);
-      if (daemons !== null) this.remark(describeDaemons(name, daemons));
+      if (daemons !== null) this.remark(describeDaemons(backend, daemons));
     } finally {
       if (await use.leave()) this.remark(`Stopped cluster "${name}". Its data is kept.\n`);
     }
@@ -115,8 +115,9 @@ Exits with the code of the command, with 128 plus the number of the signal that 
   }
 }
 
-function describeDaemons(name: string, { clients, running }: Daemons): string {
-  const stop = `To stop it now: conclave down${clusterOption(name)}`;
+function describeDaemons(backend: Backend, { clients, running }: Daemons): string {
+  const { name } = backend;
+  const stop = `To stop it now: conclave down${clusterOption(backend)}`;
   return clients.length > 0
     ? `Cluster "${name}" keeps running while process ${clients[0]}, which your command started, is its client. ${stop}\n`
     : `Your command has left process ${running[0]} running. If it connects within ${DAEMON_CONNECT_MS / 1000} s, cluster "${name}" keeps running for it. ${stop}\n`;

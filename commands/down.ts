@@ -16,6 +16,8 @@ interface DownFlags extends GlobalFlags {
   readonly yes: boolean;
 }
 
+import { clusterOption } from '../src/cluster/api/clusters.js';
+
 export default class Down extends BaseCommand {
   static override summary = 'Stop a cluster.';
   static override description =
@@ -119,7 +121,7 @@ export default class Down extends BaseCommand {
   private async stop(backend: Backend, flags: DownFlags): Promise<DownResult> {
     const wipe = flags['keep-files'] ? 'keep files' : flags.wipe === true;
     const result = await controlOf(backend).takeDown(wipe, { timeoutMs: this.timeoutMs(flags) });
-    this.print(formatDownResult(result));
+    this.print(formatDownResult(result, clusterOption(backend)));
     return result;
   }
 }

@@ -1,5 +1,6 @@
 /** `conclave env`. */
 import { option } from '@oclif/core/flags';
+import { clusterOption } from '../src/cluster/api/clusters.js';
 import { environmentOf } from '../src/cluster/api/environment.js';
 import { BaseCommand } from '../src/ui/cli/base-command.js';
 import {
@@ -40,7 +41,8 @@ export default class Env extends BaseCommand {
     this.print(exportText(variables, flags.shell));
     if (flags.shell === 'dotenv') this.remark(dotenvWarning(variables));
     if (backend.stopsWhenIdle) this.remark(idleWarning(backend));
-    if (backend.endpointPort !== null) this.remark(stoppedWarning(await backend.describe()));
+    if (backend.endpointPort !== null)
+      this.remark(stoppedWarning(await backend.describe(), clusterOption(backend)));
     return variables;
   }
 }

@@ -61,8 +61,8 @@ Returns when the cluster has all keys; connect applications only then. After a f
       return runRestore(this.clusters, { ...request, up }, signal, progress);
     });
     const { archive, expired, keys, up } = restored;
-    this.print(formatRestored(restored) + formatUpResult(up, this.paint));
-    this.remarkOn(wanted, up);
+    this.print(formatRestored(restored) + formatUpResult(up, this.paint, this.optionFor(wanted, flags)));
+    this.remarkOn(wanted, flags, up);
     const warnings = restoreWarnings(restored);
     for (const warning of warnings) this.remark(`Warning: ${warning}\n`);
     return {

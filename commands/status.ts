@@ -1,6 +1,7 @@
 /** `conclave status`. */
 import { boolean } from '@oclif/core/flags';
 import type { Backend } from '../src/cluster/api/backend.js';
+import { clusterOption } from '../src/cluster/api/clusters.js';
 import type { ClusterStatus } from '../src/cluster/api/status.js';
 import { BaseCommand } from '../src/ui/cli/base-command.js';
 import { formatStatus } from '../src/ui/cli/clusters/status-text.js';
@@ -33,7 +34,7 @@ export default class Status extends BaseCommand {
       return undefined;
     }
     const status = await query();
-    this.print(formatStatus(status, this.paint));
+    this.print(formatStatus(status, this.paint, clusterOption(backend)));
     return status;
   }
 

@@ -53,10 +53,8 @@ Nodes that cannot start are reported, and the others keep running. Exits with co
       return plan;
     }
     const result = await this.context.interruptible((signal) => this.start(request, flags, signal));
-    this.print(
-      formatUpResult(result, this.paint, request.project && flags.cluster === undefined ? '' : undefined),
-    );
-    this.remarkOn(request, result);
+    this.print(formatUpResult(result, this.paint, this.optionFor(request, flags)));
+    this.remarkOn(request, flags, result);
     const { failed, status, unapplied = [] } = result;
     return { ...status, failed, ...(request.project && { unapplied }) };
   }

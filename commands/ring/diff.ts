@@ -1,6 +1,7 @@
 /** `conclave ring diff`. */
 import { custom } from '@oclif/core/flags';
 import { usageError } from '../../src/base/errors/user-error.js';
+import { clusterOption } from '../../src/cluster/api/clusters.js';
 import { fileFlag, reading } from '../../src/ui/cli/flags/value-flags.js';
 import { type NamedNode, parseNames, parseNodes } from '../../src/ui/cli/ring/node-names.js';
 import {
@@ -58,7 +59,12 @@ On a cluster with shards, --add and --remove list the replicas that "node add" a
     );
     const backend = isOwnRing ? this.backend(flags) : null;
     if (backend?.sharding) {
-      const moving = shardChange(await backend.describe(this.timeoutMs(flags)), add ?? [], remove ?? []);
+      const moving = shardChange(
+        await backend.describe(this.timeoutMs(flags)),
+        add ?? [],
+        remove ?? [],
+        clusterOption(backend),
+      );
       this.print(formatShardChange(moving, this.paint));
       return moving;
     }

@@ -3,6 +3,7 @@
 import { UserError, usageError } from '../../base/errors/user-error.js';
 import type { EngineName, EngineTraits } from '../../contracts/report/engines.js';
 import type { ShardId, Sharding } from '../../contracts/shards/slots.js';
+import type { NamedCluster } from './clusters.js';
 import type { Condition } from './condition.js';
 import type { Control, Patience, WaitPatience } from './control.js';
 import type { Keys, KeysOptions } from './keys.js';
@@ -17,8 +18,7 @@ export interface NodeAddress {
   readonly clientPort: number;
 }
 
-export interface Backend {
-  readonly name: string;
+export interface Backend extends NamedCluster {
   readonly engine: EngineName;
   /** The capabilities of the engine. */
   readonly traits: EngineTraits;

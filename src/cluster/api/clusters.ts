@@ -7,7 +7,7 @@ import type { Sharding } from '../../contracts/shards/slots.js';
 import type { Backend } from './backend.js';
 import type { NodeFailure, Patience, StartPatience } from './control.js';
 import type { Operation } from './operation.js';
-import type { Project, Settings } from './settings.js';
+import type { Settings } from './settings.js';
 import type { ClusterStatus, EndpointStatus } from './status.js';
 
 export interface ListedCluster {
@@ -219,6 +219,8 @@ export interface Clusters {
   readonly files: { readonly folder: string; readonly settings: string; readonly history: string };
   readonly settings: Settings;
   names(): readonly string[];
+  /** For advice about a cluster that need not exist. */
+  named(name: string): NamedCluster;
   list(): Promise<readonly ListedCluster[]>;
   /** Whether `withEphemeral` has started the cluster, in any process. */
   isTemporary(name: string): boolean;
@@ -264,16 +266,15 @@ export function checkNewName(name: string, taken: readonly string[] = []): void 
   );
 }
 
-let isDefaultImplied = true;
-
-/** Within a project, advice about the cluster `default` must name it. Otherwise it would stop or delete the project's cluster. */
-export function adviseWithin(project: Project | null): void {
-  isDefaultImplied = project === null;
+export interface NamedCluster {
+  readonly name: string;
+  /** Commands without `-c` would reach a project's cluster instead, so advice must name this one even if it is `default`. */
+  readonly needsOption?: boolean | undefined;
 }
 
 /** The option that selects this cluster on a command line. */
-export function clusterOption(name: string): string {
-  return name === 'default' && isDefaultImplied ? '' : ` -c ${name}`;
+export function clusterOption({ name, needsOption }: NamedCluster): string {
+  return name === 'default' && !needsOption ? '' : ` -c ${name}`;
 }
 
 /** For clusters whose nodes cannot change. */
@@ -310,10 +311,10 @@ export function checkClusterName(name: string): void {
 }
 
 /** For everything that only the operators of the cluster can do. */
-export function notStartedHere(name: string): UserError {
+export function notStartedHere(cluster: NamedCluster): UserError {
   return new UserError(
     'NOT_SUPPORTED',
-    `conclave did not start the members of "${name}", so it does not start, stop, change or disturb them.`,
-    `Use the tools of the machines they run on. To end the connection to them: conclave detach${clusterOption(name)}`,
+    `conclave did not start the members of "${cluster.name}", so it does not start, stop, change or disturb them.`,
+    `Use the tools of the machines they run on. To end the connection to them: conclave detach${clusterOption(cluster)}`,
   );
 }

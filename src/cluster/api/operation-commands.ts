@@ -1,17 +1,17 @@
 /** The command lines that begin operations of several steps, and so finish them as well. */
 import type { BinaryString } from '../../base/resp/reply.js';
 import { shellWord } from '../../base/text/shell-word.js';
-import { clusterOption } from './clusters.js';
+import { clusterOption, type NamedCluster } from './clusters.js';
 import type { AddRequest } from './control.js';
 
-export function addCommand(cluster: string, { asLearners, count, name, weight }: AddRequest): string {
+export function addCommand(cluster: NamedCluster, { asLearners, count, name, weight }: AddRequest): string {
   const flags = `${asLearners ? ' --learner' : ''}${name === null ? '' : ` --name ${name}`}`;
   const weighted = weight === undefined ? '' : ` --weight ${weight}`;
   return `conclave node add${count === 1 ? '' : ` ${count}`}${flags}${weighted}${clusterOption(cluster)}`;
 }
 
 /** `survivor`: null lets the command find the node with the newest data. */
-export function recoverCommand(cluster: string, survivor: string | null): string {
+export function recoverCommand(cluster: NamedCluster, survivor: string | null): string {
   return `conclave recover${survivor === null ? '' : ` --from ${survivor}`}${clusterOption(cluster)}`;
 }
 

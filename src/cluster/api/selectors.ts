@@ -23,6 +23,8 @@ import type { ShardStatus } from './status.js';
 export interface SelectorContext {
   /** The name of the cluster. */
   readonly cluster: string;
+  /** See `NamedCluster`. */
+  readonly needsOption?: boolean | undefined;
   /** All members, in order. */
   readonly members: readonly string[];
   /** The members that vote: only they can be a minority or a majority. */
@@ -85,7 +87,7 @@ export function resolveSelector(selector: string, context: SelectorContext): rea
   throw new UserError(
     'NO_NODE_MATCHES',
     `No node matches "${selector}" for this action right now.`,
-    `See: conclave status${clusterOption(context.cluster)}`,
+    `See: conclave status${clusterOption({ ...context, name: context.cluster })}`,
   );
 }
 
@@ -105,7 +107,7 @@ function resolveInShard({ shard, word }: ShardSelector, context: SelectorContext
   throw new UserError(
     'NO_LEADER',
     `Shard ${id} (${replicas.join(', ')}) has no leader right now.`,
-    `See: conclave status${clusterOption(cluster)}`,
+    `See: conclave status${clusterOption({ ...context, name: cluster })}`,
   );
 }
 
@@ -140,7 +142,7 @@ function requireLeader(context: SelectorContext): string {
   throw new UserError(
     'NO_LEADER',
     'The cluster has no leader right now.',
-    `Wait for one with: conclave wait --for leader${clusterOption(context.cluster)}`,
+    `Wait for one with: conclave wait --for leader${clusterOption({ ...context, name: context.cluster })}`,
   );
 }
 

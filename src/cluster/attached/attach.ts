@@ -198,7 +198,7 @@ export async function detach(home: Home, name: string, patience: Patience): Prom
       throw new UserError(
         'NOT_ATTACHED',
         `conclave itself started the nodes of "${name}", so there is nothing to detach.`,
-        `To stop them: conclave down${clusterOption(name)}`,
+        `To stop them: conclave down${clusterOption(home.named(name))}`,
       );
     }
     await stopNodes(home, name, [GATEWAY], stopGraceMs(record));

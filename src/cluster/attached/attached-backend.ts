@@ -67,7 +67,7 @@ export class AttachedBackend extends LocalBackend {
 
 function attachedControl(home: Home, backend: Backend): Control {
   const refuse = async (): Promise<never> => {
-    throw notStartedHere(backend.name);
+    throw notStartedHere(backend);
   };
   const transferTo = (target: string, patience: Patience): Promise<Leadership> =>
     transfer(home, backend, target, patience);

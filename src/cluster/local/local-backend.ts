@@ -33,6 +33,7 @@ import { LocalWatch } from './watch/local-watch.js';
 
 export class LocalBackend implements Backend {
   readonly name: string;
+  readonly needsOption: boolean | undefined;
   readonly engine: EngineName;
   readonly traits: EngineTraits;
   readonly sharding: Sharding | null;
@@ -44,6 +45,7 @@ export class LocalBackend implements Backend {
     private readonly opened: ClusterRecord,
   ) {
     this.name = opened.name;
+    this.needsOption = opened.needsOption;
     this.engine = opened.engine;
     this.traits = ENGINES[opened.engine];
     this.sharding = opened.sharding ?? null;
@@ -186,7 +188,7 @@ export class LocalBackend implements Backend {
     if (!(error instanceof ClientError)) return error;
     const { explainRefusal } = await import('./keys/explain-refusal.js');
     const cause = await explainRefusal(error, this.home, this.record, nodes, waitedMs);
-    return cause instanceof ClientError ? withClusterOption(cause, clusterOption(this.name)) : cause;
+    return cause instanceof ClientError ? withClusterOption(cause, clusterOption(this)) : cause;
   }
 
   private get record(): ClusterRecord {

@@ -166,7 +166,7 @@ class Upgrade {
   private async awaitHealth(): Promise<string | null> {
     const { home, options, record } = this;
     if (record.attached !== undefined) return null;
-    const hint = `An upgrade needs every node. Faults end with: conclave fault heal${clusterOption(record.name)}.`;
+    const hint = `An upgrade needs every node. Faults end with: conclave fault heal${clusterOption(record)}.`;
     // The upgrade restarts the endpoint itself, so one that is down is no obstacle.
     const healthy = {
       ...requirementOf({ type: 'healthy', text: 'healthy' }, record.engine),

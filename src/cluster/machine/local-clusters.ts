@@ -13,6 +13,7 @@ import type {
   Finding,
   ListedCluster,
   MoveNotes,
+  NamedCluster,
   StartCluster,
   UpOptions,
   UpPlan,
@@ -29,7 +30,7 @@ import {
   readClusterRecord,
   requireClusterRecord,
 } from '../local/registry/cluster-record.js';
-import { type Home, resolveHome, temporaryNameLock } from '../local/registry/home.js';
+import { Home, resolveHome, temporaryNameLock } from '../local/registry/home.js';
 import { isThere } from '../local/registry/presence.js';
 import { LocalSettings } from '../local/settings/local-settings.js';
 
@@ -37,13 +38,13 @@ export class LocalClusters implements Clusters {
   readonly files: Clusters['files'];
   readonly settings: Settings;
 
-  constructor(
-    private readonly home: Home,
-    workingDirectory = '.',
-  ) {
+  private readonly home: Home;
+
+  constructor(home: Home, workingDirectory = '.') {
     const { folder, historyFile, settingsFile } = home;
     this.files = { folder, settings: settingsFile, history: historyFile };
     this.settings = new LocalSettings(home, workingDirectory);
+    this.home = new Home(folder, (this.settings.project ?? this.settings.unusableProject) !== null);
   }
 
   /** The clusters in the home folder that the environment sets. */
@@ -53,6 +54,10 @@ export class LocalClusters implements Clusters {
 
   names(): readonly string[] {
     return listClusterNames(this.home);
+  }
+
+  named(name: string): NamedCluster {
+    return this.home.named(name);
   }
 
   async list(): Promise<readonly ListedCluster[]> {

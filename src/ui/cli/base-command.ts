@@ -161,10 +161,11 @@ export abstract class BaseCommand extends Command {
   }
 
   /** Keeps the user from taking a part of the data for all of it. */
-  protected warnOfMissingKeys({ name, operations }: Backend, isMeant = loadsFiles): void {
+  protected warnOfMissingKeys(backend: Backend, isMeant = loadsFiles): void {
+    const { name, operations } = backend;
     for (const operation of operations.filter(isMeant)) {
       this.warning(
-        `The ${operation.kind} in "${name}" is still running or did not finish, so keys may be missing.\n${visible(finishingAdvice(operation))}\nTo keep the keys as they are: conclave doctor --abandon${clusterOption(name)}`,
+        `The ${operation.kind} in "${name}" is still running or did not finish, so keys may be missing.\n${visible(finishingAdvice(operation))}\nTo keep the keys as they are: conclave doctor --abandon${clusterOption(backend)}`,
       );
     }
   }

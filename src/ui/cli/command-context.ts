@@ -8,7 +8,7 @@ import { prettyValue } from '../../base/text/json-lines.js';
 import { type Paint, painterFor } from '../../base/text/paint.js';
 import { type FormatValue, formatJson } from '../../base/text/printable.js';
 import type { Backend } from '../../cluster/api/backend.js';
-import { adviseWithin, type Clusters } from '../../cluster/api/clusters.js';
+import type { Clusters } from '../../cluster/api/clusters.js';
 import type { Keys, KeysOptions } from '../../cluster/api/keys.js';
 import { readSwitch } from '../../cluster/api/settings.js';
 import { LocalClusters } from '../../cluster/machine/local-clusters.js';
@@ -68,9 +68,7 @@ export interface CommandContext {
 export const processContext: CommandContext = {
   /** The only place that chooses the backend. */
   get clusters() {
-    const clusters = LocalClusters.of(process.env);
-    adviseWithin(clusters.settings.project ?? clusters.settings.unusableProject);
-    return clusters;
+    return LocalClusters.of(process.env);
   },
   write: writeOutput,
   writeMessage: (text) => void process.stderr.write(text),

@@ -150,7 +150,7 @@ export async function startEndpoint(home: Home, cluster: string): Promise<void> 
   if (NO_SUCH_ADDRESS.includes(answer))
     throw noSuchAddress(
       bind,
-      `To serve only this machine: conclave up${clusterOption(cluster)} --bind ${LOOPBACK}`,
+      `To serve only this machine: conclave up${clusterOption(home.named(cluster))} --bind ${LOOPBACK}`,
     );
   const problem = `The endpoint of "${cluster}" did not start`;
   if (answer !== IN_USE) {
@@ -160,7 +160,7 @@ export async function startEndpoint(home: Home, cluster: string): Promise<void> 
   throw new UserError(
     'PORT_TAKEN',
     `${problem}: ${nameListener(user)} uses port ${port}.`,
-    `${user === null ? '' : `${stopAdvice(user)}\n`}${newPortHint(cluster, settings)}`,
+    `${user === null ? '' : `${stopAdvice(user)}\n`}${newPortHint(home.named(cluster), settings)}`,
   );
 }
 

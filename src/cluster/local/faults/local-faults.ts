@@ -163,9 +163,10 @@ function newId(taken: readonly string[]): string {
 }
 
 /** Throws `NOT_SUPPORTED` if the nodes leave their data to another program. */
-function requireOwnData({ engine, name }: ClusterRecord): void {
+function requireOwnData(record: ClusterRecord): void {
+  const { engine, name } = record;
   if (ENGINES[engine].hasOwnData) return;
-  const option = clusterOption(name);
+  const option = clusterOption(record);
   throw new UserError(
     'NOT_SUPPORTED',
     `The links, disks and clocks of "${name}" are those of ${engine}, which conclave cannot disturb.`,
@@ -228,7 +229,7 @@ async function applyAt(home: Home, cluster: string, node: string, identity: Proc
   throw new UserError(
     'NODE_SILENT',
     `${node} did not apply its faults within ${APPLIED_MS_MAX / 1000} s.`,
-    `It applies them once it is less busy. To see whether it has: conclave status${clusterOption(cluster)}`,
+    `It applies them once it is less busy. To see whether it has: conclave status${clusterOption(home.named(cluster))}`,
   );
 }
 

@@ -43,7 +43,7 @@ export function addNodes(
     const record = requireClusterRecord(home, cluster);
     if (request.asLearners) checkLearners(record);
     checkWeight(record, request);
-    const command = addCommand(cluster, request);
+    const command = addCommand(context.home.named(cluster), request);
     const earlier = earlierChange(record, (one) => one.command === command);
     if (earlier === undefined) checkSize(record, request.count);
     const change = earlier ?? { kind: 'node add', command, joining: [], nodes: [] };
@@ -121,7 +121,7 @@ function checkSize(record: ClusterRecord, added: number): void {
   throw usageError(
     'TOO_MANY_NODES',
     `A cluster has at most ${NODES_MAX} nodes, and "${record.name}" has ${count}.`,
-    `To put a new node in the place of another one: conclave node replace NODE${clusterOption(record.name)}`,
+    `To put a new node in the place of another one: conclave node replace NODE${clusterOption(record)}`,
   );
 }
 

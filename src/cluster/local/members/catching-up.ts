@@ -57,7 +57,7 @@ function endedError({ home, record }: RequestContext, { member: { id }, process 
     `${id} ${what}, so it cannot catch up with the others${fatal === null ? '' : `: ${fatal.message}`}.`,
     isNew
       ? 'Run the command again to try it with another node.'
-      : `Start it first: conclave node start ${id}${clusterOption(record.name)}`,
+      : `Start it first: conclave node start ${id}${clusterOption(record)}`,
   );
 }
 

@@ -80,7 +80,7 @@ export function changeNodes(
     const ids =
       earlier?.nodes ??
       (await resolveSelectors(home, withForeignMembers(record, known), [selector], options.timeoutMs));
-    const command = `conclave ${kind} ${ids.join()}${clusterOption(cluster)}`;
+    const command = `conclave ${kind} ${ids.join()}${clusterOption(context.home.named(cluster))}`;
     const change: MemberChange = { kind, command, joining: [], nodes: ids, selector };
     const { already, finish, isDone, outcome } = PROCEDURES[action];
     const due = ids.filter((id) => !isDone(known, [id]));
@@ -156,13 +156,14 @@ function withForeignMembers(record: ClusterRecord, known: readonly MemberReport[
 
 /** `leaving`: the nodes that lose their vote. */
 function requireVoterLeft(
-  { name }: ClusterRecord,
+  record: ClusterRecord,
   known: readonly MemberReport[],
   leaving: readonly string[],
 ): void {
+  const { name } = record;
   const voters = known.filter(({ role }) => role === 'voter').map(({ id }) => id);
   if (leaving.length === 0 || voters.some((id) => !leaving.includes(id))) return;
-  const option = clusterOption(name);
+  const option = clusterOption(record);
   throw new UserError(
     'CHANGE_REFUSED',
     `"${name}" needs at least one voter, and would have none without ${voters.join(', ')}.`,

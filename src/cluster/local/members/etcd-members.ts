@@ -31,7 +31,7 @@ export async function renewEtcdMember(record: ClusterRecord, id: string, options
       throw new UserError(
         'CHANGE_REFUSED',
         `etcd refused to replace the member of ${id}: ${failure}.`,
-        `See: conclave status${clusterOption(record.name)}`,
+        `See: conclave status${clusterOption(record)}`,
       );
     }
     return undefined;

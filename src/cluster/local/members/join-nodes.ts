@@ -108,7 +108,7 @@ function stillListed(
 ): unknown {
   if (!(error instanceof UserError)) return error;
   const names = ids.join(',');
-  const option = clusterOption(record.name);
+  const option = clusterOption(record);
   return new UserError(
     error.code,
     `${error.message} ${names} could not be removed again, and the cluster may need a vote from there.`,

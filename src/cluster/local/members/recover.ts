@@ -170,7 +170,7 @@ async function requireLostMajority(
   record: ClusterRecord,
   intact: readonly string[],
 ): Promise<void> {
-  const option = clusterOption(record.name);
+  const option = clusterOption(record);
   if (canServe(await observeNodes(home, record))) {
     const repair = repairOf(record.engine, votingMembersOf(record).length) ?? 'replace';
     throw new UserError(

@@ -46,7 +46,7 @@ export function replaceNode(
     const known = await askForMembers(asked);
     const change: MemberChange = earlier ?? {
       kind: 'node replace',
-      command: `conclave node replace ${former}${clusterOption(cluster)}`,
+      command: `conclave node replace ${former}${clusterOption(context.home.named(cluster))}`,
       joining: [],
       nodes: [former],
       asLearners: roleOf(record, known, former) === 'learner',
@@ -125,7 +125,7 @@ async function exchangeReplicas(
 function roleOf(record: ClusterRecord, known: readonly MemberReport[], id: string): MemberReport['role'] {
   const role = known.find((one) => one.id === id)?.role;
   if (role !== undefined && role !== 'removed') return role;
-  const option = clusterOption(record.name);
+  const option = clusterOption(record);
   const removal = `conclave node remove ${id}${option}`;
   throw role === 'removed'
     ? new UserError(

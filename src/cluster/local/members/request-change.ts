@@ -97,7 +97,7 @@ export function requestChange(
     throw new UserError(
       reply.code === 'NOTSUPPORTED' ? 'NOT_SUPPORTED' : 'CHANGE_REFUSED',
       `The cluster "${record.name}" refused the change: ${toReadable(reply.detail)}.`,
-      `See: conclave status${clusterOption(record.name)}`,
+      `See: conclave status${clusterOption(record)}`,
     );
   });
 }
@@ -194,7 +194,7 @@ export function stalledHint(
   const groups = groupTroubles(nodes);
   if (groups.length > 0) return describeProblem(home, record, groups).hint;
   return reportsOf(nodes).some(({ faults }) => faults.length > 0)
-    ? `Injected faults are in effect. Run: conclave fault heal${clusterOption(record.name)}`
+    ? `Injected faults are in effect. Run: conclave fault heal${clusterOption(record)}`
     : 'Allow more time with --timeout.';
 }
 

@@ -94,7 +94,7 @@ function describeNoMajority(context: ShardContext, { id, reports }: ShardState):
     hint:
       curable.length > 0
         ? describeProblem(home, record, curable).hint
-        : `Restore the data of ${names} as it was left. If it is lost for good, continue with what the others have: ${recoverCommand(record.name, null)}`,
+        : `Restore the data of ${names} as it was left. If it is lost for good, continue with what the others have: ${recoverCommand(record, null)}`,
   };
 }
 
@@ -104,7 +104,7 @@ function describeMove(context: ShardContext, shard: ShardState): Diagnosis {
   const groups = groupTroubles(nodes, awaited);
   if (groups.length === 0) return { problem: describeDelay(shard), hint: stalledHint(context, nodes) };
   const [first = ''] = groups.flatMap(({ ids }) => ids);
-  const removal = `conclave node remove ${first}${clusterOption(record.name)}`;
+  const removal = `conclave node remove ${first}${clusterOption(record)}`;
   const remedies = canStart(home, record, first) ? remediesFor(record, groups) : [];
   return {
     problem: `shard ${shard.id} cannot move to ${awaitedBy(shard).join(', ')}: ${describeTroubles(groups)}`,

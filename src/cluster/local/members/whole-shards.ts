@@ -73,6 +73,6 @@ function isWhole({ leader, reports }: ShardState, id: string, goal = Number.POSI
 function requireRunning({ nodes, record }: ShardContext, ids: readonly string[]): void {
   const id = nodes.find((node) => hasEnded(node) && ids.includes(node.member.id))?.member.id;
   if (id === undefined) return;
-  const hint = `To see why: conclave logs ${id}${clusterOption(record.name)}`;
+  const hint = `To see why: conclave logs ${id}${clusterOption(record)}`;
   throw new UserError('NODE_ENDED', `${id} exited before it had caught up with its shards.`, hint);
 }

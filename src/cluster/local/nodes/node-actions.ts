@@ -80,6 +80,7 @@ function actUnderLock(
     );
     const chosen = resolveSelector(selector, {
       cluster,
+      needsOption: record.needsOption,
       members,
       voters: votingMembersOf(record),
       // If nothing is left to do, the result says so for every node, as it does for nodes that are named.

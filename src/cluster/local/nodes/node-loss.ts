@@ -43,7 +43,7 @@ export function acceptNodeLoss(
       throw new UserError(
         'NODE_RUNNING',
         `${id} is running, and the others may still restore what it has lost.`,
-        `To accept the loss, stop it first: conclave node stop ${id}${clusterOption(cluster)}`,
+        `To accept the loss, stop it first: conclave node stop ${id}${clusterOption(home.named(cluster))}`,
       );
     }
     if (readLossIn(folder, record, id) !== null) await forgetLoss(nodeFileSystem, folder);

@@ -113,7 +113,7 @@ function checkRequest(record: ClusterRecord, members: readonly string[], id: str
   throw new UserError(
     'NOT_SUPPORTED',
     `${id} cannot be rebuilt: under Paxos, no node knows what another one promised.`,
-    `To put a new node in its place: conclave node replace ${id}${clusterOption(record.name)}`,
+    `To put a new node in its place: conclave node replace ${id}${clusterOption(record)}`,
   );
 }
 
@@ -121,7 +121,7 @@ function stillRunning(record: ClusterRecord, id: string): UserError {
   return new UserError(
     'NODE_RUNNING',
     `${id} is running.`,
-    `To rebuild it, stop it first: conclave node stop ${id}${clusterOption(record.name)}`,
+    `To rebuild it, stop it first: conclave node stop ${id}${clusterOption(record)}`,
   );
 }
 
@@ -173,7 +173,7 @@ function missingQuorumOfOthers(
       : `${id} cannot be rebuilt: ${needed} of the other nodes must follow one leader, but ${have}. Nothing was done.`,
     others < needed
       ? 'Restore the data folder as the node left it.'
-      : `Start the others: conclave up${clusterOption(record.name)}; or restore the data folder as the node left it.`,
+      : `Start the others: conclave up${clusterOption(record)}; or restore the data folder as the node left it.`,
   );
 }
 
@@ -209,7 +209,7 @@ function startFromScratch(home: Home, record: ClusterRecord, id: string, folder:
 }
 
 function exitedEarly(record: ClusterRecord, id: string): UserError {
-  const option = clusterOption(record.name);
+  const option = clusterOption(record);
   return new UserError(
     'NODE_ENDED',
     `${id} exited before it had recovered.`,
@@ -242,7 +242,7 @@ export async function awaitRecovery(
             ? 'It is running, and the others continue to rebuild it.'
             : `It needs a majority of the others: ${diagnosis.problem}.`
         }`,
-        diagnosis?.hint ?? `See: conclave status${clusterOption(record.name)}`,
+        diagnosis?.hint ?? `See: conclave status${clusterOption(record)}`,
       );
     }
     return undefined;

@@ -43,7 +43,13 @@ export async function resolveSelectors(
       throw noLeaderError(home, record, nodes);
     }
     const eligible = selector === 'random' ? runningOr(settled, home, record) : settled;
-    const context = { ...cluster, ...leaders, eligible, random: Math.random };
+    const context = {
+      ...cluster,
+      ...leaders,
+      needsOption: record.needsOption,
+      eligible,
+      random: Math.random,
+    };
     for (const id of resolveSelector(selector, context)) chosen.add(id);
   }
   return members.filter((member) => chosen.has(member));

@@ -50,7 +50,7 @@ export function explainEnd(home: Home, record: ClusterRecord, launched: Launched
   const { id } = launched;
   const hint =
     fatal?.message.endsWith(INJECTED_FAULT) === true
-      ? `End the fault first: conclave fault heal ${id}${clusterOption(record.name)}`
+      ? `End the fault first: conclave fault heal ${id}${clusterOption(record)}`
       : (remedyFor(record, id, fatal?.code ?? null) ?? `See its log: ${logFile}`);
   const start = `Node ${launched.id} exited during startup (${end})`;
   if (fatal?.code === 'PORT_TAKEN') {
@@ -76,7 +76,7 @@ export function explainEnd(home: Home, record: ClusterRecord, launched: Launched
 
 /** The command that fixes a node that exited with this code; null if no command does. */
 function remedyFor(record: ClusterRecord, id: string, code: string | null): string | null {
-  const option = clusterOption(record.name);
+  const option = clusterOption(record);
   const repair = repairOf(record.engine, votingMembersOf(record).length);
   if (code === 'DAMAGED_LOG' && repair !== null) {
     return `Restore it from the others: conclave node ${repair} ${id}${option}`;

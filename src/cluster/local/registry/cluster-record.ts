@@ -18,7 +18,12 @@ import { STORED_SETTINGS, type StoredSettings } from '../../../contracts/setting
 import { SHARDS_MAX, type Sharding } from '../../../contracts/shards/slots.js';
 import { checkFormat } from '../../../contracts/versions/file-format.js';
 import { FORMATS, versionFor } from '../../../contracts/versions/formats.js';
-import { checkClusterName, clusterOption, type ProjectSummary } from '../../api/clusters.js';
+import {
+  checkClusterName,
+  clusterOption,
+  type NamedCluster,
+  type ProjectSummary,
+} from '../../api/clusters.js';
 import type { Operation } from '../../api/operation.js';
 import { withoutMarks } from './former-marks.js';
 import type { Home } from './home.js';
@@ -48,9 +53,9 @@ export interface FileDigest {
   readonly sha256: string;
 }
 
-export interface ClusterRecord extends StoredSettings {
+/** Everything but `needsOption` is stored. */
+export interface ClusterRecord extends NamedCluster, StoredSettings {
   readonly version: number;
-  readonly name: string;
   readonly clusterId: string;
   /** 64 hexadecimal digits. Only the owner may read the file. */
   readonly clusterSecret: string;
@@ -98,8 +103,8 @@ export interface ClusterRecord extends StoredSettings {
 }
 
 /** The etcd cluster behind an attached one stays as it is. */
-export function removalCommand({ attached, name }: ClusterRecord): string {
-  return `conclave ${attached === undefined ? 'down --wipe' : 'detach'}${clusterOption(name)}`;
+export function removalCommand(record: ClusterRecord): string {
+  return `conclave ${record.attached === undefined ? 'down --wipe' : 'detach'}${clusterOption(record)}`;
 }
 
 /** Nodes that are being added. */
@@ -171,7 +176,8 @@ export function readClusterRecord(home: Home, name: string): ClusterRecord | nul
     );
   }
   checkFormat('cluster', file, parsed);
-  if (isRecord(parsed) && parsed.name === name) return withoutMarks(parsed, (id) => nameOfCluster(home, id));
+  if (isRecord(parsed) && parsed.name === name)
+    return withoutMarks({ ...parsed, ...home.named(name) }, (id) => nameOfCluster(home, id));
   throw new UserError(
     'DAMAGED_REGISTRY',
     `${file} is damaged: it does not describe the cluster "${name}".`,
@@ -207,18 +213,19 @@ export function requireClusterRecord(home: Home, name: string): ClusterRecord {
     known.length === 0
       ? `There is no cluster "${name}". No clusters exist yet.`
       : `There is no cluster "${name}". Known: ${known.join(', ')}.`,
-    missingClusterHint(name, known),
+    missingClusterHint(home.named(name), known),
     'usage',
   );
 }
 
-function missingClusterHint(name: string, known: readonly string[]): string {
+function missingClusterHint(cluster: NamedCluster, known: readonly string[]): string {
+  const { name } = cluster;
   const meant = closest(name, known);
   if (meant !== null) return `Did you mean --cluster ${meant}?`;
-  if (name !== 'default' || known.length === 0) return `Start it with: conclave up${clusterOption(name)}`;
+  if (name !== 'default' || known.length === 0) return `Start it with: conclave up${clusterOption(cluster)}`;
   // Whoever has clusters and names none has most likely forgotten the flag.
   const choice = known.length === 1 ? `"${known[0]}", add: -c ${known[0]}` : 'one of them, add: -c NAME';
-  return `To use ${choice}\nOr start a new cluster with: conclave up${clusterOption(name)}`;
+  return `To use ${choice}\nOr start a new cluster with: conclave up${clusterOption(cluster)}`;
 }
 
 /** Names of all clusters, sorted. Includes those whose file is lost or not readable. */
@@ -334,6 +341,6 @@ export function nodeDataFolder(home: Home, record: ClusterRecord, node: string):
     : join(home.nodeFolder(record.name, node), 'data');
 }
 
-export function upgradeCommand({ name }: ClusterRecord): string {
-  return `conclave upgrade${clusterOption(name)}`;
+export function upgradeCommand(record: ClusterRecord): string {
+  return `conclave upgrade${clusterOption(record)}`;
 }

@@ -117,11 +117,11 @@ function describeOwner(folder: string, id: string, found: Owner, runs: number): 
 }
 
 function remedy(record: ClusterRecord, id: string): string {
-  const { engine, name } = record;
+  const { engine } = record;
   const voterCount = votingMembersOf(record).length;
   const repair = repairOf(engine, voterCount);
   if (repair === null) return damageRemedy(engine, voterCount);
-  return `Restore the folder as the node left it. If it is lost: conclave node ${repair} ${id}${clusterOption(name)}`;
+  return `Restore the folder as the node left it. If it is lost: conclave node ${repair} ${id}${clusterOption(record)}`;
 }
 
 function nextRun(owner: Owner): number {

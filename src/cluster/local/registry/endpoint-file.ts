@@ -7,7 +7,7 @@ import { makeFolder } from '../../../base/system/make-folder.js';
 import { PORT_MAX, PORT_MIN } from '../../../contracts/settings/cluster-settings.js';
 import { checkFormat } from '../../../contracts/versions/file-format.js';
 import { FORMATS } from '../../../contracts/versions/formats.js';
-import { clusterOption } from '../../api/clusters.js';
+import { clusterOption, type NamedCluster } from '../../api/clusters.js';
 import { asksForEndpoint, type EndpointChoice } from '../../api/endpoint.js';
 import { readJsonFile } from './cluster-record.js';
 import type { Home } from './home.js';
@@ -69,7 +69,7 @@ export function readEndpoint(home: Home, cluster: string): EndpointSettings | nu
   } catch (error) {
     if (!(error instanceof UserError) || error.code !== 'DAMAGED_FILE') throw error;
   }
-  throw new UserError('DAMAGED_FILE', `${file} is damaged: ${problem}.`, newPortHint(cluster));
+  throw new UserError('DAMAGED_FILE', `${file} is damaged: ${problem}.`, newPortHint(home.named(cluster)));
 }
 
 /** Like `readEndpoint`, for work that a damaged file must not stop; `doctor` reports that. */
@@ -97,7 +97,10 @@ export function writeEndpoint(
 }
 
 /** The commands repeat the settings, if they are known, because removing the endpoint forgets them. */
-export function newPortHint(cluster: string, { bind, standalone }: Partial<EndpointSettings> = {}): string {
+export function newPortHint(
+  cluster: NamedCluster,
+  { bind, standalone }: Partial<EndpointSettings> = {},
+): string {
   const up = `conclave up${clusterOption(cluster)}`;
   const flags = `--${standalone ? 'standalone' : 'endpoint'}${bind === undefined ? '' : ` --bind ${bind}`}`;
   return `To give the endpoint a new port: ${up} --no-endpoint ; ${up} ${flags}`;

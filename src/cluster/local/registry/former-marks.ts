@@ -22,7 +22,7 @@ export function withoutMarks<T extends Marked>(
   const operations = [...(marked.operations ?? [])];
   if (joining.length > 0) {
     // The mark does not say whether they were to replace a node, and adding them discards nothing.
-    const command = addCommand(name, { count: joining.length, name: null, asLearners: false });
+    const command = addCommand(record, { count: joining.length, name: null, asLearners: false });
     operations.push({ kind: 'node add', command, joining, nodes: [] });
   }
   if (isBeingRecovered) {
@@ -30,7 +30,7 @@ export function withoutMarks<T extends Marked>(
     const others = founders.filter((id) => id !== survivor);
     operations.push({
       kind: 'recover',
-      command: recoverCommand(name, survivor),
+      command: recoverCommand(record, survivor),
       others,
       intact: [],
       isPrepared: false,

@@ -13,10 +13,19 @@ import {
 } from '../../../contracts/configuration/configuration.js';
 import { JOURNALS_FOLDER } from '../../../contracts/faults/journal.js';
 import { FORMATS } from '../../../contracts/versions/formats.js';
+import type { NamedCluster } from '../../api/clusters.js';
 
 /** Only computes paths, all absolute; reads and creates nothing. */
 export class Home {
-  constructor(readonly folder: string) {}
+  /** `isSeenFromProject`: the user works in a project, where a command without `-c` does not reach the cluster `default`. */
+  constructor(
+    readonly folder: string,
+    private readonly isSeenFromProject = false,
+  ) {}
+
+  named(name: string): NamedCluster {
+    return this.isSeenFromProject ? { name, needsOption: true } : { name };
+  }
 
   get clustersFolder(): string {
     return join(this.folder, 'clusters');

@@ -71,15 +71,15 @@ export function isIntactMajority(home: Home, record: ClusterRecord, intact: read
 }
 
 /** `candidates`: the nodes that may have the best copy. Of several, none is named, so that `recover` compares them. */
-export function adviseOnLoss({ name }: ClusterRecord, candidates: readonly string[]): LossAdvice {
+export function adviseOnLoss(record: ClusterRecord, candidates: readonly string[]): LossAdvice {
   const [first, second] = candidates;
   if (first === undefined) {
-    const message = `No node of "${name}" has its data. Restore the data folders as the nodes left them, or start over without the data.`;
-    return { message, command: `conclave down --wipe --keep-files${clusterOption(name)}` };
+    const message = `No node of "${record.name}" has its data. Restore the data folders as the nodes left them, or start over without the data.`;
+    return { message, command: `conclave down --wipe --keep-files${clusterOption(record)}` };
   }
   const data = second === undefined ? `what ${first} has` : `the newest data of ${candidates.join(', ')}`;
   const message = `Too few nodes are intact to restore the others from them. Restore the lost data folders as the nodes left them, or continue with ${data}.`;
-  return { message, command: recoverCommand(name, second === undefined ? first : null) };
+  return { message, command: recoverCommand(record, second === undefined ? first : null) };
 }
 
 /** The same as a hint; null if a majority is intact. */
@@ -160,6 +160,6 @@ export function readLossIn(folder: string, record: ClusterRecord, id: string): L
 
 export function rebuildHint(record: ClusterRecord, id: string): string | null {
   return ENGINES[record.engine].hasSharedLog
-    ? `Rebuild it: conclave node rebuild ${id}${clusterOption(record.name)}`
+    ? `Rebuild it: conclave node rebuild ${id}${clusterOption(record)}`
     : null;
 }

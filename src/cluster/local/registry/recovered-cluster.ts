@@ -37,7 +37,7 @@ export function recoveredFrom(
     runs: Object.fromEntries(runs),
     operations: [
       ...(record.operations ?? []).filter((one) => !('joining' in one) && one.kind !== 'recover'),
-      { kind: 'recover', command: recoverCommand(record.name, survivor), ...lost, isPrepared: false },
+      { kind: 'recover', command: recoverCommand(record, survivor), ...lost, isPrepared: false },
     ],
   };
 }

@@ -16,8 +16,12 @@ import { writeJson } from './write-whole.js';
 export function saveClusterRecord(home: Home, record: ClusterRecord): void {
   withFileErrors(home.folder, () => {
     makeFolder(home.clusterFolder(record.name));
-    const { operations = [], ...settled } = record;
-    const saved = { ...(operations.length === 0 ? settled : record), version: versionFor('cluster', record) };
+    const { needsOption: _, operations = [], ...settled } = record;
+    const saved = {
+      ...settled,
+      ...(operations.length > 0 && { operations }),
+      version: versionFor('cluster', record),
+    };
     markStep();
     writeJson(home.recordFile(record.name), saved);
     markStep();

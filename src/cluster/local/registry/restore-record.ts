@@ -40,7 +40,7 @@ function parseConfiguration(home: Home, name: string, file: string): ClusterReco
   const { etcd, etcdProgram, founders, idleMsMax, messageDelayMs } = configuration;
   const record = {
     version: versionFor('cluster', configuration),
-    name,
+    ...home.named(name),
     clusterId,
     clusterSecret,
     engine,

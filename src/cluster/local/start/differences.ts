@@ -87,7 +87,7 @@ export function remedyFor(
   source: 'flag' | 'file',
 ): string {
   const [key] = aspect.keys;
-  const option = clusterOption(record.name);
+  const option = clusterOption(record);
   if (appliesAtRestart(aspect)) {
     const stop = `conclave ${record.ephemeral ? 'node stop all' : 'down'}${option}`;
     return source === 'file'
@@ -110,9 +110,9 @@ export function remedyFor(
   return `Delete it first (${removalCommand(record)}), or create another one with --cluster NAME.`;
 }
 
-export function rebuildRemedy({ name }: ClusterRecord): string {
+export function rebuildRemedy(record: ClusterRecord): string {
   const steps = ['backup keys.backup', 'down --wipe --keep-files', 'restore keys.backup'];
-  return `To create the cluster again with its keys: ${steps.map((step) => `conclave ${step}${clusterOption(name)}`).join(' && ')}`;
+  return `To create the cluster again with its keys: ${steps.map((step) => `conclave ${step}${clusterOption(record)}`).join(' && ')}`;
 }
 
 function describeShards(own: Sharding | undefined, wanted: Sharding | undefined): string {

@@ -35,7 +35,11 @@ export async function withInitialData<T>(
 ): Promise<T> {
   if (files === null || backendOf === undefined) return start(null);
   const isRepeat = readClusterRecord(home, name) !== null;
-  const operation: Operation = { kind: 'load', command: `conclave up${clusterOption(name)}`, endpoint };
+  const operation: Operation = {
+    kind: 'load',
+    command: `conclave up${clusterOption(home.named(name))}`,
+    endpoint,
+  };
   const { emptyCluster, withCheckedData } = await import('../../transfer/data/data-files.js');
   const options = { cluster: name, timeoutMs, signal, onProgress: onData, onWarning: onDataWarning };
   return withCheckedData(files, shape, options, (load) =>

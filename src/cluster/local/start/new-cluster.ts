@@ -39,7 +39,7 @@ export async function newRecord(home: Home, request: UpRequest, plan: StartPlan)
   }
   return {
     version: versionFor('cluster', plan.shape),
-    name,
+    ...home.named(name),
     clusterId: randomUUID(),
     clusterSecret: randomBytes(32).toString('hex'),
     ...shape,

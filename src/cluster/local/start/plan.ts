@@ -40,7 +40,7 @@ export interface StartPlan extends Pick<UpPlan, 'refused' | 'unapplied'> {
 export function planStart(request: UpRequest, observed: Observed): StartPlan {
   const { endpoint, record } = observed;
   const { bind } = request.settings;
-  if (record?.attached !== undefined) throw notStartedHere(record.name);
+  if (record?.attached !== undefined) throw notStartedHere(record);
   if (record !== null && request.isNew) throw clusterExists(record.name, removalCommand(record));
   // Everyone with a clone may know a password that the project's file names.
   if (

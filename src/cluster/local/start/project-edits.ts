@@ -31,7 +31,7 @@ export function unappliedKeys(
   const usedKeys = request.project?.usedKeys ?? [];
   const own = shapeOf(record);
   const wanted = changedShape(own, request);
-  const option = clusterOption(record.name);
+  const option = clusterOption(record);
   const differences = differingAspects(own, wanted).flatMap((aspect): readonly Difference[] => {
     const [first] = aspect.keys;
     const refusal = CLUSTER_SETTINGS[first].refusedBy?.[record.engine];
@@ -82,7 +82,7 @@ export function editsSinceStart(
       hint: 'Put the key back with the value that you want, and conclave will apply it or tell you how.',
     }));
   if (now.data.length === 0 || isDeepStrictEqual(before.data, now.data)) return removed;
-  const option = clusterOption(record.name);
+  const option = clusterOption(record);
   const reason = 'The list of files has changed, but a start loads them only into a new cluster.';
   const hint = `To add the keys of a file: conclave import FILE${option}\nTo delete all keys and load the list: conclave reset${option}`;
   return [...removed, { key: 'data', reason, hint }];

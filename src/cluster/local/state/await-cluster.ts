@@ -97,9 +97,9 @@ export async function awaitUsable(
 }
 
 /** The node is running and may still become ready. */
-export function silentNode({ name }: ClusterRecord, id: string, waitedMs: number): FailedNode {
+export function silentNode(record: ClusterRecord, id: string, waitedMs: number): FailedNode {
   const message = `Node ${id} was started, but did not answer within ${durationText(waitedMs)}.`;
-  return { id, error: new UserError('TIMEOUT', message, `See: conclave logs ${id}${clusterOption(name)}`) };
+  return { id, error: new UserError('TIMEOUT', message, `See: conclave logs ${id}${clusterOption(record)}`) };
 }
 
 function usabilityOf(record: ClusterRecord): (nodes: readonly ObservedNode[]) => boolean {
@@ -150,7 +150,7 @@ function shardsError(
     // Whether a node that failed can be rebuilt depends on what the others have of each shard.
     failures.length > 0
       ? 'Run: conclave doctor'
-      : (diagnosis?.hint ?? `See: conclave status${clusterOption(record.name)}`),
+      : (diagnosis?.hint ?? `See: conclave status${clusterOption(record)}`),
     failures,
   );
 }
@@ -175,7 +175,7 @@ function timeoutError(record: ClusterRecord, status: ClusterStatus, timeoutMs: n
     isLeaderless ? 'NO_LEADER' : 'TIMEOUT',
     `The cluster "${record.name}" was not ready within ${durationText(timeoutMs)}: ` +
       `${answering} of ${members.length} nodes answer, and ${whatIsMissing(record, status)}.`,
-    `Nodes with millions of keys take longer to start: allow more time with --timeout. Or see: conclave logs${clusterOption(record.name)}`,
+    `Nodes with millions of keys take longer to start: allow more time with --timeout. Or see: conclave logs${clusterOption(record)}`,
   );
 }
 

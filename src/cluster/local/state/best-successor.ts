@@ -48,7 +48,7 @@ export async function requireAbleToLead(
     throw new UserError(
       'NO_VOTE',
       `${id} cannot lead, because it has no vote.`,
-      `Give it one first: conclave node promote ${id}${clusterOption(record.name)}`,
+      `Give it one first: conclave node promote ${id}${clusterOption(record)}`,
     );
   }
   const chosen = nodes.filter(({ member }) => member.id === id);
@@ -73,7 +73,7 @@ async function successors(
   throw new UserError(
     'NO_SUCCESSOR',
     `${report.id} cannot step down: no other voter answers it.`,
-    `See: conclave status${clusterOption(record.name)}`,
+    `See: conclave status${clusterOption(record)}`,
   );
 }
 

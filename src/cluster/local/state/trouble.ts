@@ -121,7 +121,7 @@ export function remediesFor(
       .filter(({ trouble }) => troubles.includes(trouble))
       .flatMap(({ causes }) => causes)
       .filter((id) => !failed.includes(id));
-  const cluster = clusterOption(record.name);
+  const cluster = clusterOption(record);
   const command = (action: string, ids: readonly string[]): readonly string[] =>
     ids.length === 0 ? [] : [`conclave ${action} ${ids.length === 1 ? ids[0] : ids.join(',')}${cluster}`];
   const down = of('stopped', 'crashed');
@@ -140,13 +140,13 @@ function unlockingCommands(record: ClusterRecord, ids: readonly string[]): reado
   if (ids.length === 0) return [];
   const attaching = attachCommand(record);
   return attaching === null
-    ? [`conclave node restart ${ids.join()}${clusterOption(record.name)}`]
+    ? [`conclave node restart ${ids.join()}${clusterOption(record)}`]
     : [removalCommand(record), attaching];
 }
 
 /** The command that ends all faults that a node takes part in. */
-export function healCommand({ name }: ClusterRecord, id: string): string {
-  return `conclave fault heal ${id}${clusterOption(name)}`;
+export function healCommand(record: ClusterRecord, id: string): string {
+  return `conclave fault heal ${id}${clusterOption(record)}`;
 }
 
 export interface Diagnosis {
@@ -215,7 +215,7 @@ function adviseFor(home: Home, record: ClusterRecord, groups: readonly TroubledN
   if (remedies.length > 0) return `Run: ${remedies.join(' ; ')}`;
   const recovering = groups.find(({ trouble }) => trouble === 'recovering');
   return recovering === undefined
-    ? `Run: conclave status${clusterOption(record.name)}`
+    ? `Run: conclave status${clusterOption(record)}`
     : adviseRecovery(record, recovering.causes.join(','));
 }
 
@@ -223,8 +223,8 @@ function adviseFor(home: Home, record: ClusterRecord, groups: readonly TroubledN
  * For when all nodes run, but too many are recovering. If they really lost writes, only the user can decide
  * what to do.
  */
-function adviseRecovery({ name }: ClusterRecord, ids: string): string {
-  const option = clusterOption(name);
+function adviseRecovery(record: ClusterRecord, ids: string): string {
+  const option = clusterOption(record);
   return (
     `Try again in a moment. If they are still recovering then, a majority may have lost acknowledged writes: restore ` +
     `their data from good copies, or continue without those writes: conclave node stop ${ids}${option} ; conclave node start ${ids} --accept-loss${option}`
@@ -248,12 +248,13 @@ export function noLeaderError(
     isStopped({ nodes })
       ? `The cluster "${record.name}" is stopped, so it has no leader.`
       : `${subject} "${record.name}" has no leader right now${reason}.`,
-    diagnosis?.hint ?? `Wait for one with: conclave wait --for leader${clusterOption(record.name)}`,
+    diagnosis?.hint ?? `Wait for one with: conclave wait --for leader${clusterOption(record)}`,
   );
 }
 
 /** Attaches the cluster again, with another user or password; null if it is not attached. Words in capitals are for the reader to fill in. */
-function attachCommand({ attached, name }: ClusterRecord): string | null {
+function attachCommand(record: ClusterRecord): string | null {
+  const { attached } = record;
   if (attached === undefined) return null;
   const { caFile, certificateFile, endpoints, keyFile, prefix, user } = attached.access;
   const options: readonly (readonly [flag: string, value: string | null])[] = [
@@ -271,5 +272,5 @@ function attachCommand({ attached, name }: ClusterRecord): string | null {
     ...(attached.isGatewayKept ? ['--gateway'] : []),
   ]
     .join(' ')
-    .concat(clusterOption(name));
+    .concat(clusterOption(record));
 }

@@ -83,7 +83,7 @@ export async function waitFor(
         'TIMEOUT',
         `${timedOut}: ${isStopped({ nodes }) ? `"${record.name}" is stopped` : reasons.join('; ')}.`,
         diagnosis?.hint ??
-          (ofEndpoint === null ? null : `Run: conclave up${clusterOption(record.name)}`) ??
+          (ofEndpoint === null ? null : `Run: conclave up${clusterOption(record)}`) ??
           (filling === undefined ? generalHint(record, requirement) : finishingAdvice(filling)),
       );
     }
@@ -133,8 +133,8 @@ function inShard(shard: ShardGroup, missing: string): string {
   return `in ${nameShards([shard])}, ${missing}`;
 }
 
-function generalHint({ name }: ClusterRecord, { hint }: Requirement): string {
-  const status = `See: conclave status${clusterOption(name)}`;
+function generalHint(record: ClusterRecord, { hint }: Requirement): string {
+  const status = `See: conclave status${clusterOption(record)}`;
   return hint === undefined ? status : `${hint} ${status}`;
 }
 

@@ -92,7 +92,7 @@ async function adviseOnShards(
   if (shards.length === 0) return null;
   return {
     message: `Too few replicas of ${shards.length === 1 ? 'shard' : 'shards'} ${listed(shards)} are intact to restore the others from them. Restore the lost data folders as the nodes left them, or continue with what the other nodes have.`,
-    command: recoverCommand(record.name, null),
+    command: recoverCommand(record, null),
   };
 }
 

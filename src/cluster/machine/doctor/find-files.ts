@@ -129,7 +129,7 @@ export function findUnfinishedRebuilds(home: Home): readonly Problem[] {
           cluster: record.name,
           message: `The rebuild of ${id} was interrupted; its old data is still in ${aside}.`,
           remedy: null,
-          command: `conclave node rebuild ${id}${clusterOption(record.name)}`,
+          command: `conclave node rebuild ${id}${clusterOption(record)}`,
         } as const;
         return [{ finding, repair: null }];
       }),
@@ -208,7 +208,7 @@ export function findUnfinished(home: Home): readonly Problem[] {
           message:
             describeUnfinished(record.name, operation) +
             (copiesKeys(operation)
-              ? ` ${finishingStep(operation)}, or keep the keys as they are with "doctor --abandon${clusterOption(record.name)}".`
+              ? ` ${finishingStep(operation)}, or keep the keys as they are with "doctor --abandon${clusterOption(record)}".`
               : ''),
           remedy: null,
           command: operation.command,

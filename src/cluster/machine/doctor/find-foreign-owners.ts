@@ -47,7 +47,7 @@ function describe(
     ...pids.map((pid) => `process ${pid}`),
     ...files.slice(0, 1).map((file) => `${file}${more}`),
   ];
-  const option = clusterOption(cluster);
+  const option = clusterOption(home.named(cluster));
   // A node that runs as another user keeps creating such files.
   const stop = pids.length === 0 ? '' : `sudo CONCLAVE_HOME=${home.folder} conclave down${option}; `;
   return {

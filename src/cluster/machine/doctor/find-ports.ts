@@ -50,7 +50,7 @@ function describe(home: Home, record: ClusterRecord, taken: readonly number[], a
   }
   if (!allDown) {
     const advice = `${stop}, or move ${stops.length === 0 ? 'the cluster' : `"${record.name}"`} to free ports.`;
-    const command = `conclave down${clusterOption(record.name)} ; conclave doctor --fix`;
+    const command = `conclave down${clusterOption(record)} ; conclave doctor --fix`;
     return {
       finding: { ...finding, message: `${message} ${advice}`, remedy: null, command },
       repair: null,

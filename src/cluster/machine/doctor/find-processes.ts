@@ -114,7 +114,7 @@ async function examineEndpoint(home: Home, record: ClusterRecord): Promise<Probl
   if (status.pid === null && (await obstacleAt(settings)) === IN_USE) {
     const user = clusterListeningOn(home, port, cluster);
     const stop = user === null ? '' : ` (${stopAdvice(user)})`;
-    const message = `The endpoint of "${cluster}" needs port ${port}, but ${nameListener(user)} is listening there.${stop} ${newPortHint(cluster, settings)}`;
+    const message = `The endpoint of "${cluster}" needs port ${port}, but ${nameListener(user)} is listening there.${stop} ${newPortHint(home.named(cluster), settings)}`;
     return { finding: { kind: 'taken port', cluster, message, remedy: null }, repair: null };
   }
   if (!findNodeProcesses(home).some((found) => found.cluster === cluster)) return null;

@@ -147,7 +147,7 @@ function describeStrays(
   // They may be about to join or to leave.
   if (readLock(home, record.name)?.stale === false) return [];
   const stray = (id: string, message: string): Problem =>
-    problem(record, 'stray node', message, `conclave node remove ${id}${clusterOption(record.name)}`);
+    problem(record, 'stray node', message, `conclave node remove ${id}${clusterOption(record)}`);
   const ids = nodes.map(({ member }) => member.id);
   const foreign = (membersAmong(nodes) ?? []).filter((id) => !ids.includes(id));
   return [

@@ -12,13 +12,14 @@ const MEBIBYTE = 2 ** 20;
 
 /** One finding for the cluster, since all nodes have the same data. */
 export function describeFullMemory(
-  { name }: ClusterRecord,
+  record: ClusterRecord,
   nodes: readonly ObservedNode[],
 ): readonly Problem[] {
+  const { name } = record;
   const full = nodes.find(({ report }) => (report?.dataBytes ?? 0) > (report?.dataBytesMax ?? 0))?.report;
   if (!full) return [];
   const [used = 0, limit = 0] = [full.dataBytes, full.dataBytesMax].map((bytes) => (bytes ?? 0) / MEBIBYTE);
-  const option = clusterOption(name);
+  const option = clusterOption(record);
   const message = `"${name}" rejects writes that add data: its keys take ${used.toFixed(1)} MiB of memory, and the limit is ${limit.toFixed(1)} MiB. Delete keys, or raise the limit.`;
   // `down` would delete an ephemeral cluster.
   const command = `conclave node stop all${option} ; conclave up --max-memory ${Math.ceil(2 * used)}mb${option}`;

@@ -102,7 +102,7 @@ function describeLoss(node: DownNode, loss: Loss): NodeFault {
     const file = join(nodeDataFolder(home, record, id), LOSS_FILE);
     return { ...describeFault(node, new DamagedLogError(file, 0, loss.reason)), kind: 'lost data' };
   }
-  const option = clusterOption(record.name);
+  const option = clusterOption(record);
   if (isAlone) {
     const { message } = new LostWritesError(loss.reason);
     const command = `conclave node start ${id} --accept-loss${option}`;
@@ -131,17 +131,17 @@ function lastFailure(node: DownNode): NodeFault | null {
     return {
       kind: 'out of memory',
       message,
-      command: `conclave node start ${id}${clusterOption(record.name)}`,
+      command: `conclave node start ${id}${clusterOption(record)}`,
     };
   const last = lastFatalLine(home, record, id);
   if (last === null) return null;
   if (last.fields.code === REMOVED_CODE) {
-    const command = `conclave node remove ${id}${clusterOption(record.name)}`;
+    const command = `conclave node remove ${id}${clusterOption(record)}`;
     return { kind: 'former member', message: `${last.message}, and its files are left over.`, command };
   }
   const isLoss = LOST_DATA_CODES.has(String(last.fields.code));
   const rebuild = isLoss ? rebuildCommand(node) : undefined;
-  const command = rebuild ?? `conclave logs ${id}${clusterOption(record.name)}`;
+  const command = rebuild ?? `conclave logs ${id}${clusterOption(record)}`;
   return {
     ...notStarting(node, 'failed node', last.message, command),
     ...(isLoss ? { lossAdvice: '' } : {}),
@@ -161,7 +161,7 @@ function notStarting(
 function rebuildCommand({ record, id, running }: MemberNode): string | undefined {
   const repair = repairOf(record.engine, votingMembersOf(record).length);
   if (repair === null) return undefined;
-  const option = clusterOption(record.name);
+  const option = clusterOption(record);
   const first = isMajority(record, running) ? '' : `conclave up${option} ; `;
   return `${first}conclave node ${repair} ${id}${option}`;
 }

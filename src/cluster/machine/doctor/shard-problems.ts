@@ -25,7 +25,7 @@ export function shardProblems(
   if (nodes.every(({ report }) => report === null)) return [];
   const shards = shardGroups(record, nodes);
   const problem = (kind: FindingKind, text: string, groups: readonly TroubledNodes[]): Problem => {
-    const fallback = `conclave status${clusterOption(record.name)}`;
+    const fallback = `conclave status${clusterOption(record)}`;
     const command =
       remediesFor(record, groups, failed).join(' ; ') || (failed.length === 0 ? fallback : undefined);
     const message = `In "${record.name}", ${text}${groups.length === 0 ? '' : `: ${describeTroubles(groups)}`}.`;

@@ -62,7 +62,7 @@ export async function runRestore(
     if (existing !== null && operationOf(existing, 'restore') === undefined)
       throw alreadyExists(existing, request);
     const growth = CollectionGrowth.under(
-      existing?.engine ?? request.cluster.engine ?? request.cluster.defaults.engine,
+      existing?.engine ?? request.cluster.settings.engine ?? request.cluster.defaults?.engine ?? 'raft',
     );
     const archive = await file.check(signal, (bytes, records) => {
       growth?.addRecords(records, file.name);
@@ -72,7 +72,7 @@ export async function runRestore(
     const path = request.received === undefined ? shellWord(resolve(request.file)) : '-';
     const operation: Operation = {
       kind: 'restore',
-      command: `conclave restore ${path}${clusterOption(name)}`,
+      command: `conclave restore ${path}${clusterOption(clusters.named(name))}`,
       backup: `${archive.cluster} ${archive.savedAt} ${archive.keys}`,
     };
     const start = (creation: Pick<UpRequest, 'isNew' | 'operation'>): Promise<UpResult> =>

@@ -56,10 +56,11 @@ function takeSnapshot(backend: Backend, id: string, signal: AbortSignal): Promis
 /** What keeps the node from answering is added to it. */
 const SILENT = new ClientError('UNREACHABLE', 'it wrote no snapshot', 'run the command again');
 
-function notTaken({ engine, name }: Backend): UserError {
+function notTaken(backend: Backend): UserError {
+  const { engine, name } = backend;
   return new UserError(
     'NOT_SUPPORTED',
     `The data of "${name}" is in ${engine}, which takes its snapshots itself.`,
-    `To save the data in a file: conclave backup FILE${clusterOption(name)}`,
+    `To save the data in a file: conclave backup FILE${clusterOption(backend)}`,
   );
 }

@@ -66,7 +66,7 @@ function refuseReversal({ from, prefix, to, wipe }: MoveRequest): void {
   const abandon =
     from.engine === 'redis'
       ? `rm -r ${shellWord(dirname(from.moveJournalFile))}`
-      : `conclave doctor --abandon${clusterOption(from.name)}`;
+      : `conclave doctor --abandon${clusterOption(from)}`;
   throw new UserError(
     'UNFINISHED_OPERATION',
     `The move from "${to.name}" to "${from.name}" is not finished, so moving back may delete keys that were never copied. Nothing was done.`,

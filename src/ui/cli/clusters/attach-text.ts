@@ -64,8 +64,8 @@ export function formatAttachResult(
   { isGatewayKept, name }: AttachRequest,
   { port, problems, status }: AttachResult,
   paint: Paint,
+  option: string = clusterOption({ name }),
 ): string {
-  const option = clusterOption(name);
   const warnings = problems.map(({ endpoint, reason }) =>
     paint('yellow', `${endpoint} cannot be used: ${reason}.\n`),
   );

@@ -4,7 +4,10 @@ import { formatCount } from '../../../base/text/count.js';
 import { clusterOption } from '../../../cluster/api/clusters.js';
 import type { DownResult } from '../../../cluster/api/control.js';
 
-export function formatDownResult({ cluster, nodes, setAside, wiped }: DownResult): string {
+export function formatDownResult(
+  { cluster, nodes, setAside, wiped }: DownResult,
+  option = clusterOption({ name: cluster }),
+): string {
   const ended = nodes.filter((node) => node.outcome !== 'was not running');
   const killed = nodes.filter((node) => node.outcome === 'killed').map((node) => node.id);
   const what =
@@ -15,5 +18,5 @@ export function formatDownResult({ cluster, nodes, setAside, wiped }: DownResult
     killed.length === 0 ? '' : `Killed because they did not stop in time: ${killed.join(', ')}.\n`;
   if (setAside !== undefined) return `${what}\n${remark}Its files were set aside in ${setAside}\n`;
   const data = wiped ? 'Its data is deleted.' : 'Its data is kept. Start it again with: conclave up';
-  return `${what}\n${remark}${data}${wiped ? '' : clusterOption(cluster)}\n`;
+  return `${what}\n${remark}${data}${wiped ? '' : option}\n`;
 }

@@ -39,11 +39,12 @@ function shardLossText({ id, merged, others }: Survivor, { empty, withoutMajorit
 }
 
 export function nextStepText(
-  { engine, name, traits }: Pick<Backend, 'engine' | 'name' | 'traits'>,
+  backend: Pick<Backend, 'engine' | 'name' | 'traits'>,
   { id, others }: Survivor,
 ): string {
+  const { engine, name, traits } = backend;
   const next = traits.hasOwnData
-    ? `To add nodes: conclave node add ${others.length}${clusterOption(name)}`
+    ? `To add nodes: conclave node add ${others.length}${clusterOption(backend)}`
     : `To copy its data to a cluster with more nodes: ${resizeCommands({ engine, name })}`;
   return `"${name}" continues with ${id} alone.\n\n${next}\n`;
 }

@@ -2,7 +2,6 @@
 import { sentence } from '../../../base/errors/user-error.js';
 import { type Paint, visibleWidth } from '../../../base/text/paint.js';
 import { formatTable } from '../../../base/text/table.js';
-import { clusterOption } from '../../../cluster/api/clusters.js';
 import { nameShards, shardsLack } from '../../../cluster/api/sharding.js';
 import type { ClusterStatus, NodeProcessState, ShardStatus } from '../../../cluster/api/status.js';
 
@@ -31,7 +30,7 @@ export function describeServing({ shards }: ClusterStatus, paint: Paint): string
 }
 
 /** What is wrong with shards and what helps, as lines. Empty if all is well. */
-export function shardProblems(status: ClusterStatus, paint: Paint): readonly string[] {
+export function shardProblems(status: ClusterStatus, paint: Paint, option: string): readonly string[] {
   const { nodes, quorum, shards } = status;
   if (nodes.every(({ process }) => process === 'stopped')) return [];
   const stopped = shards.filter((shard) => !shard.quorum);
@@ -45,7 +44,10 @@ export function shardProblems(status: ClusterStatus, paint: Paint): readonly str
   return [
     ...(stopped.length === 0
       ? []
-      : [paint('red', sentence(shardsLack(stopped, 'quorum'))), `Run: ${remedyFor(stopped, status)}`]),
+      : [
+          paint('red', sentence(shardsLack(stopped, 'quorum'))),
+          `Run: ${remedyFor(stopped, status, option)}`,
+        ]),
     ...warnings.map((text) => paint('yellow', sentence(text))),
   ];
 }
@@ -88,14 +90,14 @@ function inTwoColumns(rows: readonly (readonly string[])[]): string | null {
 }
 
 /** A status shows only the state of the processes; `doctor` finds other causes. */
-function remedyFor(shards: readonly ShardStatus[], { cluster, nodes }: ClusterStatus): string {
+function remedyFor(shards: readonly ShardStatus[], { nodes }: ClusterStatus, option: string): string {
   const command = (action: string, ...states: readonly NodeProcessState[]): readonly string[] => {
     const ids = nodes
       .filter(
         ({ id, process }) => states.includes(process) && shards.some(({ replicas }) => replicas.includes(id)),
       )
       .map(({ id }) => id);
-    return ids.length === 0 ? [] : [`conclave node ${action} ${ids.join()}${clusterOption(cluster)}`];
+    return ids.length === 0 ? [] : [`conclave node ${action} ${ids.join()}${option}`];
   };
   return (
     [...command('start', 'crashed', 'stopped'), ...command('resume', 'paused')].join(' ; ') ||

@@ -91,7 +91,11 @@ const PROCESS_COLOURS: Readonly<Record<NodeProcessState, Style>> = {
 };
 
 /** One line about the cluster, then a table of its nodes, and what does not fit into it: several faults of one node, and long pauses. */
-export function formatStatus(status: ClusterStatus, paint: Paint): string {
+export function formatStatus(
+  status: ClusterStatus,
+  paint: Paint,
+  option: string = clusterOption({ name: status.cluster }),
+): string {
   const columns = status.sharding === undefined ? ENGINE_TEXTS[status.engine].columns : shardColumns(status);
   const table = formatTable(
     [...FIRST_COLUMNS, ...columns, ...LAST_COLUMNS],
@@ -111,13 +115,13 @@ export function formatStatus(status: ClusterStatus, paint: Paint): string {
   }
   if (status.endpoint?.reachable === false && status.nodes.some(({ reachable }) => reachable))
     notes.push(
-      `Applications are not served: ${describeEndpoint(status.endpoint)}. Run: conclave up${clusterOption(status.cluster)}`,
+      `Applications are not served: ${describeEndpoint(status.endpoint)}. Run: conclave up${option}`,
     );
   notes.push(...(status.warnings ?? []));
   const paragraph =
     notes.length === 0 ? '' : `\n${notes.map((text) => `${paint('yellow', text)}\n`).join('')}`;
   const shards = status.sharding === undefined ? '' : `\n${formatShards(status, paint)}`;
-  return `${formatHeadline(status, paint)}\n${formatEndpoint(status, paint)}\n${table}${shards}${paragraph}`;
+  return `${formatHeadline(status, paint, option)}\n${formatEndpoint(status, paint)}\n${table}${shards}${paragraph}`;
 }
 
 /** The role and log of a node are those of the metadata group, which say nothing about keys. */
@@ -145,7 +149,7 @@ function notesOn({ faults, id, longestPauseMs }: NodeStatus, electionTimeoutMs: 
   ];
 }
 
-function formatHeadline(status: ClusterStatus, paint: Paint): string {
+function formatHeadline(status: ClusterStatus, paint: Paint, option: string): string {
   const { password, sharding } = status;
   const cluster = [`cluster ${paint('bold', status.cluster)}`, `engine ${status.engine}`];
   const group = [
@@ -168,7 +172,7 @@ function formatHeadline(status: ClusterStatus, paint: Paint): string {
   return [
     [...cluster, describeSharding(sharding), describeServing(status, paint)].join('   '),
     ['metadata group', ...group, ...options].join('   '),
-    ...shardProblems(status, paint),
+    ...shardProblems(status, paint, option),
   ].join('\n');
 }
 

@@ -51,17 +51,24 @@ export abstract class StartCommand extends BaseCommand {
       throw new InterruptedError(
         request.rollback
           ? 'Interrupted; all changes were rolled back.'
-          : `Interrupted; nodes that were started keep running. See: conclave status${clusterOption(request.name)}`,
+          : `Interrupted; nodes that were started keep running. See: conclave status${clusterOption(this.clusters.named(request.name))}`,
       );
     } finally {
       progress.clear();
     }
   }
 
+  /** What selects the cluster in advice. */
+  protected optionFor({ name, project }: UpRequest, flags: GlobalFlags): string {
+    return project && flags.cluster === undefined ? '' : clusterOption(this.clusters.named(name));
+  }
+
   /** Says on standard error what the user should know although the start has succeeded. */
-  protected remarkOn({ defaults }: UpRequest, result: UpResult): void {
+  protected remarkOn(request: UpRequest, flags: GlobalFlags, result: UpResult): void {
     this.remark(
-      warnOfReaders(defaults?.['password-file']) + formatFailures(result.failed) + formatChangedData(result),
+      warnOfReaders(request.defaults?.['password-file']) +
+        formatFailures(result.failed) +
+        formatChangedData(result, this.optionFor(request, flags)),
     );
     for (const setting of result.unapplied ?? []) this.warning(describeUnapplied(setting));
   }
@@ -87,7 +94,7 @@ export function formatPlan({ cluster, refused, steps, unapplied }: UpPlan): stri
 export function formatUpResult(
   { outcome, endpointChange, started, ephemeral, loaded = [], status }: UpResult,
   paint: Paint,
-  option: string = clusterOption(status.cluster),
+  option: string = clusterOption({ name: status.cluster }),
 ): string {
   const { cluster, engine } = status;
   const { hasLeader } = ENGINES[engine];
@@ -119,7 +126,7 @@ export function formatUpResult(
     hasLeader && status.leader === null
       ? ''
       : `\nTry: ${hints.map((one) => paint('cyan', one)).join('\n     ')}\n`;
-  return `${sentences[outcome]}\n${files}${data}\n${formatStatus(status, paint)}${hint}`;
+  return `${sentences[outcome]}\n${files}${data}\n${formatStatus(status, paint, option)}${hint}`;
 }
 
 export function formatLoaded(files: readonly string[]): string {
@@ -127,9 +134,9 @@ export function formatLoaded(files: readonly string[]): string {
 }
 
 /** One line, or nothing. */
-function formatChangedData({ changedData = [], status }: UpResult): string {
+function formatChangedData({ changedData = [] }: UpResult, option: string): string {
   if (changedData.length === 0) return '';
   const [verb, pronoun] = changedData.length === 1 ? ['has', 'it was'] : ['have', 'they were'];
   const files = listed(changedData.map((file) => toPrintableText(relative('.', file))));
-  return `${files} ${verb} changed since ${pronoun} loaded. To delete all keys and load the data again: conclave reset${clusterOption(status.cluster)}\n`;
+  return `${files} ${verb} changed since ${pronoun} loaded. To delete all keys and load the data again: conclave reset${option}\n`;
 }

@@ -2,6 +2,7 @@
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { formatJson } from '../../../base/text/printable.js';
+import { clusterOption } from '../../../cluster/api/clusters.js';
 import type { ClusterStatus } from '../../../cluster/api/status.js';
 import type { CommandContext } from '../command-context.js';
 import { formatStatus } from './status-text.js';
@@ -12,13 +13,15 @@ const REFRESH_MS = 250;
 export async function watchInPipe(
   query: () => Promise<ClusterStatus>,
   asJson: boolean,
-  { paint, write }: CommandContext,
+  { clusters, paint, write }: CommandContext,
   signal: AbortSignal,
 ): Promise<void> {
   let last = '';
   while (!signal.aborted) {
     const status = await query();
-    const text = asJson ? `${formatJson(status)}\n` : `${formatStatus(status, paint)}\n`;
+    const text = asJson
+      ? `${formatJson(status)}\n`
+      : `${formatStatus(status, paint, clusterOption(clusters.named(status.cluster)))}\n`;
     const comparable = JSON.stringify(withoutClocks(status));
     if (comparable !== last) write(text);
     last = comparable;

@@ -14,10 +14,13 @@ export function idleWarning({ name, removalCommand }: Pick<Backend, 'name' | 're
 }
 
 /** Empty while the endpoint answers. */
-export function stoppedWarning({ cluster, endpoint }: ClusterStatus): string {
+export function stoppedWarning(
+  { cluster, endpoint }: ClusterStatus,
+  option = clusterOption({ name: cluster }),
+): string {
   if (endpoint === undefined || endpoint.reachable) return '';
   const risk = endpoint.pid === null ? ', so that port may lead to another server' : '';
-  return `Warning: ${describeEndpoint(endpoint)}${risk}.\nTo start it: conclave up${clusterOption(cluster)}\n`;
+  return `Warning: ${describeEndpoint(endpoint)}${risk}.\nTo start it: conclave up${option}\n`;
 }
 
 /** One line for each variable. No value can end its quotes. */

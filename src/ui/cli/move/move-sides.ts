@@ -67,7 +67,7 @@ function openCluster(side: Side, name: string, clusters: Clusters): MoveSide {
     const usual =
       side === 'from'
         ? 'Name a cluster that exists, or a URL such as redis://localhost:6379.'
-        : `Start it with: conclave up${clusterOption(name)}`;
+        : `Start it with: conclave up${clusterOption(clusters.named(name))}`;
     throw withHint(
       error,
       fileHint(side, name) ?? (meant === null ? usual : `Did you mean --${side} ${meant}?`),

@@ -31,12 +31,13 @@ export function shardChange(
   { cluster, holders: present, nodes, sharding, shards }: ClusterStatus,
   added: readonly NamedNode[],
   removed: readonly string[],
+  option: string = clusterOption({ name: cluster }),
 ): ShardChange {
   if (sharding === undefined || present === undefined) {
     throw new UserError(
       'UNREACHABLE',
       `No node of "${cluster}" answers, and only its nodes know where the shards are.`,
-      `Run: conclave up${clusterOption(cluster)}`,
+      `Run: conclave up${option}`,
     );
   }
   for (const { name, weight } of added) {
