@@ -97,7 +97,7 @@ Exits with the code of the command, with 128 plus the number of the signal that 
   }
 
   /** Commits are left out, because they would bury the application's own lines. */
-  private printEvents({ watch }: Backend, ready: string): Promise<void> {
+  private printEvents({ observer }: Backend, ready: string): Promise<void> {
     const show = (event: ClusterEvent): void => {
       if (!isSample(event))
         this.context.write(`${this.jsonEnabled() ? formatJson(event) : formatEvent(event, this.paint)}\n`);
@@ -106,7 +106,7 @@ Exits with the code of the command, with 128 plus the number of the signal that 
       // A script may send a signal as soon as it reads this line, so the handlers must be in place.
       this.remark(ready);
       return streamEvents(
-        watch,
+        observer,
         { nodes: null, recentCount: 0, types: [], membersCheckMs: MEMBERS_CHECK_MS },
         show,
         signal,

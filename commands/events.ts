@@ -71,7 +71,7 @@ With shards, an event names its shard. Elections and commits without one are tho
       const choose = (all: readonly ClusterEvent[]): readonly ClusterEvent[] => chooseEvents(all, types);
       const onMissing = (node: string): void =>
         this.warning(`${node} does not answer, so its events are missing.`);
-      const all = await backend.watch.recentEvents({
+      const all = await backend.observer.recentEvents({
         nodes,
         shard,
         count: Number.POSITIVE_INFINITY,
@@ -87,7 +87,7 @@ With shards, an event names its shard. Elections and commits without one are tho
     }
     const show = (event: ClusterEvent): void => this.context.write(format(event));
     await this.follow((signal) =>
-      streamEvents(backend.watch, { nodes, shard, recentCount: count, types }, show, signal),
+      streamEvents(backend.observer, { nodes, shard, recentCount: count, types }, show, signal),
     );
     return undefined;
   }

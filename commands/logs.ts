@@ -3,7 +3,7 @@
 import { string } from '@oclif/core/args';
 import { boolean, custom } from '@oclif/core/flags';
 import { formatJson } from '../src/base/text/printable.js';
-import type { LogFilter, NodeLogLine } from '../src/cluster/api/watch.js';
+import type { LogFilter, NodeLogLine } from '../src/cluster/api/observer.js';
 import { BaseCommand } from '../src/ui/cli/base-command.js';
 import { reading } from '../src/ui/cli/flags/value-flags.js';
 import { formatLogLine, parsePattern, parseSince } from '../src/ui/cli/logs/log-text.js';
@@ -48,7 +48,7 @@ export default class Logs extends BaseCommand {
       this.warning('The nodes are ignored: an attached cluster has only the logs of its gateway.');
     const nodes = args.nodes === undefined ? null : await backend.resolve(args.nodes, this.timeoutMs(flags));
     if (!flags.follow) {
-      const lines = await backend.watch.readLogs(nodes, filter);
+      const lines = await backend.observer.readLogs(nodes, filter);
       this.print(lines.map((line) => `${formatLogLine(line, this.paint)}\n`).join(''));
       return lines.map(toJson);
     }
@@ -56,7 +56,7 @@ export default class Logs extends BaseCommand {
       const text = this.jsonEnabled() ? formatJson(toJson(line)) : formatLogLine(line, this.paint);
       this.context.write(`${text}\n`);
     };
-    await this.follow((signal) => backend.watch.followLogs(nodes, filter, write, signal));
+    await this.follow((signal) => backend.observer.followLogs(nodes, filter, write, signal));
     return undefined;
   }
 }

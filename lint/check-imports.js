@@ -6,7 +6,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseSync } from 'oxc-parser';
-import { BARRIERS, FOUNDATIONS, INJECTED_IO, MODULES } from './layers.js';
+import { BARRIERS, FACES, FOUNDATIONS, INJECTED_IO, MODULES } from './layers.js';
 
 const projectFolder = fileURLToPath(new URL('..', import.meta.url));
 
@@ -80,7 +80,9 @@ function forbidden(path, targets, packages) {
   return [
     ...targets.map((target) => [
       target,
-      name === moduleOf(target) ? objectionWithin(path, target) : objection(name, moduleOf(target)),
+      name === moduleOf(target)
+        ? objectionWithin(path, target)
+        : (objection(name, moduleOf(target)) ?? objectionToInside(target)),
     ]),
     ...unlisted.map((one) => [one, `lint/layers.js does not list it for ${name}`]),
   ].flatMap(([target, reason]) => (reason === null ? [] : `${path} imports ${target}, but ${reason}`));
@@ -99,6 +101,14 @@ function objectionWithin(importer, imported) {
       return `within ${parent}, ${folders[own]} may import only ${folders.slice(0, own + 1).join(', ')}`;
   }
   return barrier(importer.replace('src/', ''), imported.replace('src/', ''));
+}
+
+/** Why other modules may not import a file, or null if they may. */
+function objectionToInside(imported) {
+  const name = moduleOf(imported);
+  const face = FACES[name];
+  if (face === undefined || face.some((file) => imported === `src/${name}/${file}`)) return null;
+  return `the face of ${name} is only ${face.join(' and ')}`;
 }
 
 /** Why one module may not import another, or null if it may. */

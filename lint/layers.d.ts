@@ -6,3 +6,4 @@ export interface Module {
 }
 export const MODULES: ReadonlyMap<string, Module>;
 export const FOUNDATIONS: Readonly<Record<string, readonly string[]>>;
+export const FACES: Readonly<Record<string, readonly string[]>>;

@@ -49,8 +49,6 @@ const LAYERS = {
     settings: NODE,
     client: NODE,
     local: nodeWith('execa', 'conf', 'valibot'),
-    attached: NODE,
-    machine: NODE,
     endpoint: NODE,
     schedule: NODE,
     transfer: nodeWith('ioredis'),
@@ -126,16 +124,27 @@ export const BARRIERS = [
   },
   {
     from: ['cluster/schedule', 'cluster/transfer', 'verify', 'ui', 'commands'],
-    to: ['cluster/client', 'cluster/local', 'cluster/attached', 'cluster/endpoint'],
+    to: ['cluster/client', 'cluster/endpoint'],
     reason: 'tools reach a cluster through cluster/api',
   },
   {
-    from: ['verify', 'ui/repl', 'ui/dashboard', 'ui/learn', 'commands'],
-    to: ['cluster/machine'],
+    from: [
+      'cluster/schedule',
+      'cluster/transfer',
+      'verify',
+      'ui/repl',
+      'ui/dashboard',
+      'ui/learn',
+      'commands',
+    ],
+    to: ['cluster/local'],
     reason: 'only the context of a command chooses the implementation of cluster/api',
   },
   { from: ['commands'], to: ['verify/sim'], reason: 'a command only parses flags and prints' },
 ];
+
+/** Other modules may import only these files of a module. */
+export const FACES = { 'cluster/local': ['local-clusters.ts', 'for-endpoint.ts'] };
 
 /**
  * The lowest folders within a folder of one module, from the bottom up. Within that folder, each imports only itself and those
@@ -167,7 +176,22 @@ export const FOUNDATIONS = {
     'scenario',
     'campaigns',
   ],
-  'cluster/local': ['registry', 'processes', 'state'],
+  'cluster/local': [
+    'registry',
+    'settings',
+    'processes',
+    'state',
+    'endpoint',
+    'start',
+    'nodes',
+    'members',
+    'lifetime',
+    'backend',
+    'attached',
+    'doctor',
+    'local-clusters.ts',
+    'for-endpoint.ts',
+  ],
   'server/node': [
     'process',
     'loop',

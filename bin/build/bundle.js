@@ -124,8 +124,9 @@ const cli = {
 };
 /** These share no file with the commands, since oclif loads a dependency. */
 const workers = {
-  'remove-ephemeral': 'src/cluster/local/ephemeral/remove-ephemeral.ts',
-  'leave-cluster': 'src/cluster/local/development/leave-cluster.ts',
+  // The watchdogs of an earlier release start these two by their names, even after an upgrade.
+  'remove-ephemeral': 'src/cluster/local/lifetime/remove-temporary.ts',
+  'leave-cluster': 'src/cluster/local/lifetime/leave-cluster.ts',
   'library-worker': 'src/cluster/library/worker.ts',
   'simulation-worker': 'src/verify/sim/campaigns/worker.ts',
   'bench-worker': 'src/verify/bench/load/worker.ts',

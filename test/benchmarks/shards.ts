@@ -9,7 +9,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { SimpleString } from '../../src/base/resp/reply.js';
 import type { Backend } from '../../src/cluster/api/backend.js';
-import { LocalClusters } from '../../src/cluster/machine/local-clusters.js';
+import { LocalClusters } from '../../src/cluster/local/local-clusters.js';
 import type { RaftReport } from '../../src/contracts/report/raft-report.js';
 import { type ShardState, shardStates } from '../../src/contracts/report/shard-state.js';
 import { movesBetween } from '../../src/contracts/shards/placement.js';
@@ -228,7 +228,7 @@ async function underLoad(
 
 /** Of all nodes together, in milliseconds a second, once the work of their start is over. */
 async function idleCpu(backend: Backend): Promise<number> {
-  const counters = await backend.watch.counters();
+  const counters = await backend.observer.counters();
   const cpuMs = async (): Promise<number> =>
     (await counters.readEach()).reduce((sum, node) => sum + node.cpuMs, 0);
   try {

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { LOCKS_LISTED_MAX } from '../../src/base/resp/lock-limits.js';
-import { LocalClusters } from '../../src/cluster/machine/local-clusters.js';
+import { LocalClusters } from '../../src/cluster/local/local-clusters.js';
 import { Conclave } from './conclave.js';
 
 const conclave = new Conclave();

@@ -5,7 +5,7 @@ import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import type { Keys } from '../../src/cluster/api/keys.js';
 import type { ClusterStatus } from '../../src/cluster/api/status.js';
 import { connectLocally } from '../../src/cluster/library/connect-locally.js';
-import { LocalClusters } from '../../src/cluster/machine/local-clusters.js';
+import { LocalClusters } from '../../src/cluster/local/local-clusters.js';
 import { shardOfKey } from '../../src/contracts/shards/slots.js';
 import { fillSample, SAMPLE_KEY_COUNT, viewSample } from '../cluster/transfer/sample-keys.js';
 import { eventually } from '../eventually.js';

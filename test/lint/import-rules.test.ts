@@ -89,6 +89,19 @@ describe('the rules that matter most are in the table', () => {
     expect(problemsOf('src/server/node/planted.ts', `import '${specifier}';`)).toHaveLength(1);
   });
 
+  test('other modules import only the face of cluster/local', () => {
+    const problems = (from: string, file: string) =>
+      problemsOf(`src/${from}/planted.ts`, `import '../../cluster/local/${file}.js';`, [
+        `src/cluster/local/${file}.ts`,
+        '',
+      ]);
+    expect(problems('cluster/library', 'local-clusters')).toEqual([]);
+    expect(problems('cluster/library', 'registry/home')).toEqual([
+      expect.stringContaining('the face of cluster/local'),
+    ]);
+    expect(problems('verify/chaos', 'local-clusters')).toHaveLength(1);
+  });
+
   test('a folder that is not in the table is a problem', () => {
     expect(problemsOf('src/attic/planted.ts', '')).toHaveLength(1);
   });
@@ -175,7 +188,23 @@ test.each([
   ['server/replica', ['contract', 'shared', 'services']],
   ['server/replica/engines', ['raft', 'shards']],
   ['verify/sim', ['world', 'workload', 'faults', 'checkers', 'driver', 'transcript', 'bugs', 'scenario']],
-  ['cluster/local', ['registry', 'processes', 'state', 'nodes']],
+  [
+    'cluster/local',
+    [
+      'registry',
+      'settings',
+      'processes',
+      'state',
+      'endpoint',
+      'start',
+      'nodes',
+      'members',
+      'lifetime',
+      'backend',
+      'attached',
+      'doctor',
+    ],
+  ],
   ['server/node', ['process', 'loop', 'feeds', 'faults', 'etcd', 'peers', 'clients']],
   // The order within `clients` and the one around it both hold.
   ['server/node', ['peers', 'clients/replies', 'clients/requests']],
@@ -189,7 +218,7 @@ test.each([
   expect(folders.map(importable)).toEqual(folders.map((_, place) => folders.slice(0, place + 1)));
 });
 
-test.each(['server/node', 'server/node/clients', 'verify/sim'])(
+test.each(['server/node', 'server/node/clients', 'verify/sim', 'cluster/local'])(
   'every entry of %s has a place in its order',
   (parent) => {
     expect(readdirSync(join(project, 'src', parent)).sort()).toEqual(

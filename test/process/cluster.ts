@@ -9,10 +9,10 @@ import type { Backend } from '../../src/cluster/api/backend.js';
 import { connectToNode } from '../../src/cluster/client/connect-to-node.js';
 import type { NodeConnection } from '../../src/cluster/client/node-connection.js';
 import { nodeReport, type ReportDetail } from '../../src/cluster/client/node-report.js';
+import { LocalClusters } from '../../src/cluster/local/local-clusters.js';
 import { findNodeProcesses } from '../../src/cluster/local/processes/process-table.js';
 import type { Home } from '../../src/cluster/local/registry/home.js';
 import { isPortFree } from '../../src/cluster/local/registry/ports.js';
-import { LocalClusters } from '../../src/cluster/machine/local-clusters.js';
 import type {
   MemberAddress,
   NodeConfiguration,

@@ -1,6 +1,6 @@
 /** The dashboard partitions and heals a real cluster, and shows the groups that its nodes report. */
 import { expect, test } from 'vitest';
-import { LocalClusters } from '../../src/cluster/machine/local-clusters.js';
+import { LocalClusters } from '../../src/cluster/local/local-clusters.js';
 import { LiveActions } from '../../src/ui/dashboard/live/live-actions.js';
 import { LiveSource } from '../../src/ui/dashboard/live/live-source.js';
 import { groupsOf } from '../../src/ui/dashboard/model/partition.js';

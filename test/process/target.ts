@@ -1,6 +1,6 @@
 /** Lets the clients of the workload use nodes that a test knows only by their addresses. */
 import type { NodeAddress } from '../../src/cluster/api/backend.js';
-import { ClusterKeys } from '../../src/cluster/local/keys/cluster-keys.js';
+import { ClusterKeys } from '../../src/cluster/client/cluster-keys.js';
 import { ENGINES } from '../../src/contracts/report/engines.js';
 import type { Target } from '../../src/verify/workload/clients/roaming-client.js';
 

@@ -9,7 +9,7 @@ import { connectToNode } from '../../src/cluster/client/connect-to-node.js';
 import type { LocalTestCluster } from '../../src/cluster/library/local-test-cluster.js';
 import { startLocalCluster } from '../../src/cluster/library/start-cluster.js';
 import type { TestNode } from '../../src/cluster/library/test-cluster.js';
-import { LocalClusters } from '../../src/cluster/machine/local-clusters.js';
+import { LocalClusters } from '../../src/cluster/local/local-clusters.js';
 import { clusterWords } from '../../src/verify/chaos/trial.js';
 import { Conclave } from '../commands/conclave.js';
 import { Cluster } from './cluster.js';
@@ -137,7 +137,7 @@ test('the line that repeats a run keeps --sync', () => {
 
 test('a temporary cluster that does not ask otherwise syncs, as those of torture, compare and demo', async () => {
   const { home } = newConclave();
-  await new LocalClusters(home).withEphemeral('torture', async (start) => {
+  await new LocalClusters(home).withTemporary('torture', async (start) => {
     await start({ nodes: 1, engine: 'raft', tempo: 'normal', wait: false }, new AbortController().signal);
     expect(readFileSync(home.nodeConfigurationFile('torture', 'n1'), 'utf8')).not.toContain('skipsSync');
   });

@@ -3,19 +3,24 @@
 import { UserError, usageError } from '../../base/errors/user-error.js';
 import type { EngineName, EngineTraits } from '../../contracts/report/engines.js';
 import type { ShardId, Sharding } from '../../contracts/shards/slots.js';
-import type { NamedCluster } from './clusters.js';
 import type { Condition } from './condition.js';
 import type { Control, Patience, WaitPatience } from './control.js';
 import type { Keys, KeysOptions } from './keys.js';
+import type { Observer } from './observer.js';
 import type { Operation, OperationEnd, OperationState } from './operation.js';
 import type { ClusterStatus } from './status.js';
-import type { Watch } from './watch.js';
 
 /** Where a node listens for clients. */
 export interface NodeAddress {
   readonly id: string;
   readonly host: string;
   readonly clientPort: number;
+}
+
+export interface NamedCluster {
+  readonly name: string;
+  /** Commands without `-c` would reach a project's cluster instead, so advice must name this one even if it is `default`. */
+  readonly needsOption?: boolean | undefined;
 }
 
 export interface Backend extends NamedCluster {
@@ -65,7 +70,7 @@ export interface Backend extends NamedCluster {
    * if earlier parts of the operation have succeeded.
    */
   explain(error: unknown, nodes: readonly string[] | null, waitedMs: number | null): Promise<unknown>;
-  readonly watch: Watch;
+  readonly observer: Observer;
   /** Removes the cluster from this machine. */
   readonly removalCommand: string;
   /** Its members run elsewhere, and conclave has only a gateway to them. */

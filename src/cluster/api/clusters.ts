@@ -4,7 +4,7 @@ import { UserError, usageError } from '../../base/errors/user-error.js';
 import { reasonAgainstName } from '../../contracts/report/node-names.js';
 import type { ClusterSettings } from '../../contracts/settings/cluster-settings.js';
 import type { Sharding } from '../../contracts/shards/slots.js';
-import type { Backend } from './backend.js';
+import type { Backend, NamedCluster } from './backend.js';
 import type { NodeFailure, Patience, StartPatience } from './control.js';
 import type { Operation } from './operation.js';
 import type { Settings } from './settings.js';
@@ -222,7 +222,7 @@ export interface Clusters {
   /** For advice about a cluster that need not exist. */
   named(name: string): NamedCluster;
   list(): Promise<readonly ListedCluster[]>;
-  /** Whether `withEphemeral` has started the cluster, in any process. */
+  /** Whether `withTemporary` has started the cluster, in any process. */
   isTemporary(name: string): boolean;
   /** Throws if the cluster does not exist, and lists those that do. */
   open(name: string): Backend;
@@ -248,7 +248,7 @@ export interface Clusters {
   /**
    * Runs `work` with a function that starts a temporary cluster, and always removes that cluster afterwards.
    */
-  withEphemeral<T>(purpose: string, work: (start: StartCluster) => Promise<T>): Promise<T>;
+  withTemporary<T>(purpose: string, work: (start: StartCluster) => Promise<T>): Promise<T>;
   /** Finds what crashes and other programs left behind. With `fix`, repairs what can be repaired safely. */
   examine(fix: boolean, onProgress: (text: string) => void): Promise<readonly Finding[]>;
 }
@@ -264,12 +264,6 @@ export function checkNewName(name: string, taken: readonly string[] = []): void 
     `No new node can be called "${name}": ${reason}.`,
     'Choose another name, or leave out --name.',
   );
-}
-
-export interface NamedCluster {
-  readonly name: string;
-  /** Commands without `-c` would reach a project's cluster instead, so advice must name this one even if it is `default`. */
-  readonly needsOption?: boolean | undefined;
 }
 
 /** The option that selects this cluster on a command line. */

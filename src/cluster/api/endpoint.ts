@@ -1,7 +1,12 @@
 /** Checks what kind of endpoint a cluster is to have. */
 import { usageError } from '../../base/errors/user-error.js';
 import type { ClusterSettings } from '../../contracts/settings/cluster-settings.js';
-import { asFlag, type Spelling } from './sharding.js';
+
+/** Shows a setting as the user would write it, for errors. */
+export type Spelling = (name: string, value?: boolean | number | string) => string;
+
+export const asFlag: Spelling = (name, value = true) =>
+  typeof value === 'boolean' ? `--${value ? '' : 'no-'}${name}` : `--${name} ${value}`;
 
 /** What is undefined does not change. `port`, `bind` and a true `standalone` also add the endpoint. */
 export type EndpointChoice = Pick<ClusterSettings, 'endpoint' | 'standalone' | 'port' | 'bind'>;

@@ -1,7 +1,9 @@
 /** The command lines that begin operations of several steps, and so finish them as well. */
+
 import type { BinaryString } from '../../base/resp/reply.js';
 import { shellWord } from '../../base/text/shell-word.js';
-import { clusterOption, type NamedCluster } from './clusters.js';
+import type { NamedCluster } from './backend.js';
+import { clusterOption } from './clusters.js';
 import type { AddRequest } from './control.js';
 
 export function addCommand(cluster: NamedCluster, { asLearners, count, name, weight }: AddRequest): string {

@@ -5,12 +5,10 @@ import { formatCount, listed } from '../../base/text/count.js';
 import { canShard, type EngineName, type EngineWith } from '../../contracts/report/engines.js';
 import type { ClusterSettings } from '../../contracts/settings/cluster-settings.js';
 import { DEFAULT_REPLICAS, type Sharding } from '../../contracts/shards/slots.js';
+import { asFlag } from './endpoint.js';
 import type { ShardStatus } from './status.js';
 
 export type ShardingChoice = Pick<ClusterSettings, 'shards' | 'replicas' | 'redirects'>;
-
-/** Shows a setting as the user would write it, for errors. */
-export type Spelling = (name: string, value?: boolean | number | string) => string;
 
 const REASONS: Readonly<Record<Exclude<EngineName, EngineWith<'canShard'>>, string>> = {
   paxos: 'Paxos decides each key separately, so it has no log to split',
@@ -53,9 +51,6 @@ export function shardingOf(
   }
   return { shards, replicas: replicas ?? DEFAULT_REPLICAS, redirects };
 }
-
-export const asFlag: Spelling = (name, value = true) =>
-  typeof value === 'boolean' ? `--${value ? '' : 'no-'}${name}` : `--${name} ${value}`;
 
 /** Such as `16 shards of 3 replicas`. */
 export function describeSharding({ replicas, shards }: Sharding): string {

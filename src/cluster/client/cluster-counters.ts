@@ -3,7 +3,7 @@
 import { VerbatimReply } from '../../base/resp/reply.js';
 import type { NodeAddress } from '../api/backend.js';
 import { ClientError } from '../api/client-error.js';
-import type { Counters, CountersReader, NodeCounters } from '../api/watch.js';
+import type { Counters, CountersReader, NodeCounters } from '../api/observer.js';
 import { connectToNode } from './connect-to-node.js';
 import { describeAddress } from './node-address.js';
 import type { NodeConnection } from './node-connection.js';

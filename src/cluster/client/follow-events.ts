@@ -4,7 +4,7 @@ import type { ShardId } from '../../contracts/shards/slots.js';
 import type { ClusterEvent } from '../../contracts/trace/events.js';
 import type { NodeAddress } from '../api/backend.js';
 import type { ClientError } from '../api/client-error.js';
-import type { EventStream, FollowedEvents } from '../api/watch.js';
+import type { EventStream, FollowedEvents } from '../api/observer.js';
 import type { ClusterIdentity } from './connect-to-node.js';
 import { EventMerge, mergeRecent } from './event-merge.js';
 import { NodeEvents, rememberedEvents } from './node-events.js';

@@ -3,7 +3,7 @@
 import { encodeRequest } from '../../base/resp/encode-request.js';
 import { TOO_MANY_CLIENTS } from '../../base/resp/error-code.js';
 import { isLoopback } from '../../base/system/loopback.js';
-import type { EndpointSettings } from '../local/registry/endpoint-file.js';
+import type { EndpointSettings } from '../local/for-endpoint.js';
 
 const LINE_FEED = 10;
 

@@ -7,19 +7,20 @@ import { basename, resolve } from 'node:path';
 import { systemErrorCode, UserError } from '../../base/errors/user-error.js';
 import { isExposed } from '../../base/system/bind-address.js';
 import { FileChanges } from '../../base/system/file-changes.js';
-import { listenAt } from '../local/endpoint/listeners.js';
-import { requireClusterRecord, settledMembersOf } from '../local/registry/cluster-record.js';
 import {
+  clientPassword,
   endpointFile,
   HEALTH_CHECK,
+  Home,
   healthReply,
   LISTENING,
+  listenAt,
+  nodeLimits,
+  progressedAtMs,
   readEndpoint,
-} from '../local/registry/endpoint-file.js';
-import { Home } from '../local/registry/home.js';
-import { nodeLimits } from '../local/registry/node-limits.js';
-import { clientPassword } from '../local/registry/password.js';
-import { progressedAtMs } from '../local/state/node-progress.js';
+  requireClusterRecord,
+  settledMembersOf,
+} from '../local/for-endpoint.js';
 import { greetingOf } from './greeting.js';
 import type { ServedCluster } from './node-check.js';
 import { relay } from './relay.js';

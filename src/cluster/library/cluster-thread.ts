@@ -4,8 +4,8 @@
  */
 import { MessageChannel, receiveMessageOnPort, Worker } from 'node:worker_threads';
 import { UserError, usageError } from '../../base/errors/user-error.js';
+import { ownEnvironment } from '../../base/process/own-environment.js';
 import { builtFile } from '../../base/system/built-file.js';
-import { ownEnvironment } from '../local/processes/own-environment.js';
 import type { TestCluster } from './test-cluster.js';
 import { type Answer, type Call, type Failure, type PropertyChannel, STOPPED } from './thread-messages.js';
 

@@ -12,8 +12,7 @@ import {
   type Setting,
   settingsFor,
 } from '../../contracts/settings/cluster-settings.js';
-import { withEphemeralCluster } from '../local/ephemeral-cluster.js';
-import { temporaryHome } from '../local/registry/home.js';
+import { LocalClusters } from '../local/local-clusters.js';
 import { checkSettings, parseSettingValue } from '../settings/read-settings.js';
 import { TIMEOUT_MS } from './given-values.js';
 import { LocalTestCluster } from './local-test-cluster.js';
@@ -24,8 +23,8 @@ export function startLocalCluster(options: ClusterOptions = {}): Promise<LocalTe
   const { password, timeoutMs = TIMEOUT_MS } = options;
   return new Promise((resolve, reject) => {
     const settings = settingsOf(options);
-    const home = temporaryHome();
-    const removed = withEphemeralCluster(home, 'default', async (start) => {
+    const clusters = LocalClusters.inTemporaryHome();
+    const removed = clusters.withTemporary('default', async (start) => {
       const backend = await start({ ...settings, password, wait: true }, new AbortController().signal);
       await new Promise<void>((end) => {
         const stop = (): Promise<void> => {
@@ -33,7 +32,12 @@ export function startLocalCluster(options: ClusterOptions = {}): Promise<LocalTe
           return removed;
         };
         resolve(
-          new LocalTestCluster(backend, home.folder, { timeoutMs: Math.min(timeoutMs, WAIT_MS_MAX) }, stop),
+          new LocalTestCluster(
+            backend,
+            clusters.files.folder,
+            { timeoutMs: Math.min(timeoutMs, WAIT_MS_MAX) },
+            stop,
+          ),
         );
       });
     });

@@ -12,8 +12,8 @@ import {
   type Setting,
   settingsFor,
 } from '../../contracts/settings/cluster-settings.js';
-import { checkEndpointChoice } from '../api/endpoint.js';
-import { asFlag, type Spelling, shardingOf } from '../api/sharding.js';
+import { asFlag, checkEndpointChoice, type Spelling } from '../api/endpoint.js';
+import { shardingOf } from '../api/sharding.js';
 
 /** Parses one value, or one item of a list. A switch has no text. */
 export function parseSettingValue({ noun = 'size', value }: Setting, text: string): number | string {

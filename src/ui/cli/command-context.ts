@@ -11,7 +11,7 @@ import type { Backend } from '../../cluster/api/backend.js';
 import type { Clusters } from '../../cluster/api/clusters.js';
 import type { Keys, KeysOptions } from '../../cluster/api/keys.js';
 import { readSwitch } from '../../cluster/api/settings.js';
-import { LocalClusters } from '../../cluster/machine/local-clusters.js';
+import { LocalClusters } from '../../cluster/local/local-clusters.js';
 import { lastInterruption, withInterrupt } from '../terminal/interrupt.js';
 import { writeOutput } from '../terminal/standard-streams.js';
 import type { LendTerminal } from '../terminal/user-program.js';

@@ -15,7 +15,7 @@ import type { Clusters, TemporaryRequest } from '../../cluster/api/clusters.js';
 import { environmentOf } from '../../cluster/api/environment.js';
 import { beginFault } from '../../cluster/api/faults/begin-fault.js';
 import type { ClusterFault } from '../../cluster/api/faults/fault-control.js';
-import type { NodeLogLine } from '../../cluster/api/watch.js';
+import type { NodeLogLine } from '../../cluster/api/observer.js';
 import { formatStep, narrateSchedule } from '../../cluster/schedule/run-schedule.js';
 import type { ScheduledStep } from '../../cluster/schedule/schedule.js';
 import { settingWords } from '../../cluster/settings/read-settings.js';
@@ -91,7 +91,7 @@ export function runTrial(setup: TrialSetup, plan?: Planner): Promise<Trial> {
 
 async function runSupervised(setup: TrialSetup, supervisor: Supervisor, plan?: Planner): Promise<Trial> {
   const { command, context, stdio } = setup;
-  return context.clusters.withEphemeral('run', async (start) => {
+  return context.clusters.withTemporary('run', async (start) => {
     const losses = new DataLosses();
     const begun: ClusterFault[] = [];
     const [backend, steps, recorder] = await context.interruptible(async (signal) => {
@@ -113,7 +113,7 @@ async function runSupervised(setup: TrialSetup, supervisor: Supervisor, plan?: P
     const needsLogs = plan !== undefined && trial.exitCode !== 0;
     const aimed = plan === undefined ? begun.filter(({ text }) => /^command /i.test(text)) : [];
     const strikes = await Promise.all(aimed.map((fault) => strikesText(backend, fault)));
-    return { ...trial, strikes, logs: needsLogs ? await backend.watch.readLogs(null, {}) : [] };
+    return { ...trial, strikes, logs: needsLogs ? await backend.observer.readLogs(null, {}) : [] };
   });
 }
 

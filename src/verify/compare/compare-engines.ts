@@ -29,7 +29,7 @@ export async function compareEngines(request: CompareRequest): Promise<readonly 
 function runEngine(engine: EngineName, request: CompareRequest): Promise<EngineRun> {
   const { clusters, plan, signal } = request;
   const onProgress = (doing: string): void => request.onProgress(`${engine}: ${doing}`);
-  return clusters.withEphemeral(`compare-${engine}`, async (start) => {
+  return clusters.withTemporary(`compare-${engine}`, async (start) => {
     onProgress('starting');
     const backend = await start({ engine, nodes: plan.nodes, wait: true }, signal);
     await backend.waitFor(parseCondition('healthy'), { timeoutMs: HEALTHY_MS_MAX, signal });

@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { seconds } from '../../base/text/figures.js';
 import type { Backend } from '../../cluster/api/backend.js';
-import type { Counters, CountersReader } from '../../cluster/api/watch.js';
+import type { Counters, CountersReader } from '../../cluster/api/observer.js';
 import type { Costs, EngineRun, FaultRun, Gaps } from './engine-run.js';
 import {
   acknowledgedIn,
@@ -32,7 +32,7 @@ export interface Measurement {
 export async function measureEngine(measurement: Measurement): Promise<EngineRun> {
   const { backend, plan, signal } = measurement;
   const load = new MeasuredLoad(backend, plan);
-  const counters = await backend.watch.counters();
+  const counters = await backend.observer.counters();
   try {
     const run = new Run(measurement, load, counters);
     await run.warmUp();

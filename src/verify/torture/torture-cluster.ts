@@ -142,7 +142,7 @@ class Torture {
   }
 
   async run(): Promise<RecordedRun> {
-    const stream = await this.request.backend.watch.followEvents({
+    const stream = await this.request.backend.observer.followEvents({
       nodes: null,
       recentCount: 0,
       onEvent: (event) => this.record(event),
@@ -176,7 +176,7 @@ class Torture {
     await folder.flush();
     // A temporary cluster has no older lines than those about its start.
     const since = isShared ? { sinceMs: this.startedAt } : {};
-    await folder.writeLogs(await backend.watch.readLogs(null, since));
+    await folder.writeLogs(await backend.observer.readLogs(null, since));
     return this.recorded(firstLeaders);
   }
 

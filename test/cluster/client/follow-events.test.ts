@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { ErrorReply, OK, PushReply, type Reply } from '../../../src/base/resp/reply.js';
-import type { EventStream } from '../../../src/cluster/api/watch.js';
+import type { EventStream } from '../../../src/cluster/api/observer.js';
 import { EventMerge, mergeRecent } from '../../../src/cluster/client/event-merge.js';
 import { ClusterEvents, recentEvents } from '../../../src/cluster/client/follow-events.js';
 import { NodeEvents } from '../../../src/cluster/client/node-events.js';

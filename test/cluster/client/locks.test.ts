@@ -3,7 +3,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
 import { ErrorReply, MapReply, OK, QUEUED, type Reply } from '../../../src/base/resp/reply.js';
 import type { HeldLock } from '../../../src/cluster/api/locks.js';
-import { ClusterKeys } from '../../../src/cluster/local/keys/cluster-keys.js';
+import { ClusterKeys } from '../../../src/cluster/client/cluster-keys.js';
 import { ENGINES } from '../../../src/contracts/report/engines.js';
 import { type Behaviour, greeting, ListeningNode } from './listening-node.js';
 

@@ -7,10 +7,10 @@ import { createServer } from 'node:net';
 import { expect, onTestFinished, test } from 'vitest';
 import type { ClusterStatus } from '../../../src/cluster/api/status.js';
 import { startLocalCluster } from '../../../src/cluster/library/start-cluster.js';
+import { LocalClusters } from '../../../src/cluster/local/local-clusters.js';
 import { requireClusterRecord } from '../../../src/cluster/local/registry/cluster-record.js';
 import { endpointFile } from '../../../src/cluster/local/registry/endpoint-file.js';
 import { saveOperation } from '../../../src/cluster/local/registry/operations.js';
-import { LocalClusters } from '../../../src/cluster/machine/local-clusters.js';
 import { emptyState } from '../../../src/ui/dashboard/model/cluster-state.js';
 import { observe } from '../../../src/ui/dashboard/model/observe.js';
 import { statusLine } from '../../../src/ui/dashboard/plain/status-line.js';
@@ -24,7 +24,7 @@ import { EndpointCluster } from './endpoint-cluster.js';
 async function openDashboard({ home }: EndpointCluster): Promise<() => string> {
   const backend = new LocalClusters(home).open('default');
   let state = emptyState({ cluster: 'default', engine: backend.engine, nodes: [{ id: 'n1', port: null }] });
-  const watch = await backend.watch.observe((observation) => {
+  const watch = await backend.observer.observe((observation) => {
     state = observe(state, observation);
   });
   onTestFinished(() => watch.close());

@@ -3,9 +3,9 @@ import { execFileSync } from 'node:child_process';
 import { createRequire } from 'node:module';
 import { runInNewContext } from 'node:vm';
 import { expect, onTestFinished, test, vi } from 'vitest';
+import { ownEnvironment } from '../../../src/base/process/own-environment.js';
 import { libraryHint } from '../../../src/cluster/library/hints.js';
 import { startCluster } from '../../../src/cluster/library/index.js';
-import { ownEnvironment } from '../../../src/cluster/local/processes/own-environment.js';
 import { Ring } from '../../../src/protocols/ring/index.js';
 
 test('faults and failover work under fake timers, a false date and the NODE_OPTIONS of an application', async () => {

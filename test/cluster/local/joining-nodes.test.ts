@@ -1,6 +1,6 @@
 /** Which nodes commands choose while another one is being added, or after that was interrupted. */
 import { expect, test } from 'vitest';
-import { LocalBackend } from '../../../src/cluster/local/local-backend.js';
+import { LocalBackend } from '../../../src/cluster/local/backend/local-backend.js';
 import { resolveSelectors } from '../../../src/cluster/local/nodes/resolve-selectors.js';
 import { Home } from '../../../src/cluster/local/registry/home.js';
 import { bestSuccessor } from '../../../src/cluster/local/state/best-successor.js';

@@ -1,7 +1,7 @@
 import { appendFileSync, mkdirSync, writeFileSync } from 'node:fs';
 import { afterEach, beforeEach, expect, test } from 'vitest';
+import { followLogs, readLogs } from '../../../src/cluster/local/backend/observers/logs.js';
 import { findFatal, LogFileReader, parseLogLine } from '../../../src/cluster/local/registry/node-log.js';
-import { followLogs, readLogs } from '../../../src/cluster/local/watch/logs.js';
 import { World } from './world.js';
 
 let world: World;

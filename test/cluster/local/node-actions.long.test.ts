@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import type { NodeAction } from '../../../src/cluster/api/control.js';
 import type { NodeProcessState } from '../../../src/cluster/api/status.js';
-import { takeDown } from '../../../src/cluster/local/down.js';
+import { takeDown } from '../../../src/cluster/local/lifetime/down.js';
 import { actOnNodes } from '../../../src/cluster/local/nodes/node-actions.js';
 import { resolveSelectors } from '../../../src/cluster/local/nodes/resolve-selectors.js';
 import { readNodeProcess } from '../../../src/cluster/local/processes/node-files.js';

@@ -2,7 +2,7 @@
 import { chmodSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { takeDown } from '../../../src/cluster/local/down.js';
+import { takeDown } from '../../../src/cluster/local/lifetime/down.js';
 import { actOnNodes } from '../../../src/cluster/local/nodes/node-actions.js';
 import { readNodeProcess } from '../../../src/cluster/local/processes/node-files.js';
 import { nodeProcessState } from '../../../src/cluster/local/state/status.js';

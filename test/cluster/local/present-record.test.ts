@@ -1,7 +1,7 @@
 /** A cluster that was opened earlier, and whose members have changed since. */
 import { expect, test } from 'vitest';
 import { OK } from '../../../src/base/resp/reply.js';
-import { LocalBackend } from '../../../src/cluster/local/local-backend.js';
+import { LocalBackend } from '../../../src/cluster/local/backend/local-backend.js';
 import type { ClusterRecord } from '../../../src/cluster/local/registry/cluster-record.js';
 import { Home } from '../../../src/cluster/local/registry/home.js';
 import { removeCluster, saveClusterRecord } from '../../../src/cluster/local/registry/registry.js';

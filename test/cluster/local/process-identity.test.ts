@@ -9,7 +9,7 @@ import {
   signalProcess,
   stateOf,
 } from '../../../src/base/process/process-identity.js';
-import { takeDown } from '../../../src/cluster/local/down.js';
+import { takeDown } from '../../../src/cluster/local/lifetime/down.js';
 import { actOnNodes } from '../../../src/cluster/local/nodes/node-actions.js';
 import { readNodeProcess } from '../../../src/cluster/local/processes/node-files.js';
 import { World } from './world.js';

@@ -3,10 +3,10 @@ import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { signalProcess } from '../../../src/base/process/process-identity.js';
+import { examine } from '../../../src/cluster/local/doctor/doctor.js';
+import { rebuildNode } from '../../../src/cluster/local/members/rebuild-node.js';
 import { actOnNodes } from '../../../src/cluster/local/nodes/node-actions.js';
-import { rebuildNode } from '../../../src/cluster/local/nodes/rebuild-node.js';
 import { readNodeProcess } from '../../../src/cluster/local/processes/node-files.js';
-import { examine } from '../../../src/cluster/machine/doctor/doctor.js';
 import { World } from './world.js';
 
 const WAIT = { timeoutMs: 10_000 };

@@ -4,9 +4,9 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import type { Backend } from '../../../src/cluster/api/backend.js';
 import type { Observation } from '../../../src/cluster/api/observation.js';
+import { NodeObserver } from '../../../src/cluster/local/backend/observers/node-observer.js';
+import { LocalClusters } from '../../../src/cluster/local/local-clusters.js';
 import { nodeDataFolder, requireClusterRecord } from '../../../src/cluster/local/registry/cluster-record.js';
-import { NodeWatch } from '../../../src/cluster/local/watch/node-watch.js';
-import { LocalClusters } from '../../../src/cluster/machine/local-clusters.js';
 import { lookForLeader } from '../../../src/ui/repl/prompt/leader-watch.js';
 import { awaitEveryAnswer, World } from './world.js';
 
@@ -82,7 +82,7 @@ test('the dashboard gets the report of a node that stalls for a second', async (
   await upWithStall('well');
   const record = requireClusterRecord(world.home, 'default');
   const seen: Observation[] = [];
-  const watch = new NodeWatch(
+  const watch = new NodeObserver(
     world.home,
     record,
     record.members[0]!,

@@ -3,7 +3,7 @@ import { createServer } from 'node:net';
 import { Redis } from 'ioredis';
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
 import type { ClusterStatus } from '../../../src/cluster/api/status.js';
-import { takeDown } from '../../../src/cluster/local/down.js';
+import { takeDown } from '../../../src/cluster/local/lifetime/down.js';
 import { nodeEntryFile } from '../../../src/cluster/local/processes/launch.js';
 import { readNodeProcess } from '../../../src/cluster/local/processes/node-files.js';
 import {

@@ -4,7 +4,7 @@ import { parseCondition } from '../../../src/cluster/api/condition.js';
 import { stopNodes } from '../../../src/cluster/local/processes/stop-nodes.js';
 import type { ClusterRecord } from '../../../src/cluster/local/registry/cluster-record.js';
 import { requireAbleToLead } from '../../../src/cluster/local/state/best-successor.js';
-import { CommitWatch } from '../../../src/cluster/local/state/commit-watch.js';
+import { CommitTracker } from '../../../src/cluster/local/state/commit-tracker.js';
 import { type ObservedNode, summarize } from '../../../src/cluster/local/state/status.js';
 import { requirementOf, waitFor } from '../../../src/cluster/local/state/wait-for.js';
 import type { NodeReport } from '../../../src/contracts/report/node-report.js';
@@ -136,7 +136,7 @@ test('a quorum is a majority of the voters that the newest log has', () => {
 });
 
 test('hasLeaderCommitted requires a committed entry of the current term', () => {
-  const watch = new CommitWatch();
+  const watch = new CommitTracker();
   const at = (changes: Partial<NodeReport>): boolean =>
     watch.hasLeaderCommitted([node('n1', { role: 'leader', ...changes })]);
   // Everything is committed, but no entry is of this term.

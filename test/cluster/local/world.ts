@@ -7,7 +7,7 @@ import { fileURLToPath } from 'node:url';
 import { onTestFinished, vi } from 'vitest';
 import { signalProcess } from '../../../src/base/process/process-identity.js';
 import type { UpOptions, UpRequest } from '../../../src/cluster/api/clusters.js';
-import { LocalBackend } from '../../../src/cluster/local/local-backend.js';
+import { LocalBackend } from '../../../src/cluster/local/backend/local-backend.js';
 import type { ClusterContext } from '../../../src/cluster/local/processes/launch.js';
 import { findNodeProcesses } from '../../../src/cluster/local/processes/process-table.js';
 import { Home } from '../../../src/cluster/local/registry/home.js';

@@ -3,7 +3,7 @@ import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { identityOf } from '../../../src/base/process/process-identity.js';
-import { LocalBackend } from '../../../src/cluster/local/local-backend.js';
+import { LocalBackend } from '../../../src/cluster/local/backend/local-backend.js';
 import { requireClusterRecord } from '../../../src/cluster/local/registry/cluster-record.js';
 import { saveClusterRecord } from '../../../src/cluster/local/registry/registry.js';
 import { damageRemedy } from '../../../src/server/wal/damage-remedy.js';

@@ -10,9 +10,9 @@ import { controlOf } from '../../../src/cluster/api/backend.js';
 import type { Finding } from '../../../src/cluster/api/clusters.js';
 import type { Control } from '../../../src/cluster/api/control.js';
 import type { ClusterStatus } from '../../../src/cluster/api/status.js';
+import { LocalClusters } from '../../../src/cluster/local/local-clusters.js';
 import { findNodeProcesses } from '../../../src/cluster/local/processes/process-table.js';
 import { Home } from '../../../src/cluster/local/registry/home.js';
-import { LocalClusters } from '../../../src/cluster/machine/local-clusters.js';
 import { runInProcess } from '../../ui/cli/commands-in-process.js';
 
 export const RUN = fileURLToPath(new URL('../../../bin/run.js', import.meta.url));

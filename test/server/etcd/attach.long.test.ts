@@ -9,7 +9,7 @@ import { identityOf, stateOf } from '../../../src/base/process/process-identity.
 import { findProgram } from '../../../src/base/system/programs.js';
 import type { AttachResult } from '../../../src/cluster/api/clusters.js';
 import type { ClusterStatus } from '../../../src/cluster/api/status.js';
-import { AttachedBackend } from '../../../src/cluster/attached/attached-backend.js';
+import { AttachedBackend } from '../../../src/cluster/local/attached/attached-backend.js';
 import { readNodeProcess, writeNodeProcess } from '../../../src/cluster/local/processes/node-files.js';
 import { requireClusterRecord } from '../../../src/cluster/local/registry/cluster-record.js';
 import { freePort } from '../../cluster/local/free-ports.js';
@@ -171,8 +171,8 @@ describe.skipIf(!hasEtcd)('an etcd of three members', () => {
     const before: ClusterStatus = await conclave.json('wait', '--for', 'healthy');
     const follower = before.nodes.find(({ role }) => role === 'follower')?.id ?? '';
     const elected: string[] = [];
-    const { watch } = new AttachedBackend(conclave.home, requireClusterRecord(conclave.home, 'default'));
-    const observing = await watch.observe((one) => {
+    const { observer } = new AttachedBackend(conclave.home, requireClusterRecord(conclave.home, 'default'));
+    const observing = await observer.observe((one) => {
       if (one.type === 'event' && one.event.type === 'roleChanged') elected.push(one.event.node);
     });
     onTestFinished(() => observing.close());

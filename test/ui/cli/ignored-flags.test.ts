@@ -1,7 +1,7 @@
 /** Flags that have no effect, and advice for a cluster that does not exist. No node runs here. */
 import { readFileSync } from 'node:fs';
 import { afterAll, expect, test } from 'vitest';
-import { LocalClusters } from '../../../src/cluster/machine/local-clusters.js';
+import { LocalClusters } from '../../../src/cluster/local/local-clusters.js';
 import { IGNORED_FLAGS, ignoredFlagWarnings } from '../../../src/ui/cli/flags/ignored-flags.js';
 import { Conclave } from '../../commands/conclave.js';
 import { configInProcess } from './commands-in-process.js';

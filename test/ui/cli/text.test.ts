@@ -9,7 +9,7 @@ import { toPrintable } from '../../../src/base/text/printable.js';
 import { formatReply, replyToJson } from '../../../src/base/text/reply-text.js';
 import { formatTable } from '../../../src/base/text/table.js';
 import { ClientError } from '../../../src/cluster/api/client-error.js';
-import type { NodeLogLine } from '../../../src/cluster/api/watch.js';
+import type { NodeLogLine } from '../../../src/cluster/api/observer.js';
 import { chooseTiming } from '../../../src/cluster/local/start/election-timing.js';
 import { commandIn, suggest } from '../../../src/ui/cli/command-not-found.js';
 import { describeError } from '../../../src/ui/cli/error-report.js';

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { afterEach, beforeEach, expect, onTestFinished, test } from 'vitest';
-import { LocalClusters } from '../../../src/cluster/machine/local-clusters.js';
+import { LocalClusters } from '../../../src/cluster/local/local-clusters.js';
 import { Ring } from '../../../src/protocols/ring/index.js';
 import { readGivenPassword } from '../../../src/ui/cli/clusters/given-password.js';
 import { HistoryClock } from '../../../src/verify/check/history-clock.js';

@@ -6,7 +6,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeEach, expect, test, vi } from 'vitest';
-import { LocalClusters } from '../../../src/cluster/machine/local-clusters.js';
+import { LocalClusters } from '../../../src/cluster/local/local-clusters.js';
 import { BaseCommand } from '../../../src/ui/cli/base-command.js';
 import { collectingContext, commandsInProcess, configInProcess } from './commands-in-process.js';
 

@@ -4,13 +4,13 @@ import { spawn } from 'node:child_process';
 import { closeSync, openSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
 import { UserError, withFileErrors } from '../../../base/errors/user-error.js';
+import { ownEnvironment } from '../../../base/process/own-environment.js';
 import { identityOf, signalProcess } from '../../../base/process/process-identity.js';
 import { builtFile } from '../../../base/system/built-file.js';
 import { clusterOption, type UpResult } from '../../api/clusters.js';
 import type { EndpointChoice } from '../../api/endpoint.js';
 import { type EndpointStatus, endpointState } from '../../api/status.js';
 import { recordProcess } from '../processes/launch.js';
-import { ownEnvironment } from '../processes/own-environment.js';
 import {
   clusterListeningOn,
   describeReservation,

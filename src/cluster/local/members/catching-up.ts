@@ -7,12 +7,13 @@ import { durationText } from '../../../base/text/duration.js';
 import type { NodeReport } from '../../../contracts/report/node-report.js';
 import { clusterOption } from '../../api/clusters.js';
 import type { CatchingUp, OnCatchingUp } from '../../api/control.js';
+import { hasEnded } from '../nodes/stuck-shards.js';
 import { joiningOf } from '../registry/cluster-record.js';
 import { lastFatalLine } from '../registry/intact-data.js';
 import { NodeProgress } from '../state/node-progress.js';
 import { type ObservedNode, observeNodes, reportsOf } from '../state/status.js';
-import { type RequestContext, stalledHint } from './request-change.js';
-import { hasEnded } from './stuck-shards.js';
+import { stalledHint } from '../state/trouble.js';
+import type { RequestContext } from './request-change.js';
 
 const PROGRESS_INTERVAL_MS = 200;
 

@@ -9,11 +9,12 @@ import { durationText } from '../../../base/text/duration.js';
 import { newestSharding, type ShardState } from '../../../contracts/report/shard-state.js';
 import { movesBetween, replicasMoved, type ShardMove } from '../../../contracts/shards/placement.js';
 import type { OnCatchingUp } from '../../api/control.js';
+import { describeStuck, isBlocked, isStopped, noteProgress } from '../nodes/stuck-shards.js';
 import { type ObservedNode, reportsOf } from '../state/observed-node.js';
 import { observeShards } from '../state/shard-status.js';
 import { electoratesAmong, isIsolated, observeNodes } from '../state/status.js';
-import { type RequestContext, stalledHint } from './request-change.js';
-import { describeStuck, isBlocked, isStopped, noteProgress } from './stuck-shards.js';
+import { stalledHint } from '../state/trouble.js';
+import type { RequestContext } from './request-change.js';
 
 /**
  * The shards, once each has a majority; none for a cluster without shards. One that has none could not leave its nodes, and must

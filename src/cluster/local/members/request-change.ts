@@ -23,15 +23,8 @@ import type { Home } from '../registry/home.js';
 import { withoutRemovedVoters } from '../registry/intact-data.js';
 import { clientPassword } from '../registry/password.js';
 import { NodeProgress } from '../state/node-progress.js';
-import { findLeader, type ObservedNode, observeNodes, reportsOf } from '../state/status.js';
-import {
-  type Diagnosis,
-  describeProblem,
-  diagnose,
-  groupTroubles,
-  type Trouble,
-  troubleOf,
-} from '../state/trouble.js';
+import { findLeader, observeNodes } from '../state/status.js';
+import { type Diagnosis, diagnose, stalledHint, type Trouble, troubleOf } from '../state/trouble.js';
 
 /** These answers say that nothing is wrong with the request. It may succeed a little later, or has already. */
 const TEMPORARY: readonly (string | null)[] = ['TRYAGAIN', 'CLUSTERDOWN', 'UNKNOWNOUTCOME'];
@@ -184,18 +177,6 @@ async function timeoutError(context: RequestContext, reason: string): Promise<Us
   if (diagnosis !== null) return noMajorityError(record, diagnosis);
   const message = `No progress for ${durationText(deadline.timeoutMs)}: ${reason}.`;
   return new UserError('TIMEOUT', message, stalledHint(context, nodes));
-}
-
-/** A change may need a node or a link that the present majority can do without. */
-export function stalledHint(
-  { home, record }: Pick<RequestContext, 'home' | 'record'>,
-  nodes: readonly ObservedNode[],
-): string {
-  const groups = groupTroubles(nodes);
-  if (groups.length > 0) return describeProblem(home, record, groups).hint;
-  return reportsOf(nodes).some(({ faults }) => faults.length > 0)
-    ? `Injected faults are in effect. Run: conclave fault heal${clusterOption(record)}`
-    : 'Allow more time with --timeout.';
 }
 
 /** The error of a change that stays on record, because the cluster may have begun it. */

@@ -1,14 +1,10 @@
-/** Starts, stops, restarts, kills, pauses and resumes single nodes, and damages the tail of a log. */
+/** Starts, stops, restarts, kills, pauses and resumes single nodes. */
 
-import { join } from 'node:path';
-import { UserError, withFileErrors } from '../../../base/errors/user-error.js';
 import { type ProcessIdentity, signalProcess, stateOf } from '../../../base/process/process-identity.js';
 import { pollUntil } from '../../../base/system/poll.js';
 import { ENGINES, hasOwnLog } from '../../../contracts/report/engines.js';
-import { wipeLastBatch } from '../../../server/wal/wipe-last-batch.js';
 import type { ActionPatience, NodeAction, NodeActionResult } from '../../api/control.js';
 import { resolveSelector } from '../../api/selectors.js';
-import { awaitWholeShards } from '../members/whole-shards.js';
 import type { ClusterContext } from '../processes/launch.js';
 import {
   processesBeforeStart,
@@ -19,7 +15,6 @@ import {
 } from '../processes/stop-nodes.js';
 import {
   neededMembersOf,
-  nodeDataFolder,
   requireClusterRecord,
   settledMembersOf,
   votingMembersOf,
@@ -29,9 +24,9 @@ import { keepStopped } from '../registry/registry.js';
 import { observeFor } from '../state/after-election.js';
 import { awaitApplied } from '../state/await-applied.js';
 import { observeNodes } from '../state/status.js';
-import { awaitRecovery, checkRebuild, requireQuorumOfOthers } from './rebuild-node.js';
 import type { NodeContext } from './start-actions.js';
 import { restart, start } from './start-actions.js';
+import { awaitWholeShards } from './whole-shards.js';
 
 export type { NodeAction, NodeActionResult } from '../../api/control.js';
 
@@ -172,29 +167,4 @@ async function signalAll(
       return { id, outcome: before.every((state) => state === expected) ? unchanged : done, pid };
     }),
   );
-}
-
-/** Of the last batch. */
-const KEPT_SHARE = 0.5;
-
-/** Does no damage unless the node could also be rebuilt. The lock keeps other losses away until it has recovered. */
-export function damageTail(
-  context: ClusterContext,
-  cluster: string,
-  id: string,
-  wait: LockWait,
-): Promise<void> {
-  const { home } = context;
-  return withOperationLock(home, cluster, 'node rebuild', wait, async () => {
-    await checkRebuild(home, cluster, id);
-    const record = requireClusterRecord(home, cluster);
-    const members = record.members.map((member) => member.id);
-    const processes = await processesBeforeStart(home, record, members);
-    if ((processes.get(id) ?? []).length > 0) throw new UserError('NODE_RUNNING', `${id} is running.`);
-    await requireQuorumOfOthers(home, record, id, wait);
-    const folder = join(nodeDataFolder(home, record, id), 'log');
-    if (!withFileErrors(home.folder, () => wipeLastBatch(folder, KEPT_SHARE))) return;
-    await start({ ...context, record, processes, wait }, [id]);
-    await awaitRecovery(home, record, id, wait);
-  });
 }

@@ -3,13 +3,13 @@ import { createWriteStream, fstatSync, openSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { execa } from 'execa';
 import { UserError, withFileErrors } from '../../../base/errors/user-error.js';
+import { ownEnvironment } from '../../../base/process/own-environment.js';
 import { identityOf, type ProcessIdentity } from '../../../base/process/process-identity.js';
 import { builtFile } from '../../../base/system/built-file.js';
 import type { ClusterRecord } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
 import { type FailedNode, failedNode } from './node-failure.js';
 import { writeNodeConfiguration, writeNodeProcess } from './node-files.js';
-import { ownEnvironment } from './own-environment.js';
 
 /**
  * In MiB. Most of what a node allocates for a request is garbage a moment later, so a larger young generation saves

@@ -18,12 +18,8 @@ import { STORED_SETTINGS, type StoredSettings } from '../../../contracts/setting
 import { SHARDS_MAX, type Sharding } from '../../../contracts/shards/slots.js';
 import { checkFormat } from '../../../contracts/versions/file-format.js';
 import { FORMATS, versionFor } from '../../../contracts/versions/formats.js';
-import {
-  checkClusterName,
-  clusterOption,
-  type NamedCluster,
-  type ProjectSummary,
-} from '../../api/clusters.js';
+import type { NamedCluster } from '../../api/backend.js';
+import { checkClusterName, clusterOption, type ProjectSummary } from '../../api/clusters.js';
 import type { Operation } from '../../api/operation.js';
 import { withoutMarks } from './former-marks.js';
 import type { Home } from './home.js';

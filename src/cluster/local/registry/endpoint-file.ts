@@ -1,4 +1,5 @@
 /** The file that gives a cluster an endpoint. It has a folder of its own, so the port outlives a lost or replaced record. */
+
 import { isIP } from 'node:net';
 import { join } from 'node:path';
 import { UserError, withFileErrors } from '../../../base/errors/user-error.js';
@@ -7,7 +8,8 @@ import { makeFolder } from '../../../base/system/make-folder.js';
 import { PORT_MAX, PORT_MIN } from '../../../contracts/settings/cluster-settings.js';
 import { checkFormat } from '../../../contracts/versions/file-format.js';
 import { FORMATS } from '../../../contracts/versions/formats.js';
-import { clusterOption, type NamedCluster } from '../../api/clusters.js';
+import type { NamedCluster } from '../../api/backend.js';
+import { clusterOption } from '../../api/clusters.js';
 import { asksForEndpoint, type EndpointChoice } from '../../api/endpoint.js';
 import { readJsonFile } from './cluster-record.js';
 import type { Home } from './home.js';

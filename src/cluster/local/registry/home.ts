@@ -13,7 +13,7 @@ import {
 } from '../../../contracts/configuration/configuration.js';
 import { JOURNALS_FOLDER } from '../../../contracts/faults/journal.js';
 import { FORMATS } from '../../../contracts/versions/formats.js';
-import type { NamedCluster } from '../../api/clusters.js';
+import type { NamedCluster } from '../../api/backend.js';
 
 /** Only computes paths, all absolute; reads and creates nothing. */
 export class Home {
@@ -36,7 +36,7 @@ export class Home {
   }
 
   /** Data of ephemeral clusters, one folder per cluster. */
-  get temporaryFolder(): string {
+  get ephemeralClustersFolder(): string {
     return join(this.folder, 'temporary');
   }
 
@@ -96,7 +96,7 @@ export class Home {
   }
 
   ephemeralFolder(cluster: string): string {
-    return join(this.temporaryFolder, cluster);
+    return join(this.ephemeralClustersFolder, cluster);
   }
 
   lockFile(cluster: string): string {

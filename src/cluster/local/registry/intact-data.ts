@@ -13,8 +13,8 @@ import { GROUP_ID, type GroupId } from '../../../protocols/consensus/types.js';
 import { decodeLoss, greaterLoss, LOSS_FILE, type Loss } from '../../../server/wal/loss.js';
 import { groupFolder } from '../../../server/wal/shared/group-folders.js';
 import { clusterOption } from '../../api/clusters.js';
+import type { LogLine } from '../../api/observer.js';
 import { recoverCommand } from '../../api/operation-commands.js';
-import type { LogLine } from '../../api/watch.js';
 import {
   type ClusterRecord,
   isMajority,

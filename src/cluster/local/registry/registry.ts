@@ -50,7 +50,7 @@ export function removeCluster(home: Home, name: string): void {
   for (const path of [home.ephemeralFolder(name), ...others, folder]) {
     withFileErrors(path, () => remove(path));
   }
-  for (const folder of [home.clustersFolder, home.temporaryFolder]) removeIfEmpty(folder);
+  for (const folder of [home.clustersFolder, home.ephemeralClustersFolder]) removeIfEmpty(folder);
 }
 
 /** Moves what a repair discards into `Home.asideFolder`. Returns its new path; null if it does not exist. */

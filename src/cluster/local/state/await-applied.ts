@@ -5,7 +5,7 @@ import type { StartPatience } from '../../api/control.js';
 import type { ClusterStatus } from '../../api/status.js';
 import type { ClusterRecord } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
-import { CommitWatch } from './commit-watch.js';
+import { CommitTracker } from './commit-tracker.js';
 import { NodeProgress } from './node-progress.js';
 import { shardGroups } from './shard-status.js';
 import {
@@ -51,7 +51,7 @@ export async function awaitApplied(
 
 /** Follows one group. Its goal is fixed once, so that clients that keep writing do not prolong the wait. */
 class AppliedTracker {
-  private readonly commits = new CommitWatch();
+  private readonly commits = new CommitTracker();
   private goal: number | null = null;
   private behind: readonly string[] = [];
 

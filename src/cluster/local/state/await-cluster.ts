@@ -15,7 +15,7 @@ import { describeFailures, type FailedNode } from '../processes/node-failure.js'
 import type { StartedNodes } from '../processes/start-nodes.js';
 import type { ClusterRecord } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
-import { CommitWatch } from './commit-watch.js';
+import { CommitTracker } from './commit-tracker.js';
 import { NodeProgress } from './node-progress.js';
 import { nodesCutOff } from './observed-node.js';
 import { type ShardGroup, shardGroups } from './shard-status.js';
@@ -108,7 +108,7 @@ function usabilityOf(record: ClusterRecord): (nodes: readonly ObservedNode[]) =>
 }
 
 function leaderCheck(): (nodes: readonly ObservedNode[]) => boolean {
-  const commits = new CommitWatch();
+  const commits = new CommitTracker();
   return (nodes) => {
     const leader = findLeader(nodes);
     return leader !== null && !isIsolated(leader, nodes) && commits.hasLeaderCommitted(nodes);

@@ -274,3 +274,15 @@ function attachCommand(record: ClusterRecord): string | null {
     .join(' ')
     .concat(clusterOption(record));
 }
+
+/** A change may need a node or a link that the present majority can do without. */
+export function stalledHint(
+  { home, record }: { readonly home: Home; readonly record: ClusterRecord },
+  nodes: readonly ObservedNode[],
+): string {
+  const groups = groupTroubles(nodes);
+  if (groups.length > 0) return describeProblem(home, record, groups).hint;
+  return reportsOf(nodes).some(({ faults }) => faults.length > 0)
+    ? `Injected faults are in effect. Run: conclave fault heal${clusterOption(record)}`
+    : 'Allow more time with --timeout.';
+}

@@ -2,7 +2,7 @@
 import { formatCount } from '../../../base/text/count.js';
 import type { Backend } from '../../../cluster/api/backend.js';
 import { ClientError } from '../../../cluster/api/client-error.js';
-import type { CountersReader } from '../../../cluster/api/watch.js';
+import type { CountersReader } from '../../../cluster/api/observer.js';
 import type { LoadTarget } from '../../../verify/bench/load/load-task.js';
 import type { System, Usage } from '../../../verify/bench/measurement/system.js';
 
@@ -21,7 +21,7 @@ export async function withClusterSystem<T>(
 ): Promise<T> {
   const { engine, nodes, sharding } = options.backend;
   const shards = sharding === null ? '' : `, ${formatCount(sharding.shards, 'shard')}`;
-  const counters = await unlessUnanswered(options.backend.watch.counters(), null);
+  const counters = await unlessUnanswered(options.backend.observer.counters(), null);
   try {
     return await work({
       name: 'conclave',

@@ -1,6 +1,6 @@
 /** Follows the events of a cluster until it is interrupted. */
 
-import type { FollowedEvents, Watch } from '../../../cluster/api/watch.js';
+import type { FollowedEvents, Observer } from '../../../cluster/api/observer.js';
 import type { ShardId } from '../../../contracts/shards/slots.js';
 import type { ClusterEvent } from '../../../contracts/trace/events.js';
 import { EventSieve, type EventTypes, isWanted } from './event-choice.js';
@@ -17,13 +17,13 @@ export interface StreamedEvents extends Pick<FollowedEvents, 'membersCheckMs'> {
 
 /** Returns when `signal` is aborted. Rejects with a `ClientError` if a node can never be followed. */
 export async function streamEvents(
-  watch: Watch,
+  observer: Observer,
   { types, ...options }: StreamedEvents,
   show: (event: ClusterEvent) => void,
   signal: AbortSignal,
 ): Promise<void> {
   const sieve = new EventSieve(types, show);
-  const stream = await watch.followEvents({
+  const stream = await observer.followEvents({
     ...options,
     accepts: (event) => isWanted(event, types),
     onEvent: (event) => sieve.add(event),

@@ -75,7 +75,7 @@ interface Recording {
 function record(request: TortureRequest, signal: AbortSignal): Promise<Recording> {
   const { clusters, existing, plan, progress } = request;
   if (existing !== null) return withKeysOf(existing, (prefix) => recordOn(existing, prefix, request, signal));
-  return clusters.withEphemeral('torture', async (start) => {
+  return clusters.withTemporary('torture', async (start) => {
     progress.update('Starting the cluster …');
     const { engine, nodes, sharding } = plan;
     const backend = await start({ engine, nodes, ...sharding, wait: true }, signal);

@@ -28,7 +28,7 @@ export async function runTraced(
   table: CommandTable,
   context: CommandContext,
 ): Promise<TracedRun> {
-  const stream = await backend.watch.steps(FOLLOW_MS_MAX);
+  const stream = await backend.observer.steps(FOLLOW_MS_MAX);
   const outcome = new WatchedContext(context);
   const look = (): CommandTrace | null =>
     traceCommand(

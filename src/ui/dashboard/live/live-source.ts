@@ -8,7 +8,7 @@ import type {
   Observation,
   RegisterInspection,
 } from '../../../cluster/api/observation.js';
-import type { Observing } from '../../../cluster/api/watch.js';
+import type { Observing } from '../../../cluster/api/observer.js';
 import type { ShardId } from '../../../contracts/shards/slots.js';
 import type { DashboardSource } from '../source.js';
 import { LiveCoordination } from './live-coordination.js';
@@ -21,7 +21,7 @@ export class LiveSource implements DashboardSource {
   private readonly keys: LiveKeys;
   private observing: Promise<Observing> | null = null;
 
-  /** `reopen` finds the cluster that has the name at the moment. `shard`: see `Watch.observe`. */
+  /** `reopen` finds the cluster that has the name at the moment. `shard`: see `Observer.observe`. */
   constructor(
     private readonly backend: Backend,
     reopen = (): Backend => backend,
@@ -44,7 +44,7 @@ export class LiveSource implements DashboardSource {
   }
 
   start(observe: (observation: Observation) => void): () => void {
-    const observing = this.backend.watch.observe(observe, this.shard);
+    const observing = this.backend.observer.observe(observe, this.shard);
     this.observing = observing;
     return () => {
       this.coordination.close();
@@ -61,14 +61,15 @@ export class LiveSource implements DashboardSource {
     void this.observing?.then((one) => one.showMessages(isShown));
   }
 
-  readonly inspect = (node: string): Promise<Inspection> => this.backend.watch.inspectNode(node, this.shard);
+  readonly inspect = (node: string): Promise<Inspection> =>
+    this.backend.observer.inspectNode(node, this.shard);
 
   readonly inspectLog = (node: string, from: number | null): Promise<Inspection['entries']> =>
-    this.backend.watch.inspectLog(node, from, this.shard);
+    this.backend.observer.inspectLog(node, from, this.shard);
 
   readonly readKeys = (database: number, command: readonly BinaryString[]): Promise<Reply> =>
     this.keys.read(database, command);
 
   readonly inspectRegisters = (key: string): Promise<readonly RegisterInspection[]> =>
-    this.backend.watch.inspectRegisters(key);
+    this.backend.observer.inspectRegisters(key);
 }

@@ -5,8 +5,8 @@ import { formatCount } from '../../../base/text/count.js';
 import { type Backend, controlOf } from '../../../cluster/api/backend.js';
 import { parseCondition } from '../../../cluster/api/condition.js';
 import type { Keys } from '../../../cluster/api/keys.js';
+import type { EventStream } from '../../../cluster/api/observer.js';
 import type { ClusterStatus } from '../../../cluster/api/status.js';
-import type { EventStream } from '../../../cluster/api/watch.js';
 import { ENGINES } from '../../../contracts/report/engines.js';
 import { describeEvent } from '../../../contracts/trace/describe-event.js';
 import type { ClusterEvent } from '../../../contracts/trace/events.js';
@@ -36,7 +36,7 @@ export class DemoCluster {
     const onEvent = (event: ClusterEvent): void => {
       if (this.isPrintingEvents) this.printEvent(event);
     };
-    this.events = backend.watch.followEvents({ nodes: null, recentCount: 0, onEvent });
+    this.events = backend.observer.followEvents({ nodes: null, recentCount: 0, onEvent });
     // If a node's events cannot be followed, the story does without them.
     this.events.then(({ ended }) => ended).catch(() => undefined);
   }
@@ -100,7 +100,7 @@ export class DemoCluster {
 
   async printPastEvents(): Promise<void> {
     const options = { nodes: null, count: PAST_EVENTS_MAX, timeoutMs: this.backend.answerTimeoutMs };
-    for (const event of await this.backend.watch.recentEvents(options)) this.printEvent(event);
+    for (const event of await this.backend.observer.recentEvents(options)) this.printEvent(event);
   }
 
   /** Returns the number of attempts. The write is safe to repeat: it always sets the same value. */

@@ -13,7 +13,7 @@ export async function runDemo(
   signal: AbortSignal,
 ): Promise<object | null> {
   try {
-    const result = await clusters.withEphemeral('demo', (start) => perform(start, plan, stage, signal));
+    const result = await clusters.withTemporary('demo', (start) => perform(start, plan, stage, signal));
     stage.title('Done: the processes have stopped and their data is deleted');
     return result;
   } catch (error) {

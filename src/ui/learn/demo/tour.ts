@@ -27,7 +27,7 @@ export function runTour(
   openSession: ((cluster: string, timeoutMs: number) => Promise<CommandLine>) | null,
   signal: AbortSignal,
 ): Promise<NodeJS.Signals | null> {
-  return clusters.withEphemeral('demo', async (start) => {
+  return clusters.withTemporary('demo', async (start) => {
     const backend = await start({ ...plan, ...plan.sharding, nodes: nodesFor(plan), wait: false }, signal);
     const commandLine = (await openSession?.(backend.name, TIMEOUT_MS)) ?? null;
     const { openDashboard } = await import('../../dashboard/open-dashboard.js');

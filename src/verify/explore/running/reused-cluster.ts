@@ -210,7 +210,7 @@ export class ReusedCluster {
 
   private start(): Promise<Held> {
     return new Promise((resolve, reject) => {
-      const removed: Promise<void> = this.clusters.withEphemeral('run', async (start) => {
+      const removed: Promise<void> = this.clusters.withTemporary('run', async (start) => {
         const backend = await start(this.setup.cluster, this.signal);
         const layout = await layoutOf(backend);
         await new Promise<void>((released) => {

@@ -3,7 +3,7 @@ import { appendFile, mkdir, readdir, rename, rm, symlink, writeFile } from 'node
 import { basename, dirname, join } from 'node:path';
 import { explainFileError, systemErrorCode, UserError } from '../../../base/errors/user-error.js';
 import { makeFolder } from '../../../base/system/make-folder.js';
-import type { NodeLogLine } from '../../../cluster/api/watch.js';
+import type { NodeLogLine } from '../../../cluster/api/observer.js';
 import { FORMATS } from '../../../contracts/versions/formats.js';
 import type { Finding, RecordedRun, TortureRun } from '../run.js';
 

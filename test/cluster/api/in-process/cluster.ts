@@ -20,13 +20,13 @@ import type {
   Patience,
 } from '../../../../src/cluster/api/control.js';
 import type { Keys, KeysOptions } from '../../../../src/cluster/api/keys.js';
+import type { FollowedEvents, Observer, RecentEvents } from '../../../../src/cluster/api/observer.js';
 import type { Operation, OperationState } from '../../../../src/cluster/api/operation.js';
 import { resolveSelector } from '../../../../src/cluster/api/selectors.js';
 import type { ClusterStatus } from '../../../../src/cluster/api/status.js';
-import type { FollowedEvents, RecentEvents, Watch } from '../../../../src/cluster/api/watch.js';
 import { ClusterCounters } from '../../../../src/cluster/client/cluster-counters.js';
+import { ClusterKeys } from '../../../../src/cluster/client/cluster-keys.js';
 import { ClusterEvents, recentEvents } from '../../../../src/cluster/client/follow-events.js';
-import { ClusterKeys } from '../../../../src/cluster/local/keys/cluster-keys.js';
 import { ENGINES, type EngineName, type EngineTraits } from '../../../../src/contracts/report/engines.js';
 import { Store } from '../../../../src/server/store/store.js';
 import { temporaryFolder } from '../../../temporary-folder.js';
@@ -134,13 +134,13 @@ export class ClusterInProcess implements Backend {
     return new UserError('NO_QUORUM', 'The cluster has no quorum. Nothing was done.', 'Start some nodes.');
   }
 
-  readonly watch = {
+  readonly observer = {
     steps: () => Promise.reject(new Error('These nodes exchange no messages.')),
     counters: () => ClusterCounters.open(this.nodes, null),
     recentEvents: (options: RecentEvents) => recentEvents({ ...options, ...this.membersOf(options.nodes) }),
     followEvents: async (options: FollowedEvents) =>
       new ClusterEvents({ ...options, ...this.membersOf(options.nodes) }),
-  } satisfies Partial<Watch> as unknown as Watch;
+  } satisfies Partial<Observer> as unknown as Observer;
 
   readonly control = {
     ownsProcesses: true,

@@ -2,8 +2,8 @@
 
 import { UserError } from '../../../../src/base/errors/user-error.js';
 import type { StartCluster } from '../../../../src/cluster/api/clusters.js';
+import { LocalClusters } from '../../../../src/cluster/local/local-clusters.js';
 import { Home } from '../../../../src/cluster/local/registry/home.js';
-import { LocalClusters } from '../../../../src/cluster/machine/local-clusters.js';
 import { temporaryFolder } from '../../../temporary-folder.js';
 import { ClusterInProcess } from './cluster.js';
 
@@ -37,7 +37,7 @@ export class ClustersInProcess extends LocalClusters {
     return this.all.find((cluster) => cluster.name === name) ?? null;
   }
 
-  override async withEphemeral<T>(purpose: string, work: (start: StartCluster) => Promise<T>): Promise<T> {
+  override async withTemporary<T>(purpose: string, work: (start: StartCluster) => Promise<T>): Promise<T> {
     const start: StartCluster = async ({ engine = 'raft', nodes = 3 }) => {
       const cluster = await ClusterInProcess.start(purpose, engine, nodes);
       this.ephemeral.push(cluster);

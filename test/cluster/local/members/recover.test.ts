@@ -2,7 +2,7 @@
 
 import { appendFileSync } from 'node:fs';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { takeDown } from '../../../../src/cluster/local/down.js';
+import { takeDown } from '../../../../src/cluster/local/lifetime/down.js';
 import { examineSurvivor } from '../../../../src/cluster/local/members/recover.js';
 import { registerMembers } from '../../../../src/cluster/local/members/save-members.js';
 import { adding } from '../cluster-record.js';

@@ -1,11 +1,11 @@
 /** What the tools conclude about shards from the reports of nodes. */
 import { expect, test } from 'vitest';
 import { painter } from '../../../../src/base/text/paint.js';
+import { shardProblems } from '../../../../src/cluster/local/doctor/shard-problems.js';
 import { isFollowed } from '../../../../src/cluster/local/state/confirm.js';
 import type { ObservedNode } from '../../../../src/cluster/local/state/observed-node.js';
 import { shardGroups } from '../../../../src/cluster/local/state/shard-status.js';
 import { summarize } from '../../../../src/cluster/local/state/status.js';
-import { shardProblems } from '../../../../src/cluster/machine/doctor/shard-problems.js';
 import { formatStatus } from '../../../../src/ui/cli/clusters/status-text.js';
 import { ShardLookup } from '../../../../src/ui/cli/ring/shard-lookup.js';
 import { observed, RECORD, SHARD } from './observed-shards.js';

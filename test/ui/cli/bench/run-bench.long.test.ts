@@ -2,7 +2,7 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { ErrorReply } from '../../../../src/base/resp/reply.js';
 import { Progress } from '../../../../src/base/system/progress.js';
-import { ClusterKeys } from '../../../../src/cluster/local/keys/cluster-keys.js';
+import { ClusterKeys } from '../../../../src/cluster/client/cluster-keys.js';
 import { OPERATIONS_MAX } from '../../../../src/contracts/etcd/messages.js';
 import type { BenchPlan } from '../../../../src/ui/cli/bench/bench-flags.js';
 import { type BenchRun, runBench } from '../../../../src/ui/cli/bench/run-bench.js';
@@ -66,9 +66,9 @@ test('results are not lost if the keys cannot be deleted', async () => {
 
 test('fails with the errors of the cluster if no request succeeds', async () => {
   const cluster = await ClusterInProcess.start();
-  const counters = cluster.watch.counters.bind(cluster.watch);
+  const counters = cluster.observer.counters.bind(cluster.observer);
   // The cluster loses its quorum after the first read, which showed that it can serve.
-  vi.spyOn(cluster.watch, 'counters').mockImplementationOnce(() => {
+  vi.spyOn(cluster.observer, 'counters').mockImplementationOnce(() => {
     for (const { engine } of cluster.nodes) engine.refusal = new ErrorReply('CLUSTERDOWN no majority');
     return counters();
   });

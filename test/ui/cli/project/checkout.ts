@@ -1,9 +1,9 @@
 /** A temporary checkout of a project, in which commands run within this process. */
 import { mkdirSync, realpathSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { LocalClusters } from '../../../../src/cluster/local/local-clusters.js';
 import { Home } from '../../../../src/cluster/local/registry/home.js';
 import { clusterNameOf } from '../../../../src/cluster/local/settings/find-project.js';
-import { LocalClusters } from '../../../../src/cluster/machine/local-clusters.js';
 import type { Outcome } from '../../../commands/conclave.js';
 import { temporaryFolder } from '../../../temporary-folder.js';
 import { collectingContext, commandsInProcess } from '../commands-in-process.js';

@@ -3,7 +3,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { expect } from 'vitest';
 import { flatReply } from '../../../../src/base/resp/flat-reply.js';
 import type { Reply } from '../../../../src/base/resp/reply.js';
-import { ClusterKeys } from '../../../../src/cluster/local/keys/cluster-keys.js';
+import { ClusterKeys } from '../../../../src/cluster/client/cluster-keys.js';
 import { ENGINES } from '../../../../src/contracts/report/engines.js';
 import { Machine } from '../../../server/store/machine.js';
 import { Desk } from '../hand-fed-source.js';

@@ -2,7 +2,7 @@
 import { linkSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { LocalClusters } from '../../../../src/cluster/machine/local-clusters.js';
+import { LocalClusters } from '../../../../src/cluster/local/local-clusters.js';
 import { checkPageFile, scenarioPage } from '../../../../src/ui/learn/play/page/scenario-page.js';
 import { runPlay } from '../../../../src/ui/learn/play/run-play.js';
 import { findScenario, scenarioPath } from '../../../../src/ui/learn/play/scenario-files.js';

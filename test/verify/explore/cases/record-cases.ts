@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { Supervisor } from '../../../../src/base/process/supervisor.js';
-import { LocalClusters } from '../../../../src/cluster/machine/local-clusters.js';
+import { LocalClusters } from '../../../../src/cluster/local/local-clusters.js';
 import { ReusedCluster } from '../../../../src/verify/explore/running/reused-cluster.js';
 import {
   type Run,

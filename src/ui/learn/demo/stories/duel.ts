@@ -10,7 +10,7 @@ import { toPrintable } from '../../../../base/text/printable.js';
 import { wrapWords } from '../../../../base/text/text-width.js';
 import { type Backend, controlOf } from '../../../../cluster/api/backend.js';
 import { beginFault } from '../../../../cluster/api/faults/begin-fault.js';
-import type { Steps } from '../../../../cluster/api/watch.js';
+import type { Steps } from '../../../../cluster/api/observer.js';
 import { type Proposal, proposalIn } from '../../../../contracts/trace/proposal.js';
 import { isPresent } from '../../../dashboard/model/cluster-state.js';
 import type { DashboardStore } from '../../../dashboard/store.js';
@@ -40,7 +40,7 @@ const DUEL_MOVES: readonly Move[] = [
 
 /** Heals its partition, whether it succeeds or not. */
 export async function playMove(backend: Backend, move: Move, timeoutMs: number): Promise<PlayedMove> {
-  const stream = await backend.watch.steps(timeoutMs);
+  const stream = await backend.observer.steps(timeoutMs);
   try {
     const fault =
       move.cutOff === null ? null : await beginFault(backend, ['partition', move.cutOff], timeoutMs);

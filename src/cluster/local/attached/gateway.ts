@@ -1,0 +1,79 @@
+/** Starts the gateway to an attached cluster when it is needed, since it stops when no one uses it. */
+
+import { UserError } from '../../../base/errors/user-error.js';
+import { stateOf } from '../../../base/process/process-identity.js';
+import { pollUntil } from '../../../base/system/poll.js';
+import type { EtcdReport } from '../../../contracts/report/etcd-report.js';
+import { readNodeProcess } from '../processes/node-files.js';
+import { type MemberAddress, requireClusterRecord } from '../registry/cluster-record.js';
+import type { Home } from '../registry/home.js';
+import { clientPassword } from '../registry/password.js';
+import { portsOf } from '../registry/ports.js';
+import { saveClusterRecord } from '../registry/registry.js';
+
+/** The name of its node. */
+export const GATEWAY = 'gateway';
+
+const START_MS_MAX = 10_000;
+/** How long a new gateway may take to reach etcd. */
+const CONNECT_MS_MAX = 3000;
+/** A gateway that is too busy to answer does not stop, either. */
+const GREETING_MS_MAX = 500;
+
+/** Resolves once the gateway answers clients. A new one gets a moment to reach etcd, too. */
+export async function ensureGateway(home: Home, cluster: string): Promise<void> {
+  if (isRunning(home, cluster) && (await remainsRunning(home, cluster))) return;
+  const [{ actOnNodes }, { nodeEntryFile }, { queryNode }] = await Promise.all([
+    import('../nodes/node-actions.js'),
+    import('../processes/launch.js'),
+    import('../state/node-probe.js'),
+  ]);
+  const context = { home, entryFile: nodeEntryFile() };
+  const start = async (): Promise<void> => {
+    await actOnNodes(context, cluster, 'start', GATEWAY, { timeoutMs: START_MS_MAX });
+  };
+  try {
+    await start();
+  } catch (error) {
+    if (!(error instanceof UserError) || error.code !== 'PORT_TAKEN') throw error;
+    await moveGateway(home, cluster, error);
+    await start();
+  }
+  const record = requireClusterRecord(home, cluster);
+  await pollUntil({ timeoutMs: CONNECT_MS_MAX }, async () => {
+    const reports = await Promise.all(record.members.map((member) => queryNode(record, member)));
+    return reports.some(
+      (report) => report !== 'wrong password' && report?.engine === 'etcd' && knowsMembers(report),
+    );
+  });
+}
+
+function isRunning(home: Home, cluster: string): boolean {
+  const process = readNodeProcess(home, cluster, GATEWAY);
+  return process !== null && process.isStopping !== true && stateOf(process) === 'running';
+}
+
+/** A connection keeps the gateway from stopping for a while, unless it has already begun to stop. */
+async function remainsRunning(home: Home, cluster: string): Promise<boolean> {
+  const record = requireClusterRecord(home, cluster);
+  const { connectToNode } = await import('../../client/connect-to-node.js');
+  const options = { password: clientPassword(record), timeoutMs: GREETING_MS_MAX };
+  const greet = async (member: MemberAddress): Promise<void> => {
+    const connection = await connectToNode(member, options).catch(() => null);
+    connection?.close();
+  };
+  await Promise.all(record.members.map(greet));
+  return isRunning(home, cluster);
+}
+
+function knowsMembers({ connecting, etcdMembers, rejected }: EtcdReport): boolean {
+  return rejected || (!connecting && etcdMembers.some(({ reachable }) => reachable));
+}
+
+/** Another program may have taken the port while the gateway did not run. Applications rely on the port of one that is kept. */
+async function moveGateway(home: Home, cluster: string, error: UserError): Promise<void> {
+  const record = requireClusterRecord(home, cluster);
+  if (record.attached === undefined || record.attached.isGatewayKept) throw error;
+  const { moveToFreePorts } = await import('../start/new-cluster.js');
+  saveClusterRecord(home, await moveToFreePorts(home, record, new Set(record.members.flatMap(portsOf))));
+}

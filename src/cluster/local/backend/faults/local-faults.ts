@@ -1,0 +1,245 @@
+/** The faults of a cluster on this machine. */
+
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { UserError } from '../../../../base/errors/user-error.js';
+import { type ProcessIdentity, signalProcess, stateOf } from '../../../../base/process/process-identity.js';
+import { COMMON_COMMANDS_VERSION } from '../../../../base/resp/catalog/description.js';
+import { pollUntil } from '../../../../base/system/poll.js';
+import { FAULTS_ACTIVE_FILE, FAULTS_SIGNAL } from '../../../../contracts/configuration/configuration.js';
+import { strikesReply } from '../../../../contracts/faults/command-rule.js';
+import type { FaultPlan } from '../../../../contracts/faults/fault-kind.js';
+import type { FaultIdentity, FaultReport } from '../../../../contracts/faults/journal.js';
+import {
+  formatOf,
+  isForEveryNode,
+  type NodeFault,
+  needsOwnData,
+} from '../../../../contracts/faults/node-fault.js';
+import { sidesOf } from '../../../../contracts/faults/partition-sides.js';
+import type { SavedFault } from '../../../../contracts/faults/saved-fault.js';
+import { ENGINES } from '../../../../contracts/report/engines.js';
+import { clusterOption } from '../../../api/clusters.js';
+import type { ClusterFault, FaultControl, HealChoice } from '../../../api/faults/fault-control.js';
+import { processesOf } from '../../processes/stop-nodes.js';
+import { type ClusterRecord, upgradeCommand } from '../../registry/cluster-record.js';
+import {
+  readFaults,
+  readJournal,
+  removeFault,
+  removeOldJournals,
+  writeFault,
+} from '../../registry/fault-files.js';
+import type { Home } from '../../registry/home.js';
+import { withOperationLock } from '../../registry/operation-lock.js';
+import { ifPresent } from '../../registry/presence.js';
+import { observeLocalNodes, reportsOf } from '../../state/status.js';
+
+/** Changing the faults takes a moment, so the wait for another command is short as well. */
+const LOCK_MS_MAX = 10_000;
+
+interface FaultAtNode extends SavedFault {
+  readonly node: string;
+}
+
+export class LocalFaults implements FaultControl {
+  constructor(
+    private readonly home: Home,
+    private readonly record: ClusterRecord,
+  ) {}
+
+  async begin({ forMs, parts, slot, text }: FaultPlan): Promise<ClusterFault> {
+    const all = [...parts.values()].flat();
+    if (all.some(needsOwnData)) requireOwnData(this.record);
+    const format = formatOf(all);
+    if (format !== 1) await requireUpgraded(this.home, this.record, format);
+    // A plan leaves out nodes that are still joining.
+    const shared = [...parts.values()][0]?.filter(isForEveryNode) ?? [];
+    const partsAt = (node: string): readonly NodeFault[] => parts.get(node) ?? shared;
+    return this.change('fault', async () => {
+      const before = this.read();
+      const replaced = before.filter((fault) => fault.slot === slot);
+      const id = newId(before.map((fault) => fault.id));
+      const sinceMs = Date.now();
+      const untilMs = forMs === null ? null : sinceMs + forMs;
+      const ids = this.record.members.map((member) => member.id);
+      const nodes = ids.filter((node) => partsAt(node).length > 0);
+      for (const node of nodes) {
+        const saved = { id, text, slot, sinceMs, untilMs, parts: partsAt(node) };
+        writeFault(this.home, this.record.name, node, saved);
+      }
+      this.remove(replaced);
+      removeOldJournals(this.home, this.record.name, [...before, { id, sinceMs }]);
+      await this.apply([...nodes, ...replaced.map(({ node }) => node)]);
+      return this.describe({ id, text, nodes, sinceMs, untilMs }, all, partsAt);
+    });
+  }
+
+  async list(): Promise<readonly ClusterFault[]> {
+    return this.grouped(this.read());
+  }
+
+  async journal(fault: FaultIdentity): Promise<FaultReport> {
+    return readJournal(this.home, this.record.name, fault);
+  }
+
+  heal({ ids, nodes }: HealChoice): Promise<readonly ClusterFault[]> {
+    return this.change('fault heal', async () => {
+      const all = this.read();
+      const concerned = all.filter(({ node }) => nodes?.includes(node) ?? true).map(({ id }) => id);
+      const healed = all.filter(({ id }) => concerned.includes(id) && (ids?.includes(id) ?? true));
+      this.remove(healed);
+      await this.apply(healed.map(({ node }) => node));
+      const described = this.grouped(healed);
+      removeOldJournals(this.home, this.record.name, this.read());
+      return described;
+    });
+  }
+
+  /** One entry for each fault, in the order in which they began. */
+  private grouped(faults: readonly FaultAtNode[]): readonly ClusterFault[] {
+    const byId = new Map(faults.map((fault) => [fault.id, fault]));
+    return [...byId.values()]
+      .map(({ id, parts, sinceMs, text, untilMs }) => {
+        const own = faults.filter((fault) => fault.id === id);
+        const nodes = own.map(({ node }) => node);
+        const partsAt = (node: string): readonly NodeFault[] =>
+          own.find((fault) => fault.node === node)?.parts ?? [];
+        return this.describe({ id, text, nodes, sinceMs, untilMs }, parts, partsAt);
+      })
+      .sort((one, other) => one.sinceMs - other.sinceMs);
+  }
+
+  private describe(
+    {
+      id,
+      nodes,
+      sinceMs,
+      text,
+      untilMs,
+    }: Pick<ClusterFault, 'id' | 'nodes' | 'sinceMs' | 'text' | 'untilMs'>,
+    parts: readonly NodeFault[],
+    partsAt: (node: string) => readonly NodeFault[],
+  ): ClusterFault {
+    const sides = sidesOf(text, nodes, partsAt);
+    const counts = this.countsOf({ id, sinceMs }, parts);
+    return { id, text, nodes, ...(sides && { sides }), sinceMs, untilMs, ...counts };
+  }
+
+  private countsOf(
+    fault: FaultIdentity,
+    parts: readonly NodeFault[],
+  ): Pick<ClusterFault, 'strikes' | 'repeats'> {
+    const effect = parts.find((part) => part.of === 'commands')?.rule.effect;
+    if (effect === undefined) return {};
+    const { repeats, strikes } = readJournal(this.home, this.record.name, fault);
+    return { strikes, ...(strikesReply(effect) && { repeats }) };
+  }
+
+  private read(): readonly FaultAtNode[] {
+    const { home, record } = this;
+    return record.members.flatMap(({ id: node }) =>
+      readFaults(home, record.name, node).map((fault) => ({ ...fault, node })),
+    );
+  }
+
+  private remove(faults: readonly FaultAtNode[]): void {
+    for (const { id, node } of faults) removeFault(this.home, this.record.name, node, id);
+  }
+
+  private apply(nodes: readonly string[]): Promise<void> {
+    return applyFaults(this.home, this.record.name, [...new Set(nodes)]);
+  }
+
+  /** A lock of its own, so that faults can begin and end while nodes are being added or started. */
+  private change<T>(operation: string, work: () => Promise<T>): Promise<T> {
+    const name = `.faults-${this.record.name}`;
+    return withOperationLock(this.home, name, operation, { timeoutMs: LOCK_MS_MAX }, work);
+  }
+}
+
+function newId(taken: readonly string[]): string {
+  for (let number = 1; ; number += 1) if (!taken.includes(`f${number}`)) return `f${number}`;
+}
+
+/** Throws `NOT_SUPPORTED` if the nodes leave their data to another program. */
+function requireOwnData(record: ClusterRecord): void {
+  const { engine, name } = record;
+  if (ENGINES[engine].hasOwnData) return;
+  const option = clusterOption(record);
+  throw new UserError(
+    'NOT_SUPPORTED',
+    `The links, disks and clocks of "${name}" are those of ${engine}, which conclave cannot disturb.`,
+    `Kill or pause nodes instead, or disturb their clients: conclave node pause leader${option} ; conclave fault client leader cut${option}`,
+  );
+}
+
+/** For each format of faults: the releases that cannot read it, and the cluster version that came with it. */
+const BEFORE_FORMAT = {
+  2: { releases: /^0\.[0-2]\./, clusterVersion: COMMON_COMMANDS_VERSION },
+  3: { releases: /^0\.[0-3]\./, clusterVersion: 5 },
+  4: { releases: /^0\.[0-4]\./, clusterVersion: 5 },
+  5: { releases: /^0\.[0-5]\./, clusterVersion: 5 },
+} as const;
+
+/**
+ * A release cannot read a fault of a later format, nor any other while its file is there. A paused node does not tell
+ * its release, but an old one holds back the cluster version of the others.
+ */
+async function requireUpgraded(
+  home: Home,
+  record: ClusterRecord,
+  format: keyof typeof BEFORE_FORMAT,
+): Promise<void> {
+  const before = BEFORE_FORMAT[format];
+  const nodes = await observeLocalNodes(home, record);
+  const isHeldBack = reportsOf(nodes).some(({ clusterVersion }) => clusterVersion < before.clusterVersion);
+  const old = nodes
+    .filter(({ process, report }) =>
+      report === null ? process === 'paused' && isHeldBack : before.releases.test(report.conclaveVersion),
+    )
+    .map(({ member }) => member.id);
+  if (old.length === 0) return;
+  throw new UserError(
+    'UPGRADE_NEEDED',
+    `The version of conclave on ${old.join(', ')} is too old for this fault. Nothing was done.`,
+    `Run: ${upgradeCommand(record)}`,
+  );
+}
+
+/** A node reads its faults within milliseconds, unless it is very busy. */
+const APPLIED_MS_MAX = 5000;
+
+/**
+ * Resolves once every running node of `nodes` has its faults in force. Does not wait for a paused node, which applies
+ * them as soon as it continues.
+ */
+async function applyFaults(home: Home, cluster: string, nodes: readonly string[]): Promise<void> {
+  const processes = processesOf(home, cluster, nodes);
+  const applied = nodes.map(async (node) => {
+    for (const identity of processes.get(node) ?? []) await applyAt(home, cluster, node, identity);
+  });
+  await Promise.all(applied);
+}
+
+async function applyAt(home: Home, cluster: string, node: string, identity: ProcessIdentity): Promise<void> {
+  signalProcess(identity, FAULTS_SIGNAL);
+  const isDone = (): boolean => stateOf(identity) !== 'running' || isUpToDate(home, cluster, node);
+  if (await pollUntil({ timeoutMs: APPLIED_MS_MAX }, isDone)) return;
+  throw new UserError(
+    'NODE_SILENT',
+    `${node} did not apply its faults within ${APPLIED_MS_MAX / 1000} s.`,
+    `It applies them once it is less busy. To see whether it has: conclave status${clusterOption(home.named(cluster))}`,
+  );
+}
+
+function isUpToDate(home: Home, cluster: string, node: string): boolean {
+  const ids = readFaults(home, cluster, node).map(({ id }) => id);
+  return activeIds(home, cluster, node).join() === ids.sort().join();
+}
+
+/** The ids of the faults that the running node has in force. */
+function activeIds(home: Home, cluster: string, node: string): readonly string[] {
+  const file = join(home.nodeFaultsFolder(cluster, node), FAULTS_ACTIVE_FILE);
+  return ifPresent(file, () => readFileSync(file, 'utf8').split('\n').filter(Boolean)) ?? [];
+}

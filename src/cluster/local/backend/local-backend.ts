@@ -1,0 +1,197 @@
+/**
+ * A cluster whose nodes are processes on this machine. Modules that only some commands need are loaded on
+ * demand, since every command pays for the imports of this file.
+ */
+
+import { ENGINES, type EngineName, type EngineTraits } from '../../../contracts/report/engines.js';
+import type { ShardId, Sharding } from '../../../contracts/shards/slots.js';
+import type { Backend, NodeAddress } from '../../api/backend.js';
+import { ClientError, withClusterOption } from '../../api/client-error.js';
+import { clusterOption } from '../../api/clusters.js';
+import type { Condition } from '../../api/condition.js';
+import type { Control, Patience, WaitPatience } from '../../api/control.js';
+import type { Keys, KeysOptions } from '../../api/keys.js';
+import type { Observer } from '../../api/observer.js';
+import type { Operation, OperationEnd, OperationState } from '../../api/operation.js';
+import type { ClusterStatus } from '../../api/status.js';
+import { answerTimeoutMs } from '../../api/timeouts.js';
+import type { Entrances } from '../../client/application-node.js';
+import {
+  type ClusterRecord,
+  connectionKeyOf,
+  readClusterRecord,
+  removalCommand,
+  settledMembersOf,
+} from '../registry/cluster-record.js';
+import { hostOf, readEndpoint } from '../registry/endpoint-file.js';
+import type { Home } from '../registry/home.js';
+import { nodeLimits } from '../registry/node-limits.js';
+import { clientPassword } from '../registry/password.js';
+import { presentRecord } from '../registry/present-record.js';
+import { LocalControl } from './local-control.js';
+import { LocalObserver } from './observers/local-observer.js';
+
+export class LocalBackend implements Backend {
+  readonly name: string;
+  readonly needsOption: boolean | undefined;
+  readonly engine: EngineName;
+  readonly traits: EngineTraits;
+  readonly sharding: Sharding | null;
+  readonly observer: Observer;
+  readonly control: Control;
+
+  constructor(
+    private readonly home: Home,
+    private readonly opened: ClusterRecord,
+  ) {
+    this.name = opened.name;
+    this.needsOption = opened.needsOption;
+    this.engine = opened.engine;
+    this.traits = ENGINES[opened.engine];
+    this.sharding = opened.sharding ?? null;
+    this.observer = new LocalObserver(home, opened);
+    this.control = new LocalControl(home, this);
+  }
+
+  get nodes(): readonly NodeAddress[] {
+    return settledMembersOf(this.record);
+  }
+
+  get endpointHost(): string | undefined {
+    const settings = readEndpoint(this.home, this.name);
+    return settings === null ? undefined : hostOf(settings);
+  }
+
+  get endpointPort(): number | null {
+    return readEndpoint(this.home, this.name)?.port ?? null;
+  }
+
+  get clusterId(): string {
+    return this.record.clusterId;
+  }
+
+  get connectionKey(): string {
+    return connectionKeyOf(this.opened);
+  }
+
+  get password(): string | null {
+    return clientPassword(this.record);
+  }
+
+  /**
+   * Reads the record again: the cluster may have been recreated or moved to other ports since it was opened.
+   */
+  async describe(timeoutMs?: number, isPolling?: boolean): Promise<ClusterStatus> {
+    const { clusterStatus } = await import('../state/status.js');
+    const { endpointStatus, withEndpoint } = await import('../state/endpoint-status.js');
+    const record = readClusterRecord(this.home, this.name) ?? this.record;
+    const { LocalFaults } = await import('./faults/local-faults.js');
+    const [ofNodes, endpoint] = await Promise.all([
+      clusterStatus(this.home, record, timeoutMs, isPolling),
+      endpointStatus(this.home, record, timeoutMs),
+    ]);
+    const status = withEndpoint(ofNodes, endpoint);
+    if (status.nodes.every(({ faults }) => faults.length === 0)) return status;
+    const commandFaults = (await new LocalFaults(this.home, record).list()).filter(
+      ({ strikes }) => strikes !== undefined,
+    );
+    return commandFaults.length === 0 ? status : { ...status, commandFaults };
+  }
+
+  async waitFor(condition: Condition, { isStrict, timeoutMs, signal }: WaitPatience): Promise<ClusterStatus> {
+    const { requirementOf, waitFor } = await import('../state/wait-for.js');
+    const requirement = requirementOf(condition, this.engine);
+    return waitFor(this.home, this.record, requirement, timeoutMs, signal, isStrict);
+  }
+
+  async leader(
+    timeoutMs: number,
+    shard?: ShardId,
+  ): Promise<{ readonly leader: string; readonly term: number }> {
+    const [{ confirmedLeader }, { leaderlessError }] = await Promise.all([
+      import('../state/confirm.js'),
+      import('../../api/selectors.js'),
+    ]);
+    if (!this.traits.hasLeader) throw leaderlessError();
+    return confirmedLeader(this.home, this.record, timeoutMs, shard);
+  }
+
+  async resolve(selectors: readonly string[], timeoutMs: number, atOnce = false): Promise<readonly string[]> {
+    const { record } = this;
+    const names = record.members.map(({ id }) => id);
+    const isPlain = selectors.every((selector) => names.includes(selector));
+    if (isPlain) return names.filter((name) => selectors.includes(name));
+    const { resolveSelectors } = await import('../nodes/resolve-selectors.js');
+    return resolveSelectors(this.home, record, selectors, timeoutMs, atOnce);
+  }
+
+  get patienceMs(): number {
+    return nodeLimits(this.record.electionTimeoutMs).requestTimeoutMs;
+  }
+
+  get answerTimeoutMs(): number {
+    return answerTimeoutMs(this.record);
+  }
+
+  async keys({ nodes, ...given }: KeysOptions): Promise<Keys> {
+    const { ClusterKeys } = await import('../../client/cluster-keys.js');
+    const members = (): readonly NodeAddress[] =>
+      nodes === null ? this.nodes : this.record.members.filter(({ id }) => nodes.includes(id));
+    const cluster = (): ClusterRecord => this.record;
+    const { password, patienceMs } = this;
+    const { sharding } = this.record;
+    const entrances = async (timeoutMs: number): Promise<Entrances> =>
+      (await import('../state/entrances.js')).entrancesOf(this.home, this.record, timeoutMs);
+    const options = {
+      ...given,
+      members,
+      ...(nodes === null && { entrances }),
+      password,
+      cluster,
+      sharding,
+      patienceMs,
+    };
+    return new ClusterKeys(options, this.traits);
+  }
+
+  get removalCommand(): string {
+    return removalCommand(this.opened);
+  }
+
+  get stopsWhenIdle(): boolean {
+    return this.opened.attached?.isGatewayKept === false;
+  }
+
+  get dataFiles(): readonly string[] | undefined {
+    return this.record.data;
+  }
+
+  get operations(): readonly Operation[] {
+    return this.record.operations ?? [];
+  }
+
+  async markOperation(
+    operation: Operation,
+    state: OperationState,
+    patience: Patience & OperationEnd,
+  ): Promise<void> {
+    const { markOperation } = await import('../registry/operations.js');
+    await markOperation(this.home, this.opened, operation, state, patience);
+  }
+
+  get moveJournalFile(): string {
+    return this.home.moveJournalFile(this.name);
+  }
+
+  async explain(error: unknown, nodes: readonly string[] | null, waitedMs: number | null): Promise<unknown> {
+    // Other errors have nothing to do with the state of the nodes.
+    if (!(error instanceof ClientError)) return error;
+    const { explainRefusal } = await import('./explain-refusal.js');
+    const cause = await explainRefusal(error, this.home, this.record, nodes, waitedMs);
+    return cause instanceof ClientError ? withClusterOption(cause, clusterOption(this)) : cause;
+  }
+
+  private get record(): ClusterRecord {
+    return presentRecord(this.home, this.opened);
+  }
+}

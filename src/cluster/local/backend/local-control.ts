@@ -1,0 +1,250 @@
+/** Controls the nodes of a cluster on this machine. */
+
+import { UserError } from '../../../base/errors/user-error.js';
+import type { RecordingChoice } from '../../../contracts/recording/recording.js';
+import type { ShardId } from '../../../contracts/shards/slots.js';
+import { type Backend, resolveOne } from '../../api/backend.js';
+import { clusterChanged, resizeCommands } from '../../api/clusters.js';
+import type {
+  ActionPatience,
+  AddRequest,
+  Control,
+  DownResult,
+  MemberAction,
+  NodeAction,
+  NodeActionResult,
+  NodeLoss,
+  OnCatchingUp,
+  OnRebuilding,
+  Patience,
+  Survivor,
+} from '../../api/control.js';
+import type { FaultControl } from '../../api/faults/fault-control.js';
+import type { KeysOptions } from '../../api/keys.js';
+import type { Recorder } from '../../api/recorder.js';
+import { normalSelector } from '../../api/selectors.js';
+import type { ClusterStatus, Leadership } from '../../api/status.js';
+import type { OnUpgradeStep, UpgradeResult } from '../../api/upgrade.js';
+import type { ClusterContext } from '../processes/launch.js';
+import { requireClusterRecord } from '../registry/cluster-record.js';
+import type { Home } from '../registry/home.js';
+import type { LockWait } from '../registry/operation-lock.js';
+
+export class LocalControl implements Control {
+  readonly ownsProcesses = true;
+  readonly faults: FaultControl;
+
+  constructor(
+    private readonly home: Home,
+    private readonly backend: Backend,
+  ) {
+    const faults = async (): Promise<FaultControl> => {
+      const { LocalFaults } = await import('./faults/local-faults.js');
+      return new LocalFaults(home, requireClusterRecord(home, backend.name));
+    };
+    this.faults = {
+      begin: async (plan) => {
+        await this.refuseFirstRelease();
+        return (await faults()).begin(plan);
+      },
+      list: async () => (await faults()).list(),
+      journal: async (fault) => (await faults()).journal(fault),
+      heal: async (choice) => (await faults()).heal(choice),
+    };
+  }
+
+  async record(choice: RecordingChoice, { timeoutMs }: Patience): Promise<Recorder> {
+    const { beginRecording } = await import('./faults/local-recorder.js');
+    return beginRecording(this.home, requireClusterRecord(this.home, this.backend.name), choice, timeoutMs);
+  }
+
+  async act(
+    action: NodeAction,
+    selector: string,
+    patience: ActionPatience,
+  ): Promise<readonly NodeActionResult[]> {
+    const [{ actOnNodes }, context] = await Promise.all([import('../nodes/node-actions.js'), this.context()]);
+    return actOnNodes(context, this.backend.name, action, this.normal(selector), patience);
+  }
+
+  async add(
+    request: AddRequest,
+    patience: Patience,
+    onProgress: OnCatchingUp,
+  ): Promise<readonly NodeActionResult[]> {
+    this.requireOwnMembers();
+    await this.refuseFirstRelease();
+    const { addNodes } = await import('../members/add-nodes.js');
+    return addNodes(await this.context(), this.backend.name, request, { ...patience, onProgress });
+  }
+
+  async change(
+    action: MemberAction,
+    selector: string,
+    patience: Patience,
+    onProgress: OnCatchingUp,
+  ): Promise<readonly NodeActionResult[]> {
+    this.requireOwnMembers();
+    await this.refuseFirstRelease();
+    const { changeNodes } = await import('../members/change-nodes.js');
+    const options = { ...patience, onProgress };
+    return changeNodes(await this.context(), this.backend.name, action, selector, options);
+  }
+
+  async replace(
+    node: string,
+    name: string | null,
+    patience: Patience,
+    onProgress: OnCatchingUp,
+  ): Promise<readonly NodeActionResult[]> {
+    this.requireOwnMembers();
+    await this.refuseFirstRelease();
+    const { replaceNode } = await import('../members/replace-node.js');
+    return replaceNode(await this.context(), this.backend.name, node, name, { ...patience, onProgress });
+  }
+
+  async examineSurvivor(node: string | null, patience: Patience): Promise<Survivor> {
+    const { examineSurvivor } = await import('../members/recover.js');
+    return examineSurvivor(await this.context(), this.backend.name, node, patience);
+  }
+
+  async recover(survivor: Survivor, patience: Patience): Promise<ClusterStatus> {
+    const { recover } = await import('../members/recover.js');
+    return recover(await this.context(), this.backend.name, survivor, this.confirmed(patience));
+  }
+
+  async stepDown(patience: Patience, shard?: ShardId): Promise<Leadership> {
+    const { bestSuccessor } = await import('../state/best-successor.js');
+    const record = requireClusterRecord(this.home, this.backend.name);
+    return this.transfer(await bestSuccessor(this.home, record, shard), patience, shard);
+  }
+
+  async transfer(selector: string, { timeoutMs, signal }: Patience, shard?: ShardId): Promise<Leadership> {
+    const { backend, home } = this;
+    const { randomSuccessor, requireAbleToLead } = await import('../state/best-successor.js');
+    const record = requireClusterRecord(home, backend.name);
+    const target =
+      this.normal(selector) === 'random'
+        ? await randomSuccessor(home, record, shard)
+        : await resolveOne(backend, selector, timeoutMs);
+    await requireAbleToLead(home, record, target, shard);
+    // Only the leader can transfer leadership.
+    const leader = await resolveOne(backend, shard === undefined ? 'leader' : `leader:${shard}`, timeoutMs);
+    if (leader !== target) {
+      const options = { nodes: [leader], consistency: 'linearizable', timeoutMs } as const;
+      const scope = shard === undefined ? [] : [['SHARD', 'SELECT', String(shard)]];
+      await this.send(options, [...scope, [backend.engine.toUpperCase(), 'TRANSFER', target]], signal);
+    }
+    const { waitFor, leadershipOf } = await import('../state/wait-for.js');
+    const status = await waitFor(home, record, leadershipOf(target, shard), timeoutMs, signal);
+    const { term } = (shard === undefined ? undefined : status.shards[shard]) ?? status;
+    return { leader: target, term };
+  }
+
+  async checkRebuild(node: string): Promise<void> {
+    await this.refuseFirstRelease();
+    const { checkRebuild } = await import('../members/rebuild-node.js');
+    await checkRebuild(this.home, this.backend.name, node);
+  }
+
+  async rebuild(node: string, patience: Patience, onProgress: OnRebuilding): Promise<NodeActionResult> {
+    const [{ rebuildNode }, context] = await Promise.all([
+      import('../members/rebuild-node.js'),
+      this.context(),
+    ]);
+    return rebuildNode(context, this.backend.name, node, { ...this.confirmed(patience), onProgress });
+  }
+
+  async damageTail(node: string, patience: Patience): Promise<void> {
+    const [{ damageTail }, context] = await Promise.all([
+      import('../members/rebuild-node.js'),
+      this.context(),
+    ]);
+    await damageTail(context, this.backend.name, node, this.confirmed(patience));
+  }
+
+  async losses(selector: string): Promise<readonly NodeLoss[]> {
+    const { readNodeLoss } = await import('../registry/intact-data.js');
+    const record = requireClusterRecord(this.home, this.backend.name);
+    const names = this.normal(selector);
+    const named = names.split(',');
+    return record.members.flatMap(({ id }) => {
+      const loss = names === 'all' || named.includes(id) ? readNodeLoss(this.home, record, id) : null;
+      return loss === null ? [] : [{ id, reason: loss.reason }];
+    });
+  }
+
+  async acceptLoss(loss: NodeLoss, patience: Patience): Promise<void> {
+    const { acceptNodeLoss } = await import('../nodes/node-loss.js');
+    await acceptNodeLoss(this.home, this.backend.name, loss, this.confirmed(patience));
+  }
+
+  async upgrade(patience: Patience, onStep: OnUpgradeStep): Promise<UpgradeResult> {
+    const { upgradeCluster } = await import('../members/upgrade.js');
+    return upgradeCluster(this.home, this.backend.name, patience, onStep);
+  }
+
+  async takeDown(wipe: boolean | 'keep files', patience: Patience): Promise<DownResult> {
+    const { takeDown } = await import('../lifetime/down.js');
+    return takeDown(this.home, this.backend.name, wipe, wipe ? this.confirmed(patience) : patience);
+  }
+
+  /** A confirmation holds for the cluster that was opened, not for a later one of the same name. */
+  private confirmed(patience: Patience): LockWait {
+    const { backend, home } = this;
+    const recheck = (): void => {
+      if (requireClusterRecord(home, backend.name).clusterId !== backend.clusterId)
+        throw clusterChanged(backend.name);
+    };
+    return { ...patience, recheck };
+  }
+
+  /** A cluster with etcd keeps the members that it was created with. */
+  private requireOwnMembers(): void {
+    const { engine, name, traits } = this.backend;
+    if (traits.hasOwnData) return;
+    throw new UserError(
+      'NOT_SUPPORTED',
+      `The nodes of "${name}" cannot change, because its data is in ${engine}. Nothing was done.`,
+      `To change its size, copy the data to another cluster: ${resizeCommands(this.backend)}`,
+    );
+  }
+
+  private async refuseFirstRelease(): Promise<void> {
+    const { refuseFirstRelease } = await import('../processes/first-release.js');
+    refuseFirstRelease(this.home, requireClusterRecord(this.home, this.backend.name));
+  }
+
+  private async context(): Promise<ClusterContext> {
+    const { nodeEntryFile } = await import('../processes/launch.js');
+    return { home: this.home, entryFile: nodeEntryFile() };
+  }
+
+  private normal(selector: string): string {
+    return normalSelector(
+      selector,
+      this.backend.nodes.map(({ id }) => id),
+    );
+  }
+
+  /** Uses one connection for all commands. Throws the node's error reply, or the reason why it cannot be reached. */
+  private async send(
+    options: KeysOptions,
+    commands: readonly (readonly string[])[],
+    signal?: AbortSignal,
+  ): Promise<void> {
+    const keys = await this.backend.keys(options);
+    const startedMs = performance.now();
+    const abort = (): void => keys.close();
+    signal?.addEventListener('abort', abort, { once: true });
+    try {
+      for (const [place, command] of commands.entries()) await keys.send(command, { isBound: place > 0 });
+    } catch (error) {
+      signal?.throwIfAborted();
+      throw await this.backend.explain(error, options.nodes, performance.now() - startedMs);
+    } finally {
+      signal?.removeEventListener('abort', abort);
+      keys.close();
+    }
+  }
+}

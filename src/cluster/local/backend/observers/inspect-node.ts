@@ -1,0 +1,119 @@
+/** Details that are queried only while the user looks at them: the log of a node, its log file, and the registers of Paxos. */
+
+import { MapReply, type Reply } from '../../../../base/resp/reply.js';
+import { toBinary } from '../../../../base/text/binary-text.js';
+import { toPrintable } from '../../../../base/text/printable.js';
+import { ENGINES, hasOwnLog } from '../../../../contracts/report/engines.js';
+import { listOf, readFields, text } from '../../../../contracts/report/fields.js';
+import { type HeldRegister, REGISTER_FIELDS } from '../../../../contracts/report/paxos-report.js';
+import type { ShardId } from '../../../../contracts/shards/slots.js';
+import type { Inspection, RegisterInspection } from '../../../api/observation.js';
+import { answerTimeoutMs } from '../../../api/timeouts.js';
+import { connectToAny } from '../../../client/connect-to-any.js';
+import { connectToNode } from '../../../client/connect-to-node.js';
+import type { NodeConnection } from '../../../client/node-connection.js';
+import type { ClusterRecord } from '../../registry/cluster-record.js';
+import type { Home } from '../../registry/home.js';
+import { lastLines } from '../../registry/intact-data.js';
+import { clientPassword } from '../../registry/password.js';
+
+const LINES_MAX = 50;
+
+/** Leaves out what is not available, for example because the node is down. */
+export async function inspectNode(
+  home: Home,
+  record: ClusterRecord,
+  node: string,
+  shard?: ShardId,
+): Promise<Inspection> {
+  const entries = hasOwnLog(ENGINES[record.engine])
+    ? await inspectLog(record, node, null, shard).catch(() => [])
+    : [];
+  return { entries, lines: newestLines(home, record, node) };
+}
+
+/** See `Observer.inspectLog`. */
+export async function inspectLog(
+  record: ClusterRecord,
+  node: string,
+  from: number | null,
+  shard?: ShardId,
+): Promise<Inspection['entries']> {
+  const member = record.members.find(({ id }) => id === node);
+  if (member === undefined) return [];
+  const connection = await connectToNode(member, {
+    password: clientPassword(record),
+    shard,
+    timeoutMs: answerTimeoutMs(record),
+  });
+  try {
+    const reply = await connection.call(
+      ['RAFT', 'LOG', ...(from === null ? [] : [String(from)])],
+      answerTimeoutMs(record),
+    );
+    return Array.isArray(reply) ? reply.flatMap(parseEntry) : [];
+  } finally {
+    connection.close();
+  }
+}
+
+function parseEntry(reply: Reply): Inspection['entries'] {
+  if (!(reply instanceof MapReply)) return [];
+  const fields = new Map(reply.entries);
+  const [index, term, kind, command] = ['index', 'term', 'kind', 'command'].map((name) => fields.get(name));
+  if (typeof index !== 'number' || typeof term !== 'number') return [];
+  const text = typeof command === 'string' && command !== '' ? toPrintable(command) : `(${String(kind)})`;
+  return [{ index, term, text }];
+}
+
+function newestLines(home: Home, record: ClusterRecord, node: string): Inspection['lines'] {
+  return lastLines(home, record, node)
+    .slice(-LINES_MAX)
+    .map((line) => ({
+      timeMs: line.time ?? 0,
+      text: line.message,
+      isBad: line.level === 'warn' || line.level === 'error' || line.level === 'fatal',
+    }));
+}
+
+const KEYS_MAX = 20;
+
+/**
+ * The register of `key` first, unless it is empty, then those of some other keys. Rejects if no node answers.
+ */
+export async function inspectRegisters(
+  record: ClusterRecord,
+  key: string,
+): Promise<readonly RegisterInspection[]> {
+  const timeoutMs = answerTimeoutMs(record);
+  const options = { password: clientPassword(record), timeoutMs };
+  const connection = await connectToAny(record.members, options);
+  try {
+    const found = await someKeys(connection, timeoutMs);
+    const wanted = key === '' ? found : [toBinary(key), ...found];
+    const keys = [...new Set(wanted)].slice(0, KEYS_MAX);
+    return await Promise.all(keys.map((one) => inspectRegister(connection, one, timeoutMs)));
+  } finally {
+    connection.close();
+  }
+}
+
+async function someKeys(connection: NodeConnection, timeoutMs: number): Promise<readonly string[]> {
+  const reply = await connection.call(['SCAN', '0', 'COUNT', String(KEYS_MAX)], timeoutMs);
+  const [, keys] = Array.isArray(reply) ? reply : [];
+  return [...(listOf(text).read(keys) ?? [])].sort();
+}
+
+async function inspectRegister(
+  connection: NodeConnection,
+  key: string,
+  timeoutMs: number,
+): Promise<RegisterInspection> {
+  const reply = await connection.call(['PAXOS', 'REGISTER', key], timeoutMs);
+  return { key: toPrintable(key), acceptors: Array.isArray(reply) ? reply.map(parseAcceptor) : [] };
+}
+
+function parseAcceptor(reply: Reply): HeldRegister {
+  const register = readFields(REGISTER_FIELDS, reply);
+  return { ...register, value: register.value === null ? null : toPrintable(register.value) };
+}

@@ -1,0 +1,121 @@
+/** Observes the nodes of a cluster on this machine, through their client ports and their log files. */
+import type { ShardId } from '../../../../contracts/shards/slots.js';
+import type { ClusterEvent } from '../../../../contracts/trace/events.js';
+import type { NodeAddress } from '../../../api/backend.js';
+import type { Inspection, Observation, RegisterInspection } from '../../../api/observation.js';
+import type {
+  CountersReader,
+  EventStream,
+  FollowedEvents,
+  LogFilter,
+  NodeLogLine,
+  Observer,
+  Observing,
+  RecentEvents,
+  Steps,
+} from '../../../api/observer.js';
+import { type ClusterRecord, requireClusterRecord } from '../../registry/cluster-record.js';
+import type { Home } from '../../registry/home.js';
+import { clientPassword } from '../../registry/password.js';
+import { presentRecord } from '../../registry/present-record.js';
+
+/** How often a stream checks whether the members have changed. */
+const MEMBERS_CHECK_MS = 250;
+
+export class LocalObserver implements Observer {
+  constructor(
+    private readonly home: Home,
+    private readonly opened: ClusterRecord,
+  ) {}
+
+  async recentEvents({ nodes, ...options }: RecentEvents): Promise<readonly ClusterEvent[]> {
+    const { recentEvents } = await import('../../../client/follow-events.js');
+    return recentEvents({ ...options, ...this.access(nodes) });
+  }
+
+  async followEvents({
+    membersCheckMs = MEMBERS_CHECK_MS,
+    nodes,
+    ...options
+  }: FollowedEvents): Promise<EventStream> {
+    const { ClusterEvents } = await import('../../../client/follow-events.js');
+    const stream = new ClusterEvents({ ...options, ...this.access(nodes) });
+    const timer = setInterval(() => stream.change(this.access(nodes).members), membersCheckMs);
+    const stop = (): void => clearInterval(timer);
+    stream.ended.then(stop, stop);
+    return stream;
+  }
+
+  async readLogs(nodes: readonly string[] | null, filter: LogFilter): Promise<readonly NodeLogLine[]> {
+    const { readLogs } = await import('./logs.js');
+    return readLogs(this.home, this.opened.name, this.named(nodes), filter);
+  }
+
+  async followLogs(
+    nodes: readonly string[] | null,
+    filter: LogFilter,
+    onLine: (line: NodeLogLine) => void,
+    signal: AbortSignal,
+  ): Promise<void> {
+    const { followLogs } = await import('./logs.js');
+    return followLogs(this.home, this.opened.name, () => this.named(nodes), filter, onLine, signal);
+  }
+
+  async observe(observe: (observation: Observation) => void, shard?: ShardId): Promise<Observing> {
+    const { ClusterFollower } = await import('./cluster-follower.js');
+    // As the viewer knows it: the follower reports what has changed since.
+    return new ClusterFollower(this.home, this.opened, observe, shard);
+  }
+
+  async inspectNode(node: string, shard?: ShardId): Promise<Inspection> {
+    const { inspectNode } = await import('./inspect-node.js');
+    return inspectNode(this.home, this.currentRecord(), node, shard);
+  }
+
+  async inspectLog(node: string, from: number | null, shard?: ShardId): Promise<Inspection['entries']> {
+    const { inspectLog } = await import('./inspect-node.js');
+    return inspectLog(this.currentRecord(), node, from, shard);
+  }
+
+  async inspectRegisters(key: string): Promise<readonly RegisterInspection[]> {
+    const { inspectRegisters } = await import('./inspect-node.js');
+    return inspectRegisters(this.currentRecord(), key);
+  }
+
+  async counters(): Promise<CountersReader> {
+    const { ClusterCounters } = await import('../../../client/cluster-counters.js');
+    const { members, password } = this.access(null);
+    return ClusterCounters.open(members, password);
+  }
+
+  async steps(timeoutMs: number): Promise<Steps> {
+    const { StepStream } = await import('../../../client/follow-steps.js');
+    const { clusterId, engine } = this.record;
+    return StepStream.open({ ...this.access(null), clusterId, engine, timeoutMs });
+  }
+
+  private get record(): ClusterRecord {
+    return presentRecord(this.home, this.opened);
+  }
+
+  /** Unlike `record`, also finds another cluster that has taken the name. */
+  private currentRecord(): ClusterRecord {
+    return requireClusterRecord(this.home, this.opened.name);
+  }
+
+  /** The names, or those of all members if `nodes` is null. */
+  private named(nodes: readonly string[] | null): readonly string[] {
+    return nodes ?? this.record.members.map(({ id }) => id);
+  }
+
+  /** `nodes`: null for all. */
+  private access(nodes: readonly string[] | null): {
+    readonly members: readonly NodeAddress[];
+    readonly password: string | null;
+    readonly cluster: ClusterRecord;
+  } {
+    const { record } = this;
+    const members = record.members.filter(({ id }) => nodes?.includes(id) ?? true);
+    return { members, password: clientPassword(record), cluster: record };
+  }
+}

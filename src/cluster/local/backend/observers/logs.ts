@@ -1,0 +1,86 @@
+/** Merges the log files of several nodes into one stream, ordered by time. */
+import { statSync } from 'node:fs';
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { LogFilter, LogLine, NodeLogLine } from '../../../api/observer.js';
+import type { Home } from '../../registry/home.js';
+import { LogFileReader } from '../../registry/node-log.js';
+import { ifPresent } from '../../registry/presence.js';
+
+/** At first only the end of each file is read, at most this much. */
+const FIRST_BYTES_MAX = 32 * 1024 * 1024;
+const FOLLOW_INTERVAL_MS = 100;
+
+/** All lines so far, oldest first. */
+export function readLogs(
+  home: Home,
+  cluster: string,
+  nodes: readonly string[],
+  filter: LogFilter,
+): readonly NodeLogLine[] {
+  const files = nodes.map((node) => new NodeLog(home.nodeLogFile(cluster, node), node, filter));
+  return inOrderOfTime(files.map((file) => [...file.next(), ...file.rest()]));
+}
+
+/**
+ * Like `readLogs`, then reports every new line until `signal` is aborted. `presentNodes` is called again and again. The files
+ * of a removed node are deleted, so its last lines may be missing.
+ */
+export async function followLogs(
+  home: Home,
+  cluster: string,
+  presentNodes: () => readonly string[],
+  filter: LogFilter,
+  onLine: (line: NodeLogLine) => void,
+  signal: AbortSignal,
+): Promise<void> {
+  const known = new Map<string, NodeLog>();
+  const logOf = (node: string): NodeLog => {
+    const log = known.get(node) ?? new NodeLog(home.nodeLogFile(cluster, node), node, filter);
+    known.set(node, log);
+    return log;
+  };
+  while (!signal.aborted) {
+    const files = presentNodes().map(logOf);
+    for (const line of inOrderOfTime(files.map((file) => file.next()))) onLine(line);
+    // Unlike watching, polling detects replaced files and works on every file system.
+    await sleep(FOLLOW_INTERVAL_MS, undefined, { signal }).catch(() => undefined);
+  }
+}
+
+class NodeLog {
+  private readonly reader: LogFileReader;
+  private lastTime = 0;
+
+  constructor(
+    path: string,
+    private readonly node: string,
+    private readonly filter: LogFilter,
+  ) {
+    this.reader = new LogFileReader(path, null, FIRST_BYTES_MAX);
+    const rotated = `${path}.1`;
+    const [older, current] = [rotated, path].map((file) => ifPresent(file, () => statSync(file)));
+    if (older && older.mtimeMs >= (filter.sinceMs ?? 0)) filter.onOmitted?.(node, rotated);
+    if (current && current.size > FIRST_BYTES_MAX) filter.onOmitted?.(node, path);
+  }
+
+  next(): NodeLogLine[] {
+    return this.reader.next().flatMap((line) => this.keep(line));
+  }
+
+  rest(): NodeLogLine[] {
+    return this.reader.rest().flatMap((line) => this.keep(line));
+  }
+
+  private keep(line: LogLine): NodeLogLine[] {
+    // A line without a time, such as part of a stack trace, belongs to the line before it.
+    this.lastTime = line.time ?? this.lastTime;
+    if (this.filter.sinceMs !== undefined && this.lastTime < this.filter.sinceMs) return [];
+    if (this.filter.pattern !== undefined && !this.filter.pattern.test(line.raw)) return [];
+    return [{ ...line, node: this.node, sortTime: this.lastTime }];
+  }
+}
+
+/** The sort is stable, so the lines of each node stay in order. */
+function inOrderOfTime(lists: readonly (readonly NodeLogLine[])[]): readonly NodeLogLine[] {
+  return lists.flat().sort((one, other) => one.sortTime - other.sortTime);
+}

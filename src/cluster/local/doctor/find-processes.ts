@@ -1,0 +1,125 @@
+/** Finds processes that do not match their files, and endpoints that do not answer. */
+
+import { identityOf, sameProcess, stateOf } from '../../../base/process/process-identity.js';
+import { describeEndpoint } from '../../api/status.js';
+import { startEndpoint, stopHungEndpoint } from '../endpoint/endpoint-process.js';
+import { IN_USE, obstacleAt } from '../endpoint/listeners.js';
+import { recordProcess } from '../processes/launch.js';
+import { forgetNodeProcess, readNodeProcess } from '../processes/node-files.js';
+import { clusterListeningOn, nameListener, stopAdvice } from '../processes/port-users.js';
+import { findNodeProcesses } from '../processes/process-table.js';
+import { endProcess } from '../processes/stop-nodes.js';
+import { type ClusterRecord, listClusterNames, readableRecords } from '../registry/cluster-record.js';
+import { ENDPOINT, newPortHint, readEndpoint } from '../registry/endpoint-file.js';
+import type { Home } from '../registry/home.js';
+import { endpointStatus } from '../state/endpoint-status.js';
+import { type Examination, type Problem, problemOfError, underLock } from './findings.js';
+
+const GRACE_MS = 2000;
+
+/** Processes of unregistered nodes, and second processes of nodes that are already running. */
+export function findOrphans(home: Home): readonly Problem[] {
+  const records = readableRecords(home);
+  return findNodeProcesses(home).flatMap(({ identity, cluster, node }) => {
+    const record = records.find((one) => one.name === cluster);
+    // Its record is lost or damaged, which is reported separately. The cluster may still be serving.
+    if (record === undefined && listClusterNames(home).includes(cluster)) return [];
+    const onFile = readNodeProcess(home, cluster, node);
+    const runsAlready = onFile !== null && stateOf(onFile) !== 'ended' && !sameProcess(onFile, identity);
+    const known = record !== undefined && (node === ENDPOINT || record.members.some(({ id }) => id === node));
+    if (known && !runsAlready) return [];
+    const why = known ? 'although that node is already running' : 'which is not registered';
+    return [
+      {
+        finding: {
+          kind: 'orphan',
+          cluster,
+          message: `Process ${identity.pid} runs as ${node} of "${cluster}", ${why}.`,
+          remedy: 'stop the process',
+        },
+        repair: underLock(home, cluster, async () => {
+          await endProcess(identity, GRACE_MS);
+        }),
+      },
+    ];
+  });
+}
+
+/** Nodes that run without a recorded pid, because the file was lost or another user started them. */
+export function findLostProcesses(home: Home, { earlier }: Examination): readonly Problem[] {
+  const records = readableRecords(home);
+  // The folder of a node holds its pid, too. If it was deleted, there is no point in recording the pid again.
+  const isExplained = (cluster: string, node: string): boolean =>
+    earlier.some(({ failedNodes, finding }) => finding.cluster === cluster && failedNodes?.includes(node));
+  return findNodeProcesses(home).flatMap(({ identity, cluster, node }) => {
+    const onFile = readNodeProcess(home, cluster, node);
+    const known = records.some(
+      ({ name, members }) => name === cluster && members.some((member) => member.id === node),
+    );
+    if (!known || isExplained(cluster, node) || (onFile !== null && stateOf(onFile) !== 'ended')) return [];
+    return [
+      {
+        finding: {
+          kind: 'orphan',
+          cluster,
+          message: `Process ${identity.pid} runs as ${node} of "${cluster}", but its pid is not recorded.`,
+          remedy: 'record the pid',
+        },
+        repair: underLock(home, cluster, async () => recordProcess(home, cluster, node, identity)),
+      } as const,
+    ];
+  });
+}
+
+/** Recorded pids that the system has since given to other programs. They are deleted, never signalled. */
+export function findForeignPids(home: Home): readonly Problem[] {
+  return readableRecords(home).flatMap(({ name, members }) =>
+    members.flatMap(({ id }) => {
+      const onFile = readNodeProcess(home, name, id);
+      // A node that stopped by itself leaves its pid on file.
+      if (onFile === null || onFile.isStopping === true) return [];
+      if (stateOf(onFile) !== 'ended' || identityOf(onFile.pid) === null) return [];
+      return [
+        {
+          finding: {
+            kind: 'foreign pid',
+            cluster: name,
+            message: `Pid ${onFile.pid} was ${id} of "${name}" but now belongs to another program.`,
+            remedy: 'delete the recorded pid',
+          },
+          repair: underLock(home, name, async () => forgetNodeProcess(home, name, id)),
+        } as const,
+      ];
+    }),
+  );
+}
+
+export async function findFailedEndpoints(home: Home): Promise<readonly Problem[]> {
+  const problems = readableRecords(home).map((record) =>
+    examineEndpoint(home, record).catch((error: unknown) => problemOfError(error, record.name)),
+  );
+  return (await Promise.all(problems)).filter((problem) => problem !== null);
+}
+
+async function examineEndpoint(home: Home, record: ClusterRecord): Promise<Problem | null> {
+  const { name: cluster } = record;
+  const settings = readEndpoint(home, cluster);
+  const status = await endpointStatus(home, record);
+  if (settings === null || status === null || status.reachable) return null;
+  const { port } = settings;
+  if (status.pid === null && (await obstacleAt(settings)) === IN_USE) {
+    const user = clusterListeningOn(home, port, cluster);
+    const stop = user === null ? '' : ` (${stopAdvice(user)})`;
+    const message = `The endpoint of "${cluster}" needs port ${port}, but ${nameListener(user)} is listening there.${stop} ${newPortHint(home.named(cluster), settings)}`;
+    return { finding: { kind: 'taken port', cluster, message, remedy: null }, repair: null };
+  }
+  if (!findNodeProcesses(home).some((found) => found.cluster === cluster)) return null;
+  const message = `In "${cluster}", ${describeEndpoint(status)}.`;
+  return {
+    finding: { kind: 'failed endpoint', cluster, message, remedy: 'start the endpoint' },
+    repair: underLock(home, cluster, async () => {
+      await stopHungEndpoint(home, record);
+      await startEndpoint(home, cluster);
+    }),
+  };
+}

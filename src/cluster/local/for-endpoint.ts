@@ -1,0 +1,15 @@
+/** What the process of an endpoint needs to know of its cluster. It only reads, and loads none of the code that manages clusters. */
+export { listenAt } from './endpoint/listeners.js';
+export { requireClusterRecord, settledMembersOf } from './registry/cluster-record.js';
+export {
+  type EndpointSettings,
+  endpointFile,
+  HEALTH_CHECK,
+  healthReply,
+  LISTENING,
+  readEndpoint,
+} from './registry/endpoint-file.js';
+export { Home } from './registry/home.js';
+export { nodeLimits } from './registry/node-limits.js';
+export { clientPassword } from './registry/password.js';
+export { progressedAtMs } from './state/node-progress.js';

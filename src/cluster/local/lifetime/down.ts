@@ -1,0 +1,73 @@
+/** Takes a cluster down: stops all its processes, in whatever state they are. */
+
+import { UserError } from '../../../base/errors/user-error.js';
+import type { DownResult } from '../../api/control.js';
+import { findNodeProcesses } from '../processes/process-table.js';
+import { stopGraceMs, stopNodes } from '../processes/stop-nodes.js';
+import { type ClusterRecord, requireClusterRecord } from '../registry/cluster-record.js';
+import { ENDPOINT } from '../registry/endpoint-file.js';
+import type { Home } from '../registry/home.js';
+import { type LockWait, withOperationLock } from '../registry/operation-lock.js';
+import { keepStopped, removeCluster, setClusterAside } from '../registry/registry.js';
+import { queryNode } from '../state/node-probe.js';
+
+/**
+ * A node that answers is running, even if this user cannot see its process, so its data must not be deleted.
+ */
+async function requireNoAnswers(record: ClusterRecord): Promise<void> {
+  const answers = await Promise.all(record.members.map((member) => queryNode(record, member)));
+  const alive = record.members
+    .filter((_, position) => answers[position] !== null && answers[position] !== 'wrong password')
+    .map(({ id }) => id);
+  if (alive.length === 0) return;
+  throw new UserError(
+    'NODE_RUNS',
+    `Nothing was deleted: ${alive.join(', ')} of "${record.name}" ${alive.length === 1 ? 'is' : 'are'} still running in a process that you cannot see.`,
+    'Run the command as the user who started the cluster, or with sudo.',
+  );
+}
+
+/**
+ * Keeps the data unless `wipe` is true or the cluster is ephemeral. `graceMs`: how long the nodes may take to stop before they
+ * are force-killed; undefined: as long as an orderly stop needs.
+ */
+export function takeDown(
+  home: Home,
+  name: string,
+  wipe: boolean | 'keep files',
+  wait: LockWait,
+  graceMs?: number,
+): Promise<DownResult> {
+  requireClusterRecord(home, name);
+  return withOperationLock(home, name, 'down', { ...wait, isOptional: true }, async () => {
+    const record = requireClusterRecord(home, name);
+    const nodes = await stopCluster(home, record, graceMs);
+    const wiped = wipe !== false || record.ephemeral;
+    const result = { cluster: name, nodes, wiped };
+    if (!wiped) {
+      keepStopped(home, record);
+      return result;
+    }
+    await requireNoAnswers(record);
+    if (wipe === 'keep files') return { ...result, setAside: setClusterAside(home, name) };
+    removeCluster(home, name);
+    return result;
+  });
+}
+
+/** Deletes nothing. The caller holds the operation lock. */
+export async function stopCluster(
+  home: Home,
+  record: ClusterRecord,
+  graceMs?: number,
+): Promise<DownResult['nodes']> {
+  const { name } = record;
+  const strays = findNodeProcesses(home).filter((found) => found.cluster === name);
+  const ids = new Set([
+    ENDPOINT,
+    ...record.members.map((member) => member.id),
+    ...strays.map((found) => found.node),
+  ]);
+  const outcomes = await stopNodes(home, name, [...ids], graceMs ?? stopGraceMs(record));
+  return [...outcomes].filter(([id]) => id !== ENDPOINT).map(([id, outcome]) => ({ id, outcome }));
+}

@@ -1,0 +1,77 @@
+/** A temporary cluster that is always removed afterwards, even if its owner is killed. */
+import { existsSync } from 'node:fs';
+import type { ProcessIdentity } from '../../../base/process/process-identity.js';
+import { builtFile } from '../../../base/system/built-file.js';
+import type { StartCluster } from '../../api/clusters.js';
+import { listClusterNames } from '../registry/cluster-record.js';
+import { type Home, temporaryNameLock } from '../registry/home.js';
+import { ownIdentity, releaseLock, takeFreeLock } from '../registry/operation-lock.js';
+import { removeIfEmpty } from '../registry/registry.js';
+import type { StartContext } from '../start/initial-data.js';
+import { bringUp } from '../start/start-cluster.js';
+import { takeDown } from './down.js';
+import { OwnerWatchdog } from './owner-watchdog.js';
+import { takePortBlock } from './port-block.js';
+
+/** Other commands may be starting nodes of the cluster. */
+const LOCK_WAIT_MS = 20_000;
+const START_MS_MAX = 10_000;
+
+/**
+ * Calls `work` with a function that starts a cluster, and removes that cluster afterwards. It is named `purpose`, or
+ * `purpose-2` and so on if that is taken.
+ */
+export async function withTemporaryCluster<T>(
+  context: Required<StartContext>,
+  purpose: string,
+  work: (start: StartCluster) => Promise<T>,
+): Promise<T> {
+  const { home } = context;
+  const isNewHome = !existsSync(home.folder);
+  const ports = await takePortBlock(home);
+  try {
+    const watchdog = new OwnerWatchdog([builtFile('cli', 'remove-ephemeral.js'), home.folder]);
+    const cluster = takeName(home, purpose, watchdog.process ?? ownIdentity());
+    watchdog.begin(cluster);
+    try {
+      return await work(async ({ password, wait, ...settings }, signal) => {
+        const request = {
+          name: cluster,
+          settings: { ...settings, ephemeral: true },
+          password,
+          wait,
+          rollback: true,
+        };
+        const options = { timeoutMs: START_MS_MAX, isPatient: true, signal };
+        const { record } = await bringUp(context, { ...request, firstPort: ports.firstPort }, options);
+        return context.backendOf(record);
+      });
+    } finally {
+      await removeTemporary(home, cluster);
+      if (isNewHome) removeIfEmpty(home.folder);
+      // If the removal has failed, the watchdog tries again when this process ends.
+      watchdog.end();
+    }
+  } finally {
+    ports.release();
+  }
+}
+
+/** Removes the cluster, if it exists, and gives up its name. */
+export async function removeTemporary(home: Home, cluster: string): Promise<void> {
+  if (listClusterNames(home).includes(cluster)) {
+    // The data is deleted, so the nodes need no time to save it.
+    await takeDown(home, cluster, true, { timeoutMs: LOCK_WAIT_MS }, 0);
+  }
+  releaseLock(home, temporaryNameLock(cluster));
+}
+
+/** `holder`: no other process can choose the name while this one runs. */
+function takeName(home: Home, purpose: string, holder: ProcessIdentity): string {
+  for (let number = 1; ; number += 1) {
+    const cluster = number === 1 ? purpose : `${purpose}-${number}`;
+    if (!takeFreeLock(home, temporaryNameLock(cluster), { process: holder, operation: purpose })) continue;
+    if (!listClusterNames(home).includes(cluster)) return cluster;
+    releaseLock(home, temporaryNameLock(cluster));
+  }
+}

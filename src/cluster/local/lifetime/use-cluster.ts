@@ -1,0 +1,111 @@
+/** Makes this process a user of a cluster that rests without users, and wakes the cluster for it. */
+
+import { spawn } from 'node:child_process';
+import { UserError } from '../../../base/errors/user-error.js';
+import { ownEnvironment } from '../../../base/process/own-environment.js';
+import { identityOf } from '../../../base/process/process-identity.js';
+import { builtFile } from '../../../base/system/built-file.js';
+import type { ClusterUse, UpOptions } from '../../api/clusters.js';
+import { findNodeProcesses } from '../processes/process-table.js';
+import { readClusterRecord } from '../registry/cluster-record.js';
+import type { Home } from '../registry/home.js';
+import { ownIdentity, readLock, takeFreeLock, withOperationLock } from '../registry/operation-lock.js';
+import { findDaemons } from './daemons.js';
+import { hasOtherUsers, leaveCluster, RESTING_OPERATION, userLock } from './dev-users.js';
+import { OwnerWatchdog } from './owner-watchdog.js';
+
+const LOCK_WAIT_MS = 5000;
+
+/** The commands of a REPL share its lock. The key is the file of the lock. */
+const held = new Map<string, { count: number; readonly watchdog: OwnerWatchdog }>();
+
+/** See `Clusters.join`. */
+export function joinCluster(home: Home, name: string): ClusterUse {
+  const lock = userLock(name, process.pid);
+  const leaving = (pid: number): readonly string[] => [
+    builtFile('cli', 'leave-cluster.js'),
+    home.folder,
+    String(pid),
+  ];
+  const use = held.get(home.lockFile(lock)) ?? {
+    count: 0,
+    watchdog: new OwnerWatchdog(leaving(process.pid)),
+  };
+  if (use.count === 0) {
+    use.watchdog.begin(name);
+    try {
+      takeFreeLock(home, lock, { process: ownIdentity(), operation: 'use' });
+    } catch (error) {
+      use.watchdog.end();
+      throw error;
+    }
+    held.set(home.lockFile(lock), use);
+  }
+  use.count += 1;
+  return {
+    leave: async () => {
+      use.count -= 1;
+      if (use.count > 0) return false;
+      held.delete(home.lockFile(lock));
+      try {
+        const hasStopped = await leaveCluster(home, name, process.pid, { timeoutMs: LOCK_WAIT_MS });
+        use.watchdog.end();
+        return hasStopped;
+      } catch (error) {
+        if (!(error instanceof UserError) || error.code !== 'CLUSTER_BUSY') throw error;
+        // The watchdog waits for as long as it takes.
+        use.watchdog.cleanUp();
+        return false;
+      }
+    },
+    handOver: async (mark, awaitsClients) => {
+      const record = readClusterRecord(home, name);
+      const daemons = record?.dev?.stopsAfterLast ? await findDaemons(home, record, mark) : null;
+      if (daemons === null || (awaitsClients ? daemons.running : daemons.clients).length === 0) return null;
+      // As an argument, the mark does not make the keeper look like a daemon.
+      const keeper = spawn(process.execPath, [...leaving(0), name, mark], {
+        detached: true,
+        stdio: 'ignore',
+        cwd: '/',
+        env: ownEnvironment(),
+      }).on('error', () => undefined);
+      keeper.unref();
+      const identity = keeper.pid === undefined ? null : identityOf(keeper.pid);
+      if (identity === null) return null;
+      takeFreeLock(home, userLock(name, identity.pid), { process: identity, operation: 'use' });
+      return daemons;
+    },
+  };
+}
+
+/** See `Clusters.wake`. */
+export async function wakeCluster(home: Home, name: string, options: UpOptions): Promise<ClusterUse> {
+  const isJoined = held.has(home.lockFile(userLock(name, process.pid)));
+  const use = joinCluster(home, name);
+  try {
+    const isChanging = readLock(home, name)?.owner?.operation === RESTING_OPERATION;
+    if (isJoined || (!isChanging && !isResting(home, name))) return use;
+    const keepsWaiting = (): boolean => options.isPatient;
+    await withOperationLock(home, name, RESTING_OPERATION, { ...options, keepsWaiting }, async () => {
+      if (!isResting(home, name)) return;
+      const [{ startLocked }, { nodeEntryFile }] = await Promise.all([
+        import('../start/start-cluster.js'),
+        import('../processes/launch.js'),
+      ]);
+      const request = { name, settings: {}, purpose: 'wake', wait: true, rollback: true } as const;
+      await startLocked({ home, entryFile: nodeEntryFile() }, request, options);
+    });
+    return use;
+  } catch (error) {
+    await use.leave();
+    throw error;
+  }
+}
+
+/** That includes a cluster whose users have ended along with its nodes, as in a reboot. */
+function isResting(home: Home, name: string): boolean {
+  const record = readClusterRecord(home, name);
+  const isUnused =
+    record?.isResting || (record?.dev?.stopsAfterLast && !hasOtherUsers(home, record, process.pid));
+  return Boolean(isUnused) && findNodeProcesses(home).every(({ cluster }) => cluster !== name);
+}

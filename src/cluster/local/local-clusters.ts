@@ -1,0 +1,153 @@
+/**
+ * The clusters on this machine, kept in one home folder. This is all that the tools import of `cluster/local`. Modules that only some commands need are loaded on
+ * demand.
+ */
+
+import { usageError } from '../../base/errors/user-error.js';
+import type { Backend, NamedCluster } from '../api/backend.js';
+import type {
+  AttachRequest,
+  AttachResult,
+  Clusters,
+  ClusterUse,
+  Finding,
+  ListedCluster,
+  MoveNotes,
+  StartCluster,
+  UpOptions,
+  UpPlan,
+  UpRequest,
+  UpResult,
+} from '../api/clusters.js';
+import type { Patience } from '../api/control.js';
+import type { Settings } from '../api/settings.js';
+import { AttachedBackend } from './attached/attached-backend.js';
+import { LocalBackend } from './backend/local-backend.js';
+import {
+  type ClusterRecord,
+  listClusterNames,
+  readClusterRecord,
+  requireClusterRecord,
+} from './registry/cluster-record.js';
+import { Home, resolveHome, temporaryHome, temporaryNameLock } from './registry/home.js';
+import { isThere } from './registry/presence.js';
+import { LocalSettings } from './settings/local-settings.js';
+import type { StartContext } from './start/initial-data.js';
+
+export class LocalClusters implements Clusters {
+  readonly files: Clusters['files'];
+  readonly settings: Settings;
+
+  private readonly home: Home;
+
+  constructor(home: Home, workingDirectory = '.') {
+    const { folder, historyFile, settingsFile } = home;
+    this.files = { folder, settings: settingsFile, history: historyFile };
+    this.settings = new LocalSettings(home, workingDirectory);
+    this.home = new Home(folder, (this.settings.project ?? this.settings.unusableProject) !== null);
+  }
+
+  /** The clusters in the home folder that the environment sets. */
+  static of(environment: NodeJS.ProcessEnv): LocalClusters {
+    return new LocalClusters(resolveHome(environment));
+  }
+
+  /** The home folder lasts only while it has a temporary cluster, and no project applies. */
+  static inTemporaryHome(): LocalClusters {
+    return new LocalClusters(temporaryHome(), '/');
+  }
+
+  names(): readonly string[] {
+    return listClusterNames(this.home);
+  }
+
+  named(name: string): NamedCluster {
+    return this.home.named(name);
+  }
+
+  async list(): Promise<readonly ListedCluster[]> {
+    const { listClusters } = await import('./state/list-clusters.js');
+    return listClusters(this.home);
+  }
+
+  isTemporary(name: string): boolean {
+    return isThere(this.home.lockFile(temporaryNameLock(name)));
+  }
+
+  open(name: string): Backend {
+    const { project } = this.settings;
+    // The usual error would suggest a similar name, which is that of another checkout.
+    if (name === project?.cluster && readClusterRecord(this.home, name) === null) {
+      const message = `The project in ${project.folder} has no cluster yet.`;
+      throw usageError('UNKNOWN_CLUSTER', message, 'Start it with: conclave up');
+    }
+    return this.backendOf(requireClusterRecord(this.home, name));
+  }
+
+  find(name: string): Backend | null {
+    const record = readClusterRecord(this.home, name);
+    return record === null ? null : this.backendOf(record);
+  }
+
+  async up(request: UpRequest, options: UpOptions): Promise<UpResult> {
+    const [{ bringUp }, context] = await Promise.all([
+      import('./start/start-cluster.js'),
+      this.startContext(),
+    ]);
+    const { record, ...result } = await bringUp(context, request, options);
+    return { ...result, ephemeral: record.ephemeral };
+  }
+
+  async plan(request: UpRequest): Promise<UpPlan> {
+    const { previewStart } = await import('./start/start-cluster.js');
+    return previewStart(this.home, request);
+  }
+
+  async join(name: string): Promise<ClusterUse> {
+    const { joinCluster } = await import('./lifetime/use-cluster.js');
+    return joinCluster(this.home, name);
+  }
+
+  async wake(name: string, options: UpOptions): Promise<ClusterUse | null> {
+    const record = readClusterRecord(this.home, name);
+    if (!record?.dev?.stopsAfterLast && !record?.isResting) return null;
+    const { wakeCluster } = await import('./lifetime/use-cluster.js');
+    return wakeCluster(this.home, name, options);
+  }
+
+  async attach(request: AttachRequest, patience: Patience): Promise<AttachResult> {
+    const { attach } = await import('./attached/attach.js');
+    return attach(this.home, request, patience);
+  }
+
+  async outsideMoves(id: string): Promise<MoveNotes> {
+    const { outsideMoves } = await import('./registry/outside-moves.js');
+    return outsideMoves(this.home, id);
+  }
+
+  async detach(name: string, patience: Patience): Promise<void> {
+    const { detach } = await import('./attached/attach.js');
+    await detach(this.home, name, patience);
+  }
+
+  async withTemporary<T>(purpose: string, work: (start: StartCluster) => Promise<T>): Promise<T> {
+    const { withTemporaryCluster } = await import('./lifetime/temporary-cluster.js');
+    return withTemporaryCluster(await this.startContext(), purpose, work);
+  }
+
+  async examine(fix: boolean, onProgress: (text: string) => void): Promise<readonly Finding[]> {
+    const { examine } = await import('./doctor/doctor.js');
+    return examine(this.home, fix, onProgress);
+  }
+
+  private async startContext(): Promise<Required<StartContext>> {
+    const { nodeEntryFile } = await import('./processes/launch.js');
+    return { home: this.home, entryFile: nodeEntryFile(), backendOf: this.backendOf.bind(this) };
+  }
+
+  private backendOf(record: ClusterRecord): Backend {
+    return record.attached === undefined
+      ? new LocalBackend(this.home, record)
+      : new AttachedBackend(this.home, record);
+  }
+}

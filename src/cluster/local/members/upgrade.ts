@@ -1,0 +1,242 @@
+/**
+ * Restarts the nodes of a running cluster with the installed version. Only the intent is saved: what is left to do follows from
+ * the versions that the nodes report.
+ */
+
+import { UserError } from '../../../base/errors/user-error.js';
+import { packageVersion } from '../../../base/system/package-version.js';
+import { poll } from '../../../base/system/poll.js';
+import { ENGINES } from '../../../contracts/report/engines.js';
+import { FORMATS } from '../../../contracts/versions/formats.js';
+import { clusterOption } from '../../api/clusters.js';
+import { NodesFailedError, type Patience } from '../../api/control.js';
+import type { Operation } from '../../api/operation.js';
+import { electionMsMax } from '../../api/timeouts.js';
+import {
+  describeOtherVersion,
+  type OnUpgradeStep,
+  type UpgradedNode,
+  type UpgradeResult,
+} from '../../api/upgrade.js';
+import { startEndpoint, stopEndpoint } from '../endpoint/endpoint-process.js';
+import { restart } from '../nodes/start-actions.js';
+import { awaitWholeShards } from '../nodes/whole-shards.js';
+import { firstReleaseNodes } from '../processes/first-release.js';
+import { nodeEntryFile } from '../processes/launch.js';
+import { processesBeforeStart, processesOf } from '../processes/stop-nodes.js';
+import {
+  type ClusterRecord,
+  neededMembersOf,
+  requireClusterRecord,
+  upgradeCommand,
+  votingMembersOf,
+} from '../registry/cluster-record.js';
+import { knownEndpoint } from '../registry/endpoint-file.js';
+import type { Home } from '../registry/home.js';
+import { withOperationLock } from '../registry/operation-lock.js';
+import { endOperation, operationOf, saveOperation } from '../registry/operations.js';
+import { NodeProgress } from '../state/node-progress.js';
+import { otherVersionsOf } from '../state/other-versions.js';
+import { membersAmong, type ObservedNode, observeLocalNodes, reportsOf } from '../state/status.js';
+import { describeProblem, groupTroubles } from '../state/trouble.js';
+import { requirementOf, waitFor } from '../state/wait-for.js';
+
+/** With fewer, no majority is left while one restarts. */
+const SERVING_VOTERS_MIN = 3;
+
+interface UpgradePlan {
+  /** Nodes that are down, or shut out because the cluster version is too new for them. They go first. */
+  readonly absent: readonly string[];
+  readonly outdated: readonly string[];
+  /** Old and new nodes cannot connect, so they restart together. */
+  readonly isAtOnce: boolean;
+}
+
+/** `options` applies to each step. */
+export function upgradeCluster(
+  home: Home,
+  cluster: string,
+  options: Patience,
+  onStep: OnUpgradeStep,
+): Promise<UpgradeResult> {
+  requireClusterRecord(home, cluster);
+  return withOperationLock(home, cluster, 'upgrade', options, () =>
+    new Upgrade(home, cluster, options, onStep).run(),
+  );
+}
+
+class Upgrade {
+  private readonly done: UpgradedNode[] = [];
+
+  constructor(
+    private readonly home: Home,
+    private readonly cluster: string,
+    private readonly options: Patience,
+    private readonly onStep: OnUpgradeStep,
+  ) {}
+
+  /** Every start of a node changes it. */
+  private get record(): ClusterRecord {
+    return requireClusterRecord(this.home, this.cluster);
+  }
+
+  async run(): Promise<UpgradeResult> {
+    const { cluster, done, home, record } = this;
+    await processesBeforeStart(home, record, neededMembersOf(record));
+    const nodes = await this.observe();
+    const plan = planUpgrade(home, record, nodes);
+    const result = { cluster, version: packageVersion(), downtime: downtimeOf(record, plan), nodes: done };
+    if (plan.outdated.length === 0 && operationOf(record, 'upgrade') === undefined) {
+      return { ...result, outcome: nodes.some(isAlive) ? 'up to date' : 'not running' };
+    }
+    // An upgrade that cannot begin leaves nothing unfinished.
+    if (!plan.isAtOnce && plan.absent.length === 0) await this.awaitHealth();
+    const operation: Operation = { kind: 'upgrade', command: upgradeCommand(record) };
+    saveOperation(home, record, operation);
+    if (result.downtime !== null) this.onStep(`Clients are not served for a moment: ${result.downtime}.`);
+    await this.restartEndpoint();
+    await this.restartAll(plan);
+    await this.awaitClusterVersion();
+    endOperation(home, record, operation);
+    return { ...result, outcome: 'upgraded' };
+  }
+
+  /** Waits for nodes that an interrupted upgrade has only just launched. Throws if the version of one stays unknown. */
+  private async observe(): Promise<readonly ObservedNode[]> {
+    const { home, options, record } = this;
+    const progress = new NodeProgress();
+    return poll(options, async (deadline) => {
+      const nodes = await observeLocalNodes(home, record);
+      progress.extend(deadline, nodes);
+      const groups = groupTroubles(
+        nodes,
+        nodes.filter((node) => isAlive(node) && node.report === null),
+      );
+      if (groups.length === 0 || firstReleaseNodes(home, record).length > 0) return nodes;
+      if (deadline.isOver || groups.some(({ trouble }) => trouble !== 'silent')) {
+        const { hint, problem } = describeProblem(home, record, groups);
+        throw new UserError('UNREACHABLE', `Cannot upgrade "${record.name}": ${problem}.`, hint);
+      }
+      return undefined;
+    });
+  }
+
+  /** It goes first, because a new endpoint understands old nodes, but not always the reverse. */
+  private async restartEndpoint(): Promise<void> {
+    const { cluster, home } = this;
+    if (knownEndpoint(home, cluster) === null) return;
+    this.onStep('Restarting the endpoint; its clients have to connect again.');
+    await stopEndpoint(home, cluster);
+    await startEndpoint(home, cluster);
+  }
+
+  private async restartAll({ absent, isAtOnce, outdated }: UpgradePlan): Promise<void> {
+    if (isAtOnce) await this.restart([...outdated, ...absent], 'Stopping and starting all nodes');
+    // The majority needs them while another node restarts.
+    else if (absent.length > 0) await this.restart(absent, `Starting ${absent.join(', ')}`);
+    const left = new Set(isAtOnce ? [] : outdated.filter((id) => !absent.includes(id)));
+    for (;;) {
+      const leader = await this.awaitHealth();
+      const next = [...left].find((id) => id !== leader || left.size === 1);
+      if (next === undefined) return;
+      left.delete(next);
+      // A leader hands over its leadership when it stops.
+      const who = next === leader ? `the leader ${next}` : next;
+      await this.restart([next], `Upgrading ${who} (${outdated.length - left.size} of ${outdated.length})`);
+    }
+  }
+
+  /** Ctrl-C takes effect only once the stopped nodes have been launched again. */
+  private async restart(ids: readonly string[], step: string): Promise<void> {
+    const { cluster, home, options, record } = this;
+    options.signal?.throwIfAborted();
+    this.onStep(`${step}.`);
+    const processes = processesOf(home, cluster, neededMembersOf(record));
+    const context = { home, entryFile: nodeEntryFile() };
+    const results = await restart({ ...context, record, processes, wait: options }, ids);
+    const failures = results.flatMap(({ failure }) => failure ?? []);
+    const [first] = failures;
+    if (first !== undefined) throw new NodesFailedError(first.code, first.message, first.hint, failures);
+    for (const { id, pid } of results) {
+      this.done.push({ id, outcome: processes.get(id)?.length ? 'upgraded' : 'started', pid });
+    }
+  }
+
+  /** Resolves with the leader once every node has caught up and serves. A gateway can restart whatever the state of etcd. */
+  private async awaitHealth(): Promise<string | null> {
+    const { home, options, record } = this;
+    if (record.attached !== undefined) return null;
+    const hint = `An upgrade needs every node. Faults end with: conclave fault heal${clusterOption(record)}.`;
+    // The upgrade restarts the endpoint itself, so one that is down is no obstacle.
+    const healthy = {
+      ...requirementOf({ type: 'healthy', text: 'healthy' }, record.engine),
+      hint,
+      needsEndpoint: false,
+    };
+    // Slow clusters need time for an election.
+    const timeoutMs = options.timeoutMs + electionMsMax(record);
+    const { leader } = await waitFor(home, record, healthy, timeoutMs, options.signal);
+    await awaitWholeShards(home, record, neededMembersOf(record), options);
+    return leader;
+  }
+
+  private async awaitClusterVersion(): Promise<void> {
+    const { home, options, record } = this;
+    if (record.attached !== undefined) return;
+    const { version } = FORMATS.clusterVersion;
+    const missing = (nodes: readonly ObservedNode[]): string | null =>
+      nodes.every(({ report }) => report?.clusterVersion === version)
+        ? null
+        : 'a member has not confirmed it';
+    const hint = 'Every member must be running. To find those that are not: conclave doctor.';
+    await waitFor(
+      home,
+      record,
+      { name: `cluster version ${version}`, missing, hint },
+      options.timeoutMs,
+      options.signal,
+    );
+  }
+}
+
+/** Throws if a node is newer than the installed version. */
+function planUpgrade(home: Home, record: ClusterRecord, nodes: readonly ObservedNode[]): UpgradePlan {
+  const others = otherVersionsOf(record, reportsOf(nodes));
+  const newer = others.find(({ command }) => command === null);
+  if (newer !== undefined) {
+    throw new UserError(
+      FORMATS.peerProtocol.code,
+      describeOtherVersion(record.name, newer),
+      'A cluster cannot go back to an earlier version.',
+    );
+  }
+  const alive = nodes.filter(isAlive);
+  const members = record.attached === undefined ? membersAmong(nodes) : null;
+  const down = neededMembersOf(record).filter(
+    (id) => members?.includes(id) !== false && !alive.some(({ member }) => member.id === id),
+  );
+  if (firstReleaseNodes(home, record).length > 0) {
+    return { absent: down, outdated: alive.map(({ member }) => member.id), isAtOnce: true };
+  }
+  const outdated = others.flatMap((other) => other.nodes);
+  const reports = ENGINES[record.engine].hasOwnData ? reportsOf(nodes) : [];
+  const inForce = Math.max(...reports.map(({ clusterVersion }) => clusterVersion));
+  const shutOut = reports.flatMap(({ clusterVersion, id }) =>
+    clusterVersion < inForce && outdated.includes(id) ? id : [],
+  );
+  return { absent: [...down, ...shutOut], outdated, isAtOnce: false };
+}
+
+function downtimeOf(record: ClusterRecord, { isAtOnce, outdated }: UpgradePlan): string | null {
+  if (outdated.length === 0) return null;
+  if (isAtOnce) return 'the old nodes cannot connect to new ones, so the cluster stops and starts';
+  if (record.attached !== undefined) return 'the gateway restarts, while etcd keeps running';
+  if ((record.sharding?.replicas ?? SERVING_VOTERS_MIN) < SERVING_VOTERS_MIN)
+    return `with fewer than ${SERVING_VOTERS_MIN} replicas, a shard has no majority while one of its nodes restarts`;
+  if (votingMembersOf(record).length >= SERVING_VOTERS_MIN) return null;
+  return `with fewer than ${SERVING_VOTERS_MIN} voters, no majority is left while one restarts`;
+}
+
+function isAlive({ process }: ObservedNode): boolean {
+  return process === 'running' || process === 'paused';
+}

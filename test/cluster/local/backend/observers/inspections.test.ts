@@ -1,0 +1,81 @@
+/**
+ * Details that are queried only while the user looks at them: the log of a node, its log file, and registers.
+ */
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { afterEach, expect, it } from 'vitest';
+import { MapReply, OK } from '../../../../../src/base/resp/reply.js';
+import {
+  inspectNode,
+  inspectRegisters,
+} from '../../../../../src/cluster/local/backend/observers/inspect-node.js';
+import type { ClusterRecord } from '../../../../../src/cluster/local/registry/cluster-record.js';
+import { Home } from '../../../../../src/cluster/local/registry/home.js';
+import { type Behaviour, deadAddress, greeting, ListeningNode } from '../../../client/listening-node.js';
+import { clusterRecord } from '../../cluster-record.js';
+import { acceptorReply } from './paxos-node.js';
+
+const home = new Home(mkdtempSync(join(tmpdir(), 'conclave-inspect-')));
+let listening: ListeningNode | null = null;
+
+afterEach(async () => {
+  await listening?.stop();
+  listening = null;
+  rmSync(home.folder, { recursive: true, force: true });
+});
+
+async function cluster(engine: 'raft' | 'paxos', behaviour: Behaviour): Promise<ClusterRecord> {
+  listening = await ListeningNode.start('n1', greeting(behaviour));
+  return clusterRecord([listening.address], { engine });
+}
+
+it('returns the newest log entries and the last lines of the log file', async () => {
+  const entry = (index: number, command: string) =>
+    new MapReply([
+      ['index', index],
+      ['term', 2],
+      ['kind', command === '' ? 'noop' : 'command'],
+      ['command', command],
+    ]);
+  const record = await cluster('raft', () => [entry(8, ''), entry(9, 'SET a \u001b[31m'), 'nonsense']);
+  const file = home.nodeLogFile('default', 'n1');
+  mkdirSync(dirname(file), { recursive: true });
+  writeFileSync(file, `${JSON.stringify({ level: 40, time: 1000, msg: 'a disk is slow' })}\nnot json\n`);
+  const { entries, lines } = await inspectNode(home, record, 'n1');
+  expect(entries).toEqual([
+    { index: 8, term: 2, text: '(noop)' },
+    { index: 9, term: 2, text: '"SET a \\x1b[31m"' },
+  ]);
+  expect(lines[0]).toEqual({ timeMs: 1000, text: 'a disk is slow', isBad: true });
+});
+
+it('returns nothing for a node that is down, and never queries the log of a Paxos node', async () => {
+  const members = [await deadAddress('n1')];
+  const down = clusterRecord(members);
+  expect(await inspectNode(home, down, 'n1')).toEqual({ entries: [], lines: [] });
+  const record = await cluster('paxos', () => OK);
+  await inspectNode(home, record, 'n1');
+  expect(listening?.requests).toEqual([]);
+});
+
+it('returns the requested register first, then others, each once', async () => {
+  const record = await cluster('paxos', ([name = '']) =>
+    name === 'SCAN'
+      ? ['0', ['b', 'a']]
+      : [acceptorReply('n1'), acceptorReply('n2', { accepted: null, value: null, answered: false })],
+  );
+  const registers = await inspectRegisters(record, 'b');
+  expect(registers.map(({ key }) => key)).toEqual(['b', 'a']);
+  expect(registers[0]?.acceptors).toEqual([
+    expect.objectContaining({
+      node: 'n1',
+      accepted: '3.n2',
+      promised: '4.n2',
+      value: 'hello',
+      hasAnswered: true,
+    }),
+    expect.objectContaining({ node: 'n2', accepted: null, value: null, hasAnswered: false }),
+  ]);
+  expect((await inspectRegisters(record, '')).map(({ key }) => key)).toEqual(['a', 'b']);
+});
