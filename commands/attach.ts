@@ -4,7 +4,13 @@ import type { AttachResult } from '../src/cluster/api/clusters.js';
 import { clusterOption } from '../src/cluster/api/clusters.js';
 import { BaseCommand } from '../src/ui/cli/base-command.js';
 import { attachRequest, formatAttachResult, parseEndpoints } from '../src/ui/cli/clusters/attach-text.js';
+import { ignored, type Rule } from '../src/ui/cli/flags/ignored-flags.js';
 import { fileFlag, reading } from '../src/ui/cli/flags/value-flags.js';
+
+const WITHOUT_TLS: Rule = [
+  'no URL in --etcd starts with https://, so nothing is encrypted.',
+  ({ flags }) => !String(flags.etcd).includes('https://'),
+];
 
 export default class Attach extends BaseCommand {
   static override summary = 'Use an etcd cluster that is already running.';
@@ -26,16 +32,25 @@ Exits with code 1 if no member of etcd can be used.`;
       description: 'Client URLs of the members, separated by commas.',
       helpValue: 'URLS',
     }),
-    cacert: fileFlag({
-      description: 'Certificate that signed those of the members (default: the usual authorities).',
-      helpValue: 'FILE',
-    }),
-    cert: fileFlag({
-      description: 'Your certificate, if etcd asks for one.',
-      helpValue: 'FILE',
-      dependsOn: ['key'],
-    }),
-    key: fileFlag({ description: 'The key of your certificate.', helpValue: 'FILE', dependsOn: ['cert'] }),
+    cacert: ignored(
+      fileFlag({
+        description: 'Certificate that signed those of the members (default: the usual authorities).',
+        helpValue: 'FILE',
+      }),
+      WITHOUT_TLS,
+    ),
+    cert: ignored(
+      fileFlag({
+        description: 'Your certificate, if etcd asks for one.',
+        helpValue: 'FILE',
+        dependsOn: ['key'],
+      }),
+      WITHOUT_TLS,
+    ),
+    key: ignored(
+      fileFlag({ description: 'The key of your certificate.', helpValue: 'FILE', dependsOn: ['cert'] }),
+      WITHOUT_TLS,
+    ),
     user: string({
       description: 'User of etcd, if it requires one.',
       helpValue: 'USER',

@@ -6,6 +6,7 @@ import { checkHistoryFile } from '../src/ui/cli/check/history-file.js';
 import { parseMemory, usualMemory } from '../src/ui/cli/check/sizes.js';
 import { checkToJson, exitCodeOf } from '../src/ui/cli/check/verdict-json.js';
 import { formatCheck } from '../src/ui/cli/check/verdict-text.js';
+import { ignoredGlobals, NO_CLUSTER } from '../src/ui/cli/flags/ignored-flags.js';
 import { durationFlag, fileArgument, reading } from '../src/ui/cli/flags/value-flags.js';
 
 export default class Check extends BaseCommand {
@@ -29,6 +30,7 @@ Exits with code 0 if there is such an order (Ok), with 1 if there is not (Illega
   };
 
   static override flags = {
+    ...ignoredGlobals({ cluster: [NO_CLUSTER], timeout: [['the limit of a check is --time-limit.']] }),
     'time-limit': durationFlag({
       default: 60_000,
       defaultHelp: async () => '1m',

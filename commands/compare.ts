@@ -4,6 +4,7 @@ import { ENGINE_NAMES, OWN_ENGINE_NAMES } from '../src/contracts/report/engines.
 import { BaseCommand } from '../src/ui/cli/base-command.js';
 import { compareFlags, planOf } from '../src/ui/cli/compare/plan-flags.js';
 import { EXIT_REFUSED } from '../src/ui/cli/error-report.js';
+import { ignoredGlobals, ONLY_TEMPORARY } from '../src/ui/cli/flags/ignored-flags.js';
 
 export default class Compare extends BaseCommand {
   static override summary = 'Compare Raft, Paxos and etcd under the same load and fault.';
@@ -29,7 +30,10 @@ Exits with code 1 if an acknowledged write is missing at the end.`;
     }),
   };
 
-  static override flags = compareFlags;
+  static override flags = {
+    ...ignoredGlobals({ cluster: [ONLY_TEMPORARY], timeout: [['the length of a run is --duration.']] }),
+    ...compareFlags,
+  };
 
   async run(): Promise<unknown> {
     const { args, flags } = await this.parse(Compare);

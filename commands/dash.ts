@@ -4,6 +4,7 @@ import { boolean } from '@oclif/core/flags';
 import { readSwitch } from '../src/cluster/api/settings.js';
 import { BaseCommand, type GlobalFlags } from '../src/ui/cli/base-command.js';
 import { commandTableOf } from '../src/ui/cli/command-table.js';
+import { ignoredGlobals, withAny } from '../src/ui/cli/flags/ignored-flags.js';
 import type { CommandLine } from '../src/ui/dashboard/command-line.js';
 
 export default class Dash extends BaseCommand {
@@ -23,6 +24,9 @@ In a pipe, prints one event per line; with --json, as JSON.`;
   static override needsProcess = true;
 
   static override flags = {
+    ...ignoredGlobals({
+      timeout: [['it limits only the actions that you start in the dashboard.', withAny('readonly', 'json')]],
+    }),
     readonly: boolean({ char: 'r', description: 'Disable the keys that change the cluster.' }),
   };
 

@@ -5,6 +5,7 @@ import { boolean } from '@oclif/core/flags';
 import { usageError } from '../src/base/errors/user-error.js';
 import { toBinary } from '../src/base/text/binary-text.js';
 import { withKeys } from '../src/ui/cli/cluster-access.js';
+import { ignored, without } from '../src/ui/cli/flags/ignored-flags.js';
 import { deleteByPattern } from '../src/ui/cli/keys/delete-by-pattern.js';
 import { atFlag, KeyCommand } from '../src/ui/cli/keys/key-flags.js';
 import { clusterWords, literalRemark } from '../src/ui/cli/keys/literal-pattern.js';
@@ -29,7 +30,10 @@ export default class Del extends KeyCommand {
     ...atFlag,
     ...fenceFlag,
     match: matchFlag('Delete all keys'),
-    yes: boolean({ char: 'y', description: 'Skip the confirmation of --match.' }),
+    yes: ignored(boolean({ char: 'y', description: 'Skip the confirmation of --match.' }), [
+      'without --match, there is nothing to confirm.',
+      without('match'),
+    ]),
   };
 
   async run(): Promise<{ deleted: number }> {

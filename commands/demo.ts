@@ -7,6 +7,14 @@ import { TEMPOS } from '../src/contracts/settings/cluster-settings.js';
 import { BaseCommand } from '../src/ui/cli/base-command.js';
 import { settingFlag } from '../src/ui/cli/clusters/setting-flags.js';
 import { commandTableOf } from '../src/ui/cli/command-table.js';
+import {
+  ignored,
+  ignoredGlobals,
+  ONLY_TEMPORARY,
+  OWN_TIME_LIMITS,
+  UNDER_JSON,
+  withAny,
+} from '../src/ui/cli/flags/ignored-flags.js';
 import type { CommandLine } from '../src/ui/dashboard/command-line.js';
 import type { Stage } from '../src/ui/learn/demo/stage.js';
 import type { DemoPlan } from '../src/ui/learn/demo/stories/story-of.js';
@@ -37,6 +45,7 @@ In a pipe or with --text, prints the same story with real events and measured ti
   static override needsProcess = true;
 
   static override flags = {
+    ...ignoredGlobals({ cluster: [ONLY_TEMPORARY], timeout: [OWN_TIME_LIMITS] }),
     engine: settingFlag(
       'engine',
       'run',
@@ -52,12 +61,18 @@ In a pipe or with --text, prints the same story with real events and measured ti
       description:
         'slow delays every message between nodes by half a second, so that you can watch them. The guided tour is slow by default, the story is not.',
     })(),
-    text: boolean({ description: 'Print the story on a terminal too; any key continues, q quits.' }),
-    readonly: boolean({
-      char: 'r',
-      description:
-        'Disable the keys that change the cluster; the tour shows commands for another terminal instead.',
-    }),
+    text: ignored(
+      boolean({ description: 'Print the story on a terminal too; any key continues, q quits.' }),
+      UNDER_JSON,
+    ),
+    readonly: ignored(
+      boolean({
+        char: 'r',
+        description:
+          'Disable the keys that change the cluster; the tour shows commands for another terminal instead.',
+      }),
+      ['only the guided tour of a cluster has keys to disable.', withAny('ring', 'text', 'json')],
+    ),
   };
 
   async run(): Promise<unknown> {

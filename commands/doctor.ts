@@ -6,6 +6,7 @@ import { copiesKeys } from '../src/cluster/api/operation.js';
 import { BaseCommand } from '../src/ui/cli/base-command.js';
 import { formatFindings } from '../src/ui/cli/clusters/findings-text.js';
 import { EXIT_REFUSED } from '../src/ui/cli/error-report.js';
+import { ignoredGlobals, without } from '../src/ui/cli/flags/ignored-flags.js';
 
 export default class Doctor extends BaseCommand {
   static override summary = 'Diagnose and repair clusters.';
@@ -16,6 +17,10 @@ Exits with code 1 if problems remain.`;
   static override examples = ['<%= config.bin %> doctor', '<%= config.bin %> doctor --fix'];
 
   static override flags = {
+    ...ignoredGlobals({
+      cluster: [['"doctor" examines all clusters, and --fix repairs all of them.', without('abandon')]],
+      timeout: [['each examination has a time limit of its own.', without('abandon')]],
+    }),
     fix: boolean({ description: 'Repair what can be repaired safely.' }),
     abandon: boolean({
       description:

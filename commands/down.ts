@@ -17,6 +17,7 @@ interface DownFlags extends GlobalFlags {
 }
 
 import { clusterOption } from '../src/cluster/api/clusters.js';
+import { ignored, without } from '../src/ui/cli/flags/ignored-flags.js';
 
 export default class Down extends BaseCommand {
   static override summary = 'Stop a cluster.';
@@ -40,7 +41,10 @@ export default class Down extends BaseCommand {
       description:
         'Stop all clusters except attached ones, and ask before deleting any. Exits with code 1 if one fails.',
     }),
-    yes: boolean({ char: 'y', description: 'Skip the confirmation.' }),
+    yes: ignored(boolean({ char: 'y', description: 'Skip the confirmation.' }), [
+      'without --wipe, there is nothing to confirm.',
+      without('wipe', 'all'),
+    ]),
   };
 
   async run(): Promise<unknown> {

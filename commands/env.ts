@@ -10,6 +10,7 @@ import {
   SHELLS,
   stoppedWarning,
 } from '../src/ui/cli/env/shell-text.js';
+import { ignored, ignoredGlobals, UNDER_JSON } from '../src/ui/cli/flags/ignored-flags.js';
 
 export default class Env extends BaseCommand {
   static override summary = 'Print environment variables with the addresses of a cluster.';
@@ -24,11 +25,15 @@ export default class Env extends BaseCommand {
   ];
 
   static override flags = {
-    shell: option({
-      options: SHELLS,
-      default: 'sh',
-      description: 'Language of the commands; dotenv is for dotenv, Compose and node --env-file.',
-    })(),
+    ...ignoredGlobals({ timeout: [['this command does not wait for the cluster.']] }),
+    shell: ignored(
+      option({
+        options: SHELLS,
+        default: 'sh',
+        description: 'Language of the commands; dotenv is for dotenv, Compose and node --env-file.',
+      })(),
+      UNDER_JSON,
+    ),
   };
 
   protected override isHarmless = true;

@@ -7,6 +7,7 @@ import type { ClusterEvent } from '../src/contracts/trace/events.js';
 import { EVENT_TYPES } from '../src/contracts/trace/events.js';
 import { BaseCommand } from '../src/ui/cli/base-command.js';
 import { shardChoiceFlag, shardOf } from '../src/ui/cli/clusters/shard-flags.js';
+import { ignored, ignoredGlobals, UNDER_JSON, WITHOUT_SHARDS } from '../src/ui/cli/flags/ignored-flags.js';
 import { wholeFlag } from '../src/ui/cli/flags/value-flags.js';
 import { chooseEvents } from '../src/ui/cli/logs/event-choice.js';
 import { streamEvents } from '../src/ui/cli/logs/event-stream.js';
@@ -33,6 +34,14 @@ With shards, an event names its shard. Elections and commits without one are tho
   };
 
   static override flags = {
+    ...ignoredGlobals({
+      timeout: [
+        [
+          '--follow continues until Ctrl-C.',
+          ({ args, flags }) => flags.follow === true && args.nodes === undefined,
+        ],
+      ],
+    }),
     follow: boolean({ char: 'f', description: 'Keep printing new events until Ctrl-C.' }),
     count: wholeFlag(0)({
       default: 100,
@@ -47,10 +56,14 @@ With shards, an event names its shard. Elections and commits without one are tho
       description: 'Show only events of this type; repeatable.',
       helpValue: 'TYPE',
     }),
-    shard: shardChoiceFlag({
-      description: 'Show only the events of this shard, or of that of key=KEY, and those about whole nodes.',
-    }),
-    text: boolean({ description: 'Print a time and a sentence instead of JSON.' }),
+    shard: ignored(
+      shardChoiceFlag({
+        description:
+          'Show only the events of this shard, or of that of key=KEY, and those about whole nodes.',
+      }),
+      WITHOUT_SHARDS,
+    ),
+    text: ignored(boolean({ description: 'Print a time and a sentence instead of JSON.' }), UNDER_JSON),
   };
 
   protected override isHarmless = true;

@@ -1,6 +1,7 @@
 /** `conclave exec`. */
 
 import { usageError } from '../src/base/errors/user-error.js';
+import { describedWrite } from '../src/base/resp/catalog/catalog.js';
 import { changesNothing } from '../src/base/resp/catalog/read-commands.js';
 import type { BinaryString, Reply } from '../src/base/resp/reply.js';
 import { toBinary } from '../src/base/text/binary-text.js';
@@ -13,6 +14,7 @@ import {
   refuseUnanswered,
 } from '../src/cluster/api/connection-commands.js';
 import { type Access, withKeys } from '../src/ui/cli/cluster-access.js';
+import { ignored } from '../src/ui/cli/flags/ignored-flags.js';
 import { commandArgument } from '../src/ui/cli/flags/value-flags.js';
 import { replyTable } from '../src/ui/cli/keys/collection-table.js';
 import { followReplies } from '../src/ui/cli/keys/follow-replies.js';
@@ -33,7 +35,14 @@ export default class Exec extends KeyCommand {
 
   static override args = { command: commandArgument };
 
-  static override flags = { ...atFlag, ...consistencyFlag, ...fenceFlag };
+  static override flags = {
+    ...atFlag,
+    consistency: ignored(consistencyFlag.consistency, [
+      'it applies only to reads.',
+      ({ args }) => describedWrite(String([args.command].flat()[0]).toUpperCase()) !== undefined,
+    ]),
+    ...fenceFlag,
+  };
 
   private isListening = false;
 

@@ -6,6 +6,7 @@ import { BaseCommand } from '../src/ui/cli/base-command.js';
 import { settingFlag } from '../src/ui/cli/clusters/setting-flags.js';
 import { checkExploreFlags, exploreFlags } from '../src/ui/cli/explore/explore-flags.js';
 import { exploreTests } from '../src/ui/cli/explore/run-explore.js';
+import { ignoredGlobals, ONLY_TEMPORARY } from '../src/ui/cli/flags/ignored-flags.js';
 import { commandArgument } from '../src/ui/cli/flags/value-flags.js';
 import { clusterFlags, clusterRequestOf } from '../src/ui/cli/run/cluster-flags.js';
 
@@ -35,6 +36,7 @@ Exits with code 1 if there is a finding that is not accepted, or if nothing was 
   static override args = { command: commandArgument };
 
   static override flags = {
+    ...ignoredGlobals({ cluster: [ONLY_TEMPORARY] }),
     ...exploreFlags,
     ...clusterFlags,
     nodes: settingFlag('nodes', 'run', 'Number of nodes (default: 1, since these faults need no more).'),

@@ -6,6 +6,7 @@ import { writeFailure } from '../src/base/input/user-file.js';
 import { visible } from '../src/base/text/printable.js';
 import { PROJECT_FILE } from '../src/cluster/api/settings.js';
 import { BaseCommand } from '../src/ui/cli/base-command.js';
+import { WITHOUT_CLUSTER } from '../src/ui/cli/flags/ignored-flags.js';
 import { SCHEMA_FILE } from '../src/ui/cli/project/project-keys.js';
 
 /** The path of a global installation would be wrong for the rest of the team. */
@@ -21,6 +22,8 @@ Exits with code 1 if the file exists, and leaves it as it is.`;
 
   /** The REPL has already chosen its cluster. */
   static override needsProcess = true;
+
+  static override flags = WITHOUT_CLUSTER;
 
   async run(): Promise<{ readonly file: string }> {
     await this.parse(Init);

@@ -5,6 +5,7 @@ import { boolean, custom } from '@oclif/core/flags';
 import { formatJson } from '../src/base/text/printable.js';
 import type { LogFilter, NodeLogLine } from '../src/cluster/api/observer.js';
 import { BaseCommand } from '../src/ui/cli/base-command.js';
+import { ignoredGlobals, without } from '../src/ui/cli/flags/ignored-flags.js';
 import { reading } from '../src/ui/cli/flags/value-flags.js';
 import { formatLogLine, parsePattern, parseSince } from '../src/ui/cli/logs/log-text.js';
 
@@ -23,6 +24,9 @@ export default class Logs extends BaseCommand {
   };
 
   static override flags = {
+    ...ignoredGlobals({
+      timeout: [['it limits only the search for a node, such as the leader.', without('nodes')]],
+    }),
     follow: boolean({ char: 'f', description: 'Keep printing new lines until Ctrl-C.' }),
     grep: custom<RegExp>({ parse: reading(parsePattern) })({
       description: 'Show only lines that match this regular expression.',

@@ -2,6 +2,7 @@
 import { boolean, option } from '@oclif/core/flags';
 import { OWN_ENGINE_NAMES } from '../src/contracts/report/engines.js';
 import { BaseCommand } from '../src/ui/cli/base-command.js';
+import { ignored, UNDER_JSON, WITHOUT_CLUSTER } from '../src/ui/cli/flags/ignored-flags.js';
 import { fileArgument, fileFlag, wholeFlag } from '../src/ui/cli/flags/value-flags.js';
 import { planFlags } from '../src/ui/cli/sim/plan-flags.js';
 
@@ -27,8 +28,9 @@ Exits with code 1 if an invariant or an expectation is broken. docs/SCENARIOS.md
   };
 
   static override flags = {
+    ...WITHOUT_CLUSTER,
     bug: planFlags.bug,
-    text: boolean({ description: 'Print a transcript on a terminal too.' }),
+    text: ignored(boolean({ description: 'Print a transcript on a terminal too.' }), UNDER_JSON),
     html: fileFlag({
       description: 'Save the steps as one web page for a projector, instead of showing them.',
       helpValue: 'FILE',

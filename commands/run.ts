@@ -4,6 +4,7 @@ import { inheritedDescriptors } from '../src/base/process/proc-files.js';
 import { checkCommand, ProgramError } from '../src/base/process/run-program.js';
 import { BaseCommand } from '../src/ui/cli/base-command.js';
 import { checkRunExploreFlags, runExploreFlags } from '../src/ui/cli/explore/explore-flags.js';
+import { ignoredGlobals, without } from '../src/ui/cli/flags/ignored-flags.js';
 import { commandArgument } from '../src/ui/cli/flags/value-flags.js';
 import { chaosFlags, schedulesOf } from '../src/ui/cli/run/chaos-flags.js';
 import { clusterFlags, clusterRequestOf } from '../src/ui/cli/run/cluster-flags.js';
@@ -40,6 +41,19 @@ Exits with the code of the command, with 128 plus the number of the signal that 
   static override args = { command: commandArgument };
 
   static override flags = {
+    ...ignoredGlobals({
+      cluster: [
+        [
+          '"run" starts a temporary cluster, and deletes it with all writes afterwards. To use a cluster that stays, see: conclave dev --help',
+        ],
+      ],
+      timeout: [
+        [
+          'it limits only the wait for a --fault, and not how long your command runs.',
+          without('fault', 'explore'),
+        ],
+      ],
+    }),
     ...clusterFlags,
     ...chaosFlags,
     ...runExploreFlags,

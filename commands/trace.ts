@@ -3,6 +3,7 @@
 import { boolean } from '@oclif/core/flags';
 import { missingCommand } from '../src/base/resp/catalog/missing-commands.js';
 import { formatDuration } from '../src/base/text/duration.js';
+import { ignored, UNDER_JSON } from '../src/ui/cli/flags/ignored-flags.js';
 import { commandArgument, fileFlag } from '../src/ui/cli/flags/value-flags.js';
 import { atFlag, KeyCommand } from '../src/ui/cli/keys/key-flags.js';
 
@@ -25,7 +26,10 @@ An arrow that ends in "✗" was lost; one that ends in "?" went to a node that r
 
   static override flags = {
     ...atFlag,
-    list: boolean({ description: 'List the messages with all their fields instead of drawing a diagram.' }),
+    list: ignored(
+      boolean({ description: 'List the messages with all their fields instead of drawing a diagram.' }),
+      UNDER_JSON,
+    ),
     svg: fileFlag({ description: 'Also save the diagram to this file as SVG.', helpValue: 'FILE' }),
   };
 

@@ -3,9 +3,10 @@
 import { boolean } from '@oclif/core/flags';
 import type { UpPlan, UpResult } from '../src/cluster/api/clusters.js';
 import type { ClusterStatus } from '../src/cluster/api/status.js';
-import { settingFlags } from '../src/ui/cli/clusters/setting-flags.js';
+import { awaitsData, settingFlags } from '../src/ui/cli/clusters/setting-flags.js';
 import { formatPlan, formatUpResult, StartCommand } from '../src/ui/cli/clusters/up-command.js';
 import { EXIT_USAGE } from '../src/ui/cli/error-report.js';
+import { ignored, withAny } from '../src/ui/cli/flags/ignored-flags.js';
 
 export default class Up extends StartCommand {
   static override summary = 'Start a cluster.';
@@ -37,7 +38,13 @@ Nodes that cannot start are reported, and the others keep running. Exits with co
     'dry-run': boolean({
       description: 'Print what would be done, and change nothing. Ports and files of data are not checked.',
     }),
-    wait: boolean({ allowNo: true, default: true, description: 'Wait until the cluster is ready.' }),
+    wait: ignored(
+      boolean({ allowNo: true, default: true, description: 'Wait until the cluster is ready.' }),
+      [
+        'loading --data needs a cluster that is ready.',
+        (line) => line.flags.wait === false && withAny('data')(line) && awaitsData(line),
+      ],
+    ),
     rollback: boolean({ allowNo: true, default: true, description: 'Undo everything on failure.' }),
   };
 

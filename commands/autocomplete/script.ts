@@ -5,6 +5,7 @@ import { parseChoice } from '../../src/base/errors/did-you-mean.js';
 import { shellWord } from '../../src/base/text/shell-word.js';
 import { BaseCommand } from '../../src/ui/cli/base-command.js';
 import { powerShellWord } from '../../src/ui/cli/env/shell-text.js';
+import { WITHOUT_CLUSTER } from '../../src/ui/cli/flags/ignored-flags.js';
 
 const SHELLS = ['bash', 'zsh', 'powershell'] as const;
 
@@ -22,6 +23,8 @@ export default class AutocompleteScript extends BaseCommand {
       description: 'Shell to set up (default: your shell).',
     }),
   };
+
+  static override flags = WITHOUT_CLUSTER;
 
   async run(): Promise<unknown> {
     const { args } = await this.parse(AutocompleteScript);

@@ -1,6 +1,7 @@
 /** `conclave config reset`. */
 import { string } from '@oclif/core/args';
 import { BaseCommand } from '../../src/ui/cli/base-command.js';
+import { ignoredGlobals, NO_CLUSTER } from '../../src/ui/cli/flags/ignored-flags.js';
 
 export default class ConfigReset extends BaseCommand {
   static override summary = 'Restore default settings.';
@@ -10,6 +11,10 @@ export default class ConfigReset extends BaseCommand {
 
   static override args = {
     setting: string({ ignoreStdin: true, description: 'Setting name; see "conclave config list".' }),
+  };
+
+  static override flags = {
+    ...ignoredGlobals({ cluster: [['all clusters share the settings.']], timeout: [NO_CLUSTER] }),
   };
 
   async run(): Promise<{ reset: string }> {

@@ -1,6 +1,7 @@
 /** `conclave config set`. */
 import { string } from '@oclif/core/args';
 import { BaseCommand } from '../../src/ui/cli/base-command.js';
+import { ignoredGlobals, NO_CLUSTER } from '../../src/ui/cli/flags/ignored-flags.js';
 
 export default class ConfigSet extends BaseCommand {
   static override summary = 'Change a setting.';
@@ -17,6 +18,10 @@ export default class ConfigSet extends BaseCommand {
       description: 'Setting name; see "conclave config list".',
     }),
     value: string({ required: true, ignoreStdin: true, description: 'New value.' }),
+  };
+
+  static override flags = {
+    ...ignoredGlobals({ cluster: [['all clusters share the settings.']], timeout: [NO_CLUSTER] }),
   };
 
   async run(): Promise<{ name: string; value: string | number }> {

@@ -5,6 +5,7 @@ import type { ClusterFault } from '../../src/cluster/api/faults/fault-control.js
 import { BaseCommand } from '../../src/ui/cli/base-command.js';
 import { chooseFaults } from '../../src/ui/cli/faults/choose-faults.js';
 import { formatHealed } from '../../src/ui/cli/faults/fault-text.js';
+import { ignoredGlobals, without } from '../../src/ui/cli/flags/ignored-flags.js';
 
 export default class FaultHeal extends BaseCommand {
   static override summary = 'End faults.';
@@ -20,6 +21,12 @@ export default class FaultHeal extends BaseCommand {
     faults: string({
       ignoreStdin: true,
       description: 'Ids such as f1 or f1,f2, or nodes such as n1 or leader. Default: all faults.',
+    }),
+  };
+
+  static override flags = {
+    ...ignoredGlobals({
+      timeout: [['it limits only the search for a node, such as the leader.', without('nodes', 'faults')]],
     }),
   };
 

@@ -3,6 +3,7 @@ import { parseSchedule } from '../../src/cluster/schedule/schedule.js';
 import { BaseCommand } from '../../src/ui/cli/base-command.js';
 import { runScheduleFor, type ScheduleOutcome } from '../../src/ui/cli/faults/run-schedule-command.js';
 import { readTextFile } from '../../src/ui/cli/faults/text-file.js';
+import { ignoredGlobals, OWN_TIME_LIMITS } from '../../src/ui/cli/flags/ignored-flags.js';
 import { fileArgument } from '../../src/ui/cli/flags/value-flags.js';
 
 export default class FaultSchedule extends BaseCommand {
@@ -28,6 +29,8 @@ The whole file is checked before anything happens. Ctrl-C ends all faults of the
       description: 'The schedule, or - for standard input.',
     }),
   };
+
+  static override flags = { ...ignoredGlobals({ timeout: [OWN_TIME_LIMITS] }) };
 
   async run(): Promise<ScheduleOutcome> {
     const { args, flags } = await this.parse(FaultSchedule);

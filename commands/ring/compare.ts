@@ -1,5 +1,6 @@
 /** `conclave ring compare`. */
 import { custom } from '@oclif/core/flags';
+import { WITHOUT_CLUSTER } from '../../src/ui/cli/flags/ignored-flags.js';
 import { reading } from '../../src/ui/cli/flags/value-flags.js';
 import { type Comparison, compareMethods } from '../../src/ui/cli/ring/compare.js';
 import { formatComparison } from '../../src/ui/cli/ring/compare-text.js';
@@ -18,6 +19,7 @@ export default class RingCompare extends RingCommand {
   ];
 
   static override flags = {
+    ...WITHOUT_CLUSTER,
     nodes: custom<readonly NamedNode[]>({ parse: reading(parseNodesOrCount) })({
       char: 'n',
       default: parseNodesOrCount('10'),

@@ -10,7 +10,7 @@ import {
   formatChange,
   type RingChange,
 } from '../../src/ui/cli/ring/ring-change.js';
-import { RingCommand, ringFlags } from '../../src/ui/cli/ring/ring-command.js';
+import { RingCommand, ringFlags, ringGlobalFlags } from '../../src/ui/cli/ring/ring-command.js';
 import { readRing } from '../../src/ui/cli/ring/ring-file.js';
 import { formatShardChange, type ShardChange, shardChange } from '../../src/ui/cli/ring/shard-change.js';
 
@@ -27,6 +27,7 @@ On a cluster with shards, --add and --remove list the replicas that "node add" a
   ];
 
   static override flags = {
+    ...ringGlobalFlags,
     ...ringFlags,
     add: custom<readonly NamedNode[]>({ parse: reading(parseNodes) })({
       description: 'Nodes to add, such as d or d:2,e.',

@@ -7,14 +7,17 @@ import { requireStandardInput } from '../../src/base/input/standard-input.js';
 import { toBinary } from '../../src/base/text/binary-text.js';
 import type { Ring } from '../../src/protocols/ring/index.js';
 import { givenFlags } from '../../src/ui/cli/flags/given-flags.js';
+import { clusterOf, type Invocation, ignored, without } from '../../src/ui/cli/flags/ignored-flags.js';
 import { wholeFlag } from '../../src/ui/cli/flags/value-flags.js';
 import { LineFormatter } from '../../src/ui/cli/ring/lookup-stream.js';
 import { formatPlaced, place, placedToJson } from '../../src/ui/cli/ring/lookup-text.js';
-import { RingCommand, ringFlags } from '../../src/ui/cli/ring/ring-command.js';
+import { RingCommand, ringFlags, ringGlobalFlags } from '../../src/ui/cli/ring/ring-command.js';
 import { ShardLookup } from '../../src/ui/cli/ring/shard-lookup.js';
 
 const STANDARD_INPUT = '-';
 const HASH_TAG = /^[^{]*\{[^}]+\}/;
+
+const readsInput = ({ args }: Invocation): boolean => [args.keys].flat().includes('-');
 
 export default class RingLookup extends RingCommand {
   static override summary = 'Show which node owns a key.';
@@ -40,17 +43,30 @@ With -, reads keys from standard input, one per line, and prints one line for ea
   };
 
   static override flags = {
+    ...ringGlobalFlags,
     ...ringFlags,
-    raw: boolean({
-      description:
-        'With -, hash the exact bytes of each line, including spaces, a carriage return and empty lines.',
-    }),
-    replicas: wholeFlag(1)({
-      char: 'r',
-      default: 3,
-      description: 'Length of the preference list, at most the number of nodes.',
-      helpValue: 'COUNT',
-    }),
+    raw: ignored(
+      boolean({
+        description:
+          'With -, hash the exact bytes of each line, including spaces, a carriage return and empty lines.',
+      }),
+      ['it applies only to keys from standard input.', (line) => !readsInput(line)],
+    ),
+    replicas: ignored(
+      wholeFlag(1)({
+        char: 'r',
+        default: 3,
+        description: 'Length of the preference list, at most the number of nodes.',
+        helpValue: 'COUNT',
+      }),
+      [
+        'the table shows all replicas that a shard has.',
+        (line) =>
+          without('nodes', 'hash', 'virtual-nodes', 'json')(line) &&
+          !readsInput(line) &&
+          Boolean(clusterOf(line)?.sharding),
+      ],
+    ),
   };
 
   private hasSeenHashTag = false;

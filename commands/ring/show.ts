@@ -1,7 +1,7 @@
 /** `conclave ring show`. */
 import { string } from '@oclif/core/flags';
 import type { ShardStatus } from '../../src/cluster/api/status.js';
-import { RingCommand, ringFlags } from '../../src/ui/cli/ring/ring-command.js';
+import { RingCommand, ringFlags, ringGlobalFlags } from '../../src/ui/cli/ring/ring-command.js';
 import { shardRing } from '../../src/ui/cli/ring/shard-lookup.js';
 import {
   formatRing,
@@ -24,6 +24,7 @@ export default class RingShow extends RingCommand {
   ];
 
   static override flags = {
+    ...ringGlobalFlags,
     ...ringFlags,
     key: string({
       description: 'Key whose way to its owner is drawn (default: an example).',

@@ -1,5 +1,6 @@
 /** `conclave ring simulate`. */
 import { custom } from '@oclif/core/flags';
+import { ignoredGlobals, withAny } from '../../src/ui/cli/flags/ignored-flags.js';
 import { reading } from '../../src/ui/cli/flags/value-flags.js';
 import { RingCommand, ringFlags } from '../../src/ui/cli/ring/ring-command.js';
 import { parseKeyCount } from '../../src/ui/cli/ring/sample-keys.js';
@@ -15,6 +16,10 @@ export default class RingSimulate extends RingCommand {
   ];
 
   static override flags = {
+    ...ignoredGlobals({
+      cluster: [['with --nodes, no cluster is used.', withAny('nodes')]],
+      timeout: [['this command does not wait for the cluster.']],
+    }),
     ...ringFlags,
     keys: custom<number>({ parse: reading(parseKeyCount) })({
       char: 'k',

@@ -1,5 +1,6 @@
 /** `conclave sim bugs`. */
 import { BaseCommand } from '../../src/ui/cli/base-command.js';
+import { WITHOUT_CLUSTER } from '../../src/ui/cli/flags/ignored-flags.js';
 import { formatBugs, type ListedBug, listBugs } from '../../src/ui/cli/sim/bugs-text.js';
 
 export default class SimBugs extends BaseCommand {
@@ -10,6 +11,8 @@ export default class SimBugs extends BaseCommand {
     '<%= config.bin %> sim bugs',
     "<%= config.bin %> sim bugs --json | jq -r '.[].name'",
   ];
+
+  static override flags = WITHOUT_CLUSTER;
 
   async run(): Promise<readonly ListedBug[]> {
     await this.parse(SimBugs);

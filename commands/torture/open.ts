@@ -1,5 +1,6 @@
 /** `conclave torture open`. */
 import { BaseCommand } from '../../src/ui/cli/base-command.js';
+import { WITHOUT_CLUSTER } from '../../src/ui/cli/flags/ignored-flags.js';
 import { openInBrowser } from '../../src/ui/cli/torture/open-in-browser.js';
 import { findTimeline, runArgument } from '../../src/ui/cli/torture/saved-runs.js';
 
@@ -12,6 +13,8 @@ export default class TortureOpen extends BaseCommand {
   ];
 
   static override args = { run: runArgument };
+
+  static override flags = WITHOUT_CLUSTER;
 
   async run(): Promise<unknown> {
     const { args } = await this.parse(TortureOpen);

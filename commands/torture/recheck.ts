@@ -1,5 +1,6 @@
 /** `conclave torture recheck`. */
 import { BaseCommand } from '../../src/ui/cli/base-command.js';
+import { WITHOUT_CLUSTER } from '../../src/ui/cli/flags/ignored-flags.js';
 import { findRun, runArgument } from '../../src/ui/cli/torture/saved-runs.js';
 
 export default class TortureRecheck extends BaseCommand {
@@ -13,6 +14,8 @@ Exits like <%= config.bin %> torture: with code 0 if the cluster kept its promis
   ];
 
   static override args = { run: runArgument };
+
+  static override flags = WITHOUT_CLUSTER;
 
   async run(): Promise<unknown> {
     const { args } = await this.parse(TortureRecheck);

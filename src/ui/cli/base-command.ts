@@ -1,7 +1,6 @@
 /** The base of all commands: global flags, access to clusters, and error reports. */
 
 import { Command } from '@oclif/core/command';
-import { boolean, custom } from '@oclif/core/flags';
 import type { Input, ParserOutput } from '@oclif/core/interfaces';
 import { usageError } from '../../base/errors/user-error.js';
 import { Progress } from '../../base/system/progress.js';
@@ -10,20 +9,16 @@ import type { Paint } from '../../base/text/paint.js';
 import { visible } from '../../base/text/printable.js';
 import { withoutPasswords } from '../../base/text/url-passwords.js';
 import type { Backend } from '../../cluster/api/backend.js';
-import {
-  type Clusters,
-  type ClusterUse,
-  checkClusterName,
-  clusterOption,
-} from '../../cluster/api/clusters.js';
+import { type Clusters, type ClusterUse, clusterOption } from '../../cluster/api/clusters.js';
 import { finishingAdvice, loadsFiles } from '../../cluster/api/operation.js';
 import { describeUnusable, unnamedClusterError } from '../../cluster/api/settings.js';
 import { type CommandContext, processContext } from './command-context.js';
 import { FoldedArguments } from './flags/folded-arguments.js';
 import { givenFlags } from './flags/given-flags.js';
+import { GLOBAL_FLAGS } from './flags/global-flags.js';
 import { ignoredFlagWarnings } from './flags/ignored-flags.js';
 import type { Usage } from './flags/usage-errors.js';
-import { durationFlag, reading, withLenientOptions } from './flags/value-flags.js';
+import { withLenientOptions } from './flags/value-flags.js';
 import type { DescribedProject } from './project/project-keys.js';
 
 /** Values of the global flags; undefined if neither the command line nor the environment sets them. */
@@ -35,35 +30,13 @@ export interface GlobalFlags {
 
 type Parsed = Record<string, unknown>;
 
-const clusterFlag = custom<string>({
-  parse: reading((text) => {
-    checkClusterName(text);
-    return text;
-  }),
-});
-
 export abstract class BaseCommand extends Command {
   static override enableJsonFlag = true;
 
   /** The command needs the whole screen or process, so the REPL does not offer it. */
   static needsProcess = false;
 
-  static override baseFlags = {
-    json: boolean({ description: 'Print JSON.', helpGroup: 'GLOBAL' }),
-    cluster: clusterFlag({
-      char: 'c',
-      env: 'CONCLAVE_CLUSTER',
-      description: 'Cluster to use (default: that of the project, or "default").',
-      helpGroup: 'GLOBAL',
-      helpValue: 'NAME',
-    }),
-    timeout: durationFlag({
-      env: 'CONCLAVE_TIMEOUT',
-      description: 'How long to wait for the cluster, such as 500ms or 2m (default: 10s).',
-      helpGroup: 'GLOBAL',
-      helpValue: 'TIME',
-    }),
-  };
+  static override baseFlags = GLOBAL_FLAGS;
 
   /** The process, unless the command runs in the REPL. */
   protected context: CommandContext = processContext;
@@ -243,7 +216,7 @@ export abstract class BaseCommand extends Command {
       (name) => !presetFlags.includes(`--${name}`),
     );
     const clusters = (): Clusters => this.clusters;
-    for (const sentence of await ignoredFlagWarnings(this.id ?? '', this.typedFlags, {
+    for (const sentence of await ignoredFlagWarnings(command.flags ?? {}, this.typedFlags, {
       args,
       flags,
       clusters,

@@ -2,25 +2,20 @@
 import { readFileSync } from 'node:fs';
 import { afterAll, expect, test } from 'vitest';
 import { LocalClusters } from '../../../src/cluster/local/local-clusters.js';
-import { IGNORED_FLAGS, ignoredFlagWarnings } from '../../../src/ui/cli/flags/ignored-flags.js';
+import { ignoredFlagWarnings } from '../../../src/ui/cli/flags/ignored-flags.js';
 import { Conclave } from '../../commands/conclave.js';
 import { configInProcess } from './commands-in-process.js';
 
 const conclave = new Conclave();
 const { commands } = await configInProcess();
-const declared = IGNORED_FLAGS.flatMap(([ids, flags]) =>
-  ids.split(' ').flatMap((id) => flags.split(' ').map((flag) => `${id} --${flag}`)),
+const declared = commands.flatMap(({ flags, id }) =>
+  Object.entries(flags).flatMap(([name, flag]) => (Object(flag).ignoredIf?.length ? `${id} --${name}` : [])),
 );
 
 afterAll(() => conclave.remove());
 
-test('each rule names flags that its commands have', () => {
-  const known = commands.flatMap(({ flags, id }) => Object.keys(flags).map((flag) => `${id} --${flag}`));
-  expect(declared.filter((one) => !known.includes(one))).toEqual([]);
-});
-
 test.each([
-  ['cluster', /this\.(backend|clusterName)\(/],
+  ['cluster', /this\.(backend|wokenBackend|clusterName)\(/],
   ['timeout', /this\.timeoutMs\(/],
 ])('a command that never reads --%s has a rule', (flag, use) => {
   const silent = commands.filter(({ id }) => {
@@ -63,11 +58,12 @@ test.each([
   ['attach', 'cacert', { etcd: ['http://a'] }, { etcd: ['https://a'] }],
   ['exec', 'consistency', { command: ['set'] }, { command: ['get'] }],
 ])('%s ignores --%s with %j, but not with %j', async (command, flag, ignoring, using) => {
+  const { flags } = commands.find(({ id }) => id === command)!;
   const clusters = () => LocalClusters.of({ CONCLAVE_HOME: conclave.home.folder });
   expect(
-    await ignoredFlagWarnings(command, [flag], { clusters, flags: ignoring, args: ignoring }),
+    await ignoredFlagWarnings(flags, [flag], { clusters, flags: ignoring, args: ignoring }),
   ).toHaveLength(1);
-  expect(await ignoredFlagWarnings(command, [flag], { clusters, flags: using, args: using })).toEqual([]);
+  expect(await ignoredFlagWarnings(flags, [flag], { clusters, flags: using, args: using })).toEqual([]);
 });
 
 test('down fails on a missing cluster only without --if-exists', async () => {

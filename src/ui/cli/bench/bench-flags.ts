@@ -9,6 +9,7 @@ import { sizeOf } from '../../../base/text/numbers.js';
 import { KEYS_MAX } from '../../../verify/bench/protocols/request-template.js';
 import { RIVAL_NAMES, type RivalName } from '../../../verify/bench/rivals/rivals.js';
 import type { Workload } from '../../../verify/bench/workload.js';
+import { clusterOf, ignored } from '../flags/ignored-flags.js';
 import { reading, wholeFlag } from '../flags/value-flags.js';
 
 export interface BenchPlan {
@@ -94,12 +95,21 @@ export const benchFlags = {
     description: 'Send this many requests a second, whether or not earlier ones were answered.',
     helpValue: 'COUNT',
   }),
-  at: option({
-    options: ['leader', 'any'],
-    default: 'leader',
-    description:
-      'Send to the leader (with shards: that of each key), or spread the clients over all nodes. Without a leader: any.',
-  })(),
+  at: ignored(
+    option({
+      options: ['leader', 'any'],
+      default: 'leader',
+      description:
+        'Send to the leader (with shards: that of each key), or spread the clients over all nodes. Without a leader: any.',
+    })(),
+    [
+      'this cluster has no leader, so the clients use all nodes.',
+      (line) =>
+        line.flags.at === 'leader' &&
+        line.flags.against === undefined &&
+        clusterOf(line)?.traits.hasLeader === false,
+    ],
+  ),
   against: custom<readonly RivalName[]>({ parse: reading(parseRivals) })({
     description: `Measure these, too, on this machine: ${RIVAL_NAMES.join(', ')}.`,
     helpValue: 'LIST',

@@ -15,6 +15,7 @@ import {
   settingsFor,
 } from '../../../contracts/settings/cluster-settings.js';
 import { flagSource } from '../flags/flag-source.js';
+import { clusterOf, type Invocation, ignored, type Rule } from '../flags/ignored-flags.js';
 import { reading } from '../flags/value-flags.js';
 
 type SettingFlag<Name extends ClusterSettingName> = Flag<ClusterSettings[Name]>;
@@ -29,10 +30,39 @@ const PLACEHOLDERS = {
   files: 'FILE',
 };
 
+const choosesEtcd = ({ clusters, flags }: Invocation): boolean =>
+  (flags.engine ?? clusters().settings.value('engine')) === 'etcd';
+export const awaitsData = (line: Invocation): boolean =>
+  clusterOf(line)?.operations.some(({ kind }) => kind === 'load') ?? true;
+
+/** `isTemporary`: the command always creates its cluster. */
+function ignoredWhen(name: ClusterSettingName, isTemporary: boolean): readonly Rule[] {
+  // An existing cluster or a project may have chosen the engine.
+  const isChosenHere = (line: Invocation): boolean =>
+    isTemporary ||
+    (clusterOf(line) === null &&
+      (line.flags.engine !== undefined || line.clusters().settings.project === null));
+  if (name === 'etcd-binary')
+    return [['it needs --engine etcd.', (line) => isChosenHere(line) && !choosesEtcd(line)]];
+  if (name === 'sync') return [['etcd always syncs its writes.', choosesEtcd]];
+  if (name !== 'data' || isTemporary) return [];
+  return [
+    [
+      'it fills only a new cluster. To add to this one, use "import"; to start over, use "reset".',
+      (line) => !awaitsData(line),
+    ],
+  ];
+}
+
 export function settingFlags<Who extends Setter>(
   setter: Who,
 ): { readonly [Name in SettableBy<Who>]: SettingFlag<Name> } {
-  return Object.fromEntries(settingsFor(setter).map(([name]) => [name, settingFlag(name, setter)])) as never;
+  return Object.fromEntries(
+    settingsFor(setter).map(([name]) => [
+      name,
+      ignored(settingFlag(name, setter), ...ignoredWhen(name, setter === 'run')),
+    ]),
+  ) as never;
 }
 
 /** `description` replaces that of the table. */

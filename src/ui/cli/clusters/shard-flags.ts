@@ -5,6 +5,7 @@ import { readFrom } from '../../../base/errors/wrong-value.js';
 import type { Backend } from '../../../cluster/api/backend.js';
 import { checkShardChoice, chooseShard } from '../../../contracts/shards/shard-choice.js';
 import type { ShardId } from '../../../contracts/shards/slots.js';
+import { ignored, WITHOUT_SHARDS } from '../flags/ignored-flags.js';
 import { reading } from '../flags/value-flags.js';
 
 /** A number or a key, for `shardOf`. */
@@ -17,9 +18,12 @@ export const shardChoiceFlag = custom<string>({
 });
 
 /** For the commands about leaders. */
-export const shardFlag = shardChoiceFlag({
-  description: 'Shard, by its number or as key=KEY (default: the metadata group, which has no keys).',
-});
+export const shardFlag = ignored(
+  shardChoiceFlag({
+    description: 'Shard, by its number or as key=KEY (default: the metadata group, which has no keys).',
+  }),
+  WITHOUT_SHARDS,
+);
 
 /** Undefined if none was typed, and in a cluster without shards, which is its own shard 0. Throws usage errors. */
 export function shardOf(typed: string | undefined, { sharding }: Backend): ShardId | undefined {

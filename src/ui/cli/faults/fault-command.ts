@@ -7,6 +7,7 @@ import type { ClusterFault } from '../../../cluster/api/faults/fault-control.js'
 import type { FaultArgument, FaultKind, FaultOption, Rules } from '../../../contracts/faults/fault-kind.js';
 import { optionsOf, planKind, takesDuration } from '../../../contracts/faults/plan-fault.js';
 import { BaseCommand } from '../base-command.js';
+import { ignored, without } from '../flags/ignored-flags.js';
 import { reading } from '../flags/value-flags.js';
 import { formatBegun } from './fault-text.js';
 
@@ -25,7 +26,9 @@ export function faultCommand(kind: FaultKind<Rules>) {
   const flags: FlagInput = Object.fromEntries(
     Object.entries(takesDuration(kind) ? optionsOf(kind) : (kind.options ?? {})).map(([name, option]) => [
       name,
-      flagOf(option),
+      name === 'seed'
+        ? ignored(flagOf(option), ['without --probability, nothing is random.', without('probability')])
+        : flagOf(option),
     ]),
   );
   return class FaultCommand extends BaseCommand {

@@ -1,4 +1,31 @@
-/** Finds the flags that every command has, so that they may also stand before the command. */
+/** The flags that every command has. They may also stand before the command. */
+import { boolean, custom } from '@oclif/core/flags';
+import { checkClusterName } from '../../../cluster/api/clusters.js';
+import { durationFlag, reading } from './value-flags.js';
+
+const clusterFlag = custom<string>({
+  parse: reading((text) => {
+    checkClusterName(text);
+    return text;
+  }),
+});
+
+export const GLOBAL_FLAGS = {
+  json: boolean({ description: 'Print JSON.', helpGroup: 'GLOBAL' }),
+  cluster: clusterFlag({
+    char: 'c',
+    env: 'CONCLAVE_CLUSTER',
+    description: 'Cluster to use (default: that of the project, or "default").',
+    helpGroup: 'GLOBAL',
+    helpValue: 'NAME',
+  }),
+  timeout: durationFlag({
+    env: 'CONCLAVE_TIMEOUT',
+    description: 'How long to wait for the cluster, such as 500ms or 2m (default: 10s).',
+    helpGroup: 'GLOBAL',
+    helpValue: 'TIME',
+  }),
+};
 
 export interface SplitLine {
   /** Each global flag with its value, as typed. */

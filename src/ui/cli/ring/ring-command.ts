@@ -6,6 +6,7 @@ import type { Backend } from '../../../cluster/api/backend.js';
 import type { ClusterStatus } from '../../../cluster/api/status.js';
 import { HASH_NAMES, type HashName, Ring, type RingOptions } from '../../../protocols/ring/index.js';
 import { BaseCommand, type GlobalFlags } from '../base-command.js';
+import { clusterOf, ignoredGlobals, type Rule, withAny } from '../flags/ignored-flags.js';
 import { reading, wholeFlag } from '../flags/value-flags.js';
 import { type NamedNode, parseNodesOrCount } from './node-names.js';
 import { withRingErrors } from './ring-errors.js';
@@ -38,6 +39,19 @@ export const ringFlags = {
   }),
   ...ringOptionFlags,
 };
+
+const WITH_OWN_NODES: Rule = ['with --nodes, no cluster is used.', withAny('nodes')];
+
+export const ringGlobalFlags = ignoredGlobals({
+  cluster: [WITH_OWN_NODES],
+  timeout: [
+    WITH_OWN_NODES,
+    [
+      'this ring is computed without asking the nodes.',
+      (line) => withAny('hash', 'virtual-nodes', 'to')(line) || clusterOf(line)?.sharding === null,
+    ],
+  ],
+});
 
 export interface RingFlags extends GlobalFlags {
   readonly nodes?: readonly NamedNode[] | undefined;

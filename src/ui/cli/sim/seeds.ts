@@ -2,6 +2,7 @@
 import { randomInt } from 'node:crypto';
 import { custom } from '@oclif/core/flags';
 import { usageError } from '../../../base/errors/user-error.js';
+import { ignored } from '../flags/ignored-flags.js';
 import { reading, wholeFlag } from '../flags/value-flags.js';
 import { parseSeed } from './plan-flags.js';
 
@@ -23,14 +24,21 @@ export const seedFlags = {
     description: 'Number of seeds, counting up from the first. Default: 100, or 1 with --seed.',
     helpValue: 'COUNT',
   }),
-  jobs: wholeFlag(
-    1,
-    JOBS_MAX,
-  )({
-    char: 'j',
-    description: 'Number of parallel runs, which does not affect results. Default: one per core.',
-    helpValue: 'COUNT',
-  }),
+  jobs: ignored(
+    wholeFlag(
+      1,
+      JOBS_MAX,
+    )({
+      char: 'j',
+      description: 'Number of parallel runs, which does not affect results. Default: one per core.',
+      helpValue: 'COUNT',
+    }),
+    [
+      'there is only one run. Use --runs for more.',
+      ({ flags }) =>
+        flags.jobs !== 1 && (flags.runs === undefined ? flags.seed !== undefined : flags.runs === 1),
+    ],
+  ),
 };
 
 export interface Seeds {
