@@ -32,25 +32,23 @@ Exits with code 1 if no member of etcd can be used.`;
       description: 'Client URLs of the members, separated by commas.',
       helpValue: 'URLS',
     }),
-    cacert: ignored(
-      fileFlag({
-        description: 'Certificate that signed those of the members (default: the usual authorities).',
-        helpValue: 'FILE',
-      }),
-      WITHOUT_TLS,
-    ),
-    cert: ignored(
-      fileFlag({
-        description: 'Your certificate, if etcd asks for one.',
-        helpValue: 'FILE',
-        dependsOn: ['key'],
-      }),
-      WITHOUT_TLS,
-    ),
-    key: ignored(
-      fileFlag({ description: 'The key of your certificate.', helpValue: 'FILE', dependsOn: ['cert'] }),
-      WITHOUT_TLS,
-    ),
+    cacert: fileFlag({
+      description: 'Certificate that signed those of the members (default: the usual authorities).',
+      helpValue: 'FILE',
+      ...ignored(WITHOUT_TLS),
+    }),
+    cert: fileFlag({
+      description: 'Your certificate, if etcd asks for one.',
+      helpValue: 'FILE',
+      dependsOn: ['key'],
+      ...ignored(WITHOUT_TLS),
+    }),
+    key: fileFlag({
+      description: 'The key of your certificate.',
+      helpValue: 'FILE',
+      dependsOn: ['cert'],
+      ...ignored(WITHOUT_TLS),
+    }),
     user: string({
       description: 'User of etcd, if it requires one.',
       helpValue: 'USER',

@@ -1,11 +1,10 @@
 /** `conclave del`. */
 
 import { string } from '@oclif/core/args';
-import { boolean } from '@oclif/core/flags';
 import { usageError } from '../src/base/errors/user-error.js';
 import { toBinary } from '../src/base/text/binary-text.js';
 import { withKeys } from '../src/ui/cli/cluster-access.js';
-import { ignored, without } from '../src/ui/cli/flags/ignored-flags.js';
+import { yesFlag } from '../src/ui/cli/flags/ignored-flags.js';
 import { deleteByPattern } from '../src/ui/cli/keys/delete-by-pattern.js';
 import { atFlag, KeyCommand } from '../src/ui/cli/keys/key-flags.js';
 import { clusterWords, literalRemark } from '../src/ui/cli/keys/literal-pattern.js';
@@ -30,10 +29,7 @@ export default class Del extends KeyCommand {
     ...atFlag,
     ...fenceFlag,
     match: matchFlag('Delete all keys'),
-    yes: ignored(boolean({ char: 'y', description: 'Skip the confirmation of --match.' }), [
-      'without --match, there is nothing to confirm.',
-      without('match'),
-    ]),
+    yes: yesFlag('match'),
   };
 
   async run(): Promise<{ deleted: number }> {

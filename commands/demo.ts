@@ -61,18 +61,16 @@ In a pipe or with --text, prints the same story with real events and measured ti
       description:
         'slow delays every message between nodes by half a second, so that you can watch them. The guided tour is slow by default, the story is not.',
     })(),
-    text: ignored(
-      boolean({ description: 'Print the story on a terminal too; any key continues, q quits.' }),
-      UNDER_JSON,
-    ),
-    readonly: ignored(
-      boolean({
-        char: 'r',
-        description:
-          'Disable the keys that change the cluster; the tour shows commands for another terminal instead.',
-      }),
-      ['only the guided tour of a cluster has keys to disable.', withAny('ring', 'text', 'json')],
-    ),
+    text: boolean({
+      description: 'Print the story on a terminal too; any key continues, q quits.',
+      ...ignored(UNDER_JSON),
+    }),
+    readonly: boolean({
+      char: 'r',
+      description:
+        'Disable the keys that change the cluster; the tour shows commands for another terminal instead.',
+      ...ignored(['only the guided tour of a cluster has keys to disable.', withAny('ring', 'text', 'json')]),
+    }),
   };
 
   async run(): Promise<unknown> {

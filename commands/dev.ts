@@ -4,7 +4,7 @@ import { string } from '@oclif/core/args';
 import { inheritedDescriptors } from '../src/base/process/proc-files.js';
 import { withMark } from '../src/base/process/process-family.js';
 import type { ProgramOrder } from '../src/base/process/program-thread.js';
-import { checkCommand, type ProgramEnd, ProgramError, runProgram } from '../src/base/process/run-program.js';
+import { checkCommand, type ProgramEnd, runProgram } from '../src/base/process/run-program.js';
 import { Supervisor } from '../src/base/process/supervisor.js';
 import { InterruptedError } from '../src/base/system/interruption.js';
 import { formatJson } from '../src/base/text/printable.js';
@@ -74,11 +74,6 @@ Exits with the code of the command, with 128 plus the number of the signal that 
     } finally {
       if (await use.leave()) this.remark(`Stopped cluster "${name}". Its data is kept.\n`);
     }
-  }
-
-  override async catch(error: Error): Promise<void> {
-    await super.catch(error);
-    if (error instanceof ProgramError) this.context.setExitCode(error.exitCode);
   }
 
   private async runCommand(order: ProgramOrder): Promise<ProgramEnd> {

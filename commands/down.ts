@@ -17,7 +17,7 @@ interface DownFlags extends GlobalFlags {
 }
 
 import { clusterOption } from '../src/cluster/api/clusters.js';
-import { ignored, without } from '../src/ui/cli/flags/ignored-flags.js';
+import { yesFlag } from '../src/ui/cli/flags/ignored-flags.js';
 
 export default class Down extends BaseCommand {
   static override summary = 'Stop a cluster.';
@@ -41,10 +41,7 @@ export default class Down extends BaseCommand {
       description:
         'Stop all clusters except attached ones, and ask before deleting any. Exits with code 1 if one fails.',
     }),
-    yes: ignored(boolean({ char: 'y', description: 'Skip the confirmation.' }), [
-      'without --wipe, there is nothing to confirm.',
-      without('wipe', 'all'),
-    ]),
+    yes: yesFlag('wipe', 'all'),
   };
 
   async run(): Promise<unknown> {

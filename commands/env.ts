@@ -26,14 +26,12 @@ export default class Env extends BaseCommand {
 
   static override flags = {
     ...ignoredGlobals({ timeout: [['this command does not wait for the cluster.']] }),
-    shell: ignored(
-      option({
-        options: SHELLS,
-        default: 'sh',
-        description: 'Language of the commands; dotenv is for dotenv, Compose and node --env-file.',
-      })(),
-      UNDER_JSON,
-    ),
+    shell: option({
+      options: SHELLS,
+      default: 'sh',
+      description: 'Language of the commands; dotenv is for dotenv, Compose and node --env-file.',
+      ...ignored(UNDER_JSON),
+    })(),
   };
 
   protected override isHarmless = true;

@@ -56,14 +56,11 @@ With shards, an event names its shard. Elections and commits without one are tho
       description: 'Show only events of this type; repeatable.',
       helpValue: 'TYPE',
     }),
-    shard: ignored(
-      shardChoiceFlag({
-        description:
-          'Show only the events of this shard, or of that of key=KEY, and those about whole nodes.',
-      }),
-      WITHOUT_SHARDS,
-    ),
-    text: ignored(boolean({ description: 'Print a time and a sentence instead of JSON.' }), UNDER_JSON),
+    shard: shardChoiceFlag({
+      description: 'Show only the events of this shard, or of that of key=KEY, and those about whole nodes.',
+      ...ignored(WITHOUT_SHARDS),
+    }),
+    text: boolean({ description: 'Print a time and a sentence instead of JSON.', ...ignored(UNDER_JSON) }),
   };
 
   protected override isHarmless = true;

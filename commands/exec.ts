@@ -37,10 +37,13 @@ export default class Exec extends KeyCommand {
 
   static override flags = {
     ...atFlag,
-    consistency: ignored(consistencyFlag.consistency, [
-      'it applies only to reads.',
-      ({ args }) => describedWrite(String([args.command].flat()[0]).toUpperCase()) !== undefined,
-    ]),
+    consistency: {
+      ...consistencyFlag.consistency,
+      ...ignored([
+        'it applies only to reads.',
+        ({ args }) => describedWrite(String([args.command].flat()[0]).toUpperCase()) !== undefined,
+      ]),
+    },
     ...fenceFlag,
   };
 

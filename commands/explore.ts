@@ -1,7 +1,7 @@
 /** `conclave explore`. */
 
 import { inheritedDescriptors } from '../src/base/process/proc-files.js';
-import { checkCommand, ProgramError } from '../src/base/process/run-program.js';
+import { checkCommand } from '../src/base/process/run-program.js';
 import { BaseCommand } from '../src/ui/cli/base-command.js';
 import { settingFlag } from '../src/ui/cli/clusters/setting-flags.js';
 import { checkExploreFlags, exploreFlags } from '../src/ui/cli/explore/explore-flags.js';
@@ -50,19 +50,8 @@ Exits with code 1 if there is a finding that is not accepted, or if nothing was 
     checkExploreFlags(flags);
     const stdio = inheritedDescriptors();
     const cluster = await clusterRequestOf(flags, context, { nodes: 1, endpoint: true, standalone: true });
-    const setup = {
-      context,
-      command,
-      stdio,
-      cluster,
-      faults: flags.fault ?? [],
-      timeoutMs: this.timeoutMs(flags),
-    };
+    const timeoutMs = this.timeoutMs(flags);
+    const setup = { context, command, stdio, cluster, faults: flags.fault ?? [], timeoutMs };
     context.setExitCode(await exploreTests(setup, flags, this.jsonEnabled()));
-  }
-
-  override async catch(error: Error): Promise<void> {
-    await super.catch(error);
-    if (error instanceof ProgramError) this.context.setExitCode(error.exitCode);
   }
 }

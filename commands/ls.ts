@@ -10,12 +10,10 @@ export default class Ls extends BaseCommand {
     'Lists every cluster, running or not, with the client ports of its nodes, the port of its endpoint and the folder of its project. The state shows an endpoint that does not answer.';
   static override examples = ['<%= config.bin %> ls', '<%= config.bin %> ls --json'];
 
-  static override flags = {
-    ...ignoredGlobals({
-      cluster: [['"ls" lists all clusters. For one, use "status".']],
-      timeout: [OWN_TIME_LIMITS],
-    }),
-  };
+  static override flags = ignoredGlobals({
+    cluster: [['"ls" lists all clusters. For one, use "status".']],
+    timeout: [OWN_TIME_LIMITS],
+  });
 
   async run(): Promise<{ clusters: readonly ListedCluster[] }> {
     await this.parse(Ls);

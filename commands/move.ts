@@ -6,7 +6,7 @@ import { clusterChanged } from '../src/cluster/api/clusters.js';
 import { runMove } from '../src/cluster/transfer/move/run-move.js';
 import { BaseCommand } from '../src/ui/cli/base-command.js';
 import { EXIT_REFUSED } from '../src/ui/cli/error-report.js';
-import { ignored, ignoredGlobals, without } from '../src/ui/cli/flags/ignored-flags.js';
+import { ignoredGlobals, yesFlag } from '../src/ui/cli/flags/ignored-flags.js';
 import { fileFlag } from '../src/ui/cli/flags/value-flags.js';
 import { literalRemark } from '../src/ui/cli/keys/literal-pattern.js';
 import { moveSides, sideFlag } from '../src/ui/cli/move/move-sides.js';
@@ -70,10 +70,7 @@ Either side may be a URL of Redis 7 or later, or of any node of a Redis Cluster:
       dependsOn: ['key'],
     }),
     key: fileFlag({ description: 'The key of your certificate.', helpValue: 'FILE', dependsOn: ['cert'] }),
-    yes: ignored(boolean({ char: 'y', description: 'Skip the confirmation.' }), [
-      'without --wipe, there is nothing to confirm.',
-      without('wipe'),
-    ]),
+    yes: yesFlag('wipe'),
   };
 
   async run(): Promise<unknown> {

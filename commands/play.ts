@@ -30,7 +30,7 @@ Exits with code 1 if an invariant or an expectation is broken. docs/SCENARIOS.md
   static override flags = {
     ...WITHOUT_CLUSTER,
     bug: planFlags.bug,
-    text: ignored(boolean({ description: 'Print a transcript on a terminal too.' }), UNDER_JSON),
+    text: boolean({ description: 'Print a transcript on a terminal too.', ...ignored(UNDER_JSON) }),
     html: fileFlag({
       description: 'Save the steps as one web page for a projector, instead of showing them.',
       helpValue: 'FILE',

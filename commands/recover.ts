@@ -1,9 +1,9 @@
 /** `conclave recover`. */
-import { boolean } from '@oclif/core/flags';
 import { controlOf } from '../src/cluster/api/backend.js';
 import type { ClusterStatus } from '../src/cluster/api/status.js';
 import { BaseCommand } from '../src/ui/cli/base-command.js';
 import { lossText, nextStepText } from '../src/ui/cli/clusters/recovery-text.js';
+import { yesFlag } from '../src/ui/cli/flags/ignored-flags.js';
 import { nodeFlag } from '../src/ui/cli/flags/value-flags.js';
 import { confirm } from '../src/ui/terminal/confirm.js';
 
@@ -25,7 +25,7 @@ Refused while the cluster and each of its shards has a majority, or could have o
       description: 'Node whose data to continue with, such as n2 (default: the one with the newest data).',
       helpValue: 'NODE',
     }),
-    yes: boolean({ char: 'y', description: 'Skip the confirmation.' }),
+    yes: yesFlag(),
   };
 
   async run(): Promise<ClusterStatus> {

@@ -1,11 +1,11 @@
 /** `conclave reset`. */
 
-import { boolean } from '@oclif/core/flags';
 import { listed } from '../src/base/text/count.js';
 import { toPrintableText } from '../src/base/text/printable.js';
 import { runReset } from '../src/cluster/transfer/data/run-import.js';
 import { DataCommand, skipInvalidFlag } from '../src/ui/cli/backup/data-command.js';
 import { settingFlag } from '../src/ui/cli/clusters/setting-flags.js';
+import { yesFlag } from '../src/ui/cli/flags/ignored-flags.js';
 import { confirm } from '../src/ui/terminal/confirm.js';
 
 export default class Reset extends DataCommand {
@@ -26,7 +26,7 @@ In the REPL, "reset" is Redis's RESET, which resets only the connection.`;
   static override flags = {
     data: settingFlag('data', 'up', 'File to load instead of the usual ones. Can be repeated.'),
     ...skipInvalidFlag,
-    yes: boolean({ char: 'y', description: 'Skip the confirmation.' }),
+    yes: yesFlag(),
   };
 
   async run(): Promise<unknown> {

@@ -1,7 +1,7 @@
 /** `conclave run`. */
 
 import { inheritedDescriptors } from '../src/base/process/proc-files.js';
-import { checkCommand, ProgramError } from '../src/base/process/run-program.js';
+import { checkCommand } from '../src/base/process/run-program.js';
 import { BaseCommand } from '../src/ui/cli/base-command.js';
 import { checkRunExploreFlags, runExploreFlags } from '../src/ui/cli/explore/explore-flags.js';
 import { ignoredGlobals, without } from '../src/ui/cli/flags/ignored-flags.js';
@@ -75,14 +75,8 @@ Exits with the code of the command, with 128 plus the number of the signal that 
       endpoint: schedules !== null || isExploring,
       standalone: isExploring,
     });
-    const setup = {
-      context,
-      command: args.command,
-      stdio,
-      cluster,
-      faults: flags.fault ?? [],
-      timeoutMs: this.timeoutMs(flags),
-    };
+    const timeoutMs = this.timeoutMs(flags);
+    const setup = { context, command: args.command, stdio, cluster, faults: flags.fault ?? [], timeoutMs };
     if (isExploring) {
       const { exploreWhole } = await import('../src/ui/cli/explore/run-explore.js');
       context.setExitCode(await exploreWhole(setup, flags, this.jsonEnabled()));
@@ -91,10 +85,5 @@ Exits with the code of the command, with 128 plus the number of the signal that 
       for (const text of [...strikes, ...losses]) context.writeMessage(`${text}\n`);
       context.setExitCode(exitCode);
     } else context.setExitCode(await new ChaosRuns(setup, flags).run(schedules));
-  }
-
-  override async catch(error: Error): Promise<void> {
-    await super.catch(error);
-    if (error instanceof ProgramError) this.context.setExitCode(error.exitCode);
   }
 }

@@ -1,7 +1,7 @@
 /** `conclave sim`. */
 import { BaseCommand } from '../src/ui/cli/base-command.js';
 import { EXIT_REFUSED } from '../src/ui/cli/error-report.js';
-import { ignoredGlobals, NO_CLUSTER } from '../src/ui/cli/flags/ignored-flags.js';
+import { SIMULATED } from '../src/ui/cli/flags/ignored-flags.js';
 import { seedAndBug } from '../src/ui/cli/sim/bugs-text.js';
 import { formatVerdict, formatViolation, reportOf, type SimReport } from '../src/ui/cli/sim/campaign-text.js';
 import { planFlags, readPlanFlags } from '../src/ui/cli/sim/plan-flags.js';
@@ -24,7 +24,7 @@ Stops at the first violation and exits with code 1.`;
   ];
 
   static override flags = {
-    ...ignoredGlobals({ cluster: [NO_CLUSTER], timeout: [['the length of a run is --time.']] }),
+    ...SIMULATED,
     ...seedFlags,
     ...planFlags,
   };

@@ -1,7 +1,7 @@
 /** `conclave torture`. */
 import { BaseCommand } from '../src/ui/cli/base-command.js';
 import { readTextFile } from '../src/ui/cli/faults/text-file.js';
-import { ignoredGlobals, without } from '../src/ui/cli/flags/ignored-flags.js';
+import { ignoredGlobals, UNTIL_TIME, without } from '../src/ui/cli/flags/ignored-flags.js';
 import { planOf, tortureFlags } from '../src/ui/cli/torture/plan-flags.js';
 
 export default class Torture extends BaseCommand {
@@ -24,7 +24,7 @@ Exits with code 0 if the cluster kept its promises, with 1 if it did not, and wi
   static override flags = {
     ...ignoredGlobals({
       cluster: [['without --existing, "torture" starts a temporary cluster.', without('existing')]],
-      timeout: [['the length of a run is --time.']],
+      timeout: [UNTIL_TIME],
     }),
     ...tortureFlags,
   };

@@ -26,10 +26,10 @@ An arrow that ends in "✗" was lost; one that ends in "?" went to a node that r
 
   static override flags = {
     ...atFlag,
-    list: ignored(
-      boolean({ description: 'List the messages with all their fields instead of drawing a diagram.' }),
-      UNDER_JSON,
-    ),
+    list: boolean({
+      description: 'List the messages with all their fields instead of drawing a diagram.',
+      ...ignored(UNDER_JSON),
+    }),
     svg: fileFlag({ description: 'Also save the diagram to this file as SVG.', helpValue: 'FILE' }),
   };
 

@@ -38,13 +38,15 @@ Nodes that cannot start are reported, and the others keep running. Exits with co
     'dry-run': boolean({
       description: 'Print what would be done, and change nothing. Ports and files of data are not checked.',
     }),
-    wait: ignored(
-      boolean({ allowNo: true, default: true, description: 'Wait until the cluster is ready.' }),
-      [
+    wait: boolean({
+      allowNo: true,
+      default: true,
+      description: 'Wait until the cluster is ready.',
+      ...ignored([
         'loading --data needs a cluster that is ready.',
         (line) => line.flags.wait === false && withAny('data')(line) && awaitsData(line),
-      ],
-    ),
+      ]),
+    }),
     rollback: boolean({ allowNo: true, default: true, description: 'Undo everything on failure.' }),
   };
 

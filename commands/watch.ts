@@ -2,7 +2,6 @@
 
 import { string } from '@oclif/core/args';
 import { boolean, string as stringFlag } from '@oclif/core/flags';
-import { ProgramError } from '../src/base/process/run-program.js';
 import { Supervisor } from '../src/base/process/supervisor.js';
 import { formatJson } from '../src/base/text/printable.js';
 import type { KeyChange, WatchState } from '../src/cluster/api/changes.js';
@@ -91,11 +90,6 @@ Exits with code 0 after --count changes, with 1 if the next changes are no longe
   /** An error is one line, too. */
   override logJson(json: unknown): void {
     this.context.write(`${formatJson(json)}\n`);
-  }
-
-  override async catch(error: Error): Promise<void> {
-    await super.catch(error);
-    if (error instanceof ProgramError) this.context.setExitCode(error.exitCode);
   }
 
   private show(change: KeyChange): void {

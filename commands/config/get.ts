@@ -2,7 +2,7 @@
 import { string } from '@oclif/core/args';
 import { visible } from '../../src/base/text/printable.js';
 import { BaseCommand } from '../../src/ui/cli/base-command.js';
-import { ignoredGlobals, NO_CLUSTER } from '../../src/ui/cli/flags/ignored-flags.js';
+import { SHOWING_SETTINGS } from '../../src/ui/cli/flags/ignored-flags.js';
 import { type ListedSetting, settingsWithin } from '../../src/ui/cli/project/wanted-cluster.js';
 
 export default class ConfigGet extends BaseCommand {
@@ -18,12 +18,7 @@ export default class ConfigGet extends BaseCommand {
     }),
   };
 
-  static override flags = {
-    ...ignoredGlobals({
-      cluster: [['all clusters share the settings.', ({ clusters }) => clusters().settings.project === null]],
-      timeout: [NO_CLUSTER],
-    }),
-  };
+  static override flags = SHOWING_SETTINGS;
 
   protected override isHarmless = true;
 

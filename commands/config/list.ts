@@ -3,7 +3,7 @@
 import { visible } from '../../src/base/text/printable.js';
 import { formatTable } from '../../src/base/text/table.js';
 import { BaseCommand } from '../../src/ui/cli/base-command.js';
-import { ignoredGlobals, NO_CLUSTER } from '../../src/ui/cli/flags/ignored-flags.js';
+import { SHOWING_SETTINGS } from '../../src/ui/cli/flags/ignored-flags.js';
 import { type ListedSetting, settingsWithin } from '../../src/ui/cli/project/wanted-cluster.js';
 
 export default class ConfigList extends BaseCommand {
@@ -12,12 +12,7 @@ export default class ConfigList extends BaseCommand {
     'Most settings are the default for the flag of the same name. Flags override environment variables such as CONCLAVE_CLUSTER, which override the conclave.config.json of a project, which overrides your settings.';
   static override examples = ['<%= config.bin %> config list'];
 
-  static override flags = {
-    ...ignoredGlobals({
-      cluster: [['all clusters share the settings.', ({ clusters }) => clusters().settings.project === null]],
-      timeout: [NO_CLUSTER],
-    }),
-  };
+  static override flags = SHOWING_SETTINGS;
 
   protected override isHarmless = true;
 

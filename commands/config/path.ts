@@ -1,6 +1,6 @@
 /** `conclave config path`. */
 import { BaseCommand } from '../../src/ui/cli/base-command.js';
-import { ignoredGlobals, NO_CLUSTER } from '../../src/ui/cli/flags/ignored-flags.js';
+import { CHANGING_SETTINGS } from '../../src/ui/cli/flags/ignored-flags.js';
 
 export default class ConfigPath extends BaseCommand {
   static override summary = 'Print the path of the settings file.';
@@ -8,9 +8,7 @@ export default class ConfigPath extends BaseCommand {
     'The file is in the folder that holds all data of conclave. To move that folder, set CONCLAVE_HOME.';
   static override examples = ['<%= config.bin %> config path'];
 
-  static override flags = {
-    ...ignoredGlobals({ cluster: [['all clusters share the settings.']], timeout: [NO_CLUSTER] }),
-  };
+  static override flags = CHANGING_SETTINGS;
 
   async run(): Promise<{ settings: string; home: string }> {
     await this.parse(ConfigPath);

@@ -1,7 +1,7 @@
 /** `conclave config set`. */
 import { string } from '@oclif/core/args';
 import { BaseCommand } from '../../src/ui/cli/base-command.js';
-import { ignoredGlobals, NO_CLUSTER } from '../../src/ui/cli/flags/ignored-flags.js';
+import { CHANGING_SETTINGS } from '../../src/ui/cli/flags/ignored-flags.js';
 
 export default class ConfigSet extends BaseCommand {
   static override summary = 'Change a setting.';
@@ -20,9 +20,7 @@ export default class ConfigSet extends BaseCommand {
     value: string({ required: true, ignoreStdin: true, description: 'New value.' }),
   };
 
-  static override flags = {
-    ...ignoredGlobals({ cluster: [['all clusters share the settings.']], timeout: [NO_CLUSTER] }),
-  };
+  static override flags = CHANGING_SETTINGS;
 
   async run(): Promise<{ name: string; value: string | number }> {
     const { args } = await this.parse(ConfigSet);

@@ -8,7 +8,7 @@ import { formatSchedule } from '../../src/cluster/schedule/schedule.js';
 import { BaseCommand } from '../../src/ui/cli/base-command.js';
 import { drawSeed, kindsFlag, likeFlag, seedFlag } from '../../src/ui/cli/faults/draw-flags.js';
 import { runScheduleFor } from '../../src/ui/cli/faults/run-schedule-command.js';
-import { ignoredGlobals } from '../../src/ui/cli/flags/ignored-flags.js';
+import { ignoredGlobals, UNTIL_TIME } from '../../src/ui/cli/flags/ignored-flags.js';
 import { durationFlag } from '../../src/ui/cli/flags/value-flags.js';
 
 export default class FaultChaos extends BaseCommand {
@@ -23,7 +23,7 @@ export default class FaultChaos extends BaseCommand {
   ];
 
   static override flags = {
-    ...ignoredGlobals({ timeout: [['the length of a run is --time.']] }),
+    ...ignoredGlobals({ timeout: [UNTIL_TIME] }),
     seed: seedFlag,
     time: durationFlag({
       default: 60_000,

@@ -24,11 +24,9 @@ export default class FaultHeal extends BaseCommand {
     }),
   };
 
-  static override flags = {
-    ...ignoredGlobals({
-      timeout: [['it limits only the search for a node, such as the leader.', without('nodes', 'faults')]],
-    }),
-  };
+  static override flags = ignoredGlobals({
+    timeout: [['it limits only the search for a node, such as the leader.', without('nodes', 'faults')]],
+  });
 
   async run(): Promise<{ readonly cluster: string; readonly healed: readonly ClusterFault[] }> {
     const { args, flags } = await this.parse(FaultHeal);

@@ -11,7 +11,7 @@ export default class FaultList extends BaseCommand {
     'Includes the faults of nodes that are down, which they will have once they start. A fault for single commands shows how often it has struck.';
   static override examples = ['<%= config.bin %> fault list', '<%= config.bin %> fault list --json'];
 
-  static override flags = { ...ignoredGlobals({ timeout: [OWN_TIME_LIMITS] }) };
+  static override flags = ignoredGlobals({ timeout: [OWN_TIME_LIMITS] });
 
   protected override isHarmless = true;
 

@@ -30,7 +30,7 @@ The whole file is checked before anything happens. Ctrl-C ends all faults of the
     }),
   };
 
-  static override flags = { ...ignoredGlobals({ timeout: [OWN_TIME_LIMITS] }) };
+  static override flags = ignoredGlobals({ timeout: [OWN_TIME_LIMITS] });
 
   async run(): Promise<ScheduleOutcome> {
     const { args, flags } = await this.parse(FaultSchedule);

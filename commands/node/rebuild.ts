@@ -1,8 +1,8 @@
 /** `conclave node rebuild`. */
 import { string } from '@oclif/core/args';
-import { boolean } from '@oclif/core/flags';
 import { controlOf } from '../../src/cluster/api/backend.js';
 import { BaseCommand } from '../../src/ui/cli/base-command.js';
+import { yesFlag } from '../../src/ui/cli/flags/ignored-flags.js';
 import { confirm } from '../../src/ui/terminal/confirm.js';
 
 export default class NodeRebuild extends BaseCommand {
@@ -25,7 +25,7 @@ Requires a leader and a majority of all nodes without this one. With shards, eac
   };
 
   static override flags = {
-    yes: boolean({ char: 'y', description: 'Skip the confirmation.' }),
+    yes: yesFlag(),
   };
 
   async run(): Promise<unknown> {

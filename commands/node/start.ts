@@ -4,7 +4,7 @@ import { boolean } from '@oclif/core/flags';
 import { controlOf } from '../../src/cluster/api/backend.js';
 import type { GlobalFlags } from '../../src/ui/cli/base-command.js';
 import { NodeActionCommand, type NodeActionOutput } from '../../src/ui/cli/clusters/node-action-command.js';
-import { ignored, without } from '../../src/ui/cli/flags/ignored-flags.js';
+import { yesFlag } from '../../src/ui/cli/flags/ignored-flags.js';
 import { confirm } from '../../src/ui/terminal/confirm.js';
 
 export default class NodeStart extends NodeActionCommand {
@@ -23,10 +23,7 @@ A node that may have lost the end of its log cannot vote until the others have r
     'accept-loss': boolean({
       description: 'Start even if the end of a log may be lost.',
     }),
-    yes: ignored(boolean({ char: 'y', description: 'Skip the confirmation.' }), [
-      'without --accept-loss, there is nothing to confirm.',
-      without('accept-loss'),
-    ]),
+    yes: yesFlag('accept-loss'),
   };
 
   protected readonly action = 'start';

@@ -45,28 +45,24 @@ With -, reads keys from standard input, one per line, and prints one line for ea
   static override flags = {
     ...ringGlobalFlags,
     ...ringFlags,
-    raw: ignored(
-      boolean({
-        description:
-          'With -, hash the exact bytes of each line, including spaces, a carriage return and empty lines.',
-      }),
-      ['it applies only to keys from standard input.', (line) => !readsInput(line)],
-    ),
-    replicas: ignored(
-      wholeFlag(1)({
-        char: 'r',
-        default: 3,
-        description: 'Length of the preference list, at most the number of nodes.',
-        helpValue: 'COUNT',
-      }),
-      [
+    raw: boolean({
+      description:
+        'With -, hash the exact bytes of each line, including spaces, a carriage return and empty lines.',
+      ...ignored(['it applies only to keys from standard input.', (line) => !readsInput(line)]),
+    }),
+    replicas: wholeFlag(1)({
+      char: 'r',
+      default: 3,
+      description: 'Length of the preference list, at most the number of nodes.',
+      helpValue: 'COUNT',
+      ...ignored([
         'the table shows all replicas that a shard has.',
         (line) =>
           without('nodes', 'hash', 'virtual-nodes', 'json')(line) &&
           !readsInput(line) &&
           Boolean(clusterOf(line)?.sharding),
-      ],
-    ),
+      ]),
+    }),
   };
 
   private hasSeenHashTag = false;

@@ -3,7 +3,7 @@ import { constants } from 'node:os';
 import { boolean } from '@oclif/core/flags';
 import { BaseCommand } from '../../src/ui/cli/base-command.js';
 import { EXIT_REFUSED } from '../../src/ui/cli/error-report.js';
-import { ignored, ignoredGlobals, NO_CLUSTER, UNDER_JSON } from '../../src/ui/cli/flags/ignored-flags.js';
+import { ignored, SIMULATED, UNDER_JSON } from '../../src/ui/cli/flags/ignored-flags.js';
 import { fileFlag } from '../../src/ui/cli/flags/value-flags.js';
 import { planFlags, seedArgument } from '../../src/ui/cli/sim/plan-flags.js';
 import { momentFlag, speedFlag } from '../../src/ui/cli/sim/replay-flags.js';
@@ -34,7 +34,7 @@ Exits with code 1 if the run violates an invariant.`;
   };
 
   static override flags = {
-    ...ignoredGlobals({ cluster: [NO_CLUSTER], timeout: [['the length of a run is --time.']] }),
+    ...SIMULATED,
     plan: fileFlag({
       description: 'Plan file written by "conclave sim shrink --output FILE".',
       helpValue: 'FILE',
@@ -46,7 +46,7 @@ Exits with code 1 if the run violates an invariant.`;
       helpValue: 'TIME',
     }),
     to: momentFlag({ description: 'Stop at this virtual time.', helpValue: 'TIME' }),
-    text: ignored(boolean({ description: 'Print the run as text on a terminal too.' }), UNDER_JSON),
+    text: boolean({ description: 'Print the run as text on a terminal too.', ...ignored(UNDER_JSON) }),
     all: boolean({
       char: 'a',
       description: 'Include heartbeats, repeated messages and minor events.',

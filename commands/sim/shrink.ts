@@ -1,6 +1,6 @@
 /** `conclave sim shrink`. */
 import { BaseCommand } from '../../src/ui/cli/base-command.js';
-import { ignoredGlobals, NO_CLUSTER } from '../../src/ui/cli/flags/ignored-flags.js';
+import { SIMULATED } from '../../src/ui/cli/flags/ignored-flags.js';
 import { fileFlag } from '../../src/ui/cli/flags/value-flags.js';
 import { seedAndBug } from '../../src/ui/cli/sim/bugs-text.js';
 import { planFlags, readPlanFlags, seedArgument } from '../../src/ui/cli/sim/plan-flags.js';
@@ -22,7 +22,7 @@ Exits with code 1 if the seed does not violate an invariant.`;
   };
 
   static override flags = {
-    ...ignoredGlobals({ cluster: [NO_CLUSTER], timeout: [['the length of a run is --time.']] }),
+    ...SIMULATED,
     ...planFlags,
     output: fileFlag({
       char: 'o',

@@ -123,3 +123,12 @@ export function withFileErrors<T>(path: string, operation: () => T): T {
 export function errorMessage(error: unknown): string {
   return error instanceof Error ? error.message : String(error);
 }
+
+/** For a look at something that may be gone or closed to this user. Undefined if `look` throws. */
+export function attempt<Result>(look: () => Result): Result | undefined {
+  try {
+    return look();
+  } catch {
+    return undefined;
+  }
+}

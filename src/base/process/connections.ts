@@ -1,6 +1,7 @@
 /** Finds the processes that have a TCP connection to a port. */
 import { execFile } from 'node:child_process';
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
+import { attempt } from '../errors/user-error.js';
 
 const ESTABLISHED = '01';
 
@@ -42,13 +43,4 @@ function clientsInLsof(listing: string, ports: readonly number[]): readonly numb
     const remote = [...part.matchAll(/^n.*->.*:(\d+)$/gm)];
     return remote.some(([, port]) => ports.includes(Number(port))) ? Number.parseInt(part, 10) : [];
   });
-}
-
-/** A process or a descriptor can end at any moment. */
-function attempt<Result>(read: () => Result): Result | undefined {
-  try {
-    return read();
-  } catch {
-    return undefined;
-  }
 }

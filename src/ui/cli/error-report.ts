@@ -34,7 +34,9 @@ export function describeError(error: unknown, words: readonly string[] = []): Er
 
 function reportOf(error: unknown): ErrorReport {
   if (error instanceof UserError) {
-    const exitCode = error.kind === 'usage' ? EXIT_USAGE : EXIT_REFUSED;
+    // The failure of a user's program has an exit code of its own.
+    const { exitCode = error.kind === 'usage' ? EXIT_USAGE : EXIT_REFUSED }: { exitCode?: number } =
+      Object(error);
     const failed = error instanceof NodesFailedError ? error.failed : undefined;
     return { code: error.code, message: error.message, hint: error.hint, exitCode, failed };
   }

@@ -1,6 +1,6 @@
 /** Stops node processes: with SIGTERM first, then with SIGKILL, and always within a time limit. */
 
-import { UserError } from '../../../base/errors/user-error.js';
+import { attempt, UserError } from '../../../base/errors/user-error.js';
 import {
   isEnding,
   maySignal,
@@ -162,11 +162,7 @@ export async function processesBeforeStart(
  * enough.
  */
 export function readIfAllowed(home: Home, cluster: string, node: string): RecordedProcess | null {
-  try {
-    return readNodeProcess(home, cluster, node);
-  } catch {
-    return null;
-  }
+  return attempt(() => readNodeProcess(home, cluster, node)) ?? null;
 }
 
 function onFileFirst(

@@ -7,7 +7,7 @@ import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import * as v from 'valibot';
 import { closest } from '../../../base/errors/did-you-mean.js';
-import { explainReadError, systemErrorCode, UserError } from '../../../base/errors/user-error.js';
+import { attempt, explainReadError, systemErrorCode, UserError } from '../../../base/errors/user-error.js';
 import { parseJson } from '../../../base/input/json-file.js';
 import { readBounded } from '../../../base/input/read-failure.js';
 import { decodeText } from '../../../base/input/text-encoding.js';
@@ -182,13 +182,9 @@ export function readClusterRecord(home: Home, name: string): ClusterRecord | nul
 }
 
 function nameOfCluster(home: Home, clusterId: string): string | undefined {
-  return listClusterNames(home).find((name) => {
-    try {
-      return Object(readJsonFile(home.recordFile(name))).clusterId === clusterId;
-    } catch {
-      return false;
-    }
-  });
+  const idOf = (name: string): unknown =>
+    attempt(() => Object(readJsonFile(home.recordFile(name))).clusterId);
+  return listClusterNames(home).find((name) => idOf(name) === clusterId);
 }
 
 /**
@@ -320,14 +316,7 @@ export function isRecord(value: unknown): value is ClusterRecord {
 
 /** Every cluster whose file can be read; damaged files are reported separately. */
 export function readableRecords(home: Home): readonly ClusterRecord[] {
-  return listClusterNames(home).flatMap((name) => {
-    try {
-      const record = readClusterRecord(home, name);
-      return record === null ? [] : [record];
-    } catch {
-      return [];
-    }
-  });
+  return listClusterNames(home).flatMap((name) => attempt(() => readClusterRecord(home, name)) ?? []);
 }
 
 /** An absolute path. Ephemeral clusters keep their data in a separate place. */

@@ -2,7 +2,7 @@
 
 import { isIP } from 'node:net';
 import { join } from 'node:path';
-import { UserError, withFileErrors } from '../../../base/errors/user-error.js';
+import { attempt, UserError, withFileErrors } from '../../../base/errors/user-error.js';
 import { ALL_ADDRESSES, ALL_IPV4_ADDRESSES } from '../../../base/system/bind-address.js';
 import { makeFolder } from '../../../base/system/make-folder.js';
 import { PORT_MAX, PORT_MIN } from '../../../contracts/settings/cluster-settings.js';
@@ -76,11 +76,7 @@ export function readEndpoint(home: Home, cluster: string): EndpointSettings | nu
 
 /** Like `readEndpoint`, for work that a damaged file must not stop; `doctor` reports that. */
 export function knownEndpoint(home: Home, cluster: string): EndpointSettings | null {
-  try {
-    return readEndpoint(home, cluster);
-  } catch {
-    return null;
-  }
+  return attempt(() => readEndpoint(home, cluster)) ?? null;
 }
 
 /** Earlier releases would ignore `standalone`, and show a cluster to clients that cannot use one. They would also ignore `bind`. */

@@ -2,6 +2,7 @@
 import { createHash } from 'node:crypto';
 import { existsSync, lstatSync, readFileSync, realpathSync, type Stats, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
+import { attempt } from '../../../base/errors/user-error.js';
 import { PROJECT_FILE, type Settings } from '../../api/settings.js';
 import type { Home } from '../registry/home.js';
 
@@ -10,7 +11,7 @@ const HASH_LENGTH = 8;
 
 /**
  * The nearest folder with the file decides, even if the file belongs to another user, and so does one that has a cluster but has lost its
- * file. A project further up is not the one that was meant.
+ * file. A project further up is not the one that was meant. Folders that are deleted or closed to this user, as after sudo, are passed over.
  */
 export function findProject(start: string, home: Home): Pick<Settings, 'project' | 'unusableProject'> {
   for (const folder of foldersUpFrom(attempt(() => realpathSync.native(start)))) {
@@ -63,13 +64,4 @@ export function clusterNameOf(folder: string): string {
 
 function isForeign(stats: Stats | undefined): boolean {
   return stats !== undefined && stats.uid !== process.geteuid?.();
-}
-
-/** Commands must also work in a folder that is deleted or closed to this user, as after sudo. A broken link fails when it is read. */
-function attempt<Result>(look: () => Result): Result | undefined {
-  try {
-    return look();
-  } catch {
-    return undefined;
-  }
 }

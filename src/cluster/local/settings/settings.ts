@@ -2,7 +2,7 @@
 
 import { resolve } from 'node:path';
 import { findChoice, meantField, parseChoice, suggest } from '../../../base/errors/did-you-mean.js';
-import { UserError, usageError } from '../../../base/errors/user-error.js';
+import { attempt, UserError, usageError } from '../../../base/errors/user-error.js';
 import { readFrom } from '../../../base/errors/wrong-value.js';
 import { alternatives } from '../../../base/text/count.js';
 import { parseDuration, parseWhole } from '../../../base/text/duration.js';
@@ -147,12 +147,7 @@ function parseStored(name: SettingName, value: unknown): SettingValues[SettingNa
 }
 
 function isValid(name: SettingName, value: unknown): boolean {
-  try {
-    parseStored(name, value);
-    return true;
-  } catch {
-    return false;
-  }
+  return attempt(() => parseStored(name, value)) !== undefined;
 }
 
 /** The fields without validation, so that an invalid one can be replaced. Throws like `readSettings` for a bad file. */

@@ -19,8 +19,8 @@ import { describeSharding, shardingOf } from '../../api/sharding.js';
 import { type ClusterRecord, removalCommand } from '../registry/cluster-record.js';
 import { endpointAfter } from '../registry/endpoint-file.js';
 import { appliesAtRestart, differingAspects, reasonFor, remedyFor } from './differences.js';
-import { type Existing, editsSinceStart, type Observed, unappliedKeys } from './project-edits.js';
-import { changedShape, newShape, type Shape, shapeOf } from './shape.js';
+import { type Existing, editsSinceStart, unappliedKeys } from './project-edits.js';
+import { changedShape, newShape, type Observed, type Shape, shapeOf } from './shape.js';
 
 export interface StartPlan extends Pick<UpPlan, 'refused' | 'unapplied'> {
   /** The settings of the cluster once it runs. */

@@ -5,21 +5,8 @@ import { CLUSTER_SETTINGS, type ClusterSettingName } from '../../../contracts/se
 import { clusterOption, type Difference, type UpRequest } from '../../api/clusters.js';
 import { asksForEndpoint, type EndpointChoice } from '../../api/endpoint.js';
 import type { ClusterRecord } from '../registry/cluster-record.js';
-import type { EndpointSettings } from '../registry/endpoint-file.js';
 import { appliesAtRestart, differingAspects, reasonFor, rebuildRemedy, remedyFor } from './differences.js';
-import { changedShape, newShape, shapeOf } from './shape.js';
-
-/** What a start finds. */
-export interface Observed {
-  /** Null if the cluster does not exist. */
-  readonly record: ClusterRecord | null;
-  readonly endpoint: EndpointSettings | null;
-  readonly isEndpointRunning: boolean;
-  /** The nodes that the cluster needs and that have no process. */
-  readonly down: readonly string[];
-  /** All nodes are down. */
-  readonly isStopped: boolean;
-}
+import { changedShape, newShape, type Observed, shapeOf } from './shape.js';
 
 export type Existing = Observed & { readonly record: ClusterRecord };
 

@@ -1,4 +1,4 @@
-/** The settings of a cluster with all defaults filled in, so that the wanted cluster can be compared with the one that exists. */
+/** The two things that a start compares: the cluster that it finds, and the wanted one with all defaults filled in. */
 import type { EngineName } from '../../../contracts/report/engines.js';
 import {
   CLUSTER_SETTINGS,
@@ -9,7 +9,20 @@ import {
 import { DEFAULT_REPLICAS, type Sharding } from '../../../contracts/shards/slots.js';
 import type { UpRequest } from '../../api/clusters.js';
 import { type ClusterRecord, settledMembersOf } from '../registry/cluster-record.js';
+import type { EndpointSettings } from '../registry/endpoint-file.js';
 import { chooseTiming, type Timing } from './election-timing.js';
+
+/** What a start finds. */
+export interface Observed {
+  /** Null if the cluster does not exist. */
+  readonly record: ClusterRecord | null;
+  readonly endpoint: EndpointSettings | null;
+  readonly isEndpointRunning: boolean;
+  /** The nodes that the cluster needs and that have no process. */
+  readonly down: readonly string[];
+  /** All nodes are down. */
+  readonly isStopped: boolean;
+}
 
 export interface Shape extends Timing, StoredSettings {
   readonly nodes: number;

@@ -48,7 +48,7 @@ import {
 import { type StartContext, withInitialData } from './initial-data.js';
 import { newRecord } from './new-cluster.js';
 import { describePlan, planStart, type StartPlan } from './plan.js';
-import type { Observed } from './project-edits.js';
+import type { Observed } from './shape.js';
 
 export type StartedCluster = Omit<UpResult, 'ephemeral'> & RunningNodes;
 
@@ -80,46 +80,31 @@ export async function startLocked(
   options: UpOptions,
 ): Promise<StartedCluster> {
   const { home } = context;
-  const observed = await observe(home, request.name);
+  const { name, purpose } = request;
+  const observed = await observe(home, name);
   const plan = planStart(withDefaultPassword(request, observed), observed);
   requireNoRefusal(plan);
-  await checkEndpointPlace(home, request.name, plan.endpoint);
+  await checkEndpointPlace(home, name, plan.endpoint);
   return withInitialData(context, request, plan, options, async (load) => {
     const isNew = observed.record === null;
-    const planned = await recordOf(
-      home,
-      { ...request, ...(load && { operation: load.operation }) },
-      observed,
-      plan,
-    );
-    const nodesOptions = {
-      ...options,
-      wait: request.wait || load !== null,
-      endpointPort: plan.endpoint.port,
-    };
+    const planned = await recordOf(home, { ...request, ...load }, observed, plan);
+    const waiting = { ...options, wait: request.wait || load !== null, endpointPort: plan.endpoint.port };
     let nodes: RunningNodes | undefined;
     try {
       nodes = isNew
-        ? await startBesideEndpoint(context, planned, plan, nodesOptions)
-        : await startMissingNodes(context, planned, plan.nodes, nodesOptions);
-      const loaded = load === null ? nodes.record : await load.run(nodes.record);
-      const status = load === null ? nodes.status : await clusterStatus(home, loaded);
+        ? await startBesideEndpoint(context, planned, plan, waiting)
+        : await startMissingNodes(context, planned, plan.nodes, waiting);
+      const status = load === null ? nodes.status : await clusterStatus(home, await load.run(nodes.record));
       if (plan.endpoint.standalone) requireUpgraded(status);
       // A command on data needs no endpoint, so it also runs if another checkout has taken the port.
-      if (request.purpose === 'wake') await tryStartEndpoint(home, request.name);
-      const endpoint =
-        request.purpose === 'wake' ? null : await changeEndpoint(home, loaded, plan.endpoint, isNew);
+      const endpoint = await (purpose === 'wake'
+        ? tryStartEndpoint(home, name)
+        : changeEndpoint(home, nodes.record, plan.endpoint, isNew));
       const record = saveOutcome(home, request, planned);
       return {
         ...nodes,
         record,
-        outcome: isNew
-          ? 'created'
-          : observed.isStopped
-            ? 'restarted'
-            : plan.nodes.length > 0
-              ? 'completed'
-              : 'already running',
+        outcome: outcomeOf(observed),
         status: withUnfinished(home, record, withEndpoint(status, endpoint?.status ?? null)),
         endpointChange: endpoint?.change,
         loaded: plan.data ?? undefined,
@@ -130,11 +115,16 @@ export async function startLocked(
       // Nodes that have failed have exited on their own, and the others are sound.
       const keepsNodes = !isNew && (nodes !== undefined || error instanceof NodesFailedError);
       if (!request.rollback || keepsNodes) throw error;
-      await stopNodes(home, request.name, isNew ? [ENDPOINT, ...plan.nodes] : plan.nodes, ROLLBACK_GRACE_MS);
-      if (isNew) removeCluster(home, request.name);
+      await stopNodes(home, name, isNew ? [ENDPOINT, ...plan.nodes] : plan.nodes, ROLLBACK_GRACE_MS);
+      if (isNew) removeCluster(home, name);
       throw isNew && error instanceof NodeEndedError ? error.afterRollback() : error;
     }
   });
+}
+
+function outcomeOf({ down, isStopped, record }: Observed): UpResult['outcome'] {
+  if (record === null) return 'created';
+  return isStopped ? 'restarted' : down.length > 0 ? 'completed' : 'already running';
 }
 
 /** See `Clusters.plan`. */
@@ -150,13 +140,8 @@ async function observe(home: Home, name: string): Promise<Observed> {
   const isRunning = (id: string): boolean => (processes?.get(id) ?? []).length > 0;
   const down = ids.filter((id) => !isRunning(id));
   const endpoint = knownEndpoint(home, name);
-  return {
-    record,
-    endpoint,
-    isEndpointRunning: isRunning(ENDPOINT),
-    down,
-    isStopped: down.length === ids.length,
-  };
+  const isStopped = down.length === ids.length;
+  return { record, endpoint, isEndpointRunning: isRunning(ENDPOINT), down, isStopped };
 }
 
 /** The file may be a pipe, so it is read only if a new cluster needs it. */

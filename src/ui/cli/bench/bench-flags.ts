@@ -95,21 +95,19 @@ export const benchFlags = {
     description: 'Send this many requests a second, whether or not earlier ones were answered.',
     helpValue: 'COUNT',
   }),
-  at: ignored(
-    option({
-      options: ['leader', 'any'],
-      default: 'leader',
-      description:
-        'Send to the leader (with shards: that of each key), or spread the clients over all nodes. Without a leader: any.',
-    })(),
-    [
+  at: option({
+    options: ['leader', 'any'],
+    default: 'leader',
+    description:
+      'Send to the leader (with shards: that of each key), or spread the clients over all nodes. Without a leader: any.',
+    ...ignored([
       'this cluster has no leader, so the clients use all nodes.',
       (line) =>
         line.flags.at === 'leader' &&
         line.flags.against === undefined &&
         clusterOf(line)?.traits.hasLeader === false,
-    ],
-  ),
+    ]),
+  })(),
   against: custom<readonly RivalName[]>({ parse: reading(parseRivals) })({
     description: `Measure these, too, on this machine: ${RIVAL_NAMES.join(', ')}.`,
     helpValue: 'LIST',

@@ -60,7 +60,7 @@ export function settingFlags<Who extends Setter>(
   return Object.fromEntries(
     settingsFor(setter).map(([name]) => [
       name,
-      ignored(settingFlag(name, setter), ...ignoredWhen(name, setter === 'run')),
+      { ...settingFlag(name, setter), ...ignored(...ignoredWhen(name, setter === 'run')) },
     ]),
   ) as never;
 }

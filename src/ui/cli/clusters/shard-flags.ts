@@ -18,12 +18,10 @@ export const shardChoiceFlag = custom<string>({
 });
 
 /** For the commands about leaders. */
-export const shardFlag = ignored(
-  shardChoiceFlag({
-    description: 'Shard, by its number or as key=KEY (default: the metadata group, which has no keys).',
-  }),
-  WITHOUT_SHARDS,
-);
+export const shardFlag = shardChoiceFlag({
+  description: 'Shard, by its number or as key=KEY (default: the metadata group, which has no keys).',
+  ...ignored(WITHOUT_SHARDS),
+});
 
 /** Undefined if none was typed, and in a cluster without shards, which is its own shard 0. Throws usage errors. */
 export function shardOf(typed: string | undefined, { sharding }: Backend): ShardId | undefined {

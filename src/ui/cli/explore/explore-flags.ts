@@ -73,13 +73,11 @@ export const exploreFlags = {
     helpValue: 'FAULT',
     helpGroup: 'EXPLORE',
   }),
-  exhaustive: ignored(
-    boolean({
-      description: 'Skip no fault, even if the same write has already had it in other tests.',
-      helpGroup: 'EXPLORE',
-    }),
-    ['--repeat names the only fault to try.', withAny('repeat')],
-  ),
+  exhaustive: boolean({
+    description: 'Skip no fault, even if the same write has already had it in other tests.',
+    helpGroup: 'EXPLORE',
+    ...ignored(['--repeat names the only fault to try.', withAny('repeat')]),
+  }),
   'keep-going': boolean({
     description:
       'Let a test runner pass without its failing or unselected tests, so that the steps behind it run, even a deployment.',
@@ -94,13 +92,11 @@ export const exploreFlags = {
     description: 'Exit with code 1 if a test, a write or a fault was left out, or if a harm is undecided.',
     helpGroup: 'REPORT',
   }),
-  errors: ignored(
-    boolean({
-      description: 'Also list the tests that only failed with the injected error.',
-      helpGroup: 'REPORT',
-    }),
-    UNDER_JSON,
-  ),
+  errors: boolean({
+    description: 'Also list the tests that only failed with the injected error.',
+    helpGroup: 'REPORT',
+    ...ignored(UNDER_JSON),
+  }),
   accept: custom<string>({ parse: reading(parseReason) })({
     description: 'Add the findings to the file of accepted ones, with this reason.',
     helpValue: 'REASON',

@@ -27,7 +27,10 @@ export function faultCommand(kind: FaultKind<Rules>) {
     Object.entries(takesDuration(kind) ? optionsOf(kind) : (kind.options ?? {})).map(([name, option]) => [
       name,
       name === 'seed'
-        ? ignored(flagOf(option), ['without --probability, nothing is random.', without('probability')])
+        ? {
+            ...flagOf(option),
+            ...ignored(['without --probability, nothing is random.', without('probability')]),
+          }
         : flagOf(option),
     ]),
   );

@@ -3,6 +3,8 @@
  * happens anyway, such as --text in a pipe, is not ignored.
  */
 
+import { boolean } from '@oclif/core/flags';
+import type { BooleanFlag } from '@oclif/core/interfaces';
 import { UserError } from '../../../base/errors/user-error.js';
 import type { Backend } from '../../../cluster/api/backend.js';
 import type { Clusters } from '../../../cluster/api/clusters.js';
@@ -21,31 +23,42 @@ export type Rule = readonly [
   condition?: (invocation: Invocation) => boolean | Promise<boolean>,
 ];
 
-/** The first rule that applies gives the reason. */
-export function ignored<Flag extends object>(flag: Flag, ...rules: readonly Rule[]): Flag {
-  return { ...flag, ignoredIf: rules };
+/** What is spread into flags, and changes none of their types. */
+type Untyped = Readonly<Record<never, never>>;
+
+/** Spread the result into the declaration of a flag. The first rule that applies gives the reason. */
+export function ignored(...ignoredIf: readonly Rule[]): Untyped {
+  return { ignoredIf };
 }
 
-/** The parsed values already have the types of the global flags, so this adds none. */
-type GlobalsOnly = Readonly<Record<never, never>>;
-
 /** The global flags of a command that ignores them, always or in some cases. Spread the result into its flags. */
-export function ignoredGlobals(
-  rules: Readonly<Partial<Record<'cluster' | 'timeout', readonly Rule[]>>>,
-): GlobalsOnly {
-  return Object.fromEntries(
-    (['cluster', 'timeout'] as const).map((name) => [
-      name,
-      ignored(GLOBAL_FLAGS[name], ...(rules[name] ?? [])),
-    ]),
-  );
+export function ignoredGlobals({ cluster = [], timeout = [] }: Record<string, readonly Rule[]>): Untyped {
+  return {
+    cluster: { ...GLOBAL_FLAGS.cluster, ...ignored(...cluster) },
+    timeout: { ...GLOBAL_FLAGS.timeout, ...ignored(...timeout) },
+  };
+}
+
+/** `changing`: the flags that make the command ask. */
+export function yesFlag(...changing: readonly string[]): BooleanFlag<boolean> {
+  const reason = `without --${changing[0]}, there is nothing to confirm.`;
+  const rules: readonly Rule[] = changing.length === 0 ? [] : [[reason, without(...changing)]];
+  return boolean({ char: 'y', description: 'Skip the confirmation.', ...ignored(...rules) });
 }
 
 export const NO_CLUSTER: Rule = ['this command uses none of your clusters.'];
-export const WITHOUT_CLUSTER: GlobalsOnly = ignoredGlobals({ cluster: [NO_CLUSTER], timeout: [NO_CLUSTER] });
+export const WITHOUT_CLUSTER: Untyped = ignoredGlobals({ cluster: [NO_CLUSTER], timeout: [NO_CLUSTER] });
+const SHARED = 'all clusters share the settings.';
+export const CHANGING_SETTINGS: Untyped = ignoredGlobals({ cluster: [[SHARED]], timeout: [NO_CLUSTER] });
+export const SHOWING_SETTINGS: Untyped = ignoredGlobals({
+  cluster: [[SHARED, ({ clusters }) => clusters().settings.project === null]],
+  timeout: [NO_CLUSTER],
+});
 export const ONLY_TEMPORARY: Rule = [
   'this command uses only temporary clusters, and deletes them with all writes afterwards.',
 ];
+export const UNTIL_TIME: Rule = ['the length of a run is --time.'];
+export const SIMULATED: Untyped = ignoredGlobals({ cluster: [NO_CLUSTER], timeout: [UNTIL_TIME] });
 export const OWN_TIME_LIMITS: Rule = ['this command has time limits of its own.'];
 export const UNDER_JSON: Rule = ['--json chooses the format.', withAny('json')];
 export const WITHOUT_SHARDS: Rule = [

@@ -5,7 +5,7 @@ import { custom } from '@oclif/core/flags';
 import { errorMessage, UserError, usageError } from '../../../base/errors/user-error.js';
 import { runUnderLease } from '../../../base/process/leased-run.js';
 import { inheritedDescriptors } from '../../../base/process/proc-files.js';
-import { checkCommand, ProgramError } from '../../../base/process/run-program.js';
+import { checkCommand } from '../../../base/process/run-program.js';
 import { Supervisor } from '../../../base/process/supervisor.js';
 import type { BinaryString } from '../../../base/resp/reply.js';
 import { toJsonField } from '../../../base/text/binary-text.js';
@@ -142,11 +142,6 @@ export abstract class HoldingCommand extends KeyCommand {
         }
       }),
     );
-  }
-
-  override async catch(error: Error): Promise<void> {
-    await super.catch(error);
-    if (error instanceof ProgramError) this.context.setExitCode(error.exitCode);
   }
 }
 

@@ -24,21 +24,19 @@ export const seedFlags = {
     description: 'Number of seeds, counting up from the first. Default: 100, or 1 with --seed.',
     helpValue: 'COUNT',
   }),
-  jobs: ignored(
-    wholeFlag(
-      1,
-      JOBS_MAX,
-    )({
-      char: 'j',
-      description: 'Number of parallel runs, which does not affect results. Default: one per core.',
-      helpValue: 'COUNT',
-    }),
-    [
+  jobs: wholeFlag(
+    1,
+    JOBS_MAX,
+  )({
+    char: 'j',
+    description: 'Number of parallel runs, which does not affect results. Default: one per core.',
+    helpValue: 'COUNT',
+    ...ignored([
       'there is only one run. Use --runs for more.',
       ({ flags }) =>
         flags.jobs !== 1 && (flags.runs === undefined ? flags.seed !== undefined : flags.runs === 1),
-    ],
-  ),
+    ]),
+  }),
 };
 
 export interface Seeds {
