@@ -61,8 +61,9 @@ Exits with the code of the command, with 128 plus the number of the signal that 
       if (this.context.interruption !== null) throw new InterruptedError('Interrupted.');
       const backend = this.backend(flags);
       this.warnOfMissingKeys(backend);
-      const variables = environmentOf(backend, this.clusters.files.folder);
-      const ready = `Cluster "${name}" is ready at ${bracketed(variables.REDIS_HOST ?? '')}:${variables.REDIS_PORT}.\n`;
+      const { REDIS_HOST = '', REDIS_PORT } = environmentOf(backend, '');
+      const variables = environmentOf(backend, this.clusters.files.folder, (await this.project(flags))?.env);
+      const ready = `Cluster "${name}" is ready at ${bracketed(REDIS_HOST)}:${REDIS_PORT}.\n`;
       if (command.length === 0) return await this.printEvents(backend, ready);
       this.remark(ready);
       const mark = randomUUID();

@@ -1,8 +1,12 @@
 /** `conclave env`. */
-import { option } from '@oclif/core/flags';
+import { custom, option } from '@oclif/core/flags';
+import { UserError, usageError } from '../src/base/errors/user-error.js';
+import { isBeyondLoopback, parseBindAddress } from '../src/base/system/bind-address.js';
+import { visible } from '../src/base/text/printable.js';
+import type { Backend } from '../src/cluster/api/backend.js';
 import { clusterOption } from '../src/cluster/api/clusters.js';
-import { environmentOf } from '../src/cluster/api/environment.js';
-import { BaseCommand } from '../src/ui/cli/base-command.js';
+import { type ClusterAddress, environmentOf, withHost } from '../src/cluster/api/environment.js';
+import { BaseCommand, type GlobalFlags } from '../src/ui/cli/base-command.js';
 import {
   dotenvWarning,
   exportText,
@@ -11,16 +15,20 @@ import {
   stoppedWarning,
 } from '../src/ui/cli/env/shell-text.js';
 import { ignored, ignoredGlobals, UNDER_JSON } from '../src/ui/cli/flags/ignored-flags.js';
+import { reading } from '../src/ui/cli/flags/value-flags.js';
+import type { DescribedProject } from '../src/ui/cli/project/project-keys.js';
+import { wantedCluster } from '../src/ui/cli/project/wanted-cluster.js';
 
 export default class Env extends BaseCommand {
   static override summary = 'Print environment variables with the addresses of a cluster.';
   static override description =
-    'Prints commands for your shell that set the variables of "conclave run": REDIS_URL, REDIS_HOST, REDIS_PORT and REDIS_PASSWORD for Redis clients (the endpoint if the cluster has one, else its first node), CONCLAVE_NODES with the addresses of all nodes, and CONCLAVE_CLUSTER and CONCLAVE_HOME for later conclave commands.';
+    'Prints commands for your shell that set the variables of "conclave run": REDIS_URL, REDIS_HOST, REDIS_PORT and REDIS_PASSWORD for Redis clients (the endpoint if the cluster has one, else its first node), CONCLAVE_NODES with the addresses of all nodes, and CONCLAVE_CLUSTER and CONCLAVE_HOME for later conclave commands.\n\nIn a project, it also sets the variables of "env" in conclave.config.json. Before the first start there, it reserves the address that the cluster will get.';
   static override examples = [
     'eval "$(<%= config.bin %> env)"',
     '<%= config.bin %> env --shell fish | source',
     '<%= config.bin %> env --shell powershell | Out-String | Invoke-Expression',
     '<%= config.bin %> env --shell dotenv > .env.conclave',
+    '<%= config.bin %> env --shell dotenv --host host.docker.internal > .env.container',
     '<%= config.bin %> env --json | jq -r .REDIS_URL',
   ];
 
@@ -32,20 +40,71 @@ export default class Env extends BaseCommand {
       description: 'Language of the commands; dotenv is for dotenv, Compose and node --env-file.',
       ...ignored(UNDER_JSON),
     })(),
+    host: custom<string>({ parse: reading(parseHost) })({
+      description:
+        'Name or IP address by which a container knows this machine. It replaces the host of the endpoint.',
+      helpValue: 'HOST',
+    }),
   };
 
   protected override isHarmless = true;
 
   async run(): Promise<Readonly<Record<string, string>>> {
     const { flags } = await this.parse(Env);
-    const backend = this.backend(flags);
-    this.warnOfMissingKeys(backend);
-    const variables = environmentOf(backend, this.clusters.files.folder);
+    const project = await this.readableProject(flags);
+    const isNew =
+      project !== null && project.settings.endpoint !== false && this.clusters.find(project.cluster) === null;
+    const backend = isNew ? null : this.backend(flags);
+    const address = backend ?? (await this.reserve(project as DescribedProject));
+    if (flags.host !== undefined && address.endpointPort === null)
+      throw usageError(
+        'USAGE',
+        '--host needs the endpoint, because the nodes listen only on loopback.',
+        'Add it: conclave up --standalone',
+      );
+    const seen = flags.host === undefined ? address : withHost(address, flags.host);
+    const variables = environmentOf(seen, this.clusters.files.folder, project?.env);
     this.print(exportText(variables, flags.shell));
     if (flags.shell === 'dotenv') this.remark(dotenvWarning(variables));
-    if (backend.stopsWhenIdle) this.remark(idleWarning(backend));
-    if (backend.endpointPort !== null)
-      this.remark(stoppedWarning(await backend.describe(), clusterOption(backend)));
+    if (backend === null)
+      this.remark('The cluster does not exist yet. It gets this address when you run: conclave dev\n');
+    else await this.warnOfState(backend, flags.host);
     return variables;
   }
+
+  /** A script may need the address while the file has a conflict, so an existing cluster does not depend on it. */
+  private async readableProject(flags: GlobalFlags): Promise<DescribedProject | null> {
+    try {
+      return await this.project(flags);
+    } catch (error) {
+      if (!(error instanceof UserError) || this.clusters.find(this.clusterName(flags)) === null) throw error;
+      this.warning(`The variables of the project are left out. ${visible(error.message)}`);
+      return null;
+    }
+  }
+
+  private async reserve(project: DescribedProject): Promise<ClusterAddress> {
+    const fromEnvironment = { 'password-file': process.env.CONCLAVE_PASSWORD_FILE || undefined };
+    const wanted = await wantedCluster(project, fromEnvironment, {}, this.context);
+    return this.clusters.reserve(
+      { ...wanted, name: project.cluster, wait: true, rollback: true },
+      project.folder,
+    );
+  }
+
+  private async warnOfState(backend: Backend, host: string | undefined): Promise<void> {
+    this.warnOfMissingKeys(backend);
+    if (backend.stopsWhenIdle) this.remark(idleWarning(backend));
+    if (backend.endpointPort === null) return;
+    const status = await backend.describe();
+    this.remark(stoppedWarning(status, clusterOption(backend)));
+    if (host !== undefined && !isBeyondLoopback(status.endpoint?.bind))
+      this.remark(
+        'Warning: the endpoint listens only on loopback, which a container may not reach. See "bind" in: conclave up --help\n',
+      );
+  }
+}
+
+function parseHost(text: string): string {
+  return /^[a-z\d][\w.-]*$/i.test(text) ? text : parseBindAddress(text);
 }

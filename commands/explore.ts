@@ -2,15 +2,14 @@
 
 import { inheritedDescriptors } from '../src/base/process/proc-files.js';
 import { checkCommand } from '../src/base/process/run-program.js';
-import { BaseCommand } from '../src/ui/cli/base-command.js';
 import { settingFlag } from '../src/ui/cli/clusters/setting-flags.js';
 import { checkExploreFlags, exploreFlags } from '../src/ui/cli/explore/explore-flags.js';
 import { exploreTests } from '../src/ui/cli/explore/run-explore.js';
 import { ignoredGlobals, ONLY_TEMPORARY } from '../src/ui/cli/flags/ignored-flags.js';
 import { commandArgument } from '../src/ui/cli/flags/value-flags.js';
-import { clusterFlags, clusterRequestOf } from '../src/ui/cli/run/cluster-flags.js';
+import { clusterFlags, TemporaryCommand } from '../src/ui/cli/run/cluster-flags.js';
 
-export default class Explore extends BaseCommand {
+export default class Explore extends TemporaryCommand {
   static override summary = 'Find the bugs that failures of Redis cause in your tests.';
   static override description =
     `Runs everything after "--" on a temporary cluster that answers as one Redis, at $REDIS_URL or at --port. Two runs without faults show what each test sends. Further runs have one fault in the body of each test: calls overlap, a client stops, a key or a lock expires, a request or its reply is lost, or the server fails over.
@@ -24,6 +23,7 @@ The command runs many times, with every step that a plain run reaches. Steps beh
 Exits with code 1 if there is a finding that is not accepted, or if nothing was tested. If anything was left out, the last line says so, and --strict makes that code 1 too.`;
   static override examples = [
     '<%= config.bin %> explore -- npm test',
+    '<%= config.bin %> explore --project -- npm test',
     '<%= config.bin %> explore --port 6379 --budget 5m -- pytest tests/test_orders.py',
     '<%= config.bin %> explore --effects "silence,error OOM" --commands @script -- npm test',
     '<%= config.bin %> explore --accept "Gaps between IDs do no harm." -- npm test',
@@ -49,9 +49,9 @@ Exits with code 1 if there is a finding that is not accepted, or if nothing was 
     checkCommand(command);
     checkExploreFlags(flags);
     const stdio = inheritedDescriptors();
-    const cluster = await clusterRequestOf(flags, context, { nodes: 1, endpoint: true, standalone: true });
+    const wanted = await this.wanted(flags, { nodes: 1, endpoint: true, standalone: true });
     const timeoutMs = this.timeoutMs(flags);
-    const setup = { context, command, stdio, cluster, faults: flags.fault ?? [], timeoutMs };
+    const setup = { context, command, stdio, ...wanted, faults: flags.fault ?? [], timeoutMs };
     context.setExitCode(await exploreTests(setup, flags, this.jsonEnabled()));
   }
 }

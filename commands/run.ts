@@ -2,16 +2,15 @@
 
 import { inheritedDescriptors } from '../src/base/process/proc-files.js';
 import { checkCommand } from '../src/base/process/run-program.js';
-import { BaseCommand } from '../src/ui/cli/base-command.js';
 import { checkRunExploreFlags, runExploreFlags } from '../src/ui/cli/explore/explore-flags.js';
 import { ignoredGlobals, without } from '../src/ui/cli/flags/ignored-flags.js';
 import { commandArgument } from '../src/ui/cli/flags/value-flags.js';
 import { chaosFlags, schedulesOf } from '../src/ui/cli/run/chaos-flags.js';
-import { clusterFlags, clusterRequestOf } from '../src/ui/cli/run/cluster-flags.js';
+import { clusterFlags, TemporaryCommand } from '../src/ui/cli/run/cluster-flags.js';
 import { ChaosRuns } from '../src/verify/chaos/run-chaos.js';
 import { runTrial } from '../src/verify/chaos/trial.js';
 
-export default class Run extends BaseCommand {
+export default class Run extends TemporaryCommand {
   static override summary = 'Run a command, such as your tests, with a cluster of its own.';
   static override description =
     `Starts a temporary cluster, runs everything after "--", and deletes the cluster when the command ends, or if conclave itself is killed.
@@ -24,6 +23,7 @@ With --standalone, the command sees one ordinary Redis that survives the loss of
 
 Exits with the code of the command, with 128 plus the number of the signal that ended it, or with 127 if it does not exist. With --explore, exits with code 1 if a run failed or hung, also the one without faults. With --json, the report of --explore and errors of conclave are JSON.`;
   static override examples = [
+    '<%= config.bin %> run --project -- npm test',
     '<%= config.bin %> run --standalone -- npm test',
     '<%= config.bin %> run --standalone --port 6379 -- pytest',
     '<%= config.bin %> run --explore -- ./check-orders',
@@ -66,17 +66,13 @@ Exits with the code of the command, with 128 plus the number of the signal that 
     const stdio = inheritedDescriptors();
     checkRunExploreFlags(flags);
     const isExploring = flags.explore === true;
-    const schedules = await schedulesOf(
-      flags,
-      flags.engine ?? this.clusters.settings.value('engine'),
-      context,
-    );
-    const cluster = await clusterRequestOf(flags, context, {
-      endpoint: schedules !== null || isExploring,
+    const wanted = await this.wanted(flags, {
+      endpoint: flags.chaos || flags.schedule !== undefined || isExploring,
       standalone: isExploring,
     });
+    const schedules = await schedulesOf(flags, wanted.cluster.engine ?? 'raft', context);
     const timeoutMs = this.timeoutMs(flags);
-    const setup = { context, command: args.command, stdio, cluster, faults: flags.fault ?? [], timeoutMs };
+    const setup = { context, command: args.command, stdio, ...wanted, faults: flags.fault ?? [], timeoutMs };
     if (isExploring) {
       const { exploreWhole } = await import('../src/ui/cli/explore/run-explore.js');
       context.setExitCode(await exploreWhole(setup, flags, this.jsonEnabled()));

@@ -6,6 +6,7 @@ import type { ClusterSettings } from '../../contracts/settings/cluster-settings.
 import type { Sharding } from '../../contracts/shards/slots.js';
 import type { Backend, NamedCluster } from './backend.js';
 import type { NodeFailure, Patience, StartPatience } from './control.js';
+import type { ClusterAddress } from './environment.js';
 import type { Operation } from './operation.js';
 import type { Settings } from './settings.js';
 import type { ClusterStatus, EndpointStatus } from './status.js';
@@ -100,6 +101,8 @@ export interface UpResult {
   readonly outcome: 'created' | 'restarted' | 'completed' | 'already running';
   /** What was done to the endpoint, if anything. `outcome` is only about the nodes. */
   readonly endpointChange?: 'started' | 'resumed' | 'restarted' | 'removed' | undefined;
+  /** The new cluster did not get the port that `reserve` had promised. */
+  readonly hasOtherAddress?: boolean;
   /** The files of `data`, if this call has loaded them. */
   readonly loaded?: readonly string[] | undefined;
   /** The files of `data` that have changed since they were loaded. */
@@ -230,6 +233,8 @@ export interface Clusters {
   find(name: string): Backend | null;
   /** Creates the cluster, or starts those nodes of an existing one that are down. */
   up(request: UpRequest, options: UpOptions): Promise<UpResult>;
+  /** The address that the cluster of the checkout in `folder` will get at its first start. Creates and starts nothing. */
+  reserve(request: UpRequest, folder: string): Promise<ClusterAddress>;
   /** What `up` would do. Changes nothing. */
   plan(request: UpRequest): Promise<UpPlan>;
   /**

@@ -1,19 +1,49 @@
 /** The environment variables through which programs in any language find a cluster. */
 import type { Backend } from './backend.js';
 
+/** Where a cluster is reached. One that does not exist yet has no nodes. */
+export type ClusterAddress = Pick<Backend, 'endpointHost' | 'endpointPort' | 'name' | 'nodes' | 'password'>;
+
+/** The values of `env` in a project's file, by the names of their variables. */
+export type VariableTemplates = Readonly<Record<string, string>>;
+
+export const PLACEHOLDERS = ['REDIS_URL', 'REDIS_HOST', 'REDIS_PORT', 'REDIS_PASSWORD'] as const;
+
 /** `home`: the folder of conclave, for commands that the program runs. */
-export function environmentOf(backend: Backend, home: string): Readonly<Record<string, string>> {
-  const [first] = backend.nodes;
-  const password = percentEncoded(backend.password ?? '');
+export function environmentOf(
+  cluster: ClusterAddress,
+  home: string,
+  templates: VariableTemplates = {},
+): Readonly<Record<string, string>> {
+  const [first] = cluster.nodes;
+  const address: Readonly<Record<(typeof PLACEHOLDERS)[number], string>> = {
+    REDIS_URL: urlOf(cluster),
+    REDIS_HOST: cluster.endpointHost ?? first?.host ?? '',
+    REDIS_PORT: String(cluster.endpointPort ?? first?.clientPort ?? ''),
+    REDIS_PASSWORD: decodeURIComponent(percentEncoded(cluster.password ?? '')),
+  };
+  // Before a port, an IPv6 address needs its brackets.
+  const fill = (template: string): string =>
+    template.replaceAll(/\$\{(\w+)\}(:?)/g, (_, name: keyof typeof address, colon: string) =>
+      name === 'REDIS_HOST' && colon ? `${bracketed(address[name])}:` : address[name] + colon,
+    );
   return {
-    REDIS_URL: urlOf(backend),
-    REDIS_HOST: backend.endpointHost ?? first?.host ?? '',
-    REDIS_PORT: String(backend.endpointPort ?? first?.clientPort ?? ''),
-    REDIS_PASSWORD: decodeURIComponent(password),
-    CONCLAVE_NODES: backend.nodes.map(({ clientPort, host }) => `${host}:${clientPort}`).join(),
-    CONCLAVE_CLUSTER: backend.name,
+    ...address,
+    ...Object.fromEntries(Object.entries(templates).map(([name, template]) => [name, fill(template)])),
+    ...(first && {
+      CONCLAVE_NODES: cluster.nodes.map(({ clientPort, host }) => `${host}:${clientPort}`).join(),
+    }),
+    CONCLAVE_CLUSTER: cluster.name,
     CONCLAVE_HOME: home,
   };
+}
+
+/** The same cluster, for clients that know this machine by another name. */
+export function withHost(
+  { endpointPort, name, nodes, password }: ClusterAddress,
+  endpointHost: string,
+): ClusterAddress {
+  return { endpointHost, endpointPort, name, nodes, password };
 }
 
 /**
@@ -24,7 +54,7 @@ export function isAddressList(text: string): boolean {
 }
 
 /** The endpoint or else the first node, as Redis clients expect it. Every node accepts every command. */
-export function urlOf({ endpointHost, endpointPort, nodes: [first], password }: Backend): string {
+export function urlOf({ endpointHost, endpointPort, nodes: [first], password }: ClusterAddress): string {
   // Without the user, redis-cli sends an empty name, which is rejected.
   const access = password === null ? '' : `default:${percentEncoded(password)}@`;
   return `redis://${access}${bracketed(endpointHost ?? first?.host ?? '')}:${endpointPort ?? first?.clientPort}`;

@@ -71,6 +71,7 @@ export interface SettingState {
 }
 
 export const PROJECT_FILE = 'conclave.config.json';
+export const PROJECT_BYTES_MAX = 64 * 1024;
 
 /** A checkout that has `PROJECT_FILE`. */
 export interface Project {
@@ -79,6 +80,13 @@ export interface Project {
   readonly file: string;
   /** The name of its cluster, which need not exist yet. */
   readonly cluster: string;
+  /** The file belongs to another user, and is trusted. */
+  readonly isForeign?: true;
+}
+
+/** What the user trusts, if the file of a project belongs to another user. */
+export function fileClaim(text: string): string {
+  return JSON.stringify(['file', text]);
 }
 
 /** Its file belongs to another user, or is missing although the folder has a cluster. */
@@ -98,7 +106,7 @@ export function unnamedClusterError(project: UnusableProject, fallback: string):
     'CLUSTER_NOT_NAMED',
     `${describeUnusable(project)} So it is unclear which cluster you mean. Nothing was done.`,
     project.problem === 'foreign'
-      ? `Run the command as the owner of the file, or name a cluster, as in: -c ${fallback}`
+      ? `Name one, as in -c ${fallback}, or review the file and allow it: conclave trust`
       : `Name one with -c ${project.cluster} or -c ${fallback}, or write the file again: conclave init`,
   );
 }
@@ -109,6 +117,11 @@ export interface Settings {
   readonly project: Project | null;
   /** The project that would apply if its file were in order. */
   readonly unusableProject: UnusableProject | null;
+  /** A claim is a text that stands for something that a clone may not decide alone. Trust covers all worktrees of the project's clone. */
+  isTrusted(project: Project, claim: string): boolean;
+  trust(project: Project, claims: readonly string[]): void;
+  /** Returns whether anything was trusted. */
+  revokeTrust(project: Project): boolean;
   /** The value from the configuration, else the built-in default; ignores the environment. A project chooses `cluster`. */
   value<Name extends SettingName>(name: Name): SettingValues[Name];
   /** Every setting with the value that applies if no flag is given. */

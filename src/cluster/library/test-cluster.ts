@@ -30,6 +30,8 @@ export interface ClusterOptions {
   readonly redirects?: boolean | undefined;
   /** Memory for the data of each node, in bytes or such as `'64mb'`; by default a share of the machine's. */
   readonly maxMemory?: number | string | undefined;
+  /** Redis's `notify-keyspace-events`, such as `'Ex'`, for every node from its start. Only under Raft. By default none are sent. */
+  readonly notifyKeyspaceEvents?: string | undefined;
   /** The interval of heartbeats in milliseconds; 50 by default. */
   readonly heartbeatMs?: number | undefined;
   /** The shortest election timeout in milliseconds; 300 by default. Raise it if a busy machine causes elections. */

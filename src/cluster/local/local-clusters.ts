@@ -20,6 +20,7 @@ import type {
   UpResult,
 } from '../api/clusters.js';
 import type { Patience } from '../api/control.js';
+import type { ClusterAddress } from '../api/environment.js';
 import type { Settings } from '../api/settings.js';
 import { AttachedBackend } from './attached/attached-backend.js';
 import { LocalBackend } from './backend/local-backend.js';
@@ -96,6 +97,11 @@ export class LocalClusters implements Clusters {
     ]);
     const { record, ...result } = await bringUp(context, request, options);
     return { ...result, ephemeral: record.ephemeral };
+  }
+
+  async reserve(request: UpRequest, folder: string): Promise<ClusterAddress> {
+    const { reserveAddress } = await import('./start/address.js');
+    return reserveAddress(this.home, request, folder);
   }
 
   async plan(request: UpRequest): Promise<UpPlan> {

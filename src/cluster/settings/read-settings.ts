@@ -2,6 +2,7 @@
 import { resolve } from 'node:path';
 import { parseChoice } from '../../base/errors/did-you-mean.js';
 import { usageError } from '../../base/errors/user-error.js';
+import { quoted } from '../../base/errors/wrong-value.js';
 import { parsePath } from '../../base/input/user-file.js';
 import { parseBindAddress } from '../../base/system/bind-address.js';
 import { durationOf, parseWhole } from '../../base/text/duration.js';
@@ -16,7 +17,7 @@ import { asFlag, checkEndpointChoice, type Spelling } from '../api/endpoint.js';
 import { shardingOf } from '../api/sharding.js';
 
 /** Parses one value, or one item of a list. A switch has no text. */
-export function parseSettingValue({ noun = 'size', value }: Setting, text: string): number | string {
+export function parseSettingValue({ noun = 'valid value', value }: Setting, text: string): number | string {
   switch (value.type) {
     case 'count':
     case 'port':
@@ -35,6 +36,9 @@ export function parseSettingValue({ noun = 'size', value }: Setting, text: strin
     }
     case 'choice':
       return parseChoice(text, value.choices);
+    case 'text':
+      if (new RegExp(value.pattern).test(text)) return text;
+      throw usageError('USAGE', `${quoted(text)} is not a ${noun}.`, `Example: ${value.example}`);
     case 'address':
       return parseBindAddress(text);
     case 'files':

@@ -24,6 +24,7 @@ export type ValueType =
       readonly maximum: number;
     }
   | { readonly type: 'choice'; readonly choices: readonly string[] }
+  | { readonly type: 'text'; readonly pattern: string; readonly example: string }
   | { readonly type: 'address' | 'file' | 'files' };
 
 /** Who sets a setting. `run` includes `explore`, and `file` is that of a project. */
@@ -63,6 +64,8 @@ export interface Setting {
 }
 
 const PORT = { type: 'port', minimum: PORT_MIN, maximum: PORT_MAX } as const;
+const ONLY_RAFT_NOTIFIES =
+  'Keyspace notifications need Raft, under which every node knows the command that changed a key.';
 const ALWAYS_SYNCS = 'a cluster that keeps its data always syncs';
 
 const TABLE = {
@@ -126,7 +129,7 @@ const TABLE = {
     description:
       'Add the endpoint, and let it also listen on this IP address, such as 0.0.0.0 for applications in containers. Beyond loopback, it needs a password.',
     descriptionFor: {
-      file: 'Add the endpoint, and let it also listen on this loopback address, such as 127.0.0.2.',
+      file: 'Add the endpoint, and let it also listen on this IP address, such as 0.0.0.0 for applications in containers. Beyond loopback, it needs "conclave trust", and the cluster gets a generated password.',
     },
     changes: 'at once',
   },
@@ -169,6 +172,15 @@ const TABLE = {
     field: 'dataBytesMax',
     noun: 'memory limit',
     refusedBy: { etcd: 'A memory limit does not apply to etcd, which has a quota of its own.' },
+  },
+  'notify-keyspace-events': {
+    value: { type: 'text', pattern: '^[Ag$lshzxetdnKEm]*$', example: 'KEA' },
+    description:
+      'Classes of keyspace notifications that every node sends from its start, as in Redis, such as Ex or KEA (default: none).',
+    changes: 'restart',
+    field: 'keyspaceEvents',
+    noun: 'choice of keyspace events',
+    refusedBy: { paxos: ONLY_RAFT_NOTIFIES, etcd: ONLY_RAFT_NOTIFIES },
   },
   'etcd-binary': {
     value: { type: 'file' },

@@ -11,7 +11,7 @@ import { withoutPasswords } from '../../base/text/url-passwords.js';
 import type { Backend } from '../../cluster/api/backend.js';
 import { type Clusters, type ClusterUse, clusterOption } from '../../cluster/api/clusters.js';
 import { finishingAdvice, loadsFiles } from '../../cluster/api/operation.js';
-import { describeUnusable, unnamedClusterError } from '../../cluster/api/settings.js';
+import { describeUnusable, type Project, unnamedClusterError } from '../../cluster/api/settings.js';
 import { type CommandContext, processContext } from './command-context.js';
 import { FoldedArguments } from './flags/folded-arguments.js';
 import { givenFlags } from './flags/given-flags.js';
@@ -46,6 +46,8 @@ export abstract class BaseCommand extends Command {
 
   /** The command changes no data and disturbs no node, so it may fall back on a cluster that the user might not mean. */
   protected isHarmless = false;
+
+  private described: Promise<DescribedProject> | undefined;
 
   private readonly uses = new Map<string, ClusterUse>();
 
@@ -95,8 +97,18 @@ export abstract class BaseCommand extends Command {
   protected async project(flags: GlobalFlags): Promise<DescribedProject | null> {
     const { project } = this.clusters.settings;
     if (this.clusterName(flags) !== project?.cluster) return null;
-    const { readProject } = await import('./project/read-project.js');
-    return { ...project, settings: await readProject(project) };
+    return this.describe(project);
+  }
+
+  /** Reads the file of the project, and warns of what it may not decide. */
+  protected async describe(project: Project): Promise<DescribedProject> {
+    const { describeLeftOut, describeProject } = await import('./project/project-trust.js');
+    this.described ??= describeProject(project, this.clusters.settings).then((described) => {
+      const warning = describeLeftOut(described);
+      if (warning !== null) this.warning(warning);
+      return described;
+    });
+    return this.described;
   }
 
   private warnOfUnusedProject(chosen: string): void {

@@ -12,6 +12,7 @@ export const COMMAND_GROUPS: readonly CommandGroup[] = [
     title: 'Clusters and settings',
     names: [
       'init',
+      'trust',
       'status',
       'wait',
       'ls',
@@ -58,6 +59,7 @@ export const COMMAND_GROUPS: readonly CommandGroup[] = [
 
 /** These neighbours share a line, so that the page fits on one screen. */
 export const SHARED_LINES: readonly (readonly [names: readonly string[], summary: string])[] = [
+  [['init', 'trust'], 'Give each checkout its own cluster, or trust its file.'],
   [['attach', 'detach'], 'Use an etcd cluster that is already running, or forget it.'],
   [['put', 'get', 'del'], 'Set, print or delete keys.'],
   [['lock', 'locks'], 'Run a command while holding a lock, or list and break locks.'],

@@ -12,7 +12,7 @@ import type { Paint } from '../../base/text/paint.js';
 import { shellWord } from '../../base/text/shell-word.js';
 import { type Backend, controlOf } from '../../cluster/api/backend.js';
 import type { Clusters, TemporaryRequest } from '../../cluster/api/clusters.js';
-import { environmentOf } from '../../cluster/api/environment.js';
+import { environmentOf, type VariableTemplates } from '../../cluster/api/environment.js';
 import { beginFault } from '../../cluster/api/faults/begin-fault.js';
 import type { ClusterFault } from '../../cluster/api/faults/fault-control.js';
 import type { NodeLogLine } from '../../cluster/api/observer.js';
@@ -33,6 +33,8 @@ export interface TrialSetup extends Omit<ProgramOrder, 'environment'> {
     interruptible<T>(work: (signal: AbortSignal) => Promise<T>): Promise<T>;
   };
   readonly cluster: TemporaryRequest;
+  /** The variables of the project; present with `--project`. */
+  readonly env?: VariableTemplates | undefined;
   /** In force before the command starts. */
   readonly faults: readonly (readonly string[])[];
   readonly timeoutMs: number;
@@ -65,9 +67,14 @@ export function repeatingCommand(setup: TrialSetup, flags: string): string {
 }
 
 /** The flags that give the same cluster, quoted for a shell. They name size and engine, since settings may differ elsewhere. */
-export function clusterWords({ cluster, faults }: Pick<TrialSetup, 'cluster' | 'faults'>): readonly string[] {
+export function clusterWords({
+  cluster,
+  env,
+  faults,
+}: Pick<TrialSetup, 'cluster' | 'env' | 'faults'>): readonly string[] {
   const { endpoint = false, standalone } = cluster;
   return [
+    ...(env === undefined ? [] : ['--project']),
     ...settingWords({
       ...cluster,
       standalone: standalone || undefined,
@@ -107,7 +114,10 @@ async function runSupervised(setup: TrialSetup, supervisor: Supervisor, plan?: P
       signal.throwIfAborted();
       return [started, planned, recording] as const;
     });
-    const environment = { ...process.env, ...environmentOf(backend, context.clusters.files.folder) };
+    const environment = {
+      ...process.env,
+      ...environmentOf(backend, context.clusters.files.folder, setup.env),
+    };
     const counts = (): TrafficCounts => recorder?.counts() ?? { commands: 0, connections: 0 };
     const trial = await runUnder(backend, steps, { command, environment, stdio }, supervisor, losses, counts);
     const needsLogs = plan !== undefined && trial.exitCode !== 0;

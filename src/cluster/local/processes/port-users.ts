@@ -10,6 +10,7 @@ import {
 import { ENDPOINT, knownEndpoint } from '../registry/endpoint-file.js';
 import type { Home } from '../registry/home.js';
 import { portsOf } from '../registry/ports.js';
+import { reservedPorts } from '../registry/reservations.js';
 import { findNodeProcesses } from './process-table.js';
 
 /** Several clusters can have a port in their files, so only a living process counts. Null if none but `except` has one. */
@@ -20,11 +21,15 @@ export function clusterListeningOn(home: Home, port: number, except: string): Cl
   return readableRecords(home).find((record) => record.name !== except && listens(record)) ?? null;
 }
 
-/** Clusters keep their ports, so those of stopped clusters are not free either. Nor is that of any endpoint. */
+/** Clusters keep their ports, so those of stopped clusters are not free either. Nor are those of endpoints, present or reserved. */
 export function portsOfOthers(home: Home, name: string): Set<number> {
   const others = readableRecords(home).filter((record) => record.name !== name);
   const endpoints = listClusterNames(home).flatMap((one) => knownEndpoint(home, one)?.port ?? []);
-  return new Set([...endpoints, ...others.flatMap(({ members }) => members.flatMap(portsOf))]);
+  return new Set([
+    ...endpoints,
+    ...reservedPorts(home, name),
+    ...others.flatMap(({ members }) => members.flatMap(portsOf)),
+  ]);
 }
 
 /** Why a new node cannot have a port that is in the files of a cluster. Stopping that cluster would not help. */

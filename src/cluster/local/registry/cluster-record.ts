@@ -93,6 +93,10 @@ export interface ClusterRecord extends NamedCluster, StoredSettings {
   readonly project?: ProjectSummary | undefined;
   /** Present while the cluster runs for its users. `users` has those of version 0.6, which held no locks; some may have ended. */
   readonly dev?: { readonly users: readonly ProcessIdentity[]; readonly stopsAfterLast: boolean } | undefined;
+  /** The password came from a file of the project, so everyone with a clone may know it. */
+  readonly hasProjectPassword?: boolean | undefined;
+  /** The trusted file of the project has opened the endpoint beyond loopback. It closes when that key or its trust ends. */
+  readonly isOpenedByProject?: boolean | undefined;
   /** It has stopped because its last user ended, so a command on its data may start it again. */
   readonly isResting?: true | undefined;
   readonly createdMs: number;
@@ -298,6 +302,7 @@ const RECORD = v.object({
   ),
   project: v.optional(v.object({ folder: v.string(), keys: texts, data: texts })),
   dev: v.optional(v.object({ users: v.array(v.custom(isProcessIdentity)), stopsAfterLast: v.boolean() })),
+  ...v.entriesFromList(['hasProjectPassword', 'isOpenedByProject'], v.optional(v.boolean())),
   isResting: v.optional(v.literal(true)),
   loaded: v.optional(v.array(v.object({ file: v.string(), changedMs: v.number(), sha256: v.string() }))),
   unfinishedMove: v.optional(move),

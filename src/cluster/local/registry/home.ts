@@ -45,6 +45,16 @@ export class Home {
     return join(this.folder, 'moves');
   }
 
+  /** One file for each clone in which the user has trusted something. */
+  get trustFolder(): string {
+    return join(this.folder, 'trust');
+  }
+
+  /** One file for each cluster that has an address but does not exist yet. */
+  get reservationsFolder(): string {
+    return join(this.folder, 'reserved');
+  }
+
   get settingsFile(): string {
     return join(this.folder, 'settings.json');
   }

@@ -1,10 +1,19 @@
-/** Finds the project that a folder is in. The file is not read here, so a mistake in it never keeps anyone from stopping a cluster. */
+/** Finds the project that a folder is in. The file is not parsed here, so a mistake in it never keeps anyone from stopping a cluster. */
 import { createHash } from 'node:crypto';
-import { existsSync, lstatSync, readFileSync, realpathSync, type Stats, statSync } from 'node:fs';
-import { basename, dirname, join } from 'node:path';
+import { existsSync, lstatSync, realpathSync, type Stats, statSync } from 'node:fs';
+import { basename, join } from 'node:path';
 import { attempt } from '../../../base/errors/user-error.js';
-import { PROJECT_FILE, type Settings } from '../../api/settings.js';
+import { readUserFile } from '../../../base/input/user-file.js';
+import {
+  fileClaim,
+  PROJECT_BYTES_MAX,
+  PROJECT_FILE,
+  type Project,
+  type Settings,
+} from '../../api/settings.js';
 import type { Home } from '../registry/home.js';
+import { foldersUpFrom, isSeparateCheckout } from './checkouts.js';
+import { isTrusted } from './trust.js';
 
 const READABLE_LENGTH_MAX = 24;
 const HASH_LENGTH = 8;
@@ -19,36 +28,16 @@ export function findProject(start: string, home: Home): Pick<Settings, 'project'
     const entry = attempt(() => lstatSync(project.file, { throwIfNoEntry: false }));
     if (entry === undefined && existsSync(home.recordFile(project.cluster)))
       return { project: null, unusableProject: { ...project, problem: 'missing' } };
-    if (entry !== undefined)
-      return isForeign(entry) || isForeign(attempt(() => statSync(project.file)))
-        ? { project: null, unusableProject: { ...project, problem: 'foreign' } }
-        : { project, unusableProject: null };
+    if (entry !== undefined) {
+      if (!isForeign(entry) && !isForeign(attempt(() => statSync(project.file))))
+        return { project, unusableProject: null };
+      return isTrustedFile(home, project)
+        ? { project: { ...project, isForeign: true }, unusableProject: null }
+        : { project: null, unusableProject: { ...project, problem: 'foreign' } };
+    }
     if (isSeparateCheckout(folder)) break;
   }
   return { project: null, unusableProject: null };
-}
-
-function foldersUpFrom(folder: string | undefined): readonly string[] {
-  return folder === undefined ? [] : [folder, ...foldersUpFrom(folder === '/' ? undefined : dirname(folder))];
-}
-
-/**
- * Whether the folder is the root of a git worktree, or of a clone within another checkout. A submodule is a part of its project, and so are
- * clones in a plain folder that the user has given a file. See gitrepository-layout(5).
- */
-function isSeparateCheckout(folder: string): boolean {
-  const git = attempt(() => statSync(join(folder, '.git'), { throwIfNoEntry: false }));
-  if (git === undefined) return false;
-  if (git.isFile() && !/\/worktrees\/[^/]+\/?\s*$/.test(readIfRegular(join(folder, '.git')))) return false;
-  const outer = foldersUpFrom(folder).find((one) => one !== folder && existsSync(join(one, '.git')));
-  if (outer === undefined) return git.isFile();
-  const submodules = readIfRegular(join(outer, '.gitmodules')).matchAll(/^\s*path\s*=\s*"?(.*?)"?\s*$/gm);
-  return [...submodules].every(([, path = '']) => join(outer, path) !== folder);
-}
-
-/** Empty unless it is a regular file, because reading a pipe might never end. */
-function readIfRegular(file: string): string {
-  return attempt(() => (statSync(file).isFile() ? readFileSync(file, 'utf8') : '')) ?? '';
 }
 
 /** Checkouts find their data by this name, so the rule must never change. `folder` is a real path. */
@@ -64,4 +53,13 @@ export function clusterNameOf(folder: string): string {
 
 function isForeign(stats: Stats | undefined): boolean {
   return stats !== undefined && stats.uid !== process.geteuid?.();
+}
+
+function isTrustedFile(home: Home, { file, folder }: Project): boolean {
+  const stats = attempt(() => statSync(file));
+  const text =
+    stats?.isFile() && stats.size <= PROJECT_BYTES_MAX
+      ? attempt(() => readUserFile(file, 'BAD_PROJECT_FILE'))
+      : undefined;
+  return text !== undefined && isTrusted(home, folder, fileClaim(text));
 }

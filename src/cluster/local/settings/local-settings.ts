@@ -11,6 +11,7 @@ import type { Home } from '../registry/home.js';
 import { findProject } from './find-project.js';
 import { readSettings, SETTINGS } from './settings.js';
 import { findSetting, listSettings } from './settings-sources.js';
+import { addTrust, isTrusted, revokeTrust } from './trust.js';
 
 export class LocalSettings implements Settings {
   readonly project: Project | null;
@@ -23,6 +24,18 @@ export class LocalSettings implements Settings {
     const found = findProject(workingDirectory, home);
     this.project = found.project;
     this.unusableProject = found.unusableProject;
+  }
+
+  isTrusted({ folder }: Project, claim: string): boolean {
+    return isTrusted(this.home, folder, claim);
+  }
+
+  trust({ folder }: Project, claims: readonly string[]): void {
+    addTrust(this.home, folder, claims);
+  }
+
+  revokeTrust({ folder }: Project): boolean {
+    return revokeTrust(this.home, folder);
   }
 
   value<Name extends SettingName>(name: Name): SettingValues[Name] {

@@ -18,8 +18,15 @@ import { PROJECT_FILE } from '../../api/settings.js';
 import { describeSharding, shardingOf } from '../../api/sharding.js';
 import { type ClusterRecord, removalCommand } from '../registry/cluster-record.js';
 import { endpointAfter } from '../registry/endpoint-file.js';
+import { LOOPBACK } from '../registry/ports.js';
 import { appliesAtRestart, differingAspects, reasonFor, remedyFor } from './differences.js';
-import { type Existing, editsSinceStart, unappliedKeys } from './project-edits.js';
+import {
+  type Existing,
+  editsSinceStart,
+  opensEndpoint,
+  projectMarks,
+  unappliedKeys,
+} from './project-edits.js';
 import { changedShape, newShape, type Observed, type Shape, shapeOf } from './shape.js';
 
 export interface StartPlan extends Pick<UpPlan, 'refused' | 'unapplied'> {
@@ -46,6 +53,7 @@ export function planStart(request: UpRequest, observed: Observed): StartPlan {
   if (
     isBeyondLoopback(bind) &&
     !isBeyondLoopback(endpoint?.bind) &&
+    !opensEndpoint(request) &&
     request.project?.usedKeys.includes('password-file')
   )
     throw usageError(
@@ -72,7 +80,7 @@ function planCreation(request: UpRequest): StartPlan {
   const data = settings.data?.length ? settings.data : null;
   return {
     shape,
-    changes: {},
+    changes: projectMarks(request, null),
     changedKeys: [],
     nodes,
     data,
@@ -109,18 +117,29 @@ function planChanges(wanted: UpRequest, existing: Existing): StartPlan {
   // The command that created the cluster was killed before it could add the endpoint.
   const isStillNew = isStopped && !record.formed && existing.endpoint === null;
   const chosen = isStillNew ? newEndpoint(request, shape) : endpointChoiceOf(settings);
+  const marks = projectMarks(request, record);
+  const closing =
+    record.isOpenedByProject &&
+    !marks.isOpenedByProject &&
+    existing.endpoint !== null &&
+    chosen.endpoint !== false;
   const edits = editsSinceStart(wanted, existing, newEndpoint(wanted, newShape(wanted)));
   return {
     shape,
-    changes: Object.fromEntries(
-      applied.flatMap(({ fields }) => fields.map((field) => [field, shape[field]])),
-    ),
+    changes: {
+      ...Object.fromEntries(applied.flatMap(({ fields }) => fields.map((field) => [field, shape[field]]))),
+      ...marks,
+    },
     changedKeys: [...applied.flatMap(({ keys }) => keys), 'etcd-binary' as const].filter(
-      (key) => settings[key] !== undefined,
+      (key) => settings[key] !== undefined || key === 'password-file',
     ),
     nodes: down,
     data: load === undefined ? null : (settings.data ?? record.data ?? []),
-    endpoint: { ...(chosen.endpoint !== false && load?.endpoint), ...chosen },
+    endpoint: {
+      ...(chosen.endpoint !== false && load?.endpoint),
+      ...(closing && { bind: LOOPBACK }),
+      ...chosen,
+    },
     unapplied: [...edits.filter(({ key }) => key !== 'data' || load === undefined), ...unapplied],
     refused,
   };
@@ -131,7 +150,12 @@ function withoutKeys(request: UpRequest, differences: readonly Difference[]): Up
   const settings = Object.fromEntries(
     Object.entries(request.settings).filter(([key]) => !keys.includes(key)),
   );
-  return { ...request, settings, password: keys.includes('password-file') ? undefined : request.password };
+  const isGenerated = request.settings['password-file'] === undefined && keys.includes('bind');
+  return {
+    ...request,
+    settings,
+    password: isGenerated || keys.includes('password-file') ? undefined : request.password,
+  };
 }
 
 function checkEngine({ settings }: UpRequest, { engine }: Shape): void {

@@ -10,6 +10,31 @@ import { changedShape, newShape, type Observed, shapeOf } from './shape.js';
 
 export type Existing = Observed & { readonly record: ClusterRecord };
 
+/** Only a trusted `bind` gets into a request, and that trust covers the project's password too. */
+export function opensEndpoint({ project, settings }: UpRequest): boolean {
+  return isBeyondLoopback(settings.bind) && project?.usedKeys.includes('bind') === true;
+}
+
+/** Version 0.6 noted only the keys of the file. */
+export function hasProjectPassword(record: ClusterRecord): boolean {
+  return record.hasProjectPassword ?? record.project?.keys.includes('password-file') ?? false;
+}
+
+/** What the record has to remember of the file's part in this start. */
+export function projectMarks(request: UpRequest, record: ClusterRecord | null): Partial<ClusterRecord> {
+  const { password, project, settings } = request;
+  const isPasswordKept = password === undefined && record !== null;
+  const hasPassword = isPasswordKept
+    ? hasProjectPassword(record)
+    : project?.usedKeys.includes('password-file') === true;
+  const isOpened =
+    project === undefined && settings.bind === undefined ? record?.isOpenedByProject : opensEndpoint(request);
+  return {
+    ...((hasPassword || (record && hasProjectPassword(record))) && { hasProjectPassword: hasPassword }),
+    ...((isOpened || record?.isOpenedByProject) && { isOpenedByProject: isOpened }),
+  };
+}
+
 /** The keys of the file that the cluster cannot get now. */
 export function unappliedKeys(
   request: UpRequest,
@@ -23,7 +48,7 @@ export function unappliedKeys(
     const [first] = aspect.keys;
     const refusal = CLUSTER_SETTINGS[first].refusedBy?.[record.engine];
     if (refusal !== undefined) return [{ key: first, reason: refusal, hint: rebuildRemedy(record) }];
-    if (first === 'password-file' && isBeyondLoopback(endpoint?.bind)) {
+    if (first === 'password-file' && isBeyondLoopback(endpoint?.bind) && !opensEndpoint(request)) {
       const reason =
         'The endpoint is open to other machines, so a file that comes with a pull cannot replace its password.';
       const hint = `To replace it yourself: conclave down${option} && conclave up --password-file FILE${option}`;
@@ -34,7 +59,9 @@ export function unappliedKeys(
       reasonFor(record, aspect, own, wanted),
       remedyFor(record, aspect, wanted, 'file'),
     ];
-    return (first === 'shards' ? [first] : aspect.keys).map((key) => ({ key, reason, hint }));
+    // The endpoint opens only together with its password.
+    const others = first === 'password-file' && opensEndpoint(request) ? ['bind'] : aspect.keys.slice(1);
+    return [first, ...(first === 'shards' ? [] : others)].map((key) => ({ key, reason, hint }));
   });
   if (request.settings.standalone && record.sharding !== undefined)
     differences.push({
@@ -59,7 +86,7 @@ export function editsSinceStart(
     Boolean(endpoint?.standalone) !== Boolean(fresh.standalone) && 'standalone',
     (endpoint !== null) !== asksForEndpoint(fresh) && 'endpoint',
     endpoint?.port !== fresh.port && 'port',
-    endpoint?.bind !== fresh.bind && 'bind',
+    endpoint?.bind !== fresh.bind && !record.isOpenedByProject && 'bind',
   ];
   const removed = before.keys
     .filter((key) => !now.keys.includes(key) && differing.some((one) => one === key))

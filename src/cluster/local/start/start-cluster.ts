@@ -2,7 +2,6 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import { usageError } from '../../../base/errors/user-error.js';
-import { readPasswordFile } from '../../../base/input/password-file.js';
 import {
   checkClusterName,
   type UpOptions,
@@ -36,8 +35,10 @@ import { changedFiles } from '../registry/loaded-files.js';
 import { type LockOwner, withOperationLock } from '../registry/operation-lock.js';
 import { endOperation } from '../registry/operations.js';
 import { removeCluster, saveClusterRecord } from '../registry/registry.js';
+import { readReservation, removeReservation } from '../registry/reservations.js';
 import { withEndpoint } from '../state/endpoint-status.js';
 import { clusterStatus, withUnfinished } from '../state/status.js';
+import { withAddress } from './address.js';
 import {
   type NodesOptions,
   ROLLBACK_GRACE_MS,
@@ -82,7 +83,7 @@ export async function startLocked(
   const { home } = context;
   const { name, purpose } = request;
   const observed = await observe(home, name);
-  const plan = planStart(withDefaultPassword(request, observed), observed);
+  const plan = planStart(await withAddress(home, request, observed), observed);
   requireNoRefusal(plan);
   await checkEndpointPlace(home, name, plan.endpoint);
   return withInitialData(context, request, plan, options, async (load) => {
@@ -96,17 +97,20 @@ export async function startLocked(
         : await startMissingNodes(context, planned, plan.nodes, waiting);
       const status = load === null ? nodes.status : await clusterStatus(home, await load.run(nodes.record));
       if (plan.endpoint.standalone) requireUpgraded(status);
-      // A command on data needs no endpoint, so it also runs if another checkout has taken the port.
       const endpoint = await (purpose === 'wake'
-        ? tryStartEndpoint(home, name)
+        ? wakeEndpoint(home, nodes.record)
         : changeEndpoint(home, nodes.record, plan.endpoint, isNew));
-      const record = saveOutcome(home, request, planned);
+      const record = saveOutcome(home, request, { ...plan.changes, etcdProgram: planned.etcdProgram });
+      const reservedPort = isNew ? readReservation(home, name)?.port : undefined;
+      if (reservedPort !== undefined) removeReservation(home, name);
       return {
         ...nodes,
         record,
         outcome: outcomeOf(observed),
         status: withUnfinished(home, record, withEndpoint(status, endpoint?.status ?? null)),
         endpointChange: endpoint?.change,
+        hasOtherAddress:
+          reservedPort !== undefined && (request.settings.port ?? reservedPort) !== endpoint?.status?.port,
         loaded: plan.data ?? undefined,
         changedData: await changedFiles(record, request.project?.summary.data ?? record.data ?? []),
         unapplied: plan.unapplied,
@@ -122,6 +126,11 @@ export async function startLocked(
   });
 }
 
+/** A command on data needs no endpoint, so another checkout may have taken its port. Nor does it know whether a project is still trusted. */
+async function wakeEndpoint(home: Home, { isOpenedByProject, name }: ClusterRecord): Promise<undefined> {
+  if (!isOpenedByProject) await tryStartEndpoint(home, name);
+}
+
 function outcomeOf({ down, isStopped, record }: Observed): UpResult['outcome'] {
   if (record === null) return 'created';
   return isStopped ? 'restarted' : down.length > 0 ? 'completed' : 'already running';
@@ -130,7 +139,7 @@ function outcomeOf({ down, isStopped, record }: Observed): UpResult['outcome'] {
 /** See `Clusters.plan`. */
 export async function previewStart(home: Home, request: UpRequest): Promise<UpPlan> {
   const observed = await observe(home, request.name);
-  return describePlan(request, observed, planStart(withDefaultPassword(request, observed), observed));
+  return describePlan(request, observed, planStart(await withAddress(home, request, observed), observed));
 }
 
 async function observe(home: Home, name: string): Promise<Observed> {
@@ -142,14 +151,6 @@ async function observe(home: Home, name: string): Promise<Observed> {
   const endpoint = knownEndpoint(home, name);
   const isStopped = down.length === ids.length;
   return { record, endpoint, isEndpointRunning: isRunning(ENDPOINT), down, isStopped };
-}
-
-/** The file may be a pipe, so it is read only if a new cluster needs it. */
-function withDefaultPassword(request: UpRequest, { record }: Observed): UpRequest {
-  const file = request.defaults?.['password-file'];
-  return record === null && request.password === undefined && file
-    ? { ...request, password: readPasswordFile(file) }
-    : request;
 }
 
 function requireNoRefusal({ refused }: StartPlan): void {
@@ -211,12 +212,15 @@ function requireUpgraded({ cluster, otherVersions = [] }: ClusterStatus): void {
 function saveOutcome(
   home: Home,
   { name, project, purpose, wait }: UpRequest,
-  planned: ClusterRecord,
+  {
+    etcdProgram,
+    ...changes
+  }: { readonly etcdProgram: string | undefined } & Omit<StartPlan['changes'], 'etcdProgram'>,
 ): ClusterRecord {
   const present = requireClusterRecord(home, name);
-  const { etcdProgram } = planned;
   const record = {
     ...present,
+    ...changes,
     ...(etcdProgram && { etcdProgram }),
     ...(project && { project: project.summary }),
     ...(present.dev && purpose === undefined && { dev: undefined }),

@@ -25,6 +25,7 @@ const PLACEHOLDERS = {
   port: 'PORT',
   milliseconds: 'MS',
   size: 'SIZE',
+  text: 'TEXT',
   address: 'ADDRESS',
   file: 'FILE',
   files: 'FILE',

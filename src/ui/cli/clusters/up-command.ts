@@ -1,6 +1,7 @@
 /** What `up`, `dev` and `restore` share: they read the wanted cluster, start it, and report the result. */
 
 import { relative } from 'node:path';
+import { isBeyondLoopback } from '../../../base/system/bind-address.js';
 import { InterruptedError, isAbort } from '../../../base/system/interruption.js';
 import { formatCount, listed } from '../../../base/text/count.js';
 import type { Paint } from '../../../base/text/paint.js';
@@ -65,8 +66,15 @@ export abstract class StartCommand extends BaseCommand {
 
   /** Says on standard error what the user should know although the start has succeeded. */
   protected remarkOn(request: UpRequest, flags: GlobalFlags, result: UpResult): void {
+    // A password in the project is committed on purpose, and protects nothing on loopback.
+    const isPublic =
+      request.project?.usedKeys.includes('password-file') && !isBeyondLoopback(result.status.endpoint?.bind);
+    if (result.hasOtherAddress)
+      this.warning(
+        'The cluster did not get the port that "conclave env" has printed. Run that command again.',
+      );
     this.remark(
-      warnOfReaders(request.defaults?.['password-file']) +
+      (isPublic ? '' : warnOfReaders(request.defaults?.['password-file'])) +
         formatFailures(result.failed) +
         formatChangedData(result, this.optionFor(request, flags)),
     );

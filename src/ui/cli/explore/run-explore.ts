@@ -177,10 +177,12 @@ function print({ context }: Setup, found: Exploration, asJson: boolean, listsErr
 
 function repeatLine(setup: Setup, flags: ExploreFlags, test: NamedTest | null, fault: string): string {
   const name = test === null ? '' : testText(test);
+  const words = clusterWords(setup);
+  const isUsual = words.slice(0, 2).join(' ') === '--nodes 1 --engine raft';
   const isPlain = visible(name) === name && !/^["-]|[\n\t]/.test(name);
   return [
     'conclave explore',
-    ...clusterWords(setup).filter((words) => words !== '--nodes 1 --engine raft' && words !== '--standalone'),
+    ...(isUsual ? words.slice(2) : words).filter((one) => one !== '--standalone'),
     ...(flags.adapters === false ? ['--no-adapters'] : []),
     ...(flags['keep-going'] ? ['--keep-going'] : []),
     ...(flags['time-limit'] === undefined ? [] : ['--time-limit', formatDuration(flags['time-limit'])]),

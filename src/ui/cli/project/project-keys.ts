@@ -1,4 +1,5 @@
 /** The keys of a project's file, and their JSON Schema. */
+import type { VariableTemplates } from '../../../cluster/api/environment.js';
 import { PROJECT_FILE, type Project } from '../../../cluster/api/settings.js';
 import {
   type ClusterSettings,
@@ -6,12 +7,20 @@ import {
   settingsFor,
   type ValueType,
 } from '../../../contracts/settings/cluster-settings.js';
+import { VARIABLE_NAME } from './project-env.js';
 
 export const SCHEMA_FILE = 'conclave.schema.json';
 
-export interface DescribedProject extends Project {
+export interface ProjectContent {
   /** Paths are absolute and real, and lead to files within the project. */
   readonly settings: ClusterSettings;
+  readonly env: VariableTemplates;
+}
+
+/** Its content lacks what needs trust and has none. */
+export interface DescribedProject extends Project, ProjectContent {
+  /** The variables that were left out, and `"bind"` if that was. */
+  readonly leftOut: readonly string[];
 }
 
 /** The flags that the file cannot set, each with the reason. It comes with a clone, so it is not trusted. */
@@ -34,13 +43,22 @@ export function projectSchema(): object {
   return {
     $schema: 'http://json-schema.org/draft-07/schema#',
     title: PROJECT_FILE,
-    description:
-      'The cluster of each checkout. Paths must lead to files within the project, and "bind" must be a loopback address.',
+    description: 'The cluster of each checkout. Paths must lead to files within the project.',
     allowComments: true,
     allowTrailingCommas: true,
     type: 'object',
     additionalProperties: false,
-    properties: { $schema: { type: 'string' }, ...Object.fromEntries(properties) },
+    properties: {
+      $schema: { type: 'string' },
+      ...Object.fromEntries(properties),
+      env: {
+        description:
+          'The variables in which your application expects its Redis. A value may contain the placeholders REDIS_URL, REDIS_HOST, REDIS_PORT and REDIS_PASSWORD, each in braces after a dollar sign.',
+        type: 'object',
+        propertyNames: { pattern: VARIABLE_NAME },
+        additionalProperties: { type: ['string', 'number', 'boolean'] },
+      },
+    },
   };
 }
 
@@ -49,6 +67,7 @@ function valueSchema(value: ValueType): object {
   if (value.type === 'switch') return { type: 'boolean' };
   if (value.type === 'choice') return { enum: value.choices };
   if (value.type === 'files') return { anyOf: [{ type: 'array', items: text }, text] };
+  if (value.type === 'text') return { ...text, pattern: value.pattern };
   if (value.type === 'size') return { type: ['integer', 'string'] };
   if (!('minimum' in value)) return text;
   return { ...value, type: value.type === 'milliseconds' ? ['integer', 'string'] : 'integer' };

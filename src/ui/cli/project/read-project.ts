@@ -1,4 +1,4 @@
-/** Reads and checks a project's file. It is not trusted, so nothing in it may lead out of the project or beyond loopback. */
+/** Reads and checks a project's file. It is not trusted, so no path in it may lead out of the project. */
 import { realpathSync, statSync } from 'node:fs';
 import { isAbsolute, relative, resolve } from 'node:path';
 import { type Node, type ParseError, parseTree, printParseErrorCode } from 'jsonc-parser';
@@ -8,26 +8,28 @@ import { quoted, readFrom, withSource } from '../../../base/errors/wrong-value.j
 import { readFailure } from '../../../base/input/read-failure.js';
 import { lineAt } from '../../../base/input/text-encoding.js';
 import { readUserFile } from '../../../base/input/user-file.js';
-import { isLoopback } from '../../../base/system/loopback.js';
 import { checkEndpointChoice } from '../../../cluster/api/endpoint.js';
-import type { Project } from '../../../cluster/api/settings.js';
+import { PROJECT_BYTES_MAX, type Project } from '../../../cluster/api/settings.js';
 import { shardingOf } from '../../../cluster/api/sharding.js';
 import { parseSettingValue } from '../../../cluster/settings/read-settings.js';
 import type { ClusterSettings, Setting } from '../../../contracts/settings/cluster-settings.js';
-import { PROJECT_KEYS, REFUSED_KEYS } from './project-keys.js';
+import { checkTemplate, checkVariableName } from './project-env.js';
+import { PROJECT_KEYS, type ProjectContent, REFUSED_KEYS } from './project-keys.js';
 
 const CODE = 'BAD_PROJECT_FILE';
-const FILE_BYTES_MAX = 64 * 1024;
 const EXAMPLE = 'Example: { "nodes": 3, "standalone": true }';
 const PATH_HINT = 'Name a file within the project, relative to its folder.';
 
 /** Throws a usage error that names the line of the first mistake. */
-export async function readProject({ file, folder }: Project): Promise<ClusterSettings> {
+export async function readProject({
+  file,
+  folder,
+}: Project): Promise<ProjectContent & { readonly text: string }> {
   const real = fileWithin(folder, file);
-  if (statSync(real).size > FILE_BYTES_MAX)
+  if (statSync(real).size > PROJECT_BYTES_MAX)
     throw usageError(
       CODE,
-      `${file} is longer than ${FILE_BYTES_MAX / 1024} KiB.`,
+      `${file} is longer than ${PROJECT_BYTES_MAX / 1024} KiB.`,
       'Keep only settings in it.',
     );
   const text = readUserFile(real, CODE);
@@ -43,12 +45,19 @@ export async function readProject({ file, folder }: Project): Promise<ClusterSet
     }
   };
   const places = new Map<string, Node>();
+  const env = new Map<string, string>();
   const entries: [string, unknown][] = [];
   for (const { children: [name, value] = [] } of propertiesOf(text, file)) {
     if (name === undefined || value === undefined || name.value === '$schema') continue;
     const key: string = name.value;
-    const declaration = await at(name, () => declarationOf(key, places.has(key)));
+    await at(name, () => checkSingle(key, places));
     places.set(key, name);
+    if (key === 'env') {
+      for (const variable of await at(value, () => variablesOf(value)))
+        await at(variable, () => readVariable(variable, env));
+      continue;
+    }
+    const declaration = await at(name, () => declarationOf(key));
     const values: unknown[] = [];
     const isList = declaration.value.type === 'files';
     for (const item of isList && value.type === 'array' ? (value.children ?? []) : [value])
@@ -62,7 +71,7 @@ export async function readProject({ file, folder }: Project): Promise<ClusterSet
   await at(places.get('standalone') ?? places.get('endpoint'), () =>
     checkEndpointChoice(settings, settings.shards !== undefined, asKey),
   );
-  return settings;
+  return { settings, env: Object.fromEntries(env), text };
 }
 
 function propertiesOf(text: string, file: string): readonly Node[] {
@@ -93,13 +102,33 @@ function propertiesOf(text: string, file: string): readonly Node[] {
   throw usageError(CODE, `${file} does not contain an object with settings.`, EXAMPLE);
 }
 
-function declarationOf(key: string, isRepeated: boolean): Setting {
-  if (isRepeated) throw usageError(CODE, `"${key}" is set twice.`, 'Remove one of them.');
+function checkSingle(key: string, earlier: ReadonlyMap<string, unknown>): void {
+  if (earlier.has(key)) throw usageError(CODE, `"${key}" is set twice.`, 'Remove one of them.');
+}
+
+function variablesOf({ children = [], type }: Node): readonly Node[] {
+  if (type === 'object') return children;
+  throw usageError(
+    CODE,
+    '"env" must be an object.',
+    `Example: "env": { "CELERY_BROKER_URL": "\${REDIS_URL}/1" }`,
+  );
+}
+
+function readVariable({ children: [name, value] = [] }: Node, env: Map<string, string>): void {
+  checkVariableName(name?.value);
+  checkSingle(name?.value, env);
+  if (typeof (value?.value ?? {}) === 'object') throw usageError(CODE, `${name?.value} must be text.`);
+  checkTemplate(String(value?.value));
+  env.set(name?.value, String(value?.value));
+}
+
+function declarationOf(key: string): Setting {
   const declaration = PROJECT_KEYS.get(key);
   if (declaration !== undefined) return declaration;
   const reason = REFUSED_KEYS.get(key);
   if (reason === undefined)
-    throw usageError(CODE, `There is no key ${quoted(key)}.`, suggest(key, [...PROJECT_KEYS.keys()]));
+    throw usageError(CODE, `There is no key ${quoted(key)}.`, suggest(key, [...PROJECT_KEYS.keys(), 'env']));
   throw usageError(
     CODE,
     `This file cannot set "${key}", because ${reason}.`,
@@ -126,18 +155,11 @@ function readValue(key: string, setting: Setting, { type, value }: Node, folder:
       throw usageError(CODE, `${quoted(text)} is not a relative path.`, PATH_HINT);
     return fileWithin(folder, text);
   }
-  let parsed: number | string;
   try {
-    parsed = readFrom(`"${key}"`, text, (one) => parseSettingValue(setting, one));
+    return readFrom(`"${key}"`, text, (one) => parseSettingValue(setting, one));
   } catch (error) {
     throw error instanceof UserError ? usageError(CODE, error.message, error.hint ?? description) : error;
   }
-  if (key !== 'bind' || isLoopback(String(parsed))) return parsed;
-  throw usageError(
-    CODE,
-    `This file cannot set "bind" to ${parsed}, because a project must not open a port to other machines.`,
-    'Remove the key. If you need it, pass --bind to "conclave up".',
-  );
 }
 
 /** Returns the real path. Only a regular file is accepted, because reading a pipe or a device might never end. */

@@ -22,9 +22,8 @@ export async function wantedCluster(
   context: CommandContext,
 ): Promise<Pick<UpRequest, 'defaults' | 'password' | 'project' | 'settings'>> {
   const own = context.clusters.settings;
-  const overridden = project === null ? [] : overriddenKeys(flags, own);
-  const used = Object.entries(project?.settings ?? {}).filter(([key]) => !overridden.includes(key));
-  const settings: ClusterSettings = { ...Object.fromEntries(used), ...given };
+  const used = project === null ? {} : notOverridden(project.settings, flags, own);
+  const settings: ClusterSettings = { ...used, ...given };
   checkSettings(settings);
   const { engine = own.value('engine'), nodes = own.value('nodes'), tempo = own.value('tempo') } = flags;
   const passwordFile = settings['password-file'];
@@ -41,15 +40,19 @@ export async function wantedCluster(
           keys: Object.keys(project.settings),
           data: project.settings.data ?? [],
         },
-        usedKeys: used.map(([key]) => key),
+        usedKeys: Object.keys(used),
       },
     }),
   };
 }
 
-/** A flag also overrides the keys that would contradict it. */
-function overriddenKeys(flags: ClusterSettings, settings: Settings): readonly string[] {
-  return [
+/** The values of the file that no flag or variable overrides. A flag also overrides the keys that would contradict it. */
+export function notOverridden(
+  ofFile: ClusterSettings,
+  flags: ClusterSettings,
+  settings: Settings,
+): ClusterSettings {
+  const overridden = [
     ...Object.entries(flags).flatMap(([name, value]) => (value === undefined ? [] : [name])),
     ...settings.list().flatMap(({ name, source }) => (source === 'environment' ? [name] : [])),
     ...(flags.endpoint === false ? ['standalone', 'port', 'bind'] : []),
@@ -58,6 +61,7 @@ function overriddenKeys(flags: ClusterSettings, settings: Settings): readonly st
     ...(flags.standalone || !canShard(flags.engine ?? 'raft') ? ['shards', 'replicas', 'redirects'] : []),
     ...(flags.tempo === undefined ? [] : ['heartbeat', 'election-timeout']),
   ];
+  return Object.fromEntries(Object.entries(ofFile).filter(([key]) => !overridden.includes(key)));
 }
 
 export function describeUnapplied({ hint, key, reason }: Difference, verb = 'was not'): string {

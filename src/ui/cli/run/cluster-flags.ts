@@ -1,16 +1,24 @@
 /** The flags that shape the temporary cluster of a command. */
-import { custom } from '@oclif/core/flags';
+import { boolean, custom } from '@oclif/core/flags';
+import { usageError } from '../../../base/errors/user-error.js';
 import { checkProtected } from '../../../base/system/bind-address.js';
-import type { TemporaryRequest } from '../../../cluster/api/clusters.js';
 import { asksForEndpoint } from '../../../cluster/api/endpoint.js';
+import {
+  describeUnusable,
+  PROJECT_FILE,
+  type Project,
+  type Settings,
+} from '../../../cluster/api/settings.js';
 import { checkSettings } from '../../../cluster/settings/read-settings.js';
 import { faultWordsOf } from '../../../contracts/faults/fault-words.js';
 import { readFault } from '../../../contracts/faults/plan-fault.js';
 import { type ClusterSettings, settingsFor } from '../../../contracts/settings/cluster-settings.js';
+import type { TrialSetup } from '../../../verify/chaos/trial.js';
+import { BaseCommand } from '../base-command.js';
 import { readGivenPassword, warnOfReaders } from '../clusters/given-password.js';
 import { settingFlags } from '../clusters/setting-flags.js';
-import type { CommandContext } from '../command-context.js';
 import { reading } from '../flags/value-flags.js';
+import { notOverridden } from '../project/wanted-cluster.js';
 
 /** Checked before the cluster starts, as far as possible without one. */
 const faultFlag = custom<readonly string[]>({
@@ -23,6 +31,10 @@ const faultFlag = custom<readonly string[]>({
 
 export const clusterFlags = {
   ...settingFlags('run'),
+  project: boolean({
+    description:
+      'Take the settings, variables and data of conclave.config.json, except its ports and "bind". The cluster of the checkout is not touched.',
+  }),
   fault: faultFlag({
     multiple: true,
     multipleNonGreedy: true,
@@ -39,23 +51,63 @@ interface ClusterDefaults {
   readonly standalone: boolean;
 }
 
-/** Throws usage errors. */
-export async function clusterRequestOf(
-  flags: ClusterSettings,
-  context: CommandContext,
-  defaults: ClusterDefaults,
-): Promise<TemporaryRequest> {
-  const own = context.clusters.settings;
-  const { engine = own.value('engine'), nodes = defaults.nodes ?? own.value('nodes'), sync = false } = flags;
-  const given: ClusterSettings = Object.fromEntries(settingsFor('run').map(([name]) => [name, flags[name]]));
-  const { bind, endpoint, 'password-file': passwordFile, shards } = given;
-  checkSettings({ ...given, engine, nodes });
-  checkProtected(bind, passwordFile !== undefined);
-  const password = passwordFile === undefined ? undefined : await readGivenPassword(passwordFile, context);
-  const warning = warnOfReaders(passwordFile);
-  if (warning !== '') context.writeMessage(warning);
-  const standalone =
-    given.standalone ?? (defaults.standalone && endpoint === undefined && shards === undefined);
-  const hasEndpoint = endpoint ?? (standalone || defaults.endpoint || asksForEndpoint(given));
-  return { ...given, engine, nodes, sync, standalone, endpoint: hasEndpoint, password, wait: true };
+export abstract class TemporaryCommand extends BaseCommand {
+  /** The cluster and the variables for the user's command. Throws usage errors. */
+  protected async wanted(
+    flags: ClusterSettings & { readonly project?: boolean },
+    defaults: ClusterDefaults,
+  ): Promise<Pick<TrialSetup, 'cluster' | 'env'>> {
+    const own = this.clusters.settings;
+    const typed = settingsFor('run').flatMap(([name]) =>
+      flags[name] === undefined ? [] : [[name, flags[name]]],
+    );
+    const project = flags.project ? await this.describe(requireProject(own)) : null;
+    // The addresses belong to the cluster of the checkout, which may be running.
+    const { 'base-port': _, bind: __, port: ___, ...shape } = project?.settings ?? {};
+    const given: ClusterSettings = {
+      ...notOverridden(shape, Object.fromEntries(typed), own),
+      ...Object.fromEntries(typed),
+    };
+    const {
+      engine = own.value('engine'),
+      nodes = defaults.nodes ?? own.value('nodes'),
+      sync = false,
+    } = given;
+    const { bind, endpoint, 'password-file': passwordFile, shards } = given;
+    checkSettings({ ...given, engine, nodes });
+    checkProtected(bind, flags['password-file'] !== undefined);
+    const password =
+      passwordFile === undefined ? undefined : await readGivenPassword(passwordFile, this.context);
+    const warning = warnOfReaders(flags['password-file']);
+    if (warning !== '') this.context.writeMessage(warning);
+    // With --project, the application gets what `dev` would give it.
+    const isLikeDev = project !== null;
+    const {
+      standalone = (defaults.standalone || isLikeDev) && endpoint === undefined && shards === undefined,
+    } = given;
+    const hasEndpoint = endpoint ?? (standalone || defaults.endpoint || isLikeDev || asksForEndpoint(given));
+    const cluster = {
+      ...given,
+      engine,
+      nodes,
+      sync,
+      standalone,
+      endpoint: hasEndpoint,
+      password,
+      wait: true,
+    };
+    return { cluster, env: project?.env };
+  }
+}
+
+function requireProject({ project, unusableProject }: Settings): Project {
+  if (project !== null) return project;
+  const reason =
+    unusableProject === null ? `There is no ${PROJECT_FILE} here.` : describeUnusable(unusableProject);
+  const command = unusableProject?.problem === 'foreign' ? 'trust' : 'init';
+  throw usageError(
+    'NO_PROJECT',
+    `--project needs the file of a project. ${reason}`,
+    `Leave out --project, or run: conclave ${command}`,
+  );
 }

@@ -5,7 +5,7 @@ import { DATABASE_COUNT } from '../../../base/resp/limits.js';
 import { type Backend, controlOf } from '../../../cluster/api/backend.js';
 import { ClientError } from '../../../cluster/api/client-error.js';
 import type { Clusters, TemporaryRequest } from '../../../cluster/api/clusters.js';
-import { environmentOf } from '../../../cluster/api/environment.js';
+import { environmentOf, type VariableTemplates } from '../../../cluster/api/environment.js';
 import { beginFault } from '../../../cluster/api/faults/begin-fault.js';
 import type { Keys } from '../../../cluster/api/keys.js';
 import type { Recorder } from '../../../cluster/api/recorder.js';
@@ -20,6 +20,7 @@ const NEW_PHASE = { notesRequests: true, keepsClients: true };
 
 export interface ClusterSetup {
   readonly cluster: TemporaryRequest;
+  readonly env?: VariableTemplates | undefined;
   /** In force during every run. */
   readonly faults: readonly (readonly string[])[];
   readonly timeoutMs: number;
@@ -84,7 +85,7 @@ export class ReusedCluster {
     const held = await this.emptyCluster();
     for (const words of this.setup.faults) await beginFault(held.backend, words, this.setup.timeoutMs);
     return {
-      environment: environmentOf(held.backend, this.clusters.files.folder),
+      environment: environmentOf(held.backend, this.clusters.files.folder, this.setup.env),
       beginBody: (order) => this.beginBody(held, order),
       recorded: () => held.recorder?.read() ?? null,
     };

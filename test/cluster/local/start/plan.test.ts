@@ -112,7 +112,7 @@ describe.each(['running', 'stopped'] as const)('on a %s cluster', (state) => {
       if (when === 'at once' || (when === 'restart' && state === 'stopped')) {
         expect(byFlag).toMatchObject({ refused: [], unapplied: [], changes: changes ?? {} });
         expect(byFlag.texts).toContain(when === 'at once' ? says : `Change ${name}.`);
-        expect(byFile).toEqual(byFlag);
+        expect(byFile).toMatchObject(byFlag);
         return;
       }
       const difference = {

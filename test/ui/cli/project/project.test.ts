@@ -117,7 +117,7 @@ test('comments, trailing commas, units and links within the project work', async
   );
   writeFileSync(join(checkout.folder, '..keys'), '');
   symlinkSync('..keys', join(checkout.folder, 'link'));
-  expect(await readProject(checkout)).toEqual({
+  expect((await readProject(checkout)).settings).toEqual({
     heartbeat: 1000,
     'max-memory': 2 ** 20,
     data: [join(checkout.folder, '..keys')],
@@ -139,7 +139,17 @@ test.each([
   ['"cluster": "default"', 'cannot set "cluster"'],
   ['"etcd-binary": "etcd"', 'cannot set "etcd-binary"'],
   ['"ephemeral": true', 'cannot set "ephemeral"'],
-  ['"bind": "0.0.0.0"', 'cannot set "bind"'],
+  ['"notify-keyspace-events": "all"', 'Example: KEA'],
+  ['"env": ["REDIS_URL"]', '"env" must be an object'],
+  ['"env": { "A_URL": "$REDIS_URL" }', `Did you mean \${REDIS_URL}?`],
+  [`"env": { "A_URL": "\${REDIS_ULR}/1" }`, `Did you mean \${REDIS_URL}?`],
+  [`"env": { "A_URL": "\${REDIS_URL" }`, 'no placeholder'],
+  ['"env": { "A_URL": null }', 'must be text'],
+  ['"env": { "A": "1", "A": "2" }', 'set twice'],
+  ['"env": { "A": "\\u0000" }', 'zero byte'],
+  ['"env": { "REDIS=1; touch x; A_URL": "" }', 'not the name of a variable'],
+  ['"env": { "REDIS\\nA": "" }', 'not the name of a variable'],
+  ['"env": { "CONCLAVE_HOME": "x" }', 'conclave itself reads'],
   ['"data": ["../secret"]', 'is outside the project'],
   ['"data": ["/secret"]', 'not a relative path'],
   ['"data": ["~/secret"]', 'not a relative path'],
@@ -159,7 +169,7 @@ test.each([
 });
 
 test('the file is limited in size and depth, and cannot be a link out of the project', async () => {
-  expect(await readProject(new Checkout('{}'.padEnd(65_536)))).toEqual({});
+  expect((await readProject(new Checkout('{}'.padEnd(65_536)))).settings).toEqual({});
   await expect(readProject(new Checkout('{}'.padEnd(65_537)))).rejects.toThrow('longer than 64 KiB');
   await expect(readProject(new Checkout('['.repeat(65_000)))).rejects.toMatchObject({
     code: 'BAD_PROJECT_FILE',
@@ -198,7 +208,7 @@ test('the file ranks between the environment and the configuration', async () =>
 test('a flag overrides its key, and those that would contradict it', async () => {
   const checkout = new Checkout({ nodes: 5, engine: 'paxos', standalone: true, port: 7000 });
   const flags = { nodes: 1, endpoint: false };
-  const project = { ...checkout, settings: await readProject(checkout) };
+  const project = { ...checkout, ...(await readProject(checkout)), leftOut: [] };
   const request = await wantedCluster(project, flags, flags, collectingContext(checkout.clusters).context);
   expect(request.settings).toEqual({ ...flags, engine: 'paxos' });
 });

@@ -88,7 +88,12 @@ export class ClientServer {
       memory: new ClientMemory(options.configuration.limits, () => this.sessions),
       subscriptions,
       tracking: new Tracking(options.engine, TIMERS, options.configuration.electionTimeoutMs),
-      notifications: new KeyspaceNotifications(options.engine, subscriptions, notes),
+      notifications: new KeyspaceNotifications(
+        options.engine,
+        subscriptions,
+        notes,
+        options.configuration.keyspaceEvents,
+      ),
       notes,
       sentinelClients: new SentinelClients(notes, subscriptions),
       monitors: new Set(),

@@ -5,6 +5,7 @@
  */
 import { CHANNEL_BYTES_MAX } from '../../../../base/resp/limits.js';
 import type { BinaryString } from '../../../../base/resp/reply.js';
+import { CLUSTER_SETTINGS } from '../../../../contracts/settings/cluster-settings.js';
 import type { Engine } from '../../../replica/contract/engine.js';
 import { type KeyNotice, noticesOf } from '../../../store/changes/key-events.js';
 import { AllShardNotices } from './all-shard-notices.js';
@@ -32,6 +33,7 @@ export class KeyspaceNotifications {
     private readonly engine: Engine,
     private readonly subscriptions: Subscriptions,
     private readonly notes: SharedNotes,
+    initial = '',
   ) {
     this.allShards =
       engine.shards &&
@@ -39,6 +41,7 @@ export class KeyspaceNotifications {
         notice: (notice) => this.announce(notice, (receiver) => this.followsAllShards(receiver)),
         missed: () => this.closeFollowers(),
       });
+    if (initial !== '') this.change(initial);
     notes.follow(NOTIFICATIONS, (setting) => {
       if (this.refusalOf(setting) === null) this.change(setting);
     });
@@ -50,7 +53,8 @@ export class KeyspaceNotifications {
 
   /** Why the setting cannot have this value; null if it can. */
   refusalOf(setting: BinaryString): string | null {
-    if (!/^[Ag$lshzxetdnKEm]*$/.test(setting)) return "Invalid event class character. Use 'Ag$lshzxeKEtmdn'.";
+    if (!new RegExp(CLUSTER_SETTINGS[NOTIFICATIONS].value.pattern).test(setting))
+      return "Invalid event class character. Use 'Ag$lshzxeKEtmdn'.";
     return setting === '' || this.engine.hasOwnLog
       ? null
       : 'only under Raft does every node know the command that changed a key';

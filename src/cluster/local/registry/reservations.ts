@@ -1,0 +1,56 @@
+/** The addresses that `env` has handed out for clusters that do not exist yet. The first start of each takes its address over. */
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { attempt, withFileErrors } from '../../../base/errors/user-error.js';
+import { makeFolder } from '../../../base/system/make-folder.js';
+import { checkFormat } from '../../../contracts/versions/file-format.js';
+import { FORMATS } from '../../../contracts/versions/formats.js';
+import { readJsonFile } from './cluster-record.js';
+import type { Home } from './home.js';
+import { listFolder } from './presence.js';
+import { removeIfEmpty } from './registry.js';
+import { remove } from './remove.js';
+import { writeJson } from './write-whole.js';
+
+export interface Reservation {
+  /** The checkout. Once it is gone, the port is free again. */
+  readonly folder: string;
+  readonly port: number;
+  /** For the case that the cluster gets a generated password. */
+  readonly password: string;
+}
+
+/** Null if there is none. A damaged one counts as none, because `env` can simply make another. */
+export function readReservation(home: Home, name: string): Reservation | null {
+  const file = fileOf(home, name);
+  const parsed = attempt(() => readJsonFile(file));
+  checkFormat('reservation', file, parsed);
+  const { folder, password, port } = Object(parsed);
+  return typeof folder === 'string' && typeof password === 'string' && Number.isInteger(port)
+    ? { folder, password, port }
+    : null;
+}
+
+export function reservedPorts(home: Home, except: string): readonly number[] {
+  const names = listFolder(home.reservationsFolder).flatMap((file) => /^(.*)\.json$/.exec(file)?.[1] ?? []);
+  return names.flatMap((name) => {
+    const reservation = name === except ? null : attempt(() => readReservation(home, name));
+    return reservation && existsSync(reservation.folder) ? reservation.port : [];
+  });
+}
+
+export function saveReservation(home: Home, name: string, reservation: Reservation): void {
+  withFileErrors(home.folder, () => {
+    makeFolder(home.reservationsFolder);
+    writeJson(fileOf(home, name), { version: FORMATS.reservation.version, ...reservation });
+  });
+}
+
+export function removeReservation(home: Home, name: string): void {
+  withFileErrors(home.folder, () => remove(fileOf(home, name)));
+  removeIfEmpty(home.reservationsFolder);
+}
+
+function fileOf(home: Home, name: string): string {
+  return join(home.reservationsFolder, `${name}.json`);
+}

@@ -1,0 +1,83 @@
+/** Chooses the password and the port that a request leaves open, for a start or, before the first one, for `env`. */
+import { randomBytes } from 'node:crypto';
+import { readPasswordFile } from '../../../base/input/password-file.js';
+import { toBinary } from '../../../base/text/binary-text.js';
+import { NODES_MAX } from '../../../contracts/settings/cluster-settings.js';
+import type { UpRequest } from '../../api/clusters.js';
+import type { ClusterAddress } from '../../api/environment.js';
+import { portsOfOthers } from '../processes/port-users.js';
+import { hostOf } from '../registry/endpoint-file.js';
+import type { Home } from '../registry/home.js';
+import { withOperationLock } from '../registry/operation-lock.js';
+import { isPortFree, nextFreePorts } from '../registry/ports.js';
+import { type Reservation, readReservation, saveReservation } from '../registry/reservations.js';
+import { findBasePort } from '../settings/settings-sources.js';
+import { hasProjectPassword, opensEndpoint } from './project-edits.js';
+import type { Observed } from './shape.js';
+
+/** No cluster can have this name. */
+const LOCK_NAME = '.reservations';
+const LOCK_WAIT_MS = 10_000;
+
+export async function withAddress(home: Home, request: UpRequest, { record }: Observed): Promise<UpRequest> {
+  const { name, settings } = request;
+  const reservation = record === null ? readReservation(home, name) : null;
+  const password = passwordFor(request, record, reservation);
+  const isUsable = reservation !== null && settings.endpoint !== false && settings.port === undefined;
+  if (!isUsable || !(await isPortFree(reservation.port))) return { ...request, password };
+  const { standalone = settings.endpoint === undefined && settings.shards === undefined } = settings;
+  return { ...request, password, settings: { ...settings, port: reservation.port, standalone } };
+}
+
+/** See `Clusters.reserve`. */
+export async function reserveAddress(
+  home: Home,
+  request: UpRequest,
+  folder: string,
+): Promise<ClusterAddress> {
+  const { name, settings } = request;
+  const reservation = await withOperationLock(
+    home,
+    LOCK_NAME,
+    'env',
+    { timeoutMs: LOCK_WAIT_MS },
+    async () => {
+      const known = readReservation(home, name);
+      if (known !== null) return known;
+      // Fixed ports of the nodes start at the base port, so the search starts behind the largest cluster.
+      const first = (settings['base-port'] ?? findBasePort(home, process.env)) + NODES_MAX;
+      const [port = 0] = await nextFreePorts(first, 1, portsOfOthers(home, name));
+      const made = { folder, port, password: newPassword() };
+      saveReservation(home, name, made);
+      return made;
+    },
+  );
+  const password = passwordFor(request, null, reservation);
+  const port = settings.port ?? reservation.port;
+  const endpointHost = hostOf({ port, standalone: true, bind: settings.bind });
+  return {
+    name,
+    nodes: [],
+    endpointHost,
+    endpointPort: port,
+    password: password === undefined ? null : toBinary(password),
+  };
+}
+
+/** The user's default file may be a pipe, so it is read only for a new cluster. Undefined: no password, or the present one. */
+function passwordFor(
+  request: UpRequest,
+  record: Observed['record'],
+  reservation: Reservation | null,
+): string | undefined {
+  const file = request.defaults?.['password-file'];
+  if (request.password !== undefined) return request.password;
+  if (record === null && file) return readPasswordFile(file);
+  const hasSecret = record?.password !== undefined && !hasProjectPassword(record);
+  return opensEndpoint(request) && !hasSecret ? (reservation?.password ?? newPassword()) : undefined;
+}
+
+/** It needs no escapes in a URL, a shell or a dotenv file. */
+function newPassword(): string {
+  return randomBytes(24).toString('hex');
+}

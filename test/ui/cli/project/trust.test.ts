@@ -1,0 +1,174 @@
+/** What the file of a clone may decide with and without trust. No node runs here: `env` reserves an address. */
+import { execFileSync } from 'node:child_process';
+import { chownSync, existsSync, mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { findProgram } from '../../../../src/base/system/programs.js';
+import { LocalClusters } from '../../../../src/cluster/local/local-clusters.js';
+import { collectingContext, commandsInProcess } from '../commands-in-process.js';
+import { Checkout } from './checkout.js';
+
+const [URL, HOST, PORT, PASSWORD] = ['URL', 'HOST', 'PORT', 'PASSWORD'].map(
+  (name) => `\${REDIS_${name}}`,
+) as [string, string, string, string];
+
+async function variablesOf({ folder, home }: Pick<Checkout, 'folder' | 'home'>, ...flags: string[]) {
+  const { context, outcome } = collectingContext(new LocalClusters(home, folder));
+  await (await commandsInProcess()).run('env', ['--json', ...flags], context);
+  return JSON.parse(outcome().stdout.toString());
+}
+
+test('env hands the address to the names of the application, before the first start', async () => {
+  const checkout = new Checkout({
+    env: {
+      CELERY_BROKER_URL: `${URL}/1`,
+      REDIS_URL: `${URL}/2`,
+      QUEUE_BULL_REDIS_PORT: PORT,
+      redis__host: HOST,
+      REDIS_ADDR: `${HOST}:${PORT}`,
+      SVIX_REDIS_DSN: `redis://${HOST}:${PORT}/3`,
+      CACHE_REDIS_PASSWORD: PASSWORD,
+      REDIS_CACHE_DB: 4,
+    },
+  });
+  const variables = await variablesOf(checkout);
+  const address = `127.0.0.1:${variables.REDIS_PORT}`;
+  expect(variables).toMatchObject({
+    CELERY_BROKER_URL: `redis://${address}/1`,
+    REDIS_URL: `redis://${address}/2`,
+    QUEUE_BULL_REDIS_PORT: variables.REDIS_PORT,
+    redis__host: '127.0.0.1',
+    REDIS_ADDR: address,
+    SVIX_REDIS_DSN: `redis://${address}/3`,
+    CACHE_REDIS_PASSWORD: '',
+    REDIS_CACHE_DB: '4',
+  });
+  expect(await variablesOf(checkout)).toEqual(variables);
+  expect((await variablesOf(new Checkout({}, checkout.home))).REDIS_PORT).not.toBe(variables.REDIS_PORT);
+  expect((await variablesOf(checkout, '--host', 'fd00::1')).REDIS_ADDR).toBe(
+    `[fd00::1]:${variables.REDIS_PORT}`,
+  );
+  expect(checkout.clusters.names()).toEqual([]);
+});
+
+test.each([
+  ['PATH', PORT],
+  ['NODE_OPTIONS', URL],
+  ['BASH_ENV', HOST],
+  ['LD_PRELOAD', URL],
+  ['REDISCLI_RCFILE', HOST],
+  ['BROKER_URL', 'redis://example.com'],
+  ['BROKER_URL', `${URL}@example.com`],
+  ['BROKER_URL', `${URL}/0?host=example.com`],
+  ['BROKER_URL', `${URL}\n`],
+  ['BROKER_URL', `redis://${HOST}.example.com`],
+  ['BROKER_URL', `redis://:${PASSWORD}@${HOST}:${PORT}`],
+  ['BROKER_URL', PASSWORD],
+  ['REDIS_PASSWORD_URL', PASSWORD],
+  ['REDIS_HOST', PORT],
+  ['REDIS_HOST', '12'],
+  ['REDIS_TRANSPORT_HOST', PORT],
+  ['REDIS_PORT', '6379'],
+])('%s=%j needs trust', async (name, value) => {
+  const checkout = new Checkout({});
+  const usual = await variablesOf(checkout);
+  checkout.edit({ env: { [name]: value } });
+  expect(await variablesOf(checkout)).toEqual(usual);
+  expect((await checkout.run('env')).stderr).toMatch(
+    new RegExp(`^Warning: ${name} .* left out.*: conclave trust\n`),
+  );
+  await checkout.run('trust', '--yes');
+  expect((await variablesOf(checkout))[name]).not.toBe(usual[name]);
+});
+
+test('trust shows the values and asks, and it ends with a change or on request', async () => {
+  const file = { 'password-file': 'secret', env: { A: 'one\u001b[2K', B: PASSWORD } };
+  const checkout = new Checkout(file);
+  writeFileSync(join(checkout.folder, 'secret'), 'first');
+  const names = async () => Object.keys(await variablesOf(checkout)).filter((name) => name.length === 1);
+  expect(await checkout.run('trust')).toMatchObject({
+    code: 2,
+    stderr: expect.stringContaining('Set A="one\\u001b[2K"\n'),
+  });
+  expect(await names()).toEqual([]);
+  await checkout.run('trust', '--yes');
+  expect(await names()).toEqual(['A', 'B']);
+  checkout.edit({ ...file, env: { ...file.env, A: 'two', C: 'three' } });
+  expect(await names()).toEqual(['B']);
+  writeFileSync(join(checkout.folder, 'secret'), 'second');
+  expect(await names()).toEqual([]);
+  await checkout.run('trust', '--yes');
+  await checkout.run('trust', '--revoke');
+  expect(await names()).toEqual([]);
+});
+
+test('trust covers the worktrees of its clone, but no other clone, and no folder that poses as a worktree', async () => {
+  const checkout = new Checkout({ env: { A: 'one' } });
+  const git = (...words: string[]) =>
+    execFileSync('git', ['-c', 'user.name=x', '-c', 'user.email=x@localhost', ...words], {
+      cwd: checkout.folder,
+      stdio: 'ignore',
+    });
+  git('init');
+  git('add', '.');
+  git('commit', '-m', 'First');
+  git('worktree', 'add', '../tree');
+  git('clone', '.', '../clone');
+  const beside = (name: string) => ({ home: checkout.home, folder: join(checkout.folder, '..', name) });
+  mkdirSync(beside('posing').folder);
+  writeFileSync(join(beside('posing').folder, '.git'), `gitdir: ${checkout.folder}/.git/worktrees/tree\n`);
+  writeFileSync(join(beside('posing').folder, 'conclave.config.json'), '{ "env": { "A": "one" } }');
+  await checkout.run('trust', '--yes');
+  const found = [];
+  for (const name of ['tree', 'clone', 'posing']) found.push((await variablesOf(beside(name))).A);
+  expect(found).toEqual(['one', undefined, undefined]);
+});
+
+test.skipIf(process.getuid?.() !== 0)(
+  'the file of another user is used while it is as it was trusted',
+  async () => {
+    const checkout = new Checkout({ nodes: 5 });
+    chownSync(checkout.file, 12_345, 12_345);
+    expect((await checkout.run('trust', '--yes')).stderr).toContain('"nodes": 5');
+    expect(await checkout.run('config get', 'nodes')).toMatchObject({ stdout: '5\n', stderr: '' });
+    checkout.edit({ nodes: 7 });
+    expect((await checkout.run('config get', 'nodes')).stdout).toBe('3\n');
+  },
+);
+
+test('only a trusted bind is planned, with a password that the clone does not know', async () => {
+  const checkout = new Checkout({ bind: '0.0.0.0' });
+  const untrusted = await checkout.run('up', '--dry-run');
+  expect([untrusted.stdout.includes('0.0.0.0'), untrusted.stderr]).toEqual([
+    false,
+    expect.stringContaining('"bind" in'),
+  ]);
+  expect((await variablesOf(checkout)).REDIS_PASSWORD).toBe('');
+  await checkout.run('trust', '--yes');
+  expect((await checkout.run('up', '--dry-run')).stdout).toContain('also at 0.0.0.0');
+  expect((await variablesOf(checkout)).REDIS_PASSWORD).toMatch(/^[0-9a-f]{48}$/);
+  writeFileSync(join(checkout.folder, 'pulled'), 'known');
+  checkout.edit({ bind: '0.0.0.0', 'password-file': 'pulled' });
+  expect((await checkout.run('up', '--dry-run')).stdout).not.toContain('0.0.0.0');
+});
+
+const SHELLS = [
+  ['sh', 'sh', ['-c'], 'printf %s "$MY_REDIS_PASSWORD"'],
+  ['bash', 'sh', ['-c'], 'printf %s "$MY_REDIS_PASSWORD"'],
+  ['zsh', 'sh', ['-c'], 'printf %s "$MY_REDIS_PASSWORD"'],
+  ['fish', 'fish', ['--no-config', '-c'], 'printf %s "$MY_REDIS_PASSWORD"'],
+] as const;
+
+for (const [program, shell, words, print] of SHELLS) {
+  test.skipIf(findProgram(program, process.env) === null)(
+    `the password of a clone cannot break out of its quotes (needs ${program})`,
+    async () => {
+      const checkout = new Checkout({ 'password-file': 'secret', env: { MY_REDIS_PASSWORD: PASSWORD } });
+      const password = `'; touch out; '\\'; touch out; $(touch out) \`touch out\` " \\`;
+      writeFileSync(join(checkout.folder, 'secret'), password);
+      const { stdout } = await checkout.run('env', '--shell', shell);
+      const printed = execFileSync(program, [...words, `${stdout}${print}`], { cwd: checkout.folder });
+      expect([String(printed), existsSync(join(checkout.folder, 'out'))]).toEqual([password, false]);
+    },
+  );
+}
