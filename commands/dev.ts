@@ -16,6 +16,8 @@ import { settingFlags } from '../src/ui/cli/clusters/setting-flags.js';
 import { formatLoaded, StartCommand } from '../src/ui/cli/clusters/up-command.js';
 import { streamEvents } from '../src/ui/cli/logs/event-stream.js';
 import { formatEvent } from '../src/ui/cli/logs/event-text.js';
+import { DevNotes } from '../src/ui/cli/project/discovery/dev-notes.js';
+import { FIRST_CLIENT_MS } from '../src/ui/cli/project/discovery/limits.js';
 
 /** After a signal, npm can end before the worker that it started has finished its job. */
 const CHILDREN_GRACE_MS = 10_000;
@@ -28,6 +30,8 @@ export default class Dev extends StartCommand {
     `Starts the cluster if needed, and runs everything after "--" with REDIS_URL and the other variables of "conclave env". Without a command, stays in the foreground and prints the events of the cluster, as a Procfile needs it.
 
 A cluster that "dev" started stops when its last user has ended, even by SIGKILL. Its users are "dev", a daemon of your command that is connected to it, and the commands on its data, which start it again. After "conclave up", it keeps running. A new cluster gets a standalone endpoint, or a plain one with shards, unless you choose otherwise. "conclave init" gives each checkout a cluster of its own.
+
+Prints a note if a variable of the environment or of a .env file still points to another local Redis, and if no client has connected after ${FIRST_CLIENT_MS / 1000} s. To turn these off: conclave config set dev-notes off
 
 Exits with the code of the command, with 128 plus the number of the signal that ended it, or with 127 if it does not exist. With --json, events and errors of conclave are JSON.`;
   static override examples = [
@@ -52,6 +56,7 @@ Exits with the code of the command, with 128 plus the number of the signal that 
     const stdio = inheritedDescriptors();
     const request = { ...(await this.wanted(flags, raw)), purpose: 'dev' } as const;
     const { name } = request;
+    const notes = new DevNotes(this.clusters.settings, (text) => this.remark(text));
     const use = await this.clusters.join(name);
     try {
       const result = await this.context.interruptible((signal) => this.start(request, flags, signal));
@@ -64,15 +69,18 @@ Exits with the code of the command, with 128 plus the number of the signal that 
       const { REDIS_HOST = '', REDIS_PORT } = environmentOf(backend, '');
       const variables = environmentOf(backend, this.clusters.files.folder, (await this.project(flags))?.env);
       const ready = `Cluster "${name}" is ready at ${bracketed(REDIS_HOST)}:${REDIS_PORT}.\n`;
+      notes.begin({ backend, command, variables, folder: request.project?.summary.folder });
       if (command.length === 0) return await this.printEvents(backend, ready);
       this.remark(ready);
       const mark = randomUUID();
       const environment = withMark({ ...process.env, ...variables }, mark);
       const { interruption } = await this.runCommand({ command, stdio, environment });
+      await notes.end();
       // After Ctrl-C, a detached process is no daemon that is still starting.
       const daemons = await use.handOver(mark, interruption === null);
       if (daemons !== null) this.remark(describeDaemons(backend, daemons));
     } finally {
+      await notes.end();
       if (await use.leave()) this.remark(`Stopped cluster "${name}". Its data is kept.\n`);
     }
   }

@@ -1,12 +1,21 @@
 /** `conclave init`. */
-import { existsSync, writeFileSync } from 'node:fs';
+import { existsSync, realpathSync, writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { systemErrorCode, UserError } from '../src/base/errors/user-error.js';
 import { writeFailure } from '../src/base/input/user-file.js';
 import { visible } from '../src/base/text/printable.js';
-import { PROJECT_FILE } from '../src/cluster/api/settings.js';
+import { PROJECT_FILE, type Project } from '../src/cluster/api/settings.js';
 import { BaseCommand } from '../src/ui/cli/base-command.js';
 import { WITHOUT_CLUSTER } from '../src/ui/cli/flags/ignored-flags.js';
+import { launchersIn } from '../src/ui/cli/project/discovery/launchers.js';
+import { FILE_BYTES_MAX, INIT_REACH } from '../src/ui/cli/project/discovery/limits.js';
+import type { Finding, Survey } from '../src/ui/cli/project/discovery/survey.js';
+import {
+  additionsOf,
+  formatNeededTrust,
+  formatNextStep,
+  formatSurvey,
+} from '../src/ui/cli/project/discovery/survey-text.js';
 import { SCHEMA_FILE } from '../src/ui/cli/project/project-keys.js';
 
 /** The path of a global installation would be wrong for the rest of the team. */
@@ -17,7 +26,9 @@ export default class Init extends BaseCommand {
   static override description =
     `Writes a short ${PROJECT_FILE} into the working directory. Its keys are the flags of "conclave up". In this folder and below it, commands then use a cluster that belongs to the folder. Commit the file, so that every clone and worktree gets one.
 
-Exits with code 1 if the file exists, and leaves it as it is.`;
+Looks for the variables that hold the address, host, port or password of a local Redis, and writes them into "env" with their database numbers. Local means loopback, or a name without a dot, such as a Compose service. It reads .env files, their examples and Compose files of up to ${FILE_BYTES_MAX / 1024} KiB, at most ${INIT_REACH.depthMax} folders deep, but not those for tests. It copies no password, and changes no other file.
+
+Exits with code 1 if the file exists. It then leaves the file as it is, and prints what is missing in it.`;
   static override examples = ['<%= config.bin %> init'];
 
   /** The REPL has already chosen its cluster. */
@@ -25,28 +36,54 @@ Exits with code 1 if the file exists, and leaves it as it is.`;
 
   static override flags = WITHOUT_CLUSTER;
 
-  async run(): Promise<{ readonly file: string }> {
+  async run(): Promise<{ readonly file: string; readonly variables: readonly Finding[] }> {
     await this.parse(Init);
     const outer = this.clusters.settings.project;
     const file = resolve(PROJECT_FILE);
-    const content = { ...(existsSync(SCHEMA) && { $schema: SCHEMA }), nodes: 3, standalone: true, data: [] };
+    const folder = realpathSync.native('.');
+    // The parsers are large, and help needs none of them.
+    const { surveyProject } = await import('../src/ui/cli/project/discovery/survey.js');
+    const survey = surveyProject(folder);
+    for (const problem of survey.problems) this.warning(visible(problem));
+    this.print(formatSurvey(survey));
+    const nextStep = formatNextStep(launchersIn(folder), this.paint);
+    const additions = additionsOf(survey);
+    const content = {
+      ...(existsSync(SCHEMA) && { $schema: SCHEMA }),
+      nodes: 3,
+      standalone: true,
+      data: [],
+      ...additions,
+    };
     try {
       writeFileSync(file, `${JSON.stringify(content, null, 2)}\n`, { flag: 'wx' });
     } catch (error) {
-      if (systemErrorCode(error) === 'EEXIST')
-        throw new UserError(
-          'FILE_EXISTS',
-          `${file} already exists. Nothing was done.`,
-          'Edit it, or see its settings: conclave config list',
-        );
+      if (systemErrorCode(error) === 'EEXIST') {
+        this.print(`${nextStep}\n`);
+        const advice = await adviceOnExisting(survey, { file, folder });
+        throw new UserError('FILE_EXISTS', `${file} already exists. Nothing was done.`, advice);
+      }
       const { code, message } = writeFailure(error, file);
       throw new UserError(code, message, 'Run the command in a folder that you can write to.');
     }
     if (outer !== null)
       this.warning(`In this folder, ${visible(outer.file)} and its cluster no longer apply.`);
     this.print(
-      `Wrote ${PROJECT_FILE}. Commit it, and each checkout gets a cluster of its own.\n\nTry: ${this.paint('cyan', 'conclave dev -- npm start')}\n`,
+      `Wrote ${PROJECT_FILE}. Commit it, and each checkout gets a cluster of its own.\n${formatNeededTrust(additions)}\n${nextStep}`,
     );
-    return { file };
+    return { file, variables: survey.findings };
+  }
+}
+
+async function adviceOnExisting(survey: Survey, place: Pick<Project, 'file' | 'folder'>): Promise<string> {
+  const { readProject } = await import('../src/ui/cli/project/read-project.js');
+  try {
+    const missing = additionsOf(survey, await readProject({ ...place, cluster: '' }));
+    return Object.keys(missing).length === 0
+      ? 'Nothing is missing in it. To see its settings: conclave config list'
+      : `Add what is missing in it:\n${JSON.stringify(missing, null, 2)}\n${formatNeededTrust(missing)}`.trimEnd();
+  } catch (error) {
+    if (!(error instanceof UserError)) throw error;
+    return `Correct it, and run this again to see what is missing: ${error.message}`;
   }
 }

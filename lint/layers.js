@@ -69,7 +69,7 @@ const LAYERS = {
   ui: {
     terminal: NODE,
     ring: NODE,
-    cli: nodeWith('@oclif/core', 'jsonc-parser', 'valibot', 'xmlbuilder'),
+    cli: nodeWith('@oclif/core', 'dotenv', 'jsonc-parser', 'valibot', 'xmlbuilder', 'yaml'),
     repl: NODE,
     dashboard: nodeWith('ink', 'react'),
     learn: nodeWith('ink', 'react'),

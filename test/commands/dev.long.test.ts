@@ -11,6 +11,7 @@ import { readClusterRecord } from '../../src/cluster/local/registry/cluster-reco
 import { eventually } from '../eventually.js';
 import { ROOT } from '../examples/pages.js';
 import { Checkout } from '../ui/cli/project/checkout.js';
+import { folderWith } from '../ui/cli/project/folder-with.js';
 import { Conclave } from './conclave.js';
 
 const SELF = [process.execPath, join(ROOT, 'bin/run.js')];
@@ -274,4 +275,34 @@ test('init writes a valid file, and overwrites nothing', async () => {
   rmSync(checkout.file);
   await conclave.run(['init'], { cwd: checkout.folder });
   expect((await checkout.run('config get', 'standalone')).stdout).toBe('true\n');
+});
+
+test('init maps the variables of a project, and later says what its file lacks', async () => {
+  const cwd = folderWith({ '.env.example': 'JOBS_URL=redis://:secret@redis/1\nKV_HOST=redis', artisan: '' });
+  const { stdout } = await conclave.run(['init'], { cwd });
+  expect(stdout).toMatch(/JOBS_URL +.env.example:1 .*KV_HOST and KV_PORT.*conclave trust.*--no-reload/s);
+  const written = readFileSync(join(cwd, 'conclave.config.json'), 'utf8');
+  expect(Object.keys(JSON.parse(written).env)).toEqual(['JOBS_URL', 'KV_HOST', 'KV_PORT']);
+  expect(stdout + written).not.toContain('secret');
+
+  writeFileSync(join(cwd, '.env'), 'CACHE_URL=redis://localhost/2');
+  const { code, stderr } = await conclave.run(['init'], { cwd });
+  expect([code, stderr.match(/"\w+": ".*"/g)]).toEqual([1, [`"CACHE_URL": "\${REDIS_URL}/2"`]]);
+  expect(readFileSync(join(cwd, 'conclave.config.json'), 'utf8')).toBe(written);
+});
+
+test('dev notes that it is bypassed, unless its notes are off', async () => {
+  const checkout = new Checkout({ nodes: 1 }, conclave.home);
+  writeFileSync(join(checkout.folder, '.env'), 'JOBS_URL=redis://localhost/1');
+  const script = '"$@" put own connection; exec sleep 600';
+  const { child, outcome } = await startDev(checkout, ['--', 'sh', '-c', script, 'sh', ...SELF]);
+  await new Promise((resolve) =>
+    child.stderr!.on('data', (chunk) => chunk.includes('no client') && resolve(null)),
+  );
+  await checkout.run('config set', 'dev-notes', 'off');
+  expect((await conclave.run(['dev', '--', 'true'], { cwd: checkout.folder })).stderr).not.toContain('Note');
+  child.kill('SIGTERM');
+  expect((await outcome).stderr).toMatch(
+    /Note: JOBS_URL in .env still points.*\nNote: no client has connected/,
+  );
 });

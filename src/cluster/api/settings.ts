@@ -19,7 +19,7 @@ export const SWITCHES = {
 export type SwitchName = keyof typeof SWITCHES;
 
 /** No flag reads the variable of a switch, so this does. Throws if its value is wrong. */
-export function readSwitch(settings: Settings, name: SwitchName): Switch {
+export function readSwitch(settings: Settings, name: SwitchName | 'dev-notes'): Switch {
   const text = String(settings.find(name).value);
   return readFrom(environmentNameOf(name), text, (value) => parseChoice(value, SWITCH_VALUES));
 }
@@ -29,7 +29,7 @@ export function environmentNameOf(name: string): string {
   return `CONCLAVE_${name.toUpperCase().replaceAll('-', '_')}`;
 }
 
-/** Except for the switches, each setting has the name of the flag whose default it is. */
+/** Except for those that are on or off, each setting has the name of the flag whose default it is. */
 export const SETTING_NAMES = [
   'cluster',
   'timeout',
@@ -42,6 +42,7 @@ export const SETTING_NAMES = [
   'pretty',
   'pager',
   'confirm-flush',
+  'dev-notes',
 ] as const;
 export type SettingName = (typeof SETTING_NAMES)[number];
 
@@ -60,6 +61,7 @@ export interface SettingValues extends Readonly<Record<SettingName, string | num
   readonly pretty: Switch;
   readonly pager: Switch;
   readonly 'confirm-flush': Switch;
+  readonly 'dev-notes': Switch;
 }
 export type SettingValue = SettingValues[SettingName];
 

@@ -17,7 +17,6 @@ import {
   SWITCH_VALUES,
   SWITCHES,
   type Switch,
-  type SwitchName,
 } from '../../api/settings.js';
 import { isObject, readJsonFile } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
@@ -85,13 +84,14 @@ export const SETTINGS: { readonly [Name in SettingName]: SettingDefinition<Setti
     builtIn: 'linearizable',
     parse: (text) => parseChoice(text, CONSISTENCIES),
   },
-  pretty: switchSetting('pretty'),
-  pager: switchSetting('pager'),
-  'confirm-flush': switchSetting('confirm-flush'),
+  pretty: switchSetting(SWITCHES.pretty),
+  pager: switchSetting(SWITCHES.pager),
+  'confirm-flush': switchSetting(SWITCHES['confirm-flush']),
+  'dev-notes': switchSetting('whether "dev" says that it seems to be bypassed'),
 };
 
-function switchSetting(name: SwitchName): SettingDefinition<Switch> {
-  return { description: SWITCHES[name], builtIn: 'on', parse: (text) => parseChoice(text, SWITCH_VALUES) };
+function switchSetting(description: string): SettingDefinition<Switch> {
+  return { description, builtIn: 'on', parse: (text) => parseChoice(text, SWITCH_VALUES) };
 }
 
 /** Parses the value of a setting. Throws a usage error that names `source`, where the text comes from. */

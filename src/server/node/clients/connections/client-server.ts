@@ -199,6 +199,9 @@ export class ClientServer {
     const id = clientId(this.accepted, this.context.information.address.clientPort);
     const session: Session = new Session(id, this.context, socket, () => {
       this.sessions.delete(session);
+      // A connection without a command has only checked the port.
+      if (!session.isTool && !session.isProbe && session.lastCommand !== 'NULL')
+        this.context.usage.lastUsedMs = Date.now();
       this.recorder.closed(session);
     });
     this.sessions.add(session);

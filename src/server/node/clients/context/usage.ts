@@ -15,6 +15,8 @@ const PAUSE_MS_MAX = 10_000;
 export class Usage {
   reads = 0;
   writes = 0;
+  /** Since the epoch. What happened before this process started is unknown. */
+  lastUsedMs = Math.floor(performance.timeOrigin);
   private readonly counted = new Map<ShardId, KeyCount>();
   private nextEtcdCountMs = 0;
 

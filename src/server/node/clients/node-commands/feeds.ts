@@ -68,6 +68,7 @@ function usageReply({ server }: Client): Reply {
   return writeFields(USAGE_FIELDS, {
     uptimeMs: Math.floor(nowMs - information.startedMs),
     clients: [...server.clients()].filter(isApplication).length,
+    lastUsedMs: usage.lastUsedMs,
     reads: usage.reads,
     writes: usage.writes,
     keyCounts: usage.keyCounts(),

@@ -11,7 +11,7 @@ function used(
   afterMs: number,
   given: Partial<UsageReport> | 'unreachable' | 'unsupported',
 ): Observation {
-  const idle = { uptimeMs: 9000 + afterMs, clients: 0, reads: 0, writes: 0, keyCounts: [] };
+  const idle = { uptimeMs: 9000 + afterMs, clients: 0, lastUsedMs: null, reads: 0, writes: 0, keyCounts: [] };
   const usage = typeof given === 'string' ? given : { ...idle, ...given };
   return { type: 'usage', timeMs: NOON_MS + afterMs, host: '127.0.0.1', port: 7400 + node, usage };
 }

@@ -1,0 +1,40 @@
+/** Launchers that drop or replace the variables of `dev`, each with the command that works there. */
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+
+export interface Launcher {
+  /** A sentence. */
+  readonly problem: string;
+  readonly command: string;
+  /** Matches a command line that already avoids the problem. */
+  readonly remedy: RegExp;
+}
+
+export function launchersIn(folder: string): readonly Launcher[] {
+  const first = (...names: string[]): string | undefined =>
+    names.find((name) => existsSync(join(folder, name)));
+  const launchers: Launcher[] = [];
+  if (first('turbo.json', 'turbo.jsonc'))
+    launchers.push({
+      problem: 'Turborepo drops the variables that turbo.json does not list.',
+      command: 'conclave dev -- npx turbo run dev --env-mode=loose',
+      remedy: /--env-mode[= ]loose/,
+    });
+  if (first('artisan'))
+    launchers.push({
+      problem: '"php artisan serve" drops variables unless it has --no-reload.',
+      command: 'conclave dev -- php artisan serve --no-reload',
+      remedy: /--no-reload/,
+    });
+  const procfile = first('Procfile.dev', 'Procfile');
+  if (procfile !== undefined) {
+    const start = `foreman start${procfile === 'Procfile' ? '' : ` -f ${procfile}`}`;
+    launchers.push({
+      problem: `With a ${procfile}, foreman lays .env over the variables, so .env must be loaded first.`,
+      // `foreman run` loads `.env` if there is one, and the inner foreman then loads nothing.
+      command: `foreman run conclave dev -- ${start} -e /dev/null`,
+      remedy: /(-e|--env)[= ]\/dev\/null/,
+    });
+  }
+  return launchers;
+}

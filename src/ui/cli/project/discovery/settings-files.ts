@@ -1,0 +1,102 @@
+/** Finds and reads the files in which a project keeps its variables. They come with a clone, so everything here has a bound. */
+import { type Dirent, readdirSync, readFileSync, realpathSync, statSync } from 'node:fs';
+import { basename, dirname, join, relative } from 'node:path';
+import { attempt, UserError, usageError } from '../../../../base/errors/user-error.js';
+import { readFailure } from '../../../../base/input/read-failure.js';
+import { decodeText } from '../../../../base/input/text-encoding.js';
+import { PROJECT_FILE } from '../../../../cluster/api/settings.js';
+import { FILE_BYTES_MAX, FILES_MAX, type Reach } from './limits.js';
+
+const CODE = 'BAD_SETTINGS_FILE';
+
+const DOTENV = /^\.?env([._-].+)?$|.[._-]env([._-].+)?$|^\.(envrc|flaskenv)([._-].+)?$/i;
+const NOT_DOTENV =
+  /\.([cm]?[jt]sx?|py[ci]?|rb|go|rs|php|java|exs?|sh|json|ya?ml|toml|md|html|png|vault|enc|gpg|bak|old|orig|swp)$|~$/i;
+const COMPOSE = /compose.*\.ya?ml([._-](example|sample|template|dist))?$|^(local|dev|development)\.ya?ml$/i;
+/** These hold other people's code, the output of a build, or settings that are not those of the application. */
+const SKIPPED_FOLDER =
+  /^(node_modules|vendor|venv|site-packages|dist|target|tmp|coverage|docs?|examples?|samples?|fixtures?|tests?|testdata|__\w+__|spec|e2e)$|^\.(?!(devcontainer|docker|envs?|config|local|dev)$)/i;
+
+/** What a file is for, from the one that says most about development. */
+export const PURPOSES = ['local', 'example', 'compose', 'deployment', 'test'] as const;
+export type Purpose = (typeof PURPOSES)[number];
+
+export interface FoundFiles {
+  /** Relative to the project, the nearest first. */
+  readonly dotenv: readonly string[];
+  readonly compose: readonly string[];
+  /** False if a limit on the number of folders or files has ended the search. */
+  readonly isComplete: boolean;
+}
+
+export function findSettingsFiles(root: string, { depthMax, foldersMax }: Reach): FoundFiles {
+  const dotenv: string[] = [];
+  const compose: string[] = [];
+  const queue = [{ folder: '', depth: 0 }];
+  for (const [position, { depth, folder }] of queue.entries()) {
+    if (position === foldersMax) return { dotenv, compose, isComplete: false };
+    const entries = attempt(() => readdirSync(join(root, folder), { withFileTypes: true })) ?? [];
+    // A worktree or another project has a cluster of its own.
+    if (depth > 0 && entries.some(({ name }) => name === '.git' || name === PROJECT_FILE)) continue;
+    for (const entry of entries.sort(byName)) {
+      const path = join(folder, entry.name);
+      if (entry.isDirectory()) {
+        if (depth < depthMax && !SKIPPED_FOLDER.test(entry.name))
+          queue.push({ folder: path, depth: depth + 1 });
+        continue;
+      }
+      const list = isCompose(path) ? compose : isDotenv(entry.name) ? dotenv : null;
+      if (list === null || purposeOf(path) === 'test') continue;
+      if (dotenv.length + compose.length === FILES_MAX) return { dotenv, compose, isComplete: false };
+      list.push(path);
+    }
+  }
+  return { dotenv, compose, isComplete: true };
+}
+
+export function purposeOf(path: string): Purpose {
+  const name = basename(path).toLowerCase();
+  if (/(^|[._-])(test|tests|testing|ci|e2e|cypress)([._-]|$)/.test(name)) return 'test';
+  if (/(^|[/._-])(prod|production|staging|stage)([/._-]|$)/i.test(path)) return 'deployment';
+  if (/^\.(env(\.(development|dev))?(\.local)?|envrc|flaskenv)$/.test(name)) return 'local';
+  return isCompose(path) || /docker/.test(name) ? 'compose' : 'example';
+}
+
+/** Throws a usage error that says why the file is not read. */
+export function readSettingsFile(root: string, path: string): string {
+  const refusal = (problem: string): UserError => usageError(CODE, `${path} ${problem}.`);
+  let bytes: Buffer;
+  try {
+    const real = realpathSync.native(join(root, path));
+    if (relative(root, real).split('/')[0] === '..') throw refusal('leads outside the project');
+    const facts = statSync(real);
+    // Reading a pipe or a device might never end.
+    if (!facts.isFile()) throw refusal('is not a regular file');
+    if (facts.size > FILE_BYTES_MAX) throw refusal(`is longer than ${FILE_BYTES_MAX / 1024} KiB`);
+    bytes = readFileSync(real);
+  } catch (error) {
+    throw readFailure(error, path, CODE);
+  }
+  try {
+    return decodeText(bytes, path);
+  } catch (error) {
+    if (!(error instanceof UserError) || bytes.includes(0)) throw error;
+    // Names and addresses are ASCII, so the encoding of a comment cannot change them.
+    return decodeText(Buffer.from(bytes.toString()), path);
+  }
+}
+
+function isDotenv(name: string): boolean {
+  return DOTENV.test(name) && !NOT_DOTENV.test(name);
+}
+
+function isCompose(path: string): boolean {
+  return COMPOSE.test(basename(path)) || (/compose$/.test(dirname(path)) && /\.ya?ml$/.test(path));
+}
+
+/** As loaders rank them, `.env.local` comes before `.env`, and `compose.override.yml` before `compose.yml`. */
+function byName({ name: one }: Dirent, { name: other }: Dirent): number {
+  const rank = (name: string): number =>
+    [/\.local$/, /[.-](dev|development|override)(\.ya?ml)?$/, /^/].findIndex((pattern) => pattern.test(name));
+  return rank(one) - rank(other) || one.length - other.length || (one < other ? -1 : 1);
+}

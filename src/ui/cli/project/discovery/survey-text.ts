@@ -1,0 +1,66 @@
+/** What `init` says about a project, and what it takes into the file. */
+import { listed } from '../../../../base/text/count.js';
+import type { Paint } from '../../../../base/text/paint.js';
+import { toPrintableText } from '../../../../base/text/printable.js';
+import { formatTable } from '../../../../base/text/table.js';
+import { PLACEHOLDERS, type VariableTemplates } from '../../../../cluster/api/environment.js';
+import { needsTrust } from '../project-env.js';
+import type { ProjectContent } from '../project-keys.js';
+import type { Launcher } from './launchers.js';
+import type { Finding, Survey } from './survey.js';
+
+const EVENTS = 'notify-keyspace-events';
+
+export interface Additions {
+  readonly [EVENTS]?: string;
+  readonly env?: VariableTemplates;
+}
+
+/** The keys that a project's file needs, beyond those that it has. */
+export function additionsOf({ findings, keyspaceEvents }: Survey, present?: ProjectContent): Additions {
+  const entries = findings.flatMap(({ name, template }) =>
+    template === null || template === `\${${name}}` || Object.hasOwn(present?.env ?? {}, name)
+      ? []
+      : [[name, template] as const],
+  );
+  return {
+    ...(keyspaceEvents && present?.settings[EVENTS] === undefined && { [EVENTS]: keyspaceEvents.value }),
+    ...(entries.length > 0 && { env: Object.fromEntries(entries) }),
+  };
+}
+
+export function formatSurvey({ findings, keyspaceEvents }: Survey): string {
+  const rows = findings.map((finding) => [
+    finding.name,
+    toPrintableText(`${finding.file}:${finding.line}`),
+    describeOutcome(finding),
+  ]);
+  const variables =
+    rows.length === 0
+      ? `No .env or Compose file names a Redis. "conclave dev" sets ${listed(PLACEHOLDERS)}. If your application reads other variables, add them to "env".\n`
+      : formatTable([{ title: 'VARIABLE' }, { title: 'FOUND IN' }, { title: 'BECOMES' }], rows);
+  const events =
+    keyspaceEvents &&
+    `The Redis in ${toPrintableText(keyspaceEvents.file)} has ${EVENTS} ${keyspaceEvents.value}.\n`;
+  return `${variables}${events ?? ''}\n`;
+}
+
+function describeOutcome({ name, remark, template }: Finding): string {
+  const isAlwaysSet = PLACEHOLDERS.some((one) => one === name);
+  if (isAlwaysSet && (template === null || template === `\${${name}}`))
+    return 'set by "conclave dev" without an entry';
+  if (template === null) return `left alone: ${remark}`;
+  return remark === undefined ? template : `${template} (${toPrintableText(remark)})`;
+}
+
+/** One line, or nothing. */
+export function formatNeededTrust({ env = {} }: Additions): string {
+  const names = Object.entries(env).flatMap(([name, template]) => (needsTrust(name, template) ? name : []));
+  if (names.length === 0) return '';
+  return `A clone may not set ${listed(names)} alone. Run this once in each clone: conclave trust\n`;
+}
+
+export function formatNextStep(launchers: readonly Launcher[], paint: Paint): string {
+  if (launchers.length === 0) return `Try: ${paint('cyan', 'conclave dev -- npm start')}\n`;
+  return launchers.map(({ command, problem }) => `${problem}\nTry: ${paint('cyan', command)}\n`).join('');
+}
