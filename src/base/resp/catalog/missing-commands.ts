@@ -35,9 +35,12 @@ export function missingCommand([name = '', subcommand = '']: readonly string[]):
   return MISSING.has(upper) || MODULE_COMMAND.test(upper) ? name : null;
 }
 
-/** `missing` comes from `missingCommand`. The text is a sentence without its full stop. */
+/** `missing` comes from `missingCommand`. The text lacks its last full stop. */
 export function notSupported(missing: string): string {
-  return `conclave does not support the Redis command "${missing}"`;
+  const modules = MODULE_COMMAND.test(upperCase(missing))
+    ? ". It has none of the commands of Redis's modules"
+    : '';
+  return `conclave does not support the Redis command "${missing}"${modules}`;
 }
 
 /** Null also if the word is closer to a missing command: EXPIRE in place of HEXPIER would expire a whole hash. */

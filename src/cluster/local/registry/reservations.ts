@@ -1,6 +1,6 @@
 /** The addresses that `env` has handed out for clusters that do not exist yet. The first start of each takes its address over. */
 import { existsSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { attempt, withFileErrors } from '../../../base/errors/user-error.js';
 import { makeFolder } from '../../../base/system/make-folder.js';
 import { checkFormat } from '../../../contracts/versions/file-format.js';
@@ -32,14 +32,23 @@ export function readReservation(home: Home, name: string): Reservation | null {
 }
 
 export function reservedPorts(home: Home, except: string): readonly number[] {
-  const names = listFolder(home.reservationsFolder).flatMap((file) => /^(.*)\.json$/.exec(file)?.[1] ?? []);
-  return names.flatMap((name) => {
-    const reservation = name === except ? null : attempt(() => readReservation(home, name));
-    return reservation && existsSync(reservation.folder) ? reservation.port : [];
+  return allReservations(home).flatMap(([name, { folder, port }]) =>
+    name !== except && existsSync(folder) ? port : [],
+  );
+}
+
+function allReservations(home: Home): readonly (readonly [name: string, reservation: Reservation])[] {
+  return listFolder(home.reservationsFolder).flatMap((file) => {
+    const name = basename(file, '.json');
+    const reservation = attempt(() => readReservation(home, name));
+    return reservation ? [[name, reservation] as const] : [];
   });
 }
 
+/** Also forgets those of checkouts that are gone. */
 export function saveReservation(home: Home, name: string, reservation: Reservation): void {
+  for (const [other, { folder }] of allReservations(home))
+    if (!existsSync(folder)) removeReservation(home, other);
   withFileErrors(home.folder, () => {
     makeFolder(home.reservationsFolder);
     writeJson(fileOf(home, name), { version: FORMATS.reservation.version, ...reservation });
