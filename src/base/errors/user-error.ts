@@ -8,7 +8,7 @@ export type ErrorKind = 'usage' | 'refused';
 
 export class UserError extends Error {
   constructor(
-    /** Upper case with underscores, for scripts. */
+    /** Upper case with underscores, for scripts. Explain a new one in `error-codes.ts`. */
     readonly code: string,
     message: string,
     readonly hint: string | null = null,

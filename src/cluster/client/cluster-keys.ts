@@ -161,7 +161,11 @@ export class ClusterKeys implements Keys {
       const type = replyText(await this.send(['TYPE', command[1]]).catch(() => null));
       if (!isCollectionType(type)) throw error;
       const message = `The key ${toPrintable(command[1])} holds a ${type}, not a string. Nothing was done.`;
-      throw new UserError(error.code, message, `Use the Redis commands of its type, such as ${READS[type]}.`);
+      throw new UserError(
+        'WRONGTYPE',
+        message,
+        `Use the Redis commands of its type, such as ${READS[type]}.`,
+      );
     }
   }
 

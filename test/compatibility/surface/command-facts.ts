@@ -77,14 +77,23 @@ export function projectKeyFacts(root: string): readonly string[] {
   ]);
 }
 
-/** Most errors are hard to cause, so their codes are read from the source: words such as NO_QUORUM, and all that an error is made with. */
-export function errorCodes(
-  root: string,
-  pattern = /(?<=(?:usage|User|Client)Error\(\s*'|code: ')(?!E[A-Z]+')[A-Z]+(?=')|(?<=')(?!CONCLAVE_|ERR_)[A-Z]+(?:_[A-Z]+)+(?=')/g,
-): readonly string[] {
+export function sourceTexts(root: string): readonly string[] {
   return ['src', 'commands'].flatMap((folder) =>
     readdirSync(join(root, folder), { recursive: true, encoding: 'utf8' })
       .filter((file) => /\.tsx?$/.test(file))
-      .flatMap((file) => readFileSync(join(root, folder, file), 'utf8').match(pattern) ?? []),
+      .map((file) => readFileSync(join(root, folder, file), 'utf8')),
   );
+}
+
+const CODE =
+  /(?<=(?:usage|User|Client)Error\(\s*'|code: ')(?!E[A-Z]+')[A-Z]+(?=')|(?<=')[A-Z]+(?:_[A-Z]+)+(?=')/g;
+
+/** Words of the same form: environment variables, errors of Node.js, Redis commands, tokens of cjson, and a symbol of Jest. */
+const NOT_A_CODE = /^(CONCLAVE|REDIS|ERR|T)_|_RO$|^(NODE_OPTIONS|SPEC_OPTS|RETRY_TIMES)$/;
+
+/** Most errors are hard to cause, so their codes are read from the source: words such as NO_QUORUM, and all that an error is made with. */
+export function errorCodes(root: string): readonly string[] {
+  return sourceTexts(root)
+    .flatMap((text) => text.match(CODE) ?? [])
+    .filter((word) => !NOT_A_CODE.test(word));
 }

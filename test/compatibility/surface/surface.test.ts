@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url';
 import type { Command } from '@oclif/core';
 import { describe, expect, test } from 'vitest';
 import { temporaryFolder } from '../../temporary-folder.js';
-import { commandFacts, commandsOf, errorCodes, projectKeyFacts } from './command-facts.js';
+import { commandFacts, commandsOf, projectKeyFacts, sourceTexts } from './command-facts.js';
 import { breaks, recorded } from './facts.js';
 import { fieldFacts, outputFacts } from './output-facts.js';
 import { QUICK_SCRIPTS } from './scripts.js';
@@ -19,7 +19,8 @@ test('every released command, argument and flag exists', () => {
 });
 
 test('every released error code is still used', () => {
-  expect(breaks(recorded('error-codes'), errorCodes(ROOT, /(?<=')[A-Z_]+(?=')/g))).toEqual([]);
+  const words = sourceTexts(ROOT).flatMap((text) => text.match(/(?<=')[A-Z_]+(?=')/g) ?? []);
+  expect(breaks(recorded('error-codes'), words)).toEqual([]);
 });
 
 test("every released key of a project's file exists", () => {

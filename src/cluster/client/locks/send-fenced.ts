@@ -70,7 +70,7 @@ function checked(reply: Reply, { address }: NodeConnection, { name, token }: Fen
   if (!(reply instanceof ErrorReply)) return reply;
   if (reply.code === 'CROSSSLOT') {
     throw new UserError(
-      reply.code,
+      'CROSSSLOT',
       `Nothing was written: with shards, the lock ${toPrintable(name)} can only fence keys in its own slot.`,
       'Give the lock and the keys the same hash tag, as in the lock {price} and the keys price and {price}:date.',
     );

@@ -208,7 +208,7 @@ function failureOf(reply: ErrorReply, address: NodeAddress): Failure {
   const { code, detail } = reply;
   if (code === 'COMPACTED') {
     const hint = 'Changes may have been missed. Start again with the initial keys.';
-    return new UserError(code, `COMPACTED: ${detail}.`, hint);
+    return new UserError('COMPACTED', `COMPACTED: ${detail}.`, hint);
   }
   const hint = detail.startsWith('unknown command')
     ? 'Its nodes run an earlier version of conclave. See: conclave upgrade --help'
