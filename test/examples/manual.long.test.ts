@@ -9,11 +9,8 @@ import { expect, onTestFinished, test } from 'vitest';
 import { Conclave } from '../commands/conclave.js';
 import { type CodeBlock, codeBlocksOf, ROOT } from './pages.js';
 
-/** The first lines of the blocks that are left out. `.ci/package` runs the installation lines. `init` would rename the cluster of the later examples. */
-const LEFT_OUT = [
-  'npm install --global "$TARBALL"',
-  'conclave init                # writes conclave.config.json; commit it',
-];
+/** Blocks that begin like this are left out, because `init` would rename the cluster of the later examples. */
+const LEFT_OUT = /^conclave init\b/;
 
 /** The tests of the reader's project. */
 const PROJECT = { scripts: { test: 'node examples/retry/shop.js --short --fixed' } };
@@ -117,7 +114,7 @@ test.each(['README.md', 'docs/START.md', 'docs/TESTING.md'])(
   { timeout: 600_000 },
   async (page) => {
     const steps = codeBlocksOf(page)
-      .filter(({ language, lines }) => /^(sh|console)$/.test(language) && !LEFT_OUT.includes(lines[0] ?? ''))
+      .filter(({ language, lines }) => /^(sh|console)$/.test(language) && !LEFT_OUT.test(lines[0] ?? ''))
       .flatMap(stepsOf);
     expect(steps.length).toBeGreaterThan(5);
     const run = openShell();
