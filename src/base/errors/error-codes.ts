@@ -192,6 +192,8 @@ export const ERROR_CODES: Readonly<Record<string, Readonly<Record<string, string
     NO_FAULT: 'A line of a schedule has a time, but no step.',
     NO_LINK: 'A fault of links has the same node as its only sender and receiver.',
     NO_NODES: 'The ring has no nodes, or the change would leave none.',
+    NO_PROJECT:
+      '`trust` or `--project` needs the file of a project, and there is none that conclave may use.',
     NO_RUN: 'There is no saved torture run.',
     NO_STANDARD_INPUT:
       'The command should read standard input, but that is not available or not of a kind that it can use.',

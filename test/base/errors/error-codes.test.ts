@@ -5,6 +5,7 @@ import { expect, test } from 'vitest';
 import { ERROR_CODES } from '../../../src/base/errors/error-codes.js';
 import { errorCodes, sourceTexts } from '../../compatibility/surface/command-facts.js';
 import { ROOT } from '../../examples/pages.js';
+import { markdownTable } from '../../markdown-table.js';
 
 const explained = Object.entries(ERROR_CODES)
   .flatMap(([exit, codes]) => Object.entries(codes).map(([code, meaning]) => ({ code, exit, meaning })))
@@ -35,8 +36,9 @@ test('no error is made with another exit code than the one that is listed', () =
 
 test('ERRORS.md lists every code', async () => {
   const file = join(ROOT, 'docs/ERRORS.md');
-  const header = '| code | exit code | meaning |\n';
-  const [introduction] = readFileSync(file, 'utf8').split(header);
-  const rows = explained.map(({ code, exit, meaning }) => `| \`${code}\` | ${exit} | ${meaning} |\n`);
-  await expect(`${introduction}${header}| --- | --- | --- |\n${rows.join('')}`).toMatchFileSnapshot(file);
+  const [introduction] = readFileSync(file, 'utf8').split(/^\| code /m);
+  const rows = explained.map(({ code, exit, meaning }) => [`\`${code}\``, exit, meaning]);
+  await expect(introduction + markdownTable(['code', 'exit code', 'meaning'], rows)).toMatchFileSnapshot(
+    file,
+  );
 });

@@ -3,6 +3,7 @@ import { COMMAND_GROUPS } from '../../../src/base/resp/catalog/catalog.js';
 import { keysOf } from '../../../src/base/resp/catalog/command-keys.js';
 import type { CommandDescription } from '../../../src/base/resp/catalog/description.js';
 import { fixedRange, hasMovableKeys } from '../../../src/base/resp/catalog/key-specification.js';
+import { markdownTable } from '../../markdown-table.js';
 
 const COLUMNS = ['all engines', 'all; on Paxos with one key', 'Raft and etcd', 'only Raft'] as const;
 type Column = (typeof COLUMNS)[number];
@@ -55,11 +56,5 @@ export function engineTable(): string {
     );
     return [group, ...names.map((some) => (some.length === 0 ? '' : `\`${some.join(' ')}\``))];
   });
-  const head = ['group', ...COLUMNS];
-  // As the formatter lays it out.
-  const widths = head.map((title, at) => Math.max(title.length, ...rows.map((row) => row[at]!.length)));
-  const lines = [head, widths.map((width) => '-'.repeat(width)), ...rows];
-  return lines
-    .map((cells) => `| ${cells.map((cell, at) => cell.padEnd(widths[at]!)).join(' | ')} |\n`)
-    .join('');
+  return markdownTable(['group', ...COLUMNS], rows);
 }

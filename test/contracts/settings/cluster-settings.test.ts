@@ -5,6 +5,7 @@ import { expect, test } from 'vitest';
 import { optionNameOf } from '../../../src/cluster/library/start-cluster.js';
 import { CHANGES, settingsFor } from '../../../src/contracts/settings/cluster-settings.js';
 import { clusterWords } from '../../../src/verify/chaos/trial.js';
+import { markdownTable } from '../../markdown-table.js';
 import { configInProcess } from '../../ui/cli/commands-in-process.js';
 
 const pathOf = (path: string) => fileURLToPath(new URL(`../../../${path}`, import.meta.url));
@@ -45,16 +46,7 @@ test('REFERENCE.md lists every setting', async () => {
       CHANGES[changes],
     ];
   });
-  const table = [['flag and key', 'option', 'not for', 'a change applies'], ...rows];
-  const widths = table[0]!.map((_, column) => Math.max(...table.map((row) => row[column]!.length)));
-  table.splice(
-    1,
-    0,
-    widths.map((width) => '-'.repeat(width)),
-  );
-  const text = table
-    .map((row) => `| ${row.map((cell, column) => cell.padEnd(widths[column]!)).join(' | ')} |\n`)
-    .join('');
+  const text = markdownTable(['flag and key', 'option', 'not for', 'a change applies'], rows);
   const page = readFileSync(pathOf('docs/REFERENCE.md'), 'utf8');
   const place = /^\| flag and key .*\n(?:\|.*\n)*/m;
   expect(page).toMatch(place);
