@@ -270,6 +270,8 @@ export const ERROR_CODES: Readonly<Record<string, Readonly<Record<string, string
   },
   none: {
     BAD_KEY: 'In the library, a key for a ring is neither a string nor a `Uint8Array`.',
+    BAD_SETTINGS_FILE:
+      'A `.env` or Compose file of the project cannot be read; conclave says so and continues without its variables.',
     CLIENT_CLOSED: 'In the library, a client was used after it was closed.',
     CLOSED: 'The dashboard was closed before it could send a request.',
     CLUSTER_STOPPED: 'In the library, a cluster was used after it was stopped.',
