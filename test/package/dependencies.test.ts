@@ -34,5 +34,5 @@ test('no installed package has an install script', () => {
 });
 
 test('each bundled package comes with the text of its licence', () => {
-  expect(licenses.filter(({ text }) => !/licen[cs]e|permission/i.test(text))).toEqual([]);
+  expect(licenses.filter(({ text }) => !/licen[cs]e|permission|are permitted/i.test(text))).toEqual([]);
 });

@@ -17,8 +17,7 @@ function lineFor(files: Files, inherited = {}, mapped = {}): string | null {
   const variables = { ...OWN, ...mapped };
   const found = findOtherRedis({ folder, reach: DEV_REACH, inherited, variables, ports: [7404] });
   return (
-    describeOtherRedis(found, true)?.replaceAll(new RegExp(`\\S*${folder.split('/').at(-1)}/`, 'g'), '') ??
-    null
+    describeOtherRedis(found)?.replaceAll(new RegExp(`\\S*${folder.split('/').at(-1)}/`, 'g'), '') ?? null
   );
 }
 
@@ -28,7 +27,7 @@ test('one line names the variables of another local Redis, and a replaced databa
     'apps/api/.env.local': 'KV_HOST=localhost\nKV_PORT=6379\nKV_PASSWORD=secret',
   };
   expect(lineFor(files, { CACHE_URL: 'redis://cache' })).toBe(
-    'CACHE_URL, JOBS_URL in .env, KV_HOST in apps/api/.env.local and KV_PORT in apps/api/.env.local still point to another local Redis; REDIS_URL in .env has database 2, but gets database 0. To see what "env" lacks: conclave init',
+    'CACHE_URL, JOBS_URL in .env, KV_HOST in apps/api/.env.local and KV_PORT in apps/api/.env.local still point to another local Redis; REDIS_URL in .env has database 2, but gets database 0. To change that, use "env" in conclave.config.json. See: conclave init',
   );
 });
 

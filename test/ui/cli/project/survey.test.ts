@@ -23,6 +23,8 @@ test.each([
   ['export A = "rediss://user:p@s/s:w@127.0.0.1:6380/3" # note', { A: `${URL}/3` }],
   ["A='redis://[::1]:6379/0?timeout=5'", { A: `${URL}/0` }],
   ['A=redis://cache?db=4', { A: `${URL}/4` }],
+  ['A=redis://localhost./1', { A: `${URL}/1` }],
+  ['REDIS_AUTH=word:1234', { REDIS_AUTH: PASSWORD }],
   ['A=redis://:6379/2', { A: `${URL}/2` }],
   ['A=valkeys://cache/2', { A: `valkey://${HOST}:${PORT}/2` }],
   ['A=tcp://cache:6379', { A: `tcp://${HOST}:${PORT}` }],
@@ -50,6 +52,7 @@ test.each([
   'CACHE_HOST=localhost\nCACHE_PORT=11211\nCACHE_PASSWORD=x\nHOST=localhost\nPORT=6379',
   'CACHE_DRIVER=redis\nREDIS_CLIENT=predis\nREDIS_AUTH=true\nREDIS_TTL=6379\nUSE_REDIS=1',
   'FORWARD_REDIS_PORT=6379\nREDIS_ADMIN_PORT=8001\nREDIS_SENTINEL_HOST=localhost\nWAIT_HOSTS=redis:6379',
+  'REDIS_TAG=redis:7\nREDIS_KEY_PREFIX=shop:1\nREDIS_PORT=127.0.0.1:7654',
   'REDIS_SERVERS=one:6379,two:6379\nA=redis://one,redis://two',
   'BROKER_URL=amqp://rabbit\n# BROKER_URL=redis://localhost',
   '# Example: redis://localhost\nKEY="one\nA=redis://localhost\n"',
@@ -127,6 +130,23 @@ test('a name that means something else to another service is left alone', () => 
   const services =
     'services: { a: { environment: [DB_HOST=redis] }, b: { environment: [DB_HOST=postgres] } }';
   expect(surveyOf({ 'compose.yml': services }).findings).toMatchObject([{ name: 'DB_HOST', template: null }]);
+});
+
+test('a URL that is not one address is reported, and in an example it yields to a real one', () => {
+  const { findings } = surveyOf({
+    '.env.example': 'A=redis://<host>:<port>\nB=redis+socket:///run/redis.sock',
+    'compose.yml': 'services:\n  web:\n    environment:\n      A:\u00a0redis://redis/1',
+  });
+  expect(findings).toMatchObject([
+    { name: 'A', template: `${URL}/1` },
+    { name: 'B', template: null, remark: 'it is not the address of one server' },
+  ]);
+});
+
+test('an existing entry counts as missing only if it lacks the database number', () => {
+  const survey = surveyOf({ '.env': 'A=redis://redis/1\nB=redis://redis/1\nC=redis://redis/0' });
+  const env = { A: URL, B: `${URL}/2`, C: URL };
+  expect(additionsOf(survey, { env, settings: {} })).toEqual({ env: { A: `${URL}/1` } });
 });
 
 test('neither a password nor a control character reaches the output', () => {

@@ -35,7 +35,7 @@ export async function noteBypasses(
   // Without a project, the folders below may be anything, such as all that a user has.
   const reach = folder === undefined ? { ...DEV_REACH, depthMax: 0 } : DEV_REACH;
   const other = findOtherRedis({ folder: root, reach, inherited: process.env, variables, ports });
-  const line = command.length === 0 ? null : describeOtherRedis(other, folder !== undefined);
+  const line = command.length === 0 ? null : describeOtherRedis(other);
   if (line !== null) write(`Note: ${line}\n`);
   try {
     await sleep(waitMs, undefined, { signal });

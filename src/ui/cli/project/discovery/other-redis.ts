@@ -3,6 +3,7 @@ import { join, relative } from 'node:path';
 import { attempt } from '../../../../base/errors/user-error.js';
 import { listed } from '../../../../base/text/count.js';
 import { toPrintableText } from '../../../../base/text/printable.js';
+import { PROJECT_FILE } from '../../../../cluster/api/settings.js';
 import { ENTRIES_MAX, type Reach } from './limits.js';
 import { isLocal, isThisMachine, type RedisVariable, redisVariable } from './redis-variables.js';
 import { findSettingsFiles, purposeOf, readSettingsFile } from './settings-files.js';
@@ -75,15 +76,15 @@ export function findOtherRedis({ folder, inherited, ports, reach, variables }: S
   return found;
 }
 
-/** One line, or null. `canEdit`: the project has its file. */
-export function describeOtherRedis({ remaining, replaced }: OtherRedis, canEdit: boolean): string | null {
+/** One line, or null. */
+export function describeOtherRedis({ remaining, replaced }: OtherRedis): string | null {
   const verb = remaining.length === 1 ? 'points' : 'point';
   const clauses = [
     ...(remaining.length === 0 ? [] : [`${listedWithin(remaining)} still ${verb} to another local Redis`]),
     ...replaced.slice(0, ENTRIES_MAX),
   ];
   if (clauses.length === 0) return null;
-  return `${clauses.join('; ')}. ${canEdit ? 'To see what "env" lacks' : 'To map them to the cluster'}: conclave init`;
+  return `${clauses.join('; ')}. To change that, use "env" in ${PROJECT_FILE}. See: conclave init`;
 }
 
 export function listedWithin(names: readonly string[]): string {

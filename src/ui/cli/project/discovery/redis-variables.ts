@@ -60,6 +60,11 @@ export function namesAddress(name: string): boolean {
   return SAYS_REDIS.test(name) && HOST_NAME.test(name) && !NOT_FOR_CLIENTS.test(name);
 }
 
+/** Also true for a socket, a list of servers or a pattern such as `redis://<host>`, which `redisVariable` does not take. */
+export function isRedisUrl(value: string): boolean {
+  return /^(redis|valkey)[\w+-]*:\/\//i.test(value);
+}
+
 /** The name that the port of this host has by custom. */
 export function portNameOf(hostName: string): string {
   return siblingOf(HOST_NAME.exec(hostName) ?? [], 'PORT');
@@ -73,7 +78,10 @@ export function redisVariable(
   surroundings: Surroundings,
 ): RedisVariable | null {
   if (NOT_FOR_CLIENTS.test(name)) return null;
-  const whole = addressVariable(name, value, neighbour, surroundings);
+  // A password may look like `host:port`, and so does the port on which a container is published.
+  const isOtherPart = PASSWORD_NAME.test(name) || PORT_NAME.test(name);
+  const whole =
+    isOtherPart && !isRedisUrl(value) ? null : addressVariable(name, value, neighbour, surroundings);
   if (whole !== null) return whole;
   const port = /^\d{0,5}$/.test(value) ? PORT_NAME.exec(name) : null;
   const words = port ?? (/^(true|false|yes|no|on|off|0|1)$/i.test(value) ? null : PASSWORD_NAME.exec(name));
@@ -107,7 +115,7 @@ function addressVariable(
   // A list of servers is not one address.
   if (written === undefined || value.split('://').length > 2 || /^,[^=]*(,|$)/.test(options)) return null;
   if (written === '' && !port && (scheme === undefined || options !== '')) return null;
-  const host = written.replace(/^\[|\]$/g, '') || 'localhost';
+  const host = written.replace(/^\[|\]$|(?<=^localhost)\.$/gi, '') || 'localhost';
   const words = HOST_NAME.exec(name);
   const ownPort = words === null ? undefined : neighbour(siblingOf(words, 'PORT'));
   const address = { host, port: Number(port || (scheme === undefined && ownPort)) || REDIS_PORT };
@@ -133,7 +141,8 @@ function addressVariable(
   if (!isRedis || /^(\d+|true|false|null|none|nil)$/i.test(host) || /^[/?]/.test(options)) return null;
   // .NET names its connection strings after the server, and they need no port.
   const isConnection = /connection_?strings?_|redis_+(connection_?string|configuration)$/i.test(name);
-  if (port ? written !== '' || words !== null : isConnection)
+  // With a low number, it is more likely an image or a prefix, such as `redis:7`.
+  if (port ? Number(port) >= 1024 && (written !== '' || words !== null) : isConnection)
     return {
       ...found,
       template: `${HOST}:${PORT}${path ? suffix : ''}`,

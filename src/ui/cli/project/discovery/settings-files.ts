@@ -77,6 +77,11 @@ export function readSettingsFile(root: string, path: string): string {
   } catch (error) {
     throw readFailure(error, path, CODE);
   }
+  // Text that was copied from a web page has no-break spaces and the like.
+  return decodeLeniently(bytes, path).normalize('NFKC');
+}
+
+function decodeLeniently(bytes: Buffer, path: string): string {
   try {
     return decodeText(bytes, path);
   } catch (error) {

@@ -18,8 +18,11 @@ export interface Additions {
 
 /** The keys that a project's file needs, beyond those that it has. */
 export function additionsOf({ findings, keyspaceEvents }: Survey, present?: ProjectContent): Additions {
+  const isPresent = (name: string, template: string): boolean =>
+    // An entry that lacks only its database number still draws a note from `dev`.
+    Object.hasOwn(present?.env ?? {}, name) && present?.env[name] !== /^(.*)\/[1-9]\d*$/.exec(template)?.[1];
   const entries = findings.flatMap(({ name, template }) =>
-    template === null || template === `\${${name}}` || Object.hasOwn(present?.env ?? {}, name)
+    template === null || template === `\${${name}}` || isPresent(name, template)
       ? []
       : [[name, template] as const],
   );

@@ -7,6 +7,7 @@ import { composeServices, type Service } from './compose-file.js';
 import { ENTRIES_MAX, FILES_MAX, INIT_REACH } from './limits.js';
 import {
   isLocal,
+  isRedisUrl,
   namesAddress,
   portNameOf,
   REDIS_PORT,
@@ -95,27 +96,18 @@ function decide(all: readonly Definition[]): Finding | null {
   const definitions = all.toSorted((one, other) => one.rank - other.rank);
   const isTaken = ({ redis }: Definition): boolean => redis !== null && isLocal(redis.address);
   const chosen = definitions.find(isTaken);
+  const set = definitions.filter(({ isComment }) => !isComment);
+  const isAboutRedis = ({ redis, value }: Definition): boolean => redis !== null || isRedisUrl(value);
   if (chosen?.redis == null) {
-    const remote = definitions.find(({ isComment, redis }) => redis !== null && !isComment);
-    if (remote !== undefined) return findingOf(remote, null, 'it belongs to a Redis on another host');
-    const set = definitions.filter(({ isComment }) => !isComment);
-    const isEmpty =
-      set[0] !== undefined && namesAddress(set[0].name) && set.every(({ value }) => value === '');
-    return isEmpty && set[0] ? findingOf(set[0], null, 'it has no value') : null;
+    const shown =
+      set.find(isAboutRedis) ?? (set.every(({ name, value }) => !value && namesAddress(name)) && set[0]);
+    return shown ? leftAlone(shown) : null;
   }
-  const rivals = definitions.filter(
-    ({ isComment, rank, value }) => rank <= chosen.rank && !isComment && value,
-  );
-  // Another host in an example is only a placeholder.
-  const rival = rivals.find(
-    (one) => !isTaken(one) && (one.redis === null || one.rank === 0 || chosen.isComment),
-  );
-  if (rival !== undefined)
-    return findingOf(
-      rival,
-      null,
-      rival.redis ? 'it belongs to a Redis on another host' : 'it is no Redis here',
-    );
+  const rivals = set.filter(({ rank, value }) => rank <= chosen.rank && value !== '');
+  const isPlaceholder = (one: Definition): boolean =>
+    one.rank > 0 && !chosen.isComment && (isAboutRedis(one) || /^<.*>$/.test(one.value));
+  const rival = rivals.find((one) => !isTaken(one) && !isPlaceholder(one));
+  if (rival !== undefined) return leftAlone(rival);
   if (!/^[a-z_]\w*$/i.test(chosen.name)) return findingOf(chosen, null, 'a shell cannot set this name');
   const { database = 0, hasOptions, template } = chosen.redis;
   const other = rivals.find((one) => isTaken(one) && (one.redis?.database ?? 0) !== database);
@@ -127,6 +119,17 @@ function decide(all: readonly Definition[]): Finding | null {
   // REDIS_URL means database 0 as it is.
   const shortest = chosen.name === 'REDIS_URL' ? template.replace(/\/0$/, '') : template;
   return findingOf(chosen, shortest, remarks.join('; '));
+}
+
+function leftAlone(definition: Definition): Finding {
+  const { redis, value } = definition;
+  if (redis !== null) return findingOf(definition, null, 'it belongs to a Redis on another host');
+  if (value === '') return findingOf(definition, null, 'it has no value');
+  return findingOf(
+    definition,
+    null,
+    isRedisUrl(value) ? 'it is not the address of one server' : 'it is no Redis here',
+  );
 }
 
 function findingOf({ file, line, name }: Variable, template: string | null, remark: string): Finding {
