@@ -4,8 +4,8 @@ import { UserError, usageError } from '../src/base/errors/user-error.js';
 import { isBeyondLoopback, parseBindAddress } from '../src/base/system/bind-address.js';
 import { visible } from '../src/base/text/printable.js';
 import type { Backend } from '../src/cluster/api/backend.js';
-import { clusterOption } from '../src/cluster/api/clusters.js';
-import { type ClusterAddress, environmentOf, withHost } from '../src/cluster/api/environment.js';
+import { clusterOption, type UpRequest } from '../src/cluster/api/clusters.js';
+import { environmentOf, withHost } from '../src/cluster/api/environment.js';
 import { BaseCommand, type GlobalFlags } from '../src/ui/cli/base-command.js';
 import {
   dotenvWarning,
@@ -55,7 +55,9 @@ export default class Env extends BaseCommand {
     const isNew =
       project !== null && project.settings.endpoint !== false && this.clusters.find(project.cluster) === null;
     const backend = isNew ? null : this.backend(flags);
-    const address = backend ?? (await this.reserve(project as DescribedProject));
+    const address = isNew
+      ? await this.clusters.reserve(await this.requestOf(project), project.folder)
+      : this.backend(flags);
     if (flags.host !== undefined && address.endpointPort === null)
       throw usageError(
         'USAGE',
@@ -69,6 +71,7 @@ export default class Env extends BaseCommand {
     if (backend === null)
       this.remark('The cluster does not exist yet. It gets this address when you run: conclave dev\n');
     else await this.warnOfState(backend, flags.host);
+    if (!isNew && project !== null) await this.warnOfPendingChange(project);
     return variables;
   }
 
@@ -83,13 +86,23 @@ export default class Env extends BaseCommand {
     }
   }
 
-  private async reserve(project: DescribedProject): Promise<ClusterAddress> {
+  private async requestOf(project: DescribedProject): Promise<UpRequest> {
     const fromEnvironment = { 'password-file': process.env.CONCLAVE_PASSWORD_FILE || undefined };
     const wanted = await wantedCluster(project, fromEnvironment, {}, this.context);
-    return this.clusters.reserve(
-      { ...wanted, name: project.cluster, wait: true, rollback: true },
-      project.folder,
-    );
+    return { ...wanted, name: project.cluster, wait: true, rollback: true };
+  }
+
+  /** A file that no start could apply changes no address. */
+  private async warnOfPendingChange(project: DescribedProject): Promise<void> {
+    try {
+      const { changesAddress, unapplied } = await this.clusters.plan(await this.requestOf(project));
+      if (changesAddress || unapplied.some(({ key }) => key === 'bind'))
+        this.warning(
+          'The file has changed the address or the password, and the cluster has not followed yet. Run this command again after: conclave up',
+        );
+    } catch (error) {
+      if (!(error instanceof UserError)) throw error;
+    }
   }
 
   private async warnOfState(backend: Backend, host: string | undefined): Promise<void> {

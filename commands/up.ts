@@ -3,6 +3,7 @@
 import { boolean } from '@oclif/core/flags';
 import type { UpPlan, UpResult } from '../src/cluster/api/clusters.js';
 import type { ClusterStatus } from '../src/cluster/api/status.js';
+import { CLUSTER_SETTINGS } from '../src/contracts/settings/cluster-settings.js';
 import { awaitsData, settingFlags } from '../src/ui/cli/clusters/setting-flags.js';
 import { formatPlan, formatUpResult, StartCommand } from '../src/ui/cli/clusters/up-command.js';
 import { EXIT_USAGE } from '../src/ui/cli/error-report.js';
@@ -50,10 +51,9 @@ Nodes that cannot start are reported, and the others keep running. Exits with co
     rollback: boolean({ allowNo: true, default: true, description: 'Undo everything on failure.' }),
   };
 
-  protected override isHarmless = true;
-
   async run(): Promise<UpPlan | (ClusterStatus & Pick<UpResult, 'failed' | 'unapplied'>)> {
     const { flags, raw } = await this.parse(Up);
+    this.isHarmless = flags['dry-run'] || !this.typedFlags.some((name) => name in CLUSTER_SETTINGS);
     const request = { ...(await this.wanted(flags, raw)), wait: flags.wait, rollback: flags.rollback };
     if (flags['dry-run']) {
       const plan = await this.clusters.plan(request);

@@ -6,8 +6,12 @@ import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, onTestFinished, test } from 'vitest';
 import { identityOf, signalProcess, stateOf } from '../../src/base/process/process-identity.js';
+import { findProgram } from '../../src/base/system/programs.js';
+import { userLock } from '../../src/cluster/local/lifetime/dev-users.js';
 import { findNodeProcesses } from '../../src/cluster/local/processes/process-table.js';
-import { readClusterRecord } from '../../src/cluster/local/registry/cluster-record.js';
+import { readableRecords, readClusterRecord } from '../../src/cluster/local/registry/cluster-record.js';
+import { ownIdentity, takeFreeLock } from '../../src/cluster/local/registry/operation-lock.js';
+import { saveClusterRecord } from '../../src/cluster/local/registry/registry.js';
 import { eventually } from '../eventually.js';
 import { ROOT } from '../examples/pages.js';
 import { Checkout } from '../ui/cli/project/checkout.js';
@@ -21,6 +25,14 @@ beforeEach(() => {
   conclave = new Conclave();
 });
 afterEach(() => conclave.remove());
+
+/** The process that stops a cluster writes its record last, so a test may end only then. */
+function allRest() {
+  return eventually(() => {
+    expect(readableRecords(conclave.home).filter(({ isResting }) => !isResting)).toEqual([]);
+    expect(conclave.pids()).toEqual([]);
+  });
+}
 
 /** Resolves once `dev` has written `sign` to standard error. */
 async function startDev({ folder }: Checkout, args: readonly string[] = [], sign = /is ready/) {
@@ -145,6 +157,39 @@ test('commands on data wake a cluster that rests, and keep it only while they ru
   expect(conclave.pids()).toEqual([]);
 });
 
+test('after a crash of everything, commands that come together wake the cluster', async () => {
+  const checkout = new Checkout({ nodes: 1 }, conclave.home);
+  await conclave.run(['dev', '--', 'true'], { cwd: checkout.folder });
+  expect((await checkout.run('node stop', 'nope')).code).toBe(2);
+  const record = readClusterRecord(conclave.home, checkout.cluster)!;
+  expect(record.isResting).toBe(true);
+  saveClusterRecord(conclave.home, {
+    ...record,
+    isResting: undefined,
+    dev: { users: [], stopsAfterLast: true },
+  });
+  const own = ownIdentity();
+  takeFreeLock(conclave.home, userLock(checkout.cluster, 2), {
+    process: { ...own, bootId: 'earlier' },
+    operation: 'use',
+  });
+  takeFreeLock(conclave.home, userLock(checkout.cluster, own.pid), { process: own, operation: 'use' });
+  expect(await conclave.run(['incr', 'a'], { cwd: checkout.folder })).toMatchObject({ code: 0 });
+});
+
+test.skipIf(findProgram('perl', process.env) === null)(
+  'a daemon that sets its title keeps the cluster (needs perl)',
+  async () => {
+    const daemon = `use IO::Socket::INET; use POSIX; pipe R, W; if (fork) { close W; <R>; exit } setsid; $port = $ENV{REDIS_PORT}; $0 = "worker";
+    $socket = IO::Socket::INET->new("127.0.0.1:$port"); print STDERR "pid $$ "; close $_ for W, STDOUT, STDERR; sleep 600`;
+    const { stderr } = await conclave.run(['dev', '--nodes', '1', '--', 'perl', '-e', daemon]);
+    const started = daemonIn(stderr);
+    expect(stderr).toContain(`keeps running while process ${started.pid}`);
+    signalProcess(started, 'SIGKILL');
+    await allRest();
+  },
+);
+
 test('nodes that the user has killed or stopped under dev stay down', async () => {
   const checkout = new Checkout({ nodes: 1 }, conclave.home);
   const dev = await startDev(checkout);
@@ -181,6 +226,7 @@ test.each(['SIGINT', 'SIGKILL'] as const)(
     await eventually(() =>
       expect([conclave.pids(), identityOf(Number(/worker (\d+)/.exec(dev.text)![1]))]).toEqual([[], null]),
     );
+    await allRest();
     expect(stateOf(daemon)).toBe('running');
   },
 );
@@ -200,7 +246,7 @@ test('a daemon keeps the cluster if it connects after dev has exited, and not ot
   await eventually(() => expect(builder.isRunning()).toBe(false));
   expect([server.isRunning(), stateOf(builder.daemon)]).toEqual([true, 'running']);
   signalProcess(server.daemon, 'SIGKILL');
-  await eventually(() => expect(conclave.pids()).toEqual([]));
+  await allRest();
 });
 
 test('a start says that a file of data has changed, and nothing about a removed default', async () => {

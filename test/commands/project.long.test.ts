@@ -78,12 +78,19 @@ test('a trusted bind opens only with a generated password, and closes when the t
   ]);
 
   await checkout.run('down');
+  expect((await checkout.run('env')).stderr).toContain('the cluster has not followed yet');
   expect((await jsonOf(checkout, 'up')).endpoint.bind).toBe('0.0.0.0');
   const generated = password();
   expect(generated).toMatch(/^[0-9a-f]{48}$/);
   expect(await jsonOf(checkout, 'up')).toMatchObject({ endpoint: { bind: '0.0.0.0' }, unapplied: [] });
 
+  expect((await checkout.run('env')).stderr).toBe('');
+
   await checkout.run('trust', '--revoke');
+  await checkout.run('down');
+  expect((await checkout.run('up', '--timeout', '1ms')).code).toBe(1);
+  await checkout.run('node start', 'all');
+  expect((await jsonOf(checkout, 'status')).endpoint.process).toBe('stopped');
   const closed = await jsonOf(checkout, 'up');
   expect([closed.endpoint.bind, closed.unapplied, password()]).toEqual([undefined, [], generated]);
 });

@@ -6,6 +6,8 @@ const DESCRIPTORS = '/proc/self/fd';
 interface ProcessFacts {
   readonly parent: number;
   readonly group: number;
+  /** Since the boot. */
+  readonly startTicks: number;
   /** A bit for each of the first 31 signals that it ignores. */
   readonly ignoredSignals: number;
   /** Null while it runs; 0 if no signal ended it. */
@@ -20,6 +22,7 @@ export function factsOf(pid: number): ProcessFacts | null {
     return {
       parent: Number(fields[1]),
       group: Number(fields[2]),
+      startTicks: Number(fields[19]),
       ignoredSignals: Number(fields[30]),
       endingSignal: fields[0] === 'Z' ? Number(fields[49]) & 0x7f : null,
     };

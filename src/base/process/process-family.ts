@@ -6,6 +6,7 @@ import { execFile, execFileSync } from 'node:child_process';
 import { readdirSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
+import { attempt } from '../errors/user-error.js';
 import { environmentOf } from '../system/process-texts.js';
 import { factsOf } from './proc-files.js';
 
@@ -102,6 +103,23 @@ export class ProcessFamily {
 /** A command under several supervisors, as with nested locks, carries the mark of each. */
 export function withMark(environment: NodeJS.ProcessEnv, mark: string): NodeJS.ProcessEnv {
   return { ...environment, CONCLAVE_LOCK_MARKS: `${environment.CONCLAVE_LOCK_MARKS ?? ''} ${mark}`.trim() };
+}
+
+/**
+ * A daemon that sets its title, as Puma and gunicorn do, overwrites its environment and so loses the mark. This finds the orphans without
+ * an environment that are younger than this process. An orphan is adopted by one of the ancestors of this process. Only Linux shows that.
+ */
+export function retitledOrphans(): readonly number[] {
+  const own = factsOf(process.pid);
+  if (own === null) return [];
+  const ancestors = [own.parent];
+  // The iteration also visits what is added during it.
+  for (const pid of ancestors) if (pid > 1) ancestors.push(factsOf(pid)?.parent ?? 1);
+  const isOrphan = ({ parent, pid }: Running): boolean =>
+    pid !== process.pid && ancestors.includes(parent) && (factsOf(pid)?.startTicks ?? 0) >= own.startTicks;
+  const isOverwritten = (pid: number): boolean =>
+    attempt(() => environmentOf(pid))?.includes('PATH=') === false;
+  return listFromProc().flatMap((one) => (isOrphan(one) && isOverwritten(one.pid) ? one.pid : []));
 }
 
 export function ownProcessGroup(): number {

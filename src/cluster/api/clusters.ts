@@ -76,6 +76,8 @@ export interface UpRequest {
 /** As `up --dry-run --json` prints it. */
 export interface UpPlan {
   readonly cluster: string;
+  /** The start would give an existing cluster another endpoint or password. */
+  readonly changesAddress: boolean;
   /** In their order. */
   readonly steps: readonly {
     readonly action: 'create' | 'change' | 'start' | 'load' | 'endpoint' | 'keep';

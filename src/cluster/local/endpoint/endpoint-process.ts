@@ -178,6 +178,14 @@ export async function tryStartEndpoint(home: Home, cluster: string): Promise<voi
   });
 }
 
+/** For starts that do not read the project's file. They cannot know whether it is still trusted, so they open nothing for it. */
+export async function resumeEndpoint(
+  home: Home,
+  { isOpenedByProject, name }: ClusterRecord,
+): Promise<undefined> {
+  if (!isOpenedByProject) await tryStartEndpoint(home, name);
+}
+
 export async function stopEndpoint(home: Home, cluster: string): Promise<void> {
   await stopNodes(home, cluster, [ENDPOINT], GRACE_MS);
 }

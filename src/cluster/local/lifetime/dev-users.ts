@@ -10,15 +10,13 @@ import type { Home } from '../registry/home.js';
 import {
   type LockWait,
   listLocks,
+  RESTING_OPERATION,
   readLock,
   releaseLock,
   withOperationLock,
 } from '../registry/operation-lock.js';
 import { saveClusterRecord } from '../registry/registry.js';
 import { stopCluster } from './down.js';
-
-/** The operation that stops a cluster for its rest, or starts it again. */
-export const RESTING_OPERATION = 'dev';
 
 /** No cluster can have this name. */
 export function userLock(cluster: string, pid: number): string {
@@ -30,7 +28,10 @@ export async function leaveCluster(home: Home, name: string, pid: number, wait: 
   releaseLock(home, userLock(name, pid));
   const unused = (): ClusterRecord | null => {
     const record = readClusterRecord(home, name);
-    return record?.dev?.stopsAfterLast && !hasOtherUsers(home, record, pid) ? record : null;
+    if (record === null) return null;
+    const { isAnyRunning, staleLocks } = otherUsers(home, record, pid);
+    for (const lock of staleLocks) releaseLock(home, lock);
+    return record.dev?.stopsAfterLast && !isAnyRunning ? record : null;
   };
   if (unused() === null) return false;
   return withOperationLock(home, name, RESTING_OPERATION, { ...wait, isOptional: true }, async () => {
@@ -44,16 +45,22 @@ export async function leaveCluster(home: Home, name: string, pid: number, wait: 
   });
 }
 
-/** Also removes the locks of users that have ended. */
-export function hasOtherUsers(home: Home, { dev, name }: ClusterRecord, pid: number): boolean {
-  const isHeld = (lock: string): boolean => {
-    const isStale = readLock(home, lock)?.stale;
-    if (isStale) releaseLock(home, lock);
-    return isStale === false;
-  };
-  const others = listLocks(home).filter((lock) => {
+/** The users other than `pid`: whether any runs, and the locks of those that have ended without leaving. */
+export function otherUsers(
+  home: Home,
+  { dev, name }: ClusterRecord,
+  pid: number,
+): { readonly isAnyRunning: boolean; readonly staleLocks: readonly string[] } {
+  const locks = listLocks(home).flatMap((lock) => {
     const holder = Number(/^\.user-(\d+)-/.exec(lock)?.[1]);
-    return holder !== pid && lock === userLock(name, holder) && isHeld(lock);
+    return holder !== pid && lock === userLock(name, holder)
+      ? { lock, isStale: readLock(home, lock)?.stale }
+      : [];
   });
-  return others.length > 0 || (dev?.users ?? []).some((user) => stateOf(user) !== 'ended');
+  return {
+    isAnyRunning:
+      locks.some(({ isStale }) => isStale === false) ||
+      (dev?.users ?? []).some((user) => stateOf(user) !== 'ended'),
+    staleLocks: locks.flatMap(({ isStale, lock }) => (isStale ? lock : [])),
+  };
 }

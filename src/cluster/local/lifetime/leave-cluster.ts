@@ -1,15 +1,15 @@
 /**
- * The program that leaves a cluster for a user that has ended: `leave-cluster.js HOME PID CLUSTER`. With `0 CLUSTER MARK`, it is itself
- * a user, for the daemons that have this mark.
+ * The program that leaves a cluster for a user that has ended: `leave-cluster.js HOME PID CLUSTER`. With `0 CLUSTER MARK PID…`, it is
+ * itself a user, for the daemons that have this mark or one of these pids.
  */
 import { Home } from '../registry/home.js';
-import { awaitDaemons } from './daemons.js';
+import { awaitDaemons, familyOf } from './daemons.js';
 import { leaveCluster } from './dev-users.js';
 
-const [folder = '', pid = '', cluster = '', mark] = process.argv.slice(2);
+const [folder = '', pid = '', cluster = '', mark, ...daemons] = process.argv.slice(2);
 const home = new Home(folder);
 try {
-  if (mark !== undefined) await awaitDaemons(home, cluster, mark);
+  if (mark !== undefined) await awaitDaemons(home, cluster, familyOf(mark, daemons.map(Number)));
 } finally {
   await leaveCluster(home, cluster, Number(pid) || process.pid, { timeoutMs: Number.POSITIVE_INFINITY });
 }

@@ -3,15 +3,22 @@
 import { spawn } from 'node:child_process';
 import { UserError } from '../../../base/errors/user-error.js';
 import { ownEnvironment } from '../../../base/process/own-environment.js';
+import { retitledOrphans } from '../../../base/process/process-family.js';
 import { identityOf } from '../../../base/process/process-identity.js';
 import { builtFile } from '../../../base/system/built-file.js';
 import type { ClusterUse, UpOptions } from '../../api/clusters.js';
 import { findNodeProcesses } from '../processes/process-table.js';
 import { readClusterRecord } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
-import { ownIdentity, readLock, takeFreeLock, withOperationLock } from '../registry/operation-lock.js';
-import { findDaemons } from './daemons.js';
-import { hasOtherUsers, leaveCluster, RESTING_OPERATION, userLock } from './dev-users.js';
+import {
+  ownIdentity,
+  RESTING_OPERATION,
+  readLock,
+  takeFreeLock,
+  withOperationLock,
+} from '../registry/operation-lock.js';
+import { familyOf, findDaemons } from './daemons.js';
+import { leaveCluster, otherUsers, userLock } from './dev-users.js';
 import { OwnerWatchdog } from './owner-watchdog.js';
 
 const LOCK_WAIT_MS = 5000;
@@ -60,10 +67,12 @@ export function joinCluster(home: Home, name: string): ClusterUse {
     },
     handOver: async (mark, awaitsClients) => {
       const record = readClusterRecord(home, name);
-      const daemons = record?.dev?.stopsAfterLast ? await findDaemons(home, record, mark) : null;
+      const daemons = record?.dev?.stopsAfterLast
+        ? await findDaemons(home, record, familyOf(mark, retitledOrphans()))
+        : null;
       if (daemons === null || (awaitsClients ? daemons.running : daemons.clients).length === 0) return null;
       // As an argument, the mark does not make the keeper look like a daemon.
-      const keeper = spawn(process.execPath, [...leaving(0), name, mark], {
+      const keeper = spawn(process.execPath, [...leaving(0), name, mark, ...daemons.running.map(String)], {
         detached: true,
         stdio: 'ignore',
         cwd: '/',
@@ -105,7 +114,10 @@ export async function wakeCluster(home: Home, name: string, options: UpOptions):
 /** That includes a cluster whose users have ended along with its nodes, as in a reboot. */
 function isResting(home: Home, name: string): boolean {
   const record = readClusterRecord(home, name);
+  if (record === null) return false;
+  // Two commands that come together see each other, so only the lock that a crash has left shows them what has happened.
+  const { isAnyRunning, staleLocks } = otherUsers(home, record, process.pid);
   const isUnused =
-    record?.isResting || (record?.dev?.stopsAfterLast && !hasOtherUsers(home, record, process.pid));
+    record.isResting || (record.dev?.stopsAfterLast && (!isAnyRunning || staleLocks.length > 0));
   return Boolean(isUnused) && findNodeProcesses(home).every(({ cluster }) => cluster !== name);
 }

@@ -62,8 +62,6 @@ function actUnderLock(
   // Actions that only send signals must work on a full disk, too.
   const isOptional = !STARTING.includes(action);
   const act = async (): Promise<readonly NodeActionResult[]> => {
-    const found = requireClusterRecord(home, cluster);
-    if (found.isResting) keepStopped(home, found);
     const record = requireClusterRecord(home, cluster);
     const members = record.members.map((member) => member.id);
     const processes = STARTING.includes(action)
@@ -84,7 +82,8 @@ function actUnderLock(
       engine: record.engine,
       random: Math.random,
     });
-    return carryOut(action, { ...context, record, processes, wait }, chosen);
+    const present = record.isResting ? keepStopped(home, record) : record;
+    return carryOut(action, { ...context, record: present, processes, wait }, chosen);
   };
   if (action === 'kill' && wait.ignoresLock) return act();
   return withOperationLock(home, cluster, `node ${action}`, { ...wait, isOptional }, act);

@@ -8,7 +8,7 @@ import type { ProcessIdentity } from '../../../base/process/process-identity.js'
 import { poll } from '../../../base/system/poll.js';
 import type { NodeActionResult } from '../../api/control.js';
 import { answerTimeoutMs } from '../../api/timeouts.js';
-import { tryStartEndpoint } from '../endpoint/endpoint-process.js';
+import { resumeEndpoint } from '../endpoint/endpoint-process.js';
 import { firstReleaseNodes, requireCompatiblePeers } from '../processes/first-release.js';
 import type { ClusterContext } from '../processes/launch.js';
 import { isFull } from '../processes/node-exit.js';
@@ -95,7 +95,7 @@ async function startAll(
     .map(({ id }) => id)
     .filter((id) => !isDown(id) || (down.includes(id) && !isFailed(failed, id)));
   if (failed.length === ids.length) throw nodesFailedError(home, record, failed, able);
-  await tryStartEndpoint(home, record.name);
+  await resumeEndpoint(home, record);
   requireQuorum(home, record, failed, able);
   return ids.map((id) => {
     const [failure] = describeFailures(failed.filter((one) => one.id === id));

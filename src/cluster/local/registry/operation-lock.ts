@@ -31,6 +31,9 @@ const BRIEF_WAIT_MS_MAX = 5000;
 /** Breaking a lock takes microseconds, so the owner of an older breaker file must have died. */
 const BREAKER_AGE_MS_MAX = 5000;
 
+/** The operation that stops a cluster of `dev` for its rest, or starts it again. */
+export const RESTING_OPERATION = 'dev';
+
 export interface LockOwner {
   readonly process: ProcessIdentity;
   /** The operation, such as `up`. */

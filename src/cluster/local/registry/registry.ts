@@ -29,13 +29,14 @@ export function saveClusterRecord(home: Home, record: ClusterRecord): void {
 }
 
 /** Keeps commands on data from starting the cluster, because the user has taken over. Stopping must also work on a full disk. */
-export function keepStopped(home: Home, record: ClusterRecord): void {
-  if (!record.dev && !record.isResting) return;
+export function keepStopped(home: Home, record: ClusterRecord): ClusterRecord {
+  const kept = { ...record, dev: undefined, isResting: undefined };
   try {
-    saveClusterRecord(home, { ...record, dev: undefined, isResting: undefined });
+    if (record.dev || record.isResting) saveClusterRecord(home, kept);
   } catch (error) {
     if (!(error instanceof UserError) || !['DISK_FULL', 'DISK_READ_ONLY'].includes(error.code)) throw error;
   }
+  return kept;
 }
 
 /**

@@ -10,7 +10,12 @@ import { hostOf } from '../registry/endpoint-file.js';
 import type { Home } from '../registry/home.js';
 import { withOperationLock } from '../registry/operation-lock.js';
 import { isPortFree, nextFreePorts } from '../registry/ports.js';
-import { type Reservation, readReservation, saveReservation } from '../registry/reservations.js';
+import {
+  type Reservation,
+  readReservation,
+  removeReservation,
+  saveReservation,
+} from '../registry/reservations.js';
 import { findBasePort } from '../settings/settings-sources.js';
 import { hasProjectPassword, opensEndpoint } from './project-edits.js';
 import type { Observed } from './shape.js';
@@ -27,6 +32,14 @@ export async function withAddress(home: Home, request: UpRequest, { record }: Ob
   if (!isUsable || !(await isPortFree(reservation.port))) return { ...request, password };
   const { standalone = settings.endpoint === undefined && settings.shards === undefined } = settings;
   return { ...request, password, settings: { ...settings, port: reservation.port, standalone } };
+}
+
+/** Returns the port that `env` has printed, if it has reserved an address. */
+export function endReservation(home: Home, { name, project, settings }: UpRequest): number | undefined {
+  const reservation = readReservation(home, name);
+  if (reservation === null) return undefined;
+  removeReservation(home, name);
+  return project?.usedKeys.includes('port') ? settings.port : reservation.port;
 }
 
 /** See `Clusters.reserve`. */

@@ -23,6 +23,7 @@ import { appliesAtRestart, differingAspects, reasonFor, remedyFor } from './diff
 import {
   type Existing,
   editsSinceStart,
+  hasProjectPassword,
   opensEndpoint,
   projectMarks,
   unappliedKeys,
@@ -50,11 +51,15 @@ export function planStart(request: UpRequest, observed: Observed): StartPlan {
   if (record?.attached !== undefined) throw notStartedHere(record);
   if (record !== null && request.isNew) throw clusterExists(record.name, removalCommand(record));
   // Everyone with a clone may know a password that the project's file names.
+  const isPasswordKnown =
+    request.password === undefined
+      ? record !== null && hasProjectPassword(record)
+      : request.project?.usedKeys.includes('password-file');
   if (
+    isPasswordKnown &&
     isBeyondLoopback(bind) &&
     !isBeyondLoopback(endpoint?.bind) &&
-    !opensEndpoint(request) &&
-    request.project?.usedKeys.includes('password-file')
+    !opensEndpoint(request)
   )
     throw usageError(
       'USAGE',
@@ -213,5 +218,7 @@ export function describePlan({ name }: UpRequest, observed: Observed, plan: Star
   ];
   const taken =
     refused.length > 0 ? [] : steps.flatMap(([action, text]) => (text === false ? [] : { action, text }));
-  return { cluster: name, steps: taken, unapplied, refused };
+  const isMoved = present?.port !== endpoint?.port || present?.bind !== endpoint?.bind;
+  const changesAddress = record !== null && (isMoved || shape.password !== record.password);
+  return { cluster: name, changesAddress, steps: taken, unapplied, refused };
 }

@@ -16,8 +16,8 @@ import {
   arrangeEndpoint,
   changeEndpoint,
   checkEndpointPlace,
+  resumeEndpoint,
   stopEndpoint,
-  tryStartEndpoint,
 } from '../endpoint/endpoint-process.js';
 import { findEtcd } from '../processes/etcd-settings.js';
 import { NodeEndedError } from '../processes/node-exit.js';
@@ -32,13 +32,12 @@ import {
 import { ENDPOINT, knownEndpoint } from '../registry/endpoint-file.js';
 import type { Home } from '../registry/home.js';
 import { changedFiles } from '../registry/loaded-files.js';
-import { type LockOwner, withOperationLock } from '../registry/operation-lock.js';
+import { type LockOwner, RESTING_OPERATION, withOperationLock } from '../registry/operation-lock.js';
 import { endOperation } from '../registry/operations.js';
 import { removeCluster, saveClusterRecord } from '../registry/registry.js';
-import { readReservation, removeReservation } from '../registry/reservations.js';
 import { withEndpoint } from '../state/endpoint-status.js';
 import { clusterStatus, withUnfinished } from '../state/status.js';
-import { withAddress } from './address.js';
+import { endReservation, withAddress } from './address.js';
 import {
   type NodesOptions,
   ROLLBACK_GRACE_MS,
@@ -64,8 +63,10 @@ export function bringUp(
   // Another `up` may be loading data, which takes as long as the files require. The lines of a Procfile always wait for each other.
   const keepsWaiting = (owner: LockOwner | null): boolean =>
     options.isPatient &&
-    owner?.operation === 'up' &&
-    (purpose === 'dev' || (settings.data ?? readClusterRecord(context.home, name)?.data ?? []).length > 0);
+    (owner?.operation === RESTING_OPERATION ||
+      (owner?.operation === 'up' &&
+        (purpose === 'dev' ||
+          (settings.data ?? readClusterRecord(context.home, name)?.data ?? []).length > 0)));
   return withOperationLock(context.home, name, 'up', { ...options, keepsWaiting }, () =>
     startLocked(context, request, options),
   );
@@ -98,19 +99,17 @@ export async function startLocked(
       const status = load === null ? nodes.status : await clusterStatus(home, await load.run(nodes.record));
       if (plan.endpoint.standalone) requireUpgraded(status);
       const endpoint = await (purpose === 'wake'
-        ? wakeEndpoint(home, nodes.record)
+        ? resumeEndpoint(home, nodes.record)
         : changeEndpoint(home, nodes.record, plan.endpoint, isNew));
       const record = saveOutcome(home, request, { ...plan.changes, etcdProgram: planned.etcdProgram });
-      const reservedPort = isNew ? readReservation(home, name)?.port : undefined;
-      if (reservedPort !== undefined) removeReservation(home, name);
+      const promisedPort = isNew ? endReservation(home, request) : undefined;
       return {
         ...nodes,
         record,
         outcome: outcomeOf(observed),
         status: withUnfinished(home, record, withEndpoint(status, endpoint?.status ?? null)),
         endpointChange: endpoint?.change,
-        hasOtherAddress:
-          reservedPort !== undefined && (request.settings.port ?? reservedPort) !== endpoint?.status?.port,
+        hasOtherAddress: promisedPort !== undefined && promisedPort !== endpoint?.status?.port,
         loaded: plan.data ?? undefined,
         changedData: await changedFiles(record, request.project?.summary.data ?? record.data ?? []),
         unapplied: plan.unapplied,
@@ -124,11 +123,6 @@ export async function startLocked(
       throw isNew && error instanceof NodeEndedError ? error.afterRollback() : error;
     }
   });
-}
-
-/** A command on data needs no endpoint, so another checkout may have taken its port. Nor does it know whether a project is still trusted. */
-async function wakeEndpoint(home: Home, { isOpenedByProject, name }: ClusterRecord): Promise<undefined> {
-  if (!isOpenedByProject) await tryStartEndpoint(home, name);
 }
 
 function outcomeOf({ down, isStopped, record }: Observed): UpResult['outcome'] {
@@ -175,6 +169,8 @@ async function recordOf(
   return {
     ...record,
     ...plan.changes,
+    // The endpoint is still open, so a start that fails must leave the mark for the next one.
+    ...(record.isOpenedByProject && { isOpenedByProject: true }),
     ...(etcdProgram && { etcdProgram }),
     ...(startsForUser && { dev: { users: record.dev?.users ?? [], stopsAfterLast: true } }),
   };

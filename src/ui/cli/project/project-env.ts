@@ -8,16 +8,17 @@ import { PLACEHOLDERS } from '../../../cluster/api/environment.js';
 export const VARIABLE_NAME = '^[A-Za-z_][A-Za-z0-9_]*$';
 
 const SAYS_REDIS = /REDIS|VALKEY|CELERY|BROKER|_(URL|URI|DSN)$/i;
-/** Even a port number is dangerous where it names a file of the clone. */
-const NAMES_FILE = /(PATH|FILE|DIR|FOLDER|MODULE)$/i;
+/** Even a port number is dangerous where it names a file or a program of the clone. */
+const NAMES_FILE = /(PATH|FILE|DIR|FOLDER|MODULE|COMMAND|CMD|SCRIPT)$/i;
 
 /**
  * The values that only hand over the cluster's address, each with the names that may have it. A number in a variable for a host would be
- * another host. So would the password, which the clone can choose. The options of a URL can name another server or a class to load.
+ * another host. So would the password, which the clone can choose. A URL without the port leads to another Redis, and its options can name another server or a class to load.
  */
 const OWN_ADDRESS: readonly (readonly [value: RegExp, name: RegExp])[] = [
   [/^\$\{REDIS_URL\}(\/\d*)?$/, /./],
-  [/^((redis|valkey|tcp):\/\/)?\$\{REDIS_HOST\}(:\$\{REDIS_PORT\}(\/\d*)?)?$/, /./],
+  [/^((redis|valkey|tcp):\/\/)?\$\{REDIS_HOST\}:\$\{REDIS_PORT\}(\/\d*)?$/, /./],
+  [/^\$\{REDIS_HOST\}$/, /(?<!URL|URI|DSN)$/i],
   [/^\$\{REDIS_PORT\}$/, /PORT(_?(NUMBER|NUM|\d+))?$|(^|_)PORT_(?!.*(HOST|ADDR|SERVER|URL|URI|DSN))/i],
   [
     /^\$\{REDIS_PASSWORD\}$/,

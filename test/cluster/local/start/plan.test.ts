@@ -197,3 +197,12 @@ test('dev gives a new cluster its endpoint after the data', () => {
     'Add the standalone endpoint on a free port.',
   ]);
 });
+
+test('a flag opens no endpoint with a password that once came from the project', () => {
+  const [settings, record] = [{ bind: '0.0.0.0' }, { password: 'known', hasProjectPassword: true }];
+  expect(() => planOf('stopped', { settings }, record)).toThrow('cannot choose its password');
+  expect(planOf('stopped', { settings, password: 'mine' }, record).changes).toEqual({
+    password: 'mine',
+    hasProjectPassword: false,
+  });
+});

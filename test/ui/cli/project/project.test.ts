@@ -95,6 +95,7 @@ describe.each(['missing', 'foreign'])('with a %s file', (problem) => {
     ['dev', '--', 'true'],
     ['down', '--wipe', '--yes'],
     ['node kill', 'all'],
+    ['up', '--no-endpoint'],
   ])('%s %s stops', async (command, ...rest) => {
     expect(await checkout().run(command, ...rest)).toMatchObject({
       code: 2,
