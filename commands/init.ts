@@ -7,7 +7,6 @@ import { visible } from '../src/base/text/printable.js';
 import { PROJECT_FILE, type Project } from '../src/cluster/api/settings.js';
 import { BaseCommand } from '../src/ui/cli/base-command.js';
 import { WITHOUT_CLUSTER } from '../src/ui/cli/flags/ignored-flags.js';
-import { launchersIn } from '../src/ui/cli/project/discovery/launchers.js';
 import { FILE_BYTES_MAX, INIT_REACH } from '../src/ui/cli/project/discovery/limits.js';
 import type { Finding, Survey } from '../src/ui/cli/project/discovery/survey.js';
 import {
@@ -26,7 +25,7 @@ export default class Init extends BaseCommand {
   static override description =
     `Writes a short ${PROJECT_FILE} into the working directory. Its keys are the flags of "conclave up". In this folder and below it, commands then use a cluster that belongs to the folder. Commit the file, so that every clone and worktree gets one.
 
-Looks for the variables that hold the address, host, port or password of a local Redis, and writes them into "env" with their database numbers. Local means loopback, or a name without a dot, such as a Compose service. It reads .env files, their examples and Compose files of up to ${FILE_BYTES_MAX / 1024} KiB, at most ${INIT_REACH.depthMax} folders deep, but not those for tests. It copies no password, and changes no other file.
+Looks for the variables that hold the address, host, port or password of a local Redis, and writes them into "env" with their database numbers. Local means loopback, or a name without a dot, such as a Compose service. It reads .env files, their examples and Compose files of up to ${FILE_BYTES_MAX / 1024} KiB, at most ${INIT_REACH.depthMax} folders deep, but not those for tests. It also takes lines that are commented out, and guesses the name of a port that a host lacks; both are marked. It copies no password, and changes no other file.
 
 Exits with code 1 if the file exists. It then leaves the file as it is, and prints what is missing in it.`;
   static override examples = ['<%= config.bin %> init'];
@@ -46,7 +45,7 @@ Exits with code 1 if the file exists. It then leaves the file as it is, and prin
     const survey = surveyProject(folder);
     for (const problem of survey.problems) this.warning(visible(problem));
     this.print(formatSurvey(survey));
-    const nextStep = formatNextStep(launchersIn(folder), this.paint);
+    const nextStep = formatNextStep(folder, this.paint);
     const additions = additionsOf(survey);
     const content = {
       ...(existsSync(SCHEMA) && { $schema: SCHEMA }),

@@ -47,6 +47,7 @@ test.each([
 test.each([
   'REDIS_URL=redis://localhost:6379/0\nREDIS_HOST=redis\nREDIS_PORT=6379\nREDIS_PASSWORD=null',
   'A=redis://cache.example.com\nB=redis://10.0.0.5\nC=redis://[2001:db8::1]\nD=redis://localhost@example.com',
+  'REDIS_PUBLISH_IP=127.0.0.1',
   'JOBS_REDIS_HOST=example.com\nJOBS_REDIS_PORT=6379\nJOBS_REDIS_PASSWORD=x',
   'BROKER_URL=amqp://rabbit\nCACHE_URL=memcached://cache\nDB_URL=postgres://redis\nREDIS_REST_URL=http://localhost',
   'CACHE_HOST=localhost\nCACHE_PORT=11211\nCACHE_PASSWORD=x\nHOST=localhost\nPORT=6379',
@@ -183,6 +184,7 @@ test('each file that cannot be read is named, and the others still count', () =>
   });
   execFileSync('mkfifo', [join(folder, '.env.pipe')]);
   symlinkSync(join(folderWith({ secret: 'B=redis://localhost' }), 'secret'), join(folder, '.env.link'));
+  symlinkSync('not-yet', join(folder, '.env.later'));
   const { findings, problems } = surveyProject(folder);
   expect(findings.map(({ name }) => name)).toEqual(['A']);
   expect(problems.toSorted()).toEqual(

@@ -34,7 +34,7 @@ const [URL, HOST, PORT, PASSWORD] = ['URL', 'HOST', 'PORT', 'PASSWORD'].map(
 const SAYS_REDIS = /redis(?!tr)|valkey|keydb|dragonfly/i;
 /** These are about a server, a tool beside it, or a protocol that one address cannot serve. */
 const NOT_FOR_CLIENTS =
-  /sentinel|commander|insight|exporter|rediscli|^conclave_|(^|_)(clusters?|nodes|rest|http|ui|gui|bind|listen|announce|wait|forward|exposed?|published|image|container|version)(_|$)/i;
+  /sentinel|commander|insight|exporter|rediscli|^conclave_|(^|_)(clusters?|nodes|rest|http|ui|gui|bind|listen|announce|wait|forward|exposed?|publish(ed)?_(ip|port)|published|image|container|version)(_|$)/i;
 const HOST_WORDS = ['HOST', 'HOSTNAME', 'HOSTS', 'SERVER', 'ADDR', 'ADDRESS', 'ENDPOINT', 'IP', 'URL', 'URI'];
 /** The word may also stand before the end, as in `REDIS_HOST_CACHE`. */
 const wordIn = (words: string): RegExp =>

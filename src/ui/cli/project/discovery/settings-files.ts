@@ -1,5 +1,5 @@
 /** Finds and reads the files in which a project keeps its variables. They come with a clone, so everything here has a bound. */
-import { type Dirent, readdirSync, readFileSync, realpathSync, statSync } from 'node:fs';
+import { type Dirent, existsSync, readdirSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { basename, dirname, join, relative } from 'node:path';
 import { attempt, UserError, usageError } from '../../../../base/errors/user-error.js';
 import { readFailure } from '../../../../base/input/read-failure.js';
@@ -47,6 +47,8 @@ export function findSettingsFiles(root: string, { depthMax, foldersMax }: Reach)
       }
       const list = isCompose(path) ? compose : isDotenv(entry.name) ? dotenv : null;
       if (list === null || purposeOf(path) === 'test') continue;
+      // Monorepos commit links to a `.env` that a new clone does not have yet.
+      if (entry.isSymbolicLink() && !existsSync(join(root, path))) continue;
       if (dotenv.length + compose.length === FILES_MAX) return { dotenv, compose, isComplete: false };
       list.push(path);
     }

@@ -1,4 +1,6 @@
 /** What `init` says about a project, and what it takes into the file. */
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
 import { listed } from '../../../../base/text/count.js';
 import type { Paint } from '../../../../base/text/paint.js';
 import { toPrintableText } from '../../../../base/text/printable.js';
@@ -6,7 +8,7 @@ import { formatTable } from '../../../../base/text/table.js';
 import { PLACEHOLDERS, type VariableTemplates } from '../../../../cluster/api/environment.js';
 import { needsTrust } from '../project-env.js';
 import type { ProjectContent } from '../project-keys.js';
-import type { Launcher } from './launchers.js';
+import { launchersIn } from './launchers.js';
 import type { Finding, Survey } from './survey.js';
 
 const EVENTS = 'notify-keyspace-events';
@@ -40,7 +42,7 @@ export function formatSurvey({ findings, keyspaceEvents }: Survey): string {
   ]);
   const variables =
     rows.length === 0
-      ? `No .env or Compose file names a Redis. "conclave dev" sets ${listed(PLACEHOLDERS)}. If your application reads other variables, add them to "env".\n`
+      ? `No variable in a .env or Compose file leads to a Redis. "conclave dev" sets ${listed(PLACEHOLDERS)}. If your application reads other variables, add them to "env".\n`
       : formatTable([{ title: 'VARIABLE' }, { title: 'FOUND IN' }, { title: 'BECOMES' }], rows);
   const events =
     keyspaceEvents &&
@@ -60,10 +62,13 @@ function describeOutcome({ name, remark, template }: Finding): string {
 export function formatNeededTrust({ env = {} }: Additions): string {
   const names = Object.entries(env).flatMap(([name, template]) => (needsTrust(name, template) ? name : []));
   if (names.length === 0) return '';
-  return `A clone may not set ${listed(names)} alone. Run this once in each clone: conclave trust\n`;
+  return `The file comes with a clone, so it sets ${listed(names)} only with your consent. Run this once in each clone: conclave trust\n`;
 }
 
-export function formatNextStep(launchers: readonly Launcher[], paint: Paint): string {
-  if (launchers.length === 0) return `Try: ${paint('cyan', 'conclave dev -- npm start')}\n`;
+export function formatNextStep(folder: string, paint: Paint): string {
+  const launchers = launchersIn(folder);
+  const start = existsSync(join(folder, 'package.json')) ? 'npm start' : 'COMMAND';
+  if (launchers.length === 0)
+    return `Run your application with: ${paint('cyan', `conclave dev -- ${start}`)}\n`;
   return launchers.map(({ command, problem }) => `${problem}\nTry: ${paint('cyan', command)}\n`).join('');
 }
