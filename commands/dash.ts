@@ -60,7 +60,7 @@ In a pipe, prints one event per line; with --json, as JSON.`;
       return undefined;
     }
     this.print(
-      `Closed the dashboard; cluster "${backend.name}" stays as you left it.\nCheck it with: conclave status\n`,
+      `Closed the dashboard; cluster "${backend.name}" ${this.isUserOf(backend.name) ? 'runs only while it has other users' : 'stays as you left it'}.\nCheck it with: conclave status\n`,
     );
     return undefined;
   }

@@ -67,9 +67,10 @@ Exits with the code of the command, with 128 plus the number of the signal that 
       const backend = this.backend(flags);
       this.warnOfMissingKeys(backend);
       const { REDIS_HOST = '', REDIS_PORT } = environmentOf(backend, '');
-      const variables = environmentOf(backend, this.clusters.files.folder, (await this.project(flags))?.env);
+      const project = await this.project(flags);
+      const variables = environmentOf(backend, this.clusters.files.folder, project?.env);
       const ready = `Cluster "${name}" is ready at ${bracketed(REDIS_HOST)}:${REDIS_PORT}.\n`;
-      notes.begin({ backend, command, variables, folder: request.project?.summary.folder });
+      notes.begin({ backend, command, variables, folder: project?.folder, leftOut: project?.leftOut ?? [] });
       if (command.length === 0) return await this.printEvents(backend, ready);
       this.remark(ready);
       const mark = randomUUID();
@@ -124,5 +125,5 @@ function describeDaemons(backend: Backend, { clients, running }: Daemons): strin
   const stop = `To stop it now: conclave down${clusterOption(backend)}`;
   return clients.length > 0
     ? `Cluster "${name}" keeps running while process ${clients[0]}, which your command started, is its client. ${stop}\n`
-    : `Your command has left process ${running[0]} running. If it connects within ${DAEMON_CONNECT_MS / 1000} s, cluster "${name}" keeps running for it. ${stop}\n`;
+    : `Your command has left process ${running[0]} running. If it connects within ${DAEMON_CONNECT_MS / 1000} s, cluster "${name}" keeps running for it. Otherwise the cluster stops, which "conclave ls" shows. ${stop}\n`;
 }

@@ -145,6 +145,10 @@ export abstract class BaseCommand extends Command {
     if (use !== null) this.uses.set(name, use);
   }
 
+  protected isUserOf(name: string): boolean {
+    return this.uses.has(name);
+  }
+
   /** Keeps the user from taking a part of the data for all of it. */
   protected warnOfMissingKeys(backend: Backend, isMeant = loadsFiles): void {
     const { name, operations } = backend;

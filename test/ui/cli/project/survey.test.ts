@@ -204,3 +204,10 @@ test('each launcher gets a command that avoids its problem', () => {
   expect(launchers.map(({ command, remedy }) => remedy.test(command))).toEqual([true, true, true]);
   expect(launchers[2]?.command).toContain('-f Procfile.dev');
 });
+
+test('a project with the foreman of npm gets the line for that one', () => {
+  const folder = folderWith({ Procfile: '', 'package.json': '{ "devDependencies": { "foreman": "3" } }' });
+  expect(launchersIn(folder)).toMatchObject([
+    { command: 'npx nf run -- conclave dev -- nf start -e /dev/null' },
+  ]);
+});

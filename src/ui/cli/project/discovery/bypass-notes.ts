@@ -21,11 +21,13 @@ export interface DevRun {
   /** Empty if `dev` has no command. */
   readonly command: readonly string[];
   readonly variables: Readonly<Record<string, string>>;
+  /** The variables that the file declares, but that lack trust. A warning has named them. */
+  readonly leftOut?: readonly string[];
 }
 
 /** Resolves after the last note, or as soon as `signal` is aborted. */
 export async function noteBypasses(
-  { backend, command, folder, startedMs, variables }: DevRun,
+  { backend, command, folder, leftOut = [], startedMs, variables }: DevRun,
   write: (text: string) => void,
   signal: AbortSignal,
   waitMs = FIRST_CLIENT_MS,
@@ -34,7 +36,7 @@ export async function noteBypasses(
   const ports = [backend.endpointPort ?? 0, ...backend.nodes.map(({ clientPort }) => clientPort)];
   // Without a project, the folders below may be anything, such as all that a user has.
   const reach = folder === undefined ? { ...DEV_REACH, depthMax: 0 } : DEV_REACH;
-  const other = findOtherRedis({ folder: root, reach, inherited: process.env, variables, ports });
+  const other = findOtherRedis({ folder: root, reach, inherited: process.env, variables, ports, leftOut });
   const line = command.length === 0 ? null : describeOtherRedis(other);
   if (line !== null) write(`Note: ${line}\n`);
   try {
@@ -52,6 +54,9 @@ export async function noteBypasses(
     ...(command.length === 0
       ? ['Without a command, "dev" gives its address to no program. Use: conclave dev -- COMMAND']
       : causesIn(root, command, other)),
+    ...(leftOut.length === 0
+      ? []
+      : [`The file may not set ${listedWithin(leftOut)} yet. See: conclave trust`]),
     ...(hasListener
       ? [`A program listens on port ${REDIS_PORT}. Your application may be using that Redis.`]
       : []),

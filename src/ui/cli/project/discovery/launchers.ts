@@ -1,6 +1,8 @@
 /** Launchers that drop or replace the variables of `dev`, each with the command that works there. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import { attempt } from '../../../../base/errors/user-error.js';
+import { readSettingsFile } from './settings-files.js';
 
 export interface Launcher {
   /** A sentence. */
@@ -22,17 +24,21 @@ export function launchersIn(folder: string): readonly Launcher[] {
     });
   if (first('artisan'))
     launchers.push({
-      problem: '"php artisan serve" drops variables unless it has --no-reload.',
+      problem: '"php artisan serve" can drop variables unless it has --no-reload.',
       command: 'conclave dev -- php artisan serve --no-reload',
       remedy: /--no-reload/,
     });
   const procfile = first('Procfile.dev', 'Procfile');
   if (procfile !== undefined) {
-    const start = `foreman start${procfile === 'Procfile' ? '' : ` -f ${procfile}`}`;
+    const isFromNpm = /"foreman"\s*:/.test(attempt(() => readSettingsFile(folder, 'package.json')) ?? '');
+    const [run, program, option] = isFromNpm
+      ? ['npx nf run --', 'nf', '-j']
+      : ['foreman run', 'foreman', '-f'];
+    const start = `${program} start${procfile === 'Procfile' ? '' : ` ${option} ${procfile}`}`;
     launchers.push({
       problem: `With a ${procfile}, foreman lays .env over the variables, so .env must be loaded first.`,
       // `foreman run` loads `.env` if there is one, and the inner foreman then loads nothing.
-      command: `foreman run conclave dev -- ${start} -e /dev/null`,
+      command: `${run} conclave dev -- ${start} -e /dev/null`,
       remedy: /(-e|--env)[= ]\/dev\/null/,
     });
   }

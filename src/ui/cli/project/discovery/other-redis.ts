@@ -20,6 +20,8 @@ export interface Situation {
   readonly variables: Readonly<Record<string, string>>;
   /** Those of the endpoint and the nodes. */
   readonly ports: readonly number[];
+  /** These need trust, and not another entry in `env`. */
+  readonly leftOut?: readonly string[];
 }
 
 /** Each item names a variable and where it is set. */
@@ -33,7 +35,14 @@ export interface OtherRedis {
 }
 
 /** Only the files that programs load count. An example or a Compose file says nothing about this run. */
-export function findOtherRedis({ folder, inherited, ports, reach, variables }: Situation): OtherRedis {
+export function findOtherRedis({
+  folder,
+  inherited,
+  leftOut = [],
+  ports,
+  reach,
+  variables,
+}: Situation): OtherRedis {
   const environment = new Map(Object.entries({ ...inherited, ...variables }));
   const outer: Lookup = (name) => environment.get(name);
   const scopes = new Map<string, Map<string, Variable>>();
@@ -60,7 +69,7 @@ export function findOtherRedis({ folder, inherited, ports, reach, variables }: S
       redisVariable(name, value, (other) => outer(other) ?? scope.get(other)?.value, NO_COMPOSE);
     for (const { file, name, value } of scope.values()) {
       const redis = read(name, value);
-      if (redis === null) continue;
+      if (redis === null || leftOut.includes(name)) continue;
       const place = toPrintableText(file === '' ? name : `${name} in ${file}`);
       if (!Object.hasOwn(variables, name)) {
         // Loaders leave a variable alone that the environment already has.

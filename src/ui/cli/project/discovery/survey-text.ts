@@ -42,7 +42,7 @@ export function formatSurvey({ findings, keyspaceEvents }: Survey): string {
   ]);
   const variables =
     rows.length === 0
-      ? `No variable in a .env or Compose file leads to a Redis. "conclave dev" sets ${listed(PLACEHOLDERS)}. If your application reads other variables, add them to "env".\n`
+      ? `No variable in a .env or Compose file leads to a Redis. "conclave dev" sets ${listed(PLACEHOLDERS)}. If your application reads other variables, add them to the file, as in: "env": { "redis__port": "\${REDIS_PORT}" }\n`
       : formatTable([{ title: 'VARIABLE' }, { title: 'FOUND IN' }, { title: 'BECOMES' }], rows);
   const events =
     keyspaceEvents &&
