@@ -172,7 +172,7 @@ export async function stopHungEndpoint(home: Home, record: ClusterRecord): Promi
 }
 
 /** For work on nodes, which must not fail because of the endpoint. `status` and `doctor` report one that did not start. */
-export async function tryStartEndpoint(home: Home, cluster: string): Promise<void> {
+async function tryStartEndpoint(home: Home, cluster: string): Promise<void> {
   await startEndpoint(home, cluster).catch((error: unknown) => {
     if (!(error instanceof UserError)) throw error;
   });
