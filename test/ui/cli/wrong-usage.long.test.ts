@@ -74,6 +74,7 @@ const BAD_VALUES: Readonly<Record<string, readonly string[]>> = {
   P: [...NO_NUMBERS, '101%'],
   GLOB: ['', 'till:['],
   ADDRESS: ['', ' ', '300.0.0.1', '127.0.0.1:6379'],
+  HOST: ['', ' ', 'a b', 'host:6379', 'redis://host'],
   'FILE::NAME': ['', ' ', 'name', '::name', 'missing.js::name'],
   REASON: ['', ' '],
   // Any text is valid.
