@@ -56,6 +56,8 @@ export interface UpRequest {
   readonly password?: string | undefined;
   /** Where the search for the ports of a new cluster starts; undefined: at the user's `base-port`. */
   readonly firstPort?: number;
+  /** The nodes of a new cluster never sync. Only for one that is deleted when its owner ends. */
+  readonly skipsSync?: boolean;
   /** Refuse an existing cluster instead of starting it. */
   readonly isNew?: true;
   /** Saved with a new cluster, as an operation that this process is working on. */
@@ -110,6 +112,8 @@ export interface UpResult {
   /** The files of `data` that have changed since they were loaded. */
   readonly changedData?: readonly string[];
   readonly unapplied?: readonly Difference[];
+  /** The settings that such a cluster lacks, except those that an earlier start has reported. */
+  readonly ignored?: readonly string[];
   readonly started: readonly string[];
   /** Nodes that failed to start; the others are a quorum. */
   readonly failed: readonly NodeFailure[];
@@ -192,6 +196,7 @@ export interface Finding {
   readonly isOver?: true;
 }
 
+/** With `sync: false`, a temporary cluster does not even sync in the background. */
 export interface TemporaryRequest extends ClusterSettings, Pick<UpRequest, 'password' | 'wait'> {}
 
 export type StartCluster = (request: TemporaryRequest, signal: AbortSignal) => Promise<Backend>;

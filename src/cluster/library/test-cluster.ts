@@ -10,6 +10,8 @@ export interface ClusterOptions {
   readonly standalone?: boolean | undefined;
   /** Sync each write to disk before acknowledging it. Without this, writes survive killed nodes but not a power failure. */
   readonly sync?: boolean | undefined;
+  /** The leader answers reads without asking the followers while it has a lease. Ignored except under Raft without shards. Default: false. */
+  readonly leaseReads?: boolean | undefined;
   /** Adds the endpoint, on this port of `localhost`. If the port is taken, the start fails with `PORT_TAKEN`. By default a free one. */
   readonly port?: number | undefined;
   /** Adds the endpoint, which also listens on this IP address, such as `'0.0.0.0'`. Beyond loopback, it needs `password`. */

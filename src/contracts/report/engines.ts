@@ -19,12 +19,40 @@ export interface EngineTraits {
   readonly hasOwnData: boolean;
   /** Its keys can be split into shards, each with a log of its own. */
   readonly canShard: boolean;
+  /** Without shards, its nodes can acknowledge a write before they sync it, and still agree after a power failure. */
+  readonly canSyncInBackground: boolean;
+  /** Without shards, its leader can answer reads under a lease. */
+  readonly canLeaseReads: boolean;
 }
 
 export const ENGINES = {
-  raft: { hasLeader: true, hasSharedLog: true, hasTransactions: true, hasOwnData: true, canShard: true },
-  paxos: { hasLeader: false, hasSharedLog: false, hasTransactions: false, hasOwnData: true, canShard: false },
-  etcd: { hasLeader: true, hasSharedLog: true, hasTransactions: true, hasOwnData: false, canShard: false },
+  raft: {
+    hasLeader: true,
+    hasSharedLog: true,
+    hasTransactions: true,
+    hasOwnData: true,
+    canShard: true,
+    canSyncInBackground: true,
+    canLeaseReads: true,
+  },
+  paxos: {
+    hasLeader: false,
+    hasSharedLog: false,
+    hasTransactions: false,
+    hasOwnData: true,
+    canShard: false,
+    canSyncInBackground: false,
+    canLeaseReads: false,
+  },
+  etcd: {
+    hasLeader: true,
+    hasSharedLog: true,
+    hasTransactions: true,
+    hasOwnData: false,
+    canShard: false,
+    canSyncInBackground: false,
+    canLeaseReads: false,
+  },
 } as const satisfies Readonly<Record<string, EngineTraits>>;
 
 /** Chosen when a cluster is created. */

@@ -2,7 +2,7 @@
  * The settings of a cluster. The flags of every command that starts one, the keys of a project's file and their schema, the options of
  * `startCluster`, the stored record, the configuration of a node, and the table in the manual are all made from this table.
  */
-import { ENGINE_NAMES, type EngineName } from '../report/engines.js';
+import { ENGINE_NAMES, ENGINES, type EngineName, type EngineTraits } from '../report/engines.js';
 import { DEFAULT_REPLICAS, SHARDS_MAX } from '../shards/slots.js';
 
 /** They all run on one machine. */
@@ -49,8 +49,8 @@ export interface Setting {
   readonly default?: boolean | number | string;
   readonly changes: keyof typeof CHANGES;
   /**
-   * The name under which the value is stored in `cluster.json`, and reaches each node in its `NodeConfiguration`. A setting without one
-   * needs code of its own in `cluster/local/start`.
+   * The name under which the value is stored in `cluster.json`, and reaches each node in its `NodeConfiguration`. The default is stored
+   * as undefined. A setting without a field needs code of its own in `cluster/local/start`.
    */
   readonly field?: string;
   /** How messages refer to it, as in "running with another memory limit". The default is its name. */
@@ -59,6 +59,8 @@ export interface Setting {
   readonly notFor?: Readonly<Partial<Record<Setter, string>>>;
   /** The engines that refuse it, each with its message. */
   readonly refusedBy?: Readonly<Partial<Record<EngineName, string>>>;
+  /** The trait that any value but the default needs. A cluster that lacks it, or has shards, runs as if the setting were left out. */
+  readonly needs?: keyof EngineTraits;
   /** The commands whose flag also reads a variable, such as `CONCLAVE_TEMPO` for `tempo`. */
   readonly hasVariable?: 'all' | 'except run';
 }
@@ -66,7 +68,6 @@ export interface Setting {
 const PORT = { type: 'port', minimum: PORT_MIN, maximum: PORT_MAX } as const;
 const ONLY_RAFT_NOTIFIES =
   'Keyspace notifications need Raft, under which every node knows the command that changed a key.';
-const ALWAYS_SYNCS = 'a cluster that keeps its data always syncs';
 
 const TABLE = {
   nodes: {
@@ -213,10 +214,26 @@ const TABLE = {
     notFor: { restore: 'the backup takes its place' },
   },
   sync: {
-    value: { type: 'switch' },
-    description: 'Sync each write to disk before acknowledging it, as a cluster of "conclave up" does.',
-    changes: 'never',
-    notFor: { up: ALWAYS_SYNCS, dev: ALWAYS_SYNCS, restore: ALWAYS_SYNCS, file: ALWAYS_SYNCS },
+    value: { type: 'switch', isNegatable: true },
+    description:
+      'Sync each write to disk before acknowledging it (default). With --no-sync, nodes sync in the background, so writes are faster, but a power failure can lose about the last second. Only under Raft without shards.',
+    descriptionFor: {
+      file: 'Sync each write to disk before acknowledging it (default: true). If false, nodes sync in the background, so writes are faster, but a power failure can lose about the last second. Only under Raft without shards.',
+      run: 'Sync each write to disk before acknowledging it, as a cluster of "conclave up" does (default: never sync).',
+    },
+    default: true,
+    changes: 'restart',
+    field: 'sync',
+    needs: 'canSyncInBackground',
+  },
+  'lease-reads': {
+    value: { type: 'switch', isNegatable: true },
+    description:
+      'Let the leader answer reads without asking the followers while it has a lease. Reads stay linearizable, but rely on the clock of this machine. Only under Raft without shards.',
+    default: false,
+    changes: 'restart',
+    field: 'leaseReads',
+    needs: 'canLeaseReads',
   },
 } as const satisfies Readonly<Record<string, Setting>>;
 
@@ -262,6 +279,19 @@ export const STORED_SETTINGS = settingsFor().flatMap(([name, { field, value }]) 
   const type = value.type === 'switch' ? 'boolean' : 'minimum' in value ? 'number' : 'string';
   return field === undefined ? [] : [{ name, field: field as keyof StoredSettings, type } as const];
 });
+
+/** The names of those of `settings` that have no effect on such a cluster. */
+export function lackingSettings(
+  settings: ClusterSettings,
+  engine: EngineName,
+  hasShards: boolean,
+): readonly ClusterSettingName[] {
+  return settingsFor().flatMap(([name, { default: usual, needs }]) =>
+    needs !== undefined && (settings[name] ?? usual) !== usual && (hasShards || !ENGINES[engine][needs])
+      ? [name]
+      : [],
+  );
+}
 
 /** Copies the stored settings out of a record or a configuration. */
 export function storedSettingsOf(source: StoredSettings): StoredSettings {

@@ -72,11 +72,12 @@ export function clusterWords({
   env,
   faults,
 }: Pick<TrialSetup, 'cluster' | 'env' | 'faults'>): readonly string[] {
-  const { endpoint = false, standalone } = cluster;
+  const { endpoint = false, standalone, sync } = cluster;
   return [
     ...(env === undefined ? [] : ['--project']),
     ...settingWords({
       ...cluster,
+      sync: sync || undefined,
       standalone: standalone || undefined,
       endpoint: standalone ? undefined : endpoint,
     }),

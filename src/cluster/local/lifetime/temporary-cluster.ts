@@ -34,10 +34,11 @@ export async function withTemporaryCluster<T>(
     const cluster = takeName(home, purpose, watchdog.process ?? ownIdentity());
     watchdog.begin(cluster);
     try {
-      return await work(async ({ password, wait, ...settings }, signal) => {
+      return await work(async ({ password, sync, wait, ...settings }, signal) => {
         const request = {
           name: cluster,
           settings: { ...settings, ephemeral: true },
+          skipsSync: sync === false,
           password,
           wait,
           rollback: true,

@@ -75,8 +75,10 @@ export interface ClusterRecord extends NamedCluster, StoredSettings {
   readonly attached?: AttachedEtcd;
   /** `down` removes the cluster with its data. */
   readonly ephemeral: boolean;
-  /** The nodes do not sync their files. It is left out if they do. */
+  /** The nodes of this temporary cluster never sync their files. With `sync: false`, they do so in the background. */
   readonly skipsSync?: boolean | undefined;
+  /** The settings of which a start has said that this cluster lacks them. */
+  readonly lacking?: readonly string[];
   /** The user chose the ports, so they never change. */
   readonly portsFixed: boolean;
   /** It has been ready once; from then on it keeps its ports. */
@@ -285,7 +287,7 @@ const RECORD = v.object({
   ...v.entriesFromList(['name', 'clusterId', 'clusterSecret'], v.string()),
   ...v.entriesFromList(['heartbeatMs', 'electionTimeoutMs', 'createdMs'], v.number()),
   ...v.entriesFromList(['ephemeral', 'portsFixed', 'formed'], v.boolean()),
-  ...v.entriesFromList(['founders', 'learners', 'joining', 'data'], v.optional(texts)),
+  ...v.entriesFromList(['founders', 'learners', 'joining', 'data', 'lacking'], v.optional(texts)),
   ...v.entriesFromList(['password', 'etcdProgram'], v.optional(v.string())),
   ...Object.fromEntries(
     STORED_SETTINGS.map(({ field, type }) => [field, v.optional(v.custom((value) => typeof value === type))]),

@@ -50,10 +50,13 @@ const ASPECTS: readonly Aspect[] = [
       `a heartbeat of ${own.heartbeatMs} ms and an election timeout of ${own.electionTimeoutMs} ms`,
   },
   ...STORED_SETTINGS.map(
-    ({ field, name }): Aspect => ({
+    ({ field, name, type }): Aspect => ({
       keys: [name],
       fields: [field],
-      describe: () => `another ${CLUSTER_SETTINGS[name].noun ?? name}`,
+      describe: (own) =>
+        type === 'boolean'
+          ? `${name} ${(own[field] ?? CLUSTER_SETTINGS[name].default) ? 'on' : 'off'}`
+          : `another ${CLUSTER_SETTINGS[name].noun ?? name}`,
     }),
   ),
   {

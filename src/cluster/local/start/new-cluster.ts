@@ -46,7 +46,7 @@ export async function newRecord(home: Home, request: UpRequest, plan: StartPlan)
     ...(sharding && { sharding }),
     members: ports.map((pair, position) => ({ id: `n${position + 1}`, host: LOOPBACK, ...pair })),
     // etcd makes no promise about its data without syncs, so it keeps them.
-    ...(settings.sync === false && hasOwnData && { skipsSync: true }),
+    ...(request.skipsSync && hasOwnData && { skipsSync: true }),
     ...(password !== undefined && { password }),
     ...(etcdProgram && { etcdProgram }),
     ...(plan.data && { data: plan.data }),

@@ -3,7 +3,11 @@
 import { usageError } from '../../../base/errors/user-error.js';
 import { checkProtected, isBeyondLoopback } from '../../../base/system/bind-address.js';
 import { formatCount, listed } from '../../../base/text/count.js';
-import { CLUSTER_SETTINGS, STORED_SETTINGS } from '../../../contracts/settings/cluster-settings.js';
+import {
+  CLUSTER_SETTINGS,
+  lackingSettings,
+  STORED_SETTINGS,
+} from '../../../contracts/settings/cluster-settings.js';
 import { DEFAULT_REPLICAS } from '../../../contracts/shards/slots.js';
 import {
   clusterExists,
@@ -42,6 +46,8 @@ export interface StartPlan extends Pick<UpPlan, 'refused' | 'unapplied'> {
   /** The files to load; null if no load is due. A load that was killed starts over, even without files. */
   readonly data: readonly string[] | null;
   readonly endpoint: EndpointChoice;
+  /** See `UpResult`. */
+  readonly ignored: readonly string[];
 }
 
 /** Throws usage errors for a request that makes no sense. */
@@ -66,13 +72,19 @@ export function planStart(request: UpRequest, observed: Observed): StartPlan {
       `--bind ${bind} opens the cluster to other machines, so ${PROJECT_FILE} cannot choose its password.`,
       'Add --password-file FILE, with a password that is not committed.',
     );
-  const plan = record === null ? planCreation(request) : planChanges(request, { ...observed, record });
+  const { engine, sharding } = record ?? newShape(request);
+  const lacking = lackingSettings(request.settings, engine, sharding !== undefined);
+  const possible = withoutKeys(request, lacking);
+  const plan = record === null ? planCreation(possible) : planChanges(possible, { ...observed, record });
   checkEndpointChoice(plan.endpoint, plan.shape.sharding !== undefined);
   checkProtected(endpointAfter(endpoint, plan.endpoint)?.bind, Boolean(plan.shape.password));
-  return plan;
+  const known = record?.lacking ?? [];
+  const ignored = lacking.filter((name) => !known.includes(name));
+  const changes = { ...plan.changes, ...(ignored.length > 0 && { lacking: [...known, ...ignored] }) };
+  return { ...plan, changes, ignored };
 }
 
-function planCreation(request: UpRequest): StartPlan {
+function planCreation(request: UpRequest): Omit<StartPlan, 'ignored'> {
   const { settings } = request;
   const shape = newShape(request);
   // The default fits a cluster of any size: a small one gets more replicas as it grows.
@@ -95,10 +107,13 @@ function planCreation(request: UpRequest): StartPlan {
   };
 }
 
-function planChanges(wanted: UpRequest, existing: Existing): StartPlan {
+function planChanges(wanted: UpRequest, existing: Existing): Omit<StartPlan, 'ignored'> {
   const { down, isStopped, record } = existing;
   const unapplied = unappliedKeys(wanted, existing);
-  const request = withoutKeys(wanted, unapplied);
+  const request = withoutKeys(
+    wanted,
+    unapplied.map(({ key }) => key),
+  );
   const { purpose, settings } = request;
   const own = shapeOf(record);
   checkEngine(request, own);
@@ -150,8 +165,7 @@ function planChanges(wanted: UpRequest, existing: Existing): StartPlan {
   };
 }
 
-function withoutKeys(request: UpRequest, differences: readonly Difference[]): UpRequest {
-  const keys = differences.map(({ key }) => key);
+function withoutKeys(request: UpRequest, keys: readonly string[]): UpRequest {
   const settings = Object.fromEntries(
     Object.entries(request.settings).filter(([key]) => !keys.includes(key)),
   );

@@ -65,9 +65,10 @@ export function changedShape(base: Shape, { password = base.password, settings }
     replicas = base.sharding?.replicas ?? DEFAULT_REPLICAS,
     redirects = base.sharding?.redirects ?? false,
   } = settings;
-  const stored = STORED_SETTINGS.flatMap(({ field, name }) =>
-    settings[name] === undefined ? [] : [[field, settings[name]]],
-  );
+  const stored = STORED_SETTINGS.flatMap(({ field, name }) => {
+    const value = settings[name];
+    return value === undefined ? [] : [[field, value === CLUSTER_SETTINGS[name].default ? undefined : value]];
+  });
   return {
     ...base,
     ...Object.fromEntries(stored),

@@ -113,6 +113,7 @@ export async function startLocked(
         loaded: plan.data ?? undefined,
         changedData: await changedFiles(record, request.project?.summary.data ?? record.data ?? []),
         unapplied: plan.unapplied,
+        ignored: plan.ignored,
       };
     } catch (error) {
       // Nodes that have failed have exited on their own, and the others are sound.

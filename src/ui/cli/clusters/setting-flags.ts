@@ -5,10 +5,12 @@ import type { Flag } from '@oclif/core/interfaces';
 import { isAddressList } from '../../../cluster/api/environment.js';
 import { environmentNameOf } from '../../../cluster/api/settings.js';
 import { parseSettingValue } from '../../../cluster/settings/read-settings.js';
+import type { EngineName } from '../../../contracts/report/engines.js';
 import {
   CLUSTER_SETTINGS,
   type ClusterSettingName,
   type ClusterSettings,
+  lackingSettings,
   type SettableBy,
   type Setter,
   type Setting,
@@ -31,8 +33,15 @@ const PLACEHOLDERS = {
   files: 'FILE',
 };
 
-const choosesEtcd = ({ clusters, flags }: Invocation): boolean =>
-  (flags.engine ?? clusters().settings.value('engine')) === 'etcd';
+const engineOf = ({ clusters, flags }: Invocation): EngineName =>
+  (flags.engine as EngineName | undefined) ?? clusters().settings.value('engine');
+const choosesEtcd = (line: Invocation): boolean => engineOf(line) === 'etcd';
+const lacksLeases = (line: Invocation): boolean =>
+  lackingSettings(
+    { 'lease-reads': line.flags['lease-reads'] === true },
+    engineOf(line),
+    line.flags.shards !== undefined,
+  ).length > 0;
 export const awaitsData = (line: Invocation): boolean =>
   clusterOf(line)?.operations.some(({ kind }) => kind === 'load') ?? true;
 
@@ -45,7 +54,9 @@ function ignoredWhen(name: ClusterSettingName, isTemporary: boolean): readonly R
       (line.flags.engine !== undefined || line.clusters().settings.project === null));
   if (name === 'etcd-binary')
     return [['it needs --engine etcd.', (line) => isChosenHere(line) && !choosesEtcd(line)]];
-  if (name === 'sync') return [['etcd always syncs its writes.', choosesEtcd]];
+  // A cluster that lasts says itself what it lacks, and only once.
+  if (name === 'sync' && isTemporary) return [['etcd always syncs its writes.', choosesEtcd]];
+  if (name === 'lease-reads' && isTemporary) return [['it needs Raft without shards.', lacksLeases]];
   if (name !== 'data' || isTemporary) return [];
   return [
     [

@@ -76,6 +76,7 @@ export abstract class StartCommand extends BaseCommand {
     this.remark(
       (isPublic ? '' : warnOfReaders(request.defaults?.['password-file'])) +
         formatFailures(result.failed) +
+        formatIgnored(result) +
         formatChangedData(result, this.optionFor(request, flags)),
     );
     for (const setting of result.unapplied ?? []) this.warning(describeUnapplied(setting));
@@ -139,6 +140,14 @@ export function formatUpResult(
 
 export function formatLoaded(files: readonly string[]): string {
   return files.map((file) => `Loaded ${toPrintableText(file)}.\n`).join('');
+}
+
+/** One line, or nothing. */
+function formatIgnored({ ignored = [], status }: UpResult): string {
+  if (ignored.length === 0) return '';
+  const kind = status.sharding === undefined ? `Under ${status.engine}` : 'With shards';
+  const verb = ignored.length === 1 ? 'has' : 'have';
+  return `${kind}, ${listed(ignored.map((name) => `"${name}"`))} ${verb} no effect; the cluster runs as usual.\n`;
 }
 
 /** One line, or nothing. */

@@ -33,7 +33,7 @@ export const clusterFlags = {
   ...settingFlags('run'),
   project: boolean({
     description:
-      'Take the settings, variables and data of conclave.config.json, except its ports and "bind". The cluster of the checkout is not touched.',
+      'Take the settings, variables and data of conclave.config.json, except its ports, "bind" and "sync". The cluster of the checkout is not touched.',
   }),
   fault: faultFlag({
     multiple: true,
@@ -62,8 +62,8 @@ export abstract class TemporaryCommand extends BaseCommand {
       flags[name] === undefined ? [] : [[name, flags[name]]],
     );
     const project = flags.project ? await this.describe(requireProject(own)) : null;
-    // The addresses belong to the cluster of the checkout, which may be running.
-    const { 'base-port': _, bind: __, port: ___, ...shape } = project?.settings ?? {};
+    // The addresses belong to the cluster of the checkout, which may be running, and "sync" is about its lasting data.
+    const { 'base-port': _, bind: __, port: ___, sync: ____, ...shape } = project?.settings ?? {};
     const given: ClusterSettings = {
       ...notOverridden(shape, Object.fromEntries(typed), own),
       ...Object.fromEntries(typed),

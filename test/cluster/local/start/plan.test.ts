@@ -72,11 +72,9 @@ const CHANGES: Record<string, Change> = {
   },
   ...Object.fromEntries(
     STORED_SETTINGS.map(({ field, name, type }) => {
-      const value = { boolean: true, number: 2 ** 20, string: 'x' }[type];
-      return [
-        name,
-        { settings: { [name]: value }, says: 'running with another', changes: { [field]: value } },
-      ];
+      const value = { boolean: !CLUSTER_SETTINGS[name].default, number: 2 ** 20, string: 'x' }[type];
+      const says = `running with ${type === 'boolean' ? `${name} ${value ? 'off' : 'on'}` : 'another'}`;
+      return [name, { settings: { [name]: value }, says, changes: { [field]: value } }];
     }),
   ),
 };
@@ -132,6 +130,8 @@ describe.each(['running', 'stopped'] as const)('on a %s cluster', (state) => {
       shards: 16,
       replicas: 3,
       tempo: 'normal',
+      sync: true,
+      'lease-reads': false,
       'base-port': 7401,
     } as const;
     for (const password of ['same', undefined])
@@ -159,6 +159,50 @@ describe.each(['running', 'stopped'] as const)('on a %s cluster', (state) => {
     expect(planOf(state, { settings }, { engine: 'etcd', etcdProgram: '/old' }).texts).toContain(
       'Change etcd-binary.',
     );
+  });
+});
+
+describe('background syncs and lease reads', () => {
+  const settings = { sync: false, 'lease-reads': true };
+  const project = { summary: SUMMARY, usedKeys: Object.keys(settings) };
+  const lacking = Object.keys(settings);
+
+  test('a stopped cluster can give them up again', () => {
+    const back = { settings: { sync: true, 'lease-reads': false } };
+    const record = { sync: false, leaseReads: true };
+    expect(planOf('stopped', back, record).changes).toStrictEqual({ sync: undefined, leaseReads: undefined });
+    expect(planOf('stopped', {}, record).shape).toMatchObject(record);
+  });
+
+  test.each([
+    [{ engine: 'paxos' }, { engine: 'paxos' }],
+    [{ engine: 'etcd' }, { engine: 'etcd' }],
+    [{ shards: 16 }, SHARDED],
+  ] as const)('a cluster with %j runs without them, and says so once', (kind, record) => {
+    const created = planOf('new', { settings: { ...settings, ...kind } });
+    expect(created).toMatchObject({ ignored: lacking, changes: { lacking } });
+    expect(created.shape).toEqual(planOf('new', { settings: kind }).shape);
+    for (const state of ['running', 'stopped'] as const)
+      for (const request of [{ settings }, { settings, project }]) {
+        expect(planOf(state, request, record)).toEqual({
+          ...planOf(state, {}, record),
+          ignored: lacking,
+          changes: { lacking },
+        });
+        expect(planOf(state, request, { ...record, lacking })).toEqual(planOf(state, {}, record));
+      }
+  });
+
+  test('the engine that the cluster has decides, not one that the file asks for in vain', () => {
+    const request = {
+      settings: { ...settings, engine: 'paxos' },
+      project: { ...project, usedKeys: ['engine', ...lacking] },
+    } as const;
+    expect(planOf('stopped', request)).toMatchObject({
+      ignored: [],
+      unapplied: [{ key: 'engine' }],
+      changes: { sync: false, leaseReads: true },
+    });
   });
 });
 
