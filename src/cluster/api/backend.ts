@@ -8,7 +8,7 @@ import type { Control, Patience, WaitPatience } from './control.js';
 import type { Keys, KeysOptions } from './keys.js';
 import type { Observer } from './observer.js';
 import type { Operation, OperationEnd, OperationState } from './operation.js';
-import type { ClusterStatus } from './status.js';
+import type { ClusterStatus, Mode } from './status.js';
 
 /** Where a node listens for clients. */
 export interface NodeAddress {
@@ -29,6 +29,7 @@ export interface Backend extends NamedCluster {
   readonly traits: EngineTraits;
   /** Null if every node has every key. */
   readonly sharding: Sharding | null;
+  readonly mode: Mode;
   /** How long a node may take to report that there is no leader or no quorum. */
   readonly patienceMs: number;
   /** How long a running node may take to answer before it counts as unreachable. */

@@ -9,7 +9,7 @@ import type { HeldRegister } from '../../contracts/report/paxos-report.js';
 import type { UsageReport } from '../../contracts/report/usage-report.js';
 import type { ClusterEvent } from '../../contracts/trace/events.js';
 import type { SentMessage } from '../../contracts/trace/peer-message.js';
-import type { EndpointStatus } from './status.js';
+import type { EndpointStatus, Mode } from './status.js';
 
 /** `unknown`: not checked yet. */
 export type ProcessState = 'running' | 'paused' | 'stopped' | 'crashed' | 'unknown';
@@ -66,6 +66,7 @@ export interface Membership {
   readonly engine: EngineName;
   /** The number of shards; left out if the cluster has none. */
   readonly shards?: number | undefined;
+  readonly mode?: Mode;
   readonly nodes: readonly { readonly id: string; readonly port: number | null }[];
 }
 

@@ -6,6 +6,7 @@ import type { PaxosFigures } from '../../contracts/report/paxos-report.js';
 import type { RaftReport } from '../../contracts/report/raft-report.js';
 import type { ShardingReport } from '../../contracts/report/shard-report.js';
 import type { ShardState } from '../../contracts/report/shard-state.js';
+import type { StoredSettings } from '../../contracts/settings/cluster-settings.js';
 import type { Sharding } from '../../contracts/shards/slots.js';
 import type { ClusterFault } from './faults/fault-control.js';
 import type { UnfinishedOperation } from './operation.js';
@@ -81,8 +82,25 @@ export type EndpointStatus = Pick<NodeStatus, 'host' | 'port' | 'process' | 'rea
 
 export type ShardStatus = Omit<ShardState, 'electorates' | 'reports'>;
 
+/** What a cluster does to answer sooner. */
+export interface Mode {
+  /** Present if the nodes sync a write after they have acknowledged it, so that a power failure can lose about the last second. */
+  readonly backgroundSync?: true;
+  /** Present if the leader answers reads without asking the followers while it has a lease. */
+  readonly leaseReads?: true;
+}
+
+export function modeOf({ leaseReads, sync }: StoredSettings): Mode {
+  return { ...(sync === false && { backgroundSync: true }), ...(leaseReads && { leaseReads }) };
+}
+
+/** Empty for a cluster with the default settings. */
+export function describeMode({ backgroundSync, leaseReads }: Mode): string {
+  return [...(backgroundSync ? ['background sync'] : []), ...(leaseReads ? ['lease reads'] : [])].join(', ');
+}
+
 /** With shards, `leader`, `term`, `commitIndex` and `quorum` are those of the metadata group, which has no keys. */
-export interface ClusterStatus {
+export interface ClusterStatus extends Mode {
   readonly cluster: string;
   readonly engine: EngineName;
   readonly leader: string | null;
@@ -100,7 +118,7 @@ export interface ClusterStatus {
   readonly electionTimeoutMs: number;
   /** Present if clients need a password. */
   readonly password?: true;
-  /** Present if the nodes do not sync: acknowledged writes survive killed nodes, but not a power failure. */
+  /** Present if the nodes never sync: acknowledged writes survive killed nodes, but not a power failure. */
   readonly skipsSync?: true;
   /** Present if the cluster has an endpoint. */
   readonly endpoint?: EndpointStatus;

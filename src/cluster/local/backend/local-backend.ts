@@ -14,6 +14,7 @@ import type { Keys, KeysOptions } from '../../api/keys.js';
 import type { Observer } from '../../api/observer.js';
 import type { Operation, OperationEnd, OperationState } from '../../api/operation.js';
 import type { ClusterStatus } from '../../api/status.js';
+import { type Mode, modeOf } from '../../api/status.js';
 import { answerTimeoutMs } from '../../api/timeouts.js';
 import type { Entrances } from '../../client/application-node.js';
 import {
@@ -55,6 +56,10 @@ export class LocalBackend implements Backend {
 
   get nodes(): readonly NodeAddress[] {
     return settledMembersOf(this.record);
+  }
+
+  get mode(): Mode {
+    return modeOf(this.record);
   }
 
   get endpointHost(): string | undefined {

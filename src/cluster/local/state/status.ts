@@ -16,6 +16,7 @@ import { figuresOf, sumOfFigures } from '../../../contracts/report/paxos-report.
 import type { RaftReport } from '../../../contracts/report/raft-report.js';
 import { newestSharding } from '../../../contracts/report/shard-state.js';
 import type { ClusterStatus, NodeProcessState, NodeStatus } from '../../api/status.js';
+import { modeOf } from '../../api/status.js';
 import type { ReportDetail } from '../../client/node-report.js';
 import { processesOf, readIfAllowed } from '../processes/stop-nodes.js';
 import { type ClusterRecord, joiningOf, type MemberAddress } from '../registry/cluster-record.js';
@@ -197,6 +198,7 @@ export function summarize(record: ClusterRecord, nodes: readonly ObservedNode[])
     electionTimeoutMs: record.electionTimeoutMs,
     ...(record.password === undefined ? {} : { password: true as const }),
     ...(record.skipsSync ? { skipsSync: true as const } : {}),
+    ...modeOf(record),
     ...(otherVersions.length === 0 ? {} : { otherVersions }),
     nodes: described,
     ...(record.sharding === undefined ? {} : { sharding: record.sharding }),

@@ -12,6 +12,7 @@ import {
   type ClusterStatus,
   describeApplyingNodes,
   describeEndpoint,
+  describeMode,
   endpointState,
   isStopped,
   type NodeProcessState,
@@ -120,8 +121,9 @@ export function formatStatus(
   notes.push(...(status.warnings ?? []));
   const paragraph =
     notes.length === 0 ? '' : `\n${notes.map((text) => `${paint('yellow', text)}\n`).join('')}`;
+  const mode = describeMode(status);
   const shards = status.sharding === undefined ? '' : `\n${formatShards(status, paint)}`;
-  return `${formatHeadline(status, paint, option)}\n${formatEndpoint(status, paint)}\n${table}${shards}${paragraph}`;
+  return `${formatHeadline(status, paint, option)}\n${formatEndpoint(status, paint)}${mode && `mode ${mode}\n`}\n${table}${shards}${paragraph}`;
 }
 
 /** The role and log of a node are those of the metadata group, which say nothing about keys. */

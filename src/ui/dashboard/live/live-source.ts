@@ -29,12 +29,13 @@ export class LiveSource implements DashboardSource {
   ) {
     this.coordination = new LiveCoordination(reopen);
     this.keys = new LiveKeys(reopen);
-    const { clusterId, engine, name, nodes, sharding } = backend;
+    const { clusterId, engine, mode, name, nodes, sharding } = backend;
     this.membership = {
       cluster: name,
       identity: clusterId,
       engine,
       shards: sharding?.shards,
+      mode,
       nodes: nodes.map(({ id, clientPort }) => ({ id, port: clientPort })),
     };
   }

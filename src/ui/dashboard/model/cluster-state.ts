@@ -1,6 +1,6 @@
 /** The state of a cluster at one moment, as immutable data. Every observation creates a new state. */
 
-import type { EndpointStatus } from '../../../cluster/api/status.js';
+import type { EndpointStatus, Mode } from '../../../cluster/api/status.js';
 import { describesLinks } from '../../../contracts/faults/node-fault.js';
 import { type EngineName, isLedReport } from '../../../contracts/report/engines.js';
 import {
@@ -99,6 +99,7 @@ export interface ClusterState {
   readonly engine: EngineName;
   /** The number of shards, if this is a whole cluster with shards: roles and logs are then those of the metadata group. */
   readonly shards: number | null;
+  readonly mode: Mode;
   /** The shard that the user has opened, as if it were a cluster of its replicas; null if none is open. */
   readonly opened: ClusterState | null;
   /** Null unless this is the state of an opened shard. */
@@ -119,12 +120,13 @@ export interface ClusterState {
 }
 
 export function emptyState(membership: Membership): ClusterState {
-  const { cluster, engine, identity = null, nodes, shards = null } = membership;
+  const { cluster, engine, identity = null, mode = {}, nodes, shards = null } = membership;
   return {
     cluster,
     identity,
     engine,
     shards,
+    mode,
     opened: null,
     shard: null,
     absent: null,

@@ -1,6 +1,7 @@
 /** The state of a cluster as one line of text, and as one JSON value. */
+
 import { formatCount } from '../../../base/text/count.js';
-import { endpointState } from '../../../cluster/api/status.js';
+import { describeMode, endpointState } from '../../../cluster/api/status.js';
 import { ENGINES } from '../../../contracts/report/engines.js';
 import { roundsPerOperation } from '../../../contracts/report/paxos-report.js';
 import {
@@ -31,7 +32,8 @@ export function statusLine(state: ClusterState): string {
     state.endpoint === null ? '' : `; endpoint ${state.endpoint.port} ${endpointState(state.endpoint)}`;
   if (state.shards !== null) return shardsLine(state, state.shards) + endpoint;
   const facts = ENGINES[state.engine].hasLeader ? leaderFacts(state) : proposalFacts(state);
-  return `${facts.join(', ')}; ${state.nodes.map((node) => nodeText(node, state)).join(', ')}${endpoint}`;
+  const mode = describeMode(state.mode);
+  return `${facts.join(', ')}; ${state.nodes.map((node) => nodeText(node, state)).join(', ')}${endpoint}${mode && `; ${mode}`}`;
 }
 
 /** As in `7 of 8 shards serving, shard 3 no majority, commits 170; n1 leads 4, n2 crashed, …`. */
@@ -89,6 +91,7 @@ export function toJson(state: ClusterState): Readonly<Record<string, unknown>> {
     commitIndex: hasSharedLog ? highestCommit(state) : null,
     ...(hasSharedLog ? {} : { paxos: paxosFigures(state) }),
     quorum: votesMissing(state) === 0,
+    ...state.mode,
     ...(state.endpoint !== null && { endpoint: state.endpoint }),
     nodes: state.nodes.map((node) => nodeToJson(node, hasSharedLog)),
     ...(state.shards !== null && { shards: shardRows(state).map(shardToJson) }),

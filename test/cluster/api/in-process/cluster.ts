@@ -38,6 +38,7 @@ export class ClusterInProcess implements Backend {
   readonly answerTimeoutMs = 1000;
   readonly password = null;
   readonly sharding = null;
+  readonly mode = {};
   readonly removalCommand = 'conclave down --wipe';
   readonly stopsWhenIdle = false;
   readonly endpointPort = null;

@@ -9,7 +9,7 @@ import { errorMessage, UserError } from '../../../../base/errors/user-error.js';
 import type { ShardId } from '../../../../contracts/shards/slots.js';
 import type { Membership, Observation } from '../../../api/observation.js';
 import type { Observing } from '../../../api/observer.js';
-import type { EndpointStatus } from '../../../api/status.js';
+import { type EndpointStatus, modeOf } from '../../../api/status.js';
 import { type ClusterRecord, connectionKeyOf, readClusterRecord } from '../../registry/cluster-record.js';
 import type { Home } from '../../registry/home.js';
 import { isSameCluster } from '../../registry/present-record.js';
@@ -100,7 +100,7 @@ export class ClusterFollower implements Observing {
     }
     const { record } = this;
     const isSame = connectionKeyOf(found) === connectionKeyOf(record);
-    if (isSame && this.problem === null) return;
+    if (isSame && this.problem === null && isDeepStrictEqual(modeOf(found), modeOf(record))) return;
     if (!isSameCluster(found, record)) {
       this.identity = found.clusterId;
       this.newestEventMs.clear();
@@ -128,12 +128,14 @@ export class ClusterFollower implements Observing {
     }
   }
 
-  private membershipOf({ engine, members, name, sharding }: ClusterRecord): Membership {
+  private membershipOf(record: ClusterRecord): Membership {
+    const { engine, members, name, sharding } = record;
     return {
       cluster: name,
       identity: this.identity,
       engine,
       shards: sharding?.shards,
+      mode: modeOf(record),
       nodes: members.map(({ id, clientPort }) => ({ id, port: clientPort })),
     };
   }

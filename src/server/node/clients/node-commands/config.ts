@@ -75,7 +75,7 @@ export const configCommand: NodeBehaviour = {
 function settings(client: Client): readonly (readonly [string, string])[] {
   const { configuration, engine, information } = client.server;
   return [
-    ['appendfsync', configuration.skipsSync ? 'no' : 'always'],
+    ['appendfsync', configuration.skipsSync ? 'no' : configuration.sync === false ? 'everysec' : 'always'],
     ['appendonly', 'yes'],
     ['bind', information.address.host],
     ['cluster-enabled', isStandalone(client) ? 'no' : 'yes'],

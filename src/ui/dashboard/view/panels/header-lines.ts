@@ -3,6 +3,7 @@
 import { formatCount, formatNumber } from '../../../../base/text/count.js';
 import { compact } from '../../../../base/text/figures.js';
 import { BLANK, cut, type Line, type Span, spread, widthOf } from '../../../../base/text/span.js';
+import { describeMode } from '../../../../cluster/api/status.js';
 import { ENGINES } from '../../../../contracts/report/engines.js';
 import { roundsPerOperation } from '../../../../contracts/report/paxos-report.js';
 import type { Glyphs } from '../../../terminal/glyphs.js';
@@ -46,7 +47,10 @@ export function headerLines(
   // Decisions stand in for requests where those are unknown. They are those of the shards, not of the metadata group.
   const showsDecisions = !showsGroup && (!showsApplication || state.shard !== null || hasOlderNodes(cluster));
   const line = showsDecisions ? withDecisions(summary, state, glyphs, width) : summary;
-  return showsApplication ? [applicationLine(cluster, glyphs, width), line] : [line];
+  // The lines above are full at 80 columns.
+  const mode = describeMode(cluster.mode);
+  const lines = mode === '' ? [line] : [line, [{ text: mode, dim: true }]];
+  return showsApplication ? [applicationLine(cluster, glyphs, width), ...lines] : lines;
 }
 
 function hasOlderNodes({ application }: ClusterState): boolean {

@@ -1,10 +1,11 @@
 import { expect, it } from 'vitest';
+import type { Mode } from '../../../../../src/cluster/api/status.js';
 import type { UsageReport } from '../../../../../src/contracts/report/usage-report.js';
 import type { ClusterState } from '../../../../../src/ui/dashboard/model/cluster-state.js';
 import type { Observation } from '../../../../../src/ui/dashboard/model/observation.js';
 import { headerLines } from '../../../../../src/ui/dashboard/view/panels/header-lines.js';
 import { themeFor } from '../../../../../src/ui/dashboard/view/theme.js';
-import { HEALTHY, NOON_MS, stateAfter } from '../../cluster.js';
+import { HEALTHY, membership, NOON_MS, stateAfter } from '../../cluster.js';
 
 function used(
   node: number,
@@ -43,6 +44,17 @@ it('sums up all nodes in 80 columns, and cuts a long name rather than a fact', (
     '127.0.0.1:7401   1,000,000 keys   100 clients   25.0k reads/s   12.0k writes/s',
     'the-shop-of-a-very-long-bra… raft   ★ n1 leads   term 3   quorum 3/3   commit 17',
   ]);
+});
+
+it('shows the mode of the last start', () => {
+  const started = (mode: Mode): Observation => ({
+    type: 'membership',
+    timeMs: NOON_MS,
+    membership: { ...membership(), mode },
+  });
+  const fast = started({ backgroundSync: true, leaseReads: true });
+  expect(header([...BUSY, fast])).toEqual([...header(BUSY), 'background sync, lease reads']);
+  expect(header([...BUSY, fast, started({})])).toEqual(header(BUSY));
 });
 
 it('forgets the load of a node that is down, restarted or removed', () => {
