@@ -31,7 +31,7 @@ export default class Dev extends StartCommand {
 
 A cluster that "dev" started stops when its last user has ended, even by SIGKILL. Its users are "dev", a daemon of your command that is connected to it, and the commands on its data, which start it again. After "conclave up", it keeps running. A new cluster gets a standalone endpoint, or a plain one with shards, unless you choose otherwise. "conclave init" gives each checkout a cluster of its own.
 
-Prints a note if a variable of the environment or of a .env file still points to another local Redis, and if no client has connected after ${FIRST_CLIENT_MS / 1000} s. To turn these off: conclave config set dev-notes off
+Prints a note if a variable of the environment or of a .env file still points to another local Redis, if no client has connected after ${FIRST_CLIENT_MS / 1000} s, and if writes wait for a slow disk. To turn these off: conclave config set dev-notes off
 
 Exits with the code of the command, with 128 plus the number of the signal that ended it, or with 127 if it does not exist. With --json, events and errors of conclave are JSON.`;
   static override examples = [
@@ -70,7 +70,11 @@ Exits with the code of the command, with 128 plus the number of the signal that 
       const project = await this.project(flags);
       const variables = environmentOf(backend, this.clusters.files.folder, project?.env);
       const ready = `Cluster "${name}" is ready at ${bracketed(REDIS_HOST)}:${REDIS_PORT}.\n`;
-      notes.begin({ backend, command, variables, folder: project?.folder, leftOut: project?.leftOut ?? [] });
+      notes.begin(
+        { backend, command, variables, folder: project?.folder, leftOut: project?.leftOut ?? [] },
+        // Whoever has set "sync" knows of it.
+        async () => (request.settings.sync === undefined ? this.clusters.findSlowSyncs(name) : []),
+      );
       if (command.length === 0) return await this.printEvents(backend, ready);
       this.remark(ready);
       const mark = randomUUID();

@@ -1,17 +1,17 @@
 /** `conclave doctor`. */
 
 import { boolean } from '@oclif/core/flags';
-import type { Finding } from '../src/cluster/api/clusters.js';
+import type { Finding, SlowSyncs } from '../src/cluster/api/clusters.js';
 import { copiesKeys } from '../src/cluster/api/operation.js';
 import { BaseCommand } from '../src/ui/cli/base-command.js';
-import { formatFindings } from '../src/ui/cli/clusters/findings-text.js';
+import { formatFindings, formatSlowSyncs } from '../src/ui/cli/clusters/findings-text.js';
 import { EXIT_REFUSED } from '../src/ui/cli/error-report.js';
 import { ignoredGlobals, without } from '../src/ui/cli/flags/ignored-flags.js';
 
 export default class Doctor extends BaseCommand {
   static override summary = 'Diagnose and repair clusters.';
   static override description =
-    `Checks all clusters for nodes that crashed, are paused or isolated, do not answer, or recently did not for a while; for orphaned processes, stale locks and process IDs, occupied ports, damaged files, leftover data, unfinished operations, and projects whose folder is gone. Logs and snapshots of stopped nodes are read, never changed.
+    `Checks all clusters for nodes that crashed, are paused or isolated, do not answer, or recently did not for a while; for orphaned processes, stale locks and process IDs, occupied ports, damaged files, leftover data, unfinished operations, and projects whose folder is gone. Logs and snapshots of stopped nodes are read, never changed. If writes wait for a slow disk, a note names the setting that helps; that is not counted as a problem.
 
 Exits with code 1 if problems remain.`;
   static override examples = ['<%= config.bin %> doctor', '<%= config.bin %> doctor --fix'];
@@ -28,7 +28,7 @@ Exits with code 1 if problems remain.`;
     }),
   };
 
-  async run(): Promise<{ healthy: boolean; findings: readonly Finding[] }> {
+  async run(): Promise<{ healthy: boolean; findings: readonly Finding[]; slowSyncs?: readonly SlowSyncs[] }> {
     const { flags } = await this.parse(Doctor);
     if (flags.abandon) {
       const backend = this.backend(flags);
@@ -43,7 +43,9 @@ Exits with code 1 if problems remain.`;
       .finally(() => progress.clear());
     const healthy = findings.every(({ fixed, isOver }) => fixed || isOver);
     this.print(formatFindings(findings, this.paint));
+    const slowSyncs = await this.clusters.findSlowSyncs();
+    this.remark(formatSlowSyncs(slowSyncs));
     if (!healthy) this.context.setExitCode(EXIT_REFUSED);
-    return { healthy, findings };
+    return { healthy, findings, ...(slowSyncs.length > 0 && { slowSyncs }) };
   }
 }

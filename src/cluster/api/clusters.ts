@@ -148,6 +148,12 @@ export interface AttachResult {
   readonly port: number;
 }
 
+/** Each write of this cluster waits for a slow disk. That is no fault, and so no finding. */
+export interface SlowSyncs {
+  readonly cluster: string;
+  readonly syncMs: number;
+}
+
 export type FindingKind =
   | 'orphan'
   | 'stale lock'
@@ -261,6 +267,8 @@ export interface Clusters {
    * Runs `work` with a function that starts a temporary cluster, and always removes that cluster afterwards.
    */
   withTemporary<T>(purpose: string, work: (start: StartCluster) => Promise<T>): Promise<T>;
+  /** Times a few syncs on the disk of the cluster, or of each one, unless background syncs would not help it. */
+  findSlowSyncs(name?: string): Promise<readonly SlowSyncs[]>;
   /** Finds what crashes and other programs left behind. With `fix`, repairs what can be repaired safely. */
   examine(fix: boolean, onProgress: (text: string) => void): Promise<readonly Finding[]>;
 }

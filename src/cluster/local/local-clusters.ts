@@ -13,6 +13,7 @@ import type {
   Finding,
   ListedCluster,
   MoveNotes,
+  SlowSyncs,
   StartCluster,
   UpOptions,
   UpPlan,
@@ -134,6 +135,11 @@ export class LocalClusters implements Clusters {
   async detach(name: string, patience: Patience): Promise<void> {
     const { detach } = await import('./attached/attach.js');
     await detach(this.home, name, patience);
+  }
+
+  async findSlowSyncs(name?: string): Promise<readonly SlowSyncs[]> {
+    const { findSlowSyncs } = await import('./doctor/slow-syncs.js');
+    return findSlowSyncs(this.home, name);
   }
 
   async withTemporary<T>(purpose: string, work: (start: StartCluster) => Promise<T>): Promise<T> {

@@ -87,7 +87,7 @@ export const SETTINGS: { readonly [Name in SettingName]: SettingDefinition<Setti
   pretty: switchSetting(SWITCHES.pretty),
   pager: switchSetting(SWITCHES.pager),
   'confirm-flush': switchSetting(SWITCHES['confirm-flush']),
-  'dev-notes': switchSetting('whether "dev" says that it seems to be bypassed'),
+  'dev-notes': switchSetting('whether "dev" notes that it is bypassed or its disk is slow'),
 };
 
 function switchSetting(description: string): SettingDefinition<Switch> {

@@ -1,7 +1,9 @@
-/** The output of `doctor`. */
+/** The output of `doctor`, and the note on slow syncs that `dev` prints too. */
 
+import { listed } from '../../../base/text/count.js';
 import type { Paint } from '../../../base/text/paint.js';
-import type { Finding } from '../../../cluster/api/clusters.js';
+import type { Finding, SlowSyncs } from '../../../cluster/api/clusters.js';
+import { PROJECT_FILE } from '../../../cluster/api/settings.js';
 
 export function formatFindings(findings: readonly Finding[], paint: Paint): string {
   if (findings.length === 0) return 'No problems found.\n';
@@ -11,6 +13,14 @@ export function formatFindings(findings: readonly Finding[], paint: Paint): stri
   });
   const repairable = findings.some((finding) => !finding.fixed && finding.remedy !== null);
   return lines.join('') + (repairable ? '\nRepair what can be repaired safely: conclave doctor --fix\n' : '');
+}
+
+/** Empty if no cluster has slow syncs. */
+export function formatSlowSyncs(slow: readonly SlowSyncs[]): string {
+  if (slow.length === 0) return '';
+  const clusters = listed(slow.map(({ cluster }) => `"${cluster}"`));
+  const syncMs = Math.min(...slow.map((one) => one.syncMs));
+  return `Note: each write to ${clusters} waits about ${syncMs} ms for the disk to sync. To sync in the background, set "sync": false in ${PROJECT_FILE}, or add --no-sync at the next start. A power failure can then lose about the last second.\n`;
 }
 
 function formatRemedy({ command, remedy, fixed }: Finding): string {

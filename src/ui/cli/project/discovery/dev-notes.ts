@@ -1,11 +1,14 @@
 /** Runs the notes of `dev` beside its command. Their code is loaded only then, so that the command need not wait for it. */
+
+import type { SlowSyncs } from '../../../../cluster/api/clusters.js';
 import { readSwitch, type Settings } from '../../../../cluster/api/settings.js';
+import { formatSlowSyncs } from '../../clusters/findings-text.js';
 import type { DevRun } from './bypass-notes.js';
 
 export class DevNotes {
   private readonly isOn: boolean;
   private readonly stop = new AbortController();
-  private done: Promise<void> = Promise.resolve();
+  private done: Promise<unknown> = Promise.resolve();
 
   /** Throws if the variable of the setting has a wrong value. */
   constructor(
@@ -15,19 +18,24 @@ export class DevNotes {
     this.isOn = readSwitch(settings, 'dev-notes') === 'on';
   }
 
-  begin(described: Omit<DevRun, 'startedMs'>): void {
+  begin(described: Omit<DevRun, 'startedMs'>, findSlowSyncs: () => Promise<readonly SlowSyncs[]>): void {
     if (!this.isOn) return;
     const run = { ...described, startedMs: Date.now() };
-    this.done = import('./bypass-notes.js')
+    const bypasses = import('./bypass-notes.js')
       .then(({ noteBypasses }) => noteBypasses(run, this.write, this.stop.signal))
       // A note is not worth the end of the application.
       .catch((error: Error) =>
         this.write(`Warning: "dev" cannot tell whether it is bypassed: ${error.message}\n`),
       );
+    const syncs = findSlowSyncs().then(
+      (slow) => this.write(formatSlowSyncs(slow)),
+      (error: Error) => this.write(`Warning: "dev" cannot time the disk: ${error.message}\n`),
+    );
+    this.done = Promise.all([bypasses, syncs]);
   }
 
-  end(): Promise<void> {
+  async end(): Promise<void> {
     this.stop.abort();
-    return this.done;
+    await this.done;
   }
 }
