@@ -4,6 +4,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { parse as parseWithComments } from 'jsonc-parser';
 import { afterEach, beforeEach, expect, onTestFinished, test } from 'vitest';
 import { identityOf, signalProcess, stateOf } from '../../src/base/process/process-identity.js';
 import { findProgram } from '../../src/base/system/programs.js';
@@ -323,12 +324,50 @@ test('init writes a valid file, and overwrites nothing', async () => {
   expect((await checkout.run('config get', 'standalone')).stdout).toBe('true\n');
 });
 
+test('the file of init turns on background syncs and leases, until a flag turns them off', async () => {
+  const checkout = new Checkout({}, conclave.home);
+  rmSync(checkout.file);
+  const run = (...words: string[]) => conclave.run(words, { cwd: checkout.folder });
+  await run('init');
+  expect(readFileSync(checkout.file, 'utf8')).toMatch(
+    /\/\/ .*power failure.*\n +"sync": false,\n +\/\/ .*clock.*\n +"lease-reads": true,/,
+  );
+  const script = [
+    '--',
+    'sh',
+    '-c',
+    '"$@" status; "$@" status --json; "$@" exec CONFIG GET appendfsync',
+    'sh',
+    ...SELF,
+  ];
+  const fast = (await run('dev', '--nodes', '1', ...script)).stdout;
+  expect(fast).toMatch(
+    /^mode background sync, lease reads$.*"backgroundSync": ?true,\s*"leaseReads": ?true.*everysec/ms,
+  );
+  expect(fast).not.toContain('skipsSync');
+
+  const temporary = (await run('run', '--project', '--nodes', '1', ...script)).stdout;
+  expect(temporary).toMatch(/no disk sync$.*^mode lease reads$/ms);
+  const usual = (await run('dev', '--nodes', '1', '--sync', '--no-lease-reads', ...script)).stdout;
+  expect(usual).toContain('always');
+  expect(usual).not.toMatch(/mode|backgroundSync|leaseReads/);
+});
+
+test('a cluster that lacks background syncs and leases says so at its first start only', async () => {
+  const { folder: cwd } = new Checkout({ nodes: 1, engine: 'paxos', sync: false, 'lease-reads': true });
+  const start = () => conclave.run(['dev', '--', ...SELF, 'status'], { cwd });
+  expect((await start()).stderr).toContain('Under paxos, "sync" and "lease-reads" have no effect');
+  const { code, stderr, stdout } = await start();
+  expect(code).toBe(0);
+  expect(stdout + stderr).not.toMatch(/sync|lease/);
+});
+
 test('init maps the variables of a project, and later says what its file lacks', async () => {
   const cwd = folderWith({ '.env.example': 'JOBS_URL=redis://:secret@redis/1\nKV_HOST=redis', artisan: '' });
   const { stdout } = await conclave.run(['init'], { cwd });
   expect(stdout).toMatch(/JOBS_URL +.env.example:1 .*KV_HOST and KV_PORT.*conclave trust.*--no-reload/s);
   const written = readFileSync(join(cwd, 'conclave.config.json'), 'utf8');
-  expect(Object.keys(JSON.parse(written).env)).toEqual(['JOBS_URL', 'KV_HOST', 'KV_PORT']);
+  expect(Object.keys(parseWithComments(written).env)).toEqual(['JOBS_URL', 'KV_HOST', 'KV_PORT']);
   expect(stdout + written).not.toContain('secret');
 
   writeFileSync(join(cwd, '.env'), 'CACHE_URL=redis://localhost/2');
