@@ -4,7 +4,7 @@
  */
 import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, beforeEach, describe, expect, test, vi } from 'vitest';
 import { Cluster } from './cluster.js';
 
 interface ReportedStep {
@@ -258,4 +258,23 @@ describe('under Paxos', () => {
     expect(result).toMatchObject({ code: 1, error: { code: 'NOT_SUPPORTED' } });
     expect(result.steps.map(({ kind }) => kind)).toEqual(['request', 'reply']);
   });
+});
+
+test('with read leases, reads and read-only scripts need no round of messages', async () => {
+  const cluster = await Cluster.up({ nodes: 3, flags: ['--lease-reads', '--election-timeout', '2000'] });
+  const leader = (await cluster.leader()).id;
+  const [follower = ''] = cluster.others(leader);
+  const leasedAt = async (node: string, ...words: string[]): Promise<TraceResult> =>
+    vi.waitFor(async () => {
+      const result = await trace(cluster, '--at', node, ...words);
+      expect(notes(result, 'leased').map((note) => note.node)).toEqual([leader]);
+      return result;
+    }, 30_000);
+  const kindsIn = ({ steps }: TraceResult): readonly string[] =>
+    steps.filter(({ type }) => type === 'message').map(({ kind }) => kind);
+  expect(kindsIn(await leasedAt(leader, 'get', 'k'))).toEqual(['request', 'reply']);
+  const script = await leasedAt(leader, 'EVAL', "return redis.call('GET', 'k')", '0');
+  expect(kindsIn(script)).toEqual(['request', 'reply']);
+  const forwarded = await leasedAt(follower, 'get', 'k');
+  expect(kindsIn(forwarded)).toEqual(['request', 'readIndex', 'readIndexResponse', 'reply']);
 });

@@ -6,7 +6,7 @@ export class DriftingClock {
   private anchorMs = 0;
 
   /** `trueMs`: milliseconds of a clock that is right. */
-  constructor(private readonly trueMs: () => number) {}
+  constructor(readonly trueMs: () => number) {}
 
   /** Monotonic milliseconds. */
   readonly nowMs = (): number => this.at(this.trueMs());

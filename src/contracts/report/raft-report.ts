@@ -69,6 +69,8 @@ export const RAFT_FIELDS = {
    */
   recovering: orElse(textOrNull, null),
   uncommittedBytes: inInfo(number),
+  /** Every member supports read leases, as far as this node knows. */
+  usesLeases: inInfo(orElse(flag, false)),
   /** The first entry that the log in memory holds; if the log is empty, the next one. */
   firstLogIndex: number,
   /** The terms of the newest entries, oldest first. */

@@ -109,8 +109,15 @@ export type Step =
       readonly origins: readonly string[];
       readonly context: number;
       readonly afterRound: number;
+      /** The leader's lease confirms them, and no round is needed. */
+      readonly isLeased?: true;
     }
-  | { readonly type: 'readQueued'; readonly question: string; readonly afterRound: number }
+  | {
+      readonly type: 'readQueued';
+      readonly question: string;
+      readonly afterRound: number;
+      readonly isLeased?: true;
+    }
   | { readonly type: 'readConfirmed'; readonly context: number; readonly index: LogIndex }
   | { readonly type: 'entriesDurable'; readonly firstIndex: LogIndex; readonly lastIndex: LogIndex }
   | { readonly type: 'committed'; readonly firstIndex: LogIndex; readonly lastIndex: LogIndex }

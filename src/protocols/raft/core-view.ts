@@ -11,6 +11,7 @@ import type {
   TermRun,
 } from '../consensus/types.js';
 import type { RecoveredState } from './options.js';
+import { hasLease } from './reads/lease.js';
 import type { FollowerProgress } from './replication/progress.js';
 import { timeoutTicksOf } from './slow-elections.js';
 import type { RaftState } from './state.js';
@@ -52,6 +53,21 @@ export class CoreView {
   /** The number of the latest round of ReadIndex confirmations. New reads wait for a later one. */
   get readRound(): number {
     return this.state.reads.round;
+  }
+
+  /** Whether every member supports read leases, as far as this node knows. */
+  get usesLeases(): boolean {
+    return this.state.lease?.isAgreed === true;
+  }
+
+  /** Whether this node leads under a lease. If so, `commitIndex` is a read index for every read that has arrived by now. */
+  get hasLease(): boolean {
+    return hasLease(this.state);
+  }
+
+  /** How many requests for a read index this node has answered at once under a lease, those of its followers included. */
+  get leasedReadCount(): number {
+    return this.state.reads.leasedCount;
   }
 
   /** The index of the last entry known to be committed, or 0. */

@@ -1,9 +1,7 @@
 /**
  * The Raft core: a deterministic state machine. It takes one input at a time and returns effects for the
- * driver to carry out. It does no I/O, and its only clock is `tick`, so the node, the simulator and a replay
- * run the same code.
- *
- * Left out on purpose: leases, because clocks are not trusted.
+ * driver to carry out. It does no I/O, and time reaches it only through `tick` and the clock of the option `lease`, so the node,
+ * the simulator and a replay run the same code.
  */
 import type { Effects, RefusalReason } from '../consensus/effects.js';
 import { invariant } from '../consensus/invariant.js';

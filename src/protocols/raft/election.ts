@@ -2,6 +2,7 @@
 import { isQuorum, votersOf } from '../consensus/quorum.js';
 import type { NodeId } from '../consensus/types.js';
 import type { RequestVote, RequestVoteResponse } from './messages.js';
+import { isBoundByPromise } from './reads/lease.js';
 import { hasForgotten, isUnanimous, recoveringIncarnation } from './recovery.js';
 import { appendNoop } from './replication/proposals.js';
 import {
@@ -38,7 +39,7 @@ export function campaign(
   leadershipTransfer: boolean,
   reason = leadershipTransfer ? 'leadership transfer' : 'election timeout',
 ): void {
-  if (!mayCampaign(state)) return;
+  if (!mayCampaign(state) || (!leadershipTransfer && isBoundByPromise(state))) return;
   if (!preVote) advanceTerm(state, state.currentTerm + 1, state.id);
   changeRole(state, 'candidate', reason);
   resetElectionTimer(state);

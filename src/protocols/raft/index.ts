@@ -40,6 +40,6 @@ export type {
   RequestVoteResponse,
   TimeoutNow,
 } from './messages.js';
-export type { RaftOptions, RecoveredState, SnapshotChunk } from './options.js';
+export type { LeaseOptions, RaftOptions, RecoveredState, SnapshotChunk } from './options.js';
 export type { FollowerProgress } from './replication/progress.js';
 export type { Proposed } from './replication/proposals.js';

@@ -2,6 +2,9 @@
 import type { RefusalReason } from '../consensus/effects.js';
 import type { GroupId, LogEntry, LogIndex, NodeId, SnapshotMetadata, Term } from '../consensus/types.js';
 
+/** A message that is being built. Optional fields are assigned afterwards, because spreading them would be slow. */
+export type Writable<Message> = { -readonly [Field in keyof Message]: Message[Field] };
+
 export interface Addressed {
   readonly groupId: GroupId;
   readonly from: NodeId;
@@ -50,6 +53,8 @@ export interface AppendEntries extends Addressed {
   readonly wholeIncarnation: number;
   /** The leader is doing long work and may be silent for a while (`long-work.ts`). */
   readonly announcesSilence: boolean;
+  /** Every member supports read leases (`reads/lease.ts`). Left out: false. */
+  readonly usesLeases?: boolean;
 }
 
 /** Answers `AppendEntries`: which entries the follower has on disk, or where its log differs (Figure 2). */
@@ -66,6 +71,8 @@ export interface AppendEntriesResponse extends Addressed {
   readonly readRound: number;
   /** As in `RequestVoteResponse`. */
   readonly recovering: number;
+  /** The sender votes for no one for the time of a lease after each AppendEntries (`reads/lease.ts`). Left out: false. */
+  readonly promises?: boolean;
 }
 
 /** A piece of a snapshot (dissertation, Figure 5.3). The next one is sent once this one is answered. */

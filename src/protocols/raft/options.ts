@@ -17,6 +17,14 @@ export interface SnapshotChunk {
   readonly totalBytes: number;
 }
 
+/** The settings of read leases (dissertation, section 6.4.1). Reads are linearizable only if all nodes keep to what is said here. */
+export interface LeaseOptions {
+  /** How long a promise and a lease last; the same on all nodes. If it is below the shortest election timeout, it delays no election. */
+  readonly durationMs: number;
+  /** Milliseconds of a clock that never goes back, and that advances equally on all nodes, also while a process is paused. */
+  readonly nowMs: () => number;
+}
+
 /** The settings of a core. Times are in ticks, sizes in bytes. `createRaftCore` has defaults for most of them. */
 export interface RaftOptions {
   readonly id: NodeId;
@@ -49,6 +57,8 @@ export interface RaftOptions {
    * answer candidates while they have a leader. Safety does not depend on it.
    */
   readonly usesCheckQuorum?: () => boolean;
+  /** Lets a leader answer reads without a round of messages, once every member has this option. Default: no leases. */
+  readonly lease?: LeaseOptions | undefined;
   /** Returns a random number, uniform in [0, 1). */
   readonly random: () => number;
   /** Reads the durable snapshot at `index`; null if it does not exist, or no longer does. */

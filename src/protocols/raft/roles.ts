@@ -3,6 +3,7 @@ import type { Role } from '../consensus/events.js';
 import { invariant } from '../consensus/invariant.js';
 import { isVoter, membersOf } from '../consensus/quorum.js';
 import type { NodeId, Term } from '../consensus/types.js';
+import { countPromises } from './reads/lease.js';
 import { refuseForwardedReads, refuseLeaderReads } from './reads/reads.js';
 import { Progress } from './replication/progress.js';
 import type { RaftState } from './state.js';
@@ -108,6 +109,7 @@ function refreshFollowers(state: RaftState): void {
     if (id === state.id || state.progress.has(id)) continue;
     state.progress.set(id, new Progress(id, state.log.lastIndex + 1, state.options));
   }
+  countPromises(state);
   const { transfer } = state;
   if (transfer !== null && !isVoter(state.configuration, transfer.target)) endTransfer(state, false);
 }

@@ -1,6 +1,7 @@
 /** Handles a message: first its term (Figure 2, "Rules for Servers"), then its content. */
 import { handleRequestVote, handleRequestVoteResponse, ignoresForLeader } from './election.js';
 import type { InstallSnapshotResponse, RaftMessage } from './messages.js';
+import { isBoundByPromise } from './reads/lease.js';
 import { handleReadIndex, handleReadIndexResponse } from './reads/reads.js';
 import { noteRecovery } from './recovery.js';
 import { answerStaleLeader, handleAppendEntries } from './replication/appending.js';
@@ -20,6 +21,8 @@ export function step(state: RaftState, message: RaftMessage): void {
     handleStaleTerm(state, message);
     return;
   }
+  // A promise also holds after this node has learned of a later term.
+  if (message.type === 'requestVote' && !message.leadershipTransfer && isBoundByPromise(state)) return;
   if (message.term > state.currentTerm && !handleLaterTerm(state, message)) return;
   handle(state, message);
 }

@@ -2,7 +2,7 @@
 import { isQuorum } from '../consensus/quorum.js';
 import { campaign } from './election.js';
 import { quorumTimeoutTicks } from './long-work.js';
-import { tickForwardedReads } from './reads/reads.js';
+import { beginRound, tickForwardedReads } from './reads/reads.js';
 import type { Progress } from './replication/progress.js';
 import { becomeFollower, setLeader } from './roles.js';
 import { awaitOwnDisk, timeoutTicksOf } from './slow-elections.js';
@@ -67,6 +67,8 @@ function tickLeader(state: RaftState, passed: number): void {
 
 export function sendHeartbeats(state: RaftState): void {
   state.heartbeatElapsedTicks = 0;
+  // The answers to these heartbeats renew the lease.
+  if (state.lease !== null && state.progress.size > 0) beginRound(state);
   for (const progress of state.progress.values()) progress.heartbeatDue = true;
   state.sendsDue = true;
 }

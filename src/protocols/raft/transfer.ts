@@ -3,6 +3,7 @@ import { isVoter } from '../consensus/quorum.js';
 import type { NodeId } from '../consensus/types.js';
 import { campaign } from './election.js';
 import type { TimeoutNow } from './messages.js';
+import { waiveLease } from './reads/lease.js';
 import { endTransfer } from './roles.js';
 import type { RaftState } from './state.js';
 
@@ -28,6 +29,7 @@ export function hurryTransfer(state: RaftState): void {
   if (state.role !== 'leader' || state.transfer === null) return;
   const progress = state.progress.get(state.transfer.target);
   if (progress === undefined || progress.matchIndex !== state.log.lastIndex) return;
+  waiveLease(state);
   state.send({ ...state.addressed(progress.id), type: 'timeoutNow' });
 }
 

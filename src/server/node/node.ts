@@ -222,6 +222,7 @@ export class ClusterNode {
       log,
       interpreter: this.interpreter,
       nowMs: clock.nowMs,
+      machineMs: () => performance.now(),
       wallMs: clock.wallMs,
       clusterVersion: () => this.versionInForce,
       random: Math.random,

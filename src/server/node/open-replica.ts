@@ -15,9 +15,15 @@ import { RaftReplica } from '../replica/engines/raft/raft-replica.js';
 import { ShardedReplica } from '../replica/engines/shards/sharded-replica.js';
 import { nodeFileSystem } from '../wal/files/node-file-system.js';
 import { refuseNewerData } from '../wal/newer-data.js';
+import { outlastEarlierPromise } from './lease-note.js';
 
 /** Fine enough to separate candidates, coarse enough to cost nothing. */
 const TICKS_PER_HEARTBEAT = 5;
+/**
+ * A read lease lasts this share of the election timeout. So it spans the time between two heartbeats, which is at most half of that,
+ * and has ended before a follower can time out, which may be one tick early.
+ */
+const LEASE_SHARE = 0.75;
 /** A message is lost only with its connection, or if the peer cannot keep up. */
 const RESEND_MS = 100;
 const BACKOFF_MS_MAX = 150;
@@ -54,9 +60,11 @@ async function openEngine(
   if (engine === 'paxos') return PaxosReplica.open({ ...paxosSettings(configuration), ...survivor }, host);
   if (engine === 'raft') {
     const settings = { ...raftSettings(configuration), ...survivor };
-    return sharding === undefined
-      ? RaftReplica.open(settings, host)
-      : ShardedReplica.open({ ...settings, sharding }, host);
+    if (sharding !== undefined) return ShardedReplica.open({ ...settings, sharding }, host);
+    const leaseMs = configuration.leaseReads ? LEASE_SHARE * configuration.electionTimeoutMs : undefined;
+    const replica = await RaftReplica.open({ ...settings, leaseMs }, host);
+    await outlastEarlierPromise(configuration.dataFolder, leaseMs ?? 0);
+    return replica;
   }
   // Its client for gRPC is large, and no other engine needs it.
   const { EtcdReplica } = await import('../etcd/etcd-replica.js');

@@ -36,6 +36,7 @@ export class VirtualCluster extends ScriptedCluster {
   clusterVersion = 2;
   /** Applies from the next restart. */
   dataBytesMax = 1e9;
+  leaseMs: number | undefined;
   interpreter: Interpreter | null = null;
   /** A node that gets no messages. */
   cutOff: string | null = null;
@@ -115,7 +116,7 @@ export class VirtualCluster extends ScriptedCluster {
       dataBytesMax: this.dataBytesMax,
     };
     return this.engine === 'raft'
-      ? RaftReplica.open({ ...settings, bootstrap: this.founders, raft: RAFT }, host)
+      ? RaftReplica.open({ ...settings, bootstrap: this.founders, leaseMs: this.leaseMs, raft: RAFT }, host)
       : PaxosReplica.open({ ...settings, configuration: this.founders, paxos: TUNING }, host);
   }
 }

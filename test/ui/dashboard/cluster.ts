@@ -41,6 +41,7 @@ export function report(changes: Partial<RaftReport> = {}): RaftReport {
     sharding: null,
     recovering: null,
     uncommittedBytes: 0,
+    usesLeases: false,
     termRuns: [
       { term: 1, firstIndex: 1 },
       { term: 3, firstIndex: 9 },

@@ -26,6 +26,12 @@ function notesOf(step: PlacedStep, scope: Scope): readonly NoteItem[] {
       const index = scope.entryIn(step.firstIndex, step.lastIndex);
       return index === null ? [] : [note(step.type === 'entriesDurable' ? 'durable' : step.type, { index })];
     }
+    case 'readAsked':
+      return step.isLeased && step.origins.some((origin) => scope.hasOrigin(origin))
+        ? [note('leased', {})]
+        : [];
+    case 'readQueued':
+      return step.isLeased && scope.hasQuestion(step.question) ? [note('leased', {})] : [];
     case 'readConfirmed':
       return scope.hasContext(step.node, step.context) ? [note('readConfirmed', { index: step.index })] : [];
     case 'registersDurable':

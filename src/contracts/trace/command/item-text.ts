@@ -35,6 +35,8 @@ function noteText({ ballot, index, kind, majoritiesOf }: NoteItem): ItemText {
       };
     case 'applied':
       return { label: `applied ${index}`, detail: null };
+    case 'leased':
+      return { label: 'lease', detail: 'the leader has a lease, so it need not ask whether it still leads' };
     case 'readConfirmed':
       return { label: `read index ${index}`, detail: `the read is answered once entry ${index} is applied` };
     case 'prepared':

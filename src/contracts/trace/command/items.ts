@@ -55,6 +55,7 @@ export type NoteKind =
   | 'durable'
   | 'committed'
   | 'applied'
+  | 'leased'
   | 'readConfirmed'
   | 'prepared'
   | 'promiseDurable'

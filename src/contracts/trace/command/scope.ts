@@ -150,7 +150,7 @@ export class Scope {
     }
   }
 
-  /** A read is confirmed by the next round to begin, and by no other. */
+  /** A read is confirmed by the next round to begin, and by no other, unless a lease confirms it. */
   private takeRead(step: Extract<PlacedStep, { type: 'readAsked' | 'readQueued' | 'messageSent' }>): void {
     if (step.type === 'messageSent') {
       // The request is sent at the end of the turn in which the read arrived, before any later one.
@@ -161,9 +161,9 @@ export class Scope {
     if (step.type === 'readAsked') {
       if (!step.origins.some((origin) => this.origins.has(origin))) return;
       this.contexts.add(`${step.node}:${step.context}`);
-      this.askingLeader.add(step.node);
+      if (!step.isLeased) this.askingLeader.add(step.node);
     } else if (!this.questions.has(step.question)) return;
-    this.rounds.push({ leader: step.node, round: step.afterRound + 1 });
+    if (!step.isLeased) this.rounds.push({ leader: step.node, round: step.afterRound + 1 });
   }
 
   private takeRegister(step: PlacedStep): void {

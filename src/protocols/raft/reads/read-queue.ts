@@ -40,6 +40,8 @@ export class ReadQueue {
   forwardedCount = 0;
   /** The leader has answered a forwarded read that was no longer waiting. */
   areAnswersLate = false;
+  /** How many requests for a read index this node has answered under a lease. */
+  leasedCount = 0;
   ready: ReadReady[] = [];
   refused: ReadRefused[] = [];
 }

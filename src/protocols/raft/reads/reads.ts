@@ -1,12 +1,13 @@
 /**
- * Linearizable reads without a log entry: ReadIndex (dissertation, section 6.4). Leases are left out on
- * purpose, because they would rely on clocks.
+ * Linearizable reads without a log entry: ReadIndex (dissertation, section 6.4). A leader with a lease
+ * skips the round of messages (`lease.ts`).
  */
 import type { RefusalReason } from '../../consensus/effects.js';
 import { quorumValue } from '../../consensus/quorum.js';
 import type { LogIndex, NodeId } from '../../consensus/types.js';
 import type { ReadIndex, ReadIndexResponse } from '../messages.js';
 import type { RaftState } from '../state.js';
+import { hasLease, noteRound } from './lease.js';
 import type { ReadRequest } from './read-queue.js';
 
 /** How many election timeouts a forwarded read waits on a slow network. */
@@ -15,7 +16,7 @@ const LATE_ANSWER_TIMEOUTS = 8;
 /** A read from this node's own clients. It is refused at once if there is no leader. */
 export function requestRead(state: RaftState, context: number): void {
   if (state.role === 'leader') {
-    state.reads.waiting.push({ forwardedBy: null, incarnation: state.options.incarnation, context });
+    takeRead(state, { forwardedBy: null, incarnation: state.options.incarnation, context });
     return;
   }
   if (state.leader === null) state.reads.refused.push({ context, reason: 'noLeader' });
@@ -43,7 +44,7 @@ export function forwardReads(state: RaftState): void {
 export function handleReadIndex(state: RaftState, message: ReadIndex): void {
   const { from, incarnation, context } = message;
   const request: ReadRequest = { forwardedBy: from, incarnation, context };
-  if (state.role === 'leader') state.reads.waiting.push(request);
+  if (state.role === 'leader') takeRead(state, request);
   else answerForwarded(state, from, request, 0, 'notLeader');
 }
 
@@ -71,11 +72,17 @@ export function handleReadIndexResponse(state: RaftState, message: ReadIndexResp
 export function beginReadRound(state: RaftState): void {
   const { reads } = state;
   if (reads.waiting.length === 0 || !state.committedInTerm) return;
-  reads.round += 1;
+  beginRound(state);
   reads.rounds.push({ round: reads.round, index: state.commitIndex, requests: reads.waiting });
   reads.waiting = [];
   for (const progress of state.progress.values()) progress.heartbeatDue = true;
   answerConfirmedReads(state);
+}
+
+/** All messages from now on ask the followers to confirm a new round. */
+export function beginRound(state: RaftState): void {
+  state.reads.round += 1;
+  noteRound(state);
 }
 
 /** A quorum, which includes the leader, confirms a round by answering it or a later one in this term. */
@@ -125,6 +132,18 @@ export function tickForwardedReads(state: RaftState): void {
     state.reads.forwarded.delete(context);
     refuseOwn(state, forwarded.contexts, 'noLeader');
   }
+}
+
+/** A lease also confirms the reads that still wait for a round. They go first, because one client may have sent them all. */
+function takeRead(state: RaftState, request: ReadRequest): void {
+  const { reads } = state;
+  if (!hasLease(state)) {
+    reads.waiting.push(request);
+    return;
+  }
+  const earlier = [...reads.rounds.splice(0).flatMap(({ requests }) => requests), ...reads.waiting.splice(0)];
+  for (const each of [...earlier, request]) answer(state, each, state.commitIndex);
+  reads.leasedCount += 1;
 }
 
 function answer(state: RaftState, request: ReadRequest, index: LogIndex): void {

@@ -1,7 +1,8 @@
 /** The follower's side of AppendEntries (Figure 2, "Receiver implementation"). */
 import { invariant } from '../../consensus/invariant.js';
 import type { LogEntry, LogIndex, NodeId } from '../../consensus/types.js';
-import type { AppendEntries, AppendEntriesResponse } from '../messages.js';
+import type { AppendEntries, AppendEntriesResponse, Writable } from '../messages.js';
+import { givePromise } from '../reads/lease.js';
 import { followRecovery, recoveringIncarnation } from '../recovery.js';
 import { adoptConfiguration, becomeFollower, noteLeaderContact, setLeader } from '../roles.js';
 import type { RaftState } from '../state.js';
@@ -23,6 +24,7 @@ export function acceptLeader(state: RaftState, from: NodeId): void {
 
 export function handleAppendEntries(state: RaftState, message: AppendEntries): void {
   acceptLeader(state, message.from);
+  givePromise(state, message);
   state.patience.isAnnounced = message.announcesSilence;
   // A snapshot is about to replace the log, and would discard anything appended now.
   if (state.installing !== null) {
@@ -110,7 +112,7 @@ function response(
   fields: Partial<AppendEntriesResponse> & { readonly success: boolean },
 ): AppendEntriesResponse {
   const { success, matchIndex = 0, rejectedIndex = 0, hintIndex = 0, hintTerm = 0, readRound = 0 } = fields;
-  return {
+  const answer: Writable<AppendEntriesResponse> = {
     groupId: state.options.groupId,
     from: state.id,
     to,
@@ -124,4 +126,6 @@ function response(
     readRound,
     recovering: recoveringIncarnation(state),
   };
+  if (state.lease !== null) answer.promises = true;
+  return answer;
 }

@@ -50,6 +50,10 @@ export class Progress {
   readonly catchingUp = new CatchingUp();
   /** The newest ReadIndex round that the follower confirmed. */
   readRound = 0;
+  /** Whether the follower supports read leases; null until it has answered. */
+  promises: boolean | null = null;
+  /** Until then at least, the follower votes for no one. */
+  promisedUntilMs = Number.NEGATIVE_INFINITY;
   /** Null unless the follower is recovering. */
   recovery: Recovery | null = null;
   readonly inflight: InflightWindow;

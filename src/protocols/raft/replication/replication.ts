@@ -6,7 +6,8 @@ import { invariant } from '../../consensus/invariant.js';
 import type { LogEntry } from '../../consensus/types.js';
 import { EntryBatches } from '../log/entry-batches.js';
 import { announcesSilence } from '../long-work.js';
-import type { AppendEntriesResponse } from '../messages.js';
+import type { AppendEntries, AppendEntriesResponse, Writable } from '../messages.js';
+import { notePromise } from '../reads/lease.js';
 import { answerConfirmedReads } from '../reads/reads.js';
 import { noteRecovery, wholeIncarnation } from '../recovery.js';
 import type { RaftState } from '../state.js';
@@ -36,6 +37,7 @@ export function handleAppendEntriesResponse(state: RaftState, message: AppendEnt
   const progress = state.progress.get(message.from);
   if (progress === undefined) return;
   noteRecovery(state, progress, message.recovering);
+  notePromise(state, progress, message);
   noteActive(state, progress, message.readRound);
   if (message.success) advanceMatch(state, progress, message.matchIndex);
   else backUp(state, progress, message);
@@ -132,7 +134,7 @@ function sendEntries(state: RaftState, progress: Progress, entries: readonly Log
   }
   progress.heartbeatDue = false;
   progress.announcedCommit = Math.min(state.commitIndex, prevLogIndex + entries.length);
-  state.send({
+  const message: Writable<AppendEntries> = {
     groupId: state.options.groupId,
     from: state.id,
     to: progress.id,
@@ -145,7 +147,9 @@ function sendEntries(state: RaftState, progress: Progress, entries: readonly Log
     readRound: state.reads.round,
     wholeIncarnation: wholeIncarnation(state, progress),
     announcesSilence: announcesSilence(state),
-  });
+  };
+  if (state.lease?.isAgreed) message.usesLeases = true;
+  state.send(message);
   return true;
 }
 

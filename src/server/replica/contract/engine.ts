@@ -68,6 +68,8 @@ interface ReplicatedMachine {
    * answer is an error.
    */
   readonly readInOrder: ((command: ReadCommand, answer: Answer) => void) | null;
+  /** Starts a linearizable read under a lease, usually answering it before it returns. False: nothing was done, so call `read`. */
+  readAtOnce?(command: ReadCommand, answer: Answer): boolean;
   /** With shards, commands without a key cover all of them; the status and the log are those of the metadata group. */
   readonly shards: Shards | null;
   /** The error for a kind of write that the engine does not support, or null. Null itself if it supports all. */

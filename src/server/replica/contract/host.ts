@@ -22,8 +22,10 @@ export interface Host {
   readonly log: ReplicaLog;
   /** Without one, scripts are refused. */
   readonly interpreter?: Interpreter;
-  /** Monotonic milliseconds. */
+  /** Monotonic milliseconds. A fault may change their speed. */
   nowMs(): number;
+  /** The monotonic clock of the machine, which all nodes share and no fault affects. Left out: the replica takes no part in read leases. */
+  readonly machineMs?: (() => number) | undefined;
   /** Milliseconds since the epoch; may jump. */
   wallMs(): number;
   /**

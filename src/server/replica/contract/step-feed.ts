@@ -139,15 +139,27 @@ export class StepFeed {
   }
 
   /** A leader was asked for a read index. */
-  readQueued(message: ReadIndex, afterRound: number): void {
-    if (this.isFollowed) this.record({ type: 'readQueued', question: questionOf(message), afterRound });
+  readQueued(message: ReadIndex, afterRound: number, isLeased = false): void {
+    if (this.isFollowed)
+      this.record({
+        type: 'readQueued',
+        question: questionOf(message),
+        afterRound,
+        ...(isLeased && { isLeased }),
+      });
   }
 
-  /** All of `reads` wait for the same confirmation by a majority. */
-  readAsked(reads: readonly { readonly origin: string | null }[], context: number, afterRound: number): void {
+  /** All of `reads` wait for the same confirmation, by a majority or by a lease. */
+  readAsked(
+    reads: readonly { readonly origin: string | null }[],
+    context: number,
+    afterRound: number,
+    isLeased = false,
+  ): void {
     if (!this.isFollowed) return;
     const origins = reads.flatMap(({ origin }) => (origin === null ? [] : [origin]));
-    if (origins.length > 0) this.record({ type: 'readAsked', origins, context, afterRound });
+    if (origins.length > 0)
+      this.record({ type: 'readAsked', origins, context, afterRound, ...(isLeased && { isLeased }) });
   }
 
   readConfirmed(context: number, index: LogIndex): void {

@@ -35,8 +35,10 @@ export class FrontEnd {
     }
     const request = dispatcher.requestFor(route, dispatcher.commandOf(0, sent.words), 'linearizable');
     if (request.type === 'write') engine.write(request.command, answer);
-    else if (request.type === 'read') engine.read(request.command, request.consistency, answer);
-    else {
+    else if (request.type === 'read') {
+      if (!engine.readAtOnce?.(request.command, answer))
+        engine.read(request.command, request.consistency, answer);
+    } else {
       this.blocked ??= new BlockedClients(engine, this.host, this.settings);
       this.blocked.add(request.wait, { answer });
     }

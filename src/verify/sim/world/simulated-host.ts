@@ -36,6 +36,7 @@ export function simulatedHost({ clock, id, interpreter, plan, random, ...ports }
     log: LOG,
     ...(interpreter !== undefined && { interpreter }),
     nowMs: clock.nowMs,
+    machineMs: clock.trueMs,
     wallMs: clock.wallMs,
     clusterVersion: () => FORMATS.clusterVersion.version,
     random: (purpose = 'commands') => random.of(purpose).next(),

@@ -153,6 +153,7 @@ export class LocalEngine implements RaftNodeEngine {
       sharding: null,
       recovering: null,
       uncommittedBytes: 0,
+      usesLeases: false,
       firstLogIndex: 1,
       termRuns: [{ term: 3, firstIndex: 1 }],
       heartbeatMs: 50,

@@ -28,6 +28,7 @@ const RAFT: RaftStatus = {
   sharding: null,
   recovering: null,
   uncommittedBytes: 120,
+  usesLeases: true,
   firstLogIndex: 11,
   termRuns: [
     { term: 2, firstIndex: 11 },
@@ -178,6 +179,7 @@ const RAFT_FIELDS = [
   ['learners', ['n4']],
   ['recovering', null],
   ['uncommittedbytes', 120],
+  ['usesleases', true],
   ['firstlogindex', 11],
   ['termruns', [2, 11, 3, 17]],
   ['heartbeatms', 50],
@@ -260,6 +262,7 @@ it('INFO raft returns the documented fields in order', () => {
     'raft_snapshot_index:10',
     'raft_voters:n1,n2,n3',
     'raft_uncommitted_bytes:120',
+    'raft_uses_leases:true',
   ]);
 });
 

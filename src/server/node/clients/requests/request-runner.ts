@@ -169,7 +169,8 @@ export class RequestRunner {
     if (request.type === 'write') this.write(request.command, answer);
     else if (request.type !== 'read') request.run(answer);
     else if (followsWrites && engine.readInOrder !== null) engine.readInOrder(request.command, answer);
-    else engine.read(request.command, request.consistency, answer);
+    else if (!engine.readAtOnce?.(request.command, answer))
+      engine.read(request.command, request.consistency, answer);
   }
 
   private write(command: SingleCommand, answer: Answer): void {

@@ -16,6 +16,7 @@ import type {
   AppendEntriesResponse,
   InstallSnapshot,
   RaftMessage,
+  Writable,
 } from '../../../../protocols/raft/messages.js';
 import { decodeRuns, forEachPiece } from '../../../wal/log/entry-runs.js';
 import { decodeRecords, encodeRecords } from '../../../wal/log/record.js';
@@ -91,11 +92,11 @@ function writeFields(output: OutputBuffer, message: RaftMessage): void {
       output.writeFloat64(message.leaderCommit);
       output.writeFloat64(message.readRound);
       writeProcess(output, message.wholeIncarnation);
-      writeFlags(output, message.announcesSilence, false);
+      writeFlags(output, message.announcesSilence, message.usesLeases === true);
       output.writeCount(message.entries.length);
       return;
     case 'appendEntriesResponse':
-      writeFlags(output, message.success, false);
+      writeFlags(output, message.success, message.promises === true);
       output.writeFloat64(message.matchIndex);
       output.writeFloat64(message.rejectedIndex);
       output.writeFloat64(message.hintIndex);
@@ -197,13 +198,14 @@ function readFields(reader: PayloadReader, type: SmallType, addressed: Addressed
 
 /** Written out field by field for speed, as in `decodeAppendEntries`: these two arrive by the thousand. */
 function readAppendEntriesResponse(reader: PayloadReader, addressed: Addressed): AppendEntriesResponse {
-  return {
+  const [success, promises] = readFlags(reader);
+  const message: Writable<AppendEntriesResponse> = {
     groupId: addressed.groupId,
     from: addressed.from,
     to: addressed.to,
     term: addressed.term,
     type: 'appendEntriesResponse',
-    success: readFlags(reader)[0],
+    success,
     matchIndex: readInteger(reader),
     rejectedIndex: readInteger(reader),
     hintIndex: readInteger(reader),
@@ -211,6 +213,8 @@ function readAppendEntriesResponse(reader: PayloadReader, addressed: Addressed):
     readRound: readInteger(reader),
     recovering: readProcess(reader),
   };
+  if (promises) message.promises = true;
+  return message;
 }
 
 function decodeAppendEntries(reader: PayloadReader, addressed: Addressed, hasRuns: boolean): AppendEntries {
@@ -219,7 +223,7 @@ function decodeAppendEntries(reader: PayloadReader, addressed: Addressed, hasRun
   const leaderCommit = readInteger(reader);
   const readRound = readInteger(reader);
   const wholeIncarnation = readProcess(reader);
-  const [announcesSilence] = readFlags(reader);
+  const [announcesSilence, usesLeases] = readFlags(reader);
   const count = reader.readCount();
   // Entries stay in the bytes of the frame, which contains little else.
   const bytes = asBuffer(reader.bytes);
@@ -232,7 +236,7 @@ function decodeAppendEntries(reader: PayloadReader, addressed: Addressed, hasRun
     if (index !== prevLogIndex + 1 + place) throw new MalformedFrameError('its entries are not consecutive');
     if (term > Number.MAX_SAFE_INTEGER) throw new MalformedFrameError(`${term} is not a term`);
   }
-  return {
+  const message: Writable<AppendEntries> = {
     groupId: addressed.groupId,
     from: addressed.from,
     to: addressed.to,
@@ -246,6 +250,8 @@ function decodeAppendEntries(reader: PayloadReader, addressed: Addressed, hasRun
     wholeIncarnation,
     announcesSilence,
   };
+  if (usesLeases) message.usesLeases = true;
+  return message;
 }
 
 function readRuns(bytes: Buffer, start: number): readonly LogEntry[] {
@@ -265,6 +271,7 @@ function decodeInstallSnapshot(reader: PayloadReader, addressed: Addressed): Ins
   return { ...addressed, type: 'installSnapshot', done, offset, metadata, data };
 }
 
+/** Releases without read leases ignore the flags about them and never set them, so those need no version of the protocol. */
 function writeFlags(output: OutputBuffer, first: boolean, second: boolean): void {
   output.writeByte((first ? 1 : 0) + (second ? 2 : 0));
 }

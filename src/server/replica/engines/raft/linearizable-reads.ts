@@ -106,6 +106,11 @@ export class LinearizableReads {
     return reads;
   }
 
+  /** Whether every read that was added has been answered. */
+  get isEmpty(): boolean {
+    return this.gathering.length === 0 && this.isIdle;
+  }
+
   get isIdle(): boolean {
     return this.unconfirmed.size + this.confirmed.length === 0;
   }

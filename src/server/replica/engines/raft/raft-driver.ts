@@ -117,8 +117,14 @@ export class RaftDriver implements Ticked {
   }
 
   private deliver(message: RaftMessage): void {
-    if (message.type === 'readIndex') this.host.steps.readQueued(message, this.core.readRound);
-    this.core.step(message);
+    const { core } = this;
+    if (message.type !== 'readIndex') {
+      core.step(message);
+      return;
+    }
+    const { leasedReadCount, readRound } = core;
+    core.step(message);
+    this.host.steps.readQueued(message, readRound, core.leasedReadCount > leasedReadCount);
   }
 
   /** To the core, a held request is only a message that was slow. */

@@ -52,6 +52,8 @@ import { WriteRouter } from './writes/write-router.js';
 
 /** A leader applies the entries of earlier terms before its own, so few terms can have entries left. */
 const LED_TERMS_MAX = 16;
+/** The contexts of reads that ask the core begin at 1. */
+const NO_CONTEXT = 0;
 
 export interface EngineDependencies extends RaftParts {
   readonly machine: SharedMachine;
@@ -119,6 +121,7 @@ export class RaftEngine implements RaftNodeEngine {
     this.pending = new PendingWrites(settings.requestMs);
     this.router = parts.router ?? this.ownRouter();
     this.proposer = new WriteProposer(parts, this.pending, settings, this.router, (origin, answer) => {
+      if (this.readAtOnce(CATCH_UP_READ, answer, origin)) return;
       this.reads.add(CATCH_UP_READ, answer, origin);
       turns.wake();
     });
@@ -129,8 +132,9 @@ export class RaftEngine implements RaftNodeEngine {
       host,
       {
         requestRead: (context, reads) => {
-          host.steps.readAsked(reads, context, core.readRound);
+          const { leasedReadCount, readRound } = core;
           core.requestRead(context);
+          host.steps.readAsked(reads, context, readRound, core.leasedReadCount > leasedReadCount);
           turns.wake();
         },
         expireDueKeys: () => this.expireDueKeys(),
@@ -159,6 +163,17 @@ export class RaftEngine implements RaftNodeEngine {
     }
     this.reads.add(command, answer, this.parts.host.steps.origin);
     this.parts.turns.wake();
+  }
+
+  /** A read must not overtake an earlier one, which may be of the same connection, nor see a key whose time is over. */
+  readAtOnce(command: ReadCommand, answer: Answer, origin = this.parts.host.steps.origin): boolean {
+    const { core, store } = this;
+    if (!core.hasLease || store.lastApplied < core.commitIndex || !this.reads.isEmpty) return false;
+    if (this.clockEntries.proposeDue() > 0) return false;
+    const reads = [{ command, answer, origin }];
+    if (origin !== null) this.parts.host.steps.readAsked(reads, NO_CONTEXT, core.readRound, true);
+    this.answerAll(reads);
+    return true;
   }
 
   /** Returns the index that a read which begins now has to wait for, or 0. */

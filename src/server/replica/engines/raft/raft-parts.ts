@@ -62,7 +62,9 @@ export interface RaftReplicaSettings extends CommonSettings {
    */
   readonly bootstrap: Configuration;
   /** Timing in ticks, and limits, of the core. */
-  readonly raft: Omit<RaftOptions, 'id' | 'groupId' | 'incarnation' | 'random' | `read${string}`>;
+  readonly raft: Omit<RaftOptions, 'id' | 'groupId' | 'incarnation' | 'lease' | 'random' | `read${string}`>;
+  /** How long a read lease lasts. Default: no leases. */
+  readonly leaseMs?: number | undefined;
   /** Default: the metadata group. */
   readonly groupId?: GroupId;
   /** Present if the group is a shard. */

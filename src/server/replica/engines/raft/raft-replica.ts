@@ -258,8 +258,11 @@ export class RaftReplica implements NodeReplica {
   private coreOptions(): RaftOptions {
     const { settings, host, machine } = this;
     const elections = `elections of ${this.groupId}`;
+    const { leaseMs: durationMs } = settings;
+    const { machineMs: nowMs } = host;
     return {
       ...settings.raft,
+      lease: durationMs === undefined || nowMs === undefined ? undefined : { durationMs, nowMs },
       id: settings.id,
       groupId: this.groupId,
       incarnation: 1 + Math.floor(host.random('incarnations') * INCARNATIONS),

@@ -34,6 +34,7 @@ export function raftStatus(core: RaftCore, lastApplied: LogIndex, settings: Stat
     votersOutgoing: core.configuration.votersOutgoing,
     recovering: core.lost === null ? null : lossReason,
     uncommittedBytes: core.uncommittedBytes,
+    usesLeases: core.usesLeases,
     firstLogIndex: core.firstLogIndex,
     termRuns: core.termRuns(TERM_RUNS_MAX),
     heartbeatMs,

@@ -372,6 +372,24 @@ const command: AppendEntries = {
   entries: [new LogEntry(3, 2, 1, Buffer.from('precious'))],
 };
 
+it('carries the flags of read leases', () => {
+  const answer = {
+    success: true,
+    matchIndex: 3,
+    rejectedIndex: 0,
+    hintIndex: 0,
+    hintTerm: 0,
+    readRound: 1,
+    recovering: 0,
+  };
+  const messages: readonly RaftMessage[] = [
+    { ...command, entries: [], usesLeases: true },
+    { ...addressed, ...answer, type: 'appendEntriesResponse', promises: true },
+  ];
+  for (const message of messages)
+    expect(decode(bodyOf({ type: 'raft', message }))).toEqual({ type: 'raft', message });
+});
+
 /** Decoding must return a frame or throw MalformedFrameError; any other error fails the test. */
 function decodeAnything(body: Buffer): void {
   try {
