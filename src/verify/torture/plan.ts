@@ -9,6 +9,8 @@ export interface TorturePlan {
   readonly nodes: number;
   /** Of a temporary cluster. */
   readonly sharding?: Sharding | undefined;
+  /** Of a temporary cluster; left out without read leases. */
+  readonly leaseReads?: true | undefined;
   readonly durationMs: number;
   readonly clients: number;
   /** Operations of all clients per second. */

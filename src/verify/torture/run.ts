@@ -58,6 +58,8 @@ export interface TortureRun {
   readonly nodes: readonly string[];
   /** Left out without shards. */
   readonly sharding?: Pick<Sharding, 'replicas' | 'shards'> | undefined;
+  /** Left out unless the run has started its cluster with read leases. */
+  readonly leaseReads?: true | undefined;
   readonly seed: number;
   /** Milliseconds since the epoch. */
   readonly startedAt: number;
@@ -89,8 +91,8 @@ export interface RecordedRun extends Omit<TortureRun, 'leaders' | 'verdict' | 'r
   readonly incomplete: string | null;
 }
 
-/** To follow the number of nodes: `, 16 shards of 3 replicas`, or nothing. */
-export function shardingText({ sharding }: TortureRun): string {
-  if (sharding === undefined) return '';
+/** To follow the number of nodes: `, 16 shards of 3 replicas`, `, read leases`, or nothing. */
+export function settingsText({ leaseReads, sharding }: TortureRun): string {
+  if (sharding === undefined) return leaseReads ? ', read leases' : '';
   return `, ${formatCount(sharding.shards, 'shard')} of ${formatCount(sharding.replicas, 'replica')}`;
 }

@@ -2,6 +2,7 @@
 
 import { boolean, custom } from '@oclif/core/flags';
 import type { Flag } from '@oclif/core/interfaces';
+import { usageError } from '../../../base/errors/user-error.js';
 import { isAddressList } from '../../../cluster/api/environment.js';
 import { environmentNameOf } from '../../../cluster/api/settings.js';
 import { parseSettingValue } from '../../../cluster/settings/read-settings.js';
@@ -64,6 +65,12 @@ function ignoredWhen(name: ClusterSettingName, isTemporary: boolean): readonly R
       (line) => !awaitsData(line),
     ],
   ];
+}
+
+/** For a check, which must not pass without the leases that it was asked to test. Throws a usage error. */
+export function requireLeases(engine: EngineName, hasShards: boolean): void {
+  if (lackingSettings({ 'lease-reads': true }, engine, hasShards).length === 0) return;
+  throw usageError('WRONG_ENGINE', 'Only Raft without shards has read leases.', 'Leave out --lease-reads.');
 }
 
 export function settingFlags<Who extends Setter>(

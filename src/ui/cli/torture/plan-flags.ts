@@ -11,7 +11,7 @@ import { ENGINE_NAMES, ENGINES, type EngineName } from '../../../contracts/repor
 import { NODES_MAX } from '../../../contracts/settings/cluster-settings.js';
 import type { TorturePlan } from '../../../verify/torture/plan.js';
 import { WORKLOAD_NAMES, type WorkloadName } from '../../../verify/workload/workload.js';
-import { settingFlag } from '../clusters/setting-flags.js';
+import { requireLeases, settingFlag } from '../clusters/setting-flags.js';
 import { durationFlag, fileFlag, reading, wholeFlag } from '../flags/value-flags.js';
 
 const NODES_MIN = 3;
@@ -45,6 +45,7 @@ export const tortureFlags = {
   }),
   shards: settingFlag('shards'),
   replicas: settingFlag('replicas'),
+  'lease-reads': settingFlag('lease-reads'),
   time: durationFlag({
     char: 't',
     default: 60_000,
@@ -110,7 +111,7 @@ export const tortureFlags = {
   existing: boolean({
     description:
       'Use the running cluster that --cluster names. Only keys that begin with "torture:" are changed.',
-    exclusive: ['engine', 'nodes', 'shards', 'replicas'],
+    exclusive: ['engine', 'nodes', 'shards', 'replicas', 'lease-reads'],
   }),
   output: fileFlag({
     char: 'o',
@@ -122,6 +123,7 @@ export const tortureFlags = {
 export interface TortureFlags extends ShardingChoice {
   readonly engine?: EngineName | undefined;
   readonly nodes?: number | undefined;
+  readonly 'lease-reads'?: boolean | undefined;
   /** In milliseconds. */
   readonly time: number;
   readonly clients: number;
@@ -137,6 +139,8 @@ export interface TortureFlags extends ShardingChoice {
 export function planOf(flags: TortureFlags, schedule: string | null): TorturePlan {
   const { clients, engine = 'raft', keys, nodes = NODES, rate, time, workload } = flags;
   const sharding = shardingOf(flags, { engine, nodes });
+  const leaseReads = flags['lease-reads'] || undefined;
+  if (leaseReads) requireLeases(engine, sharding !== undefined);
   const usual = sharding === undefined ? allKinds(engine) : [...DRAWABLE_KINDS, ...OF_REPLICAS];
   const faults = flags.faults === DRAWN_KINDS && !flags.existing ? usual : flags.faults;
   if (time < TIME_MS_MIN) {
@@ -155,6 +159,7 @@ export function planOf(flags: TortureFlags, schedule: string | null): TorturePla
     engine,
     nodes,
     sharding,
+    leaseReads,
     durationMs: time,
     clients,
     ratePerSecond: rate,

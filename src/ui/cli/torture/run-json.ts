@@ -17,6 +17,7 @@ export interface RunJson
     | 'engine'
     | 'nodes'
     | 'sharding'
+    | 'leaseReads'
     | 'seed'
     | 'startedAt'
     | 'healedMs'
@@ -36,6 +37,7 @@ export function runToJson(run: TortureRun): RunJson {
     engine,
     nodes,
     sharding: run.sharding,
+    leaseReads: run.leaseReads,
     seed,
     startedAt,
     healedMs,

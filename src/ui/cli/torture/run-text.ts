@@ -5,7 +5,7 @@ import { durationText } from '../../../base/text/duration.js';
 import { seconds } from '../../../base/text/figures.js';
 import type { Paint } from '../../../base/text/paint.js';
 import { type CoordinationFigures, figuresOf } from '../../../verify/torture/figures.js';
-import { shardingText, type TortureRun } from '../../../verify/torture/run.js';
+import { settingsText, type TortureRun } from '../../../verify/torture/run.js';
 import type { TortureProgress } from '../../../verify/torture/torture-cluster.js';
 import { formatFindings } from './finding-text.js';
 
@@ -35,7 +35,7 @@ function formatFigures(run: TortureRun): string {
   const { coordination, faults, leadership, operations, outcomes } = figuresOf(run);
   const { acknowledged, refused, unknown } = outcomes;
   const lines = [
-    `${run.nodes.length} nodes with ${run.engine}${shardingText(run)}, seed ${run.seed}, ${durationText(run.endedMs)}`,
+    `${run.nodes.length} nodes with ${run.engine}${settingsText(run)}, seed ${run.seed}, ${durationText(run.endedMs)}`,
     `${formatCount(operations, 'operation')}: ${formatNumber(acknowledged)} acknowledged, ${formatNumber(refused)} refused, ${formatNumber(unknown)} of unknown outcome`,
     ...(coordination === null ? [] : coordinationLines(coordination)),
     formatCount(faults, 'fault') +

@@ -77,8 +77,11 @@ function record(request: TortureRequest, signal: AbortSignal): Promise<Recording
   if (existing !== null) return withKeysOf(existing, (prefix) => recordOn(existing, prefix, request, signal));
   return clusters.withTemporary('torture', async (start) => {
     progress.update('Starting the cluster …');
-    const { engine, nodes, sharding } = plan;
-    const backend = await start({ engine, nodes, ...sharding, wait: true }, signal);
+    const { engine, leaseReads, nodes, sharding } = plan;
+    const backend = await start(
+      { engine, nodes, ...sharding, 'lease-reads': leaseReads, wait: true },
+      signal,
+    );
     return recordOn(backend, '', request, signal);
   });
 }

@@ -45,6 +45,7 @@ const RESULT = fields({
       replicas: v.number(),
     }),
   ),
+  leaseReads: v.optional(v.literal(true)),
   seed: v.number(),
   startedAt: v.number(),
   incomplete: v.nullable(v.string()),
@@ -65,7 +66,7 @@ const EVENT = v.pipe(
 /** Throws a usage error if `path` is not the folder of a run. */
 export async function readRun(path: string): Promise<RecordedRun> {
   const result = readResult(path);
-  const { engine, incomplete, nodes, seed, sharding, startedAt } = result;
+  const { engine, incomplete, leaseReads, nodes, seed, sharding, startedAt } = result;
   const coordinationFile = join(path, COORDINATION_FILE);
   const [history, faults, events, coordination] = await Promise.all([
     readHistory(join(path, HISTORY_FILE)),
@@ -78,6 +79,7 @@ export async function readRun(path: string): Promise<RecordedRun> {
     engine,
     nodes,
     sharding,
+    leaseReads,
     seed,
     startedAt,
     incomplete,

@@ -24,7 +24,7 @@ type LineFile = typeof HISTORY_FILE | typeof FAULTS_FILE | typeof EVENTS_FILE | 
 export interface SavedResult
   extends Pick<
       TortureRun,
-      'verdict' | 'reason' | 'engine' | 'nodes' | 'sharding' | 'seed' | 'startedAt' | 'leaders'
+      'verdict' | 'reason' | 'engine' | 'nodes' | 'sharding' | 'leaseReads' | 'seed' | 'startedAt' | 'leaders'
     >,
     Pick<RecordedRun, 'incomplete'> {
   readonly findings: ReadonlyArray<{ readonly type: Finding['type'] }>;

@@ -4,7 +4,7 @@ import { formatCount, formatNumber } from '../../../base/text/count.js';
 import { durationText } from '../../../base/text/duration.js';
 import { type Html, html } from '../../../base/text/html.js';
 import { figuresOf, type Leadership } from '../figures.js';
-import { shardingText, type TortureRun } from '../run.js';
+import { settingsText, type TortureRun } from '../run.js';
 import { OUTCOMES } from './picture.js';
 import { latencyOf } from './slices.js';
 
@@ -19,7 +19,7 @@ export function verdictOf({ findings, verdict }: TortureRun): string {
 export function describeCluster(run: TortureRun): string {
   const { engine, nodes, seed } = run;
   const name = `${engine[0]?.toUpperCase()}${engine.slice(1)}`;
-  return `${name}, ${formatCount(nodes.length, 'node')}${shardingText(run)}, seed ${seed}`;
+  return `${name}, ${formatCount(nodes.length, 'node')}${settingsText(run)}, seed ${seed}`;
 }
 
 export function verdictSection(run: TortureRun): Html {
