@@ -21,7 +21,7 @@ import { ConfigurationLog } from './membership/configuration-log.js';
 import type { RaftMessage } from './messages.js';
 import type { RaftOptions, RecoveredState } from './options.js';
 import { Patience } from './patience.js';
-import { Lease } from './reads/lease.js';
+import { LeaseState } from './reads/lease-state.js';
 import { ReadQueue } from './reads/read-queue.js';
 import type { Progress } from './replication/progress.js';
 
@@ -99,7 +99,7 @@ export class RaftState {
   longWorkTicks = 0;
   readonly reads: ReadQueue;
   /** Null if this node takes no part in read leases. */
-  readonly lease: Lease | null;
+  readonly lease: LeaseState | null;
   /** The leader may have something to send, which is decided when effects are taken. */
   sendsDue = false;
   /** Entries are about to be proposed, and will carry the commit index to the followers. */
@@ -133,7 +133,7 @@ export class RaftState {
     this.appliedIndex = base;
     this.reads = new ReadQueue();
     const mayHavePromised = this.currentTerm > 0 || this.lost !== null;
-    this.lease = options.lease === undefined ? null : new Lease(options.lease, mayHavePromised);
+    this.lease = options.lease === undefined ? null : new LeaseState(options.lease, mayHavePromised);
     this.role = this.restingRole;
   }
 

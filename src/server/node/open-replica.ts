@@ -15,7 +15,7 @@ import { RaftReplica } from '../replica/engines/raft/raft-replica.js';
 import { ShardedReplica } from '../replica/engines/shards/sharded-replica.js';
 import { nodeFileSystem } from '../wal/files/node-file-system.js';
 import { refuseNewerData } from '../wal/newer-data.js';
-import { outlastEarlierPromise } from './lease-note.js';
+import { outlastEarlierPromise } from './process/lease-note.js';
 
 /** Fine enough to separate candidates, coarse enough to cost nothing. */
 const TICKS_PER_HEARTBEAT = 5;

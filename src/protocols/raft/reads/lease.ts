@@ -25,31 +25,9 @@
  */
 import { isQuorum, isVoter, quorumValue } from '../../consensus/quorum.js';
 import type { AppendEntries, AppendEntriesResponse } from '../messages.js';
-import type { LeaseOptions } from '../options.js';
 import type { Progress } from '../replication/progress.js';
 import type { RaftState } from '../state.js';
-
-const NEVER = Number.NEGATIVE_INFINITY;
-
-export class Lease {
-  /** Until then, this node votes for no one. */
-  promisedUntilMs: number;
-  /** Every member has promised. Followers learn that from their leader, so that the next one need not hear from a failed node. */
-  isAgreed = false;
-  /** On a leader: when its lease ends. */
-  endsMs = NEVER;
-  /** The last term in which this node has sent a TimeoutNow. */
-  waivedTerm = 0;
-  /** The rounds whose answers could still give a lease, oldest first, and the end of that lease. */
-  readonly rounds: { readonly round: number; readonly endsMs: number }[] = [];
-
-  constructor(
-    readonly options: LeaseOptions,
-    mayHavePromised: boolean,
-  ) {
-    this.promisedUntilMs = mayHavePromised ? options.nowMs() + options.durationMs : NEVER;
-  }
-}
+import { NEVER } from './lease-state.js';
 
 /** A follower takes an AppendEntries of its leader. */
 export function givePromise({ lease }: RaftState, message: AppendEntries): void {

@@ -3,7 +3,7 @@ import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { outlastEarlierPromise } from '../../../src/server/node/lease-note.js';
+import { outlastEarlierPromise } from '../../../../src/server/node/process/lease-note.js';
 
 const HOUR_MS = 3_600_000;
 
