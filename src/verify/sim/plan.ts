@@ -34,6 +34,8 @@ export interface Plan {
   readonly heartbeatTicks: number;
   /** A follower starts an election after [this, twice this) ticks without a leader. */
   readonly electionTimeoutTicks: number;
+  /** How long a read lease lasts; only for Raft without shards. Default: no leases. */
+  readonly leaseMs?: number | undefined;
   /** After this time, a node gives up on a request. */
   readonly requestTimeoutMs: number;
   readonly snapshotLogBytes: number;
@@ -97,6 +99,8 @@ export interface PlanChoices {
   readonly engine?: OwnEngineName;
   /** Only for Raft. */
   readonly sharding?: PlannedSharding;
+  /** Only for Raft without shards. */
+  readonly leaseReads?: boolean;
   readonly durationMs?: number;
   /** The number of founders. */
   readonly nodeCount?: number;

@@ -1,7 +1,7 @@
 /** The flags that select a plan, shared by all commands of the simulator. */
 
 import { custom as customArgument } from '@oclif/core/args';
-import { custom, option } from '@oclif/core/flags';
+import { boolean, custom, option } from '@oclif/core/flags';
 import { usageError } from '../../../base/errors/user-error.js';
 import { readFrom } from '../../../base/errors/wrong-value.js';
 import { alternatives } from '../../../base/text/count.js';
@@ -25,7 +25,7 @@ import {
   SIMULATED_WORKLOADS,
   type SimulatedWorkload,
 } from '../../../verify/sim/plan.js';
-import { settingFlag } from '../clusters/setting-flags.js';
+import { requireLeases, settingFlag } from '../clusters/setting-flags.js';
 import type { CommandContext } from '../command-context.js';
 import { readTextFile } from '../faults/text-file.js';
 import { durationFlag, fileFlag, reading, wholeFlag } from '../flags/value-flags.js';
@@ -63,6 +63,10 @@ export const planFlags = {
     helpValue: 'COUNT',
   }),
   replicas: settingFlag('replicas'),
+  'lease-reads': boolean({
+    description:
+      'Let leaders answer reads under a lease; only under raft, and without shards. Default: only if the planted bug needs it.',
+  }),
   workload: option({
     options: SIMULATED_WORKLOADS,
     description:
@@ -97,6 +101,7 @@ export interface PlanFlags {
   readonly nodes?: number | undefined;
   readonly shards?: number | undefined;
   readonly replicas?: number | undefined;
+  readonly 'lease-reads'?: boolean | undefined;
   readonly workload?: SimulatedWorkload | undefined;
   readonly schedule?: string | undefined;
   readonly faults?: readonly string[] | undefined;
@@ -126,9 +131,12 @@ export function parsePlanFlags(flags: PlanFlags): PlanRequest {
   const planted = bug === undefined ? null : findBug(bug);
   const chosen = engineChoice(engine, planted);
   const sharding = shardingOf(flags, { ...chosen, nodes });
+  const leaseReads = flags['lease-reads'] === true;
+  if (leaseReads) requireLeases(chosen.engine ?? 'raft', (sharding ?? planted?.shardRules) !== undefined);
   return {
     choices: {
       ...chosen,
+      ...(leaseReads && { leaseReads }),
       ...(sharding && { sharding: { shards: sharding.shards, replicas: sharding.replicas } }),
       ...(time === undefined ? {} : { durationMs: time }),
       ...(nodes === undefined ? {} : { nodeCount: nodes }),
@@ -167,7 +175,7 @@ export function planOf(seed: number, { choices, bug }: PlanRequest): Plan {
 
 /** The flags that reproduce the plan, each with a space before it; may be empty. */
 export function flagWords({ choices, bug, scheduleFile }: PlanRequest): string {
-  const { engine, durationMs, nodeCount, sharding, workload, faults } = choices;
+  const { engine, durationMs, leaseReads, nodeCount, sharding, workload, faults } = choices;
   const words: string[] = [];
   const isOfBug = bug !== null && engineOf(findBug(bug)) === engine;
   if (engine !== undefined && !isOfBug) words.push(`--engine ${engine}`);
@@ -176,6 +184,7 @@ export function flagWords({ choices, bug, scheduleFile }: PlanRequest): string {
   if (sharding !== undefined) words.push(`--shards ${sharding.shards}`);
   if (sharding !== undefined && sharding.replicas !== DEFAULT_REPLICAS)
     words.push(`--replicas ${sharding.replicas}`);
+  if (leaseReads) words.push('--lease-reads');
   if (workload !== undefined) words.push(`--workload ${workload}`);
   if (faults !== undefined) words.push(`--faults ${faults.length === 0 ? NO_FAULTS : faults.join(',')}`);
   if (scheduleFile !== undefined) words.push(`--schedule ${shellWord(scheduleFile)}`);

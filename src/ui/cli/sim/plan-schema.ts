@@ -60,6 +60,7 @@ const anyPlan: v.GenericSchema<unknown, Plan> = fields({
   ),
   founders: whole(1, PLAN_NODES_MAX),
   tickMs: period,
+  leaseMs: v.optional(period),
   requestTimeoutMs: period,
   heartbeatTicks: count,
   electionTimeoutTicks: count,
@@ -95,6 +96,10 @@ const anyPlan: v.GenericSchema<unknown, Plan> = fields({
 export const planSchema: v.GenericSchema<unknown, Plan> = v.pipe(
   anyPlan,
   v.check(({ engine, sharding }) => canShard(engine) || sharding === undefined, 'only Raft can have shards'),
+  v.check(
+    ({ engine, leaseMs, sharding }) => leaseMs === undefined || (engine === 'raft' && sharding === undefined),
+    'only Raft without shards can have read leases',
+  ),
   v.check(
     ({ engine, lasting }) => engine === 'raft' || lasting === undefined,
     'only Raft can have lasting faults',

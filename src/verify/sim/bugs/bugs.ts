@@ -55,7 +55,10 @@ import { snapshotMovesBackwards } from './replication/snapshot-moves-backwards.j
 import { truncateOnStaleAppend } from './replication/truncate-on-stale-append.js';
 import { forwardAgainUnseen } from './requests/forward-again-unseen.js';
 import { forwardsReordered } from './requests/forwards-reordered.js';
+import { leaseAfterFailedTransfer } from './requests/lease-after-failed-transfer.js';
+import { leasePromiseForgotten } from './requests/lease-promise-forgotten.js';
 import { leaseReadOnJumpingClock } from './requests/lease-read-on-jumping-clock.js';
+import { leaseUntilStepDown } from './requests/lease-until-step-down.js';
 import { readFromAnyNode } from './requests/read-from-any-node.js';
 import { readIndexBeforeFirstCommit } from './requests/read-index-before-first-commit.js';
 import { readWithoutReadIndex } from './requests/read-without-read-index.js';
@@ -83,7 +86,10 @@ const raftBugs: readonly PlantedBug[] = [
   lateVotesDropped,
   leaderCountsItselfBeforeFsync,
   learnerCounted,
+  leaseAfterFailedTransfer,
+  leasePromiseForgotten,
   leaseReadOnJumpingClock,
+  leaseUntilStepDown,
   logNotSynced,
   majorityOfOthers,
   noStepDownOnHigherTerm,
@@ -145,6 +151,10 @@ export function engineOf(bug: PlantedBug): OwnEngineName | null {
 }
 
 /** What a run needs to show the bug, unless the user chooses. */
-export function choicesOf({ shardRules, workload = 'strings' }: PlantedBug): PlanChoices {
-  return { workload, ...(shardRules && { sharding: SHARDING_OF_BUGS }) };
+export function choicesOf({ needsLeases, shardRules, workload = 'strings' }: PlantedBug): PlanChoices {
+  return {
+    workload,
+    ...(needsLeases && { leaseReads: true }),
+    ...(shardRules && { sharding: SHARDING_OF_BUGS }),
+  };
 }

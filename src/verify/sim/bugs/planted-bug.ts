@@ -14,6 +14,8 @@ export interface PlantedBug extends Sabotage {
   readonly source: string;
   /** What the clients use unless the user chooses. Default: only strings. */
   readonly workload?: SimulatedWorkload;
+  /** The bug is in read leases, so its runs have them. */
+  readonly needsLeases?: true;
   /** The search for a seed begins with the plans that have many of these faults. Worth giving for a bug that rarely shows. */
   readonly exposedBy?: readonly string[];
   /** Among those, it begins with the plans whose settings favour the bug. */

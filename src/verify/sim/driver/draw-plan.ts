@@ -8,7 +8,7 @@ import { Random } from '../../../base/random/random.js';
 import type { StepPlan } from '../../../contracts/faults/plan-fault.js';
 import { ENGINES } from '../../../contracts/report/engines.js';
 import { drawWorkload, ofSingleKeys, withApplications } from '../../workload/workload.js';
-import { drawFaults, drawLastingFaults } from '../faults/draw-faults.js';
+import { drawFaults, drawLastingFaults, withLeaseFaults } from '../faults/draw-faults.js';
 import { DEMOTED, drawSpareCount, KEPT } from '../faults/draw-member-changes.js';
 import {
   DEFAULT_DURATION_MS,
@@ -39,6 +39,11 @@ const WATCH_RUNS = 0.5;
 const CACHES_PER_NODE = 2;
 /** The share of runs that check the order within a connection. */
 const ORDER_RUNS = 0.25;
+/**
+ * The length of a read lease, in election timeouts. Real nodes have the first. Safety must not depend on that, and under a longer
+ * lease it is only the promises that prevent an election.
+ */
+const LEASE_TIMEOUTS: readonly number[] = [0.75, 0.75, 2, 6];
 const PIPELINE_RUNS = 0.25;
 const PIPELINE_MAX = 3;
 /** With smaller pieces, a snapshot of long elements takes longer than a node has to catch up. */
@@ -49,7 +54,8 @@ const AFTER_SCHEDULE_MS = 5_000;
 export function drawPlan(seed: number, choices: PlanChoices = {}): Plan {
   const ofRaft = drawRaftPlan(seed, choices);
   const drawn = choices.sharding === undefined ? ofRaft : withShards(ofRaft, choices.sharding);
-  const ofEngine = choices.engine === 'paxos' ? asPaxosPlan(drawn) : withPipelines(drawn);
+  const ofEngine =
+    choices.engine === 'paxos' ? asPaxosPlan(drawn) : withPipelines(withLeases(drawn, choices));
   const plan = withBursts(withWorkload(ofEngine, choices), choices);
   if (choices.schedule !== undefined) return withSchedule(plan, choices.schedule, choices.durationMs);
   const lasting = drawLastingFaults(new Random(seed, 'lasting faults'), choices.faults);
@@ -65,6 +71,13 @@ function withShards(plan: Plan, sharding: PlannedSharding): Plan {
     snapshotLogBytes: new Random(plan.seed, 'shards').pick([500, 2_000, 5_000, 1_000_000]),
     workload: { ...workload, pauseMsMax: Math.min(workload.pauseMsMax, SHARDED_PAUSE_MS_MAX) },
   };
+}
+
+function withLeases(plan: Plan, { faults, leaseReads }: PlanChoices): Plan {
+  if (leaseReads !== true || plan.sharding !== undefined) return plan;
+  const random = new Random(plan.seed, 'leases');
+  const leaseMs = Math.round(random.pick(LEASE_TIMEOUTS) * plan.electionTimeoutTicks * plan.tickMs);
+  return { ...plan, leaseMs, faults: withLeaseFaults(random, plan, faults) };
 }
 
 /** Without pipelines, a node would rarely take two writes in one turn. */

@@ -39,6 +39,11 @@ const SEPARATE: readonly string[] = [...DAMAGES, 'members'];
 /** The share of the runs under Raft that end with lasting faults. */
 const LASTING_RUNS = 0.25;
 
+/** The share of the runs with read leases that get faults of their own. */
+const LEASE_FAULT_RUNS = 0.3;
+/** A leader without a majority steps down within this many of the shortest election timeouts. */
+const CUT_TIMEOUTS = 4;
+
 /** Settings shared by all faults of a run. */
 interface Weather {
   readonly nodes: readonly NodeId[];
@@ -75,6 +80,30 @@ export function drawFaults(
       ? drawMemberChanges(random.stream('members'), nodes, founders, durationMs)
       : []),
   ]);
+}
+
+/**
+ * Adds the faults that put a read lease to the test, which other faults rarely do by chance. The leader is cut off, and a moment
+ * later all nodes but one restart. If that one is the leader, no process remembers a promise behind its lease.
+ */
+export function withLeaseFaults(
+  random: Random,
+  plan: Plan,
+  allowed: PlanChoices['faults'],
+): readonly PlannedFault[] {
+  const { durationMs, faults, nodes } = plan;
+  const areAllowed = ['partition', 'crash'].every((name) => allowed?.includes(name) ?? true);
+  if (!areAllowed || nodes.length < 3 || !random.chance(LEASE_FAULT_RUNS)) return faults;
+  const timeoutMs = plan.electionTimeoutTicks * plan.tickMs;
+  const cutMs = CUT_TIMEOUTS * timeoutMs;
+  const added: PlannedFault[] = [];
+  for (let atMs = CALM_AT_START_MS + cutMs; atMs + cutMs < durationMs; atMs += random.between(2, 4) * cutMs) {
+    const crashMs = atMs + random.between(0, timeoutMs / 4);
+    const target = random.sample(nodes, nodes.length - 1);
+    added.push({ name: 'partition', atMs, untilMs: atMs + cutMs, target: 'leader', amount: 0 });
+    added.push({ name: 'crash', atMs: crashMs, untilMs: crashMs + 1, target, amount: 0 });
+  }
+  return inOrder([...faults, ...added]);
 }
 
 /** `allowed`: the kinds of faults that the user chose. */

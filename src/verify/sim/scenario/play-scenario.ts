@@ -106,6 +106,7 @@ async function clusterAfter(
     scenario.nodeCount,
     sabotageOf(bug),
     initialStates(scenario),
+    scenario.hasLeases,
   );
   await cluster.rest();
   for (const action of actions) {

@@ -5,7 +5,7 @@ import type { RaftCore } from '../../../protocols/raft/core.js';
 import { PaxosReplica } from '../../../server/replica/engines/paxos/paxos-replica.js';
 import { registerOf } from '../../../server/replica/engines/paxos/register-table.js';
 import type { ScenarioCluster } from './cluster/scenario-cluster.js';
-import { ELECTION_TICKS, REPEAT_MS } from './cluster/settings.js';
+import { ELECTION_TICKS, LEASE_MS, REPEAT_MS } from './cluster/settings.js';
 import { fingerprintOf } from './frame.js';
 import type { MessageKind } from './language/message-kinds.js';
 
@@ -20,6 +20,8 @@ const MESSAGES_PER_FLIGHT = 10;
 export async function timeOut(cluster: ScenarioCluster, id: NodeId): Promise<void> {
   const core = cluster.node(id).raft?.core;
   const { notes } = cluster;
+  // An election timeout is longer than a lease.
+  cluster.machineMs += LEASE_MS;
   if (core === undefined) {
     const { length } = cluster.sent;
     const hasActed = await tickUntil(cluster, id, () =>

@@ -25,6 +25,7 @@ export const VIOLATIONS: Readonly<Record<string, readonly string[]>> = {
   // It breaks liveness, which only a run with a clock can check.
   'late-votes-dropped': [],
   'learner-counted': ['committed entries are on a majority', 'committed entries are kept'],
+  'lease-until-step-down': ['linearizability'],
   'majority-of-others': ['election safety', 'log matching'],
   'no-step-down-on-higher-term': ['election safety', 'no internal errors', 'no internal errors'],
   'old-majority-decides': ['committed entries are on a majority'],

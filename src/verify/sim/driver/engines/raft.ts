@@ -57,6 +57,7 @@ export function raftSettingsOf(plan: Plan, id: NodeId): RaftReplicaSettings {
     bootstrap: newConfiguration(foundersOf(plan)),
     dataFolder: `/${id}`,
     tickMs: plan.tickMs,
+    leaseMs: plan.leaseMs,
     requestTimeoutMs: plan.requestTimeoutMs,
     snapshotLogBytes: plan.snapshotLogBytes,
     segmentBytes: SEGMENT_BYTES,

@@ -44,6 +44,8 @@ export class ScenarioCluster extends ScriptedCluster {
   private readonly decree = new SingleDecree(this.notes);
   readonly clients = new ScenarioClients(this.notes, this.decree);
   readonly rules = { 'pre-vote': true, 'check-quorum': true };
+  /** The clock of read leases. Only a timeout advances it. */
+  machineMs = 0;
   /** The oldest first. */
   flights: Flight[] = [];
   /** Every message since the caller has last emptied this list, also those that were lost at once. */
@@ -66,6 +68,7 @@ export class ScenarioCluster extends ScriptedCluster {
     private readonly sabotage: Sabotage,
     /** The states of the nodes that have not started yet. */
     private initialStates: readonly InitialState[] = [],
+    private readonly hasLeases = false,
   ) {
     super(NODE_NAMES, nodeCount, sabotage);
     this.checker =
@@ -171,6 +174,7 @@ export class ScenarioCluster extends ScriptedCluster {
       id,
       rules,
       keepTick,
+      machineMs: this.hasLeases ? () => this.machineMs : undefined,
       makePaxosCore,
       makeCore: makeCore?.(clock),
     };

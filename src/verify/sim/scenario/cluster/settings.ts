@@ -27,6 +27,9 @@ const FIXED_CHANCE = 0.5;
 /** After this time, a node asks again for what it has not got. */
 export const REPEAT_MS = ELECTION_TICKS.electionTimeoutTicksMin * TICK_MS;
 
+/** The clock of leases stands still between timeouts, so any length will do. */
+export const LEASE_MS = 1;
+
 const RAFT = {
   ...ELECTION_TICKS,
   heartbeatTicks: NEVER,
@@ -60,6 +63,8 @@ export interface ReplicaChoices {
   readonly initial: InitialState | undefined;
   /** They may change at any step. */
   readonly rules: Readonly<Record<'pre-vote' | 'check-quorum', boolean>>;
+  /** The clock of read leases; undefined without them. */
+  readonly machineMs: (() => number) | undefined;
   readonly makeCore: MakeRaftCore | undefined;
   readonly makePaxosCore: MakePaxosCore | undefined;
   /** Gets the function that ticks the replica, in place of a timer. */
@@ -70,6 +75,7 @@ export function openReplica(choices: ReplicaChoices, simulated: Host): Promise<S
   const { engine, founders, id, rules } = choices;
   const host: Host = {
     ...simulated,
+    machineMs: choices.machineMs,
     // Each start of a process still needs a number of its own.
     random: (purpose) => (purpose === 'incarnations' ? simulated.random(purpose) : FIXED_CHANCE),
     every: (_intervalMs, tick) => {
@@ -96,7 +102,7 @@ export function openReplica(choices: ReplicaChoices, simulated: Host): Promise<S
     usesPreVote: () => rules['pre-vote'],
     usesCheckQuorum: () => rules['check-quorum'],
   };
-  const settings = { ...common, bootstrap: founders, raft };
+  const settings = { ...common, bootstrap: founders, leaseMs: LEASE_MS, raft };
   const open = (): Promise<RaftReplica> => RaftReplica.open(settings, host, choices.makeCore);
   return choices.initial === undefined ? open() : writeState(choices.initial, settings, host).then(open);
 }

@@ -12,7 +12,7 @@ import { badLine, choose, Words } from './words.js';
 
 const STATEMENTS_MAX = 2000;
 const LINE_LENGTH_MAX = 4096;
-const HEADINGS = ['title', 'source', 'exposes', 'engine', 'nodes', 'log'];
+const HEADINGS = ['title', 'source', 'exposes', 'engine', 'nodes', 'log', 'leases'];
 const ALIASES: Readonly<Record<string, string>> = { crash: 'kill', set: 'put' };
 
 /** `name` is that of the file. Throws a usage error with the number of the first wrong line. */
@@ -38,6 +38,8 @@ export function parseScenario(text: string, name: string): Scenario {
     }
   }
   checkLogs(scenario, name);
+  if (scenario.hasLeases && scenario.engine !== 'raft')
+    throw badLine(`${name} has "leases on", which needs the engine raft.`, 'Remove that line.');
   return { ...scenario, statements };
 }
 
@@ -113,13 +115,17 @@ function parseHeading(verb: string, rest: string, line: number, { logs }: Scenar
     return { logs: all };
   }
   if (verb === 'title' || verb === 'source') return { [verb]: rest === '' ? null : rest };
-  const usage = { exposes: 'exposes BUG...', engine: 'engine raft|paxos' }[verb] ?? 'nodes COUNT';
+  const usage =
+    { exposes: 'exposes BUG...', engine: 'engine raft|paxos', leases: 'leases on|off' }[verb] ??
+    'nodes COUNT';
   const { words } = wordsOf(rest, usage);
   if (verb === 'exposes') return { exposes: words.rest('a planted bug').map(bugNamed) };
   const heading =
     verb === 'engine'
       ? { engine: words.choice('an engine', ['raft', 'paxos'] as const) }
-      : { nodeCount: words.number(words.next('a number'), 1, NODES_MAX) };
+      : verb === 'leases'
+        ? { hasLeases: words.choice('a setting', ['on', 'off']) === 'on' }
+        : { nodeCount: words.number(words.next('a number'), 1, NODES_MAX) };
   words.end();
   return heading;
 }

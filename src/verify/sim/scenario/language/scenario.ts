@@ -97,6 +97,8 @@ export interface Scenario {
   /** The nodes at the start are n1 and those after it. */
   readonly nodeCount: number;
   readonly logs: readonly LogHeading[];
+  /** Whether Raft leaders answer reads under a lease. */
+  readonly hasLeases: boolean;
   readonly title: string | null;
   /** The paper and its section. */
   readonly source: string | null;
@@ -106,7 +108,16 @@ export interface Scenario {
 }
 
 export function emptyScenario(engine: OwnEngineName, nodeCount = 3): Scenario {
-  return { engine, nodeCount, logs: [], title: null, source: null, exposes: [], statements: [] };
+  return {
+    engine,
+    nodeCount,
+    logs: [],
+    hasLeases: false,
+    title: null,
+    source: null,
+    exposes: [],
+    statements: [],
+  };
 }
 
 export function isAction(statement: Statement): statement is Statement & (Action | Rewind) {
@@ -114,16 +125,20 @@ export function isAction(statement: Statement): statement is Statement & (Action
 }
 
 /** The first `actions` steps, with what explains and checks them. The headings that describe the whole are dropped. */
-export function beginningOf({ engine, logs, nodeCount, statements }: Scenario, actions: number): Scenario {
+export function beginningOf(
+  { engine, hasLeases, logs, nodeCount, statements }: Scenario,
+  actions: number,
+): Scenario {
   const next = statements.filter(isAction)[actions];
   const kept = next === undefined ? statements : statements.slice(0, statements.indexOf(next));
-  return { ...emptyScenario(engine, nodeCount), logs, statements: kept };
+  return { ...emptyScenario(engine, nodeCount), hasLeases, logs, statements: kept };
 }
 
 /** A file that `parseScenario` reads as the same scenario. */
 export function scenarioText({
   engine,
   exposes,
+  hasLeases,
   logs,
   nodeCount,
   source,
@@ -136,6 +151,7 @@ export function scenarioText({
     ...(exposes.length === 0 ? [] : [`exposes ${exposes.join(' ')}`]),
     `engine ${engine}`,
     `nodes ${nodeCount}`,
+    ...(hasLeases ? ['leases on'] : []),
     ...logs.map(
       ({ log, node, term }) =>
         `log ${node} ${log.join(' ') || 'none'}${term === null ? '' : ` --term ${term}`}`,
