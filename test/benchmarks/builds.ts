@@ -7,8 +7,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { alternately, BenchmarkCluster, program, report, requireProgram } from './harness.js';
-import { longestGap } from './load/endpoint-gap.js';
-import { failoverMs } from './load/failover-time.js';
+import { endpointGapMs, failoverMs } from './load/failover-time.js';
 import { commandsPerSecond, hasBullMq, jobsPerSecond } from './load/rates.js';
 
 const SET = `SET key:__rand_int__ ${'x'.repeat(256)}`;
@@ -57,7 +56,7 @@ async function compareAll(own: BenchmarkCluster, other: BenchmarkCluster): Promi
   await compare('failover', 'ms', 'at most 1', (cluster) => failoverMs(cluster, 0));
   for (const fault of ['kill', 'pause'] as const)
     await compare(`failover through the endpoint after a ${fault}`, 'ms', 'at most 1', (cluster) =>
-      endpointGap(cluster, fault),
+      endpointGapMs(cluster, fault),
     );
   await compare('SET in pipelines of 16', 'op/s', 'at least 1', rate(SET, 150_000, 16));
   await compare('SET', 'op/s', 'at least 1', rate(SET, 20_000));
@@ -74,15 +73,6 @@ async function compareAll(own: BenchmarkCluster, other: BenchmarkCluster): Promi
     async (cluster) => (await total(cluster, 'used_memory_rss')) / 2 ** 20,
     1,
   );
-}
-
-async function endpointGap(cluster: BenchmarkCluster, fault: 'kill' | 'pause'): Promise<number> {
-  await cluster.conclave('wait', '--for', 'healthy');
-  const { REDIS_URL } = JSON.parse(await cluster.conclave('env', '--json'));
-  const { id } = await cluster.leader();
-  const gapMs = await longestGap(REDIS_URL, () => cluster.conclave('node', fault, id));
-  await cluster.conclave('node', fault === 'kill' ? 'start' : 'resume', id);
-  return gapMs;
 }
 
 async function idleCpu(cluster: BenchmarkCluster): Promise<number> {

@@ -1,12 +1,51 @@
-/** Measures how long three nodes accept no writes after the leader is killed. Goal: a median of 600 ms. */
-import { BenchmarkCluster, summary } from './harness.js';
-import { failoverMs } from './load/failover-time.js';
+/**
+ * Measures how long three nodes accept no writes after the leader is killed. Goal: a median of 600 ms.
+ *
+ * `npm run benchmark -- failover [--like-init] [--before OTHER/bin/run.js] [--rounds 20]`. `--like-init` gives this build the settings of a
+ * new project. `--before` compares it with another build in turns, also through the endpoint and after a pause.
+ */
+import { parseArgs } from 'node:util';
+import { alternately, BenchmarkCluster, LIKE_INIT, report, summary } from './harness.js';
+import { endpointGapMs, failoverMs } from './load/failover-time.js';
 
-const ROUNDS = 20;
-
-await BenchmarkCluster.run(async (cluster) => {
-  await cluster.conclave('up', '--nodes', '3');
-  const gaps: number[] = [];
-  while (gaps.length < ROUNDS) gaps.push(await failoverMs(cluster, gaps.length));
-  console.log(`from SIGKILL of the leader to the next acknowledged write: ${summary(gaps, 'ms')}`);
+const { values } = parseArgs({
+  args: process.argv.slice(3),
+  options: {
+    before: { type: 'string' },
+    'like-init': { type: 'boolean' },
+    rounds: { type: 'string', default: '20' },
+  },
 });
+const rounds = Number(values.rounds);
+const flags = values['like-init'] ? LIKE_INIT : [];
+
+await BenchmarkCluster.run((own) =>
+  values.before === undefined
+    ? measure(own)
+    : BenchmarkCluster.run((other) => compare(own, other), values.before),
+);
+
+async function measure(cluster: BenchmarkCluster): Promise<void> {
+  await cluster.conclave('up', '--nodes', '3', ...flags);
+  const gaps: number[] = [];
+  while (gaps.length < rounds) gaps.push(await failoverMs(cluster, gaps.length));
+  console.log(`from SIGKILL of the leader to the next acknowledged write: ${summary(gaps, 'ms')}`);
+}
+
+async function compare(own: BenchmarkCluster, other: BenchmarkCluster): Promise<void> {
+  await own.conclave('up', '--nodes', '3', '--endpoint', ...flags);
+  await other.conclave('up', '--nodes', '3', '--endpoint');
+  const ways: Record<string, (cluster: BenchmarkCluster) => Promise<number>> = {
+    'at a follower after a kill': (cluster) => failoverMs(cluster, 0),
+    'through the endpoint after a kill': (cluster) => endpointGapMs(cluster, 'kill'),
+    'through the endpoint after a pause': (cluster) => endpointGapMs(cluster, 'pause'),
+  };
+  for (const [way, gapMs] of Object.entries(ways)) {
+    const medians = await alternately(
+      () => gapMs(own),
+      () => gapMs(other),
+      rounds,
+    );
+    report(`failover ${way}, this build and the other`, medians, 'ms', 'at most 1');
+  }
+}

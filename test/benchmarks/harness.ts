@@ -2,7 +2,7 @@
 import { execFile } from 'node:child_process';
 import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { delimiter, join } from 'node:path';
+import { delimiter, join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
@@ -17,14 +17,21 @@ import type { RaftReport } from '../../src/contracts/report/raft-report.js';
 import type { ClusterEvent } from '../../src/contracts/trace/events.js';
 
 export const RUN = fileURLToPath(new URL('../../bin/run.js', import.meta.url));
+/** The flags of `up` for the settings that `init` writes. */
+export const LIKE_INIT = ['--no-sync', '--lease-reads'];
 const COMMAND_MS_MAX = 300_000;
 const CLUSTER = 'default';
 const POLL_MS = 10;
 const ANSWER_MS_MAX = 5000;
 
 /** Runs a program and returns its output. Throws if the program fails. */
-export async function program(file: string, args: readonly string[], env = process.env): Promise<string> {
-  const options = { env, timeout: COMMAND_MS_MAX, killSignal: 'SIGKILL' } as const;
+export async function program(
+  file: string,
+  args: readonly string[],
+  env = process.env,
+  cwd?: string,
+): Promise<string> {
+  const options = { cwd, env, timeout: COMMAND_MS_MAX, killSignal: 'SIGKILL' } as const;
   return (await promisify(execFile)(file, args, options)).stdout;
 }
 
@@ -51,7 +58,7 @@ export class BenchmarkCluster {
 
   /** Runs `work` with an empty home folder, then stops and deletes everything that it started. */
   static async run<T>(work: (cluster: BenchmarkCluster) => Promise<T>, launcher = RUN): Promise<T> {
-    const cluster = new BenchmarkCluster(launcher);
+    const cluster = new BenchmarkCluster(resolve(launcher));
     try {
       return await work(cluster);
     } finally {

@@ -2,70 +2,97 @@
  * Measures the processor time of a cluster and its endpoint while one client waits in BLPOP, against three idle members of etcd in the
  * same seconds. Goals: 1.3 times that of etcd for three nodes, and 0.25 for one.
  *
- * `npm run benchmark -- idle [SECONDS...]` measures at these ages of the clusters. It needs Linux and etcd.
+ * `npm run benchmark -- idle [--like-init] [--before OTHER/bin/run.js] [SECONDS...]` measures at these ages of the clusters. `--like-init`
+ * gives this build the settings of a new project, and `--before` puts three nodes of another build in the place of etcd. It needs Linux.
  */
 import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { parseArgs } from 'node:util';
 import { Redis } from 'ioredis';
 import type { ClusterStatus } from '../../src/cluster/api/status.js';
-import type { System } from '../../src/verify/bench/measurement/system.js';
 import { etcd } from '../../src/verify/bench/rivals/etcd.js';
 import { withRival } from '../../src/verify/bench/rivals/rival.js';
 import { cpuMsIn } from '../../src/verify/bench/rivals/server-process.js';
-import { BenchmarkCluster, report, requireProgram } from './harness.js';
+import { BenchmarkCluster, LIKE_INIT, RUN, report, requireProgram } from './harness.js';
 
+const { positionals, values } = parseArgs({
+  args: process.argv.slice(3),
+  allowPositionals: true,
+  options: { before: { type: 'string' }, 'like-init': { type: 'boolean' } },
+});
 /** New nodes need more, until Node.js has optimized the code of a heartbeat. */
-const AGES_MS = (process.argv.length > 3 ? process.argv.slice(3) : [15, 240]).map(
-  (seconds) => 1000 * Number(seconds),
-);
+const AGES_MS = (positionals.length > 0 ? positionals : [15, 240]).map((seconds) => 1000 * Number(seconds));
 /** Linux reports processor time in steps of 10 ms, so a shorter time would be too coarse. */
 const MEASURED_MS = 30_000;
 
-requireProgram('etcd');
-await withRival('etcd', etcd(), { isSpread: false, signal: new AbortController().signal }, async (rival) => {
-  if (rival === null) return;
-  await BenchmarkCluster.run((three) =>
-    BenchmarkCluster.run(async (one) => {
-      const large = await start(three, 3);
-      const small = await start(one, 1);
-      await Promise.all([compare(large, rival, 'at most 1.3'), compare(small, rival, 'at most 0.25')]);
-    }),
-  );
-});
-
-async function start(cluster: BenchmarkCluster, nodes: number): Promise<Required<ClusterStatus>> {
-  return JSON.parse(await cluster.conclave('up', '--nodes', String(nodes), '--endpoint', '--json'));
+interface Idler {
+  readonly name: string;
+  /** The processor time so far. */
+  readonly usedMs: () => Promise<number>;
 }
 
-async function compare(
-  { endpoint, nodes }: Required<ClusterStatus>,
-  rival: System,
-  goal: string,
-): Promise<void> {
-  const startedMs = performance.now();
-  const usedMs = async (): Promise<[number, number]> => [
-    [endpoint, ...nodes].reduce(
-      (sum, { pid }) => sum + cpuMsIn(readFileSync(`/proc/${pid}/stat`, 'latin1')),
-      0,
-    ),
-    (await rival.usage()).nodes.reduce((sum, { cpuMs }) => sum + cpuMs, 0),
-  ];
-  const redis = new Redis(endpoint.port, endpoint.host, { retryStrategy: null });
-  const blocked = redis.blpop('jobs', 0).then(() => Promise.reject(new Error('BLPOP did not wait')));
-  try {
-    for (const ageMs of AGES_MS) {
-      await Promise.race([sleep(Math.max(0, startedMs + ageMs - performance.now())), blocked]);
-      const [ownBefore, rivalBefore] = await usedMs();
-      await Promise.race([sleep(MEASURED_MS), blocked]);
-      const [own, other] = await usedMs();
-      report(
-        `a cluster of ${nodes.length} after ${ageMs / 1000} s, and etcd`,
-        [own - ownBefore, other - rivalBefore],
-        `ms in ${MEASURED_MS / 1000} s`,
-        goal,
+const ownFlags = values['like-init'] ? LIKE_INIT : [];
+const withOwn = (nodes: number, work: (own: Idler) => Promise<unknown>): Promise<unknown> =>
+  withCluster(`a cluster of ${nodes}`, RUN, ['--nodes', String(nodes), ...ownFlags], work);
+
+if (values.before === undefined) {
+  requireProgram('etcd');
+  await withRival(
+    'etcd',
+    etcd(),
+    { isSpread: false, signal: new AbortController().signal },
+    async (system) => {
+      if (system === null) return;
+      const usedMs = async (): Promise<number> =>
+        (await system.usage()).nodes.reduce((sum, { cpuMs }) => sum + cpuMs, 0);
+      const rival = { name: 'etcd', usedMs };
+      await withOwn(3, (three) =>
+        withOwn(1, (one) =>
+          Promise.all([compare(three, rival, 'at most 1.3'), compare(one, rival, 'at most 0.25')]),
+        ),
       );
-    }
-  } finally {
-    redis.disconnect();
+    },
+  );
+} else {
+  await withCluster('the other build', values.before, ['--nodes', '3'], (other) =>
+    withOwn(3, (own) => compare(own, other, 'at most 1')),
+  );
+}
+
+function withCluster(
+  name: string,
+  launcher: string,
+  flags: readonly string[],
+  work: (idler: Idler) => Promise<unknown>,
+): Promise<unknown> {
+  return BenchmarkCluster.run(async (cluster) => {
+    const { endpoint, nodes }: Required<ClusterStatus> = JSON.parse(
+      await cluster.conclave('up', ...flags, '--endpoint', '--json'),
+    );
+    const usedMs = async (): Promise<number> =>
+      [endpoint, ...nodes].reduce(
+        (sum, { pid }) => sum + cpuMsIn(readFileSync(`/proc/${pid}/stat`, 'latin1')),
+        0,
+      );
+    const redis = new Redis(endpoint.port, endpoint.host, { retryStrategy: null });
+    const blocked = redis.blpop('jobs', 0).then(() => Promise.reject(new Error('BLPOP did not wait')));
+    return Promise.race([work({ name, usedMs }), blocked]).finally(() => redis.disconnect());
+  }, launcher);
+}
+
+async function compare(own: Idler, rival: Idler, goal: string): Promise<void> {
+  const startedMs = performance.now();
+  const usedMs = (): Promise<[number, number]> => Promise.all([own.usedMs(), rival.usedMs()]);
+  for (const ageMs of AGES_MS) {
+    await sleep(Math.max(0, startedMs + ageMs - performance.now()));
+    const [ownBefore, rivalBefore] = await usedMs();
+    await sleep(MEASURED_MS);
+    const [ownAfter, rivalAfter] = await usedMs();
+    report(
+      `${own.name} after ${ageMs / 1000} s, and ${rival.name}`,
+      [ownAfter - ownBefore, rivalAfter - rivalBefore],
+      `ms in ${MEASURED_MS / 1000} s`,
+      goal,
+    );
   }
 }

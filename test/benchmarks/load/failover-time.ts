@@ -1,6 +1,7 @@
-/** How long three nodes accept no writes after the leader is killed. */
+/** How long three nodes accept no writes after the leader is killed or paused. */
 import { SimpleString } from '../../../src/base/resp/reply.js';
 import type { BenchmarkCluster } from '../harness.js';
+import { longestGap } from './endpoint-gap.js';
 
 const CALL_MS_MAX = 10_000;
 
@@ -9,6 +10,16 @@ export async function failoverMs(cluster: BenchmarkCluster, round: number): Prom
   await cluster.conclave('wait', '--for', 'converged');
   const gapMs = await killLeader(cluster, round);
   await cluster.conclave('node', 'start', 'all');
+  return gapMs;
+}
+
+/** As a client of the endpoint sees it. Leaves all nodes running. */
+export async function endpointGapMs(cluster: BenchmarkCluster, fault: 'kill' | 'pause'): Promise<number> {
+  await cluster.conclave('wait', '--for', 'healthy');
+  const { REDIS_URL } = JSON.parse(await cluster.conclave('env', '--json'));
+  const { id } = await cluster.leader();
+  const gapMs = await longestGap(REDIS_URL, () => cluster.conclave('node', fault, id));
+  await cluster.conclave('node', fault === 'kill' ? 'start' : 'resume', id);
   return gapMs;
 }
 
