@@ -64,7 +64,12 @@ Nodes that cannot start are reported, and the others keep running. Exits with co
     const result = await this.context.interruptible((signal) => this.start(request, flags, signal));
     this.print(formatUpResult(result, this.paint, this.optionFor(request, flags)));
     this.remarkOn(request, flags, result);
-    const { failed, status, unapplied = [] } = result;
-    return { ...status, failed, ...(request.project && { unapplied }) };
+    const { failed, hasLostPower, status, unapplied = [] } = result;
+    return {
+      ...status,
+      failed,
+      ...(hasLostPower && { lostPower: true }),
+      ...(request.project && { unapplied }),
+    };
   }
 }

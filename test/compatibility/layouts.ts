@@ -252,6 +252,7 @@ export const LAYOUTS: Readonly<Record<string, Uint8Array>> = {
   'segment header': encodeSegmentHeader({ ...segment, version: 1 }),
   'segment header, version 2': encodeSegmentHeader({ ...segment, version: 2 }),
   'durable mark': new DurableMarkEncoder(salt, 'boot').encode(1024, 2048, true),
+  'durable mark, version 3': new DurableMarkEncoder(salt, 'boot', true).encode(1024, 2048, false),
   batch: batch(1),
   'batch, version 2': batch(2),
   'snapshot header': encodeSnapshotHeader(metadata),

@@ -107,6 +107,8 @@ export interface UpResult {
   readonly endpointChange?: 'started' | 'resumed' | 'restarted' | 'removed' | undefined;
   /** The new cluster did not get the port that `reserve` had promised. */
   readonly hasOtherAddress?: boolean;
+  /** The machine went down while the cluster ran with `sync` off, so its last writes may be missing. */
+  readonly hasLostPower?: boolean | undefined;
   /** The files of `data`, if this call has loaded them. */
   readonly loaded?: readonly string[] | undefined;
   /** The files of `data` that have changed since they were loaded. */

@@ -17,7 +17,8 @@ interface Format {
 export const FORMATS = {
   /** Version 1 has a record with a checksum for each entry, and version 2 has runs. The same holds for `sharedLog`. */
   log: { version: 2, title: 'log segment', code: 'DATA_TOO_NEW', magic: 'CONCLOG' },
-  durableMark: { version: 2, title: 'durable mark', code: 'DATA_TOO_NEW', magic: 'DRB' },
+  /** Version 3 is only in a log that is synced in the background, until it is closed. */
+  durableMark: { version: 3, title: 'durable mark', code: 'DATA_TOO_NEW', magic: 'DRB' },
   snapshot: { version: 1, title: 'snapshot file', code: 'DATA_TOO_NEW', magic: 'CONCSNP' },
   store: { version: 2, title: 'Raft store', code: 'DATA_TOO_NEW', magic: 'conclave machine ' },
   /** Only in a cluster with shards. */

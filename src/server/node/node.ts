@@ -28,7 +28,7 @@ import { createInterpreter } from '../scripting/interpreter.js';
 import { countSyncs } from '../wal/files/counted-syncs.js';
 import type { FileSystem } from '../wal/files/file-system.js';
 import { type FolderLock, lockFolder } from '../wal/files/folder-lock.js';
-import { nodeFileSystem, unsyncedFileSystem } from '../wal/files/node-file-system.js';
+import { directFileSystem, nodeFileSystem, unsyncedFileSystem } from '../wal/files/node-file-system.js';
 import { ClientServer } from './clients/connections/client-server.js';
 import { MemberNames } from './etcd/election-events.js';
 import { EtcdProcess } from './etcd/etcd-process.js';
@@ -212,7 +212,8 @@ export class ClusterNode {
   private fileSystem(): FileSystem {
     const { configuration, disk, diskFaults } = this;
     if (configuration.skipsSync) return diskFaults.wrap(unsyncedFileSystem(this.loop.soon));
-    return countSyncs(diskFaults.wrap(nodeFileSystem), disk);
+    const real = configuration.sync === false ? directFileSystem(this.loop.soon) : nodeFileSystem;
+    return countSyncs(diskFaults.wrap(real), disk);
   }
 
   private host(): Host {

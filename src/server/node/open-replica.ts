@@ -91,6 +91,7 @@ export function raftSettings(configuration: NodeConfiguration): RaftReplicaSetti
   return {
     ...commonSettings(configuration),
     bootstrap: configurationAtStart(configuration),
+    syncsInBackground: configuration.sync === false,
     tickMs,
     raft: {
       electionTimeoutTicksMin,

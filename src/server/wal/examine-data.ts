@@ -5,17 +5,21 @@
  * of the entries, so memory stays bounded for a log of any size.
  */
 
+import { closeSync, openSync, readdirSync, readSync } from 'node:fs';
 import { readdir, stat } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { GROUP_ID } from '../../protocols/consensus/types.js';
 import { checkLogIsNew, logHasExisted } from './begun.js';
 import { DamagedLogError, DamagedSnapshotError, DiskFailureError } from './errors.js';
+import { readBootId } from './files/boot-id.js';
 import { attempt } from './files/disk-attempt.js';
 import { isLocked } from './files/folder-lock.js';
 import { readOnlyNodeFileSystem as fileSystem } from './files/node-file-system.js';
+import { BATCHES_START, showsPowerLoss } from './log/durable-mark.js';
 import { EntryTerms, type KeptEntries } from './log/kept-entries.js';
 import type { LogPosition } from './log/log-checks.js';
 import { connectToSnapshot, recoverSegments } from './log/recovery.js';
+import { decodeSegmentHeader, segmentSequence } from './log/segment-header.js';
 import { judgeTail } from './log/tail.js';
 import { greaterLoss, type Loss, readLoss } from './loss.js';
 import { refuseNewerData } from './newer-data.js';
@@ -154,4 +158,26 @@ export async function readLogEnd(dataFolder: string): Promise<LogPosition | null
   const recovered = await recoverSegments(fileSystem, folder, names, GROUP_ID, new EntryTerms());
   if (recovered === null) return null;
   return connectToSnapshot(recovered, snapshot) ?? recovered.image.end;
+}
+
+/**
+ * Whether a node synced in the background until the machine went down, and has not started since. False if its log cannot be read, which its
+ * start reports.
+ */
+export function hasLostPower(dataFolder: string): boolean {
+  const folder = join(dataFolder, 'log');
+  const bytes = Buffer.alloc(BATCHES_START);
+  try {
+    const segments = readdirSync(folder).filter((name) => segmentSequence(name) !== null);
+    const file = openSync(join(folder, segments.sort().at(-1) ?? ''), 'r');
+    try {
+      readSync(file, bytes);
+    } finally {
+      closeSync(file);
+    }
+  } catch {
+    return false;
+  }
+  const header = decodeSegmentHeader(bytes);
+  return typeof header !== 'string' && showsPowerLoss(bytes, header.salt, readBootId());
 }

@@ -1,10 +1,11 @@
-/** The scripted cluster as tests need it: three nodes whose timers run, and whose messages arrive by themselves. */
+/** The scripted cluster as tests need it: by default three nodes, whose timers run, and whose messages arrive by themselves. */
 
 import type { Reply } from '../../../src/base/resp/reply.js';
 import type { Engine } from '../../../src/server/replica/contract/engine.js';
 import type { Host } from '../../../src/server/replica/contract/host.js';
 import type { ReplicaMessage } from '../../../src/server/replica/contract/replica-message.js';
 import { PaxosReplica } from '../../../src/server/replica/engines/paxos/paxos-replica.js';
+import type { RaftReplicaSettings } from '../../../src/server/replica/engines/raft/raft-parts.js';
 import { RaftReplica } from '../../../src/server/replica/engines/raft/raft-replica.js';
 import type { SingleCommand } from '../../../src/server/store/command.js';
 import { commandTable } from '../../../src/server/store/commands/command-table.js';
@@ -13,7 +14,6 @@ import { ScriptedCluster } from '../../../src/verify/sim/world/scripted-cluster.
 import { plain } from '../store/machine.js';
 import { TUNING } from './paxos-cluster.js';
 
-const IDS = ['n1', 'n2', 'n3'];
 const RAFT = {
   electionTimeoutTicksMin: 10,
   electionTimeoutTicksMax: 20,
@@ -37,6 +37,8 @@ export class VirtualCluster extends ScriptedCluster {
   /** Applies from the next restart. */
   dataBytesMax = 1e9;
   leaseMs: number | undefined;
+  /** Likewise, under Raft. */
+  raftSettings: Partial<RaftReplicaSettings> = {};
   interpreter: Interpreter | null = null;
   /** A node that gets no messages. */
   cutOff: string | null = null;
@@ -46,8 +48,16 @@ export class VirtualCluster extends ScriptedCluster {
   /** What each node's replica was last opened with. */
   readonly hosts = new Map<string, Host>();
 
-  constructor(private readonly engine: 'raft' | 'paxos') {
-    super(IDS, IDS.length);
+  constructor(
+    private readonly engine: 'raft' | 'paxos',
+    { nodes = 3, seed = 1 } = {},
+  ) {
+    super(
+      Array.from({ length: nodes }, (_, at) => `n${at + 1}`),
+      nodes,
+      {},
+      seed,
+    );
   }
 
   /** Starts all nodes anew. Under Raft, n1 leads. */
@@ -116,7 +126,10 @@ export class VirtualCluster extends ScriptedCluster {
       dataBytesMax: this.dataBytesMax,
     };
     return this.engine === 'raft'
-      ? RaftReplica.open({ ...settings, bootstrap: this.founders, leaseMs: this.leaseMs, raft: RAFT }, host)
+      ? RaftReplica.open(
+          { ...settings, bootstrap: this.founders, leaseMs: this.leaseMs, raft: RAFT, ...this.raftSettings },
+          host,
+        )
       : PaxosReplica.open({ ...settings, configuration: this.founders, paxos: TUNING }, host);
   }
 }

@@ -100,8 +100,8 @@ test('an entry that vanishes from the queue is not acknowledged', async () => {
   void append(wal, [entry(1)]);
   void append(wal, queued);
   queued.pop();
-  calls[0]![1](null);
-  expect(() => calls[1]![1](null)).toThrow('acknowledged but was not written');
+  calls[0]![2](null);
+  expect(() => calls[1]![2](null)).toThrow('acknowledged but was not written');
 });
 
 test('a snapshot is not replaced by one of an older term', async () => {

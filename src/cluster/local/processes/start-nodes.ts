@@ -1,7 +1,9 @@
 /** Starts nodes independently of each other: one that cannot start does not keep the others down. */
 
-import type { ClusterRecord } from '../registry/cluster-record.js';
+import { hasLostPower } from '../../../server/wal/examine-data.js';
+import { type ClusterRecord, isMajority, nodeDataFolder } from '../registry/cluster-record.js';
 import { claimDataFolders } from '../registry/data-folders.js';
+import type { Home } from '../registry/home.js';
 import { completeRecovery } from '../registry/recovered-cluster.js';
 import { saveClusterRecord } from '../registry/registry.js';
 import { requireCompatiblePeers } from './first-release.js';
@@ -24,7 +26,7 @@ export function startEachNode(
   const { home } = context;
   requireCompatiblePeers(home, planned, ids);
   const failed: FailedNode[] = [];
-  let record = completeRecovery(home, planned);
+  let record = notePowerFailure(home, completeRecovery(home, planned));
   for (const id of ids) {
     try {
       record = claimDataFolders(home, record, [id]);
@@ -36,4 +38,13 @@ export function startEachNode(
   const sound = ids.filter((id) => !failed.some((one) => one.id === id));
   const launches = launchNodes(context, record, sound);
   return { record, launched: launches.launched, failed: [...failed, ...launches.failed] };
+}
+
+/** A node that starts repairs its log, which removes the evidence. A majority that had stopped cleanly has every acknowledged write. */
+function notePowerFailure(home: Home, record: ClusterRecord): ClusterRecord {
+  const ids = record.members.map(({ id }) => id);
+  const intact = ids.filter((id) => !hasLostPower(nodeDataFolder(home, record, id)));
+  return intact.length === ids.length || isMajority(record, intact)
+    ? record
+    : { ...record, hasLostPower: true };
 }

@@ -101,6 +101,8 @@ export interface ClusterRecord extends NamedCluster, StoredSettings {
   readonly isOpenedByProject?: boolean | undefined;
   /** It has stopped because its last user ended, so a command on its data may start it again. */
   readonly isResting?: true | undefined;
+  /** The machine went down while the nodes synced in the background, and no `up` or `dev` has said so yet. */
+  readonly hasLostPower?: true | undefined;
   readonly createdMs: number;
 }
 
@@ -306,6 +308,7 @@ const RECORD = v.object({
   dev: v.optional(v.object({ users: v.array(v.custom(isProcessIdentity)), stopsAfterLast: v.boolean() })),
   ...v.entriesFromList(['hasProjectPassword', 'isOpenedByProject'], v.optional(v.boolean())),
   isResting: v.optional(v.literal(true)),
+  hasLostPower: v.optional(v.literal(true)),
   loaded: v.optional(v.array(v.object({ file: v.string(), changedMs: v.number(), sha256: v.string() }))),
   unfinishedMove: v.optional(move),
   // The gateway checks the rest when it starts.

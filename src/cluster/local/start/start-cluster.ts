@@ -113,6 +113,7 @@ export async function startLocked(
         loaded: plan.data ?? undefined,
         changedData: await changedFiles(record, request.project?.summary.data ?? record.data ?? []),
         unapplied: plan.unapplied,
+        hasLostPower: nodes.record.hasLostPower,
         ignored: plan.ignored,
       };
     } catch (error) {
@@ -222,6 +223,7 @@ function saveOutcome(
     ...(project && { project: project.summary }),
     ...(present.dev && purpose === undefined && { dev: undefined }),
     ...(present.isResting && { isResting: undefined }),
+    ...(present.hasLostPower && purpose !== 'wake' && { hasLostPower: undefined }),
   };
   if (!isDeepStrictEqual(record, present)) saveClusterRecord(home, record);
   const recovery = wait ? operationOf(record, 'recover') : undefined;

@@ -166,6 +166,12 @@ export function snapshotFailed(): ErrorReply {
   );
 }
 
+export function snapshotNotSafe(cause: ErrorReply): ErrorReply {
+  return new ErrorReply(
+    `TRYAGAIN with sync off, a snapshot needs a majority that has synced its log; the log is kept. The cluster answered: ${cause.message}`,
+  );
+}
+
 export const NOT_SERVING = new ErrorReply(
   'TRYAGAIN this replica is catching up or has left its shard; ask another one',
 );

@@ -111,11 +111,16 @@ export async function loadSnapshot<Loaded>(
 }
 
 /** The only group of a node has the data folder to itself. */
-export function ownStorage(settings: CommonSettings, host: Host): GroupStorage {
+export function ownStorage(
+  settings: CommonSettings,
+  host: Host,
+  mustSync?: WriteAheadLogOptions['mustSync'],
+): GroupStorage {
   const folder = settings.dataFolder;
   return {
     folder,
     snapshotsFolder: `${folder}/snapshots`,
-    openLog: (snapshot) => WriteAheadLog.open(`${folder}/log`, logOptions(settings, host, snapshot)),
+    openLog: (snapshot) =>
+      WriteAheadLog.open(`${folder}/log`, { ...logOptions(settings, host, snapshot), mustSync }),
   };
 }

@@ -28,7 +28,7 @@ export interface ReadOnlyFileSystem {
   /** Names in `folder`. */
   list(folder: string): Promise<readonly string[]>;
   /**
-   * Changes whenever unsynced writes may have been lost: on Linux, the machine's boot id. Null if unknown.
+   * Changes whenever unsynced writes may have been lost: the machine's boot id. Null if unknown.
    */
   bootId(): Promise<string | null>;
 }

@@ -12,7 +12,6 @@ import {
   open,
   read,
   readdir,
-  readFile,
   readSync,
   rename,
   fstat as stat,
@@ -22,17 +21,19 @@ import {
   writeSync,
 } from 'node:fs';
 import { promisify } from 'node:util';
+import { readBootId } from './boot-id.js';
 import type { DiskFile, Done, FileSystem, ReadOnlyFileSystem } from './file-system.js';
 
 const openDescriptor = promisify(open);
 const closeDescriptor = promisify(close);
 const syncDescriptor = promisify(fsync);
-/** Exists only on Linux; without it, every torn log tail is treated as a loss. */
-const BOOT_ID_FILE = '/proc/sys/kernel/random/boot_id';
 const WRITES_ARE_DURABLE = process.platform === 'linux' ? constants.O_DSYNC : 0;
 
 /** A longer write would hold up the event loop for more than its trip through the thread pool takes. */
 const DIRECT_BYTES_MAX = 256 * 1024;
+
+/** Reports the end of a write, and must not do so before it has returned. */
+type Soon = (action: () => void) => void;
 
 class NodeFile implements DiskFile {
   constructor(
@@ -98,18 +99,19 @@ class NodeFile implements DiskFile {
   }
 }
 
-/** What it calls durable is only in the page cache, so it survives the process but not the machine. */
-class UnsyncedFile extends NodeFile {
+/** A short write to the page cache is quick, so it needs no thread pool. */
+class DirectFile extends NodeFile {
   constructor(
     descriptor: number,
-    private readonly soon: (action: () => void) => void,
+    durableDescriptor: number | null,
+    private readonly soon: Soon,
   ) {
-    super(descriptor, null);
+    super(descriptor, durableDescriptor);
   }
 
-  override writeDurably(data: Uint8Array, position: number, done: Done): void {
+  override write(data: Uint8Array, position: number, done: Done): void {
     if (data.length > DIRECT_BYTES_MAX) {
-      this.write(data, position, done);
+      super.write(data, position, done);
       return;
     }
     let failure: Error | null = null;
@@ -119,6 +121,13 @@ class UnsyncedFile extends NodeFile {
       failure = error instanceof Error ? error : new Error(String(error));
     }
     this.soon(() => done(failure));
+  }
+}
+
+/** What it calls durable is only in the page cache, so it survives the process but not the machine. */
+class UnsyncedFile extends DirectFile {
+  override writeDurably(data: Uint8Array, position: number, done: Done): void {
+    this.write(data, position, done);
   }
 
   override async sync(): Promise<void> {}
@@ -149,14 +158,7 @@ const FLAGS = {
   read: constants.O_RDONLY,
 };
 
-async function bootId(): Promise<string | null> {
-  try {
-    const text = await promisify(readFile)(BOOT_ID_FILE, 'utf8');
-    return text.trim();
-  } catch {
-    return null;
-  }
-}
+const bootId = async (): Promise<string | null> => readBootId();
 
 /** For inspecting the folder of a stopped node. A missing folder is not created and counts as empty. */
 export const readOnlyNodeFileSystem: ReadOnlyFileSystem = {
@@ -176,11 +178,15 @@ export const readOnlyNodeFileSystem: ReadOnlyFileSystem = {
   bootId,
 };
 
+async function openDescriptors(path: string, mode: keyof typeof FLAGS): Promise<[number, number | null]> {
+  const descriptor = await openDescriptor(path, FLAGS[mode], 0o600);
+  if (mode === 'read') return [descriptor, null];
+  return [descriptor, await openDescriptor(path, constants.O_WRONLY | WRITES_ARE_DURABLE)];
+}
+
 export const nodeFileSystem: FileSystem = {
   async open(path, mode) {
-    const descriptor = await openDescriptor(path, FLAGS[mode], 0o600);
-    if (mode === 'read') return new NodeFile(descriptor, null);
-    return new NodeFile(descriptor, await openDescriptor(path, constants.O_WRONLY | WRITES_ARE_DURABLE));
+    return new NodeFile(...(await openDescriptors(path, mode)));
   },
 
   async list(folder) {
@@ -208,14 +214,19 @@ export const nodeFileSystem: FileSystem = {
   },
 };
 
-/**
- * For a cluster that need not survive a power failure. A write to the page cache is quick, so it needs no thread pool. `soon`
- * reports its end, and must not do so before it has returned.
- */
-export function unsyncedFileSystem(soon: (action: () => void) => void): FileSystem {
+/** For a log that is synced in the background, whose writes wait for nothing else. */
+export function directFileSystem(soon: Soon): FileSystem {
   return {
     ...nodeFileSystem,
-    open: async (path, mode) => new UnsyncedFile(await openDescriptor(path, FLAGS[mode], 0o600), soon),
+    open: async (path, mode) => new DirectFile(...(await openDescriptors(path, mode)), soon),
+  };
+}
+
+/** For a cluster that need not survive a power failure. */
+export function unsyncedFileSystem(soon: Soon): FileSystem {
+  return {
+    ...nodeFileSystem,
+    open: async (path, mode) => new UnsyncedFile(await openDescriptor(path, FLAGS[mode], 0o600), null, soon),
     syncFolder: async () => {},
   };
 }

@@ -7,6 +7,9 @@
  * The mark itself is not fsynced, so it adds no delay to writes. If the process is killed, the page cache
  * still has the exact mark. Only a power loss, which changes the boot id, can leave an older one.
  *
+ * A log that is synced in the background has marks of version 3 while it is open. Their `start` is that of the last batch that is known to
+ * be fsynced, and their `end` is that of the last batch that was written.
+ *
  * | offset | bytes | field                                           |
  * |--------|-------|-------------------------------------------------|
  * | 0      | 4     | CRC-32 of the rest                              |
@@ -20,7 +23,7 @@
  * | 62     | 2     | the first two bytes of the magic again          |
  */
 import { crc32 } from 'node:zlib';
-import { magicOf } from '../../../contracts/versions/formats.js';
+import { FORMATS, magicOf } from '../../../contracts/versions/formats.js';
 import { SALT_BYTES } from './batch.js';
 import { SEGMENT_HEADER_BYTES } from './segment-header.js';
 
@@ -31,7 +34,8 @@ export const BATCHES_START = 2 * SEGMENT_HEADER_BYTES;
 export const MARK_BYTES = 64;
 const BOOT_ID_POSITION = 26;
 const END_POSITION = 62;
-const MAGIC = Buffer.from(magicOf('durableMark'), 'latin1');
+const MAGIC = Buffer.from(`${FORMATS.durableMark.magic}2`, 'latin1');
+const BACKGROUND_MAGIC = Buffer.from(magicOf('durableMark'), 'latin1');
 const END = MAGIC.subarray(0, MARK_BYTES - END_POSITION);
 
 export interface DurableMark {
@@ -42,15 +46,17 @@ export interface DurableMark {
   readonly continued: boolean;
   /** The boot in which the mark was written: see `FileSystem.bootId`. */
   readonly bootId: string | null;
+  /** The batches after the one at `start` may not be fsynced, although they were acknowledged. */
+  readonly isBackground: boolean;
 }
 
 /** Encodes the marks of one segment into a reused buffer, because every batch writes one. */
 export class DurableMarkEncoder {
   private readonly bytes = Buffer.alloc(MARK_BYTES);
 
-  constructor(salt: Buffer, bootId: string | null) {
+  constructor(salt: Buffer, bootId: string | null, isBackground = false) {
     const boot = Buffer.from(bootId ?? '').subarray(0, END_POSITION - BOOT_ID_POSITION);
-    this.bytes.set(MAGIC, 4);
+    this.bytes.set(isBackground ? BACKGROUND_MAGIC : MAGIC, 4);
     this.bytes.set(salt, 8);
     this.bytes.writeUInt8(boot.length, 25);
     this.bytes.set(boot, BOOT_ID_POSITION);
@@ -72,13 +78,14 @@ export class DurableMarkEncoder {
 export function readDurableMark(segment: Buffer, salt: Buffer): DurableMark | null {
   const bytes = segment.subarray(DURABLE_MARK_POSITION, DURABLE_MARK_POSITION + MARK_BYTES);
   if (bytes.length < MARK_BYTES || crc32(bytes.subarray(4)) !== bytes.readUInt32LE(0)) return null;
-  if (MAGIC.compare(bytes, 4, 8) !== 0 || salt.compare(bytes, 8, 8 + SALT_BYTES) !== 0) return null;
+  if (!hasMarkFrame(segment, salt)) return null;
   const bootBytes = bytes.readUInt8(25);
   return {
     start: bytes.readUInt32LE(16),
     end: bytes.readUInt32LE(20),
     continued: bytes.readUInt8(24) === 1,
     bootId: bootBytes === 0 ? null : bytes.toString('utf8', BOOT_ID_POSITION, BOOT_ID_POSITION + bootBytes),
+    isBackground: hasBackgroundMagic(segment),
   };
 }
 
@@ -92,17 +99,28 @@ export function readFirstMark(segment: Buffer, salt: Buffer): DurableMark | null
     return null;
   if (crc32(bytes.subarray(4)) !== bytes.readUInt32LE(0)) return null;
   const end = bytes.readUInt32LE(16);
-  return { start: end, end, continued: bytes.readUInt8(20) === 1, bootId: null };
+  return { start: end, end, continued: bytes.readUInt8(20) === 1, bootId: null, isBackground: false };
+}
+
+/** Whether the segment was synced in the background until the machine went down. `bootId` is the current one. */
+export function showsPowerLoss(segment: Buffer, salt: Buffer, bootId: string | null): boolean {
+  if (!hasBackgroundMagic(segment) || !hasMarkFrame(segment, salt)) return false;
+  // Only a power loss tears a mark.
+  return readDurableMark(segment, salt)?.bootId !== bootId;
+}
+
+function hasBackgroundMagic(segment: Buffer): boolean {
+  return BACKGROUND_MAGIC.equals(segment.subarray(DURABLE_MARK_POSITION + 4, DURABLE_MARK_POSITION + 8));
 }
 
 /**
- * Whether an unreadable mark was torn by a power loss while it replaced the previous one. All marks of a
+ * An unreadable mark with this frame was torn by a power loss while it replaced the previous one. All marks of a
  * segment start and end with the same bytes, so a torn mark still has them, unlike one in a wiped segment.
  */
-export function isTornMark(segment: Buffer, salt: Buffer): boolean {
+export function hasMarkFrame(segment: Buffer, salt: Buffer): boolean {
   const bytes = segment.subarray(DURABLE_MARK_POSITION, DURABLE_MARK_POSITION + MARK_BYTES);
   return (
-    MAGIC.equals(bytes.subarray(4, 8)) &&
+    (MAGIC.equals(bytes.subarray(4, 8)) || hasBackgroundMagic(segment)) &&
     salt.equals(bytes.subarray(8, 8 + SALT_BYTES)) &&
     END.equals(bytes.subarray(END_POSITION))
   );

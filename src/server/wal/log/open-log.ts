@@ -2,7 +2,7 @@
 
 import { dirname, join } from 'node:path';
 import { EntryList } from '../../../protocols/consensus/entry-list.js';
-import type { GroupId, HardState } from '../../../protocols/consensus/types.js';
+import type { GroupId, HardState, LogEntry } from '../../../protocols/consensus/types.js';
 import { BEGUN_FILE, checkLogIsNew, logHasExisted, recordLogExists } from '../begun.js';
 import { type Clock, nodeClock } from '../clock.js';
 import type { DiskFailureError } from '../errors.js';
@@ -44,6 +44,11 @@ export interface WriteAheadLogOptions {
   readonly onFailure?: ((error: DiskFailureError) => void) | undefined;
   /** Default 8 MiB. */
   readonly segmentBytes?: number;
+  /**
+   * With this, an append counts as done once it is written, and is synced in the background. It still waits for the disk if it has a hard
+   * state, no entries, or an entry for which this returns true. Ignored without a boot id, because a power loss could not be told from damage.
+   */
+  readonly mustSync?: ((entry: LogEntry) => boolean) | undefined;
 }
 
 /** The incomplete write that was cut off at the end of the newest segment. */
@@ -82,13 +87,18 @@ export async function openLog(
   const kept = new WholeEntries();
   const { groupId } = options;
   const recovered = await recoverSegments(fileSystem, folder, names, groupId, kept);
+  const bootId = await attempt(folder, 'read', () => fileSystem.bootId());
+  if (options.mustSync !== undefined && bootId === null) {
+    options.log?.('warn', 'syncing every write, because this system does not tell when it has restarted', {});
+  }
   const segmentsOptions: SegmentsOptions = {
     fileSystem,
     folder,
     clock: options.clock ?? nodeClock,
     groupId,
     segmentBytes: options.segmentBytes ?? SEGMENT_BYTES,
-    bootId: await attempt(folder, 'read', () => fileSystem.bootId()),
+    bootId,
+    isBackground: options.mustSync !== undefined && bootId !== null,
     catalog: recovered?.catalog ?? new SegmentCatalog(),
     log: options.log,
     onFailure,
@@ -152,7 +162,11 @@ async function resumeLog(
       : await addLoss(fileSystem, dataFolder, verdict.loss);
   const segments = await resumeSegments(segmentsOptions, recovered, verdict);
   const tornTail: TornTail = { file: newest.path, offset: newest.end, bytes: verdict.tornBytes };
-  if (tornTail.bytes > 0) {
+  if (verdict.lostPower) {
+    options.log?.('warn', 'the machine went down while this node ran: its last writes may be missing', {
+      ...tornTail,
+    });
+  } else if (tornTail.bytes > 0) {
     options.log?.('warn', 'cut off an incomplete write at the end of the log', { ...tornTail });
   }
   // The log was just migrated, or the node crashed right after creating its first segment.
@@ -173,7 +187,7 @@ async function resumeSegments(
   const { fileSystem, folder, bootId } = options;
   const { path, header, lastBatchStart: start, end } = newest;
   const file = await attempt(path, 'open', () => fileSystem.open(path, 'modify'));
-  const marks = new DurableMarkEncoder(header.salt, bootId);
+  const marks = new DurableMarkEncoder(header.salt, bootId, options.isBackground);
   await repairTail(newest, verdict, file, marks);
   await attempt(folder, 'sync', () => fileSystem.syncFolder(folder));
   return Segments.resume(options, { file, path, header, marks, start, end }, older);

@@ -18,6 +18,8 @@ export interface SegmentsOptions {
   readonly segmentBytes: number;
   /** See `FileSystem.bootId`. */
   readonly bootId: string | null;
+  /** Batches are acknowledged once they are written: see `BackgroundSync`. */
+  readonly isBackground: boolean;
   readonly catalog: SegmentCatalog;
   readonly log?: WalLog | undefined;
   /** Receives errors of background work; may be called more than once. */

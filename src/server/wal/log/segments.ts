@@ -3,33 +3,21 @@
  * filled with zeros before use, so a later fdatasync has no metadata to write. A new file gets the name of a
  * segment only once its size and header are durable.
  */
-import { join } from 'node:path';
-import { FORMATS } from '../../../contracts/versions/formats.js';
 import { invariant } from '../../../protocols/consensus/invariant.js';
 import type { LogEntry, LogIndex } from '../../../protocols/consensus/types.js';
 import { attempt, attemptCallback } from '../files/disk-attempt.js';
-import type { DiskFile, Done } from '../files/file-system.js';
-import { type BatchPlace, SALT_BYTES } from './batch.js';
+import type { Done } from '../files/file-system.js';
+import { type ActiveSegment, beginSegment, writeMark } from './active-segment.js';
+import { BackgroundSync } from './background-sync.js';
+import type { BatchPlace } from './batch.js';
 import { BATCHES_START, DURABLE_MARK_POSITION, DurableMarkEncoder } from './durable-mark.js';
 import type { LogState } from './log-checks.js';
 import type { SegmentPlace } from './segment-catalog.js';
-import { encodeSegmentHeader, type SegmentHeader, segmentName } from './segment-header.js';
 import { type FullSegment, fullSegment, type ReadableSegment, SegmentReader } from './segment-reader.js';
 import type { SegmentsOptions } from './segments-options.js';
 import { type Blank, prepareBlank, SpareSegment } from './spare-segment.js';
 
 const SIZE_STEP_BYTES = 4096;
-
-/** The segment that receives new batches. */
-export interface ActiveSegment {
-  readonly file: DiskFile;
-  readonly path: string;
-  readonly header: SegmentHeader;
-  readonly marks: DurableMarkEncoder;
-  /** Start of the last batch and of the next one; equal if the segment has no batch. */
-  start: number;
-  end: number;
-}
 
 export class Segments {
   private readonly spare: SpareSegment;
@@ -37,12 +25,15 @@ export class Segments {
   /** All but the active segment, by sequence. */
   private readonly full = new Map<number, ReadableSegment>();
   private removal: Promise<void> = Promise.resolve();
+  /** That of the active segment; null if each batch is synced at once. */
+  private background: BackgroundSync | null;
 
   private constructor(
     private readonly options: SegmentsOptions,
     private active: ActiveSegment,
   ) {
     this.spare = new SpareSegment(options);
+    this.background = options.isBackground ? new BackgroundSync(active, options) : null;
   }
 
   /** Continues in a recovered segment; `older` are those before it. */
@@ -107,12 +98,23 @@ export class Segments {
     this.reader.forgetFrom(reset ? 0 : (entries[0]?.index ?? Infinity));
   }
 
-  /** Writes an encoded batch at `place`, makes it durable, then updates the durable mark. */
-  writeBatch(batch: Buffer, done: Done): void {
+  /**
+   * Writes an encoded batch at `place`, makes it durable, then updates the durable mark. A log that is synced in the background waits for
+   * the disk only if `mustSync`.
+   */
+  writeBatch(batch: Buffer, mustSync: boolean, done: Done): void {
     invariant(this.fits(batch.length), 'a batch is written beyond the end of its segment');
-    const { active } = this;
+    const { active, background } = this;
+    if (background !== null) {
+      background.write(batch, mustSync, done);
+      return;
+    }
     active.file.writeDurably(batch, active.end, (error) => {
-      done(error ?? markBatch(active, batch.length));
+      if (error === null) {
+        active.start = active.end;
+        active.end += batch.length;
+      }
+      done(error ?? writeMark(active, active.start));
     });
   }
 
@@ -122,11 +124,14 @@ export class Segments {
    */
   async roll(batchBytes: number, state: LogState): Promise<void> {
     const blank = await this.takeBlank(BATCHES_START + batchBytes);
+    // The header of the next segment says where this one ends.
+    if (this.background !== null) await this.background.flush();
     const next = await beginSegment(this.options, this.active.header.sequence + 1, state, blank);
     await attemptCallback(this.path, 'write to', (done) => this.markContinued(done));
     const { active } = this;
     this.full.set(active.header.sequence, { ...fullSegment(active), file: active.file });
     this.active = next;
+    this.background &&= new BackgroundSync(next, this.options);
   }
 
   /** Prepares the next segment once a quarter of this one is used. */
@@ -152,8 +157,9 @@ export class Segments {
     this.removal.catch(this.options.onFailure);
   }
 
-  /** Waits for background work. */
-  async close(): Promise<void> {
+  /** Waits for background work. After a failure of the disk, nothing is synced any more. */
+  async close(hasFailed: boolean): Promise<void> {
+    if (this.background !== null) await this.background.close(hasFailed);
     await Promise.allSettled([this.removal]);
     await this.spare.close();
     await attempt(this.path, 'close', () => this.active.file.close());
@@ -172,7 +178,8 @@ export class Segments {
 
   /** Durable, so a missing newest segment is detected. */
   private markContinued(done: Done): void {
-    const { file, marks, start, end } = this.active;
+    const { file, header, start, end } = this.active;
+    const marks = new DurableMarkEncoder(header.salt, this.options.bootId);
     file.writeDurably(marks.encode(start, end, true), DURABLE_MARK_POSITION, done);
   }
 
@@ -191,47 +198,4 @@ export class Segments {
     this.reader.forget(sequence);
     await attempt(segment.path, 'close', () => segment.file.close());
   }
-}
-
-/** Marks the batch at the end of the segment as durable. Returns the error if the mark cannot be written. */
-function markBatch(active: ActiveSegment, batchBytes: number): Error | null {
-  active.start = active.end;
-  active.end += batchBytes;
-  try {
-    active.file.writeSync(active.marks.encode(active.start, active.end, false), DURABLE_MARK_POSITION);
-    return null;
-  } catch (error) {
-    return error instanceof Error ? error : new Error(String(error));
-  }
-}
-
-async function beginSegment(
-  options: SegmentsOptions,
-  sequence: number,
-  state: LogState,
-  blank: Blank,
-): Promise<ActiveSegment> {
-  const { fileSystem, clock, folder, groupId, catalog, bootId } = options;
-  const { file, sizeBytes } = blank;
-  const header: SegmentHeader = {
-    version: FORMATS.log.version,
-    groupId,
-    sequence,
-    previous: state.end,
-    firstBatchSequence: state.batchSequence,
-    sizeBytes,
-    salt: Buffer.from(clock.randomBytes(SALT_BYTES)),
-    hardState: state.hardState,
-  };
-  const path = join(folder, segmentName(sequence, state.end.index + 1));
-  const marks = new DurableMarkEncoder(header.salt, bootId);
-  const encoded = Buffer.concat([
-    encodeSegmentHeader(header),
-    marks.encode(BATCHES_START, BATCHES_START, false),
-  ]);
-  await attemptCallback(blank.path, 'write to', (done) => file.writeDurably(encoded, 0, done));
-  await attempt(blank.path, 'rename', () => fileSystem.rename(blank.path, path));
-  await attempt(folder, 'sync', () => fileSystem.syncFolder(folder));
-  catalog.begin({ sequence, path });
-  return { file, path, header, marks, start: BATCHES_START, end: BATCHES_START };
 }

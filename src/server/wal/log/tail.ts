@@ -10,6 +10,10 @@
  *
  * Marks of version 1 were optional. Such a log is judged as its release did: an incomplete batch beyond the mark was never
  * acknowledged. `repairTail` then migrates it with a single write of the new mark.
+ *
+ * A log that is synced in the background may have many batches that are not fsynced, and a power loss may keep any of their pages. It
+ * ends at the first batch that is incomplete. That is no loss in the sense of `loss.ts`, because Raft does not rely on such batches after a
+ * power loss (`server/replica/engines/raft/background-sync.ts`). Within one boot, they count like any others.
  */
 import { DamagedLogError } from '../errors.js';
 import { attemptCallback } from '../files/disk-attempt.js';
@@ -17,12 +21,14 @@ import type { DiskFile } from '../files/file-system.js';
 import type { Loss } from '../loss.js';
 import { BATCH_MAGIC, BATCH_MAGIC_OFFSET, frameDamage } from './batch.js';
 import {
+  BATCHES_START,
   DURABLE_MARK_POSITION,
   type DurableMark,
   type DurableMarkEncoder,
-  isTornMark,
+  hasMarkFrame,
   readDurableMark,
   readFirstMark,
+  showsPowerLoss,
 } from './durable-mark.js';
 import type { SegmentHeader } from './segment-header.js';
 
@@ -39,12 +45,14 @@ export interface NewestSegment {
 }
 
 export interface TailVerdict {
-  /** The last batch is known to have been fsynced. */
-  readonly durable: boolean;
+  /** The batches before this offset are known to have been fsynced. */
+  readonly syncedEnd: number;
   /** Bytes from `end` to the last nonzero byte: the rest of the batch that started there. */
   readonly tornBytes: number;
   /** The acknowledged data that may be missing from `end` on; null if nothing is missing. */
   readonly loss: Loss | null;
+  /** The machine has restarted while the log was synced in the background, so its last batches may be missing. */
+  readonly lostPower: boolean;
 }
 
 /**
@@ -56,9 +64,22 @@ export function judgeTail(segment: NewestSegment, bootId: string | null, mustHav
   const current = readDurableMark(bytes, segment.header.salt);
   const mark = current ?? readFirstMark(bytes, segment.header.salt);
   const isVersionOne = current === null && (mark !== null || !mustHaveMark);
-  if (mark !== null && mark.end > end && mark.start !== end) {
-    const reason = `${segment.stopReason}, but everything before offset ${mark.end} was fsynced`;
-    throw new DamagedLogError(path, end, reason);
+  const isBackground = mark?.isBackground === true;
+  if (mark !== null && mark.end > end && (isBackground ? mark.start > end : mark.start !== end)) {
+    const synced = isBackground ? mark.start : mark.end;
+    throw new DamagedLogError(
+      path,
+      end,
+      `${segment.stopReason}, but everything before offset ${synced} was fsynced`,
+    );
+  }
+  const tornBytes = Math.max(usedBytes(bytes) - end, 0);
+  const lostPower = showsPowerLoss(bytes, segment.header.salt, bootId);
+  if (lostPower || (isBackground && mark.end > end)) {
+    const isDamaged = mark !== null && mark.end > end && (!lostPower || mark.start === end);
+    const reason = `the writes to ${path} from offset ${end} on were acknowledged but are damaged: ${segment.stopReason}`;
+    const syncedEnd = mark?.start ?? BATCHES_START;
+    return { syncedEnd, tornBytes, loss: isDamaged ? { of: 'tail', reason } : null, lostPower };
   }
   const later = laterBatch(segment);
   if (later !== null) {
@@ -72,9 +93,13 @@ export function judgeTail(segment: NewestSegment, bootId: string | null, mustHav
     const next = segment.header.sequence + 1;
     throw new DamagedLogError(path, end, `the log continues in segment ${next}, which is missing`);
   }
-  const tornBytes = Math.max(usedBytes(bytes) - end, 0);
-  const durable = mark !== null && mark.end >= end;
-  return { durable, tornBytes, loss: isVersionOne ? null : lossAtEnd(segment, mark, tornBytes, bootId) };
+  const loss = isVersionOne ? null : lossAtEnd(segment, mark, tornBytes, bootId);
+  return { syncedEnd: syncedEndOf(segment, mark), tornBytes, loss, lostPower };
+}
+
+function syncedEndOf({ end, lastBatchStart }: NewestSegment, mark: DurableMark | null): number {
+  if (mark?.isBackground === true) return mark.start;
+  return mark !== null && mark.end >= end ? end : lastBatchStart;
 }
 
 function lossAtEnd(
@@ -83,7 +108,7 @@ function lossAtEnd(
   tornBytes: number,
   bootId: string | null,
 ): Loss | null {
-  if (mark === null && isTornMark(bytes, header.salt)) {
+  if (mark === null && hasMarkFrame(bytes, header.salt)) {
     return {
       of: 'torn',
       reason: `the durable mark of ${path} is torn, so its last write may be missing`,
@@ -116,7 +141,7 @@ export async function repairTail(
   marks: DurableMarkEncoder,
 ): Promise<void> {
   const { path, bytes, lastBatchStart, end } = segment;
-  const start = verdict.durable ? end : lastBatchStart;
+  const start = verdict.syncedEnd;
   const repaired = Buffer.alloc(end + verdict.tornBytes - start);
   bytes.copy(repaired, 0, start, end);
   if (repaired.length > 0) {

@@ -51,6 +51,7 @@ export class WriteAheadLog implements GroupLog {
     /** A snapshot has the entries up to here. */
     private releasedIndex: LogIndex,
     private readonly clock: Clock,
+    private readonly mustSync: WriteAheadLogOptions['mustSync'],
     private onFailure = rethrow,
   ) {
     this.segments = opened.segments;
@@ -68,8 +69,8 @@ export class WriteAheadLog implements GroupLog {
   ): Promise<{ wal: WriteAheadLog; recovered: RecoveredLog }> {
     const background: { fail: (error: unknown) => void } = { fail: () => {} };
     const opened = await openLog(folder, options, (error) => background.fail(error));
-    const { clock = nodeClock, onFailure, snapshot } = options;
-    const wal = new WriteAheadLog(opened, snapshot?.index ?? 0, clock, onFailure);
+    const { clock = nodeClock, mustSync, onFailure, snapshot } = options;
+    const wal = new WriteAheadLog(opened, snapshot?.index ?? 0, clock, mustSync, onFailure);
     background.fail = (error) => wal.fail(error);
     if (opened.resetTo !== null) await wal.resetBeforeUse(opened.resetTo);
     return { wal, recovered: opened.recovered };
@@ -122,7 +123,7 @@ export class WriteAheadLog implements GroupLog {
       this.closing = { whenIdle: resolve };
       this.settle();
     });
-    await this.segments.close();
+    await this.segments.close(this.failed);
   }
 
   private async resetBeforeUse(position: LogPosition): Promise<void> {
@@ -185,12 +186,21 @@ export class WriteAheadLog implements GroupLog {
     const { hardState, reset, entries } = merged;
     const batch = { sequence: this.durable.batchSequence, hardState, reset, entries };
     const length = encodeBatch(target, batch, this.segments.place);
-    this.segments.writeBatch(target.subarray(0, length), (error) => {
+    this.segments.writeBatch(target.subarray(0, length), this.needsSync(merged), (error) => {
       this.finish(() => {
-        if (error !== null) this.fail(new DiskFailureError(this.segments.path, 'write to', error));
+        if (error instanceof DiskFailureError) this.fail(error);
+        else if (error !== null) this.fail(new DiskFailureError(this.segments.path, 'write to', error));
         else if (!this.failed) this.written(merged);
       });
     });
+  }
+
+  /** An append without entries asks for nothing but durability. */
+  private needsSync({ appends, entries, hardState, reset }: MergedAppends): boolean {
+    const { mustSync } = this;
+    if (mustSync === undefined || hardState !== null || reset !== null) return true;
+    for (const append of appends) if (append.entries.length === 0) return true;
+    return entries.some(mustSync);
   }
 
   private stagingFor(bytes: number): Buffer {

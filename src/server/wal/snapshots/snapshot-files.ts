@@ -72,16 +72,17 @@ export class SnapshotFiles {
   }
 
   /**
-   * Makes a snapshot durable. Returns false and changes nothing if one with the same or a later index exists, or if
-   * `close` is called before the end; a damaged one with the same index is replaced. Throws DiskFailureError, or what
+   * Makes a snapshot durable. Returns false and changes nothing if one with the same or a later index exists, if
+   * `close` is called before the end, or if `mayInstall` resolves to false; a damaged one with the same index is replaced. Throws DiskFailureError, or what
    * `chunks` throws.
    */
   write(
     metadata: SnapshotMetadata,
     chunks: Iterable<Uint8Array> | AsyncIterable<Uint8Array>,
+    mayInstall?: Promise<boolean>,
   ): Promise<boolean> {
     if (this.isClosing) return Promise.resolve(false);
-    const written = this.writeNew(metadata, chunks);
+    const written = this.writeNew(metadata, chunks, mayInstall);
     this.writing = Promise.allSettled([this.writing, written]);
     return written;
   }
@@ -89,6 +90,7 @@ export class SnapshotFiles {
   private async writeNew(
     metadata: SnapshotMetadata,
     chunks: Iterable<Uint8Array> | AsyncIterable<Uint8Array>,
+    mayInstall: Promise<boolean> | undefined,
   ): Promise<boolean> {
     const { file, path } = await this.createTemporary();
     const writer = new SnapshotWriter(file, path, metadata);
@@ -97,7 +99,7 @@ export class SnapshotFiles {
         if (this.isClosing) break;
         await writer.add(chunk);
       }
-      if (this.isClosing) {
+      if (this.isClosing || (mayInstall !== undefined && !(await mayInstall))) {
         await this.discard(file, path);
         return false;
       }

@@ -69,6 +69,10 @@ export abstract class StartCommand extends BaseCommand {
     // A password in the project is committed on purpose, and protects nothing on loopback.
     const isPublic =
       request.project?.usedKeys.includes('password-file') && !isBeyondLoopback(result.status.endpoint?.bind);
+    if (result.hasLostPower)
+      this.warning(
+        'The machine went down while the cluster ran with "sync" off. The writes of its last moments may be missing; all earlier ones are intact.',
+      );
     if (result.hasOtherAddress)
       this.warning(
         'The cluster did not get the port that "conclave env" has printed. Run that command again.',

@@ -27,7 +27,12 @@ export abstract class ScriptedCluster {
   private hasPromises = false;
 
   /** The first `founderCount` of the nodes are the voters at the start. */
-  constructor(ids: readonly NodeId[], founderCount: number, sabotage: Sabotage = {}) {
+  constructor(
+    ids: readonly NodeId[],
+    founderCount: number,
+    sabotage: Sabotage = {},
+    private readonly seed = 1,
+  ) {
     this.founders = newConfiguration(ids.slice(0, founderCount));
     this.nodes = ids.map((id) => this.createNode(id, sabotage));
   }
@@ -87,7 +92,7 @@ export abstract class ScriptedCluster {
       },
       {
         queue: this.queue,
-        random: new RandomStreams({ seed: 1, sharesStreams: true }, id),
+        random: new RandomStreams({ seed: this.seed, sharesStreams: true }, id),
         recoversFrom: [],
         diskAnswered: continuePromises,
         send: (from, to, message) => this.transmit(from, to, message),

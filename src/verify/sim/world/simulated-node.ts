@@ -172,9 +172,9 @@ export class SimulatedNode {
     this.end('killed', '');
   }
 
-  losePower(): void {
+  losePower(random = this.ports.random.of('power loss').next): void {
     this.end('lost power', '');
-    this.disk.losePower(this.ports.random.of('power loss').next);
+    this.disk.losePower(random);
   }
 
   /** The process must be down. */

@@ -65,6 +65,8 @@ export interface RaftReplicaSettings extends CommonSettings {
   readonly raft: Omit<RaftOptions, 'id' | 'groupId' | 'incarnation' | 'lease' | 'random' | `read${string}`>;
   /** How long a read lease lasts. Default: no leases. */
   readonly leaseMs?: number | undefined;
+  /** The same on all nodes, and not with shards: see `background-sync.ts`. */
+  readonly syncsInBackground?: boolean;
   /** Default: the metadata group. */
   readonly groupId?: GroupId;
   /** Present if the group is a shard. */

@@ -17,6 +17,7 @@ import { type GroupRole, type NodeReplica, waitUntil } from '../../contract/node
 import { outcomesIn, type ReplicaMessage } from '../../contract/replica-message.js';
 import { Turns } from '../../shared/batcher.js';
 import { runOffline } from '../../shared/data-folder.js';
+import { Barriers } from './background-sync.js';
 import { handOverLeadership } from './hand-over.js';
 import { LogClock } from './log-clock.js';
 import { RaftDriver } from './raft-driver.js';
@@ -48,6 +49,7 @@ export class RaftReplica implements NodeReplica {
   readonly shares: NodeShares;
   private readonly turns: Turns;
   private readonly driver: RaftDriver;
+  private readonly barriers = new Barriers((command, answer) => this.engine.write(command, answer));
   private forgetting: Promise<void> = Promise.resolve();
 
   private constructor(
@@ -230,6 +232,7 @@ export class RaftReplica implements NodeReplica {
 
   stop(): void {
     this.driver.stop();
+    this.barriers.stop();
   }
 
   async close(): Promise<void> {
@@ -287,6 +290,7 @@ export class RaftReplica implements NodeReplica {
           this.engine.restored(metadata);
         },
         turns: this.turns,
+        barriers: settings.syncsInBackground ? this.barriers : undefined,
       },
       settings.snapshotLogBytes,
     );

@@ -10,6 +10,7 @@ import type { Loss } from '../../../wal/loss.js';
 import { SnapshotFiles } from '../../../wal/snapshots/snapshot-files.js';
 import type { Host } from '../../contract/host.js';
 import { loadSnapshot, ownStorage, WrongEngineError } from '../../shared/data-folder.js';
+import { isBarrier } from './background-sync.js';
 import type { RaftReplicaSettings } from './raft-parts.js';
 
 export interface RecoveredMachine {
@@ -30,7 +31,7 @@ export interface RecoveredMachine {
 export async function recoverMachine(
   settings: RaftReplicaSettings,
   host: Host,
-  storage: GroupStorage = ownStorage(settings, host),
+  storage: GroupStorage = ownStorage(settings, host, settings.syncsInBackground ? isBarrier : undefined),
 ): Promise<RecoveredMachine> {
   try {
     return await recover(settings, host, storage);

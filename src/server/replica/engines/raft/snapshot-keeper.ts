@@ -21,11 +21,12 @@ import type { Store } from '../../../store/store.js';
 import { DamagedSnapshotError, isOutOfRoom } from '../../../wal/errors.js';
 import type { GroupLog } from '../../../wal/group-log.js';
 import type { SnapshotFiles } from '../../../wal/snapshots/snapshot-files.js';
-import { snapshotFailed, snapshotIsBusy } from '../../contract/error-replies.js';
+import { snapshotFailed, snapshotIsBusy, snapshotNotSafe } from '../../contract/error-replies.js';
 import type { Host } from '../../contract/host.js';
 import { waitUntil } from '../../contract/node-replica.js';
 import type { Turns } from '../../shared/batcher.js';
 import { inSlices } from '../../shared/data-folder.js';
+import type { Barriers } from './background-sync.js';
 import type { SharedMachine } from './shared-machine.js';
 
 const ROOM_RETRY_MS = 1000;
@@ -47,6 +48,8 @@ export interface SnapshotKeeperParts {
   /** The machine was replaced; answer the requests that waited for this. */
   restored(metadata: SnapshotMetadata): void;
   readonly turns: Pick<Turns, 'wake'>;
+  /** Present if the log is synced in the background. */
+  readonly barriers?: Pick<Barriers, 'commit'> | undefined;
 }
 
 export class SnapshotKeeper {
@@ -55,10 +58,12 @@ export class SnapshotKeeper {
   private busyMsAtSnapshot = 0;
   /** The size of the newest snapshot that was written or received. */
   lastSnapshotBytes = 0;
-  private writing = false;
+  isWriting = false;
   private installing = false;
   private replacing = false;
   private installation: Promise<void> = Promise.resolve();
+  /** Why the last snapshot was thrown away, if its barrier was not committed. */
+  private refusal: ErrorReply | null = null;
   private loggedDamage: DamagedSnapshotError | null = null;
   /** Durable, but the log is kept for a while, for followers that are only slightly behind. */
   private uncompacted: SnapshotMetadata | null = null;
@@ -122,13 +127,14 @@ export class SnapshotKeeper {
     await waitUntil(isReady, READY_MS_MAX, host);
     if (!this.mayWrite) return snapshotIsBusy();
     if (core.snapshotIndex >= store.lastApplied) this.uncompacted = files.latest();
-    else if (!(await this.write())) return snapshotFailed();
+    else if (!(await this.write()))
+      return this.refusal === null ? snapshotFailed() : snapshotNotSafe(this.refusal);
     this.compact();
     return { index: core.snapshotIndex, logBytesBefore, logBytesAfter: wal.bytes };
   }
 
   private get mayWrite(): boolean {
-    return this.parts.machine.isWhole && !this.writing && !this.installing;
+    return this.parts.machine.isWhole && !this.isWriting && !this.installing;
   }
 
   /** Grows with the machine, so a large one is not rewritten after little new log. */
@@ -136,11 +142,11 @@ export class SnapshotKeeper {
     return Math.max(this.snapshotLogBytes, this.lastSnapshotBytes);
   }
 
-  /** Returns false if the disk was full or no snapshot was needed. */
+  /** Returns false if the disk was full, the barrier was not committed, or no snapshot was needed. */
   private async write(): Promise<boolean> {
     const { core, store, files, host } = this.parts;
     invariant(this.mayWrite, 'a snapshot begins during another one, or within an entry');
-    this.writing = true;
+    this.isWriting = true;
     this.bytesSinceSnapshot = 0;
     this.busyMsAtSnapshot = this.busyMs;
     const metadata = core.snapshotMetadataAt(store.lastApplied);
@@ -148,13 +154,13 @@ export class SnapshotKeeper {
     const chunks = inSlices(store.snapshot('borrowed'), host, (chunkBytes) => {
       bytes += chunkBytes;
     });
-    const written = await files.write(metadata, chunks).catch((error: unknown) => {
+    const written = await files.write(metadata, chunks, this.becomesSafe()).catch((error: unknown) => {
       if (!isOutOfRoom(error)) throw error;
       // Only the snapshot fails; the log is kept and no data is lost.
       host.log.warn({}, 'disk full: could not take a snapshot');
       return false;
     });
-    this.writing = false;
+    this.isWriting = false;
     if (!written) return false;
     this.lastSnapshotBytes = bytes;
     this.uncompacted = metadata;
@@ -162,6 +168,21 @@ export class SnapshotKeeper {
     host.record({ type: 'snapshotTaken', term: core.term, index: metadata.index, bytes });
     host.log.info({ index: metadata.index, bytes }, 'took a snapshot');
     return true;
+  }
+
+  /** Whether the entries that are applied now will survive a power failure; undefined if that is certain already. */
+  private becomesSafe(): Promise<boolean> | undefined {
+    const { barriers, host } = this.parts;
+    this.refusal = null;
+    return barriers?.commit().then((refusal) => {
+      this.refusal = refusal;
+      if (refusal !== null)
+        host.log.warn(
+          { reason: refusal.message },
+          'could not take a snapshot: no majority has synced its log',
+        );
+      return refusal === null;
+    });
   }
 
   /** The machine in memory is intact, so a new snapshot for followers is written from it. */

@@ -16,10 +16,8 @@ class LazilySyncedFile extends ForwardingFile {
   override writeDurably(data: Uint8Array, position: number, done: Done): void {
     const isBatch = position >= BATCHES_START;
     if (isBatch) this.batches += 1;
-    // The caller reuses its buffer.
-    const copy = new Uint8Array(data);
-    if (isBatch && this.batches % BATCHES_PER_SYNC !== 0) this.file.write(copy, position, done);
-    else this.file.writeDurably(copy, position, done);
+    if (isBatch && this.batches % BATCHES_PER_SYNC !== 0) this.file.write(data, position, done);
+    else this.file.writeDurably(data, position, done);
   }
 
   override async close(): Promise<void> {

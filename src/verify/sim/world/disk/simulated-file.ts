@@ -88,7 +88,8 @@ export class SimulatedFile implements DiskFile {
     this.assertOpen();
     const needsSpace = position + data.length > this.inode.current.length;
     if (needsSpace && this.ports.hasFault?.('full')) throw diskError('full');
-    if (this.ports.isAlive()) this.inode.write({ position, data: data.slice() });
+    // The caller reuses its buffer, and `slice` would not copy a `Buffer`.
+    if (this.ports.isAlive()) this.inode.write({ position, data: new Uint8Array(data) });
   }
 
   async sync(): Promise<void> {
