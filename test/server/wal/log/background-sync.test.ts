@@ -122,6 +122,18 @@ test.each([true, false])(
   },
 );
 
+test('the power may fail at any step from one segment to the next', async () => {
+  for (let steps = 0, isFinished = false; !isFinished; steps += 1) {
+    const disk = new SimulatedDisk();
+    const { append, wal } = await open(disk);
+    await append(3);
+    disk.stepsLeft = steps;
+    const begun = new Promise<boolean>((done) => wal.beginSegment(() => done(true)));
+    isFinished = (await Promise.race([begun, disk.powerIsOut])) === true;
+    expect(isFinished ? [3] : [1, 3]).toContain(await entriesAfter(disk.afterPowerLoss(NOTHING_IS_KEPT)));
+  }
+});
+
 test('without a restart of the machine, a damaged batch is a loss although it was not synced', async () => {
   const disk = new SimulatedDisk();
   await (await open(disk)).append(6);
