@@ -46,6 +46,7 @@ it('parses every field with its type', async () => {
     votersOutgoing: [],
     recovering: null,
     uncommittedBytes: 120,
+    usesLeases: false,
     digest: '9f86d0',
     firstLogIndex: 11,
     termRuns: [

@@ -190,6 +190,7 @@ describe('a plan file', () => {
     { workload: 'all' },
     { workload: 'cache' },
     { workload: 'order' },
+    { leaseReads: true },
     { sharding: { shards: 4, replicas: 2 } },
   ])('has the newest version, and keeps lasting faults and %j', (choices) => {
     const lasting = { delayMs: 350, diskMs: 0 };
@@ -240,4 +241,13 @@ it.each<[NodeJS.ProcessEnv, boolean]>([
   [{ LC_ALL: '', LC_CTYPE: 'de_DE.utf8' }, true],
 ])('%j: the terminal supports Unicode: %s', (environment, expected) => {
   expect(hasUnicode(environment)).toBe(expected);
+});
+
+it('gives a plan read leases only on request, and only where there are any', () => {
+  const request = parsePlanFlags({ 'lease-reads': true });
+  expect(planOf(1, request).leaseMs).toBeGreaterThan(0);
+  expect(flagWords(request)).toBe(' --lease-reads');
+  expect(planOf(1, parsePlanFlags({})).leaseMs).toBeUndefined();
+  for (const flags of [{ engine: 'paxos' }, { shards: 4 }, { bug: 'former-replica-reads' }] as const)
+    expect(() => parsePlanFlags({ ...flags, 'lease-reads': true })).toThrow('Only Raft without shards');
 });
