@@ -20,6 +20,7 @@ export interface RaftParts {
   readonly clock: LogClock;
   /** Infinity if the data may take any amount of memory. */
   readonly dataBytesMax: number;
+  readonly syncsInBackground?: boolean | undefined;
   /** Present if the group is a shard. */
   readonly shard?: ScriptShard | undefined;
   readonly host: Pick<

@@ -87,6 +87,7 @@ export class RaftReplica implements NodeReplica {
         clock,
         dataBytesMax,
         shard: settings.shard,
+        syncsInBackground: settings.syncsInBackground,
         host,
         shares,
         turns,

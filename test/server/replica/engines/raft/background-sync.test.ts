@@ -122,6 +122,28 @@ test('a write that a new leader has discarded does not come back', async () => {
   expect(await failPower(cluster, 'n1', 'n2')).toEqual([[], [], []]);
 });
 
+test('a steady writer causes no messages that only announce a commit, and followers learn of its last write within two ticks', async () => {
+  const cluster = await started();
+  const rounds = new Set<number>();
+  cluster.isLost = (message) => {
+    if (
+      message.type === 'raft' &&
+      message.message.type === 'appendEntries' &&
+      message.message.entries.length === 0
+    )
+      rounds.add(cluster.node('n1').clock.nowMs());
+    return false;
+  };
+  for (let count = 0; count < 50; count += 1) {
+    await cluster.pass(5);
+    await cluster.ask('n1', 'RPUSH log a');
+  }
+  // The writes take about 30 ticks, and every third tick has a heartbeat.
+  expect(rounds.size).toBeLessThanOrEqual(11);
+  await cluster.pass(21);
+  expect(cluster.lists().map(({ length }) => length)).toEqual([50, 50, 50]);
+});
+
 test('the commands of locks are barriers, with any number of arguments, and others are not', () => {
   const isIn = (text: string) =>
     isBarrier(new LogEntry(1, 1, EntryKind.Command, encodeCommand(single(text), 1)));

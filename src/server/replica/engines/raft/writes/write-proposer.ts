@@ -64,6 +64,8 @@ export class WriteProposer {
   private readonly queued: WriteBatch[] = [];
   /** Where the newest batch ends. */
   private proposedIndex: LogIndex = 0;
+  /** Where it ended at the last tick. */
+  private tickedIndex: LogIndex = 0;
   private readonly memory: MemoryGate;
   private readonly scripts: ScriptedWrites;
   private readonly reordering: ReorderBuffer;
@@ -184,7 +186,10 @@ export class WriteProposer {
   }
 
   tick(): void {
-    this.commitIsDue();
+    // A client that waits for no disk writes again soon, and its entries carry the commit. A message in between would delay its reads.
+    const isWriting = this.parts.syncsInBackground === true && this.proposedIndex > this.tickedIndex;
+    this.tickedIndex = this.proposedIndex;
+    if (!isWriting) this.commitIsDue();
     this.scripts.tick();
     if (this.leads(this.core.term)) this.reordering.tick(timeoutClockMs(this.parts.host));
     else this.reordering.release();
