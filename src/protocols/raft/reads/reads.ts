@@ -144,6 +144,11 @@ function takeRead(state: RaftState, request: ReadRequest): void {
   const earlier = [...reads.rounds.splice(0).flatMap(({ requests }) => requests), ...reads.waiting.splice(0)];
   for (const each of [...earlier, request]) answer(state, each, state.commitIndex);
   reads.leasedCount += 1;
+  // A round would have told the follower of the commit that it has to apply first.
+  const follower = request.forwardedBy === null ? undefined : state.progress.get(request.forwardedBy);
+  if (follower === undefined || follower.announcedCommit >= state.commitIndex) return;
+  follower.heartbeatDue = true;
+  state.sendsDue = true;
 }
 
 function answer(state: RaftState, request: ReadRequest, index: LogIndex): void {

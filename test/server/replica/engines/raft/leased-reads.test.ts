@@ -61,3 +61,14 @@ it('a read does not overtake an earlier one', async () => {
   engine.read(single('GET k'), 'linearizable', () => {});
   expect(readAtOnce('GET k')).toBeUndefined();
 });
+
+it('a read on a follower does not wait for a tick to learn of the last commit', async () => {
+  const { cluster } = await leased();
+  const { clock } = cluster.node('n2');
+  for (let value = 0; value < 10; value += 1) {
+    await cluster.ask('n1', `SET k ${value}`);
+    const startedMs = clock.nowMs();
+    expect(await cluster.ask('n2', 'GET k')).toEqual([String(value)]);
+    expect(clock.nowMs() - startedMs).toBeLessThan(2);
+  }
+});
