@@ -39,7 +39,7 @@ const SEPARATE: readonly string[] = [...DAMAGES, 'members'];
 /** The share of the runs under Raft that end with lasting faults. */
 const LASTING_RUNS = 0.25;
 
-/** The share of the runs with read leases that get faults of their own. */
+/** The chance of each pattern of faults in a run with read leases that has none yet. */
 const LEASE_FAULT_RUNS = 0.3;
 /** A leader without a majority steps down within this many of the shortest election timeouts. */
 const CUT_TIMEOUTS = 4;
@@ -82,28 +82,53 @@ export function drawFaults(
   ]);
 }
 
-/**
- * Adds the faults that put a read lease to the test, which other faults rarely do by chance. The leader is cut off, and a moment
- * later all nodes but one restart. If that one is the leader, no process remembers a promise behind its lease.
- */
+/** Adds the faults that put a read lease to the test, which other faults rarely do by chance. */
 export function withLeaseFaults(
   random: Random,
   plan: Plan,
   allowed: PlanChoices['faults'],
 ): readonly PlannedFault[] {
   const { durationMs, faults, nodes } = plan;
-  const areAllowed = ['partition', 'crash'].every((name) => allowed?.includes(name) ?? true);
-  if (!areAllowed || nodes.length < 3 || !random.chance(LEASE_FAULT_RUNS)) return faults;
+  const draw = [forgottenPromises, lateTimeoutNow].find(() => random.chance(LEASE_FAULT_RUNS));
+  if (draw === undefined || nodes.length < 3) return faults;
   const timeoutMs = plan.electionTimeoutTicks * plan.tickMs;
   const cutMs = CUT_TIMEOUTS * timeoutMs;
   const added: PlannedFault[] = [];
-  for (let atMs = CALM_AT_START_MS + cutMs; atMs + cutMs < durationMs; atMs += random.between(2, 4) * cutMs) {
-    const crashMs = atMs + random.between(0, timeoutMs / 4);
-    const target = random.sample(nodes, nodes.length - 1);
-    added.push({ name: 'partition', atMs, untilMs: atMs + cutMs, target: 'leader', amount: 0 });
-    added.push({ name: 'crash', atMs: crashMs, untilMs: crashMs + 1, target, amount: 0 });
-  }
-  return inOrder([...faults, ...added]);
+  for (let atMs = CALM_AT_START_MS + cutMs; atMs + cutMs < durationMs; atMs += random.between(2, 4) * cutMs)
+    added.push(...draw(random, nodes, atMs, timeoutMs));
+  return added.every(({ name }) => allowed?.includes(name) ?? true) ? inOrder([...faults, ...added]) : faults;
+}
+
+/** The leader is cut off, and a moment later all nodes but one restart. If that one is the leader, no process remembers a promise. */
+function forgottenPromises(
+  random: Random,
+  nodes: Plan['nodes'],
+  atMs: number,
+  timeoutMs: number,
+): PlannedFault[] {
+  const crashMs = atMs + random.between(0, timeoutMs / 4);
+  const target = random.sample(nodes, nodes.length - 1);
+  return [
+    { name: 'partition', atMs, untilMs: atMs + CUT_TIMEOUTS * timeoutMs, target: 'leader', amount: 0 },
+    { name: 'crash', atMs: crashMs, untilMs: crashMs + 1, target, amount: 0 },
+  ];
+}
+
+/** The messages to a successor are held until the leader has given up the transfer. From then on, those to the leader are. */
+function lateTimeoutNow(
+  random: Random,
+  nodes: Plan['nodes'],
+  atMs: number,
+  timeoutMs: number,
+): PlannedFault[] {
+  const successor = random.pick(nodes);
+  const arrivalMs = atMs + random.between(1.2, 2) * timeoutMs;
+  const held = { name: 'clogged-link', amount: 1 };
+  return [
+    { name: 'transfer', atMs, untilMs: atMs, target: 'leader', amount: nodes.indexOf(successor) },
+    { ...held, atMs, untilMs: arrivalMs, target: [successor] },
+    { ...held, atMs: arrivalMs - 1, untilMs: atMs + CUT_TIMEOUTS * timeoutMs, target: 'leader' },
+  ];
 }
 
 /** `allowed`: the kinds of faults that the user chose. */
