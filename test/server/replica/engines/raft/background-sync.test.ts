@@ -91,14 +91,11 @@ test('a snapshot is possible when the memory is full', async () => {
 
 test('a fencing token is not given out again, although the clock has gone back', async () => {
   const cluster = await started();
-  const acquire = () => cluster.call<unknown>('n2', (_, done) => cluster.acquire('n2', 'lock', done));
-  const token = await acquire();
+  const acquire = (owner: string) =>
+    cluster.call<unknown>('n2', (_, done) => cluster.acquire('n2', owner, done));
+  const token = await acquire('first');
   await failPower(cluster);
-  const { locks } = cluster.node('n2').raft!.engine;
-  expect(
-    await cluster.call('n2', (_, done) => locks.run({ type: 'break', name: 'lock', token: null }, done)),
-  ).toBe(token);
-  expect(await acquire()).toBeGreaterThan(token as number);
+  expect(await acquire('second')).toBeGreaterThan(token as number);
 });
 
 test('a change of the members is kept', async () => {

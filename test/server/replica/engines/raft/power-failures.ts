@@ -57,9 +57,11 @@ export class BackgroundCluster extends VirtualCluster {
     });
   }
 
-  acquire(id: string, name: string, answer: (reply: unknown) => void): void {
-    const request = { type: 'acquire', name, owner: name, ttlMs: 60_000, value: '', waitMs: null } as const;
-    this.node(id).raft?.engine.locks.run(request, answer);
+  /** Takes the lock from its holder. There is only one, because each group of locks counts its own tokens. */
+  acquire(id: string, owner: string, answer: (reply: unknown) => void): void {
+    const request = { type: 'acquire', name: 'lock', owner, ttlMs: 60_000, value: '', waitMs: null } as const;
+    const locks = this.node(id).raft?.engine.locks;
+    locks?.run({ type: 'break', name: 'lock', token: null }, () => locks.run(request, answer));
   }
 
   protected override recorded(_node: string, event: ReplicaEvent): void {
@@ -103,14 +105,16 @@ export async function failPower(seed: number): Promise<{ lossy: number; nearSnap
         expect(acknowledged[Number(length) - 1] ?? item, 'one place was given to two items').toBe(item);
         acknowledged[Number(length) - 1] = item;
       });
-      // A name keeps its group, and each group counts its own tokens.
-      if (random.chance(0.03))
-        cluster.acquire(id, 'lock', (token) => {
+      if (random.chance(0.03)) {
+        // The answers to calls that overlap may arrive in any order.
+        const highest = Math.max(...tokens);
+        cluster.acquire(id, item, (token) => {
           if (typeof token !== 'number') return;
-          expect(token, 'a fencing token went back').toBeGreaterThanOrEqual(Math.max(...tokens));
+          expect(token, 'a fencing token went back').toBeGreaterThan(highest);
+          expect(tokens, 'a fencing token was given out twice').not.toContain(token);
           tokens.add(token);
-          raft!.engine.locks.run({ type: 'release', name: 'lock', owner: 'lock' }, () => {});
         });
+      }
       if (random.chance(0.06)) disturb(cluster, random);
       await cluster.pass(random.pick([0.3, 1, 1, 3, 3, 30]));
     }
