@@ -2,6 +2,7 @@
 import type { ShardId } from '../../contracts/shards/slots.js';
 import type { NodePresence } from '../../contracts/trace/command/command-trace.js';
 import type { ClusterEvent } from '../../contracts/trace/events.js';
+import type { MissedCommands, SeenCommand } from '../../contracts/trace/seen-commands.js';
 import type { PlacedStep } from '../../contracts/trace/steps.js';
 import type { Inspection, Observation, RegisterInspection } from './observation.js';
 
@@ -63,6 +64,14 @@ export interface FollowedEvents extends EventScope {
   /** Chooses the past events to report; by default all. */
   readonly accepts?: (event: ClusterEvent) => boolean;
   readonly onEvent: (event: ClusterEvent) => void;
+}
+
+export interface FollowedCommands {
+  /** For each node. It counts the others as missed, except for errors and slow commands. Default: no limit. */
+  readonly perSecondMax?: number;
+  readonly onSeen: (seen: SeenCommand | MissedCommands) => void;
+  /** Gets a sentence when a node can no longer be followed, or can again. */
+  readonly onNotice: (text: string) => void;
 }
 
 export interface EventStream {
