@@ -68,6 +68,7 @@ const LAYERS = {
   },
   ui: {
     terminal: NODE,
+    values: nodeWith('@msgpack/msgpack'),
     ring: NODE,
     cli: nodeWith('@oclif/core', 'dotenv', 'jsonc-parser', 'valibot', 'xmlbuilder', 'yaml'),
     repl: NODE,

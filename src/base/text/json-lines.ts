@@ -9,7 +9,7 @@ import { toPrintable, visible } from './printable.js';
 import { type Line, printedLines, type Span } from './span.js';
 
 /** Deeper levels are indented no further, or the output would grow with the square of the value. */
-const INDENTED_LEVELS_MAX = 40;
+export const INDENTED_LEVELS_MAX = 40;
 
 /** The lines are safe to print. Null unless the value is a JSON object or array. */
 export function jsonLines(value: BinaryString): readonly Line[] | null {

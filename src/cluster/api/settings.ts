@@ -12,7 +12,7 @@ export type Switch = (typeof SWITCH_VALUES)[number];
 
 /** The settings that apply only on a terminal, with their descriptions. */
 export const SWITCHES = {
-  pretty: 'whether JSON is indented and coloured',
+  pretty: 'whether values are decoded, and JSON is indented',
   pager: 'whether long REPL answers go to $PAGER',
   'confirm-flush': 'whether FLUSHALL and FLUSHDB ask first',
 } as const;

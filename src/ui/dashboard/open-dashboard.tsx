@@ -23,7 +23,7 @@ export interface DashboardOptions {
   readonly caption?: (store: DashboardStore) => Caption;
   /** Records the source and then replays it; omitted for a live cluster. */
   readonly replay?: Replay;
-  /** Whether JSON is indented and coloured; it is if omitted. */
+  /** Whether values are decoded, indented and coloured; they are if omitted. */
   readonly isPretty?: boolean | undefined;
   /** The view to start with; the overview if omitted. */
   readonly view?: View;

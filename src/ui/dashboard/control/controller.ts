@@ -26,7 +26,7 @@ export interface ControllerParts {
   readonly commandLine: CommandLine | null;
   /** Null or omitted: the dashboard shows a live cluster. */
   readonly replay?: Replay | null;
-  /** Whether JSON is indented and coloured; it is if omitted. */
+  /** Whether values are decoded, indented and coloured; they are if omitted. */
   readonly isPretty?: boolean | undefined;
   /** The view to start with; the overview if omitted. */
   readonly view?: View;

@@ -128,6 +128,7 @@ export class LineRunner {
   }
 
   private async timed(run: Run, request: Request): Promise<void> {
+    await run.loadFormats();
     const startedMs = performance.now();
     await run.finish(this.carryOut(run, request));
     const isTimed = request.kind === 'verb' || request.kind === 'redis';

@@ -3,7 +3,6 @@
 import { UserError } from '../../../base/errors/user-error.js';
 import type { BinaryString } from '../../../base/resp/reply.js';
 import { InterruptedError, type Interruption, interruptionOf } from '../../../base/system/interruption.js';
-import { prettyValue } from '../../../base/text/json-lines.js';
 import { type Paint, painter } from '../../../base/text/paint.js';
 import { type FormatValue, formatJson } from '../../../base/text/printable.js';
 import type { Backend } from '../../../cluster/api/backend.js';
@@ -68,7 +67,7 @@ export class Run implements CommandContext {
   readonly endsValues = true;
   readonly ownsTerminal = false;
   readonly progressStream: NodeJS.WriteStream | null;
-  readonly formatValue: FormatValue | undefined;
+  formatValue: FormatValue | undefined;
   /** Called before a question, and before work that may last until Ctrl-C. */
   onLongWork: () => void = () => {};
   /** The user has agreed to what this line deletes. */
@@ -85,8 +84,13 @@ export class Run implements CommandContext {
     this.showsValues = scene.isShown && scene.mode !== 'raw';
     this.showsTables = this.showsValues && scene.mode !== 'json' && !scene.isScript;
     this.progressStream = scene.mode === 'json' ? null : scene.progressStream;
-    this.formatValue =
-      this.showsTables && scene.isPretty ? (value) => prettyValue(value, this.paint) : undefined;
+  }
+
+  /** Sets `formatValue`. Pipes and scripts never load the decoders. */
+  async loadFormats(): Promise<void> {
+    if (!this.showsTables || !this.scene.isPretty) return;
+    const { readableFormat } = await import('../../values/readable-lines.js');
+    this.formatValue = readableFormat(this.paint);
   }
 
   get lendTerminal(): LendTerminal | undefined {

@@ -2,10 +2,12 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, expect, test, vi } from 'vitest';
+import { quoteBytes } from '../../../../src/base/text/printable.js';
 import { Capture } from '../../../../src/ui/repl/session/capture.js';
 import type { UserTerminal } from '../../../../src/ui/repl/session/run.js';
 import { eventually } from '../../../eventually.js';
 import { temporaryFolder } from '../../../temporary-folder.js';
+import { WRITTEN } from '../../values/written.js';
 import { openTestSession } from '../open-test-session.js';
 
 afterEach(() => void vi.unstubAllEnvs());
@@ -36,6 +38,20 @@ test('JSON is indented in strings, lists and tables, but not in raw mode or scri
   expect(await ask('get h')).toBe('FIELD  VALUE\nf      [\n         1\n       ]\n');
   await ask('.mode raw');
   expect(await ask('get a')).toBe('[1.0]\n');
+});
+
+test('values are decoded, but not with pretty off or in scripts', async () => {
+  const { ask } = await open();
+  const script = await openTestSession({ isScript: true });
+  const stored = quoteBytes(WRITTEN['django-redis zlib']);
+  for (const line of ['.pretty on', `SET a ${stored}`, `HSET h f ${stored}`])
+    await Promise.all([ask(line), script.ask(line)]);
+  for (const line of ['get a', 'GET a', 'exec GET a', 'get h', 'HGETALL h']) {
+    expect(await ask(line)).toMatch(/\(zlib, pickle\) \{\n +"user": "Zoë",/);
+    expect(await script.ask(line)).toContain(stored);
+  }
+  await ask('.pretty off');
+  expect(await ask('GET a')).toBe(`${stored}\n`);
 });
 
 test.each(['SET a {"b": "it\'s"} EX 99', 'put a "{"b": 1}"', 'put a "b"c'])(

@@ -97,6 +97,14 @@ const BROWSING: readonly Binding[] = [
     run: ({ keys }, key) => keys?.act(key === 'c' ? 'copyName' : 'copyValue'),
   },
   {
+    keys: ['u'],
+    label: 'u',
+    hint: null,
+    group: 'keys',
+    help: 'show values undecoded, as they are stored, or decoded again',
+    run: ({ keys }) => keys?.togglePretty(),
+  },
+  {
     keys: ['r'],
     label: 'r',
     hint: null,

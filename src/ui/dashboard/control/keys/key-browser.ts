@@ -40,8 +40,8 @@ export class KeyBrowser {
   tree: KeyTree;
   details: ShownDetails;
   preview: Opened | null = null;
-  /** Whether JSON is indented and coloured. */
-  readonly isPretty: boolean;
+  /** Whether values are decoded, indented and coloured. */
+  isPretty: boolean;
   readonly actions: KeyActions;
   private readonly redraw: () => void;
   private readonly stack: Opened[] = [];
@@ -117,8 +117,8 @@ export class KeyBrowser {
     const columns = (): number => this.place?.columns ?? 1;
     const read =
       element === undefined
-        ? valuePages(this.sender(), entry, columns, this.isPretty)
-        : elementPages(element, columns, this.isPretty);
+        ? valuePages(this.sender(), entry, columns, () => this.isPretty)
+        : elementPages(element, columns, () => this.isPretty);
     this.stop();
     this.stack.push({ key: entry, isElement: element !== undefined, pager: new Pager(read, this.changed) });
     this.resume();
@@ -143,6 +143,14 @@ export class KeyBrowser {
   back(): void {
     if (this.opened === undefined && this.filter !== '') this.setFilter('');
     else this.close();
+  }
+
+  togglePretty(): void {
+    this.isPretty = !this.isPretty;
+    this.stop();
+    // The rows of a collection are the same in both forms, but lines of text are not.
+    if (!this.canOpen) this.opened?.pager.turnTo(0, 0);
+    this.resume();
   }
 
   refresh(): void {
@@ -210,7 +218,12 @@ export class KeyBrowser {
     const { place } = this;
     if (key === undefined || place === null || place.previewColumns === 0) return;
     const pager = new Pager(
-      valuePages(this.sender(), key, () => place.previewColumns, this.isPretty),
+      valuePages(
+        this.sender(),
+        key,
+        () => place.previewColumns,
+        () => this.isPretty,
+      ),
       this.redraw,
     );
     this.preview = { key, isElement: false, pager };

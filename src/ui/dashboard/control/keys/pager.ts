@@ -77,7 +77,7 @@ export class Pager {
     this.onChange();
   }
 
-  private turnTo(number: number, selected: number): void {
+  turnTo(number: number, selected: number): void {
     this.number = number;
     this.selected = selected;
     this.page = null;

@@ -1,14 +1,14 @@
-/** Shows any bytes as lines of text, a page at a time, and JSON indented on one page. */
+/** Shows any bytes as lines of text, a page at a time, and JSON or a decoded value indented on one page. */
 import type { BinaryString } from '../../../../base/resp/reply.js';
-import { jsonLines } from '../../../../base/text/json-lines.js';
 import { toReadable, visible } from '../../../../base/text/printable.js';
 import { type Line, plainText, type Span } from '../../../../base/text/span.js';
 import { fittingStart, textWidth, wrapText } from '../../../../base/text/text-width.js';
 import type { Element } from '../../../../contracts/archive/elements.js';
+import { readableWords } from '../../../values/readable-lines.js';
 import type { Page, PageReader } from './page.js';
 
 const PAGE_BYTES = 4096;
-/** JSON has to be read and indented as a whole, and no key is answered meanwhile. */
+/** A value has to be decoded and indented as a whole, and no key is answered meanwhile. */
 export const JSON_BYTES_MAX = 256 * 1024;
 /** How many bytes of a UTF-8 character can follow its first. */
 const CONTINUATION_BYTES_MAX = 3;
@@ -34,16 +34,17 @@ export async function textPage(
 }
 
 /** Each word of the element begins a line. */
-export function elementPages(element: Element, columns: () => number, isPretty: boolean): PageReader {
+export function elementPages(element: Element, columns: () => number, isPretty: () => boolean): PageReader {
   const text = element.join('\n');
-  const json = jsonPages(isPretty ? element : []);
+  const json = jsonPages(element);
   return async ({ number }) =>
-    json(columns()) ?? textPage(async (start, end) => text.slice(start, end), text.length, number, columns());
+    (isPretty() ? json(columns()) : null) ??
+    textPage(async (start, end) => text.slice(start, end), text.length, number, columns());
 }
 
-/** The page for a width, which is computed once. It is null if no word is JSON, or if they are too long. */
+/** The page for a width, which is computed once. It is null if no word is in a known format, or if they are too long. */
 export function jsonPages(words: readonly BinaryString[]): (columns: number) => Page | null {
-  const formatted = words.join('').length > JSON_BYTES_MAX ? [] : words.map(jsonLines);
+  const formatted = words.join('').length > JSON_BYTES_MAX ? [] : readableWords(words);
   if (formatted.every((lines) => lines === null)) return () => null;
   const whole = words.flatMap((word, at) => formatted[at] ?? textLines(word).map((text): Line => [{ text }]));
   let last: { readonly columns: number; readonly page: Page } | undefined;

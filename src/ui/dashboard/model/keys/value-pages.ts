@@ -16,7 +16,7 @@ export function valuePages(
   send: Send,
   key: BinaryString,
   columns: () => number,
-  isPretty = true,
+  isPretty = (): boolean => true,
 ): PageReader {
   let firstType: KeyDetails['type'] = 'none';
   let pageElements = PAGE_ELEMENTS_MAX;
@@ -58,13 +58,13 @@ function stringPages(
   send: Send,
   key: BinaryString,
   columns: () => number,
-  isPretty: boolean,
+  isPretty: () => boolean,
 ): (size: number, number: number) => Promise<Page> {
   let last = { value: '', json: jsonPages([]) };
   const read = async (start: number, end: number): Promise<BinaryString> =>
     replyText(await send(['GETRANGE', key, String(start), String(end - 1)]));
   return async (size, number) => {
-    if (!isPretty || size > JSON_BYTES_MAX) return textPage(read, size, number, columns());
+    if (!isPretty() || size > JSON_BYTES_MAX) return textPage(read, size, number, columns());
     const value = await read(0, JSON_BYTES_MAX);
     if (value !== last.value) last = { value, json: jsonPages([value]) };
     return (

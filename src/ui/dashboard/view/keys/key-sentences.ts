@@ -63,7 +63,8 @@ export function statusOf(browser: KeyBrowser, isFrozen: boolean): Span {
       reader.failure === null || reader.readMs === null ? 'Cannot read' : `As of ${timeOfDay(reader.readMs)}`;
     return { text: `${age}: ${failure}`, colour: 'yellow' };
   }
-  const status = notice ?? (opened === undefined ? treeStatus(browser) : valueStatus(opened.pager));
+  const status =
+    notice ?? (opened === undefined ? treeStatus(browser) : valueStatus(opened.pager, browser.isPretty));
   return (
     status ?? {
       text: isFrozen ? 'This view has no history. While frozen, it does not follow changes.' : '',
@@ -98,16 +99,13 @@ function treeStatus({ filter, tree }: KeyBrowser): Span | null {
     : { text: `Names as of ${timeOfDay(readMs)}; r scans again.`, dim: true };
 }
 
-function valueStatus({ number, page }: Pager): Span | null {
+function valueStatus({ number, page }: Pager, isPretty: boolean): Span | null {
   if (page === null) return { text: 'Reading...', colour: 'yellow' };
   const { details, rows } = page;
   if (details?.type === 'none') return { text: 'The key no longer exists.', colour: 'yellow' };
-  if (
-    number === 0 &&
-    details?.type === 'string' &&
-    details.size > JSON_BYTES_MAX &&
-    /^[[{]/.test(rows[0]?.[0] ?? '')
-  )
-    return { text: `JSON is indented up to ${sizeText(JSON_BYTES_MAX)}.`, dim: true };
+  if (isPretty && number === 0 && details?.type === 'string' && details.size > JSON_BYTES_MAX)
+    return { text: `Values are decoded and JSON is indented up to ${sizeText(JSON_BYTES_MAX)}.`, dim: true };
+  if (rows.length > 0 && !isPretty) return { text: 'Shown as stored; u decodes.', dim: true };
+  if (page.lines !== undefined) return { text: 'u shows the value as it is stored.', dim: true };
   return rows.length === 0 ? { text: 'Nothing on this page.' } : null;
 }

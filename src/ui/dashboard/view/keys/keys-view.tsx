@@ -57,7 +57,10 @@ export function KeysView({
           treeTitle(browser, state.opened !== null, treeWidth),
           ...treeLines(browser, state, { rows, width: treeWidth }, glyphs),
         ]
-      : [valueTitle(opened, width), ...valueLines(opened.pager, { rows, width, isPreview: false }, glyphs)];
+      : [
+          valueTitle(opened, width),
+          ...valueLines(opened.pager, { rows, width, isPreview: false, isPretty: browser.isPretty }, glyphs),
+        ];
   const body =
     preview === null || previewColumns === 0
       ? main
@@ -75,12 +78,12 @@ export function KeysView({
 
 function previewLines(
   preview: Opened,
-  indentsCells: boolean,
+  isPretty: boolean,
   width: number,
   rows: number,
   glyphs: Glyphs,
 ): readonly Line[] {
-  const value = valueLines(preview.pager, { rows, width, isPreview: true, indentsCells }, glyphs);
+  const value = valueLines(preview.pager, { rows, width, isPreview: true, isPretty }, glyphs);
   const lines = [[{ text: '  ' }, ...valueTitle(preview, width - MARK_COLUMNS)], ...value];
   if (value.length > rows) lines[rows + 1] = [{ text: `  ${glyphs.ellipsis} Enter shows all`, dim: true }];
   return Array.from({ length: rows + 2 }, (_, row) => [

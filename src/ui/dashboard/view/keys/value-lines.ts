@@ -1,5 +1,4 @@
 /** A value: a collection as a table, a string as lines of text. */
-import { jsonLines } from '../../../../base/text/json-lines.js';
 import { quote } from '../../../../base/text/printable.js';
 import { BLANK, type Line, type Span } from '../../../../base/text/span.js';
 import { textWidth } from '../../../../base/text/text-width.js';
@@ -8,6 +7,7 @@ import type { Element } from '../../../../contracts/archive/elements.js';
 import type { Glyphs } from '../../../terminal/glyphs.js';
 import type { Pager } from '../../control/keys/pager.js';
 import { fittedNames, lineOf } from '../../model/keys/key-name.js';
+import { cellLines, decodedCell } from './readable-cells.js';
 import { MARK_COLUMNS, marked, tableLines } from './table.js';
 
 const TITLES = {
@@ -20,21 +20,19 @@ const TITLES = {
 } as const;
 /** More words of a stream's entry do not fit into a line. */
 const STREAM_WORDS_MAX = 100;
-/** Beside the tree, a longer element stays on its one line, since it would be indented for every frame. */
-const PREVIEW_JSON_BYTES_MAX = 16 * 1024;
 
 interface ValueLayout {
   readonly width: number;
   readonly rows: number;
   /** Beside the tree, no row is selected. */
   readonly isPreview: boolean;
-  /** Whether the JSON in a hash or list is indented in place. */
-  readonly indentsCells?: boolean;
+  /** Whether elements are decoded. Beside the tree, those of a hash or list are also indented in place. */
+  readonly isPretty?: boolean;
 }
 
 export function valueLines(
   pager: Pager,
-  { indentsCells = false, isPreview, rows, width }: ValueLayout,
+  { isPretty = false, isPreview, rows, width }: ValueLayout,
   glyphs: Glyphs,
 ): readonly Line[] {
   const type = pager.page?.details?.type ?? 'string';
@@ -45,7 +43,7 @@ export function valueLines(
     return [BLANK, ...lines.map((line, at) => marked(line, at === selected, glyphs))];
   }
   const [first, second]: readonly [string, string?] = TITLES[type];
-  const cells = screen.rows.map((row) => wordsOf(type, row).map((text): Span => ({ text })));
+  const cells = screen.rows.map((row) => wordsOf(type, row, isPretty).map((text): Span => ({ text })));
   const room = width - MARK_COLUMNS;
   const widest = Math.max(first.length, ...cells.map(([name]) => textWidth(name?.text ?? '')));
   const left = second === undefined ? room : Math.min(widest + 3, Math.floor(room / 2));
@@ -55,12 +53,17 @@ export function valueLines(
   ];
   const firsts = screen.rows.map(([name = '']) => name);
   const names = fittedNames(firsts, left - 1, glyphs.ellipsis);
-  const named = cells.map((row, at) => [{ text: names[at] ?? '' }, ...row.slice(1)]);
+  const named = cells.map((row, at) => [
+    { text: (isPretty ? decodedCell(firsts[at] ?? '') : null) ?? names[at] ?? '' },
+    ...row.slice(1),
+  ]);
   const table = tableLines(columns, named, selected, glyphs);
-  return indentsCells && second === 'VALUE' ? withJson(table, screen.rows, MARK_COLUMNS + left, rows) : table;
+  return isPretty && isPreview && second === 'VALUE'
+    ? withJson(table, screen.rows, MARK_COLUMNS + left, rows)
+    : table;
 }
 
-/** Replaces the last cell, which begins at `column`, where it is JSON. */
+/** Replaces the last cell, which begins at `column`, where it is in a known format. */
 function withJson(
   table: readonly Line[],
   elements: readonly Element[],
@@ -71,7 +74,7 @@ function withJson(
   for (const [at, line] of table.entries()) {
     if (lines.length > rows) break;
     const value = elements[at - 1]?.[1] ?? '';
-    const json = value.length > PREVIEW_JSON_BYTES_MAX ? null : jsonLines(value);
+    const json = cellLines(value);
     const [first = line.slice(-1), ...others] = json?.slice(0, rows) ?? [];
     lines.push(
       [...line.slice(0, -1), ...first],
@@ -81,9 +84,12 @@ function withJson(
   return lines;
 }
 
-function wordsOf(type: keyof typeof TITLES, row: Element): readonly string[] {
-  if (type !== 'stream') return row.map(lineOf);
-  const fields = grouped(row.slice(1, 1 + STREAM_WORDS_MAX), 2).map((pair) => pair.map(streamWord).join('='));
+function wordsOf(type: keyof typeof TITLES, row: Element, isPretty: boolean): readonly string[] {
+  const decoded = (word: string): string | null => (isPretty ? decodedCell(word) : null);
+  if (type !== 'stream') return row.map((word) => decoded(word) ?? lineOf(word));
+  const fields = grouped(row.slice(1, 1 + STREAM_WORDS_MAX), 2).map((pair) =>
+    pair.map((word) => decoded(word) ?? streamWord(word)).join('='),
+  );
   return [row[0] ?? '', fields.join('  ')];
 }
 

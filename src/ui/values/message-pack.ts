@@ -1,0 +1,66 @@
+/** Reads MessagePack. It has no signature, and many short runs of bytes are valid by chance, so a value must also look like data. */
+import { isUtf8 } from 'node:buffer';
+import { decode, ExtData } from '@msgpack/msgpack';
+import type { BinaryString } from '../../base/resp/reply.js';
+import { toBinary, toBytes, toText } from '../../base/text/binary-text.js';
+import { group, type Item, literal, NESTING_MAX } from './item.js';
+
+/** Longer values are hardly ever valid by chance. */
+const CONVINCING_BYTES = 64;
+/** A shorter value is a map with a name as its first key, or has a word in it. */
+const CONVINCING = /^[\x81-\x8f][\xa1-\xbf][\w$@]|^[\x81-\x9f].*[\xa3-\xbf][ -~]{3}/s;
+
+/** Throws unless the bytes are exactly one value, and unlikely to be anything else. */
+export function readMessagePack(value: BinaryString): Item {
+  if (toText(value) !== null || (value.length < CONVINCING_BYTES && !CONVINCING.test(value)))
+    throw new Error('The format is not certain.');
+  const bytes = toBytes(value);
+  checkLengths(bytes);
+  // The library makes an object of a map. With numbers in their place, keys keep their type and order.
+  const keys: unknown[] = [];
+  const decoded = decode(bytes, {
+    useBigInt64: true,
+    mapKeyConverter: (key) => keys.push(key) - 1,
+  });
+  const itemOf = (part: unknown, depth: number): Item => {
+    if (depth > NESTING_MAX) throw new Error('The value is too deep.');
+    const inner = (one: unknown): Item => itemOf(one, depth + 1);
+    if (typeof part === 'string') return toBinary(part);
+    if (part instanceof Uint8Array) return Buffer.from(part).toString('latin1');
+    if (typeof part !== 'object' || part === null) return literal(String(part));
+    if (part instanceof Date) return literal(part.toISOString());
+    if (part instanceof ExtData) return group('()', [inner(part.data)], `extension ${part.type}`);
+    if (Array.isArray(part)) return group('[]', part.map(inner));
+    const entries = Object.entries(part).map(([at, one]) => [inner(keys[Number(at)]), inner(one)] as const);
+    return { name: '', brackets: '{}', entries };
+  };
+  return itemOf(decoded, 0);
+}
+
+/** From the type 0xc4 on: the bytes that follow a type, apart from those that its length counts. */
+const FIXED_BYTES = [1, 2, 4, 2, 3, 5, 4, 8, 1, 2, 4, 8, 1, 2, 4, 8, 2, 3, 5, 9, 17, 1, 2, 4, 2, 4, 2, 4];
+
+/**
+ * The library allocates each array at its declared length, so that nested ones could take gigabytes, and it accepts strings that are not
+ * UTF-8. This throws for both.
+ */
+function checkLengths(bytes: Buffer): void {
+  let at = 0;
+  for (let missing = 1; missing > 0; missing--) {
+    const type = bytes.readUInt8(at++);
+    const fixed = FIXED_BYTES[type - 0xc4] ?? 0;
+    const isExtension = type >= 0xc7 && type <= 0xc9;
+    const hasLength = (type >= 0xc4 && type <= 0xc9) || (type >= 0xd9 && type <= 0xdf);
+    const short = type < 0x80 || type >= 0xc0 ? 0 : type & (type < 0xa0 ? 0x0f : 0x1f);
+    const length = hasLength ? bytes.readUIntBE(at, fixed - Number(isExtension)) : short;
+    at += fixed;
+    if (type >> 4 === 0x8 || type === 0xde || type === 0xdf) missing += 2 * length;
+    else if (type >> 4 === 0x9 || type === 0xdc || type === 0xdd) missing += length;
+    else {
+      const isString = type >> 5 === 0b101 || (type >= 0xd9 && type <= 0xdb);
+      if (isString && !isUtf8(bytes.subarray(at, at + length))) throw new Error('A string is not UTF-8.');
+      at += length;
+    }
+  }
+  if (at !== bytes.length) throw new Error('The length is wrong.');
+}

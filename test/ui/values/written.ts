@@ -1,0 +1,36 @@
+/**
+ * Values as real programs wrote them, in Base64: Django 3.2 with django-redis 5.2 and msgpack 1.0 on Python 3.11, and the cache store and
+ * queue of Laravel 8.83 on PHP 8.2.
+ */
+import type { BinaryString } from '../../../src/base/resp/reply.js';
+
+const BASE64 = {
+  'django cart':
+    'gASVCQEAAAAAAAB9lCiMBHVzZXKUjARab8OrlIwCaWSUjAR1dWlklIwEVVVJRJSTlCmBlH2UjANpbnSUihEFAAAAAAAAAAAAAAAAAACAAHNijAV0b3RhbJSMB2RlY2ltYWyUjAdEZWNpbWFslJOUjAUxOS45MJSFlFKUjARkZWJ0lIoGAAAAAAD/jANiaWeUigkBAAAAAAAAgACMA2RheZSMCGRhdGV0aW1llIwEZGF0ZZSTlEMEB+gFEZSFlFKUjAR0YWdzlI+UKIwDbmV3lJCMBHBhaXKURz/wAAAAAAAAToaUjARzZWVulIwLY29sbGVjdGlvbnOUjAtPcmRlcmVkRGljdJSTlClSlIwBYZSIc3Uu',
+  'django model':
+    'gASVegEAAAAAAACMFWRqYW5nby5kYi5tb2RlbHMuYmFzZZSMDm1vZGVsX3VucGlja2xllJOUjARhdXRolIwEVXNlcpSGlIWUUpR9lCiMBl9zdGF0ZZRoAIwKTW9kZWxTdGF0ZZSTlCmBlH2UjAxmaWVsZHNfY2FjaGWUfZRzYowCaWSUSweMCHBhc3N3b3JklIwAlIwKbGFzdF9sb2dpbpROjAxpc19zdXBlcnVzZXKUiYwIdXNlcm5hbWWUjANhZGGUjApmaXJzdF9uYW1llGgSjAlsYXN0X25hbWWUaBKMBWVtYWlslGgSjAhpc19zdGFmZpSJjAlpc19hY3RpdmWUiIwLZGF0ZV9qb2luZWSUjAhkYXRldGltZZSMCGRhdGV0aW1llJOUQwoH6AURCR4FAdTAlGgdjAh0aW1lem9uZZSTlGgdjAl0aW1lZGVsdGGUk5RLAEsASwCHlFKUhZRSlIaUUpSMD19kamFuZ29fdmVyc2lvbpSMBjMuMi4yNZR1Yi4=',
+  'django response':
+    'gASVMwEAAAAAAACMFGRqYW5nby5odHRwLnJlc3BvbnNllIwMSnNvblJlc3BvbnNllJOUKYGUfZQojAdoZWFkZXJzlGgAjA9SZXNwb25zZUhlYWRlcnOUk5QpgZR9lIwGX3N0b3JllH2UjAxjb250ZW50LXR5cGWUjAxDb250ZW50LVR5cGWUjBBhcHBsaWNhdGlvbi9qc29ulIaUc3NijAhfY2hhcnNldJROjBFfcmVzb3VyY2VfY2xvc2Vyc5RdlIwOX2hhbmRsZXJfY2xhc3OUTowHY29va2llc5SMDGh0dHAuY29va2llc5SMDFNpbXBsZUNvb2tpZZSTlCmBlIwGY2xvc2VklImMDl9yZWFzb25fcGhyYXNllE6MCl9jb250YWluZXKUXZRDDHsib2siOiB0cnVlfZRhdWIu',
+  'django-redis zlib':
+    'eJxrYJkaygABtVM0elhKi1OLpvSwROUfXj2lhzWzJDW3eErsFA1vRncHFogyv9Qelrz8ktQpPQolqYl48ZRSPQCJnh5d',
+  'django gzip json':
+    'H4sIAAAAAAAA/6tWKi1OLVKyUlCKyo8pNTBITVLSUVDKLEnNLQYKRhvqKBjpmeoo5JXm5MQCJfLyS1JBiktSExXwYaVaAF4/SdZZAAAA',
+  'django-redis zlib msgpack': 'eJxrXlJanFq0JCr/8OqlmSWpucWTGU87sDCAwYElefklqTcVSlIT8WIAn3MZDw==',
+  'django-redis protocol 2':
+    'gAJ9cQAoWAQAAAB1c2VycQFYBAAAAFpvw6txAlgFAAAAaXRlbXNxA11xBChLAUdABAAAAAAAAE5lWAQAAABub3RlcQVYIAAAAHRlYSB0ZWEgdGVhIHRlYSB0ZWEgdGVhIHRlYSB0ZWEgcQZ1Lg==',
+  'pickle loop': 'gASVCQAAAAAAAABdlChLAWgAZS4=',
+  msgpack: 'haJpZM+AAAAAAAAAAaJieYIJoXgCoXmiYXTX/xycOABmRyOdo3Jhd8QC/wCjZXh01QVhYg==',
+  'laravel collection':
+    'TzoyOToiSWxsdW1pbmF0ZVxTdXBwb3J0XENvbGxlY3Rpb24iOjI6e3M6ODoiACoAaXRlbXMiO2E6Mjp7aTowO086OToiQXBwXE9yZGVyIjozOntzOjI6ImlkIjtpOjc7czo5OiIAKgBzdGF0dXMiO0U6MTU6IkFwcFxTdGF0dXM6UGFpZCI7czoxNjoiAEFwcFxPcmRlcgB0b3RhbCI7ZDoxOS45O31pOjE7cjozO31zOjI4OiIAKgBlc2NhcGVXaGVuQ2FzdGluZ1RvU3RyaW5nIjtiOjA7fQ==',
+  'laravel session':
+    'czo2NDoiYTozOntzOjQ6Im5hbWUiO3M6NDoiWm/DqyI7aTo5O2Q6SU5GO2k6MjtpOjkyMjMzNzIwMzY4NTQ3NzU4MDc7fSI7',
+  'laravel job':
+    'eyJ1dWlkIjoiNjVjY2JjNjUtYWY1NS00NTVmLTg0MmItNTJiZmJiOTllOTIzIiwiZGlzcGxheU5hbWUiOiJBcHBcXFNlbmRNYWlsIiwiam9iIjoiSWxsdW1pbmF0ZVxcUXVldWVcXENhbGxRdWV1ZWRIYW5kbGVyQGNhbGwiLCJtYXhUcmllcyI6bnVsbCwibWF4RXhjZXB0aW9ucyI6bnVsbCwiZmFpbE9uVGltZW91dCI6ZmFsc2UsImJhY2tvZmYiOm51bGwsInRpbWVvdXQiOm51bGwsInJldHJ5VW50aWwiOm51bGwsImRhdGEiOnsiY29tbWFuZE5hbWUiOiJBcHBcXFNlbmRNYWlsIiwiY29tbWFuZCI6Ik86MTI6XCJBcHBcXFNlbmRNYWlsXCI6MTp7czoyOlwidG9cIjtzOjE1OlwiYWRhQGV4YW1wbGUuY29tXCI7fSJ9LCJpZCI6IndsbEh6bmxoVDAzRm81S0lBbGpWTnFvbE9ybDFHSUk3IiwiYXR0ZW1wdHMiOjB9',
+  'php references':
+    'YTo0OntzOjE6ImEiO2E6MTp7aTowO2k6MTt9czoxOiJiIjtSOjI7czoxOiJvIjtPOjk6IkFwcFxPcmRlciI6Mzp7czoyOiJpZCI7aTo3O3M6OToiACoAc3RhdHVzIjtFOjE1OiJBcHBcU3RhdHVzOlBhaWQiO3M6MTY6IgBBcHBcT3JkZXIAdG90YWwiO2Q6MTkuOTt9czoxOiJwIjtyOjQ7fQ==',
+  'php gzcompress': 'eJxLtDK0qi4GEkqJStaJVkZW1ZlWBtZJVobWmUDsZ11bCwCkqwmk',
+};
+
+export const WRITTEN = Object.fromEntries(
+  Object.entries(BASE64).map(([name, text]) => [name, atob(text)]),
+) as Readonly<Record<keyof typeof BASE64, BinaryString>>;
