@@ -45,6 +45,8 @@ Exits with code 1 if problems remain.`;
     this.print(formatFindings(findings, this.paint));
     const slowSyncs = await this.clusters.findSlowSyncs();
     this.remark(formatSlowSyncs(slowSyncs));
+    if (findings.length === 0 && process.stderr.isTTY)
+      this.remark('If your application is slow, see its slowest commands: conclave exec SLOWLOG GET\n');
     if (!healthy) this.context.setExitCode(EXIT_REFUSED);
     return { healthy, findings, ...(slowSyncs.length > 0 && { slowSyncs }) };
   }

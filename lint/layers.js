@@ -209,6 +209,7 @@ export const FOUNDATIONS = {
     'limits',
     'replies',
     'pubsub',
+    'monitoring',
     'context',
     'cluster',
     'shards',

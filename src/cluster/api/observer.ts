@@ -133,6 +133,8 @@ export interface Observer {
   recentEvents(options: RecentEvents): Promise<readonly ClusterEvent[]>;
   /** Follows all nodes; those that are down join when they are back. Runs until `close` is called. */
   followEvents(options: FollowedEvents): Promise<EventStream>;
+  /** Follows the commands of applications on all nodes, likewise. Resolves once those that answer are followed. */
+  followCommands(options: FollowedCommands): Promise<EventStream>;
   /** All log lines so far, oldest first, including those of nodes that are down. `nodes`: see `RecentEvents`. */
   readLogs(nodes: readonly string[] | null, filter: LogFilter): Promise<readonly NodeLogLine[]>;
   /** Like `readLogs`, then reports every new line until `signal` is aborted. `nodes`: see `FollowedEvents`. */

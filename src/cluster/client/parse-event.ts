@@ -3,6 +3,7 @@ import type { Reply } from '../../base/resp/reply.js';
 import { tryParseJson } from '../../base/text/json.js';
 import type { ClusterEvent } from '../../contracts/trace/events.js';
 import type { SentMessage } from '../../contracts/trace/peer-message.js';
+import type { MissedCommands, SeenCommand } from '../../contracts/trace/seen-commands.js';
 import type { PlacedStep } from '../../contracts/trace/steps.js';
 
 /** Null if `reply` is not an event. Types that this version does not know are accepted. */
@@ -24,6 +25,12 @@ export function parseMessage(reply: Reply | undefined): SentMessage | null {
   return isMessage && typeof from === 'string' && typeof to === 'string' && typeof timeMs === 'number'
     ? (value as SentMessage)
     : null;
+}
+
+/** Null if `reply` is nothing that `TRACE COMMANDS` pushes. */
+export function parseSeenCommand(reply: Reply | undefined): SeenCommand | MissedCommands | null {
+  const value = parseJson(reply) as SeenCommand | MissedCommands | null | undefined;
+  return value?.type === 'command' || value?.type === 'missed' ? value : null;
 }
 
 function parsePushed<Pushed>(reply: Reply | undefined, timeField: string): Pushed | null {

@@ -36,3 +36,16 @@ export interface MissedCommands {
   readonly node: string;
   readonly count: number;
 }
+
+/** Of the words of one call. Quoting a request of many megabytes would take long, and clients limit lines. */
+const SEEN_BYTES_MAX = 8 * 1024;
+
+export function seenCall(database: number, words: readonly BinaryString[]): SeenCall {
+  let bytesLeft = SEEN_BYTES_MAX;
+  for (const [at, word] of words.entries()) {
+    if (word.length >= bytesLeft)
+      return { database, words: [...words.slice(0, at), word.slice(0, bytesLeft)], isTruncated: true };
+    bytesLeft -= word.length + 1;
+  }
+  return { database, words };
+}

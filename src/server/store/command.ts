@@ -11,6 +11,8 @@ export interface SingleCommand {
   readonly isRevised?: true;
   /** Only for a script, so it is never stored: its writes fail as on a replica of Redis. */
   readonly isOnReplica?: true;
+  /** Likewise only for a script: see `commands/scripts/shown-calls.ts`. */
+  readonly showsCalls?: true;
 }
 
 /**

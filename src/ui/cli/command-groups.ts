@@ -50,7 +50,10 @@ export const COMMAND_GROUPS: readonly CommandGroup[] = [
       'snapshot',
     ],
   },
-  { title: 'Break and observe', names: ['node', 'leader', 'fault', 'dash', 'events', 'logs', 'trace'] },
+  {
+    title: 'Break and observe',
+    names: ['node', 'leader', 'fault', 'dash', 'monitor', 'events', 'logs', 'trace'],
+  },
   {
     title: 'Learn and test',
     names: ['play', 'explore', 'run', 'torture', 'bench', 'compare', 'ring', 'sim', 'check'],
@@ -64,7 +67,7 @@ export const SHARED_LINES: readonly (readonly [names: readonly string[], summary
   [['put', 'get', 'del'], 'Set, print or delete keys.'],
   [['lock', 'locks'], 'Run a command while holding a lock, or list and break locks.'],
   [['import', 'export'], 'Load or write a file of Redis commands.'],
-  [['events', 'logs'], "Show the events of a cluster, or its nodes' logs."],
+  [['monitor', 'events', 'logs'], "Follow an application's commands, events or logs."],
 ];
 
 export const EXAMPLES: readonly string[] = ['conclave up --nodes 5', 'conclave node kill leader'];

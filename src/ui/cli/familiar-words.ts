@@ -15,7 +15,7 @@ export const FAMILIAR_WORDS: readonly (readonly [typed: string, ...commands: str
   ['shell|cli|console|connect|repl|ssh NODE', 'repl --at NODE'],
   ['top|dashboard|ui|tui|gui|web|k9s|view|stats|metrics', 'dash'],
   ['top|dashboard|ui|dash NAME', 'dash --cluster NAME'],
-  ['monitor', 'dash', 'exec MONITOR'],
+  ['slowlog', 'exec SLOWLOG GET', 'monitor --slower-than 10ms'],
   ['ping', 'exec PING', 'status'],
   ['info', 'status', 'exec INFO'],
   ['ps|list', 'status', 'ls'],
@@ -135,7 +135,8 @@ export const FAMILIAR_WORDS: readonly (readonly [typed: string, ...commands: str
 
   // Faults.
   ['fault latency|lag|slow NODE, slow NODE', 'fault delay 100ms --to NODE'],
-  ['fault latency|lag|slow, latency|lag|slow', 'fault delay 100ms'],
+  ['fault latency|lag|slow', 'fault delay 100ms'],
+  ['latency|lag|slow', 'exec SLOWLOG GET', 'monitor --slower-than 10ms', 'fault delay 100ms'],
   ['fault latency|lag|slow ..., delay|lag|slow ...', 'fault delay ...'],
   ['fault netsplit|split|split-brain|cut ..., partition|netsplit|split ...', 'fault partition ...'],
   ['fault disconnect|blackhole|unplug ..., isolate|disconnect ...', 'fault isolate ...'],

@@ -56,7 +56,7 @@ function shown({ title, line, redis, conclave }: Answers): string {
 /** Starts redis-server without persistence. Resolves once it listens, with a function that stops it. */
 export async function startRedis(port: number, program = 'redis-server'): Promise<() => Promise<void>> {
   const folder = mkdtempSync(join(tmpdir(), 'conclave-redis-server-'));
-  const measuresNothing = ['--slowlog-log-slower-than', '-1', '--latency-tracking', 'no'];
+  const measuresNothing = ['--latency-tracking', 'no'];
   const options = ['--port', String(port), '--bind', HOST, '--save', '', '--dir', folder, ...measuresNothing];
   // The order of SORT with ALPHA depends on the locale of Redis.
   const child = spawn(program, options, { stdio: 'ignore', env: { ...process.env, LC_ALL: 'C' } });

@@ -30,20 +30,21 @@ export const UNITS: readonly Unit[] = [
   { name: 'tracking', passed: 49 },
   { name: 'introspection-2', passed: 34 },
   { name: 'bitfield', passed: 14 },
+  { name: 'slowlog', passed: 8 },
   { name: 'expire', passed: 56, isBasic: true },
   { name: 'scan', passed: 16, isBasic: true },
   { name: 'type/string', passed: 68, isBasic: true },
   { name: 'multi', passed: 31, passedOnEtcd: 29, isBasic: true },
   { name: 'keyspace', passed: 51, isBasic: true },
   { name: 'other', passed: 10, isBasic: true },
-  { name: 'introspection', passed: 19, isBasic: true },
+  { name: 'introspection', passed: 20, isBasic: true },
   { name: 'protocol', passed: 19, isBasic: true },
   { name: 'type/incr', passed: 23, isBasic: true },
 ];
 
 /** The other units, by the reason. Each unit of the suite must be named in this file. */
 export const LEFT_OUT_UNITS = {
-  unitOfMissingFeature: /^unit\/(acl|acl-v2|dump|functions|geo|latency-monitor|slowlog|tls)$/,
+  unitOfMissingFeature: /^unit\/(acl|acl-v2|dump|functions|geo|latency-monitor|tls)$/,
   unitOfInternals:
     /^integration\/(?!redis-)|^unit\/(aofrw|client-eviction|cluster.*|lazyfree|maxmemory|memefficiency|oom-score-adj|(pending)?querybuf|printver|replybufsize|shutdown|violations)$/,
   unitNotTried:

@@ -4,6 +4,7 @@ import type { Observation } from '../../api/observation.js';
 import type {
   CountersReader,
   EventStream,
+  FollowedCommands,
   FollowedEvents,
   LogFilter,
   NodeLogLine,
@@ -33,6 +34,11 @@ export class AttachedObserver extends LocalObserver {
   override async followEvents(options: FollowedEvents): Promise<EventStream> {
     await this.startGateway();
     return super.followEvents({ ...options, nodes: null });
+  }
+
+  override async followCommands(options: FollowedCommands): Promise<EventStream> {
+    await this.startGateway();
+    return super.followCommands(options);
   }
 
   /** Only the gateway has a log here. */

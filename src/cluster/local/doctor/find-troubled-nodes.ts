@@ -113,7 +113,7 @@ function describeFaults(
 function describePause(record: ClusterRecord, { member, report }: ObservedNode): readonly Problem[] {
   const pauseMs = report?.longestPauseMs ?? null;
   if (!isLongPause(pauseMs, record.electionTimeoutMs)) return [];
-  const message = `${member.id} of "${record.name}" did not respond for ${durationText(pauseMs)} within the last minute. It was paused or busy, or this machine is overloaded.`;
+  const message = `${member.id} of "${record.name}" did not respond for ${durationText(pauseMs)} within the last minute. It was paused or busy, or this machine is overloaded. To see whether a command was the cause, run: conclave exec --cluster ${record.name} --at ${member.id} SLOWLOG GET`;
   const { finding, repair } = problem(record, 'slow node', message, undefined);
   return [{ finding: { ...finding, isOver: true }, repair }];
 }

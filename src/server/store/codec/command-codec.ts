@@ -5,7 +5,8 @@
  *
  * From cluster version 2, a time may be negated: it then sets the machine's clock even if that is later. From version 4, the
  * high bit of a database marks a revised command (see `revised-commands.ts`). Another bit marks a script that runs as on a
- * replica of Redis. It is only forwarded, and only under a fault that all nodes know.
+ * replica of Redis. It is only forwarded, and only under a fault that all nodes know. From version 6, a third bit asks for the calls of a
+ * forwarded script.
  */
 
 import { readList } from '../../../base/bytes/composite-fields.js';
@@ -19,6 +20,7 @@ const TIME_BYTES = 8;
 /** The sign of a time, and the mark of a count that has more bytes. */
 const HIGH_BIT = 0x80;
 const REPLICA_BIT = 0x20;
+const CALLS_BIT = 0x10;
 /** Stored on disk and sent to peers: never renumber. */
 const KIND_SINGLE = 0;
 const KIND_TRANSACTION = 1;
@@ -211,7 +213,10 @@ function singleBytesMax(command: SingleCommand): number {
 
 function writeSingle(writer: PayloadWriter, command: SingleCommand): void {
   writer.writeByte(
-    command.database | (command.isRevised ? HIGH_BIT : 0) | (command.isOnReplica ? REPLICA_BIT : 0),
+    command.database |
+      (command.isRevised ? HIGH_BIT : 0) |
+      (command.isOnReplica ? REPLICA_BIT : 0) |
+      (command.showsCalls ? CALLS_BIT : 0),
   );
   writer.writeCount(command.arguments.length);
   for (const argument of command.arguments) writer.writeString(argument);
@@ -224,13 +229,14 @@ function readSingle(reader: PayloadReader, wordsMax?: number): SingleCommand {
   for (let at = 0; at < count; at += 1) {
     commandArguments.push(at === 0 ? readName(reader) : reader.readString());
   }
-  if (database < REPLICA_BIT) return { kind: 'single', database, arguments: commandArguments };
+  if (database < CALLS_BIT) return { kind: 'single', database, arguments: commandArguments };
   if (database < HIGH_BIT)
     return {
       kind: 'single',
-      database: database - REPLICA_BIT,
+      database: database % CALLS_BIT,
       arguments: commandArguments,
-      isOnReplica: true,
+      ...(database >= REPLICA_BIT && { isOnReplica: true }),
+      ...((database & CALLS_BIT) !== 0 && { showsCalls: true }),
     };
   return { kind: 'single', database: database - HIGH_BIT, arguments: commandArguments, isRevised: true };
 }

@@ -53,6 +53,7 @@ export class Execution {
   isRevised = false;
   /** See `SingleCommand`. */
   isOnReplica = false;
+  showsCalls = false;
   /** Whether a script has called the command. Only a reply may depend on it, since a log has the effects without the script. */
   isInScript = false;
 
@@ -78,11 +79,12 @@ export class Execution {
   }
 
   /** Call it before each command that is not part of a script. */
-  prepare({ database, isOnReplica, isRevised }: SingleCommand): void {
+  prepare({ database, isOnReplica, isRevised, showsCalls }: SingleCommand): void {
     countStep(COMMAND_STEPS);
     this.databaseNumber = database;
     this.isRevised = isRevised === true;
     this.isOnReplica = isOnReplica === true;
+    this.showsCalls = showsCalls === true;
     this.isInScript = false;
   }
 

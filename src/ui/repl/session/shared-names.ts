@@ -9,7 +9,7 @@ import type { CommandEntry } from '../../cli/command-table.js';
 import { fitsRedis } from '../../cli/familiar-command.js';
 import { typedVerb } from '../prompt/typed-verb.js';
 
-/** `line` begins with the name. In a script, `watch KEY` begins an optimistic transaction, as it did in earlier releases. */
+/** `line` begins with the name. In a script, `watch KEY` begins an optimistic transaction and `monitor` is Redis's, as in earlier releases. */
 export function meansRedis(entry: CommandEntry, line: readonly string[], isScript: boolean): boolean {
   const words = line.slice(entry.name.split(' ').length);
   const [first = ''] = words;
@@ -18,6 +18,7 @@ export function meansRedis(entry: CommandEntry, line: readonly string[], isScrip
   // Redis would take a wrong flag for a key, so `del a --prefix` would delete a.
   const hasFlag = words.some((word) => word.startsWith('--'));
   if (entry.name === 'watch') return isScript || (words.length > 1 && !hasFlag);
+  if (entry.name === 'monitor') return isScript && words.length === 0;
   if (['events', 'lock', 'trace'].includes(entry.name))
     return Object.hasOwn(describedCommand(entry.name)?.subcommands ?? {}, first.toUpperCase());
   if (hasFlag || words.length === 0 || !fitsRedis(line)) return false;

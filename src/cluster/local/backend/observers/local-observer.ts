@@ -6,6 +6,7 @@ import type { Inspection, Observation, RegisterInspection } from '../../../api/o
 import type {
   CountersReader,
   EventStream,
+  FollowedCommands,
   FollowedEvents,
   LogFilter,
   NodeLogLine,
@@ -43,6 +44,16 @@ export class LocalObserver implements Observer {
     const timer = setInterval(() => stream.change(this.access(nodes).members), membersCheckMs);
     const stop = (): void => clearInterval(timer);
     stream.ended.then(stop, stop);
+    return stream;
+  }
+
+  async followCommands(options: FollowedCommands): Promise<EventStream> {
+    const { ClusterCommands } = await import('../../../client/follow-commands.js');
+    const stream = new ClusterCommands(options);
+    const timer = setInterval(() => void stream.change(this.access(null)), MEMBERS_CHECK_MS);
+    const stop = (): void => clearInterval(timer);
+    stream.ended.then(stop, stop);
+    await stream.change(this.access(null));
     return stream;
   }
 

@@ -19,7 +19,10 @@ import { Interceptor } from '../interception/interceptor.js';
 import { TrafficRecorder } from '../interception/traffic-recorder.js';
 import { ClientMemory } from '../limits/client-memory.js';
 import { ClientPause } from '../limits/client-pause.js';
+import { Monitors } from '../monitoring/monitors.js';
+import { SlowLog } from '../monitoring/slow-log.js';
 import { resetStatistics } from '../node-commands/config.js';
+import { wallMicroseconds } from '../node-commands/time.js';
 import { KeyspaceNotifications } from '../pubsub/keyspace-notifications.js';
 import { SentinelClients } from '../pubsub/sentinel-clients.js';
 import { SharedNotes } from '../pubsub/shared-notes.js';
@@ -96,7 +99,8 @@ export class ClientServer {
       ),
       notes,
       sentinelClients: new SentinelClients(notes, subscriptions),
-      monitors: new Set(),
+      monitors: new Monitors(options.configuration.nodeId, () => wallMicroseconds(options.information)),
+      slowLog: new SlowLog(),
       commandStatistics: new CommandStatistics(),
       connectionCount: () => this.sessions.size,
       usage: new Usage(options.engine),

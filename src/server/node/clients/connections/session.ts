@@ -56,6 +56,8 @@ export class Session implements Client, MemoryHolder {
   readonly openedAtMs = Date.now();
   lastCommand: BinaryString = 'NULL';
   lastTally: Client['lastTally'] = null;
+  lastWords: Client['lastWords'] = null;
+  followed: Client['followed'] = null;
 
   readonly input: ClientInput;
   readonly interpreter: RequestInterpreter;
@@ -68,7 +70,8 @@ export class Session implements Client, MemoryHolder {
   private held: Request | null = null;
   private readonly runner: RequestRunner;
   isExecuting = false;
-  blocked: Client['blocked'] = null;
+  private endBlocking: Client['blocked'] = null;
+  blockedAtMs = 0;
   /** There is no time left for its requests in this turn. */
   private awaitsTurn = false;
   /** The bytes of this connection that are counted in the memory of all connections. */
@@ -224,6 +227,15 @@ export class Session implements Client, MemoryHolder {
     this.socket.destroy();
   }
 
+  get blocked(): Client['blocked'] {
+    return this.endBlocking;
+  }
+
+  set blocked(end: Client['blocked']) {
+    if (end !== null && this.endBlocking === null) this.blockedAtMs = performance.now();
+    this.endBlocking = end;
+  }
+
   private receive(chunk: Buffer): void {
     if (!this.isProbe) this.server.statistics.bytesReceived += chunk.length;
     if (this.isClosing || this.output.isLost) return;
@@ -371,7 +383,7 @@ export class Session implements Client, MemoryHolder {
     this.feeds.stop();
     this.cache.stop();
     this.server.subscriptions.removeAll(this);
-    this.server.monitors.delete(this);
+    this.server.monitors.clients.delete(this);
     endCopy(this);
     this.ended();
   }

@@ -28,6 +28,8 @@ import type { PeerLink, PeerTraffic } from '../../peers/peer-traffic.js';
 import type { NodeLog } from '../../process/node-log.js';
 import type { ClientMemory } from '../limits/client-memory.js';
 import type { ClientPause } from '../limits/client-pause.js';
+import type { Monitors } from '../monitoring/monitors.js';
+import type { SlowLog } from '../monitoring/slow-log.js';
 import type { KeyspaceNotifications } from '../pubsub/keyspace-notifications.js';
 import type { SentinelClients } from '../pubsub/sentinel-clients.js';
 import type { SharedNotes } from '../pubsub/shared-notes.js';
@@ -109,8 +111,8 @@ export interface ServerContext extends ClientServerOptions {
   readonly tracking: Tracking;
   readonly notes: SharedNotes;
   readonly sentinelClients: SentinelClients;
-  /** The connections that have sent MONITOR. */
-  readonly monitors: Set<Client>;
+  readonly monitors: Monitors;
+  readonly slowLog: SlowLog;
   readonly commandStatistics: CommandStatistics;
   readonly usage: Usage;
   readonly lookups: KeyLookups;
@@ -165,6 +167,10 @@ export interface Client extends CachingClient {
   lastCommand: BinaryString;
   /** Where the last command is counted; null if it was rejected or only queued. */
   lastTally: Tally | null;
+  /** The last command as it was sent, until it starts. Null if it was only queued. */
+  lastWords: readonly BinaryString[] | null;
+  /** The running request if it runs alone, while someone looks: see `requests/followed-command.ts`. */
+  followed: { ranQueued(words: readonly BinaryString[], reply: Reply): Reply } | null;
   /** Bytes of requests that are not finished, including the running one, as Redis counts them. */
   readonly inputBytes: number;
   /** Memory that recent input has taken, in bytes; 0 if the connection is idle. */
@@ -195,6 +201,8 @@ export interface Client extends CachingClient {
   isExecuting: boolean;
   /** Ends the command that is blocking; null if nothing is blocking. */
   blocked: ((reason: 'TIMEOUT' | 'ERROR') => void) | null;
+  /** When a command last began to block, by `performance.now()`. */
+  readonly blockedAtMs: number;
   name: BinaryString;
   /** The connection is conclave's own, not that of an application: see `TOOL_NAME`. */
   isTool: boolean;

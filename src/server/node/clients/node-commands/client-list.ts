@@ -88,7 +88,7 @@ function describeClient(client: Client): string {
 
 function flagsOf(client: Client): string {
   const flags = [
-    client.server.monitors.has(client) ? 'O' : '',
+    client.server.monitors.clients.has(client) ? 'O' : '',
     client.server.subscriptions.has(client) ? 'P' : '',
     client.queuedCommands >= 0 ? 'x' : '',
     client.blocked === null ? '' : 'b',

@@ -1,7 +1,7 @@
 /**
  * CONFIG GET pattern…, with the names of Redis, for monitoring tools. The settings of a node are those of its
  * cluster and cannot be changed: CONFIG SET accepts only values that already apply, and ignores hints. The
- * exceptions are `notify-keyspace-events` and `tracking-table-max-keys`.
+ * exceptions are `notify-keyspace-events` and the numbers in `NUMBERS`.
  */
 
 import { compileGlob } from '../../../../base/resp/glob.js';
@@ -24,7 +24,51 @@ import { NOTIFICATIONS } from '../pubsub/keyspace-notifications.js';
 const IMMUTABLE = "can't set immutable config";
 /** Redis rejects these before it checks the other arguments. */
 const FIXED_IN_REDIS: ReadonlySet<string> = new Set(['cluster-enabled', 'daemonize', 'databases']);
-const TRACKED_KEYS = 'tracking-table-max-keys';
+const INTEGER_MAX = 2n ** 63n - 1n;
+
+interface NumberSetting {
+  readonly minimum: number;
+  readonly maximum: number | bigint;
+  get(server: ServerContext): number;
+  set(server: ServerContext, value: number): void;
+}
+
+/** Each node has values of its own, until it restarts. */
+const NUMBERS: ReadonlyMap<string, NumberSetting> = new Map<string, NumberSetting>([
+  [
+    'slowlog-log-slower-than',
+    {
+      minimum: -1,
+      maximum: INTEGER_MAX,
+      get: ({ slowLog }) => slowLog.thresholdMicroseconds,
+      set: ({ slowLog }, value) => {
+        slowLog.thresholdMicroseconds = value;
+      },
+    },
+  ],
+  [
+    'slowlog-max-len',
+    {
+      minimum: 0,
+      maximum: INTEGER_MAX,
+      get: ({ slowLog }) => slowLog.capacity,
+      set: ({ slowLog }, value) => {
+        slowLog.capacity = value;
+      },
+    },
+  ],
+  [
+    'tracking-table-max-keys',
+    {
+      minimum: 0,
+      maximum: ITEMS_MAX,
+      get: ({ tracking }) => tracking.table.keysMax,
+      set: ({ tracking }, value) => {
+        tracking.table.keysMax = value;
+      },
+    },
+  ],
+]);
 const NO_FILE = new ErrorReply('ERR The server is running without a config file');
 
 /**
@@ -92,10 +136,8 @@ function settings(client: Client): readonly (readonly [string, string])[] {
     ['proto-max-bulk-len', String(VALUE_BYTES_MAX)],
     ['requirepass', configuration.password === null ? '' : '(set)'],
     ['save', ''],
-    ['slowlog-log-slower-than', '-1'],
-    ['slowlog-max-len', '128'],
     ['timeout', '0'],
-    [TRACKED_KEYS, String(client.server.tracking.table.keysMax)],
+    ...[...NUMBERS].map(([name, { get }]): [string, string] => [name, String(get(client.server))]),
     ...(isStandalone(client) ? NO_REPLICATION : []),
     ...HINTS,
   ];
@@ -134,7 +176,7 @@ function set(client: Client, pairs: readonly BinaryString[]): Reply {
   const chosenLimit = String(client.server.configuration.dataBytesMax ?? 0);
   const isChanged = (name: string, at: number): boolean => {
     const value = pairs[2 * at + 1];
-    if (name === NOTIFICATIONS || name === TRACKED_KEYS) return false;
+    if (name === NOTIFICATIONS || NUMBERS.has(name)) return false;
     if (HINTS.has(name)) return !/^-?\d+([kmg]b?)?$/i.test(value ?? '');
     return value !== known.get(name) && !(name === 'maxmemory' && value === chosenLimit);
   };
@@ -154,19 +196,19 @@ function set(client: Client, pairs: readonly BinaryString[]): Reply {
 }
 
 /** Changes all settings, or none. */
-function change(
-  { server: { notifications, tracking } }: Client,
-  values: ReadonlyMap<string, BinaryString>,
-): Reply {
+function change({ server }: Client, values: ReadonlyMap<string, BinaryString>): Reply {
+  const { notifications } = server;
   const events = values.get(NOTIFICATIONS);
   const reason = events === undefined ? null : notifications.refusalOf(events);
   if (reason !== null) return refused(NOTIFICATIONS, reason);
-  const keysMax = parseInteger(values.get(TRACKED_KEYS) ?? String(tracking.table.keysMax));
-  if (keysMax === null) return refused(TRACKED_KEYS, "argument couldn't be parsed into an integer");
-  if (keysMax < 0 || keysMax > ITEMS_MAX)
-    return refused(TRACKED_KEYS, `argument must be between 0 and ${ITEMS_MAX} inclusive`);
+  for (const [name, { maximum, minimum }] of NUMBERS) {
+    const value = parseInteger(values.get(name) ?? '0');
+    if (value === null) return refused(name, "argument couldn't be parsed into an integer");
+    if (value < minimum || value > maximum)
+      return refused(name, `argument must be between ${minimum} and ${maximum} inclusive`);
+  }
   if (events !== undefined) notifications.change(events);
-  tracking.table.keysMax = Number(keysMax);
+  for (const [name, value] of values) NUMBERS.get(name)?.set(server, Number(value));
   return OK;
 }
 

@@ -72,7 +72,7 @@ export const reset: NodeBehaviour = {
     client.feeds.stop();
     client.cache.stop();
     client.server.subscriptions.removeAll(client);
-    client.server.monitors.delete(client);
+    client.server.monitors.clients.delete(client);
     endCopy(client);
     client.replyMode.turnOn();
     client.database = 0;

@@ -11,6 +11,7 @@ import { NOT_AN_INTEGER } from '../../../store/errors.js';
 import { immediately, type NodeBehaviour } from '../context/node-command.js';
 import type { Client } from '../context/server-context.js';
 import { selectedShard } from '../shards/shard-scope.js';
+import { followCommands } from './monitor.js';
 
 const DEFAULT_COUNT = 100;
 
@@ -47,8 +48,9 @@ function recent(client: Client, count: number, withSamples: boolean): Reply {
  */
 export const trace: NodeBehaviour = {
   // So that nothing but steps follows the OK.
-  run: immediately((client, [, subcommand = '']) => {
+  run: immediately((client, [, subcommand = '', ...rest]) => {
     const { feeds, server } = client;
+    if (upperCase(subcommand) === 'COMMANDS') return followCommands(client, rest);
     if (upperCase(subcommand) === 'USAGE') return usageReply(client);
     if (upperCase(subcommand) === 'MESSAGES')
       feeds.follow('messages', (send) => server.messages.subscribe(send, selectedShard(client)));

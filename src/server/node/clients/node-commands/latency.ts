@@ -14,7 +14,7 @@ import { upToZero } from '../../../store/errors.js';
 import { immediately, type NodeBehaviour } from '../context/node-command.js';
 
 const ADVICE =
-  'Latency is not monitored here. Run "conclave trace -- COMMAND" to see where a command spends its time.\n';
+  'Latency is not monitored here. SLOWLOG GET lists slow commands, and "conclave trace -- COMMAND" shows where one spends its time.\n';
 
 /**
  * LATENCY LATEST | HISTORY | RESET | GRAPH | HISTOGRAM | DOCTOR: nothing is measured, as in Redis with
@@ -42,26 +42,20 @@ function answer(subcommand: string, event: BinaryString): Reply {
 
 const BAD_COUNT = new ErrorReply('ERR count should be greater than or equal to -1');
 
-/**
- * SLOWLOG GET | LEN | RESET: nothing is logged, as in Redis with `slowlog-log-slower-than` -1. Most of the
- * time of a command passes between nodes: see `conclave trace`.
- */
+const DEFAULT_COUNT = 10;
+
+/** SLOWLOG GET | LEN | RESET. The time of a command is how long its client waited, so it includes replication. */
 export const slowlog: NodeBehaviour = {
   inTransaction: true,
-  run: immediately((_client, [, subcommand = '', ...rest]) => {
-    switch (upperCase(subcommand)) {
-      case 'GET':
-        return get(subcommand, rest);
-      case 'LEN':
-        return 0;
-      default:
-        return OK;
+  run: immediately(({ server: { slowLog } }, [, subcommand = '', text, ...more]) => {
+    if (upperCase(subcommand) === 'LEN') return slowLog.length;
+    if (upperCase(subcommand) === 'RESET') {
+      slowLog.reset();
+      return OK;
     }
+    if (more.length > 0) return subcommandSyntaxError('SLOWLOG', subcommand);
+    const count = text === undefined ? DEFAULT_COUNT : parseInteger(text);
+    if (count === null || count < -1) return BAD_COUNT;
+    return slowLog.newest(count === -1 ? slowLog.length : Number(count));
   }),
 };
-
-function get(subcommand: BinaryString, [text, ...more]: readonly BinaryString[]): Reply {
-  if (more.length > 0) return subcommandSyntaxError('SLOWLOG', subcommand);
-  const count = text === undefined ? 0 : parseInteger(text);
-  return count === null || count < -1 ? BAD_COUNT : [];
-}

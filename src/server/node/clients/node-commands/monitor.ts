@@ -1,54 +1,24 @@
-/** MONITOR: shows the commands that the clients of this node send. */
+/** MONITOR and TRACE COMMANDS show the commands that the clients of this node send: see `monitoring/monitors.ts`. */
 
-import { type BinaryString, OK, SimpleString } from '../../../../base/resp/reply.js';
-import { upperCase } from '../../../../base/resp/upper-case.js';
-import { quoteBytes } from '../../../../base/text/printable.js';
-import { TOOL_COMMANDS } from '../../../../contracts/faults/tool-commands.js';
+import { type BinaryString, OK, type Reply } from '../../../../base/resp/reply.js';
+import { NOT_AN_INTEGER, SYNTAX_ERROR } from '../../../store/errors.js';
 import { immediately, type NodeBehaviour } from '../context/node-command.js';
 import type { Client } from '../context/server-context.js';
-import { wallMicroseconds } from './time.js';
-
-/** Of the arguments in one line. Quoting a request of many megabytes would take long, and clients limit lines. */
-const SHOWN_BYTES_MAX = 8 * 1024;
-/** As in Redis, commands for administrators are left out. CONFIG may also contain a password. */
-const HIDDEN: ReadonlySet<string> = new Set([...TOOL_COMMANDS, 'ACL', 'CONFIG', 'MONITOR']);
-const REDACTED = '(redacted)';
 
 export const monitor: NodeBehaviour = {
   run: immediately((client) => {
-    client.server.monitors.add(client);
+    client.server.monitors.clients.add(client);
     return OK;
   }),
 };
 
-/** Shows a command of `client`, as it was sent, to all other connections that monitor. */
-export function showToMonitors(client: Client, words: readonly BinaryString[]): void {
-  const { monitors } = client.server;
-  if (monitors.size === 0 || client.isUnobserved) return;
-  const name = upperCase(words[0] ?? '');
-  if (HIDDEN.has(name)) return;
-  const time = String(wallMicroseconds(client.server.information)).replace(/\d{6}$/, '.$&');
-  const line = new SimpleString(
-    `${time} [${client.database} ${client.address}] ${quoted(redacted(name, words))}`,
+/** TRACE COMMANDS [per-second]: pushes each command as JSON once it is answered. A reader that is behind gets their number instead. */
+export function followCommands(client: Client, [rate, ...more]: readonly BinaryString[]): Reply {
+  if (more.length > 0) return SYNTAX_ERROR;
+  if (rate !== undefined && !/^\d{1,9}$/.test(rate)) return NOT_AN_INTEGER;
+  const perSecondMax = Number(rate ?? Number.POSITIVE_INFINITY);
+  client.feeds.follow('commands', (send) =>
+    client.server.monitors.follow({ perSecondMax, isBehind: () => client.output.isUnread, send }),
   );
-  for (const each of monitors) if (each !== client) each.push(line);
-}
-
-/** The options of HELLO are not checked yet, so a password may be any of them. */
-function redacted(name: string, words: readonly BinaryString[]): readonly BinaryString[] {
-  if (name !== 'AUTH' && name !== 'HELLO') return words;
-  const isShown = (word: BinaryString, at: number): boolean =>
-    name === 'HELLO' && ((at === 1 && /^[23]$/.test(word)) || (at === 2 && /^(AUTH|SETNAME)$/i.test(word)));
-  return words.map((word, at) => (at === 0 || isShown(word, at) ? word : REDACTED));
-}
-
-function quoted(words: readonly BinaryString[]): string {
-  const shown: string[] = [];
-  let bytesLeft = SHOWN_BYTES_MAX;
-  for (const word of words) {
-    shown.push(quoteBytes(word.slice(0, bytesLeft)));
-    bytesLeft -= word.length + 1;
-    if (bytesLeft < 0) return `${shown.join(' ')} "(truncated)"`;
-  }
-  return shown.join(' ');
+  return OK;
 }

@@ -27,11 +27,11 @@ import { answered, type Request, type TransactionWrite } from '../context/reques
 import type { Client } from '../context/server-context.js';
 import { isStandalone } from '../endpoint/identity.js';
 import { NO_AUTHENTICATION } from '../node-commands/auth.js';
-import { showToMonitors } from '../node-commands/monitor.js';
 import { isPublishing } from '../pubsub/publishing.js';
 import { checkSubscriberMode } from '../pubsub/subscriber-mode.js';
 import { ShardRequests } from '../shards/shard-requests.js';
 import { BlockingRequests } from './blocking-requests.js';
+import { askingForCalls } from './followed-command.js';
 import { changesSubscriptions, SubscribingTransaction } from './subscribing-transaction.js';
 import { type QueuedCommand, Transaction } from './transaction.js';
 
@@ -122,6 +122,7 @@ export class RequestInterpreter {
     const known = knownCommand(raw[0] ?? '', isStandalone(client));
     const name = known?.specification.name ?? upperCase(raw[0] ?? '');
     client.lastTally = null;
+    client.lastWords = raw;
     client.isUnobserved = client.isProbe || (!known?.route && isOwnRequest(name, raw, client.isTool));
     if (known === undefined) return client.authenticated ? unknownCommand(raw) : NO_AUTHENTICATION;
     const { route, specification } = known;
@@ -148,11 +149,15 @@ export class RequestInterpreter {
     const { client, transaction } = this;
     const { arguments: commandArguments, command, raw, route, tally } = valid;
     const { name } = valid.specification;
-    if (transaction?.queues(name)) return answered(transaction.enqueue(valid));
+    if (transaction?.queues(name)) {
+      const reply = transaction.enqueue(valid);
+      if (!(reply instanceof ErrorReply)) client.lastWords = null;
+      return answered(reply);
+    }
     if (!client.isUnobserved) {
       client.lastTally = tally;
       client.server.usage.count(route);
-      if (name !== 'EXEC') showToMonitors(client, raw);
+      if (name !== 'EXEC') client.server.monitors.began(client, raw);
     }
     if (name === 'EXEC') return this.execute(raw);
     if (command !== null) return this.nodeRequest(command, commandArguments);
@@ -240,7 +245,7 @@ export class RequestInterpreter {
   /** Monitors see EXEC after the commands that it has run. */
   private execute(raw: readonly BinaryString[]): Request {
     const { client, transaction, watched } = this;
-    if (transaction === null || transaction.isAborted) showToMonitors(client, raw);
+    if (transaction === null || transaction.isAborted) client.server.monitors.began(client, raw);
     if (transaction === null) return answered(new ErrorReply('ERR EXEC without MULTI'));
     this.discardTransaction();
     if (transaction.isAborted) {
@@ -255,8 +260,9 @@ export class RequestInterpreter {
       answer: Answer,
       subscribing: SubscribingTransaction | null,
     ): void => {
+      const startedMs = performance.now();
       const merge = (replies: readonly Reply[]): void =>
-        transaction.merge(client, replies, answer, subscribing);
+        transaction.merge(client, replies, answer, subscribing, performance.now() - startedMs);
       if (command.commands.length === 0 && watched.length === 0) merge([]);
       else {
         write(command, (reply) => {
@@ -270,7 +276,7 @@ export class RequestInterpreter {
     };
     const runWith = (write: TransactionWrite, answerClient: Answer): void => {
       const answer: Answer = (reply) => {
-        showToMonitors(client, raw);
+        client.server.monitors.began(client, raw);
         answerClient(reply);
       };
       if (!transaction.has(changesSubscriptions)) run(write, answer, null);
@@ -281,7 +287,15 @@ export class RequestInterpreter {
     return {
       type: 'alone',
       subject: command,
-      run: (answer) => runWith((written, done) => writer.write(written, done), answer),
+      run: (answer) =>
+        runWith((written, done) => {
+          if (client.followed === null) writer.write(written, done);
+          else
+            writer.write(
+              { ...written, commands: written.commands.map((each) => askingForCalls(client, each)) },
+              done,
+            );
+        }, answer),
       runWith,
     };
   }

@@ -1,6 +1,7 @@
 /** Runs the requests of one client, and puts their replies into its output in the order of the requests. */
 
 import { type BinaryString, ErrorReply, type Reply } from '../../../../base/resp/reply.js';
+import { upperCase } from '../../../../base/resp/upper-case.js';
 import type { Term } from '../../../../protocols/consensus/types.js';
 import type { Answer, Engine } from '../../../replica/contract/engine.js';
 import type { ReadRequest } from '../../../replica/services/dispatch.js';
@@ -8,10 +9,13 @@ import type { SingleCommand } from '../../../store/command.js';
 import type { ClientCache } from '../context/client-cache.js';
 import { isBlocking, isQuick, NO_REPLY, type Request } from '../context/request.js';
 import type { Client } from '../context/server-context.js';
+import { isHidden } from '../monitoring/monitors.js';
+import { slowLogWords } from '../monitoring/slow-log.js';
 import { isPublishing, withReceivers } from '../pubsub/publishing.js';
 import type { ClientOutput, PushOrder } from '../replies/client-output.js';
 import { ReplyMode } from '../replies/reply-mode.js';
 import type { ReplySlot } from '../replies/reply-queue.js';
+import { askingForCalls, FollowedCommand, isLookedAt } from './followed-command.js';
 
 /** Requests that are not answered at once. */
 type RunningRequest = Exclude<Request, { readonly type: 'answered' }>;
@@ -20,6 +24,8 @@ type RunningRequest = Exclude<Request, { readonly type: 'answered' }>;
 const RUNNING_ARGUMENTS_MAX = 32_768;
 /** A script runs many commands, so it counts as at least this many arguments. */
 const SCRIPT_ARGUMENTS_MIN = 256;
+/** The words of a longer request are not kept whole for the slow log. */
+const KEPT_BYTES_MAX = 4096;
 
 export class RequestRunner {
   readonly replyMode = new ReplyMode();
@@ -36,7 +42,7 @@ export class RequestRunner {
     private readonly output: ClientOutput,
     private readonly answeredLate: () => void,
   ) {
-    this.running = new RunningRequests(client.server.engine, client.cache);
+    this.running = new RunningRequests(client.server.engine, client.cache, client.server.monitors.clients);
   }
 
   /** Nothing may start until a running request is answered. */
@@ -51,13 +57,20 @@ export class RequestRunner {
 
   /** `startedMs` is a recent reading of `performance.now()`. */
   start(request: Request, requestBytes: number, startedMs: number): void {
-    const { server } = this.client;
+    const { lastWords, server } = this.client;
     if (!this.client.isUnobserved) server.statistics.commandsProcessed += 1;
+    const followed =
+      lastWords !== null && isLookedAt(this.client) && !isHidden(lastWords)
+        ? new FollowedCommand(this.client, lastWords)
+        : null;
+    const logged = this.wordsToLog(requestBytes);
+    this.client.lastWords = null;
     this.replyMode.next();
     if (request.type === 'answered') {
       this.client.cache.passRequest();
       if (!this.client.isUnobserved)
         server.commandStatistics.answered(this.client.lastTally, request.reply, 0);
+      this.report(logged, followed, request.reply, 0, 0);
       if (!this.replyMode.isSilent) this.answerNow(request.reply);
       return;
     }
@@ -69,15 +82,16 @@ export class RequestRunner {
     const least = request.type === 'write' && request.isScript ? SCRIPT_ARGUMENTS_MIN : 1;
     const argumentCount = Math.max(least, 'command' in request ? request.command.arguments.length : 1);
     this.runningArguments += argumentCount;
-    let answer = this.answerTo(request, requestBytes, argumentCount, slot, startedMs);
+    let answer = this.answerTo(request, requestBytes, argumentCount, slot, startedMs, logged, followed);
     // The connection may get an interceptor while a command is blocked.
     if (this.client.interceptor?.follows(request) || isBlocking(request))
       answer = this.intercepted(request, slot, answer);
     // A transaction, which runs alone, may turn tracking on.
     if (server.tracking.isActive || request.type === 'alone')
       answer = this.client.cache.follow(request, answer);
-    if (server.steps.isFollowed) this.carryOutTraced(request, answer, followsWrites);
-    else this.carryOut(request, answer, followsWrites);
+    if (request.type === 'alone') this.client.followed = followed;
+    if (server.steps.isFollowed) this.carryOutTraced(request, answer, followsWrites, followed);
+    else this.carryOut(request, answer, followsWrites, followed);
     slot.isSilent = this.replyMode.isSilent;
   }
 
@@ -99,7 +113,7 @@ export class RequestRunner {
   }
 
   /**
-   * What to call with the reply to a request. Does not refer to the request, whose key and value would otherwise stay
+   * What to call with the reply to a request. Does not refer to the request, whose long values would otherwise stay
    * in memory until the cluster has decided it.
    */
   private answerTo(
@@ -108,6 +122,8 @@ export class RequestRunner {
     argumentCount: number,
     slot: ReplySlot,
     startedMs: number,
+    logged: readonly BinaryString[] | null,
+    followed: FollowedCommand | null,
   ): Answer {
     const { isUnobserved, lastCommand, lastTally } = this.client;
     const reader = lastTally?.reader;
@@ -120,8 +136,18 @@ export class RequestRunner {
       if (!sharesClock || this.answeredMs <= startedMs || this.client.isClosed)
         this.answeredMs = performance.now();
       if (read && reader && read.kind === 'single') this.client.server.lookups.count(reader, read, reply);
-      if (!isUnobserved)
-        this.client.server.commandStatistics.answered(lastTally, reply, this.answeredMs - startedMs);
+      const waitedMs = this.answeredMs - startedMs;
+      if (!isUnobserved) this.client.server.commandStatistics.answered(lastTally, reply, waitedMs);
+      if (followed !== null || waitedMs >= this.client.server.slowLog.thresholdMs) {
+        const { blockedAtMs } = this.client;
+        this.report(
+          logged,
+          followed,
+          reply,
+          waitedMs,
+          blockedAtMs >= startedMs ? this.answeredMs - blockedAtMs : 0,
+        );
+      }
       this.running.end(type);
       this.runningBytes -= requestBytes;
       this.runningArguments -= argumentCount;
@@ -137,6 +163,31 @@ export class RequestRunner {
       else this.fill(slot, shown, lastCommand, type === 'read');
       this.output.flushSoon();
     };
+  }
+
+  /** As in Redis, the slow log has no rejected commands. */
+  private wordsToLog(requestBytes: number): readonly BinaryString[] | null {
+    const { lastTally, lastWords } = this.client;
+    if (lastTally === null || lastWords === null) return null;
+    return requestBytes > KEPT_BYTES_MAX ? slowLogWords(lastWords) : lastWords;
+  }
+
+  private report(
+    logged: readonly BinaryString[] | null,
+    followed: FollowedCommand | null,
+    reply: Reply,
+    waitedMs: number,
+    blockedMs: number,
+  ): void {
+    const { monitors, slowLog } = this.client.server;
+    const isSlow = waitedMs - blockedMs >= slowLog.thresholdMs;
+    // A transaction logs its commands instead.
+    if (isSlow && logged !== null && upperCase(logged[0] ?? '') !== 'EXEC')
+      slowLog.add(this.client, logged, waitedMs - blockedMs);
+    if (followed === null || !monitors.hasFollowers) return;
+    monitors.answered(performance.now(), isSlow || reply instanceof ErrorReply, () =>
+      followed.describe(reply, waitedMs, blockedMs),
+    );
   }
 
   private intercepted(request: Request, slot: ReplySlot, answer: Answer): Answer {
@@ -158,15 +209,29 @@ export class RequestRunner {
     this.output.replies.fill(slot, reply, this.client.protocol, mayRefuse);
   }
 
-  private carryOutTraced(request: RunningRequest, answer: Answer, followsWrites: boolean): void {
+  private carryOutTraced(
+    request: RunningRequest,
+    answer: Answer,
+    followsWrites: boolean,
+    followed: FollowedCommand | null,
+  ): void {
     const { address, server } = this.client;
     const words = 'command' in request ? request.command.arguments : this.tracedName;
-    server.steps.request(address, words, answer, (traced) => this.carryOut(request, traced, followsWrites));
+    server.steps.request(address, words, answer, (traced) =>
+      this.carryOut(request, traced, followsWrites, followed),
+    );
   }
 
-  private carryOut(request: RunningRequest, answer: Answer, followsWrites: boolean): void {
+  private carryOut(
+    request: RunningRequest,
+    answer: Answer,
+    followsWrites: boolean,
+    followed: FollowedCommand | null,
+  ): void {
     const { engine } = this.client.server;
-    if (request.type === 'write') this.write(request.command, answer);
+    if (request.type === 'write' && request.isScript && followed !== null)
+      engine.write(askingForCalls(this.client, request.command), (reply) => answer(followed.ran(reply)));
+    else if (request.type === 'write') this.write(request.command, answer);
     else if (request.type !== 'read') request.run(answer);
     else if (followsWrites && engine.readInOrder !== null) engine.readInOrder(request.command, answer);
     else if (!engine.readAtOnce?.(request.command, answer))
@@ -223,6 +288,7 @@ class RunningRequests {
   constructor(
     private readonly engine: Engine,
     private readonly cache: Pick<ClientCache, 'options'>,
+    private readonly monitors: { readonly size: number },
   ) {
     this.hasOneLog = engine.hasOwnLog && engine.shards === null;
   }
@@ -264,7 +330,9 @@ class RunningRequests {
       return 'message';
     if (request.type !== 'write' || !request.choosesKeys) return request.type;
     // The reply to a script waits for its invalidations, so those to later writes must wait, too.
-    return !this.engine.hasOwnLog || (request.isScript && this.cache.options !== null) ? 'alone' : 'write';
+    // MONITOR likewise shows the calls of a script before the next command.
+    const isAwaited = request.isScript && (this.cache.options !== null || this.monitors.size > 0);
+    return !this.engine.hasOwnLog || isAwaited ? 'alone' : 'write';
   }
 
   private mayFollowWrites(request: ReadRequest): boolean {

@@ -14,7 +14,7 @@ import { CONTROL_COMMANDS } from '../catalog/transaction-commands.js';
 import type { Tally } from '../context/command-statistics.js';
 import type { NodeCommand } from '../context/node-command.js';
 import type { Client } from '../context/server-context.js';
-import { showToMonitors } from '../node-commands/monitor.js';
+import { slowLogWords } from '../monitoring/slow-log.js';
 import { withReceivers } from '../pubsub/publishing.js';
 import type { SubscribingTransaction } from './subscribing-transaction.js';
 
@@ -120,24 +120,29 @@ export class Transaction {
 
   /**
    * Merges the replies of the replicated machine with those of the node's own commands, which run now, one
-   * after the other.
+   * after the other. The machine has run its commands together, so each of them counts with all of `tookMs`.
    */
   merge(
     client: Client,
     machineReplies: readonly Reply[],
     answer: Answer,
     subscribing: SubscribingTransaction | null,
+    tookMs: number,
   ): void {
+    const { monitors, slowLog } = client.server;
     const left = machineReplies.slice(this.fenceCount).values();
     const replies: Reply[] = [];
     let bytesLeft = REPLY_BYTES_MAX;
     client.isExecuting = true;
-    const add = ({ arguments: words, raw, route, tally }: QueuedCommand, reply: Reply): void => {
+    const add = ({ arguments: words, raw, route, tally }: QueuedCommand, given: Reply): void => {
+      monitors.began(client, raw);
+      const reply = client.followed === null ? given : client.followed.ranQueued(raw, given);
+      if (tookMs >= slowLog.thresholdMs && !client.isUnobserved)
+        slowLog.add(client, slowLogWords(raw), tookMs);
       if (!client.isProbe) client.server.usage.count(route);
       client.server.commandStatistics.answered(tally, reply, 0);
       if (tally.reader !== null)
         client.server.lookups.count(tally.reader, singleCommand(words, client.database), reply);
-      showToMonitors(client, raw);
       replies.push(reply);
       subscribing?.add(words, reply);
     };

@@ -30,6 +30,7 @@ import { asReadIfPossible } from '../sort/sort.js';
 import type { Effects } from './effects.js';
 import { type Invocation, ScriptAborted } from './interpreter.js';
 import type { ScriptSlots } from './script-slots.js';
+import type { CallList } from './shown-calls.js';
 
 const UNKNOWN_COMMAND = new ErrorReply('ERR Unknown Redis command called from script');
 const WRONG_ARITY = new ErrorReply('ERR Wrong number of args calling Redis command from script');
@@ -63,6 +64,8 @@ export class ScriptCalls implements Invocation {
     private readonly permissions: Permissions,
     /** Null in a cluster without shards. */
     private readonly slots: ScriptSlots | null,
+    /** Gets the calls that are not refused; null if no one asks for them. */
+    private readonly shown: CallList | null,
   ) {}
 
   call(words: BinaryString[]): Reply {
@@ -73,12 +76,14 @@ export class ScriptCalls implements Invocation {
   }
 
   private carryOut(words: BinaryString[]): Reply {
-    const name = upperCase(words[0] ?? '');
+    const spelling = words[0] ?? '';
+    const name = upperCase(spelling);
     words[0] = name;
     const command = commandTable.get(name);
-    if (command === undefined) return this.callOutsideTable(name, words);
+    if (command === undefined) return this.callOutsideTable(name, spelling, words);
     const refusal = this.refusalOf(command, words);
     if (refusal !== null) return refusal;
+    this.shown?.add(this.execution.databaseNumber, words.with(0, spelling));
     this.execution.isInScript = true;
     this.execution.isRevised = needsMark(words, this.permissions.clusterVersion);
     if (command.kind === 'read' || asReadIfPossible(words) !== words)
@@ -87,7 +92,7 @@ export class ScriptCalls implements Invocation {
     return this.effects.write(this.execution, command.run, words);
   }
 
-  private callOutsideTable(name: string, words: readonly BinaryString[]): Reply {
+  private callOutsideTable(name: string, spelling: string, words: readonly BinaryString[]): Reply {
     const description = describedCommand(name);
     if (description === undefined) return UNKNOWN_COMMAND;
     if (checkArity({ name, arity: description.arity, subcommands: null }, words) !== null) return WRONG_ARITY;
@@ -95,7 +100,11 @@ export class ScriptCalls implements Invocation {
     if (name === 'CLUSTER' && upperCase(words[1] ?? '') === 'RESET') return NOT_ALLOWED;
     // A script does not know its connection. Without shards it may combine any keys, as on a single Redis.
     if (this.slots === null && CLUSTER_COMMANDS.has(name)) return NO_CLUSTER;
-    return CONNECTION_COMMANDS.get(name)?.(this.execution, words) ?? NOT_ALLOWED;
+    const reply = CONNECTION_COMMANDS.get(name)?.(this.execution, words);
+    if (reply === undefined) return NOT_ALLOWED;
+    // As in Redis, SELECT is shown with its new database.
+    this.shown?.add(this.execution.databaseNumber, words.with(0, spelling));
+    return reply;
   }
 
   private refusalOf(

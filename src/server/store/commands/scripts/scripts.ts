@@ -25,6 +25,7 @@ import {
 import { type Permissions, ScriptCalls } from './script-calls.js';
 import { type ScriptShard, ScriptSlots } from './script-slots.js';
 import { flagsOf } from './shebang.js';
+import { CallList, withCalls } from './shown-calls.js';
 
 export const NO_SCRIPT = new ErrorReply('NOSCRIPT No matching script. Please use EVAL.');
 const NOT_BUSY = new ErrorReply('NOTBUSY No scripts in execution right now.');
@@ -86,10 +87,11 @@ export class Scripts {
     const slots = this.slotsOf(script.text, keyCount > 0 ? words[3] : undefined);
     const { databaseNumber } = execution;
     const { effects } = this.request;
-    const reply = script.run(new ScriptCalls(words, keyCount, execution, effects, permissions, slots));
+    const shown = execution.showsCalls ? new CallList() : null;
+    const reply = script.run(new ScriptCalls(words, keyCount, execution, effects, permissions, slots, shown));
     execution.select(databaseNumber);
     if (replyBytesMax(reply) > execution.replyBytesLeft) throw new ScriptAborted(REPLY_TOO_LONG);
-    return reply;
+    return shown === null ? reply : withCalls(reply, shown);
   }
 
   private permissionsOf(text: BinaryString, isReadOnly: boolean, isOnReplica: boolean): Permissions {

@@ -322,13 +322,17 @@ describe('COMMAND', () => {
 describe('commands of monitoring tools', () => {
   it('are answered as by a Redis that measures nothing', async () => {
     const one = await client();
+    expect(await one.call('CONFIG GET slowlog-log-slower-than')).toEqual([
+      'slowlog-log-slower-than',
+      '10000',
+    ]);
+    await one.ask('CONFIG SET slowlog-log-slower-than -1', 'SLOWLOG RESET');
     expect(await one.ask('SLOWLOG GET', 'SLOWLOG LEN', 'LATENCY LATEST', 'ACL WHOAMI')).toEqual([
       [],
       0,
       [],
       'default',
     ]);
-    expect(await one.call('CONFIG GET slowlog-log-slower-than')).toEqual(['slowlog-log-slower-than', '-1']);
   });
 });
 

@@ -100,7 +100,7 @@ test('a fencing token is not given out again, although the clock has gone back',
 
 test('a change of the members is kept', async () => {
   const cluster = await started();
-  await cluster.call('n1', (engine, done) => engine.changeMembers({ ...NO_CHANGE, demote: ['n3'] }, done));
+  await cluster.call('n1', (engine, done) => engine.changeMembers!({ ...NO_CHANGE, demote: ['n3'] }, done));
   await failPower(cluster);
   for (const { configuration } of cluster.nodes) expect(configuration.voters).toEqual(['n1', 'n2']);
 });

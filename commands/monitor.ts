@@ -1,0 +1,92 @@
+/** `conclave monitor`. */
+
+import { boolean, custom } from '@oclif/core/flags';
+import { formatJson } from '../src/base/text/printable.js';
+import { parseKeyPattern } from '../src/contracts/faults/kinds/command.js';
+import type { MissedCommands, SeenCommand } from '../src/contracts/trace/seen-commands.js';
+import { BaseCommand } from '../src/ui/cli/base-command.js';
+import { durationFlag, reading, wholeFlag } from '../src/ui/cli/flags/value-flags.js';
+import { matchFlag } from '../src/ui/cli/keys/match-flag.js';
+import { compileFilter, parseCommandNames } from '../src/ui/cli/monitor/command-filter.js';
+import { commandToJson, formatCommand } from '../src/ui/cli/monitor/command-text.js';
+
+export default class Monitor extends BaseCommand {
+  static override summary = 'Follow the commands of your application.';
+  static override description =
+    `Prints each command that any node answers: the time, the client, the database, the command, a short form of the reply, and how long the client waited. The commands of a script or transaction are indented below it. It continues through failovers and changes of the members. Passwords, CONFIG, ACL and conclave's own requests are left out.
+
+A client without a name is shown by its node and id, as in n1#7. A blocking command appears when it ends. A command must pass all filters, and counts with the commands of its script or transaction.
+
+If the output is read too slowly, commands are skipped, and a line says how many. With --json, each line is an object whose "type" is "command" or "missed".
+
+Exits with code 0 after --count commands, and with 130 on Ctrl-C. For slow commands of the past, run "conclave exec SLOWLOG GET".`;
+  static override examples = [
+    '<%= config.bin %> monitor',
+    "<%= config.bin %> monitor --match 'session:*' --commands SET,DEL",
+    '<%= config.bin %> monitor --slower-than 20ms',
+    '<%= config.bin %> monitor --errors --json',
+  ];
+
+  static override flags = {
+    match: matchFlag('Show only commands with keys'),
+    commands: custom<readonly string[]>({ parse: reading(parseCommandNames) })({
+      description: 'Show only these commands, separated by commas.',
+      helpValue: 'COMMANDS',
+    }),
+    client: custom<string>({ parse: reading(parseKeyPattern) })({
+      description: 'Show only clients whose name or address matches this pattern.',
+      helpValue: 'GLOB',
+    }),
+    errors: boolean({ description: 'Show only commands that got an error.' }),
+    'slower-than': durationFlag({
+      description:
+        'Show only commands that took at least this long, such as 20ms. Time spent blocked does not count.',
+      helpValue: 'TIME',
+    }),
+    count: wholeFlag(1)({ description: 'End after this many commands.', helpValue: 'COUNT' }),
+  };
+
+  protected override isHarmless = true;
+
+  async run(): Promise<void> {
+    const { flags } = await this.parse(Monitor);
+    const isWanted = compileFilter({ ...flags, slowerThanMs: flags['slower-than'] });
+    const backend = await this.wokenBackend(flags);
+    const counted = new AbortController();
+    let left = flags.count ?? Number.POSITIVE_INFINITY;
+    const onSeen = (seen: SeenCommand | MissedCommands): void => {
+      if (left === 0 || (seen.type === 'command' && !isWanted(seen))) return;
+      this.show(seen);
+      if (seen.type === 'command') left -= 1;
+      if (left === 0) counted.abort();
+    };
+    await this.follow(async (interrupted) => {
+      const signal = AbortSignal.any([interrupted, counted.signal]);
+      const stream = await backend.observer.followCommands({
+        onSeen,
+        onNotice: (text) => this.warning(text),
+      });
+      signal.addEventListener('abort', () => stream.close(), { once: true });
+      if (signal.aborted) stream.close();
+      else this.remark(`Following the commands on "${backend.name}". Ctrl-C ends it.\n`);
+      await stream.ended;
+    });
+  }
+
+  /** An error is one line, too. */
+  override logJson(json: unknown): void {
+    this.context.write(`${formatJson(json)}\n`);
+  }
+
+  private show(seen: SeenCommand | MissedCommands): void {
+    if (this.jsonEnabled()) this.logJson(seen.type === 'command' ? commandToJson(seen) : seen);
+    else if (seen.type === 'command') this.print(formatCommand(seen, this.paint));
+    else
+      this.print(
+        this.paint(
+          'yellow',
+          `Missed ${seen.count} commands on ${seen.node}: they came faster than they were read.\n`,
+        ),
+      );
+  }
+}

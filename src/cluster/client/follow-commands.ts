@@ -1,0 +1,131 @@
+/** The commands that applications send to any node of a cluster, in the order in which their reports arrive. */
+
+import { setTimeout as sleep } from 'node:timers/promises';
+import { ErrorReply, type Reply } from '../../base/resp/reply.js';
+import type { NodeAddress } from '../api/backend.js';
+import { ClientError } from '../api/client-error.js';
+import type { EventStream, FollowedCommands } from '../api/observer.js';
+import { type ClusterIdentity, connectToNode } from './connect-to-node.js';
+import { parseSeenCommand } from './parse-event.js';
+
+const ANSWER_TIMEOUT_MS = 1000;
+/** A node that has restarted is followed again before it serves, which needs a leader. */
+const RECONNECT_PAUSE_MS = 100;
+
+interface Access {
+  readonly members: readonly NodeAddress[];
+  /** One char per byte; null: no password. */
+  readonly password: string | null;
+  readonly cluster: ClusterIdentity;
+}
+
+/** Nodes that are down join when they are back. Ends only with `close`, or if a password is wrong. */
+export class ClusterCommands implements EventStream {
+  readonly ended: Promise<void>;
+  private end: (error?: unknown) => void = () => {};
+  /** What ends the following of each member, by its name and address. */
+  private readonly nodes = new Map<string, AbortController>();
+
+  constructor(private readonly options: FollowedCommands) {
+    this.ended = new Promise((resolve, reject) => {
+      this.end = (error) => {
+        for (const node of this.nodes.values()) node.abort();
+        if (error === undefined) resolve();
+        else reject(error);
+      };
+    });
+  }
+
+  /** Follows these members from now on. Resolves once each new one has answered or failed to. */
+  async change(access: Access): Promise<void> {
+    const members = new Map(access.members.map((one) => [`${one.id} ${one.clientPort}`, one]));
+    for (const [key, node] of this.nodes) {
+      if (members.has(key)) continue;
+      node.abort();
+      this.nodes.delete(key);
+    }
+    const added = [...members].filter(([key]) => !this.nodes.has(key));
+    await Promise.all(
+      added.map(([key, member]) => {
+        const closing = new AbortController();
+        this.nodes.set(key, closing);
+        return new Promise<void>(
+          (tried) => void this.follow(member, access, closing.signal, tried).catch(this.end).finally(tried),
+        );
+      }),
+    );
+  }
+
+  close(): void {
+    this.end();
+  }
+
+  private async follow(
+    member: NodeAddress,
+    access: Access,
+    signal: AbortSignal,
+    tried: () => void,
+  ): Promise<void> {
+    const { id } = member;
+    let notice: string | null = null;
+    const note = (problem: string | null): void => {
+      if (problem !== notice && !signal.aborted)
+        this.options.onNotice(problem ?? `${id} answers, and its commands are shown.`);
+      notice = problem;
+      tried();
+    };
+    while (!signal.aborted) {
+      const refusal = await this.followOnce(member, access, signal, () => note(null)).catch(
+        (error: unknown) => {
+          if (signal.aborted || (error instanceof ClientError && error.code !== 'WRONG_PASSWORD'))
+            return null;
+          throw error;
+        },
+      );
+      note(
+        refusal === null
+          ? `${id} does not answer. Its commands are shown when it does.`
+          : `${id} does not report its commands. If it runs an earlier release, run: conclave upgrade`,
+      );
+      await sleep(refusal === null ? RECONNECT_PAUSE_MS : ANSWER_TIMEOUT_MS, undefined, { signal }).catch(
+        () => undefined,
+      );
+    }
+  }
+
+  /** One connection, from its opening to its end. Returns the error of a node that refuses. */
+  private async followOnce(
+    member: NodeAddress,
+    { cluster, password }: Access,
+    signal: AbortSignal,
+    began: () => void,
+  ): Promise<ErrorReply | null> {
+    const { onSeen, perSecondMax } = this.options;
+    const push = (items: readonly Reply[]): void => {
+      const seen = parseSeenCommand(items[1]);
+      if (seen !== null) onSeen(seen);
+    };
+    let closed = (): void => {};
+    const ended = new Promise<void>((resolve) => {
+      closed = resolve;
+    });
+    const connection = await connectToNode(
+      member,
+      { cluster, password, signal, timeoutMs: ANSWER_TIMEOUT_MS },
+      { push, closed },
+    );
+    signal.addEventListener('abort', closed);
+    try {
+      if (signal.aborted) return null;
+      const rate = perSecondMax === undefined ? [] : [String(perSecondMax)];
+      const reply = await connection.call(['TRACE', 'COMMANDS', ...rate], ANSWER_TIMEOUT_MS);
+      if (reply instanceof ErrorReply) return reply;
+      began();
+      await ended;
+      return null;
+    } finally {
+      signal.removeEventListener('abort', closed);
+      connection.close();
+    }
+  }
+}
