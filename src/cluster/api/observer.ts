@@ -1,4 +1,5 @@
 /** Ways to observe a cluster: events, log files of its nodes, and the steps of single commands. */
+import type { ClientsReport } from '../../contracts/report/client-report.js';
 import type { ShardId } from '../../contracts/shards/slots.js';
 import type { NodePresence } from '../../contracts/trace/command/command-trace.js';
 import type { ClusterEvent } from '../../contracts/trace/events.js';
@@ -80,6 +81,12 @@ export interface EventStream {
   close(): void;
 }
 
+export interface NodeClients extends ClientsReport {
+  readonly node: string;
+  /** Why its clients are not known, such as `does not answer`; null if they are. */
+  readonly failure: string | null;
+}
+
 /** The steps of the nodes for a command. */
 export interface Steps {
   /** In the order of arrival; the steps of each node are in order. */
@@ -159,6 +166,8 @@ export interface Observer {
   inspectLog(node: string, from: number | null, shard?: ShardId): Promise<Inspection['entries']>;
   /** The register of `key` first, unless it is empty, then some others. Rejects if no node answers. */
   inspectRegisters(key: string): Promise<readonly RegisterInspection[]>;
+  /** The applications' connections to each member. */
+  listClients(timeoutMs: number): Promise<readonly NodeClients[]>;
   /** Rejects with `ClientError` unless every node answers. The caller closes it. */
   counters(): Promise<CountersReader>;
   /** Nodes that do not answer in time are not followed. */

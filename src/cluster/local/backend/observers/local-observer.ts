@@ -9,6 +9,7 @@ import type {
   FollowedCommands,
   FollowedEvents,
   LogFilter,
+  NodeClients,
   NodeLogLine,
   Observer,
   Observing,
@@ -91,6 +92,12 @@ export class LocalObserver implements Observer {
   async inspectRegisters(key: string): Promise<readonly RegisterInspection[]> {
     const { inspectRegisters } = await import('./inspect-node.js');
     return inspectRegisters(this.currentRecord(), key);
+  }
+
+  async listClients(timeoutMs: number): Promise<readonly NodeClients[]> {
+    const { clientsOf } = await import('../../../client/list-clients.js');
+    const { members, password } = this.access(null);
+    return Promise.all(members.map((member) => clientsOf(member, password, timeoutMs)));
   }
 
   async counters(): Promise<CountersReader> {

@@ -72,6 +72,7 @@ export class Session implements Client, MemoryHolder {
   isExecuting = false;
   private endBlocking: Client['blocked'] = null;
   blockedAtMs = 0;
+  awaited: Client['awaited'] = null;
   /** There is no time left for its requests in this turn. */
   private awaitsTurn = false;
   /** The bytes of this connection that are counted in the memory of all connections. */

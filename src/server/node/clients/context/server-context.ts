@@ -203,6 +203,11 @@ export interface Client extends CachingClient {
   blocked: ((reason: 'TIMEOUT' | 'ERROR') => void) | null;
   /** When a command last began to block, by `performance.now()`. */
   readonly blockedAtMs: number;
+  /** The keys or the lock that it is blocked on; null if there are none. */
+  awaited: {
+    readonly command: BinaryString;
+    readonly keys: readonly BinaryString[];
+  } | null;
   name: BinaryString;
   /** The connection is conclave's own, not that of an application: see `TOOL_NAME`. */
   isTool: boolean;

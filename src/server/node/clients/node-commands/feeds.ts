@@ -12,6 +12,7 @@ import { immediately, type NodeBehaviour } from '../context/node-command.js';
 import type { Client } from '../context/server-context.js';
 import { selectedShard } from '../shards/shard-scope.js';
 import { followCommands } from './monitor.js';
+import { applicationClients, clientsReply } from './trace-clients.js';
 
 const DEFAULT_COUNT = 100;
 
@@ -52,6 +53,7 @@ export const trace: NodeBehaviour = {
     const { feeds, server } = client;
     if (upperCase(subcommand) === 'COMMANDS') return followCommands(client, rest);
     if (upperCase(subcommand) === 'USAGE') return usageReply(client);
+    if (upperCase(subcommand) === 'CLIENTS') return clientsReply(client);
     if (upperCase(subcommand) === 'MESSAGES')
       feeds.follow('messages', (send) => server.messages.subscribe(send, selectedShard(client)));
     else feeds.follow('steps', (send) => server.steps.subscribe(send));
@@ -59,17 +61,12 @@ export const trace: NodeBehaviour = {
   }),
 };
 
-/** A new connection that has sent nothing yet may still turn out to be conclave's own. */
-const GREETING_MS = 1000;
-
 function usageReply({ server }: Client): Reply {
   const { information, usage } = server;
   const nowMs = performance.now();
-  const isApplication = ({ connectedMs, isTool, lastCommand }: Client): boolean =>
-    !isTool && (lastCommand !== 'NULL' || nowMs - connectedMs > GREETING_MS);
   return writeFields(USAGE_FIELDS, {
     uptimeMs: Math.floor(nowMs - information.startedMs),
-    clients: [...server.clients()].filter(isApplication).length,
+    clients: applicationClients(server).length,
     lastUsedMs: usage.lastUsedMs,
     reads: usage.reads,
     writes: usage.writes,

@@ -7,9 +7,12 @@ export const lock: NodeBehaviour = {
   run: (client, commandArguments, answer) => {
     const end = runLockCommand(client.server.engine.locks, commandArguments, (reply) => {
       client.blocked = null;
+      client.awaited = null;
       answer(reply);
     });
-    if (end !== null) client.blocked = end;
+    if (end === null) return;
+    client.blocked = end;
+    client.awaited = { command: 'LOCK', keys: commandArguments.slice(2, 3) };
   },
 };
 

@@ -83,6 +83,10 @@ export class BlockingRequests {
     const end = client.server.blockedClients.add(wait, {
       blocked: () => {
         client.blocked = end;
+        client.awaited = {
+          command: wait.command.arguments[0] ?? '',
+          keys: wait.keys
+        };
         client.interceptor?.failures.blocked();
         client.resume();
       },
@@ -90,6 +94,7 @@ export class BlockingRequests {
         isAnswered = true;
         this.end = null;
         client.blocked = null;
+        client.awaited = null;
         answer(reply === WITHDRAWN || (this.hasLeft && isNothing(reply)) ? NO_REPLY : reply);
       },
     });

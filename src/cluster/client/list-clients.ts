@@ -1,0 +1,30 @@
+/** Asks every node for the applications' connections. */
+import { ErrorReply } from '../../base/resp/reply.js';
+import { CLIENTS_FIELDS } from '../../contracts/report/client-report.js';
+import { readFields } from '../../contracts/report/fields.js';
+import type { NodeAddress } from '../api/backend.js';
+import type { NodeClients } from '../api/observer.js';
+import { connectToNode } from './connect-to-node.js';
+
+/** See `Observer.listClients`. */
+export async function clientsOf(
+  member: NodeAddress,
+  password: string | null,
+  timeoutMs: number,
+): Promise<NodeClients> {
+  const node = member.id;
+  try {
+    const connection = await connectToNode(member, { password, timeoutMs });
+    const reply = await connection.call(['TRACE', 'CLIENTS'], timeoutMs).finally(() => connection.close());
+    if (!(reply instanceof ErrorReply)) return { node, ...readFields(CLIENTS_FIELDS, reply), failure: null };
+    const isOld = /unknown subcommand/i.test(reply.message);
+    return {
+      node,
+      count: 0,
+      clients: [],
+      failure: isOld ? 'runs a release before 0.7.0' : `says ${reply.message}`,
+    };
+  } catch {
+    return { node, count: 0, clients: [], failure: 'does not answer' };
+  }
+}
