@@ -10,7 +10,7 @@ import type { CommandLine } from '../src/ui/dashboard/command-line.js';
 export default class Dash extends BaseCommand {
   static override summary = 'Watch and control a cluster live.';
   static override description =
-    `Shows the leader, the log of every node, the network between them, locks, a tree of keys with their values, and events as they happen. Keys kill, pause, start and stop nodes, and split the network; press ? for the full list. The cluster keeps running when you quit.
+    `Shows the leader, the log of every node, the network between them, locks, a tree of keys with their values, the commands and clients of your application, and events as they happen. Keys kill, pause, start and stop nodes, and split the network; press ? for the full list. The cluster keeps running when you quit.
 
 A cluster with shards opens on a grid of shards by nodes; Enter opens a shard.
 

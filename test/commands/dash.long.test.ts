@@ -1,5 +1,7 @@
 /** The dashboard in a real terminal, on a real cluster: its display, its keys, and the terminal afterwards. */
+import { connect } from 'node:net';
 import { afterAll, beforeAll, beforeEach, expect, onTestFinished, test } from 'vitest';
+import { requireClusterRecord } from '../../src/cluster/local/registry/cluster-record.js';
 import { ctrl, PseudoTerminal, type TerminalOptions } from '../ui/terminal/pseudo-terminal.js';
 import { terminalTest } from '../ui/terminal/terminal-test.js';
 import { Conclave } from './conclave.js';
@@ -339,3 +341,34 @@ test('a pipe gets one line per change, or JSON with --json', async () => {
     .map((line) => JSON.parse(line) as { type: string });
   expect(new Set(values.map(({ type }) => type))).toEqual(new Set(['event', 'status']));
 });
+
+terminalTest('shows the commands and clients of an application through a failover, and opens a key', () =>
+  withDashboard(
+    async (terminal) => {
+      const first = await leader(terminal);
+      terminal.send('9');
+      await terminal.waitFor('No commands yet');
+      // Clients are listed once the commands are followed.
+      terminal.press('left');
+      await terminal.waitFor('No application is connected');
+      const record = requireClusterRecord(conclave.home, 'default');
+      const { clientPort } = record.members.find(({ id }) => id !== first) ?? { clientPort: 0 };
+      const worker = connect(clientPort, '127.0.0.1').resume();
+      onTestFinished(() => void worker.destroy());
+      worker.write('CLIENT SETNAME mailer\r\nSELECT 2\r\nSUBSCRIBE news\r\n');
+      await terminal.waitFor(/mailer +2 +subscribed to news/);
+      await conclave.output('node', 'kill', first);
+      await conclave.output('wait', '--for', 'leader');
+      await terminal.waitFor(`${first} does not answer`);
+      worker.write(
+        `UNSUBSCRIBE\r\nEVAL "return redis.call('SET', 'mail:7', 'in-two')" 0\r\nBLPOP jobs 0\r\n`,
+      );
+      await terminal.waitFor(/mailer +2 +blocked \d+s in BLPOP jobs/);
+      terminal.press('right');
+      await terminal.waitFor(/mailer +EVAL .*\n +SET mail:7 in-two/);
+      terminal.send('\r');
+      await terminal.waitFor(/mail:7.*string[\s\S]*in-two/);
+    },
+    { columns: 80, rows: 24 },
+  ),
+);

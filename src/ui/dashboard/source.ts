@@ -1,5 +1,6 @@
 /** The source of a dashboard's data: a live cluster or a replay. The views do not depend on which. */
 import type { BinaryString, Reply } from '../../base/resp/reply.js';
+import type { FollowedCommands, NodeClients } from '../../cluster/api/observer.js';
 import type { ShardId } from '../../contracts/shards/slots.js';
 import type { Coordination } from './model/coordination.js';
 import type { Inspection, Membership, Observation, RegisterInspection } from './model/observation.js';
@@ -22,10 +23,16 @@ export interface DashboardSource {
   ofShard?(shard: ShardId): DashboardSource;
   /** Left out if the source knows no locks and changes. */
   readonly coordination?: CoordinationFeed;
+  /** Reports commands and clients until the returned function is called. Left out if the source has no application. */
+  readonly followCommands?: (listener: CommandListener) => () => void;
   /** Sends a command that only reads to a database. Left out if the source has no keys. */
   readonly readKeys?: (database: number, command: readonly BinaryString[]) => Promise<Reply>;
   /** Fetches ten entries of a node's log from an index on, or the newest ones (null). Left out if the source has no commands. */
   readonly inspectLog?: (node: string, from: number | null) => Promise<Inspection['entries']>;
+}
+
+export interface CommandListener extends Pick<FollowedCommands, 'onNotice' | 'onSeen'> {
+  readonly onClients: (nodes: readonly NodeClients[]) => void;
 }
 
 export interface CoordinationFeed {

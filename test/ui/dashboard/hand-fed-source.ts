@@ -17,6 +17,7 @@ class HandFedSource implements DashboardSource {
   feed: (observation: Observation) => void = () => undefined;
   coordination?: CoordinationFeed;
   readKeys?: NonNullable<DashboardSource['readKeys']>;
+  followCommands?: NonNullable<DashboardSource['followCommands']>;
   inspectLog?: NonNullable<DashboardSource['inspectLog']>;
   /** The source of the shard that was opened last. */
   opened: HandFedSource | null = null;
@@ -142,6 +143,7 @@ interface DeskOptions {
   readonly registers?: readonly RegisterInspection[];
   readonly replay?: Replay;
   readonly readKeys?: DashboardSource['readKeys'];
+  readonly followCommands?: DashboardSource['followCommands'];
 }
 
 /** A dashboard without a terminal. */
@@ -158,6 +160,7 @@ export class Desk {
     const members = { ...membership(options.nodes, options.engine), shards: options.shards };
     this.source = new HandFedSource(members, options.inspection ?? null, options.registers ?? []);
     if (options.readKeys !== undefined) this.source.readKeys = options.readKeys;
+    if (options.followCommands !== undefined) this.source.followCommands = options.followCommands;
     const { replay = null } = options;
     const past = replay === null ? new History() : new Recording(replay.fromMs, replay.toMs);
     this.store = new DashboardStore(this.source, past);

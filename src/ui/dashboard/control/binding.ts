@@ -9,7 +9,17 @@ export interface Binding {
   readonly help: string;
   /** Shown in the bottom line; null: only in the help. */
   readonly hint: string | null;
-  readonly group: 'look' | 'log' | 'keys' | 'time' | 'replay' | 'ring' | 'act' | 'command' | 'other';
+  readonly group:
+    | 'look'
+    | 'log'
+    | 'keys'
+    | 'application'
+    | 'time'
+    | 'replay'
+    | 'ring'
+    | 'act'
+    | 'command'
+    | 'other';
   /** Replaces `help` and `hint` for engines without a leader. */
   readonly leaderless?: Pick<Binding, 'help' | 'hint'>;
   /** Replaces `help` and `hint` for a cluster with shards, depending on where the user is. */

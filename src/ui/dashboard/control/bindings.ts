@@ -4,6 +4,7 @@ import { ENGINES, type EngineName } from '../../../contracts/report/engines.js';
 import type { Caption } from '../source.js';
 import { ACTING_BINDINGS } from './acting-bindings.js';
 import type { Binding } from './binding.js';
+import { APPLICATION_BINDINGS, applicationBindings } from './commands/command-bindings.js';
 import type { Abilities, Controller } from './controller.js';
 import { keyBindings, keysHelp } from './keys/key-bindings.js';
 import { PARTITION_BINDINGS } from './partition-bindings.js';
@@ -279,17 +280,29 @@ export function bindings(can: Abilities): readonly Binding[] {
 /** The keys of single views, for the help. */
 export function viewBindings(can: Abilities): readonly Binding[] {
   if (can.replay) return [];
-  return [...(subjectOf(can.engine) === 'log' ? LOG_BINDINGS : []), ...RING_BINDINGS, ...keysHelp(can.act)];
+  return [
+    ...(subjectOf(can.engine) === 'log' ? LOG_BINDINGS : []),
+    ...RING_BINDINGS,
+    ...keysHelp(can.act),
+    ...APPLICATION_BINDINGS,
+  ];
 }
 
 /** The keys that work at this moment. Those of the view on the screen replace others. */
 export function activeBindings(controller: Controller): readonly Binding[] {
-  const { can, keys } = controller;
+  const { application, can, keys } = controller;
   const { overlay, view } = controller.current();
   const general = bindings(can);
   if (overlay !== null || can.replay) return general;
   if (view === 'log' && subjectOf(can.engine) === 'log') return [...LOG_BINDINGS, ...general];
   if (view === 'ring') return [...RING_BINDINGS, ...general];
+  if (view === 'application' && application !== null) {
+    // The lists have no history, and no node is in sight.
+    const others = general.filter(
+      ({ group, keys: [key] }) => group !== 'act' && group !== 'time' && key !== 'return' && key !== '/',
+    );
+    return [...applicationBindings(application), ...others];
+  }
   if (view !== 'keys' || keys === null) return general;
   // No node is in sight here, and D next to d must not remove one.
   return [

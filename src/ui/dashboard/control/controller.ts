@@ -10,6 +10,7 @@ import { Player } from '../replay/player.js';
 import type { Replay } from '../replay/replay.js';
 import type { DashboardStore } from '../store.js';
 import { Acting } from './acting.js';
+import { CommandBrowser } from './commands/command-browser.js';
 import { Console } from './console.js';
 import type { KeyTerminal } from './keys/key-actions.js';
 import { KeyBrowser } from './keys/key-browser.js';
@@ -65,6 +66,8 @@ export class Controller extends Observable {
   readonly shards: ShardChoice;
   /** The view of keys; null if the source has none. */
   readonly keys: KeyBrowser | null;
+  /** The view of the application; null if the source has none. */
+  readonly application: CommandBrowser | null;
   private state: ViewState;
   /** Takes the line being typed; null if that is a filter or a key. */
   private onAnswer: ((text: string) => void) | null = null;
@@ -92,6 +95,9 @@ export class Controller extends Observable {
             askLine: (prompt, onAnswer) => this.askLine(prompt, onAnswer),
             redraw: () => this.change({}),
           });
+    const { followCommands } = store.source;
+    this.application =
+      followCommands === undefined ? null : new CommandBrowser(followCommands, () => this.change({}));
     this.commands = commandLine === null ? null : new Console(commandLine, parts.leave);
     this.player = replay === null ? null : new Player(replay, view);
     this.state = {
@@ -173,6 +179,17 @@ export class Controller extends Observable {
 
   show(view: View): void {
     this.change({ view, overlay: null, scroll: 0, entry: null });
+  }
+
+  /** Goes from the selected row of the view of the application to its key. */
+  openSelectedKey(): void {
+    const place = this.application?.selectedKey() ?? null;
+    if (place === null) {
+      this.remark('This row has no key. Up and Down select another one.');
+      return;
+    }
+    this.keys?.openKey(place.database, place.key);
+    this.show('keys');
   }
 
   showNext(step: 1 | -1): void {
@@ -290,7 +307,9 @@ export class Controller extends Observable {
   /** Opens the input line for a filter, or for a key in views that look up keys. */
   openLine(): void {
     const { filter, key } = this.state;
-    const text = this.state.view === 'keys' ? (this.keys?.filter ?? '') : this.showsKeys ? key : filter;
+    const { view } = this.state;
+    const browser = view === 'keys' ? this.keys : view === 'application' ? this.application : null;
+    const text = browser?.filter ?? (this.showsKeys ? key : filter);
     this.change({ typedLine: { text, cursor: text.length } });
   }
 
@@ -349,6 +368,10 @@ export class Controller extends Observable {
   private typed(text: string): Partial<ViewState> {
     if (this.state.view === 'keys') {
       if (this.onAnswer === null) this.keys?.setFilter(text);
+      return {};
+    }
+    if (this.state.view === 'application') {
+      this.application?.setFilter(text);
       return {};
     }
     return this.showsKeys ? { key: text, ...this.shards.ofKey(text) } : { filter: text, scroll: 0 };

@@ -6,7 +6,17 @@ import type { WhatIf } from '../../ring/what-if.js';
 import type { ClusterState } from '../model/cluster-state.js';
 import type { EditedLine } from './line-editor.js';
 
-export const VIEWS = ['overview', 'log', 'links', 'timeline', 'ring', 'messages', 'locks', 'keys'] as const;
+export const VIEWS = [
+  'overview',
+  'log',
+  'links',
+  'timeline',
+  'ring',
+  'messages',
+  'locks',
+  'keys',
+  'application',
+] as const;
 export type View = (typeof VIEWS)[number];
 
 /** What the second view shows: depends on where an engine keeps its data. */
@@ -18,6 +28,8 @@ export function subjectOf(engine: EngineName): 'log' | 'registers' | 'members' {
 
 /** The name of a view in the help. */
 export function viewTitle(view: View, engine: EngineName): string {
+  // The list of all views must fit into 80 columns.
+  if (view === 'application') return 'app';
   return view === 'log' ? subjectOf(engine) : view;
 }
 

@@ -1,5 +1,4 @@
 /** Reads the locks of a running cluster and watches its keys, but only while someone looks: a watch costs its node work. */
-import { setTimeout as sleep } from 'node:timers/promises';
 import { errorMessage, UserError } from '../../../base/errors/user-error.js';
 import type { Backend } from '../../../cluster/api/backend.js';
 import type { WatchState } from '../../../cluster/api/changes.js';
@@ -7,6 +6,7 @@ import type { Keys } from '../../../cluster/api/keys.js';
 import { type Coordination, NOTHING_KNOWN, RecentChanges } from '../model/coordination.js';
 import { Observable } from '../observable.js';
 import type { CoordinationFeed } from '../source.js';
+import { pause } from './pause.js';
 
 const FRAME_MS = 200;
 const READ_PAUSE_MS = 400;
@@ -120,8 +120,4 @@ export class LiveCoordination extends Observable implements CoordinationFeed {
       await pause(RETRY_MS, signal);
     }
   }
-}
-
-function pause(ms: number, signal: AbortSignal): Promise<void> {
-  return sleep(ms, undefined, { signal }).catch(() => undefined);
 }

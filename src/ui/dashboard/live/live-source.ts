@@ -11,6 +11,7 @@ import type {
 import type { Observing } from '../../../cluster/api/observer.js';
 import type { ShardId } from '../../../contracts/shards/slots.js';
 import type { DashboardSource } from '../source.js';
+import { followCommands } from './live-commands.js';
 import { LiveCoordination } from './live-coordination.js';
 import { LiveKeys } from './live-keys.js';
 
@@ -18,6 +19,7 @@ export class LiveSource implements DashboardSource {
   readonly membership: Membership;
   readonly observesUsage = true;
   readonly coordination: LiveCoordination;
+  readonly followCommands: NonNullable<DashboardSource['followCommands']>;
   private readonly keys: LiveKeys;
   private observing: Promise<Observing> | null = null;
 
@@ -28,6 +30,7 @@ export class LiveSource implements DashboardSource {
     private readonly shard?: ShardId,
   ) {
     this.coordination = new LiveCoordination(reopen);
+    this.followCommands = (listener): (() => void) => followCommands(reopen, listener);
     this.keys = new LiveKeys(reopen);
     const { clusterId, engine, mode, name, nodes, sharding } = backend;
     this.membership = {

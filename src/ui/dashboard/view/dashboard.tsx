@@ -12,6 +12,7 @@ import { type ClusterState, focusOf } from '../model/cluster-state.js';
 import type { Caption } from '../source.js';
 import type { DashboardStore } from '../store.js';
 import { appearanceOf, isAlwaysMoving } from './appearance.js';
+import { ApplicationView } from './commands/application-view.js';
 import { LocksView } from './coordination/locks-view.js';
 import { Help } from './help.js';
 import { KeysView } from './keys/keys-view.js';
@@ -149,12 +150,12 @@ interface ContentProps {
 function Content({ controller, view, whole }: ContentProps): ReactElement {
   const { overlay } = view.ui;
   if (overlay === 'help')
-    return (
-      <Help can={controller.can} isInKeys={view.ui.view === 'keys'} width={view.width} height={view.height} />
-    );
+    return <Help can={controller.can} view={view.ui.view} width={view.width} height={view.height} />;
   if (overlay === 'details') return <Details {...view} />;
   if (view.ui.view === 'locks') return <LocksView {...view} {...whole} />;
   if (view.ui.view === 'keys') return <KeysView {...view} {...whole} browser={controller.keys} />;
+  if (view.ui.view === 'application')
+    return <ApplicationView {...view} {...whole} browser={controller.application} />;
   if (view.ui.view === 'ring') {
     const Ring = whole.state.shards !== null && view.ui.whatIf === null ? ShardRingView : RingView;
     return <Ring {...view} {...whole} />;

@@ -4,24 +4,25 @@ import { type ReactElement, useState } from 'react';
 import { bindings, viewBindings } from '../control/bindings.js';
 import type { Abilities } from '../control/controller.js';
 import { keyNames } from '../control/key-names.js';
+import type { View } from '../control/view-state.js';
 import { Lines } from './lines.js';
 import { helpLines } from './panels/help-lines.js';
 import { useTheme } from './theme.js';
 
 interface HelpProps {
   readonly can: Abilities;
-  /** In the view of keys, most other keys do not apply, so its own come first. */
-  readonly isInKeys: boolean;
+  /** In the views of keys and of the application, most other keys do not apply, so their own come first. */
+  readonly view: View;
   readonly width: number;
   readonly height: number;
 }
 
-export function Help({ can, isInKeys, width, height }: HelpProps): ReactElement {
+export function Help({ can, view, width, height }: HelpProps): ReactElement {
   const lines = helpLines(
     [...bindings(can), ...viewBindings(can)],
     can,
     useTheme(),
-    isInKeys ? 'keys' : undefined,
+    view === 'keys' || view === 'application' ? view : undefined,
   );
   const room = Math.max(1, height - 1);
   const topMax = lines.length <= height ? 0 : lines.length - room;

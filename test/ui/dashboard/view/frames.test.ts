@@ -42,7 +42,7 @@ describe('the overview', () => {
       '',
       '',
       '',
-      '? help  q quit  : command  1-8 views  K kill  p pause  s start/stop  L make leader  w write',
+      '? help  q quit  : command  1-9 views  K kill  p pause  s start/stop  L make leader  w write',
     ]);
   });
 
@@ -252,7 +252,7 @@ describe('other views', () => {
   });
 
   it('every line of the help fits 80 columns', async () => {
-    const shown = await Shown.open(await healthy(), { columns: 80, rows: 70 });
+    const shown = await Shown.open(await healthy(), { columns: 80, rows: 100 });
     await shown.type('?');
     expect(shown.text).toContain('LEGEND');
     expect(shown.lines.slice(1, -1).join('\n')).not.toContain('…');

@@ -60,7 +60,7 @@ describe('the overview', () => {
       '',
       '',
       '',
-      '? help  q quit  : command  1-8 views  K kill  p pause  s start/stop  w write  P partition  a add node',
+      '? help  q quit  : command  1-9 views  K kill  p pause  s start/stop  w write  P partition  a add node',
     ]);
     expect(text).not.toMatch(/leader|term|LOG|ROLE/);
   });

@@ -2,6 +2,7 @@
 
 import { DATABASE_COUNT } from '../../../../base/resp/limits.js';
 import type { BinaryString } from '../../../../base/resp/reply.js';
+import { toPrintable } from '../../../../base/text/printable.js';
 import type { Send } from '../../../../cluster/api/collection-pages.js';
 import { keyFilter } from '../../model/keys/key-filter.js';
 import { elementPages } from '../../model/keys/text-pages.js';
@@ -92,6 +93,17 @@ export class KeyBrowser {
   nextDatabase(step: 1 | -1): void {
     this.database = (this.database + step + DATABASE_COUNT) % DATABASE_COUNT;
     this.startOver();
+  }
+
+  /** Shows the value of a key. Behind it, the tree is filtered to that key. */
+  openKey(database: number, key: BinaryString): void {
+    this.database = database;
+    this.filter = toPrintable(key);
+    this.startOver();
+    const read = valuePages(this.sender(), key, () => this.place?.columns ?? 1, this.isPretty);
+    this.stop();
+    this.stack.push({ key, isElement: false, pager: new Pager(read, this.changed) });
+    this.resume();
   }
 
   move(step: number, unit: 'row' | 'screen' | 'end'): void {

@@ -17,6 +17,7 @@ const GROUPS = [
   ['log', 'IN THE LOG (2)'],
   ['ring', 'IN THE RING (5)'],
   ['keys', 'IN THE KEYS (8)'],
+  ['application', 'IN THE APPLICATION (9)'],
 ] as const;
 const LABEL_COLUMNS = 12;
 

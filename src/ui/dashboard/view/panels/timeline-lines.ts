@@ -1,8 +1,10 @@
 /** The timeline, newest entry last. */
+
 import type { Colour } from '../../../../base/text/paint.js';
 import { cut, type Line, plainText, type Span } from '../../../../base/text/span.js';
 import { timeOfDay } from '../../../terminal/time-of-day.js';
 import type { ClusterState } from '../../model/cluster-state.js';
+import { passesFilter } from '../../model/filter.js';
 import { sentenceOf } from '../../model/timeline/timeline.js';
 import type { TimelineEntry, Tone } from '../../model/timeline/timeline-entry.js';
 import { ROLE_COLOURS, type Theme } from '../theme.js';
@@ -14,13 +16,6 @@ const COLOURS: Readonly<Partial<Record<Tone, Colour>>> = {
   good: 'green',
   action: 'cyan',
 };
-
-/** Whether the text contains `filter`, ignoring case; with a leading `!`, whether it does not contain the rest. */
-export function passesFilter(text: string, filter: string): boolean {
-  const isInverse = filter.startsWith('!');
-  const wanted = (isInverse ? filter.slice(1) : filter).toLowerCase();
-  return wanted === '' || text.toLowerCase().includes(wanted) !== isInverse;
-}
 
 export function filteredEntries(state: ClusterState, filter: string): readonly TimelineEntry[] {
   const { entries } = state.timeline;

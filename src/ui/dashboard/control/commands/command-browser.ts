@@ -1,0 +1,186 @@
+/** The state of the view of the application: what was seen of it, which list is shown, and which row is selected. */
+import { toPrintable } from '../../../../base/text/printable.js';
+import type { NodeClients } from '../../../../cluster/api/observer.js';
+import type { MissedCommands, SeenCommand } from '../../../../contracts/trace/seen-commands.js';
+import { type ClientRow, clientRows } from '../../model/commands/client-rows.js';
+import { type CommandGroup, CommandGroups, type KeyPlace } from '../../model/commands/command-groups.js';
+import { type CommandRow, keyOfRow, RecentCommands } from '../../model/commands/command-rows.js';
+import { passesFilter } from '../../model/filter.js';
+import type { DashboardSource } from '../../source.js';
+
+export const LISTS = ['commands', 'busiest', 'slowest', 'clients'] as const;
+
+export type Listing =
+  | { readonly list: 'commands'; readonly rows: readonly CommandRow[] }
+  | { readonly list: 'busiest' | 'slowest'; readonly rows: readonly CommandGroup[] }
+  | { readonly list: 'clients'; readonly rows: readonly ClientRow[] };
+
+interface Seen {
+  readonly commands: RecentCommands;
+  readonly groups: readonly CommandGroup[];
+  readonly isCoarse: boolean;
+  /** Null until the nodes have been asked. */
+  readonly clients: readonly NodeClients[] | null;
+  readonly count: number;
+  readonly missed: number;
+  /** Whether commands were missed just now. */
+  readonly isSampling: boolean;
+}
+
+/** The screen is drawn at this pace, however many commands arrive. */
+const FRAME_MS = 250;
+const SAMPLING_NOTE_MS = 3000;
+const NOTICE_MS = 10_000;
+
+export class CommandBrowser {
+  filter = '';
+  /** Null while the list moves. Selecting a row freezes it, so that the row stays the same. */
+  selected: number | null = null;
+  private list: Listing['list'] = 'commands';
+  private frozen: Seen | null = null;
+  private commands = new RecentCommands();
+  private groups = new CommandGroups();
+  private clients: Seen['clients'] = null;
+  private count = 0;
+  private missed = 0;
+  private missedAtMs = Number.NEGATIVE_INFINITY;
+  private lastNotice = { text: '', timeMs: Number.NEGATIVE_INFINITY };
+  private hasNews = false;
+  private screenRows = 1;
+  private identity: string | null | undefined;
+
+  constructor(
+    private readonly followCommands: NonNullable<DashboardSource['followCommands']>,
+    private readonly redraw: () => void,
+  ) {}
+
+  get isFrozen(): boolean {
+    return this.frozen !== null;
+  }
+
+  get seen(): Seen {
+    if (this.frozen !== null) return this.frozen;
+    const { clients, commands, count, groups, missed } = this;
+    const isSampling = performance.now() - this.missedAtMs < SAMPLING_NOTE_MS;
+    return { commands, groups: groups.all, isCoarse: groups.isCoarse, clients, count, missed, isSampling };
+  }
+
+  /** Recent news of a node that can no longer be followed, or can again. */
+  get notice(): string | null {
+    return performance.now() - this.lastNotice.timeMs < NOTICE_MS ? this.lastNotice.text : null;
+  }
+
+  get listing(): Listing {
+    const { filter, list, seen } = this;
+    if (list === 'commands') return { list, rows: seen.commands.rows(filter) };
+    if (list === 'clients') return { list, rows: clientRows(seen.clients ?? [], filter) };
+    const measure = list === 'busiest' ? 'count' : 'longestMs';
+    const rows = seen.groups
+      .filter(({ name, pattern }) => passesFilter(`${toPrintable(name)} ${toPrintable(pattern)}`, filter))
+      .sort((one, other) => other[measure] - one[measure]);
+    return { list, rows };
+  }
+
+  /** Follows the cluster until the returned function is called. `identity` changes when another cluster takes the name. */
+  follow(identity: string | null): () => void {
+    if (this.identity !== undefined && this.identity !== identity) this.clear();
+    this.identity = identity;
+    const stop = this.followCommands({
+      onSeen: (seen) => this.add(seen),
+      onNotice: (text) => {
+        this.lastNotice = { text, timeMs: performance.now() };
+        this.hasNews = true;
+      },
+      onClients: (clients) => {
+        this.clients = clients;
+        this.hasNews = true;
+      },
+    });
+    const frames = setInterval(() => {
+      if (this.hasNews) this.redraw();
+      this.hasNews = false;
+    }, FRAME_MS);
+    return () => {
+      clearInterval(frames);
+      stop();
+      this.clients = null;
+    };
+  }
+
+  resize(screenRows: number): void {
+    this.screenRows = screenRows;
+  }
+
+  nextList(step: 1 | -1): void {
+    this.list = LISTS[(LISTS.indexOf(this.list) + step + LISTS.length) % LISTS.length] ?? 'commands';
+    this.resume();
+  }
+
+  setFilter(filter: string): void {
+    this.filter = filter;
+    if (this.isFrozen) this.selected = this.firstSelection();
+  }
+
+  toggleFreeze(): void {
+    if (this.isFrozen) this.resume();
+    else this.move(0, 'row');
+  }
+
+  /** The first move only freezes the list, and selects the newest command or the top row. */
+  move(step: number, unit: 'row' | 'screen' | 'end'): void {
+    this.frozen ??= { ...this.seen, commands: this.commands.copy() };
+    const { length } = this.listing.rows;
+    const rows = { row: this.selected === null ? 0 : 1, screen: this.screenRows, end: length }[unit];
+    this.selected = Math.max(0, Math.min(length - 1, (this.selected ?? this.firstSelection()) + step * rows));
+    this.redraw();
+  }
+
+  /** Lets the list move again, or else clears the filter. */
+  back(): void {
+    if (!this.isFrozen) this.filter = '';
+    this.resume();
+  }
+
+  clear(): void {
+    this.commands = new RecentCommands();
+    this.groups = new CommandGroups();
+    this.count = 0;
+    this.missed = 0;
+    this.resume();
+  }
+
+  /** The key of the selected row; null if it has none. */
+  selectedKey(): KeyPlace | null {
+    const { list, rows } = this.listing;
+    const at = this.selected ?? this.firstSelection();
+    if (list === 'commands') return rows[at] === undefined ? null : keyOfRow(rows[at]);
+    if (list !== 'clients') return rows[at]?.[list === 'slowest' ? 'slowest' : 'newest'] ?? null;
+    const client = rows[at]?.client;
+    const key = client?.keys[0];
+    // A lock is not a key.
+    if (client === undefined || key === undefined || client.command === 'LOCK') return null;
+    return { database: client.database, key };
+  }
+
+  private firstSelection(): number {
+    return this.list === 'commands' ? Math.max(0, this.listing.rows.length - 1) : 0;
+  }
+
+  private resume(): void {
+    this.frozen = null;
+    this.selected = null;
+    this.redraw();
+  }
+
+  private add(seen: SeenCommand | MissedCommands): void {
+    if (!this.isFrozen) this.hasNews = true;
+    if (seen.type === 'missed') {
+      this.missed += seen.count;
+      this.missedAtMs = performance.now();
+      return;
+    }
+    this.count += 1;
+    this.commands.add(seen, this.filter);
+    this.groups.add(seen);
+  }
+}

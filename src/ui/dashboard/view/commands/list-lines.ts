@@ -1,0 +1,147 @@
+/** The tables of the view of the application, and the details of a selected row. */
+import { formatCount, formatNumber } from '../../../../base/text/count.js';
+import { compact } from '../../../../base/text/figures.js';
+import { toPrintable, toReadable } from '../../../../base/text/printable.js';
+import type { Line, Span } from '../../../../base/text/span.js';
+import type { SeenCommand } from '../../../../contracts/trace/seen-commands.js';
+import { waitText } from '../../../terminal/command-text.js';
+import type { Glyphs } from '../../../terminal/glyphs.js';
+import { timeOfDay } from '../../../terminal/time-of-day.js';
+import type { Listing } from '../../control/commands/command-browser.js';
+import type { ClientRow } from '../../model/commands/client-rows.js';
+import { type CommandGroup, workMs } from '../../model/commands/command-groups.js';
+import { type CommandRow, rowText } from '../../model/commands/command-rows.js';
+import { type Column, MARK_COLUMNS, tableLines } from '../keys/table.js';
+
+const WIDE_COLUMNS = 120;
+
+interface Place {
+  /** The position of the first row on the screen. */
+  readonly top: number;
+  readonly rows: number;
+  readonly selected: number | null;
+  readonly width: number;
+}
+
+/** A width of 0 leaves the column out, and null gives it the rest of the line. */
+type Field<Row> = readonly [title: string, width: number | null, cell: (row: Row) => Span | string];
+
+export function listLines(listing: Listing, place: Place, glyphs: Glyphs): readonly Line[] {
+  if (listing.list === 'commands') return table(listing.rows, commandFields(place.width), place, glyphs);
+  if (listing.list === 'clients') return table(listing.rows, clientFields(place.width), place, glyphs);
+  return table(listing.rows, groupFields(place.width), place, glyphs);
+}
+
+function table<Row>(
+  all: readonly Row[],
+  wanted: readonly Field<Row>[],
+  place: Place,
+  glyphs: Glyphs,
+): readonly Line[] {
+  const { rows, selected, top } = place;
+  const fields = wanted.filter(([, width]) => width !== 0);
+  const rest = fields.reduce((left, [, width]) => left - (width ?? 0), place.width - MARK_COLUMNS);
+  const columns = fields.map(([title, width]): Column => ({ title, width: width ?? Math.max(1, rest) }));
+  const cells = all
+    .slice(top, top + rows)
+    .map((row) =>
+      fields.map(([, , cell]) => cell(row)).map((cell) => (typeof cell === 'string' ? { text: cell } : cell)),
+    );
+  return tableLines(columns, cells, selected === null ? null : selected - top, glyphs);
+}
+
+function commandFields(width: number): readonly Field<CommandRow>[] {
+  const isWide = width >= WIDE_COLUMNS;
+  const own =
+    (cell: (command: SeenCommand) => Span | string) =>
+    ({ command, depth }: CommandRow): Span | string =>
+      depth === 0 ? cell(command) : '';
+  return [
+    [
+      'TIME',
+      isWide ? 13 : 9,
+      own(({ timeMs }) => ({ text: timeOfDay(timeMs).slice(0, isWide ? 12 : 8), dim: true })),
+    ],
+    ['NODE', isWide ? 5 : 0, own(({ node }) => node)],
+    [
+      'CLIENT',
+      isWide ? 18 : 8,
+      own(({ client }) => (client.name === '' ? portOf(client.address) : toPrintable(client.name))),
+    ],
+    ['DB', isWide ? 3 : 0, ({ call }) => (typeof call === 'number' ? '' : String(call.database))],
+    ['COMMAND', null, (row) => ({ text: '  '.repeat(row.depth) + rowText(row), dim: row.depth > 0 })],
+    [
+      'REPLY',
+      Math.floor(width / 7),
+      own(({ isError, reply }) => ({ text: toReadable(reply), colour: isError ? 'red' : undefined })),
+    ],
+    ['TOOK', 9, own((command) => waitText(workMs(command)))],
+    ['BLOCKED', isWide ? 9 : 0, own(({ blockedMs }) => (blockedMs > 0 ? waitText(blockedMs) : ''))],
+  ];
+}
+
+/** Most clients are on this machine, so their addresses differ only here. */
+function portOf(address: string): string {
+  return address.slice(address.lastIndexOf(':'));
+}
+
+function groupFields(width: number): readonly Field<CommandGroup>[] {
+  const isWide = width >= WIDE_COLUMNS;
+  return [
+    ['CALLS', 7, ({ count }) => compact(count)],
+    ['AVERAGE', 9, ({ count, totalMs }) => waitText(totalMs / count)],
+    ['LONGEST', 9, ({ longestMs }) => waitText(longestMs)],
+    ['TOTAL', isWide ? 9 : 0, ({ totalMs }) => waitText(totalMs)],
+    ['ERRORS', 7, ({ errors }) => ({ text: errors === 0 ? '' : compact(errors), colour: 'red' })],
+    ['COMMAND', isWide ? 34 : 18, ({ name }) => toPrintable(name)],
+    ['KEYS', null, ({ pattern }) => (pattern === '' ? '' : toPrintable(pattern))],
+  ];
+}
+
+function clientFields(width: number): readonly Field<ClientRow>[] {
+  const isWide = width >= WIDE_COLUMNS;
+  return [
+    ['NODE', 5, ({ node }) => node],
+    ['ADDRESS', isWide ? 22 : 8, ({ client }) => (isWide ? client.address : portOf(client.address))],
+    ['NAME', isWide ? 30 : 14, ({ client }) => (client.name === '' ? '' : toPrintable(client.name))],
+    ['DB', 3, ({ client }) => String(client.database)],
+    [
+      'STATE',
+      null,
+      ({ activity, client }) => ({ text: activity, colour: client.blockedMs >= 0 ? 'yellow' : undefined }),
+    ],
+  ];
+}
+
+/** What the columns cut or leave out, as paragraphs. */
+export function detailsOf({ list, rows }: Listing, selected: number): readonly string[] {
+  if (list === 'commands') return rows[selected] === undefined ? [] : commandDetails(rows[selected]);
+  if (list !== 'clients') return rows[selected] === undefined ? [] : groupDetails(rows[selected]);
+  const row = rows[selected];
+  return row === undefined
+    ? []
+    : [`${clientText(row.client)} on ${row.node}, ID ${row.client.id}`, row.activity];
+}
+
+function commandDetails(row: CommandRow): readonly string[] {
+  const { blockedMs, client, node, reply } = row.command;
+  const { database } = typeof row.call === 'number' ? row.command : row.call;
+  const blocked = blockedMs > 0 ? `, blocked ${waitText(blockedMs)}` : '';
+  return [
+    `${clientText(client)} on ${node}, database ${database}${blocked}`,
+    ...(row.depth === 0 ? [`Reply: ${toReadable(reply)}`] : []),
+    rowText(row),
+  ];
+}
+
+function groupDetails({ count, errors, name, pattern, slowest, totalMs }: CommandGroup): readonly string[] {
+  return [
+    `${toPrintable(name)} ${pattern === '' ? '' : toPrintable(pattern)}`,
+    `${formatCount(count, 'call')} took ${waitText(totalMs)} in all, and ${formatNumber(errors)} failed.`,
+    ...(slowest === null ? [] : [`Slowest: ${toPrintable(slowest.key)} in database ${slowest.database}`]),
+  ];
+}
+
+function clientText({ address, name }: SeenCommand['client']): string {
+  return name === '' ? address : `${toPrintable(name)} at ${address}`;
+}
