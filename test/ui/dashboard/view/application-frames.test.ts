@@ -38,7 +38,7 @@ test('it indents calls, freezes, filters, and says when it sees only a sample', 
   await sees('No commands yet');
   report(SCRIPT);
   report(seen('GET other'));
-  await sees(/^.{19}EVALSHA.*\n {21}hset bull:mail:7.*\n {21}and 2 more calls/m);
+  await sees(/^.{19}EVALSHA.*\n {21}HSET bull:mail:7.*\n {21}and 2 more calls/m);
   desk.press(' ');
   report(seen('GET later'));
   report({ type: 'missed', node: 'n1', count: 97 });

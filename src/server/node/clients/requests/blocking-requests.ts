@@ -85,7 +85,7 @@ export class BlockingRequests {
         client.blocked = end;
         client.awaited = {
           command: wait.command.arguments[0] ?? '',
-          keys: wait.keys
+          keys: wait.keys,
         };
         client.interceptor?.failures.blocked();
         client.resume();

@@ -100,7 +100,12 @@ export class KeyBrowser {
     this.database = database;
     this.filter = toPrintable(key);
     this.startOver();
-    const read = valuePages(this.sender(), key, () => this.place?.columns ?? 1, this.isPretty);
+    const read = valuePages(
+      this.sender(),
+      key,
+      () => this.place?.columns ?? 1,
+      () => this.isPretty,
+    );
     this.stop();
     this.stack.push({ key, isElement: false, pager: new Pager(read, this.changed) });
     this.resume();

@@ -3,9 +3,9 @@ import { describedCommand } from '../../../../base/resp/catalog/catalog.js';
 import { keysOf } from '../../../../base/resp/catalog/command-keys.js';
 import { upperCase } from '../../../../base/resp/upper-case.js';
 import { formatCount } from '../../../../base/text/count.js';
-import { toPrintable, toReadable } from '../../../../base/text/printable.js';
+import { toPrintable } from '../../../../base/text/printable.js';
 import type { SeenCall, SeenCommand } from '../../../../contracts/trace/seen-commands.js';
-import { callText } from '../../../terminal/command-text.js';
+import { answerText, callText } from '../../../terminal/call-text.js';
 import { passesFilter } from '../filter.js';
 import type { KeyPlace } from './command-groups.js';
 
@@ -93,12 +93,12 @@ function rowsOf(command: SeenCommand, call: SeenCall, depth: number): readonly C
 function passes(entry: Entry, filter: string): boolean {
   const [first] = entry.rows;
   if (filter === '' || first === undefined) return true;
-  const { client, isError, reply } = first.command;
+  const { client } = first.command;
   entry.text ??= [
     toPrintable(client.name),
     client.address,
     ...entry.rows.map(rowText),
-    `${isError ? 'error ' : ''}${toReadable(reply)}`,
+    answerText(first.command),
   ].join('\n');
   return passesFilter(entry.text, filter);
 }

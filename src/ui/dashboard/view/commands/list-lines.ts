@@ -1,10 +1,10 @@
 /** The tables of the view of the application, and the details of a selected row. */
 import { formatCount, formatNumber } from '../../../../base/text/count.js';
 import { compact } from '../../../../base/text/figures.js';
-import { toPrintable, toReadable } from '../../../../base/text/printable.js';
+import { toPrintable } from '../../../../base/text/printable.js';
 import type { Line, Span } from '../../../../base/text/span.js';
 import type { SeenCommand } from '../../../../contracts/trace/seen-commands.js';
-import { waitText } from '../../../terminal/command-text.js';
+import { answerText, waitText } from '../../../terminal/call-text.js';
 import type { Glyphs } from '../../../terminal/glyphs.js';
 import { timeOfDay } from '../../../terminal/time-of-day.js';
 import type { Listing } from '../../control/commands/command-browser.js';
@@ -73,7 +73,7 @@ function commandFields(width: number): readonly Field<CommandRow>[] {
     [
       'REPLY',
       Math.floor(width / 7),
-      own(({ isError, reply }) => ({ text: toReadable(reply), colour: isError ? 'red' : undefined })),
+      own((command) => ({ text: answerText(command), colour: command.isError ? 'red' : undefined })),
     ],
     ['TOOK', 9, own((command) => waitText(workMs(command)))],
     ['BLOCKED', isWide ? 9 : 0, own(({ blockedMs }) => (blockedMs > 0 ? waitText(blockedMs) : ''))],
@@ -124,12 +124,12 @@ export function detailsOf({ list, rows }: Listing, selected: number): readonly s
 }
 
 function commandDetails(row: CommandRow): readonly string[] {
-  const { blockedMs, client, node, reply } = row.command;
+  const { blockedMs, client, node } = row.command;
   const { database } = typeof row.call === 'number' ? row.command : row.call;
   const blocked = blockedMs > 0 ? `, blocked ${waitText(blockedMs)}` : '';
   return [
     `${clientText(client)} on ${node}, database ${database}${blocked}`,
-    ...(row.depth === 0 ? [`Reply: ${toReadable(reply)}`] : []),
+    ...(row.depth === 0 ? [`Reply: ${answerText(row.command)}`] : []),
     rowText(row),
   ];
 }
