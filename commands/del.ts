@@ -6,7 +6,7 @@ import { toBinary } from '../src/base/text/binary-text.js';
 import { withKeys } from '../src/ui/cli/cluster-access.js';
 import { yesFlag } from '../src/ui/cli/flags/ignored-flags.js';
 import { deleteByPattern } from '../src/ui/cli/keys/delete-by-pattern.js';
-import { atFlag, KeyCommand } from '../src/ui/cli/keys/key-flags.js';
+import { atFlag, databaseFlag, KeyCommand } from '../src/ui/cli/keys/key-flags.js';
 import { clusterWords, literalRemark } from '../src/ui/cli/keys/literal-pattern.js';
 import { matchFlag } from '../src/ui/cli/keys/match-flag.js';
 import { fenceFlag } from '../src/ui/cli/locks/fence-flag.js';
@@ -27,6 +27,7 @@ export default class Del extends KeyCommand {
 
   static override flags = {
     ...atFlag,
+    ...databaseFlag,
     ...fenceFlag,
     match: matchFlag('Delete all keys'),
     yes: yesFlag('match'),

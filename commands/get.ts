@@ -7,7 +7,7 @@ import { toPrintable } from '../src/base/text/printable.js';
 import { withKeys } from '../src/ui/cli/cluster-access.js';
 import { wholeFlag } from '../src/ui/cli/flags/value-flags.js';
 import { collectionTable } from '../src/ui/cli/keys/collection-table.js';
-import { atFlag, consistencyFlag, KeyCommand } from '../src/ui/cli/keys/key-flags.js';
+import { atFlag, consistencyFlag, databaseFlag, KeyCommand } from '../src/ui/cli/keys/key-flags.js';
 import { getAnyKey } from '../src/ui/cli/keys/key-operations.js';
 import { collectionToJson, type ShownCollection } from '../src/ui/cli/keys/shown-collection.js';
 
@@ -21,6 +21,7 @@ Of a hash, list, set, sorted set or stream, prints one element per line, with ta
 Exits with code 1 if the key does not exist.`;
   static override examples = [
     '<%= config.bin %> get greeting',
+    '<%= config.bin %> get greeting --db 1',
     '<%= config.bin %> get photo > photo.jpg',
     '<%= config.bin %> get greeting --at n3 --consistency stale',
   ];
@@ -28,6 +29,7 @@ Exits with code 1 if the key does not exist.`;
   static override args = { key: string({ required: true, ignoreStdin: true, description: 'Key to read.' }) };
   static override flags = {
     ...atFlag,
+    ...databaseFlag,
     ...consistencyFlag,
     limit: wholeFlag(1)({
       default: 1000,

@@ -5,7 +5,7 @@ import { readStandardInput } from '../src/base/input/standard-input.js';
 import { toBinary, toJsonField } from '../src/base/text/binary-text.js';
 import { withKeys } from '../src/ui/cli/cluster-access.js';
 import { durationFlag } from '../src/ui/cli/flags/value-flags.js';
-import { atFlag, KeyCommand } from '../src/ui/cli/keys/key-flags.js';
+import { atFlag, databaseFlag, KeyCommand } from '../src/ui/cli/keys/key-flags.js';
 import { putKey } from '../src/ui/cli/keys/key-operations.js';
 import { fenceFlag } from '../src/ui/cli/locks/fence-flag.js';
 
@@ -35,6 +35,7 @@ If the command fails with UNKNOWN_OUTCOME, the value may or may not be written. 
 
   static override flags = {
     ...atFlag,
+    ...databaseFlag,
     ...fenceFlag,
     ttl: durationFlag({
       description: 'Delete the key after this time, such as 500ms, 10s or 2m.',

@@ -10,7 +10,7 @@ import type { KeyChoice, Keys, ReadKey } from '../src/cluster/api/keys.js';
 import { patternBytes } from '../src/contracts/faults/command-rule.js';
 import { withKeys } from '../src/ui/cli/cluster-access.js';
 import { wholeFlag } from '../src/ui/cli/flags/value-flags.js';
-import { atFlag, consistencyFlag, KeyCommand } from '../src/ui/cli/keys/key-flags.js';
+import { atFlag, consistencyFlag, databaseFlag, KeyCommand } from '../src/ui/cli/keys/key-flags.js';
 import { clusterWords, literalRemark } from '../src/ui/cli/keys/literal-pattern.js';
 import { matchFlag } from '../src/ui/cli/keys/match-flag.js';
 import {
@@ -59,6 +59,7 @@ export default class Scan extends KeyCommand {
 
   static override flags = {
     ...atFlag,
+    ...databaseFlag,
     ...consistencyFlag,
     limit: wholeFlag(1)({
       default: 1000,
@@ -102,7 +103,10 @@ export default class Scan extends KeyCommand {
       );
     if (prefix === '0' || (count === 0 && /^\d+$/.test(prefix))) {
       const [all, redis] = this.context.ownsTerminal
-        ? [`conclave scan${clusterWords(flags)}`, `conclave exec SCAN ${prefix}${clusterWords(flags)}`]
+        ? [
+            `conclave scan${clusterWords(flags)}`,
+            `conclave exec SCAN ${prefix}${clusterWords({ cluster: flags.cluster })}`,
+          ]
         : ['scan', `SCAN ${prefix}`];
       this.remark(
         `${prefix} is taken as a prefix, not as a cursor.\nTo list all keys: ${all}\nFor the Redis command: ${redis}\n`,

@@ -31,6 +31,15 @@ afterAll(() => {
   conclave.remove();
 });
 
+test('--db chooses the database of put, get, scan and del', async () => {
+  await conclave.json('put', 'other', 'five', '--db', '5');
+  expect(await call('EXISTS', 'other')).toBe(0);
+  expect(await conclave.json('get', 'other', '--db', '5')).toMatchObject({ value: 'five' });
+  expect(await conclave.json('scan', '--db', '5')).toMatchObject({ items: [{ key: 'other' }] });
+  expect(await conclave.json('del', '--match', '*', '--yes', '--db', '5')).toEqual({ deleted: 1 });
+  expect(await call('EXISTS', 'list')).toBe(1);
+});
+
 test('watch says why Paxos cannot offer it', async () => {
   expect(await conclave.failure('watch', 'a')).toMatchObject({
     exit: 1,

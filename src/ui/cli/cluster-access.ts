@@ -8,6 +8,8 @@ export interface Access {
   readonly backend: Backend;
   /** Selects one node; undefined: any running node. */
   readonly at?: string | undefined;
+  /** Undefined: that of the context. */
+  readonly database?: number | undefined;
   readonly consistency: Consistency;
   readonly timeoutMs: number;
   /** See `KeysOptions`. */
@@ -19,13 +21,13 @@ export interface Access {
 
 /** Runs `work` with the keys. Errors of the cluster are explained by the state of its nodes. */
 export async function withKeys<T>(access: Access, work: (keys: Keys) => Promise<T>): Promise<T> {
-  const { at, backend, consistency, context, isProbe, joinsApplication, timeoutMs } = access;
+  const { at, backend, consistency, context, database, isProbe, joinsApplication, timeoutMs } = access;
   const nodes = at === undefined ? null : [await resolveOne(backend, at, timeoutMs)];
   const startedMs = performance.now();
   try {
     return await context.withKeys(
       backend,
-      { nodes, consistency, timeoutMs, isProbe, joinsApplication },
+      { nodes, consistency, database, timeoutMs, isProbe, joinsApplication },
       work,
     );
   } catch (error) {

@@ -58,7 +58,7 @@ export interface CommandContext {
   interruptible<T>(work: (signal: AbortSignal) => Promise<T>): Promise<T>;
   /** What interrupted `interruptible` work; null if nothing did. */
   readonly interruption: Interruption | null;
-  /** The database that `withKeys` works on. Only the REPL can select another than 0. */
+  /** The database that `withKeys` works on unless its options name one. Only the REPL can select another than 0. */
   readonly database: number;
   /** Runs work with the keys of a cluster, and closes the connections afterwards. */
   withKeys<T>(backend: Backend, options: KeysOptions, work: (keys: Keys) => Promise<T>): Promise<T>;

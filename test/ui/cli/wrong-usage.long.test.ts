@@ -41,6 +41,7 @@ const NO_TIMES = ['', ' ', 'soon', '10parsecs', '5sx', '-5s', 'NaN', '99999999d'
 const BAD_VALUES: Readonly<Record<string, readonly string[]>> = {
   TIME: NO_TIMES,
   COUNT: NO_NUMBERS,
+  DATABASE: [...NO_NUMBERS, '16'],
   REVISION: NO_NUMBERS,
   PORT: [...NO_NUMBERS, '80', '70000'],
   MS: [...NO_NUMBERS, '0', '1.5', '1.5ms', '9d'],

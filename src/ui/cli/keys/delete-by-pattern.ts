@@ -41,7 +41,9 @@ export async function deleteByPattern(
     const onProgress = (count: number): void => progress.update(`Found ${formatCount(count, 'key')}`);
     const count = await run((keys, signal) => countMatching(keys, choice, { signal, onProgress }));
     if (count === 0) return 0;
-    const question = `${quote(match)} matches ${formatCount(count, 'key')} in cluster "${name}". Delete ${count === 1 ? 'it' : 'them'}?`;
+    const database = access.database ?? context.database;
+    const place = `${database === 0 ? '' : `database ${database} of `}cluster "${name}"`;
+    const question = `${quote(match)} matches ${formatCount(count, 'key')} in ${place}. Delete ${count === 1 ? 'it' : 'them'}?`;
     if (context.confirm !== undefined && !isQuiet) await context.confirm(question);
     else await confirm(question, '--yes', isQuiet || !context.ownsTerminal);
     if (context.clusters.open(name).clusterId !== clusterId) throw clusterChanged(name);

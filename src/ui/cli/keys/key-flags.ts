@@ -1,9 +1,10 @@
 /** The flags that all commands on keys share. */
 import { option } from '@oclif/core/flags';
+import { DATABASE_COUNT } from '../../../base/resp/limits.js';
 import { CONSISTENCIES, type Consistency } from '../../../contracts/report/engines.js';
 import { BaseCommand, type GlobalFlags } from '../base-command.js';
 import type { Access } from '../cluster-access.js';
-import { nodeFlag } from '../flags/value-flags.js';
+import { nodeFlag, wholeFlag } from '../flags/value-flags.js';
 
 /** Chooses the node that receives the command. */
 export const atFlag = {
@@ -23,8 +24,20 @@ export const consistencyFlag = {
   })(),
 };
 
+/** Chooses the database, for this command only. */
+export const databaseFlag = {
+  db: wholeFlag(
+    0,
+    DATABASE_COUNT - 1,
+  )({
+    description: `Database to use, 0 to ${DATABASE_COUNT - 1} (default: 0, or the one selected in the REPL).`,
+    helpValue: 'DATABASE',
+  }),
+};
+
 export interface KeyFlags extends GlobalFlags {
   readonly at?: string | undefined;
+  readonly db?: number | undefined;
   readonly consistency?: Consistency | undefined;
 }
 
@@ -41,6 +54,7 @@ export abstract class KeyCommand extends BaseCommand {
     return {
       backend,
       at,
+      database: flags.db,
       consistency: this.consistency(flags),
       timeoutMs: this.timeoutMs(flags),
       context: this.context,

@@ -2,6 +2,7 @@
 
 import { visible } from '../../../base/text/printable.js';
 import { shellWord } from '../../../base/text/shell-word.js';
+import type { KeyFlags } from './key-flags.js';
 
 /** Empty unless `text` has a wildcard. `advice` gets the text, and its part before the first wildcard, quoted for a shell. */
 export function literalRemark(
@@ -15,7 +16,7 @@ export function literalRemark(
   return visible(`${pattern} is taken as a ${what}, not as a pattern. ${advice(pattern, prefix)}\n`);
 }
 
-/** The flag that repeats the choice of a cluster in advice; empty if none was made. */
-export function clusterWords({ cluster }: { readonly cluster?: string | undefined }): string {
-  return cluster === undefined ? '' : ` --cluster ${cluster}`;
+/** The flags that repeat the choice of a cluster and its database in advice; empty if none was made. */
+export function clusterWords({ cluster, db }: Pick<KeyFlags, 'cluster' | 'db'>): string {
+  return (cluster === undefined ? '' : ` --cluster ${cluster}`) + (db === undefined ? '' : ` --db ${db}`);
 }

@@ -181,7 +181,7 @@ export class Run implements CommandContext {
 
   readonly withKeys: CommandContext['withKeys'] = async (backend, options, work) => {
     const { database, openKeys } = this.scene;
-    const keys = await openKeys.of(backend, { ...options, database });
+    const keys = await openKeys.of(backend, { ...options, database: options.database ?? database });
     return this.whileQuerying(
       () => work(keys),
       () => openKeys.drop(keys),
