@@ -1,7 +1,7 @@
 /** `conclave dash`. */
 import { constants } from 'node:os';
 import { boolean } from '@oclif/core/flags';
-import { readSwitch } from '../src/cluster/api/settings.js';
+import { readSeparator, readSwitch } from '../src/cluster/api/settings.js';
 import { BaseCommand, type GlobalFlags } from '../src/ui/cli/base-command.js';
 import { commandTableOf } from '../src/ui/cli/command-table.js';
 import { ignoredGlobals, withAny } from '../src/ui/cli/flags/ignored-flags.js';
@@ -48,12 +48,13 @@ In a pipe, prints one event per line; with --json, as JSON.`;
       import('../src/ui/dashboard/live/live-actions.js'),
     ]);
     const isPretty = readSwitch(this.clusters.settings, 'pretty') === 'on';
+    const separator = readSeparator(this.clusters.settings);
     const actions = flags.readonly
       ? null
       : new LiveActions(this.clusters, backend.name, this.timeoutMs(flags));
     const commandLine = flags.readonly ? null : await this.openSession(flags);
     const endedBy = await this.context.interruptible((signal) =>
-      openDashboard({ source, actions, commandLine, isPretty, signal }),
+      openDashboard({ source, actions, commandLine, isPretty, separator, signal }),
     );
     if (endedBy !== null) {
       this.context.setExitCode(128 + constants.signals[endedBy]);

@@ -1,11 +1,24 @@
 /**
- * Measures the dashboard's tree of keys on one node. With 100,000 keys: the first screen, and the whole tree against `scan --all`.
+ * Measures the dashboard's tree of keys on one node. With 100,000 keys: the first screen, the whole tree against `scan --all`,
+ * and their sizes against `redis-cli --memkeys` on a real Redis.
  * With a million: the delay of key presses, and the peak memory.
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { alternately, BenchmarkCluster, RUN, report, summary, timed } from './harness.js';
+import type { MemberAddress } from '../../src/contracts/configuration/configuration.js';
+import { redis } from '../../src/verify/bench/rivals/redis.js';
+import { withRival } from '../../src/verify/bench/rivals/rival.js';
+import {
+  alternately,
+  BenchmarkCluster,
+  program,
+  RUN,
+  report,
+  requireProgram,
+  summary,
+  timed,
+} from './harness.js';
 import { fillKeys } from './load/fill-keys.js';
 import { OpenDashboard } from './load/open-dashboard.js';
 
@@ -50,6 +63,29 @@ async function pressWhileScanning(dashboard: OpenDashboard): Promise<number[]> {
   return delays;
 }
 
+/** From the key 8 until the branch of all keys shows its memory. */
+async function measureTree(cluster: BenchmarkCluster): Promise<number> {
+  const dashboard = await open(cluster);
+  const timeMs = await answer(dashboard, '8', /100,000 keys, [\d.]+ MiB/);
+  await dashboard.close();
+  return timeMs;
+}
+
+function againstMemkeys(cluster: BenchmarkCluster, node: MemberAddress): Promise<[number, number]> {
+  const options = { isSpread: false, signal: new AbortController().signal };
+  return withRival('redis', redis([]), options, async (system) => {
+    const port = (await system?.target())?.servers[0]?.port ?? 0;
+    await fillKeys({ ...node, clientPort: port }, 100_000, VALUE_BYTES);
+    const memkeys = (): Promise<string> => program('redis-cli', ['-p', String(port), '--memkeys']);
+    return alternately(
+      () => measureTree(cluster),
+      () => timed(memkeys),
+    );
+  });
+}
+
+requireProgram('redis-server');
+requireProgram('redis-cli');
 await BenchmarkCluster.run(async (cluster) => {
   await cluster.conclave('up', '--nodes', '1');
   const [node] = cluster.members;
@@ -75,6 +111,12 @@ await BenchmarkCluster.run(async (cluster) => {
   );
   console.log(`first screen: ${summary(firstScreens, 'ms')}`);
   console.log(`opening the branch of all keys: ${summary(openings, 'ms')}`);
+  report(
+    '100,000 keys, from the key 8 to their sizes, and redis-cli --memkeys on Redis',
+    await againstMemkeys(cluster, node),
+    'ms',
+    'at most 2',
+  );
 
   await fillKeys(node, 1_000_000, VALUE_BYTES);
   const dashboard = await open(cluster);

@@ -1,8 +1,8 @@
-/** The names that a scan has found, as a radix tree of their `:` segments, in bounded memory. Completion and the tree of keys use it. */
+/** The names that a scan has found, as a radix tree of their segments, in bounded memory. Completion and the tree of keys use it. */
 import type { BinaryString } from '../../base/resp/reply.js';
 import { compareNaturally } from '../../base/text/natural-order.js';
 
-const SEPARATOR = ':';
+export const DEFAULT_SEPARATOR = ':';
 /** Enough for about 150,000 short names. */
 const BYTES_MAX = 32 * 1024 * 1024;
 /** Estimates of what an entry takes besides its name. */
@@ -26,7 +26,10 @@ export class KeyBranch {
   private unsorted: BinaryString[] = [];
 
   /** `prefix` has all whole segments that the keys share. That of the root is empty. */
-  constructor(readonly prefix: BinaryString) {}
+  constructor(
+    readonly prefix: BinaryString,
+    readonly separator: BinaryString,
+  ) {}
 
   /** The number of children. */
   get size(): number {
@@ -38,6 +41,11 @@ export class KeyBranch {
     return this.segments()
       .slice(start, end)
       .flatMap((segment) => this.entries.get(segment) ?? []);
+  }
+
+  /** In no order, which costs no sorting. */
+  unorderedChildren(): Iterable<KeyEntry> {
+    return this.entries.values();
   }
 
   /** The child that has the same next segment as the name. */
@@ -64,7 +72,8 @@ export class KeyBranch {
 
   private segmentOf(name: BinaryString): BinaryString {
     const { length } = this.prefix;
-    return name.slice(length, name.indexOf(SEPARATOR, length) + 1 || name.length);
+    const at = name.indexOf(this.separator, length);
+    return name.slice(length, at < 0 ? name.length : at + this.separator.length);
   }
 
   private segments(): readonly BinaryString[] {
@@ -83,7 +92,7 @@ export class KeyBranch {
 }
 
 export class KeyIndex {
-  readonly root = new KeyBranch('');
+  readonly root: KeyBranch;
   /** Whether the scan has reached its end. */
   isComplete = false;
   /** How many keys were only counted, for lack of room. If a scan repeats one of them, it counts twice. */
@@ -92,7 +101,12 @@ export class KeyIndex {
   sharedPrefix: BinaryString = '';
   private bytes = 0;
 
-  constructor(private readonly bytesMax = BYTES_MAX) {}
+  constructor(
+    separator: BinaryString = DEFAULT_SEPARATOR,
+    private readonly bytesMax = BYTES_MAX,
+  ) {
+    this.root = new KeyBranch('', separator);
+  }
 
   get count(): number {
     return this.root.count;
@@ -124,7 +138,7 @@ export class KeyIndex {
       return;
     }
     this.bytes = bytes;
-    parent.put(neighbour === undefined ? key : fork(neighbour, key));
+    parent.put(neighbour === undefined ? key : fork(neighbour, key, parent.separator));
   }
 
   /** Removes a key or a whole branch, and the branches that become empty. That makes no room for others. */
@@ -158,9 +172,11 @@ export function entryName(entry: KeyEntry): BinaryString {
   return typeof entry === 'string' ? entry : entry.prefix;
 }
 
-function fork(neighbour: KeyEntry, key: BinaryString): KeyBranch {
+function fork(neighbour: KeyEntry, key: BinaryString, separator: BinaryString): KeyBranch {
   const shared = commonStart(entryName(neighbour), key);
-  const branch = new KeyBranch(shared.slice(0, shared.lastIndexOf(SEPARATOR) + 1));
+  // Segments are cut from the left, which matters where `::` divides `a:::b`.
+  const rest = shared.split(separator).at(-1) ?? '';
+  const branch = new KeyBranch(shared.slice(0, shared.length - rest.length), separator);
   branch.count = 1 + (typeof neighbour === 'string' ? 1 : neighbour.count);
   branch.put(neighbour);
   branch.put(key);

@@ -24,12 +24,27 @@ export function readSwitch(settings: Settings, name: SwitchName | 'dev-notes'): 
   return readFrom(environmentNameOf(name), text, (value) => parseChoice(value, SWITCH_VALUES));
 }
 
+/** Throws unless the text can divide keys. */
+export function parseSeparator(text: string): string {
+  if (text !== '' && !/\p{Cc}/u.test(text)) return text;
+  throw usageError(
+    'BAD_SETTING',
+    'A separator needs one or more printable characters.',
+    'Examples: : / . ::',
+  );
+}
+
+/** No flag reads the variable of the separator either. Throws if its value is wrong. */
+export function readSeparator(settings: Settings): string {
+  return readFrom(environmentNameOf('separator'), String(settings.find('separator').value), parseSeparator);
+}
+
 /** For example `CONCLAVE_BASE_PORT` for `base-port`. */
 export function environmentNameOf(name: string): string {
   return `CONCLAVE_${name.toUpperCase().replaceAll('-', '_')}`;
 }
 
-/** Except for those that are on or off, each setting has the name of the flag whose default it is. */
+/** Except for `separator` and those that are on or off, each setting has the name of the flag whose default it is. */
 export const SETTING_NAMES = [
   'cluster',
   'timeout',
@@ -43,6 +58,7 @@ export const SETTING_NAMES = [
   'pager',
   'confirm-flush',
   'dev-notes',
+  'separator',
 ] as const;
 export type SettingName = (typeof SETTING_NAMES)[number];
 
@@ -62,6 +78,7 @@ export interface SettingValues extends Readonly<Record<SettingName, string | num
   readonly pager: Switch;
   readonly 'confirm-flush': Switch;
   readonly 'dev-notes': Switch;
+  readonly separator: string;
 }
 export type SettingValue = SettingValues[SettingName];
 

@@ -25,6 +25,8 @@ export interface DashboardOptions {
   readonly replay?: Replay;
   /** Whether values are decoded, indented and coloured; they are if omitted. */
   readonly isPretty?: boolean | undefined;
+  /** What divides keys in their tree; a colon if omitted. */
+  readonly separator?: string | undefined;
   /** The view to start with; the overview if omitted. */
   readonly view?: View;
   /** What quitting does, for the help. */

@@ -27,6 +27,8 @@ export interface DashboardSource {
   readonly followCommands?: (listener: CommandListener) => () => void;
   /** Sends a command that only reads to a database. Left out if the source has no keys. */
   readonly readKeys?: (database: number, command: readonly BinaryString[]) => Promise<Reply>;
+  /** The memory that each of many keys takes, in bytes; 0 for one that is gone. Left out if the source has no keys. */
+  readonly readSizes?: (database: number, keys: readonly BinaryString[]) => Promise<readonly number[]>;
   /** Fetches ten entries of a node's log from an index on, or the newest ones (null). Left out if the source has no commands. */
   readonly inspectLog?: (node: string, from: number | null) => Promise<Inspection['entries']>;
 }

@@ -52,7 +52,7 @@ test('it groups and counts each key once, and stays sorted while it grows', () =
 });
 
 test('beyond its bound it counts what is missing, and still takes a key of another kind', async () => {
-  const index = new KeyIndex(400_000);
+  const index = new KeyIndex(':', 400_000);
   await index.fill(
     pages(
       Array.from({ length: 5000 }, (_, at) => `product:${at}`),

@@ -16,6 +16,7 @@ import { membership, NOON_MS } from './cluster.js';
 class HandFedSource implements DashboardSource {
   feed: (observation: Observation) => void = () => undefined;
   coordination?: CoordinationFeed;
+  readSizes?: NonNullable<DashboardSource['readSizes']>;
   readKeys?: NonNullable<DashboardSource['readKeys']>;
   followCommands?: NonNullable<DashboardSource['followCommands']>;
   inspectLog?: NonNullable<DashboardSource['inspectLog']>;
@@ -138,6 +139,8 @@ interface DeskOptions {
   readonly engine?: Membership['engine'];
   readonly shards?: number;
   readonly isPretty?: boolean;
+  readonly separator?: string;
+  readonly readSizes?: DashboardSource['readSizes'];
   readonly canAct?: boolean;
   readonly inspection?: Inspection;
   readonly registers?: readonly RegisterInspection[];
@@ -161,6 +164,7 @@ export class Desk {
     this.source = new HandFedSource(members, options.inspection ?? null, options.registers ?? []);
     if (options.readKeys !== undefined) this.source.readKeys = options.readKeys;
     if (options.followCommands !== undefined) this.source.followCommands = options.followCommands;
+    if (options.readSizes !== undefined) this.source.readSizes = options.readSizes;
     const { replay = null } = options;
     const past = replay === null ? new History() : new Recording(replay.fromMs, replay.toMs);
     this.store = new DashboardStore(this.source, past);
@@ -171,6 +175,7 @@ export class Desk {
       commandLine: options.canAct === false ? null : this.commandLine,
       replay,
       isPretty: options.isPretty,
+      separator: options.separator,
       terminal: { lend: (work) => work(), copy: (bytes) => this.copied.push(bytes) },
       leave: () => {
         this.hasLeft = true;

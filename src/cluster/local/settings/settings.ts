@@ -10,7 +10,9 @@ import { CONSISTENCIES, ENGINE_NAMES } from '../../../contracts/report/engines.j
 import { CLUSTER_SETTINGS, NODES_MAX, TEMPOS } from '../../../contracts/settings/cluster-settings.js';
 import { checkFormat } from '../../../contracts/versions/file-format.js';
 import { checkClusterName } from '../../api/clusters.js';
+import { DEFAULT_SEPARATOR } from '../../api/key-index.js';
 import {
+  parseSeparator,
   SETTING_NAMES,
   type SettingName,
   type SettingValues,
@@ -88,6 +90,11 @@ export const SETTINGS: { readonly [Name in SettingName]: SettingDefinition<Setti
   pager: switchSetting(SWITCHES.pager),
   'confirm-flush': switchSetting(SWITCHES['confirm-flush']),
   'dev-notes': switchSetting('whether "dev" notes that it is bypassed or its disk is slow'),
+  separator: {
+    description: "what divides keys in the dashboard's tree",
+    builtIn: DEFAULT_SEPARATOR,
+    parse: parseSeparator,
+  },
 };
 
 function switchSetting(description: string): SettingDefinition<Switch> {

@@ -29,6 +29,8 @@ export interface ControllerParts {
   readonly replay?: Replay | null;
   /** Whether values are decoded, indented and coloured; they are if omitted. */
   readonly isPretty?: boolean | undefined;
+  /** What divides keys in their tree; a colon if omitted. */
+  readonly separator?: string | undefined;
   /** The view to start with; the overview if omitted. */
   readonly view?: View;
   /** What quitting does, for the help. */
@@ -92,6 +94,8 @@ export class Controller extends Observable {
             acting,
             terminal: parts.terminal,
             isPretty: parts.isPretty ?? true,
+            separator: parts.separator,
+            readSizes: store.source.readSizes,
             askLine: (prompt, onAnswer) => this.askLine(prompt, onAnswer),
             redraw: () => this.change({}),
           });

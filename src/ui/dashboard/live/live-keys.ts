@@ -25,10 +25,8 @@ export class LiveKeys {
   constructor(private readonly open: () => Cluster) {}
 
   async read(database: number, command: readonly BinaryString[]): Promise<Reply> {
-    const cluster = this.cluster();
-    const scope = `${database} ${cluster.connectionKey}`;
-    if (scope !== this.scope) this.disconnect();
-    this.scope = scope;
+    const cluster = this.enter(database);
+    const { scope } = this;
     const keys = await this.client(cluster, database, null);
     const [name, key] = command;
     if (cluster.traits.hasSharedLog || name === 'SCAN' || key === undefined) return keys.send(command);
@@ -44,9 +42,34 @@ export class LiveKeys {
     return reply;
   }
 
+  /** Reads the copy of one node, since a majority would cost a write to disk for each key of Paxos. */
+  async sizes(database: number, names: readonly BinaryString[]): Promise<readonly number[]> {
+    const cluster = this.enter(database);
+    const { scope } = this;
+    const keys = await this.client(cluster, database, null);
+    if (keys.connectedTo === null) await keys.send(['PING']);
+    if (scope !== this.scope) throw new UserError('CLOSED', 'Another database was chosen.');
+    const sizes = await memoryOf(await this.client(cluster, database, keys.connectedTo), names);
+    // That copy may lack keys, for example after its node was down.
+    const lacking = await memoryOf(
+      keys,
+      names.filter((_, at) => sizes[at] === 0),
+    );
+    return sizes.map((size) => size || (lacking.shift() ?? 0));
+  }
+
   close(): void {
     this.isClosed = true;
     this.disconnect();
+  }
+
+  /** Closes the connections to any other cluster or database. */
+  private enter(database: number): Cluster {
+    const cluster = this.cluster();
+    const scope = `${database} ${cluster.connectionKey}`;
+    if (scope !== this.scope) this.disconnect();
+    this.scope = scope;
+    return cluster;
   }
 
   private cluster(): Cluster {
@@ -81,4 +104,15 @@ export class LiveKeys {
     this.clients.clear();
     this.confirmed.clear();
   }
+}
+
+async function memoryOf(keys: Keys, names: readonly BinaryString[]): Promise<number[]> {
+  const [first, ...others] = names.map((name) => ['MEMORY', 'USAGE', name]);
+  if (first === undefined) return [];
+  // A pipeline needs the connection of an earlier call.
+  const outcomes = [await keys.send(first), ...(others.length === 0 ? [] : await keys.pipeline(others))];
+  return outcomes.map((outcome) => {
+    if (outcome instanceof Error) throw outcome;
+    return Number(outcome);
+  });
 }

@@ -74,6 +74,9 @@ export class LiveSource implements DashboardSource {
   readonly readKeys = (database: number, command: readonly BinaryString[]): Promise<Reply> =>
     this.keys.read(database, command);
 
+  readonly readSizes = (database: number, keys: readonly BinaryString[]): Promise<readonly number[]> =>
+    this.keys.sizes(database, keys);
+
   readonly inspectRegisters = (key: string): Promise<readonly RegisterInspection[]> =>
     this.backend.observer.inspectRegisters(key);
 }

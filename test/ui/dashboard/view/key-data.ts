@@ -2,6 +2,7 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { expect } from 'vitest';
 import { flatReply } from '../../../../src/base/resp/flat-reply.js';
+import { DATABASE_COUNT } from '../../../../src/base/resp/limits.js';
 import type { Reply } from '../../../../src/base/resp/reply.js';
 import { ClusterKeys } from '../../../../src/cluster/client/cluster-keys.js';
 import { ENGINES } from '../../../../src/contracts/report/engines.js';
@@ -20,9 +21,28 @@ export class Data {
     this.asked.push(command);
     await this.pace(command);
     if (this.failure !== null) throw this.failure;
+    if (command[0] === 'INFO') return this.keyspace();
     this.machine.database = database;
     return flatReply(this.machine.call(...command));
   };
+
+  readonly sizes = async (database: number, keys: readonly string[]): Promise<readonly number[]> => {
+    await this.pace(['MEMORY']);
+    if (this.failure !== null) throw this.failure;
+    this.machine.database = database;
+    return keys.map((key) => Number(this.machine.call('MEMORY', 'USAGE', key)));
+  };
+
+  /** A node answers INFO, not its store. */
+  private keyspace(): string {
+    return numbers(DATABASE_COUNT)
+      .flatMap((database) => {
+        this.machine.database = Number(database);
+        const count = Number(this.machine.call('DBSIZE'));
+        return count === 0 ? [] : `db${database}:keys=${count}\r\n`;
+      })
+      .join('');
+  }
 
   readonly send = (command: readonly string[]): Promise<Reply> => this.read(0, command);
 
@@ -42,7 +62,7 @@ export function numbers(count: number): string[] {
 }
 
 export async function open(data: Data, options: ConstructorParameters<typeof Desk>[0] = {}, columns = 80) {
-  const desk = new Desk({ ...options, readKeys: data.read });
+  const desk = new Desk({ ...options, readKeys: data.read, readSizes: data.sizes });
   // The real client's operations, with the store in place of a connection.
   desk.actions.keysOf = (database) =>
     Object.assign(Object.create(ClusterKeys.prototype), {

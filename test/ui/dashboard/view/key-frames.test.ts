@@ -149,7 +149,20 @@ test('it lists keys with their details and shards, shows tables, and changes the
     desk.press('escape', 'down');
   }
   desk.press('b');
-  await sees(/database 1 .*This database has no keys/s);
+  await sees(/database 0 .*No other database has keys/s);
+  for (const database of [3, 7, 12]) await data.read(database, ['SET', `in${database}`, '1']);
+  for (const [keys, database] of [
+    ['b', 3],
+    ['bb', 12],
+    ['b', 0],
+    ['B', 12],
+    ['B', 7],
+  ] as const) {
+    desk.press(...keys);
+    await sees(new RegExp(`database ${database} .*▸ +${database === 0 ? 'a' : `in${database}`} `, 's'));
+  }
+  await data.read(7, ['FLUSHDB']);
+  await sees(/database 7 .*This database has no keys/s);
 });
 
 test('in an opened shard, it says that the keys are those of all shards', async () => {

@@ -2,6 +2,8 @@
 import { readFileSync, rmSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
+import { toBinary } from '../../../../src/base/text/binary-text.js';
+import { sizeText } from '../../../../src/base/text/figures.js';
 import { membership, NOON_MS } from '../cluster.js';
 import { Data, numbers, open } from './key-data.js';
 
@@ -26,7 +28,7 @@ test('it fills in during the scan, in natural order, and reads details only of t
   const { desk, sees } = await open(data);
   await sees(/keys so far.*▸ \+ key: .*Scanning/s);
   release();
-  await sees(/5,001 keys in all\n.*\n▸ \+ key: +5,000 keys\n +promo:xmas +string/);
+  await sees(/5,001 keys in all\n.*\n▸ \+ key: +5,000 keys, \d+ KiB\n +promo:xmas +string/);
   desk.press('return');
   await sees(/key:9 +string.*\n +key:10 /);
   desk.press('end', 'up');
@@ -43,6 +45,51 @@ test('branches open and close level by level, also around a key with the name of
   await sees(/- a: .*\n▸ +\+ a:b: .*\n +a:c /);
   desk.press('escape');
   await sees(/▸ \+ a: .*\n +\+ z: /);
+});
+
+test('a branch shows the memory of its keys, and o puts the largest first on every level', async () => {
+  const data = new Data().run('MSET a:1 x a:2 x m:few:1 x m:few:2 x z x');
+  data.machine.call('HSET', 'm:large', 'field', 'x'.repeat(3 * 2 ** 20));
+  data.machine.call('SET', 'z', 'x'.repeat(20 * 1024));
+  const [one = 0, two = 0] = await data.sizes(0, ['a:1', 'a:2']);
+  const { desk, sees } = await open(data);
+  await sees(new RegExp(`a: +2 keys, ${one + two} bytes\n.*m: +3 keys, 3.0 MiB\n`));
+  desk.press('o', 'return', 'down');
+  await sees(
+    /largest first.*\n.*MEMORY\n +- m: +3 keys +3.0 MiB\n▸ +m:large +hash +1 field +3.0 MiB\n.*m:few: .*\n +z .* 20 KiB\n.* a: /,
+  );
+  desk.press('o');
+  await sees(/TTL\n.* a: .*\n.* m: .*\n.*m:few: .*\n▸ +m:large /);
+});
+
+test('the names do not wait for their sizes, which go on after a failure', async () => {
+  const data = new Data().fill(2500);
+  let calls = 0;
+  data.pace = async ([name]) => {
+    if (name === 'MEMORY' && ++calls > 1) throw new Error('n1 is gone.');
+  };
+  const { sees } = await open(data);
+  await sees(/key: +2,500 keys\n.*Cannot measure the keys: n1 is gone/s);
+  data.pace = async () => undefined;
+  const sizes = await data.sizes(
+    0,
+    numbers(2500).map((at) => `key:${at}`),
+  );
+  await sees(`2,500 keys, ${sizeText(sizes.reduce((sum, size) => sum + size))}`);
+});
+
+test.each(['/', '::', '→'])('the separator %s divides the tree in place of the colon', async (separator) => {
+  const data = new Data();
+  for (const key of ['a|:x', 'a|:y', 'a|b|1', 'a|b|2', 'c:1', 'c:2'])
+    data.machine.call('SET', toBinary(key.replaceAll('|', separator)), '1');
+  const { desk, sees } = await open(data, { separator });
+  await sees('6 keys in all');
+  desk.press('return');
+  await sees(
+    new RegExp(
+      `- a${separator} +4 keys.*\n +a${separator}:x .*\n.*\n +\\+ a${separator}b${separator} +2 keys.*\n +c:1 `,
+    ),
+  );
 });
 
 test('an exact match is first and selected before the scan has reached it', async () => {
@@ -75,7 +122,7 @@ test('it says how many keys it has no room for, and never holds two full indexes
   const data = new Data();
   for (const at of numbers(2200)) data.machine.call('SET', `big:${at}${'x'.repeat(12_000)}`, '');
   const { desk, sees } = await open(data);
-  await sees(/big: +2,200 keys.*No room to list \d+ keys under big:/s);
+  await sees(/big: +2,200 keys, 25 MiB.*No room to list \d+ keys under big:/s);
   holdScans(data);
   desk.press('r');
   await sees('keys so far');

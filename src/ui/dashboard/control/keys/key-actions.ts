@@ -215,7 +215,7 @@ export class KeyActions {
     this.show({ text: `${verb}: ${formatCount(count, 'key')} so far. Esc stops.`, colour: 'yellow' });
   }
 
-  private show(notice: Span): void {
+  show(notice: Span): void {
     this.notice = notice;
     this.context.redraw();
   }

@@ -105,6 +105,14 @@ const BROWSING: readonly Binding[] = [
     run: ({ keys }) => keys?.togglePretty(),
   },
   {
+    keys: ['o'],
+    label: 'o',
+    hint: 'order',
+    group: 'keys',
+    help: 'order the tree by memory, the largest first, or by name again',
+    run: ({ keys }) => keys?.tree.toggleOrder(),
+  },
+  {
     keys: ['r'],
     label: 'r',
     hint: null,
@@ -117,7 +125,7 @@ const BROWSING: readonly Binding[] = [
     label: 'b',
     hint: 'database',
     group: 'keys',
-    help: 'next database; B for the previous one',
+    help: 'next database that has keys; B for the previous one',
     run: ({ keys }, key) => keys?.nextDatabase(key === 'b' ? 1 : -1),
   },
 ];

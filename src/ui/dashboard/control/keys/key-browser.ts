@@ -1,15 +1,19 @@
 /** The state of the view of keys: a database, a filter, the tree, the value beside it, and what was opened from it. */
 
-import { DATABASE_COUNT } from '../../../../base/resp/limits.js';
+import { errorMessage } from '../../../../base/errors/user-error.js';
 import type { BinaryString } from '../../../../base/resp/reply.js';
+import { replyText } from '../../../../base/resp/reply-text.js';
+import { toBinary } from '../../../../base/text/binary-text.js';
 import { toPrintable } from '../../../../base/text/printable.js';
 import type { Send } from '../../../../cluster/api/collection-pages.js';
+import { DEFAULT_SEPARATOR } from '../../../../cluster/api/key-index.js';
 import { keyFilter } from '../../model/keys/key-filter.js';
 import { elementPages } from '../../model/keys/text-pages.js';
 import { rowName } from '../../model/keys/tree-rows.js';
 import { elementValue, valuePages } from '../../model/keys/value-pages.js';
 import type { DashboardSource } from '../../source.js';
 import { KeyActions, type KeyContext } from './key-actions.js';
+import type { KeySpace } from './key-scan.js';
 import { KeyTree } from './key-tree.js';
 import { Pager } from './pager.js';
 import { ShownDetails } from './shown-details.js';
@@ -35,6 +39,12 @@ interface Place {
   readonly identity: string | null;
 }
 
+interface BrowserContext extends KeyContext {
+  readonly isPretty: boolean;
+  readonly separator: string | undefined;
+  readonly readSizes: DashboardSource['readSizes'];
+}
+
 export class KeyBrowser {
   database = 0;
   filter = '';
@@ -49,16 +59,18 @@ export class KeyBrowser {
   private previewTimer: NodeJS.Timeout | undefined;
   /** Null while the view is not on the screen; nothing is read then. */
   private place: Place | null = null;
+  /** Each change of the database starts from where the one before has led. */
+  private switching = Promise.resolve();
   private identity: string | null | undefined;
 
   constructor(
     private readonly readKeys: NonNullable<DashboardSource['readKeys']>,
-    context: KeyContext & { readonly isPretty: boolean },
+    private readonly context: BrowserContext,
   ) {
     this.isPretty = context.isPretty;
     this.redraw = context.redraw;
     this.actions = new KeyActions(context);
-    this.tree = new KeyTree(this.sender(), keyFilter(''), this.changed);
+    this.tree = this.newTree();
     this.details = new ShownDetails(this.sender(), this.redraw);
   }
 
@@ -91,8 +103,11 @@ export class KeyBrowser {
   }
 
   nextDatabase(step: 1 | -1): void {
-    this.database = (this.database + step + DATABASE_COUNT) % DATABASE_COUNT;
-    this.startOver();
+    this.switching = this.switching
+      .then(() => this.switchDatabase(step))
+      .catch((error: unknown) =>
+        this.actions.show({ text: `Cannot list the databases: ${errorMessage(error)}`, colour: 'red' }),
+      );
   }
 
   /** Shows the value of a key. Behind it, the tree is filtered to that key. */
@@ -198,6 +213,32 @@ export class KeyBrowser {
     });
   }
 
+  private async switchDatabase(step: 1 | -1): Promise<void> {
+    const info = replyText(await this.readKeys(this.database, ['INFO', 'keyspace']));
+    const others = [...info.matchAll(/^db(\d+):/gm)]
+      .map(([, number]) => Number(number))
+      .filter((number) => number !== this.database)
+      .sort((one, other) => step * (one - other));
+    const next = others.find((number) => step * (number - this.database) > 0) ?? others[0];
+    if (next === undefined) this.actions.show({ text: 'No other database has keys.' });
+    else {
+      this.database = next;
+      this.startOver();
+    }
+  }
+
+  private newTree(): KeyTree {
+    const { database } = this;
+    const { readSizes, separator = DEFAULT_SEPARATOR } = this.context;
+    const space: KeySpace = {
+      send: this.sender(),
+      readSizes: async (keys) =>
+        (database === this.database ? await readSizes?.(database, keys) : null) ?? [],
+      separator: toBinary(separator),
+    };
+    return new KeyTree(space, keyFilter(this.filter), this.changed);
+  }
+
   private sender(): Send {
     const { database } = this;
     // The source has connections to one database, which an abandoned reading must not take back.
@@ -211,7 +252,9 @@ export class KeyBrowser {
     this.stop();
     this.stack.length = 0;
     this.actions.notice = null;
-    this.tree = new KeyTree(this.sender(), keyFilter(this.filter), this.changed);
+    const { isBySize } = this.tree;
+    this.tree = this.newTree();
+    this.tree.isBySize = isBySize;
     this.details = new ShownDetails(this.sender(), this.redraw);
     this.resume();
   }

@@ -5,6 +5,7 @@ import type { Send } from '../../../../cluster/api/collection-pages.js';
 import { KeyIndex } from '../../../../cluster/api/key-index.js';
 import type { KeyFilter } from '../../model/keys/key-filter.js';
 import { PAUSE_FACTOR, repeat } from './repeat.js';
+import { type ReadSizes, SizeScan } from './size-scan.js';
 
 /** The first call is short, for a first screen at once. */
 const FIRST_COUNT = 1000;
@@ -21,9 +22,18 @@ interface Pass {
   searched: number;
 }
 
+/** One database, and what divides its keys. */
+export interface KeySpace {
+  readonly send: Send;
+  readonly readSizes: ReadSizes;
+  readonly separator: BinaryString;
+}
+
 export class KeyScan {
   /** The first scan fills it in sight. A later one replaces it at its end. */
-  index = new KeyIndex();
+  index: KeyIndex;
+  /** It follows each scan, so that the names need not wait for it. */
+  readonly memory: SizeScan;
   /** Why the last call failed; null if it did not. */
   failure: string | null = null;
   /** When the last scan ended. */
@@ -38,10 +48,13 @@ export class KeyScan {
   private isFrozen = false;
 
   constructor(
-    private readonly send: Send,
+    private readonly space: KeySpace,
     private readonly filter: KeyFilter,
     private readonly onChange: () => void,
-  ) {}
+  ) {
+    this.index = new KeyIndex(space.separator);
+    this.memory = new SizeScan(space.readSizes, (cursor, count) => this.readPage(cursor, count), onChange);
+  }
 
   /** About how many keys a scan that the user waits for has looked at; null if there is none. */
   get searched(): number | null {
@@ -57,26 +70,29 @@ export class KeyScan {
     const isDue = (): boolean =>
       this.isAwaited || (!isFrozen && this.index.missing === 0 && performance.now() >= this.dueMs);
     void repeat(async () => !isDue() || this.scan(signal), signal);
+    this.memory.start();
   }
 
   stop(): void {
     this.reading?.abort();
     this.reading = null;
+    this.memory.stop();
   }
 
   /** Scans from the beginning, now or at the next `start`. */
   refresh(): void {
     this.pass = null;
     this.isAwaited = true;
+    this.memory.cancel();
     // Two full indexes would take twice the bound.
-    if (this.index.missing > 0) this.index = new KeyIndex();
+    if (this.index.missing > 0) this.index = new KeyIndex(this.space.separator);
     if (this.reading !== null) this.start();
     this.onChange();
   }
 
   private async scan(signal: AbortSignal): Promise<boolean> {
     const startedMs = performance.now();
-    this.pass ??= { index: new KeyIndex(), cursor: '0', searched: 0 };
+    this.pass ??= { index: new KeyIndex(this.space.separator), cursor: '0', searched: 0 };
     const { pass } = this;
     try {
       await this.fill(pass, signal);
@@ -89,6 +105,7 @@ export class KeyScan {
       this.dueMs = performance.now() + this.pauseMs;
       this.readMs = Date.now();
       this.index = pass.index;
+      this.memory.renew(pass.index, this.isAwaited);
       this.isAwaited = false;
     } catch (error) {
       if (signal.aborted) return true;
@@ -106,7 +123,7 @@ export class KeyScan {
       const count = pass.searched === 0 ? FIRST_COUNT : LATER_COUNT;
       const [next, keys] = await this.readPage(pass.cursor, count);
       signal.throwIfAborted();
-      for (const key of keys) if (this.filter.passes(key)) index.add(key);
+      for (const key of keys) index.add(key);
       pass.cursor = next;
       pass.searched += count;
       index.isComplete = next === '0';
@@ -124,10 +141,12 @@ export class KeyScan {
 
   /** The first page has the exact match, which the scan might find last, or when the index is full. */
   private async readPage(cursor: string, count: number): Promise<readonly [string, readonly BinaryString[]]> {
-    const { exact, pattern } = this.filter;
-    const reply = await this.send(['SCAN', cursor, 'MATCH', pattern, 'COUNT', String(count)]);
-    const [next, keys] = reply as readonly [string, readonly BinaryString[]];
+    const { exact, passes, pattern } = this.filter;
+    const { send } = this.space;
+    const reply = await send(['SCAN', cursor, 'MATCH', pattern, 'COUNT', String(count)]);
+    const [next, found] = reply as readonly [string, readonly BinaryString[]];
+    const keys = found.filter((key) => passes(key));
     if (cursor !== '0' || next === '0' || exact === null) return [next, keys];
-    return [next, Number(await this.send(['EXISTS', exact])) > 0 ? [exact, ...keys] : keys];
+    return [next, Number(await send(['EXISTS', exact])) > 0 ? [exact, ...keys] : keys];
   }
 }

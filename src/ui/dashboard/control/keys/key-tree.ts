@@ -1,24 +1,25 @@
 /** Which branches of the tree are open, and which row is selected. Both are kept by name, since keys come and go. */
 import type { BinaryString } from '../../../../base/resp/reply.js';
-import type { Send } from '../../../../cluster/api/collection-pages.js';
 import { entryName } from '../../../../cluster/api/key-index.js';
 import type { KeyFilter } from '../../model/keys/key-filter.js';
 import { type RowName, rowName, type TreeRow, TreeRows } from '../../model/keys/tree-rows.js';
-import { KeyScan } from './key-scan.js';
+import { KeyScan, type KeySpace } from './key-scan.js';
 
 export class KeyTree {
   readonly scan: KeyScan;
+  /** Whether the largest siblings come first, once they are measured. */
+  isBySize = false;
   private revealed: readonly BinaryString[] = [];
   private selection: RowName | null = null;
   /** Whether the user or the end of the first scan has fixed the selection. Until then, it is on the best match. */
   private isSettled = false;
 
   constructor(
-    send: Send,
+    space: KeySpace,
     readonly filter: KeyFilter,
     private readonly onChange: () => void,
   ) {
-    this.scan = new KeyScan(send, filter, () => {
+    this.scan = new KeyScan(space, filter, () => {
       if (!this.isSettled) this.selectBestMatch();
       onChange();
     });
@@ -50,6 +51,14 @@ export class KeyTree {
     this.move(Number.POSITIVE_INFINITY);
   }
 
+  /** Goes to the top, where the largest is, also if that is not known yet. */
+  toggleOrder(): void {
+    this.isBySize = !this.isBySize;
+    if (this.isBySize) this.selection = null;
+    this.isSettled = true;
+    this.onChange();
+  }
+
   /** Opens the selected branch, or enters it if it is open. */
   expand(): void {
     const { row } = this;
@@ -68,7 +77,7 @@ export class KeyTree {
     if (row === undefined || (!row.isOpen && row.depth === 0)) return;
     const selection = rowName(row.isOpen ? row.entry : row.parent);
     const { name } = selection;
-    // Without its last colon, the name keeps the branches above it open.
+    // Without its last character, the name keeps the branches above it open.
     this.revealed = [
       ...new Set(this.revealed.map((one) => (one.startsWith(name) ? name.slice(0, -1) : one))),
     ];
@@ -83,7 +92,7 @@ export class KeyTree {
   }
 
   private get rows(): TreeRows {
-    return new TreeRows(this.scan.index, this.revealed);
+    return new TreeRows(this.scan.index, this.revealed, this.isBySize ? this.scan.memory.sizes : null);
   }
 
   private get position(): number {
@@ -102,7 +111,7 @@ export class KeyTree {
     const isFound = exact !== null && index.pathTo(exact).at(-1)?.childFor(exact) === exact;
     const [best] = isFound ? [exact] : index.root.children(0, 1);
     if (best === undefined) return;
-    this.selection = rowName(best);
+    this.selection = this.isBySize && !isFound ? null : rowName(best);
     this.revealed = isFound || (exact !== null && index.root.size === 1) ? [entryName(best)] : [];
     this.isSettled = index.isComplete;
   }

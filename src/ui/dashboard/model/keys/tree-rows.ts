@@ -6,6 +6,7 @@ import {
   type KeyEntry,
   type KeyIndex,
 } from '../../../../cluster/api/key-index.js';
+import type { KeySizes, Siblings } from './key-sizes.js';
 
 export interface TreeRow {
   readonly entry: KeyEntry;
@@ -39,10 +40,11 @@ export class TreeRows {
   private readonly runs: Run[] = [];
   private readonly open: ReadonlySet<KeyEntry>;
 
-  /** All branches on the way to the `revealed` names are open. */
+  /** All branches on the way to the `revealed` names are open. With `sizes`, the largest siblings come first. */
   constructor(
     private readonly index: KeyIndex,
     revealed: readonly BinaryString[],
+    private readonly sizes: KeySizes | null = null,
   ) {
     this.open = new Set(['', ...revealed].flatMap((name) => index.pathTo(name)));
     this.addRuns(index.root, 0);
@@ -52,7 +54,7 @@ export class TreeRows {
     return this.runs
       .filter(({ top }) => top < to)
       .flatMap(({ depth, end, parent, start, top }) =>
-        parent
+        this.siblings(parent)
           .children(start + Math.max(0, from - top), Math.min(end, start + to - top))
           .map((entry) => ({ entry, parent, depth, isOpen: this.open.has(entry) })),
       );
@@ -65,9 +67,13 @@ export class TreeRows {
         .pathTo(name)
         .findLast((branch) => this.open.has(branch) && !(isBranch && branch.prefix === name)) ??
       this.index.root;
-    const child = Math.min(parent.positionFor(name), parent.size - 1);
+    const child = Math.min(this.siblings(parent).positionFor(name), parent.size - 1);
     const run = this.runs.find((one) => one.parent === parent && child < one.end);
     return run === undefined ? 0 : Math.max(0, run.top + child - run.start);
+  }
+
+  private siblings(parent: KeyBranch): Siblings {
+    return this.sizes?.largestFirst(parent) ?? parent;
   }
 
   private addRuns(parent: KeyBranch, depth: number): void {
@@ -79,7 +85,7 @@ export class TreeRows {
     };
     const openChildren = [...this.open]
       .filter((entry): entry is KeyBranch => parent.childFor(entryName(entry)) === entry)
-      .map((branch) => ({ branch, position: parent.positionFor(branch.prefix) }))
+      .map((branch) => ({ branch, position: this.siblings(parent).positionFor(branch.prefix) }))
       .sort((one, other) => one.position - other.position);
     for (const { branch, position } of openChildren) {
       addUpTo(position + 1);

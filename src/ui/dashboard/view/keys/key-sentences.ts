@@ -19,6 +19,7 @@ export function treeTitle({ database, filter, tree }: KeyBrowser, isInShard: boo
     { text: isInShard ? 'KEYS of all shards  ' : 'KEYS  ', dim: true },
     { text: `database ${database}  `, bold: true },
     { text: filter === '' ? '' : `/${filter}  `, bold: true, colour: 'yellow' },
+    { text: tree.isBySize ? 'largest first  ' : '' },
   ];
   return spread(
     title,
@@ -74,10 +75,17 @@ export function statusOf(browser: KeyBrowser, isFrozen: boolean): Span {
 }
 
 function treeStatus({ filter, tree }: KeyBrowser): Span | null {
-  const { index, pauseMs, readMs, searched } = tree.scan;
+  const { index, memory, pauseMs, readMs, searched } = tree.scan;
   if (searched === 0) return { text: 'Reading...', colour: 'yellow' };
   if (searched !== null)
     return { text: `Scanning: looked at about ${formatNumber(searched)} keys`, colour: 'yellow' };
+  if (memory.failure !== null)
+    return { text: `Cannot measure the keys: ${memory.failure}`, colour: 'yellow' };
+  if (memory.measured !== null && index.count > 0)
+    return {
+      text: `Measuring: ${formatNumber(memory.measured)} of ${formatCount(index.count, 'key')}`,
+      dim: true,
+    };
   if (index.missing > 0) {
     const { entry, parent } = tree.row ?? {};
     const branch = typeof entry === 'object' && entry.missing > 0 ? entry : parent;

@@ -11,7 +11,7 @@ export interface Column {
   readonly width: number;
 }
 
-/** `selected` is a position in `rows`. */
+/** `selected` is a position in `rows`. The last cell of a short row also takes the columns after it. */
 export function tableLines(
   columns: readonly Column[],
   rows: readonly (readonly Span[])[],
@@ -20,7 +20,9 @@ export function tableLines(
 ): readonly Line[] {
   const titles = columns.map(({ title }): Span => ({ text: title, dim: true }));
   return [titles, ...rows].map((cells, row) => {
-    const line = columns.map(({ width }, at): Span => {
+    const line = columns.slice(0, cells.length).map((column, at): Span => {
+      const width =
+        at < cells.length - 1 ? column.width : columns.slice(at).reduce((sum, one) => sum + one.width, 0);
       const { text } = padded(
         { text: plainText(cells[at]?.text ?? '') },
         Math.max(0, width - 1),

@@ -1,8 +1,9 @@
-/** The rows of the tree on the screen: branches with their counts, and keys with their details and shards. */
+/** The rows of the tree on the screen: branches with their counts and memory, and keys with their details and shards. */
 
 import type { BinaryString } from '../../../../base/resp/reply.js';
 import { toBinary } from '../../../../base/text/binary-text.js';
 import { formatCount } from '../../../../base/text/count.js';
+import { sizeText } from '../../../../base/text/figures.js';
 import type { Line, Span } from '../../../../base/text/span.js';
 import { textWidth } from '../../../../base/text/text-width.js';
 import { entryName } from '../../../../cluster/api/key-index.js';
@@ -21,6 +22,8 @@ const DETAILS: readonly Column[] = [
   { title: 'SIZE', width: 18 },
   { title: 'TTL', width: 9 },
 ];
+/** In the order by size, it takes the place of the time to live. */
+const MEMORY: Column = { title: 'MEMORY', width: 11 };
 const WIDE_COLUMNS = 110;
 /** Deeper rows are indented no further, so that their names keep some room. */
 const DEPTH_MAX = 5;
@@ -35,16 +38,25 @@ export function treeLines(
     { title: 'SHARD', width: 6 },
     { title: 'NODES', width: width < WIDE_COLUMNS ? 11 : 24 },
   ];
-  const others = state.shards === null ? DETAILS : [...DETAILS, ...place];
+  const { isBySize } = tree;
+  const own = isBySize ? DETAILS.with(-1, MEMORY) : DETAILS;
+  const others = state.shards === null ? own : [...own, ...place];
   const room = others.reduce((left, column) => left - column.width, width - MARK_COLUMNS);
   const screen = tree.screen(rows);
   const leads = screen.rows.map(leadOf);
   const names = namesOf(screen.rows, room - 1 - Math.max(0, ...leads.map(({ length }) => length)), glyphs);
   const cells = screen.rows.map(({ entry }, at): readonly Span[] => {
     const text = `${leads[at]}${names[at]}`;
-    return typeof entry === 'string'
-      ? [{ text }, ...detailCells(details.known.get(entry)), ...placeCells(entry, state, glyphs)]
-      : [{ text, colour: 'cyan' }, { text: '' }, { text: formatCount(entry.count, 'key') }];
+    const bytes = tree.scan.memory.sizes?.of(entry);
+    const memory = bytes === undefined ? [] : [sizeText(bytes)];
+    if (typeof entry === 'string') {
+      const known = detailCells(details.known.get(entry));
+      const shown = isBySize ? known.with(-1, { text: memory.join('') }) : known;
+      return [{ text }, ...shown, ...placeCells(entry, state, glyphs)];
+    }
+    const figures = [formatCount(entry.count, 'key'), ...memory];
+    const texts = isBySize ? figures : [figures.join(', ')];
+    return [{ text, colour: 'cyan' }, { text: '' }, ...texts.map((figure) => ({ text: figure }))];
   });
   return tableLines([{ title: '  KEY', width: room }, ...others], cells, screen.selected, glyphs);
 }
@@ -57,7 +69,7 @@ function namesOf(rows: readonly TreeRow[], columns: number, { ellipsis }: Glyphs
   const shortened = new Set(tooLong.map(({ parent }) => parent));
   const names = rows.map(({ entry, parent }) =>
     shortened.has(parent)
-      ? toBinary(ellipsis) + entryName(entry).slice(parent.prefix.length - 1)
+      ? toBinary(ellipsis) + entryName(entry).slice(parent.prefix.length - parent.separator.length)
       : entryName(entry),
   );
   return fittedNames(names, columns, ellipsis);
