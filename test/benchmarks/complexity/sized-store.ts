@@ -1,12 +1,8 @@
 /** A store with a number of keys, and with a value of each type that has as many elements. It times requests. */
 import { isScriptCommand } from '../../../src/base/resp/catalog/scripts.js';
-import { ErrorReply, type Reply } from '../../../src/base/resp/reply.js';
-import { FORMATS } from '../../../src/contracts/versions/formats.js';
-import { encodeCommand } from '../../../src/server/store/codec/command-codec.js';
-import { Speculation } from '../../../src/server/store/commands/scripts/speculation.js';
-import { commandFor } from '../../../src/server/store/revised-commands.js';
-import { UNTIMED } from '../../server/replica/script-cluster.js';
-import { Machine, START_MS } from '../../server/store/machine.js';
+import { ErrorReply } from '../../../src/base/resp/reply.js';
+import { Machine } from '../../server/store/machine.js';
+import { runScript } from '../../server/store/run-script.js';
 import { requestsIn } from './cases.js';
 
 const STRING_BYTES_PER_ELEMENT = 500;
@@ -16,12 +12,6 @@ const FILLING = [
   'PFADD counter <m#>; PFDEBUG TODENSE counter',
   'XGROUP CREATE stream fresh 0; XGROUP CREATE stream busy 0; XREADGROUP GROUP busy c STREAMS stream >',
 ].join('; ');
-const CONDITIONS = {
-  interpreter: UNTIMED,
-  isOutOfMemory: false,
-  clusterVersion: FORMATS.clusterVersion.version,
-  keepsEvaluated: true,
-};
 
 export class SizedStore {
   private readonly machine = new Machine();
@@ -54,18 +44,10 @@ export class SizedStore {
   }
 
   private send(request: string[]): void {
-    const reply = isScriptCommand(request[0] ?? '') ? this.runScript(request) : this.machine.call(...request);
+    const reply = isScriptCommand(request[0] ?? '')
+      ? runScript(this.machine, request)
+      : this.machine.call(...request);
     this.machine.log.length = 0;
     if (reply instanceof ErrorReply) throw new Error(`${request.slice(0, 9).join(' ')}: ${reply.message}`);
-  }
-
-  /** As on a leader: the script runs on an overlay, and then its effects are applied. */
-  private runScript(request: string[]): Reply {
-    const { store } = this.machine;
-    const speculation = new Speculation(store.appliedKeys, store.lastApplied, START_MS, () => 0.5);
-    const encoded = encodeCommand(commandFor(0, request, CONDITIONS.clusterVersion), START_MS);
-    const { payload, reply } = speculation.run(encoded, START_MS, CONDITIONS);
-    store.apply(store.lastApplied + 1, payload);
-    return reply;
   }
 }

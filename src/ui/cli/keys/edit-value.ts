@@ -1,4 +1,4 @@
-/** Edits a string in the user's editor, and writes it back unless somebody has changed it meanwhile. */
+/** Edits a string, or a field of a hash, in the user's editor, and writes it back unless somebody has changed it meanwhile. */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
@@ -10,7 +10,13 @@ import type { Keys } from '../../../cluster/api/keys.js';
 import { type LendTerminal, NOT_STARTED, runUserProgram } from '../../terminal/user-program.js';
 import { describeError } from '../error-report.js';
 
+/** HSET has no condition, and Paxos no transactions. */
+const SET_FIELD_IF_EQUAL =
+  "if redis.call('HGET', KEYS[1], ARGV[1]) == ARGV[2] then return redis.call('HSET', KEYS[1], ARGV[1], ARGV[3]) end";
+
 interface EditContext {
+  /** The field to edit, if the key holds a hash. */
+  readonly field?: BinaryString | undefined;
   /** Called once to read and once to write, since the editor may stay open for hours. */
   readonly withKeys: <T>(work: (keys: Keys) => Promise<T>) => Promise<T>;
   readonly lendTerminal: LendTerminal;
@@ -22,10 +28,14 @@ interface EditContext {
  * `UserError` names the file that still has it.
  */
 export async function editValue(key: BinaryString, context: EditContext): Promise<boolean> {
-  const { withKeys, lendTerminal, environment = process.env } = context;
-  const original = await withKeys((keys) => keys.get(key));
-  if (original === null)
-    throw new UserError('KEY_NOT_FOUND', `There is no key ${toPrintable(key)}.`, 'Create it with put.');
+  const { field, withKeys, lendTerminal, environment = process.env } = context;
+  const original = await withKeys((keys) =>
+    field === undefined ? keys.get(key) : keys.send(['HGET', key, field]),
+  );
+  if (typeof original !== 'string')
+    throw field === undefined
+      ? new UserError('KEY_NOT_FOUND', `There is no key ${toPrintable(key)}.`, 'Create it with put.')
+      : new UserError('KEY_NOT_FOUND', `${toPrintable(key)} has no field ${toPrintable(field)}.`);
   const editor = chooseEditor(environment);
   const file = writeDraft(original);
   const exitCode = await lendTerminal(() => runUserProgram(editor, { file, environment }));
@@ -33,7 +43,7 @@ export async function editValue(key: BinaryString, context: EditContext): Promis
   const isChanged = edited !== original;
   try {
     if (exitCode !== 0) throw editorFailed(editor, exitCode, environment);
-    if (isChanged) await withKeys((keys) => writeBack(keys, key, original, edited));
+    if (isChanged) await withKeys((keys) => writeBack(keys, key, field, original, edited));
   } catch (error) {
     if (isChanged) {
       const { code, message } = describeError(error);
@@ -61,13 +71,19 @@ function chooseEditor({ EDITOR = '', TERM, VISUAL = '' }: NodeJS.ProcessEnv): st
 async function writeBack(
   keys: Keys,
   key: BinaryString,
+  field: BinaryString | undefined,
   original: BinaryString,
   edited: BinaryString,
 ): Promise<void> {
-  if ((await keys.send(['SET', key, edited, 'IFEQ', original, 'KEEPTTL'])) !== null) return;
+  const command =
+    field === undefined
+      ? ['SET', key, edited, 'IFEQ', original, 'KEEPTTL']
+      : ['EVAL', SET_FIELD_IF_EQUAL, '1', key, field, original, edited];
+  if ((await keys.send(command)) !== null) return;
+  const what = field === undefined ? '' : `the field ${toPrintable(field)} of `;
   throw new UserError(
     'PRECONDITION_FAILED',
-    `Nothing was written: ${toPrintable(key)} was changed, deleted or expired while you edited it.`,
+    `Nothing was written: ${what}${toPrintable(key)} was changed, deleted or expired while you edited it.`,
   );
 }
 

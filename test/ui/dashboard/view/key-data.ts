@@ -7,6 +7,7 @@ import type { Reply } from '../../../../src/base/resp/reply.js';
 import { ClusterKeys } from '../../../../src/cluster/client/cluster-keys.js';
 import { ENGINES } from '../../../../src/contracts/report/engines.js';
 import { Machine } from '../../../server/store/machine.js';
+import { runScript } from '../../../server/store/run-script.js';
 import { Desk } from '../hand-fed-source.js';
 import { Shown } from './shown.js';
 
@@ -23,7 +24,9 @@ export class Data {
     if (this.failure !== null) throw this.failure;
     if (command[0] === 'INFO') return this.keyspace();
     this.machine.database = database;
-    return flatReply(this.machine.call(...command));
+    return flatReply(
+      command[0] === 'EVAL' ? runScript(this.machine, command) : this.machine.call(...command),
+    );
   };
 
   readonly sizes = async (database: number, keys: readonly string[]): Promise<readonly number[]> => {

@@ -142,6 +142,17 @@ test('every way to flush asks, with the cluster and the number of keys', async (
   expect(await type('FLUSHALL')).toBe('OK\n');
 });
 
+test('--db overrides the selected database for one command', async () => {
+  const { ask, type } = await open();
+  for (const line of ['SELECT 2', 'put place two', 'put place zero --db 0']) await ask(line);
+  expect([await ask('get place --db 0'), await ask('get place')]).toEqual(['zero\n', 'two\n']);
+  const confirm = vi.fn(async () => true);
+  await ask('SELECT 0');
+  await type('del --match place --db 2', { confirm });
+  expect(confirm.mock.calls.join()).toContain('1 key in database 2 of cluster');
+  expect(await ask('del place')).toBe('1\n');
+});
+
 test('del --match asks at the prompt', async () => {
   const { type } = await open();
   await type('MSET cache:1 a cache:2 b other c');

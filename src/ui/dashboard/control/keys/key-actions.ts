@@ -44,6 +44,9 @@ export interface Target extends RowName {
   readonly send: Send;
   /** The value of the selected element, in an opened collection. */
   readonly element: BinaryString | undefined;
+  /** The selected field, in an opened hash. */
+  readonly field: BinaryString | undefined;
+  readonly onEdited: () => void;
   readonly onDeleted: () => void;
   readonly refresh: () => void;
 }
@@ -85,13 +88,24 @@ export class KeyActions {
   edit(target: Target): void {
     const withKeys = this.context.acting?.keysOf(target.database);
     if (withKeys === undefined || this.isEditing || !this.requireKey(target)) return;
-    const { name, send } = target;
+    const { field, name, send } = target;
     this.isEditing = true;
     this.change('edit', async () => {
       try {
-        await requireString(send, name, 'Only strings can be edited. Press : to run a Redis command.');
-        const isChanged = await editValue(name, { withKeys, lendTerminal: this.context.terminal.lend });
-        return isChanged ? `saved ${shortName(name)}` : `${shortName(name)} is unchanged`;
+        if (field === undefined)
+          await requireString(
+            send,
+            name,
+            'Only a string, or a field of an opened hash, can be edited. Press : to run a Redis command.',
+          );
+        const isChanged = await editValue(name, {
+          field,
+          withKeys,
+          lendTerminal: this.context.terminal.lend,
+        });
+        const what = field === undefined ? shortName(name) : `${shortName(field, 24)} of ${shortName(name)}`;
+        if (isChanged) target.onEdited();
+        return isChanged ? `saved ${what}` : `${what} is unchanged`;
       } finally {
         this.isEditing = false;
       }

@@ -26,7 +26,7 @@ const CHANGING: readonly Binding[] = [
     label: 'e',
     hint: 'edit',
     group: 'keys',
-    help: 'edit a string in $EDITOR; it keeps its time to live',
+    help: 'edit a string or a field in $EDITOR; the time to live stays',
     run: ({ keys }) => keys?.act('edit'),
   },
   {
@@ -77,7 +77,7 @@ const BROWSING: readonly Binding[] = [
     label: 'Home End',
     hint: null,
     group: 'keys',
-    help: 'first and last row; in a hash, set or stream, the last of the page',
+    help: 'first and last row; in a stream, the newest and the oldest entry',
     run: ({ keys }, key) => keys?.move(key === 'home' || key === 'g' ? -1 : 1, 'end'),
   },
   {
@@ -85,8 +85,10 @@ const BROWSING: readonly Binding[] = [
     label: '/',
     hint: 'find',
     group: 'keys',
-    help: 'find a name, a prefix, or a glob such as *failed*; \\xff is a byte',
-    run: (controller) => controller.openLine(),
+    help: 'find a name, prefix or *glob*; in an open collection, any text',
+    run: (controller) => {
+      if (controller.keys?.askSearch() !== true) controller.openLine();
+    },
   },
   {
     keys: ['c', 'C'],

@@ -8,9 +8,11 @@ import { toPrintable } from '../../../../base/text/printable.js';
 import type { Send } from '../../../../cluster/api/collection-pages.js';
 import { DEFAULT_SEPARATOR } from '../../../../cluster/api/key-index.js';
 import { keyFilter } from '../../model/keys/key-filter.js';
+import { shortName } from '../../model/keys/key-name.js';
+import { groupRows } from '../../model/keys/stream-pages.js';
 import { elementPages } from '../../model/keys/text-pages.js';
 import { rowName } from '../../model/keys/tree-rows.js';
-import { elementValue, valuePages } from '../../model/keys/value-pages.js';
+import { elementValue, matchingPages, valuePages } from '../../model/keys/value-pages.js';
 import type { DashboardSource } from '../../source.js';
 import { KeyActions, type KeyContext } from './key-actions.js';
 import type { KeySpace } from './key-scan.js';
@@ -25,6 +27,8 @@ const PREVIEW_DELAY_MS = 50;
 export interface Opened {
   readonly key: BinaryString;
   readonly isElement: boolean;
+  /** Only the elements that contain this text are shown. */
+  readonly search?: string;
   readonly pager: Pager;
 }
 
@@ -127,7 +131,8 @@ export class KeyBrowser {
   }
 
   move(step: number, unit: 'row' | 'screen' | 'end'): void {
-    const rows = this.place?.rows ?? 1;
+    const room = this.place?.rows ?? 1;
+    const rows = room - groupRows(this.opened?.pager.page ?? null, room);
     const list = this.opened?.pager ?? this.tree;
     this.actions.notice = null;
     if (unit !== 'end') list.move(unit === 'row' ? step : step * rows, rows);
@@ -154,6 +159,29 @@ export class KeyBrowser {
     this.stop();
     this.stack.push({ key: entry, isElement: element !== undefined, pager: new Pager(read, this.changed) });
     this.resume();
+  }
+
+  /** Asks for a text, and shows the elements of the opened collection that contain it. Returns false if none is open. */
+  askSearch(): boolean {
+    const { opened } = this;
+    const type = this.stack[0]?.pager.page?.details?.type;
+    // A key that is still being read may be a collection.
+    if (opened === undefined || type === 'string' || type === 'none') return false;
+    const { key } = opened;
+    this.context.askLine(`Find in ${shortName(key, 28)}:`, (search) => {
+      if (search === '' || this.opened !== opened) return;
+      this.stop();
+      this.stack.length = 1;
+      this.actions.notice = null;
+      this.stack.push({
+        key,
+        isElement: false,
+        search,
+        pager: new Pager(matchingPages(this.sender(), key, search), this.changed),
+      });
+      this.resume();
+    });
+    return true;
   }
 
   /** Closes what was opened last, or else a branch. */
@@ -194,7 +222,7 @@ export class KeyBrowser {
   /** Acts on the opened key, or else on the selected row. */
   act(action: 'copyName' | 'copyValue' | 'delete' | 'edit' | 'expire'): void {
     const { database, tree } = this;
-    const [value] = this.stack;
+    const value = this.stack.findLast(({ isElement }) => !isElement);
     const entry = value?.key ?? tree.row?.entry;
     if (entry === undefined) return;
     const row = rowName(entry);
@@ -204,6 +232,12 @@ export class KeyBrowser {
       filter: tree.filter,
       send: this.sender(),
       element: elementValue(value?.pager.page?.details?.type, value?.pager.row),
+      field: value?.pager.page?.details?.type === 'hash' ? value.pager.row?.[0] : undefined,
+      onEdited: () => {
+        // An element that is shown in full is a copy from before.
+        if (this.opened?.isElement === true) this.close();
+        else if (this.opened !== undefined) this.resume();
+      },
       refresh: () => this.tree.scan.refresh(),
       onDeleted: () => {
         while (database === this.database && this.opened?.key === row.name) this.close();

@@ -17,6 +17,8 @@ export class Pager {
   private readonly cursors = ['0'];
   private reading: AbortController | null = null;
   private isFrozen = false;
+  /** Whether each page that arrives is turned, until the last one. */
+  private seeksEnd = false;
 
   constructor(
     private readonly read: PageReader,
@@ -52,24 +54,34 @@ export class Pager {
     const last = (this.page?.rows.length ?? 0) - 1;
     const wanted = this.selected + step;
     const next = this.page?.next ?? null;
-    if (wanted < 0 && this.number > 0 && (this.page !== null || this.failure !== null))
+    const previous = this.page?.previous;
+    this.seeksEnd = false;
+    if (wanted < 0 && previous === null) this.select(0);
+    // Only the newest page of a stream has a fixed number.
+    else if (wanted < 0 && typeof previous === 'string')
+      this.turnTo(this.number, Number.POSITIVE_INFINITY, previous);
+    else if (wanted < 0 && this.number > 0 && (this.page !== null || this.failure !== null))
       this.turnTo(this.number - 1, Number.POSITIVE_INFINITY);
-    else if (wanted > last && next !== null && this.screen(height).top + height > last) {
-      this.cursors[this.number + 1] = next;
-      this.turnTo(this.number + 1, 0);
-    } else if (this.page !== null) this.select(wanted);
+    else if (wanted > last && next !== null && this.screen(height).top + height > last)
+      this.turnTo(this.number + 1, 0, next);
+    else if (this.page !== null) this.select(wanted);
   }
 
   toStart(): void {
+    this.seeksEnd = false;
     if (this.number === 0) this.select(0);
     else this.turnTo(0, 0);
   }
 
-  /** Goes to the end of this page if the last one can only be found by reading all others. */
+  /** In a hash or a set, the last page can only be found by reading all others. Any move ends that. */
   toEnd(): void {
-    const last = (this.page?.count ?? 0) - 1;
-    if (last > this.number) this.turnTo(last, Number.POSITIVE_INFINITY);
-    else this.select(Number.POSITIVE_INFINITY);
+    const { page } = this;
+    const end = Number.POSITIVE_INFINITY;
+    this.seeksEnd = page === null || page.next !== null;
+    if (page === null) return;
+    if (page.next === null) this.select(end);
+    else if (page.count !== undefined) this.turnTo(page.count - 1, end);
+    else this.turnTo(this.number + 1, end, page.last ?? page.next);
   }
 
   private select(row: number): void {
@@ -77,7 +89,8 @@ export class Pager {
     this.onChange();
   }
 
-  turnTo(number: number, selected: number): void {
+  turnTo(number: number, selected: number, cursor?: string): void {
+    if (cursor !== undefined) this.cursors[number] = cursor;
     this.number = number;
     this.selected = selected;
     this.page = null;
@@ -89,7 +102,7 @@ export class Pager {
   private async load(signal: AbortSignal): Promise<boolean> {
     const { number } = this;
     try {
-      const page = await this.read({ number, cursor: this.cursors[number] ?? '0' });
+      const page = await this.read({ number, cursor: this.cursors[number] ?? '0', signal });
       if (signal.aborted) return true;
       this.failure = null;
       if (page.count !== undefined && number >= page.count) this.turnTo(page.count - 1, 0);
@@ -103,12 +116,14 @@ export class Pager {
     }
   }
 
-  /** The selection stays on its row while others come and go. */
+  /** The selection stays on its row while others come and go, except that it follows the newest entry of a stream. */
   private show(page: Page): void {
-    const name = page.isNamed === true ? this.row?.[0] : undefined;
+    const isAtNewest = page.previous === null && this.number === 0 && this.selected === 0;
+    const name = page.isNamed === true && !isAtNewest ? this.row?.[0] : undefined;
     const position = name === undefined ? -1 : page.rows.findIndex(([first]) => first === name);
     this.page = page;
     this.readMs = Date.now();
-    this.select(position < 0 ? this.selected : position);
+    if (this.seeksEnd) this.toEnd();
+    else this.select(position < 0 ? this.selected : position);
   }
 }

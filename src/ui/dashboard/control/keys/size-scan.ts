@@ -38,9 +38,9 @@ export class SizeScan {
     private readonly onChange: () => void,
   ) {}
 
-  /** How many keys the first measurement has covered; null unless that is under way. */
-  get measured(): number | null {
-    return this.sizes === null ? (this.pass?.measured ?? null) : null;
+  /** How many keys the first measurement has covered; 0 unless that is under way. */
+  get measured(): number {
+    return this.sizes === null ? (this.pass?.measured ?? 0) : 0;
   }
 
   /** Takes a complete index. Unless the user has asked for it, it is skipped if measuring would keep the cluster too busy. */

@@ -1,14 +1,21 @@
 /** Reads the value of a key a page at a time, whatever type it has at the moment. */
 import type { BinaryString } from '../../../../base/resp/reply.js';
 import { replyText } from '../../../../base/resp/reply-text.js';
+import { toText } from '../../../../base/text/binary-text.js';
 import { compareNaturally } from '../../../../base/text/natural-order.js';
 import { readElements, type Send } from '../../../../cluster/api/collection-pages.js';
-import type { Element } from '../../../../contracts/archive/elements.js';
+import {
+  type CollectionType,
+  type Element,
+  isCollectionType,
+} from '../../../../contracts/archive/elements.js';
 import { type KeyDetails, readDetails } from './key-details.js';
 import type { Page, PageReader } from './page.js';
+import { readGroups, streamPage } from './stream-pages.js';
 import { JSON_BYTES_MAX, jsonPages, textPage } from './text-pages.js';
 
 const PAGE_ELEMENTS_MAX = 100;
+const SEARCHED_AT_ONCE = 1000;
 /** Large elements make a page shorter, so that it fits a reply and is cheap to read again. */
 const PAGE_BYTES = 1024 * 1024;
 
@@ -29,20 +36,72 @@ export function valuePages(
     if (type === 'none' || type !== firstType) return { rows: [], next: null, count: 1, details };
     if (type === 'string') return { ...(await stringPage(size, number)), details };
     // Only the first page sets the length, or later ones would shift while the user reads them.
-    if (number === 0) {
-      const fitting = (PAGE_BYTES * size) / Number(await send(['MEMORY', 'USAGE', key]));
-      pageElements = Math.min(Math.ceil(fitting) || 1, PAGE_ELEMENTS_MAX);
+    if (number === 0) pageElements = Math.min(await fittingElements(send, key, size), PAGE_ELEMENTS_MAX);
+    if (type === 'stream') {
+      const [page, groups] = await Promise.all([
+        streamPage(send, key, cursor, pageElements),
+        readGroups(send, key),
+      ]);
+      return { ...page, groups, isNamed: true, details };
     }
     if (type === 'list' || type === 'zset') {
-      const start = number * pageElements;
-      const { elements } = await readElements(send, key, type, String(start), pageElements);
+      const { rows } = await readRows(send, key, type, String(number * pageElements), pageElements);
       const count = Math.max(1, Math.ceil(size / pageElements));
-      const rows = elements.map((words, at) => (type === 'list' ? [String(start + at), ...words] : words));
       return { rows, next: number + 1 < count ? '0' : null, count, isNamed: true, details };
     }
-    const { elements, next } = await readElements(send, key, type, cursor, pageElements);
-    return { rows: type === 'stream' ? elements : elements.toSorted(byName), next, isNamed: true, details };
+    const { next, rows } = await readRows(send, key, type, cursor, pageElements);
+    return { rows: rows.toSorted(byName), next, isNamed: true, details };
   };
+}
+
+/** The elements of a collection that contain the text, in capitals or not. A page reads on until it is full. */
+export function matchingPages(send: Send, key: BinaryString, text: string): PageReader {
+  const wanted = text.toLowerCase();
+  const contains = (word: BinaryString): boolean => (toText(word) ?? word).toLowerCase().includes(wanted);
+  let firstType: KeyDetails['type'] = 'none';
+  return async ({ cursor, number, signal }) => {
+    const details = await readDetails(send, key);
+    const { size, type } = details;
+    if (number === 0) firstType = type;
+    if (!isCollectionType(type) || type !== firstType) return { rows: [], next: null, count: 1, details };
+    const count = Math.min(await fittingElements(send, key, size), SEARCHED_AT_ONCE);
+    const rows: Element[] = [];
+    let next: string | null = cursor;
+    while (next !== null && rows.length < Math.min(count, PAGE_ELEMENTS_MAX)) {
+      signal?.throwIfAborted();
+      const part: Rows = await readRows(send, key, type, next, count);
+      // The index of an item is not part of it.
+      rows.push(...part.rows.filter((row) => row.slice(type === 'list' ? 1 : 0).some(contains)));
+      next = part.next;
+    }
+    return {
+      rows: type === 'hash' || type === 'set' ? rows.sort(byName) : rows,
+      next,
+      isNamed: true,
+      details,
+    };
+  };
+}
+
+type Rows = Pick<Page, 'next' | 'rows'>;
+
+async function readRows(
+  send: Send,
+  key: BinaryString,
+  type: CollectionType,
+  cursor: string,
+  count: number,
+): Promise<Rows> {
+  if (type === 'stream') return streamPage(send, key, cursor, count);
+  const { elements, next } = await readElements(send, key, type, cursor, count);
+  return {
+    rows: type === 'list' ? elements.map((words, at) => [String(Number(cursor) + at), ...words]) : elements,
+    next,
+  };
+}
+
+async function fittingElements(send: Send, key: BinaryString, size: number): Promise<number> {
+  return Math.ceil((PAGE_BYTES * size) / Number(await send(['MEMORY', 'USAGE', key]))) || 1;
 }
 
 /** A row without its field, index, score or ID; undefined unless it is an element of a collection. */

@@ -37,6 +37,7 @@ export function valueTitle(opened: Opened, width: number): Line {
   const title: Line = [
     { text: opened.isElement ? 'ELEMENT of ' : '', dim: true },
     { text: shortName(opened.key), bold: true },
+    { text: opened.search === undefined ? '' : `  /${opened.search}`, bold: true, colour: 'yellow' },
     { text: `  ${facts.join(', ')}` },
   ];
   return spread(title, [{ text: pageText(opened.pager), dim: true }], width);
@@ -44,6 +45,7 @@ export function valueTitle(opened: Opened, width: number): Line {
 
 /** Empty if there is only one page. */
 function pageText({ number, page }: Pager): string {
+  if (page?.previous !== undefined) return 'newest first';
   if (number === 0 && (page?.next ?? null) === null) return '';
   const text = `page ${formatNumber(number + 1)}`;
   if (page === null) return text;
@@ -65,10 +67,11 @@ export function statusOf(browser: KeyBrowser, isFrozen: boolean): Span {
     return { text: `${age}: ${failure}`, colour: 'yellow' };
   }
   const status =
-    notice ?? (opened === undefined ? treeStatus(browser) : valueStatus(opened.pager, browser.isPretty));
+    notice ?? (opened === undefined ? treeStatus(browser) : valueStatus(opened, browser.isPretty));
+  const hint = opened === undefined ? `o orders by ${tree.isBySize ? 'name' : 'memory'}.` : '';
   return (
     status ?? {
-      text: isFrozen ? 'This view has no history. While frozen, it does not follow changes.' : '',
+      text: isFrozen ? 'This view has no history. While frozen, it does not follow changes.' : hint,
       dim: true,
     }
   );
@@ -81,7 +84,7 @@ function treeStatus({ filter, tree }: KeyBrowser): Span | null {
     return { text: `Scanning: looked at about ${formatNumber(searched)} keys`, colour: 'yellow' };
   if (memory.failure !== null)
     return { text: `Cannot measure the keys: ${memory.failure}`, colour: 'yellow' };
-  if (memory.measured !== null && index.count > 0)
+  if (memory.measured > 0)
     return {
       text: `Measuring: ${formatNumber(memory.measured)} of ${formatCount(index.count, 'key')}`,
       dim: true,
@@ -107,10 +110,17 @@ function treeStatus({ filter, tree }: KeyBrowser): Span | null {
     : { text: `Names as of ${timeOfDay(readMs)}; r scans again.`, dim: true };
 }
 
-function valueStatus({ number, page }: Pager, isPretty: boolean): Span | null {
-  if (page === null) return { text: 'Reading...', colour: 'yellow' };
+function valueStatus({ pager, search }: Opened, isPretty: boolean): Span | null {
+  const { number, page } = pager;
+  if (page === null)
+    return { text: search === undefined ? 'Reading...' : 'Searching... Esc stops.', colour: 'yellow' };
   const { details, rows } = page;
   if (details?.type === 'none') return { text: 'The key no longer exists.', colour: 'yellow' };
+  if (search !== undefined && number === 0 && page.next === null)
+    return {
+      text: `Found ${formatCount(rows.length, 'element')} with this text. Esc shows all again.`,
+      dim: rows.length > 0,
+    };
   if (isPretty && number === 0 && details?.type === 'string' && details.size > JSON_BYTES_MAX)
     return { text: `Values are decoded and JSON is indented up to ${sizeText(JSON_BYTES_MAX)}.`, dim: true };
   if (rows.length > 0 && !isPretty) return { text: 'Shown as stored; u decodes.', dim: true };

@@ -1,4 +1,5 @@
 /** A value: a collection as a table, a string as lines of text. */
+import { formatCount, formatNumber } from '../../../../base/text/count.js';
 import { quote } from '../../../../base/text/printable.js';
 import { BLANK, type Line, type Span } from '../../../../base/text/span.js';
 import { textWidth } from '../../../../base/text/text-width.js';
@@ -6,7 +7,9 @@ import { grouped } from '../../../../cluster/api/collection-pages.js';
 import type { Element } from '../../../../contracts/archive/elements.js';
 import type { Glyphs } from '../../../terminal/glyphs.js';
 import type { Pager } from '../../control/keys/pager.js';
-import { fittedNames, lineOf } from '../../model/keys/key-name.js';
+import { fittedNames, lineOf, shortName } from '../../model/keys/key-name.js';
+import type { StreamGroup } from '../../model/keys/page.js';
+import { groupRows } from '../../model/keys/stream-pages.js';
 import { cellLines, decodedCell } from './readable-cells.js';
 import { MARK_COLUMNS, marked, tableLines } from './table.js';
 
@@ -30,7 +33,31 @@ interface ValueLayout {
   readonly isPretty?: boolean;
 }
 
-export function valueLines(
+export function valueLines(pager: Pager, layout: ValueLayout, glyphs: Glyphs): readonly Line[] {
+  const groups = groupLines(pager.page?.groups ?? [], groupRows(pager.page, layout.rows));
+  return [...groups, ...elementLines(pager, { ...layout, rows: layout.rows - groups.length }, glyphs)];
+}
+
+/** If there are more groups than rows, the last row counts the others. */
+function groupLines(groups: readonly StreamGroup[], rows: number): readonly Line[] {
+  return groups.slice(0, rows).map(({ consumers, lag, name, pending }, at): Line => {
+    if (at === rows - 1 && groups.length > rows)
+      return [
+        { text: `  ${formatCount(groups.length - at, 'more group')}; XINFO GROUPS lists all`, dim: true },
+      ];
+    return [
+      { text: '  group ', dim: true },
+      { text: `${shortName(name, 24)}  ` },
+      {
+        text: `lag ${lag === null ? 'unknown' : formatNumber(lag)}`,
+        colour: lag === 0 ? undefined : 'yellow',
+      },
+      { text: `, ${formatNumber(pending)} pending, ${formatCount(consumers, 'consumer')}` },
+    ];
+  });
+}
+
+function elementLines(
   pager: Pager,
   { isPretty = false, isPreview, rows, width }: ValueLayout,
   glyphs: Glyphs,
