@@ -17,7 +17,7 @@ export default class Monitor extends BaseCommand {
 
 A client without a name is shown by its node and id, as in n1#7. A blocking command appears when it ends. A command must pass all filters, and counts with the commands of its script or transaction.
 
-If the output is read too slowly, commands are skipped, and a line says how many. With --json, each line is an object whose "type" is "command" or "missed".
+If the output is read too slowly, commands are skipped, and a line says how many. With --json, each line is an object whose "type" is "command", "missed" or "notice". A notice says when the nodes are followed, or when one is lost.
 
 Exits with code 0 after --count commands, and with 130 on Ctrl-C. For slow commands of the past, run "conclave exec SLOWLOG GET".`;
   static override examples = [
@@ -64,11 +64,11 @@ Exits with code 0 after --count commands, and with 130 on Ctrl-C. For slow comma
       const signal = AbortSignal.any([interrupted, counted.signal]);
       const stream = await backend.observer.followCommands({
         onSeen,
-        onNotice: (text) => this.warning(text),
+        onNotice: (text) => this.note(text),
       });
       signal.addEventListener('abort', () => stream.close(), { once: true });
       if (signal.aborted) stream.close();
-      else this.remark(`Following the commands on "${backend.name}". Ctrl-C ends it.\n`);
+      else this.note(`Following the commands on "${backend.name}". Ctrl-C ends it.`);
       await stream.ended;
     });
   }
@@ -76,6 +76,11 @@ Exits with code 0 after --count commands, and with 130 on Ctrl-C. For slow comma
   /** An error is one line, too. */
   override logJson(json: unknown): void {
     this.context.write(`${formatJson(json)}\n`);
+  }
+
+  private note(text: string): void {
+    if (this.jsonEnabled()) this.logJson({ type: 'notice', text });
+    else this.remark(`${text}\n`);
   }
 
   private show(seen: SeenCommand | MissedCommands): void {

@@ -3,7 +3,7 @@ import { connectToNode } from '../../../../../src/cluster/client/connect-to-node
 import type { ClusterRecord } from '../../../../../src/cluster/local/registry/cluster-record.js';
 import { queryNode } from '../../../../../src/cluster/local/state/node-probe.js';
 import { PROBE_NAME } from '../../../../../src/contracts/report/probe-name.js';
-import { type HostOptions, memberOf, startHost } from '../harness.js';
+import { type HostOptions, memberOf, startHost, until } from '../harness.js';
 
 async function monitored(options: HostOptions = {}) {
   const host = await startHost(options);
@@ -95,4 +95,56 @@ it('disconnects a monitor that does not read', async () => {
   for (let sent = 0; sent < 1000 && host.warnings.length === 0; sent += 1)
     await client.call(['EXISTS', '\0'.repeat(8000)]);
   expect(host.warnings.join()).toContain('has too many unread replies');
+});
+
+async function followed(options: HostOptions = {}, request = 'TRACE COMMANDS') {
+  const host = await startHost(options);
+  const [follower, client] = [await host.connect(), await host.connect()];
+  await follower.ask(options.password ? 'HELLO 3 AUTH default secret' : 'HELLO 3', request);
+  const seen = () => follower.pushes.map(([, json]) => JSON.parse(String(json)));
+  const accountedFor = () => seen().reduce((sum, { count = 1 }) => sum + count, 0);
+  return { accountedFor, client, follower, host, seen };
+}
+
+it('TRACE COMMANDS reports a transaction as one command, and no password, even in an error', async () => {
+  const { client, seen } = await followed({ password: 'secret' });
+  await client.ask('auth secret', 'CONFIG SET requirepass secret', 'AUHT secret', 'HELLO 2 secret');
+  await client.ask('MULTI', 'HELLO 2 AUTH default secret', 'SET k 1', 'EXEC');
+  await until(() => seen().at(-1)?.words[0] === 'EXEC');
+  expect(JSON.stringify(seen())).not.toContain('secret');
+  expect(seen().map(({ words }) => words[0])).toEqual(['auth', 'AUHT', 'HELLO', 'MULTI', 'EXEC']);
+  expect(seen().at(-1)).toMatchObject({ keys: ['k'], calls: [{}, { words: ['SET', 'k', '1'] }] });
+});
+
+it('a follower that does not read stays connected, and is told how many commands it has missed', async () => {
+  const { accountedFor, client, follower, host, seen } = await followed();
+  follower.socket.pause();
+  await client.ask(...Array(3000).fill(['EXISTS', 'k'.repeat(8000)]));
+  follower.socket.resume();
+  await until(() => seen().at(-1)?.type === 'missed');
+  expect([accountedFor(), host.warnings]).toEqual([3000, []]);
+});
+
+it('a follower with a rate gets the number of the other commands', async () => {
+  const { accountedFor, client, seen } = await followed({}, 'TRACE COMMANDS 5');
+  await client.ask(...Array(500).fill('PING'));
+  await until(() => accountedFor() === 500);
+  expect(seen().length).toBeLessThan(400);
+});
+
+it('the slow log has the time that a client waited, but not the time that it was blocked', async () => {
+  const { client, host, seen } = await followed();
+  await client.call('CONFIG SET slowlog-log-slower-than 0');
+  await client.call('BLPOP nothing 0.3');
+  const [[, , microseconds, words]] = (await client.call('SLOWLOG GET 1')) as [[0, 0, number, string[]]];
+  await until(() => seen().length > 0);
+  const [{ blockedMs, waitedMs }] = seen();
+  expect([words, blockedMs > 0]).toEqual([['BLPOP', 'nothing', '0.3'], true]);
+  expect(Math.abs(microseconds - 1000 * (waitedMs - blockedMs))).toBeLessThan(3);
+  await client.ask('CONFIG SET slowlog-max-len 2', 'CONFIG SET requirepass secret', 'AUTH secret');
+  const log = (await (await host.connect()).call('SLOWLOG GET -1')) as string[][];
+  expect(log.map((entry) => entry[3])).toEqual([
+    ['AUTH', '(redacted)'],
+    ['CONFIG', 'SET', 'requirepass', '(redacted)'],
+  ]);
 });
