@@ -291,17 +291,20 @@ export function viewBindings(can: Abilities): readonly Binding[] {
 /** The keys that work at this moment. Those of the view on the screen replace others. */
 export function activeBindings(controller: Controller): readonly Binding[] {
   const { application, can, keys } = controller;
-  const { overlay, view } = controller.current();
+  const { frozen, overlay, view } = controller.current();
   const general = bindings(can);
   if (overlay !== null || can.replay) return general;
   if (view === 'log' && subjectOf(can.engine) === 'log') return [...LOG_BINDINGS, ...general];
   if (view === 'ring') return [...RING_BINDINGS, ...general];
   if (view === 'application' && application !== null) {
-    // The lists have no history, and no node is in sight.
     const others = general.filter(
-      ({ group, keys: [key] }) => group !== 'act' && group !== 'time' && key !== 'return' && key !== '/',
+      ({ group, keys: [key] }) => group !== 'act' && key !== 'return' && key !== '/',
     );
-    return [...applicationBindings(application), ...others];
+    const own = applicationBindings(application);
+    // The lists have no history. But if the whole dashboard is frozen, Space must still end that.
+    return frozen === null
+      ? [...own, ...others.filter(({ group }) => group !== 'time')]
+      : [...own.filter(({ keys: [key] }) => key !== ' '), ...others];
   }
   if (view !== 'keys' || keys === null) return general;
   // No node is in sight here, and D next to d must not remove one.

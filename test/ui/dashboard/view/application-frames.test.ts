@@ -2,6 +2,7 @@
 import { expect, test } from 'vitest';
 import type { ClientReport } from '../../../../src/contracts/report/client-report.js';
 import type { CommandListener } from '../../../../src/ui/dashboard/source.js';
+import { membership, NOON_MS } from '../cluster.js';
 import { Desk } from '../hand-fed-source.js';
 import { seen } from '../seen-command.js';
 import { Data } from './key-data.js';
@@ -113,6 +114,23 @@ test.each([80, 160])('it lists the clients, and shows all data as text, in %i co
   }
   await sees(/idle 2s after GET\n.*blocked 1m01s in BLPOP jobs and 2 more\n.*subscribed to .* news\.\*/);
   await sees('3 clients: 1 blocked, 1 subscribed. n2 does not answer.');
+});
+
+test('c hides the calls, and the selection stays on its command', async () => {
+  const { desk, report, screen, sees } = await open();
+  for (const command of [seen('GET first'), SCRIPT, seen('GET last')]) report(command);
+  desk.press('up', 'up', 'c');
+  await sees(/FROZEN 2 of 3.*▸[^\n]*EVALSHA/s);
+  expect(screen.text).not.toContain('HSET');
+});
+
+test('Space ends a freeze that began in another view', async () => {
+  const { desk } = await open();
+  await desk.feed({ type: 'membership', timeMs: NOON_MS, membership: membership(5) });
+  desk.press('1', ' ', '9');
+  expect(desk.controller.current().frozen).not.toBeNull();
+  desk.press(' ');
+  expect([desk.controller.current().frozen, desk.controller.application?.isFrozen]).toEqual([null, false]);
 });
 
 test('the help begins with the keys of this view', async () => {

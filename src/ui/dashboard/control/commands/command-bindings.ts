@@ -55,7 +55,7 @@ export const APPLICATION_BINDINGS: readonly Binding[] = [
   {
     keys: [' '],
     label: 'Space',
-    hint: 'freeze',
+    hint: 'freeze list',
     group: 'application',
     help: 'freeze the list, or let it move again',
     run: ({ application }) => application?.toggleFreeze(),
@@ -67,6 +67,14 @@ export const APPLICATION_BINDINGS: readonly Binding[] = [
     group: 'application',
     help: 'filter by a command, key, client or "error"; !text excludes',
     run: (controller) => controller.openLine(),
+  },
+  {
+    keys: ['c'],
+    label: 'c',
+    hint: 'calls',
+    group: 'application',
+    help: 'hide or show the calls of scripts and transactions',
+    run: ({ application }) => application?.toggleCalls(),
   },
   {
     keys: ['r'],

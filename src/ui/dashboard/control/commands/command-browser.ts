@@ -36,6 +36,7 @@ export class CommandBrowser {
   filter = '';
   /** Null while the list moves. Selecting a row freezes it, so that the row stays the same. */
   selected: number | null = null;
+  private showsCalls = true;
   private list: Listing['list'] = 'commands';
   private frozen: Seen | null = null;
   private commands = new RecentCommands();
@@ -72,7 +73,8 @@ export class CommandBrowser {
 
   get listing(): Listing {
     const { filter, list, seen } = this;
-    if (list === 'commands') return { list, rows: seen.commands.rows(filter) };
+    if (list === 'commands')
+      return { list, rows: seen.commands.rows(filter).filter(({ depth }) => this.showsCalls || depth === 0) };
     if (list === 'clients') return { list, rows: clientRows(seen.clients ?? [], filter) };
     const measure = list === 'busiest' ? 'count' : 'longestMs';
     const rows = seen.groups
@@ -119,6 +121,20 @@ export class CommandBrowser {
   setFilter(filter: string): void {
     this.filter = filter;
     if (this.isFrozen) this.selected = this.firstSelection();
+  }
+
+  /** The selection stays on its command. */
+  toggleCalls(): void {
+    const before = this.listing;
+    if (before.list !== 'commands') return;
+    this.showsCalls = !this.showsCalls;
+    const { listing, selected } = this;
+    if (selected !== null && listing.list === 'commands')
+      this.selected = Math.max(
+        0,
+        listing.rows.findIndex(({ command }) => command === before.rows[selected]?.command),
+      );
+    this.redraw();
   }
 
   toggleFreeze(): void {

@@ -85,9 +85,9 @@ function titleLine(
 function whyEmpty({ filter, seen }: CommandBrowser, { list }: Listing): string {
   if (list === 'clients' && seen.clients === null) return 'Asking the nodes.';
   if (filter !== '') return 'Nothing passes the filter. Esc clears it.';
-  return list === 'clients'
-    ? 'No application is connected.'
-    : 'No commands yet. They are followed only while this view is open.';
+  if (list !== 'clients') return 'No commands yet. They are followed only while this view is open.';
+  const isKnown = seen.clients?.every(({ failure }) => failure === null) === true;
+  return isKnown ? 'No application is connected.' : 'No node has reported a client.';
 }
 
 function statusOf({ notice, seen }: CommandBrowser, { list }: Listing): Span {
