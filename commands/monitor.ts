@@ -15,7 +15,7 @@ export default class Monitor extends BaseCommand {
   static override description =
     `Prints each command that any node answers: the time, the client, the database, the command, a short form of the reply, and how long the client waited. The commands of a script or transaction are indented below it. It continues through failovers and changes of the members. Passwords, CONFIG, ACL and conclave's own requests are left out.
 
-A client without a name is shown by its node and id, as in n1#7. A blocking command appears when it ends. A command must pass all filters, and counts with the commands of its script or transaction.
+A client without a name is shown by the port of its connection, as in :53988. A blocking command appears when it ends. A command must pass all filters, and counts with the commands of its script or transaction.
 
 If the output is read too slowly, commands are skipped, and a line says how many. With --json, each line is an object whose "type" is "command", "missed" or "notice". A notice says when the nodes are followed, or when one is lost.
 
@@ -34,7 +34,7 @@ Exits with code 0 after --count commands, and with 130 on Ctrl-C. For slow comma
       helpValue: 'COMMANDS',
     }),
     client: custom<string>({ parse: reading(parseKeyPattern) })({
-      description: 'Show only clients whose name or address matches this pattern.',
+      description: 'Show only clients whose name, address or :PORT matches this pattern.',
       helpValue: 'GLOB',
     }),
     errors: boolean({ description: 'Show only commands that got an error.' }),

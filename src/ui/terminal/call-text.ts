@@ -38,3 +38,8 @@ export function waitText(ms: number): string {
   if (ms >= 1000) return `${(ms / 1000).toFixed(1)} s`;
   return `${ms.toFixed(ms < 10 ? 1 : 0)} ms`;
 }
+
+/** The port tells clients apart, since nearly all have the same host. */
+export function portText(address: string): string {
+  return address.slice(address.lastIndexOf(':'));
+}

@@ -7,13 +7,14 @@ import { upperCase } from '../../../base/resp/upper-case.js';
 import { toPrintableText } from '../../../base/text/printable.js';
 import { patternBytes } from '../../../contracts/faults/command-rule.js';
 import type { SeenCall, SeenCommand } from '../../../contracts/trace/seen-commands.js';
+import { portText } from '../../terminal/call-text.js';
 
 export interface CommandFilter {
   /** A glob for keys. */
   readonly match?: string | undefined;
   /** Names in upper case. */
   readonly commands?: readonly string[] | undefined;
-  /** A glob for the name of the client, its address, or its node and id, as in `n1#7`. */
+  /** A glob for the name of the client, its address, or its port, as in `:5000`. */
   readonly client?: string | undefined;
   readonly errors?: boolean | undefined;
   readonly slowerThanMs?: number | undefined;
@@ -42,8 +43,8 @@ export function compileFilter({
   const isClient = client === undefined ? null : compileGlob(patternBytes(client));
   return (seen) => {
     if ((errors === true && !seen.isError) || seen.waitedMs - seen.blockedMs < slowerThanMs) return false;
-    const { address, id, name } = seen.client;
-    if (isClient !== null && ![name, address, `${seen.node}#${id}`].some(isClient)) return false;
+    const { address, name } = seen.client;
+    if (isClient !== null && ![name, address, portText(address)].some(isClient)) return false;
     const calls = allCalls(seen);
     if (commands !== undefined && !calls.some(({ words }) => commands.includes(upperCase(words[0] ?? ''))))
       return false;

@@ -3,14 +3,21 @@ import type { Paint } from '../../../base/text/paint.js';
 import { toReadable } from '../../../base/text/printable.js';
 import { replyToJson } from '../../../base/text/reply-text.js';
 import type { SeenCall, SeenCommand } from '../../../contracts/trace/seen-commands.js';
-import { answerText, callText, SCRIPT_BYTES_MAX, waitText, wordText } from '../../terminal/call-text.js';
+import {
+  answerText,
+  callText,
+  portText,
+  SCRIPT_BYTES_MAX,
+  waitText,
+  wordText,
+} from '../../terminal/call-text.js';
 
 /** One line, and an indented one for each call. */
 export function formatCommand(seen: SeenCommand, paint: Paint): string {
   const { blockedMs, client, database, isError, timeMs, waitedMs } = seen;
   const date = new Date(timeMs);
   const time = `${date.toTimeString().slice(0, 8)}.${String(date.getMilliseconds()).padStart(3, '0')}`;
-  const who = client.name === '' ? `${seen.node}#${client.id}` : wordText(client.name, SCRIPT_BYTES_MAX);
+  const who = client.name === '' ? portText(client.address) : wordText(client.name, SCRIPT_BYTES_MAX);
   const answer = answerText(seen);
   const wait = `(${blockedMs > 0 ? 'blocked ' : ''}${waitText(waitedMs)})`;
   const head = `${paint('dim', `${time} ${who} [${database}]`)} ${callText(seen)} -> ${isError ? paint('red', answer) : answer} ${paint('dim', wait)}`;

@@ -31,7 +31,7 @@ const ALL: Record<string, SeenCommand> = {
   },
   script: {
     ...GET,
-    client: { ...GET.client, id: 8, name: 'worker' },
+    client: { ...GET.client, address: '127.0.0.1:5001', name: 'worker' },
     words: ['EVALSHA', 'abc', '0'],
     keys: [],
     calls: [{ database: 0, words: ['del', 'job:1'] }],
@@ -45,7 +45,7 @@ test.each<[CommandFilter, string[]]>([
   [{ match: 'job:*' }, ['script']],
   [{ commands: parseCommandNames('Get, del') }, ['get', 'script']],
   [{ client: 'work*' }, ['script']],
-  [{ client: 'n1#7' }, ['get']],
+  [{ client: ':5000' }, ['get', 'pop']],
   [{ errors: true }, ['script']],
   [{ slowerThanMs: 20 }, ['get', 'script']],
   [{ slowerThanMs: 20, match: 'queue' }, []],

@@ -4,7 +4,7 @@ import { compact } from '../../../../base/text/figures.js';
 import { toPrintable } from '../../../../base/text/printable.js';
 import type { Line, Span } from '../../../../base/text/span.js';
 import type { SeenCommand } from '../../../../contracts/trace/seen-commands.js';
-import { answerText, waitText } from '../../../terminal/call-text.js';
+import { answerText, portText, waitText } from '../../../terminal/call-text.js';
 import type { Glyphs } from '../../../terminal/glyphs.js';
 import { timeOfDay } from '../../../terminal/time-of-day.js';
 import type { Listing } from '../../control/commands/command-browser.js';
@@ -66,7 +66,7 @@ function commandFields(width: number): readonly Field<CommandRow>[] {
     [
       'CLIENT',
       isWide ? 18 : 8,
-      own(({ client }) => (client.name === '' ? portOf(client.address) : toPrintable(client.name))),
+      own(({ client }) => (client.name === '' ? portText(client.address) : toPrintable(client.name))),
     ],
     ['DB', isWide ? 3 : 0, ({ call }) => (typeof call === 'number' ? '' : String(call.database))],
     ['COMMAND', null, (row) => ({ text: '  '.repeat(row.depth) + rowText(row), dim: row.depth > 0 })],
@@ -78,11 +78,6 @@ function commandFields(width: number): readonly Field<CommandRow>[] {
     ['TOOK', 9, own((command) => waitText(workMs(command)))],
     ['BLOCKED', isWide ? 9 : 0, own(({ blockedMs }) => (blockedMs > 0 ? waitText(blockedMs) : ''))],
   ];
-}
-
-/** Most clients are on this machine, so their addresses differ only here. */
-function portOf(address: string): string {
-  return address.slice(address.lastIndexOf(':'));
 }
 
 function groupFields(width: number): readonly Field<CommandGroup>[] {
@@ -102,7 +97,7 @@ function clientFields(width: number): readonly Field<ClientRow>[] {
   const isWide = width >= WIDE_COLUMNS;
   return [
     ['NODE', 5, ({ node }) => node],
-    ['ADDRESS', isWide ? 22 : 8, ({ client }) => (isWide ? client.address : portOf(client.address))],
+    ['ADDRESS', isWide ? 22 : 8, ({ client }) => (isWide ? client.address : portText(client.address))],
     ['NAME', isWide ? 30 : 14, ({ client }) => (client.name === '' ? '' : toPrintable(client.name))],
     ['DB', 3, ({ client }) => String(client.database)],
     [
