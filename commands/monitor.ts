@@ -5,6 +5,7 @@ import { formatJson } from '../src/base/text/printable.js';
 import { parseKeyPattern } from '../src/contracts/faults/kinds/command.js';
 import type { MissedCommands, SeenCommand } from '../src/contracts/trace/seen-commands.js';
 import { BaseCommand } from '../src/ui/cli/base-command.js';
+import { ignoredGlobals } from '../src/ui/cli/flags/ignored-flags.js';
 import { durationFlag, reading, wholeFlag } from '../src/ui/cli/flags/value-flags.js';
 import { matchFlag } from '../src/ui/cli/keys/match-flag.js';
 import { compileFilter, parseCommandNames } from '../src/ui/cli/monitor/command-filter.js';
@@ -28,6 +29,7 @@ Exits with code 0 after --count commands, and with 130 on Ctrl-C. For slow comma
   ];
 
   static override flags = {
+    ...ignoredGlobals({ timeout: [['monitor continues until Ctrl-C or --count.', () => true]] }),
     match: matchFlag('Show only commands with keys'),
     commands: custom<readonly string[]>({ parse: reading(parseCommandNames) })({
       description: 'Show only these commands, separated by commas.',
@@ -51,7 +53,7 @@ Exits with code 0 after --count commands, and with 130 on Ctrl-C. For slow comma
   async run(): Promise<void> {
     const { flags } = await this.parse(Monitor);
     const isWanted = compileFilter({ ...flags, slowerThanMs: flags['slower-than'] });
-    const backend = await this.wokenBackend(flags);
+    const backend = await this.wokenBackend({ ...flags, timeout: undefined });
     const counted = new AbortController();
     let left = flags.count ?? Number.POSITIVE_INFINITY;
     const onSeen = (seen: SeenCommand | MissedCommands): void => {

@@ -20,7 +20,7 @@ const TIME_BYTES = 8;
 /** The sign of a time, and the mark of a count that has more bytes. */
 const HIGH_BIT = 0x80;
 const REPLICA_BIT = 0x20;
-const CALLS_BIT = 0x10;
+const CALLS_BIT = 0x40;
 /** Stored on disk and sent to peers: never renumber. */
 const KIND_SINGLE = 0;
 const KIND_TRANSACTION = 1;
@@ -229,13 +229,13 @@ function readSingle(reader: PayloadReader, wordsMax?: number): SingleCommand {
   for (let at = 0; at < count; at += 1) {
     commandArguments.push(at === 0 ? readName(reader) : reader.readString());
   }
-  if (database < CALLS_BIT) return { kind: 'single', database, arguments: commandArguments };
+  if (database < REPLICA_BIT) return { kind: 'single', database, arguments: commandArguments };
   if (database < HIGH_BIT)
     return {
       kind: 'single',
-      database: database % CALLS_BIT,
+      database: database % REPLICA_BIT,
       arguments: commandArguments,
-      ...(database >= REPLICA_BIT && { isOnReplica: true }),
+      ...((database & REPLICA_BIT) !== 0 && { isOnReplica: true }),
       ...((database & CALLS_BIT) !== 0 && { showsCalls: true }),
     };
   return { kind: 'single', database: database - HIGH_BIT, arguments: commandArguments, isRevised: true };

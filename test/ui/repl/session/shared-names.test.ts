@@ -32,6 +32,7 @@ const SHARED: Readonly<Record<string, readonly [readonly string[], readonly stri
   get: [['a', 'a b', '--prefix'], ['-a']],
   incr: [['a', 'a 2'], ['-a']],
   lock: [['a'], ['list']],
+  monitor: [['', '--errors'], []],
   move: [['here there', '--from a --to b'], ['n 1']],
   restore: [['file'], ['k 0 payload']],
   scan: [
@@ -54,6 +55,9 @@ test.each(
 });
 
 test.each([
+  ['monitor', 'verb', 'redis'],
+  ['MONITOR', 'redis', 'redis'],
+  ['monitor --errors', 'verb', 'verb'],
   ['watch a', 'verb', 'redis'],
   ['watch a b', 'redis', 'redis'],
   ['watch -a', 'verb', 'redis'],
