@@ -10,6 +10,7 @@ import { durationFlag, reading, wholeFlag } from '../src/ui/cli/flags/value-flag
 import { matchFlag } from '../src/ui/cli/keys/match-flag.js';
 import { compileFilter, parseCommandNames } from '../src/ui/cli/monitor/command-filter.js';
 import { commandToJson, formatCommand } from '../src/ui/cli/monitor/command-text.js';
+import { skippingWhileUnread } from '../src/ui/cli/monitor/skipping-output.js';
 
 export default class Monitor extends BaseCommand {
   static override summary = 'Follow the commands of your application.';
@@ -56,14 +57,18 @@ Exits with code 0 after --count commands, and with 130 on Ctrl-C. For slow comma
     const backend = await this.wokenBackend({ ...flags, timeout: undefined });
     const counted = new AbortController();
     let left = flags.count ?? Number.POSITIVE_INFINITY;
-    const onSeen = (seen: SeenCommand | MissedCommands): void => {
-      if (left === 0 || (seen.type === 'command' && !isWanted(seen))) return;
+    const showCounted = (seen: SeenCommand | MissedCommands): void => {
+      if (left === 0) return;
       this.show(seen);
       if (seen.type === 'command') left -= 1;
       if (left === 0) counted.abort();
     };
     await this.follow(async (interrupted) => {
       const signal = AbortSignal.any([interrupted, counted.signal]);
+      const show = skippingWhileUnread(showCounted, signal);
+      const onSeen = (seen: SeenCommand | MissedCommands): void => {
+        if (seen.type === 'missed' || isWanted(seen)) show(seen);
+      };
       const stream = await backend.observer.followCommands({
         onSeen,
         onNotice: (text) => this.note(text),

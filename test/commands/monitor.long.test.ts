@@ -119,6 +119,23 @@ describe.each(KINDS)('with %s %s', (flag, value) => {
     expect(await session(await connect(), await connect())).toEqual(ofRedis);
   });
 
+  test('skips commands while its output is not read, and says how many', async () => {
+    const client = await connect((role) => role === 'leader');
+    const { child, seen } = await monitor('--json');
+    child.stdout?.pause();
+    // In small portions, so that it is not the node that has to skip them.
+    for (let sent = 0; sent < 1000; sent += 10)
+      await client.ask(...Array(10).fill(['ECHO', 'x'.repeat(8000)]));
+    child.stdout?.resume();
+    const lines = () =>
+      seen.out
+        .split('\n')
+        .slice(1, -1)
+        .map((line) => JSON.parse(line));
+    await eventually(() => expect(lines().reduce((sum, { count = 1 }) => sum + count, 0)).toBe(1000));
+    expect(lines().filter(({ type }) => type === 'command').length).toBeLessThan(1000);
+  });
+
   test('continues through a failover and on a new member, and ends with Ctrl-C', async () => {
     const { child, outcome, seen } = await monitor('--json', '--match', 'job:*');
     await conclave.output('node', 'kill', 'leader');
