@@ -13,7 +13,7 @@ import { planSchema } from './plan-schema.js';
 const VERSION = FORMATS.plan.version;
 const OWN_STREAMS_VERSION = 7;
 const FILE = fields({
-  version: v.picklist([1, 2, 3, 4, 5, 6, VERSION]),
+  version: v.picklist(Array.from({ length: VERSION }, (_, at) => at + 1)),
   plan: planSchema,
   bug: v.nullable(v.string()),
   invariant: v.string(),
