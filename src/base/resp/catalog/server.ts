@@ -297,9 +297,9 @@ export const serverCommands = onNode('server', [
     flags: ['readonly'],
     subcommands: { CLIENTS: 2, COMMANDS: -2, FOLLOW: 2, MESSAGES: 2, USAGE: 2 },
     changesNothing: true,
-    syntax: 'CLIENTS|COMMANDS [per-second]|FOLLOW|MESSAGES|USAGE',
+    syntax: 'CLIENTS|COMMANDS|FOLLOW|MESSAGES|USAGE [per-second]',
     since: '0.1.0',
-    summary: 'Streams the steps of commands or the messages to other nodes, or counts usage',
+    summary: 'Streams commands, their steps or the messages to other nodes, or reports clients and usage',
   },
   {
     name: 'WAIT',

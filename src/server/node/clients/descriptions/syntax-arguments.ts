@@ -4,6 +4,7 @@
  * parts, bars separate alternatives, and `…` repeats the argument or the pair before it.
  */
 import { MapReply, type Reply, SetReply, SimpleString } from '../../../../base/resp/reply.js';
+import { invariant } from '../../../../protocols/consensus/invariant.js';
 
 interface Argument {
   readonly name: string;
@@ -67,7 +68,9 @@ function oneOf(text: string): Argument {
 
 function block(parts: readonly Argument[], name: string): Argument {
   const [only, ...others] = parts;
-  return only !== undefined && others.length === 0 ? only : { ...plain(name, 'block', null), parts };
+  // redis-cli crashes at its start if it is told of an empty block.
+  invariant(only !== undefined, 'the syntax of a command has an empty alternative');
+  return others.length === 0 ? only : { ...plain(name, 'block', null), parts };
 }
 
 /** Marks the last argument as repeatable, or the last two if they are a pair. */
