@@ -31,6 +31,7 @@ const LAYERS = {
     report: PURE,
     trace: PURE,
     archive: PURE,
+    past: PURE,
     configuration: PURE,
     settings: PURE,
     shards: PURE,
@@ -41,6 +42,7 @@ const LAYERS = {
     scripting: NODE,
     wal: NODE,
     replica: PURE,
+    past: NODE,
     etcd: nodeWith('@grpc/grpc-js'),
     node: nodeWith('pino', 'valibot'),
   },
@@ -110,7 +112,7 @@ export const BARRIERS = [
   { from: ['verify/check'], to: CONSENSUS, reason: 'the checker must not share a bug with a protocol' },
   {
     from: ['cluster', 'verify'],
-    to: ['server/node', 'server/etcd'],
+    to: ['server/node', 'server/etcd', 'server/past'],
     reason: 'a node is spawned, never imported',
   },
   {

@@ -8,6 +8,7 @@ import type { Control, Patience, WaitPatience } from './control.js';
 import type { Keys, KeysOptions } from './keys.js';
 import type { Observer } from './observer.js';
 import type { Operation, OperationEnd, OperationState } from './operation.js';
+import type { Past, PastOptions } from './past.js';
 import type { ClusterStatus, Mode } from './status.js';
 
 /** Where a node listens for clients. */
@@ -65,6 +66,8 @@ export interface Backend extends NamedCluster {
   resolve(selectors: readonly string[], timeoutMs: number, atOnce?: boolean): Promise<readonly string[]>;
   /** The caller closes it. */
   keys(options: KeysOptions): Promise<Keys>;
+  /** The caller closes it. Throws `NOT_SUPPORTED` unless `hasPast`. */
+  past(options: PastOptions): Promise<Past>;
   /**
    * Turns the error of an operation on keys into one that names the cause, by looking at all nodes. Returns
    * errors whose cause is clear unchanged. `nodes`: the nodes that the operation could use; null: any. `waitedMs`: null

@@ -134,3 +134,6 @@ export interface Keys {
 
 /** The keys that start with a text, or that match a pattern of Redis's SCAN. */
 export type KeyChoice = { readonly prefix: BinaryString } | { readonly pattern: BinaryString };
+
+/** What the keys of the past have in common with those of the present. `send` takes only reads there. */
+export type KeyReader = Pick<Keys, 'get' | 'read' | 'scanPages' | 'send'>;

@@ -23,6 +23,8 @@ export interface EngineTraits {
   readonly canSyncInBackground: boolean;
   /** Without shards, its leader can answer reads under a lease. */
   readonly canLeaseReads: boolean;
+  /** Without shards, the files of a node give the keys at an earlier revision. */
+  readonly canReplay: boolean;
 }
 
 export const ENGINES = {
@@ -34,6 +36,7 @@ export const ENGINES = {
     canShard: true,
     canSyncInBackground: true,
     canLeaseReads: true,
+    canReplay: true,
   },
   paxos: {
     hasLeader: false,
@@ -43,6 +46,7 @@ export const ENGINES = {
     canShard: false,
     canSyncInBackground: false,
     canLeaseReads: false,
+    canReplay: false,
   },
   etcd: {
     hasLeader: true,
@@ -52,6 +56,7 @@ export const ENGINES = {
     canShard: false,
     canSyncInBackground: false,
     canLeaseReads: false,
+    canReplay: false,
   },
 } as const satisfies Readonly<Record<string, EngineTraits>>;
 

@@ -13,6 +13,7 @@ import type { Control, Patience, WaitPatience } from '../../api/control.js';
 import type { Keys, KeysOptions } from '../../api/keys.js';
 import type { Observer } from '../../api/observer.js';
 import type { Operation, OperationEnd, OperationState } from '../../api/operation.js';
+import type { Past, PastOptions } from '../../api/past.js';
 import type { ClusterStatus } from '../../api/status.js';
 import { type Mode, modeOf } from '../../api/status.js';
 import { answerTimeoutMs } from '../../api/timeouts.js';
@@ -157,6 +158,11 @@ export class LocalBackend implements Backend {
       patienceMs,
     };
     return new ClusterKeys(options, this.traits);
+  }
+
+  async past(options: PastOptions): Promise<Past> {
+    const { openPast } = await import('./past/local-past.js');
+    return openPast(this.home, () => this.record, this, options);
   }
 
   get removalCommand(): string {

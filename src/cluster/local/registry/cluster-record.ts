@@ -13,6 +13,7 @@ import { readBounded } from '../../../base/input/read-failure.js';
 import { decodeText } from '../../../base/input/text-encoding.js';
 import { isProcessIdentity, type ProcessIdentity } from '../../../base/process/process-identity.js';
 import type { MemberAddress as Address, EtcdAccess } from '../../../contracts/configuration/configuration.js';
+import type { PastBeginning } from '../../../contracts/past/past.js';
 import { canShard, ENGINE_NAMES, type EngineName } from '../../../contracts/report/engines.js';
 import { STORED_SETTINGS, type StoredSettings } from '../../../contracts/settings/cluster-settings.js';
 import { SHARDS_MAX, type Sharding } from '../../../contracts/shards/slots.js';
@@ -103,6 +104,8 @@ export interface ClusterRecord extends NamedCluster, StoredSettings {
   readonly isResting?: true | undefined;
   /** The machine went down while the nodes synced in the background, and no `up` or `dev` has said so yet. */
   readonly hasLostPower?: true | undefined;
+  /** Left out unless the cluster was restored or recovered. */
+  readonly pastBeginning?: PastBeginning | undefined;
   readonly createdMs: number;
 }
 
@@ -309,6 +312,7 @@ const RECORD = v.object({
   ...v.entriesFromList(['hasProjectPassword', 'isOpenedByProject'], v.optional(v.boolean())),
   isResting: v.optional(v.literal(true)),
   hasLostPower: v.optional(v.literal(true)),
+  pastBeginning: v.optional(v.object({ revision: v.number(), after: v.string() })),
   loaded: v.optional(v.array(v.object({ file: v.string(), changedMs: v.number(), sha256: v.string() }))),
   unfinishedMove: v.optional(move),
   // The gateway checks the rest when it starts.
