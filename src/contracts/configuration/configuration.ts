@@ -74,6 +74,8 @@ export interface NodeConfiguration extends StoredSettings {
   readonly limits: NodeLimits;
   /** The node writes its files without syncing them, so they survive its process but not a power failure. */
   readonly skipsSync?: boolean | undefined;
+  /** The cluster is ephemeral or temporary, so the node keeps no past. */
+  readonly ephemeral?: boolean | undefined;
   /** Only under Raft. Left out: every node has every key. */
   readonly sharding?: Sharding | undefined;
   /** Only for the engine `etcd`: how to reach the cluster that has the data. */

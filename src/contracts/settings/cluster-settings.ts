@@ -235,6 +235,19 @@ const TABLE = {
     field: 'leaseReads',
     needs: 'canLeaseReads',
   },
+  'keep-past': {
+    value: { type: 'switch', isNegatable: true },
+    description:
+      "Keep each node's previous snapshot and the log since then, so that a snapshot does not end the past (default: true). This can double the disk space of a node. Only under Raft without shards, and not in an ephemeral cluster.",
+    default: true,
+    changes: 'restart',
+    field: 'keepsPast',
+    needs: 'canReplay',
+    notFor: {
+      run: 'a temporary cluster keeps no previous snapshot',
+      library: 'a temporary cluster keeps no previous snapshot',
+    },
+  },
 } as const satisfies Readonly<Record<string, Setting>>;
 
 type Table = typeof TABLE;

@@ -2,7 +2,7 @@
 
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { totalmem } from 'node:os';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { type NodeConfiguration, SURVIVOR_FILE } from '../../contracts/configuration/configuration.js';
 import { newConfiguration } from '../../protocols/consensus/configuration.js';
 import type { Configuration } from '../../protocols/consensus/types.js';
@@ -13,8 +13,10 @@ import { PaxosReplica } from '../replica/engines/paxos/paxos-replica.js';
 import type { RaftReplicaSettings } from '../replica/engines/raft/raft-parts.js';
 import { RaftReplica } from '../replica/engines/raft/raft-replica.js';
 import { ShardedReplica } from '../replica/engines/shards/sharded-replica.js';
+import type { FileSystem } from '../wal/files/file-system.js';
 import { nodeFileSystem } from '../wal/files/node-file-system.js';
 import { refuseNewerData } from '../wal/newer-data.js';
+import { deletePast, keepingPast } from '../wal/past-files.js';
 import { outlastEarlierPromise } from './process/lease-note.js';
 
 /** Fine enough to separate candidates, coarse enough to cost nothing. */
@@ -62,7 +64,8 @@ async function openEngine(
     const settings = { ...raftSettings(configuration), ...survivor };
     if (sharding !== undefined) return ShardedReplica.open({ ...settings, sharding }, host);
     const leaseMs = configuration.leaseReads ? LEASE_SHARE * configuration.electionTimeoutMs : undefined;
-    const replica = await RaftReplica.open({ ...settings, leaseMs }, host);
+    const fileSystem = await fileSystemWithPast(configuration, host);
+    const replica = await RaftReplica.open({ ...settings, leaseMs }, { ...host, fileSystem });
     await outlastEarlierPromise(configuration.dataFolder, leaseMs ?? 0);
     return replica;
   }
@@ -73,6 +76,20 @@ async function openEngine(
   // etcd was started to continue alone (see `force-new-cluster`). Once it answers, it has saved that.
   if (isSoleSurvivor) await replica.untilEtcdAnswers();
   return replica;
+}
+
+async function fileSystemWithPast(configuration: NodeConfiguration, host: Host): Promise<FileSystem> {
+  const { dataFolder, ephemeral, keepsPast = true, members, nodeId } = configuration;
+  if (ephemeral || !keepsPast) {
+    await deletePast(dataFolder);
+    return host.fileSystem;
+  }
+  const others = members.filter(({ id }) => id !== nodeId);
+  return keepingPast(host.fileSystem, {
+    dataFolder,
+    neighbours: others.map(({ id }) => join(dataFolder, '..', '..', id, basename(dataFolder))),
+    log: (level, message, fields) => host.log[level](fields, message),
+  });
 }
 
 /** The note of a survivor lists the data folders of the other intact nodes, relative to its own. */

@@ -121,6 +121,6 @@ function codeOf(cause: unknown): string {
   return cause instanceof Error && 'code' in cause ? String(cause.code) : '';
 }
 
-function isRoomCode(code: string): boolean {
+export function isRoomCode(code: string): boolean {
   return code === 'ENOSPC' || code === 'EDQUOT';
 }

@@ -38,6 +38,7 @@ export function writeNodeConfiguration(home: Home, record: ClusterRecord, node: 
     password: record.password ?? null,
     ...storedSettingsOf(record),
     skipsSync: record.skipsSync,
+    ephemeral: record.ephemeral || undefined,
     limits: nodeLimits(record.electionTimeoutMs),
     ...etcdPart(record, node),
   };

@@ -31,6 +31,7 @@ const NODE = v.object({
   messageDelayMs: whole(0),
   password: v.nullable(text),
   skipsSync: v.optional(v.boolean()),
+  ephemeral: v.optional(v.boolean()),
   ...Object.fromEntries(STORED_SETTINGS.map(({ field, type }) => [field, v.optional(STORED_TYPES[type])])),
   sharding: v.optional(
     v.object({

@@ -26,7 +26,7 @@ import { Segments } from './segments.js';
 import type { SegmentsOptions, WalLog } from './segments-options.js';
 import { judgeTail, repairTail, type TailVerdict } from './tail.js';
 
-const SEGMENT_BYTES = 8 * 1024 * 1024;
+export const SEGMENT_BYTES = 8 * 1024 * 1024;
 
 export interface WriteAheadLogOptions {
   readonly groupId: GroupId;

@@ -53,6 +53,11 @@ export function segmentSequence(name: string): number | null {
   return match === null ? null : Number(match[1]);
 }
 
+/** The INDEX in the name of a segment. */
+export function segmentNextIndex(name: string): number {
+  return Number(name.slice(name.indexOf('-') + 1, -SEGMENT_SUFFIX.length));
+}
+
 export function encodeSegmentHeader(header: SegmentHeader): Buffer {
   const bytes = Buffer.alloc(SEGMENT_HEADER_BYTES);
   const { votedFor, currentTerm } = header.hardState;
