@@ -1,6 +1,6 @@
 /** Nodes with a full disk reject writes, answer reads, keep running, and accept writes again when there is space. */
 import { spawnSync } from 'node:child_process';
-import { rmSync, statfsSync, writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync, rmSync, statfsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { ErrorReply } from '../../src/base/resp/reply.js';
@@ -69,6 +69,33 @@ describe.runIf(canMount)('on a small disk (needs to mount one)', () => {
     await expect.poll(async () => (await conclave.run(['put', 'kept', 'new'])).code).toBe(0);
     expect(conclave.pids().sort()).toEqual(pids);
     await conclave.output('down');
+  });
+
+  test('the past makes room for writes and for a start', async () => {
+    expect(mountDisk()).toBe(true);
+    const count = (id: string): number =>
+      readFileSync(conclave.home.nodeLogFile('default', id), 'utf8').split('gave up the past').length - 1;
+    const pastOf = (id: string): string => join(conclave.home.nodeFolder('default', id), 'data', 'past');
+    const makePast = async (): Promise<void> => {
+      expect(await writeUntilRefused(150)).toBeNull();
+      await conclave.output('snapshot');
+      await expect
+        .poll(() => ['n1', 'n2', 'n3'].map((id) => readdirSync(pastOf(id)).length >= 2))
+        .not.toContain(false);
+    };
+    await conclave.output('up');
+    await makePast();
+    await conclave.output('down');
+    fill(0);
+    await conclave.output('up');
+    expect(['n1', 'n2', 'n3'].map(count)).toEqual([1, 1, 1]);
+    rmSync(filler());
+    await makePast();
+    await conclave.output('node', 'stop', 'n3');
+    fill(0);
+    expect(await writeUntilRefused(150)).toBeNull();
+    await conclave.output('snapshot', 'n1,n2');
+    expect(count('n1') + count('n2')).toBeGreaterThan(2);
   });
 
   test('restart does not stop nodes that might not start again, but stop does', async () => {

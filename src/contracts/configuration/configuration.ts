@@ -1,6 +1,7 @@
 /** The configuration of a node at startup: the format of the file that the cluster manager writes for it. */
 
 import type { MemberAddress, NodeId } from '../../protocols/consensus/types.js';
+import type { PastBeginning } from '../past/past.js';
 import type { EngineName } from '../report/engines.js';
 import type { StoredSettings } from '../settings/cluster-settings.js';
 import type { Sharding } from '../shards/slots.js';
@@ -76,6 +77,8 @@ export interface NodeConfiguration extends StoredSettings {
   readonly skipsSync?: boolean | undefined;
   /** The cluster is ephemeral or temporary, so the node keeps no past. */
   readonly ephemeral?: boolean | undefined;
+  /** The node does not read it. It is here so that a lost record of the cluster can be restored with it. */
+  readonly pastBeginning?: PastBeginning | undefined;
   /** Only under Raft. Left out: every node has every key. */
   readonly sharding?: Sharding | undefined;
   /** Only for the engine `etcd`: how to reach the cluster that has the data. */

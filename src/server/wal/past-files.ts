@@ -18,6 +18,8 @@ import { snapshotPosition } from './snapshots/snapshot-format.js';
 /** The most that the log asks for before it accepts writes; see `SpareSegment`. */
 const FREE_BYTES_MIN = 2 * SEGMENT_BYTES;
 
+export const GIVEN_UP = 'gave up the past to make room on the disk';
+
 export interface PastOptions {
   readonly dataFolder: string;
   /** The data folders of the other nodes. They usually share the disk, and a node that is idle or stopped does not notice that it is full. */
@@ -109,7 +111,7 @@ class PastFiles {
         const bytes = await nodeFileSystem.freeBytes(folder).catch(() => FREE_BYTES_MIN);
         if (bytes < FREE_BYTES_MIN && (await deletePast(folder))) folders.push(folder);
       }
-      if (folders.length > 0) log('warn', 'gave up the past to make room on the disk', { folders });
+      if (folders.length > 0) log('warn', GIVEN_UP, { folders });
     });
   }
 

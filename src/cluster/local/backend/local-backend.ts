@@ -3,6 +3,7 @@
  * demand, since every command pays for the imports of this file.
  */
 
+import type { PastBeginning } from '../../../contracts/past/past.js';
 import { ENGINES, type EngineName, type EngineTraits } from '../../../contracts/report/engines.js';
 import type { ShardId, Sharding } from '../../../contracts/shards/slots.js';
 import type { Backend, NodeAddress } from '../../api/backend.js';
@@ -13,7 +14,7 @@ import type { Control, Patience, WaitPatience } from '../../api/control.js';
 import type { Keys, KeysOptions } from '../../api/keys.js';
 import type { Observer } from '../../api/observer.js';
 import type { Operation, OperationEnd, OperationState } from '../../api/operation.js';
-import type { Past, PastOptions } from '../../api/past.js';
+import { hasPast, type Past, type PastOptions } from '../../api/past.js';
 import type { ClusterStatus } from '../../api/status.js';
 import { type Mode, modeOf } from '../../api/status.js';
 import { answerTimeoutMs } from '../../api/timeouts.js';
@@ -187,7 +188,15 @@ export class LocalBackend implements Backend {
     patience: Patience & OperationEnd,
   ): Promise<void> {
     const { markOperation } = await import('../registry/operations.js');
-    await markOperation(this.home, this.opened, operation, state, patience);
+    const isRestored = operation.kind === 'restore' && state === 'ended' && hasPast(this);
+    const pastBeginning = isRestored ? await this.beginningAfterRestore(patience) : undefined;
+    await markOperation(this.home, this.opened, operation, state, { ...patience, pastBeginning });
+  }
+
+  /** The node that has acknowledged the last keys may not lead any more, so the highest commit index counts. */
+  private async beginningAfterRestore({ timeoutMs }: Patience): Promise<PastBeginning> {
+    const { nodes } = await this.describe(timeoutMs);
+    return { revision: Math.max(0, ...nodes.map(({ commitIndex }) => commitIndex ?? 0)), after: 'restore' };
   }
 
   get moveJournalFile(): string {

@@ -3,6 +3,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { UserError, usageError } from '../../../base/errors/user-error.js';
 import { MapReply, type Reply } from '../../../base/resp/reply.js';
+import type { PastBeginning } from '../../../contracts/past/past.js';
 import { ENGINES, hasOwnLog } from '../../../contracts/report/engines.js';
 import { hasToStayDown, repairOf } from '../../../server/wal/damage-remedy.js';
 import { DamagedLogError, DamagedSnapshotError } from '../../../server/wal/errors.js';
@@ -92,12 +93,24 @@ export function recover(
         record.members.map((member) => member.id),
         stopGraceMs(record),
       );
-      record = recoveredFrom(record, id, { others, intact: merged });
+      const pastBeginning = await beginningAfterRecovery(home, record, id);
+      record = { ...recoveredFrom(record, id, { others, intact: merged }), pastBeginning };
       saveClusterRecord(home, record);
     }
     const request = { name: cluster, settings: {}, purpose: 'recover', wait: true, rollback: false } as const;
     return (await startLocked(context, request, { ...wait, isPatient: true })).status;
   });
+}
+
+/** The stopped survivor will append one entry, which commits all before it. Known in advance, this holds whichever command finishes the recovery. */
+async function beginningAfterRecovery(
+  home: Home,
+  record: ClusterRecord,
+  id: string,
+): Promise<PastBeginning | undefined> {
+  if (!ENGINES[record.engine].canReplay) return undefined;
+  const [copy] = await rankCopies(home, record, [id]);
+  return copy?.last ? { revision: copy.last.index + 1, after: 'recover' } : undefined;
 }
 
 async function chooseSurvivor(home: Home, record: ClusterRecord, wanted: string | null): Promise<Survivor> {

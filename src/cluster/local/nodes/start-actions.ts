@@ -11,7 +11,6 @@ import { answerTimeoutMs } from '../../api/timeouts.js';
 import { resumeEndpoint } from '../endpoint/endpoint-process.js';
 import { firstReleaseNodes, requireCompatiblePeers } from '../processes/first-release.js';
 import type { ClusterContext } from '../processes/launch.js';
-import { isFull } from '../processes/node-exit.js';
 import {
   describeFailures,
   type FailedNode,
@@ -24,6 +23,7 @@ import { requirePermission, stopGraceMs, stopNodes } from '../processes/stop-nod
 import type { ClusterRecord } from '../registry/cluster-record.js';
 import { nodeDataFolder } from '../registry/cluster-record.js';
 import { checkDataFolders } from '../registry/data-folders.js';
+import { isFull } from '../registry/full-disk.js';
 import type { LockWait } from '../registry/operation-lock.js';
 import { findEnded, silentNode } from '../state/await-cluster.js';
 import { NodeProgress } from '../state/node-progress.js';

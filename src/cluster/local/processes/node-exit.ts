@@ -1,11 +1,11 @@
 /** Explains why a node exited during startup, with the last lines of its log. */
-import { existsSync, statfsSync } from 'node:fs';
 import { UserError } from '../../../base/errors/user-error.js';
 import { REMOVED_CODE } from '../../../contracts/configuration/configuration.js';
 import { INJECTED_FAULT } from '../../../contracts/faults/disk-rule.js';
 import { repairOf } from '../../../server/wal/damage-remedy.js';
 import { clusterOption } from '../../api/clusters.js';
 import { type ClusterRecord, votingMembersOf } from '../registry/cluster-record.js';
+import { isFull } from '../registry/full-disk.js';
 import type { Home } from '../registry/home.js';
 import { findFatal, LogFileReader } from '../registry/node-log.js';
 import { portsOf } from '../registry/ports.js';
@@ -14,8 +14,6 @@ import { clusterListeningOn, nameListener, stopAdvice } from './port-users.js';
 
 const LINES_SHOWN = 10;
 const LOG_BYTES_MAX = 256 * 1024;
-/** With less than this, a node cannot create the first segment of its log. */
-const FREE_BYTES_MIN = 1024 * 1024;
 
 /** A node exited before it was ready. */
 export class NodeEndedError extends UserError {
@@ -89,11 +87,4 @@ function remedyFor(record: ClusterRecord, id: string, code: string | null): stri
   }
   if (code !== 'LOST_WRITES') return null;
   return `Restore its data from a good copy, or continue without the lost writes: conclave node start ${id} --accept-loss${option}`;
-}
-
-/** Whether the disk is full: then a node cannot even log why it exits. False if the folder does not exist. */
-export function isFull(folder: string): boolean {
-  if (!existsSync(folder)) return false;
-  const { bavail, bsize } = statfsSync(folder);
-  return bavail * bsize < FREE_BYTES_MIN;
 }

@@ -39,6 +39,7 @@ export function writeNodeConfiguration(home: Home, record: ClusterRecord, node: 
     ...storedSettingsOf(record),
     skipsSync: record.skipsSync,
     ephemeral: record.ephemeral || undefined,
+    pastBeginning: record.pastBeginning,
     limits: nodeLimits(record.electionTimeoutMs),
     ...etcdPart(record, node),
   };

@@ -21,6 +21,7 @@ import {
 import { makeFolder } from '../../../base/system/make-folder.js';
 import { Deadline, poll } from '../../../base/system/poll.js';
 import { tryParseJson } from '../../../base/text/json.js';
+import { makeRoom } from './full-disk.js';
 import type { Home } from './home.js';
 import { isAbsence, listFolder } from './presence.js';
 import { removeIfEmpty } from './registry.js';
@@ -64,6 +65,7 @@ export async function withOperationLock<T>(
   wait: LockWait,
   work: () => Promise<T>,
 ): Promise<T> {
+  await makeRoom(home, cluster);
   const release = await takeLock(home, cluster, operation, wait);
   try {
     wait.recheck?.();

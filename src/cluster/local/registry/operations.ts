@@ -17,6 +17,7 @@ import { busyError, type LockWait, ownIdentity, readLock, withOperationLock } fr
 import { isSameCluster, presentRecord } from './present-record.js';
 import { saveClusterRecord } from './registry.js';
 import { remove } from './remove.js';
+import { copyPastBeginning } from './restore-record.js';
 
 export { operationOf } from '../../api/operation.js';
 
@@ -69,7 +70,7 @@ export function markOperation(
   known: ClusterRecord,
   operation: Operation,
   state: OperationState,
-  wait: LockWait & Pick<OperationEnd, 'loaded'>,
+  wait: LockWait & Pick<OperationEnd, 'loaded'> & Pick<ClusterRecord, 'pastBeginning'>,
 ): Promise<void> {
   return withOperationLock(home, known.name, operation.kind, wait, async () => {
     const record = readClusterRecord(home, known.name);
@@ -85,12 +86,12 @@ export function markOperation(
       saveOperation(home, record, state === 'running' ? { ...operation, worker: ownIdentity() } : operation);
       return;
     }
-    const ended = endOperation(
-      home,
-      record,
-      operation,
-      wait.loaded && { loaded: await digestsAfter(record, operation, wait.loaded) },
-    );
+    const { loaded, pastBeginning } = wait;
+    const ended = endOperation(home, record, operation, {
+      ...(loaded && { loaded: await digestsAfter(record, operation, loaded) }),
+      ...(pastBeginning && { pastBeginning }),
+    });
+    if (pastBeginning) copyPastBeginning(home, ended);
     if (operationOf(ended, 'move') === undefined) remove(home.moveJournalFile(known.name));
   });
 }

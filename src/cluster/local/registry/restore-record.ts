@@ -3,7 +3,7 @@
  */
 import { lstatSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { UserError } from '../../../base/errors/user-error.js';
+import { UserError, withFileErrors } from '../../../base/errors/user-error.js';
 import { storedSettingsOf } from '../../../contracts/settings/cluster-settings.js';
 import { checkFormat } from '../../../contracts/versions/file-format.js';
 import { versionFor } from '../../../contracts/versions/formats.js';
@@ -11,6 +11,7 @@ import { type ClusterRecord, isObject, isRecord, readJsonFile } from './cluster-
 import { runsOnDisk } from './data-folders.js';
 import type { Home } from './home.js';
 import { isThere, listFolder } from './presence.js';
+import { writeWhole } from './write-whole.js';
 
 /** Null if no node has a valid configuration. Writes nothing. */
 export function recordFromNodes(home: Home, name: string): ClusterRecord | null {
@@ -24,6 +25,18 @@ export function recordFromNodes(home: Home, name: string): ClusterRecord | null 
     if (record !== null) return { ...record, runs: runsOnDisk(home, record) };
   }
   return null;
+}
+
+/** For nodes that are running, whose configuration would otherwise get it only at their next start. */
+export function copyPastBeginning(home: Home, { members, name, pastBeginning }: ClusterRecord): void {
+  for (const { id } of members) {
+    const file = home.nodeConfigurationFile(name, id);
+    const configuration = readIfSound(file);
+    if (!isObject(configuration)) continue;
+    withFileErrors(file, () =>
+      writeWhole(file, JSON.stringify({ ...configuration, pastBeginning }, null, 2), 0o600),
+    );
+  }
 }
 
 function parseConfiguration(home: Home, name: string, file: string): ClusterRecord | null {
@@ -58,6 +71,7 @@ function parseConfiguration(home: Home, name: string, file: string): ClusterReco
       ? { attached: { access: etcd, isGatewayKept: idleMsMax === null } }
       : {}),
     ...(configuration.skipsSync ? { skipsSync: true } : {}),
+    ...(configuration.pastBeginning ? { pastBeginning: configuration.pastBeginning } : {}),
     ephemeral: dirname(configuration.dataFolder) === home.ephemeralFolder(name),
     portsFixed: false,
     formed: true,
