@@ -167,7 +167,11 @@ const helpers = ['program-thread', 'guard-process'].map((name) => ({
 }));
 
 const LUA = fileURLToPath(import.meta.resolve('wasmoon-lua5.1/dist/liblua5.1.wasm'));
-const SERVERS = { main: 'src/server/node/main.ts', 'endpoint-main': 'src/cluster/endpoint/main.ts' };
+const SERVERS = {
+  main: 'src/server/node/main.ts',
+  'endpoint-main': 'src/cluster/endpoint/main.ts',
+  past: 'src/server/past/main.ts',
+};
 /** A plugin that adds NAME.js, which starts NAME.cjs through the code cache. All releases recognize servers by those names. */
 const launchers = {
   name: 'launchers',

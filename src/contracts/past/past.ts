@@ -75,6 +75,8 @@ export interface KeyState {
   readonly size: number;
   /** What is left of its time to live at that moment; null if it does not expire. */
   readonly ttlMs: number | null;
+  /** Only a change of this counts, since a time to live runs down by itself. */
+  readonly expiresAtMs: number | null;
   /** Only for a string whose value differs. */
   readonly value?: BinaryString;
 }
@@ -90,8 +92,6 @@ export interface KeyDifference {
   readonly key: BinaryString;
   readonly before: KeyState | null;
   readonly after: KeyState | null;
-  /** Whether it expires at another time. A time to live that runs down is no change. */
-  readonly hasOtherExpiry: boolean;
   /** The first of the elements that differ, and how many there are. */
   readonly elements: readonly ElementDifference[];
   readonly elementCount: number;
@@ -120,6 +120,8 @@ export interface ComparisonQuery extends KeyScope {
 export interface Comparison extends DifferenceCounts {
   readonly since: Moment;
   readonly until: Moment;
+  /** Keys that are the same at both moments, but have a time to live, which has run down in between. */
+  readonly aged: number;
   /** The largest first. */
   readonly prefixes: readonly PrefixCounts[];
 }

@@ -1,0 +1,92 @@
+/**
+ * Reads the snapshots and the log of a node that may be running, together with what it keeps for the past. It changes nothing and
+ * takes no lock, so a file may move to the past, or disappear, at any time.
+ */
+import { basename, dirname, join } from 'node:path';
+import { PAST_FOLDER } from '../../contracts/past/past.js';
+import type { EntryList } from '../../protocols/consensus/entry-list.js';
+import { GROUP_ID } from '../../protocols/consensus/types.js';
+import { type RestoredMachine, SnapshotLoader } from '../store/codec/snapshot-loader.js';
+import type { ReadOnlyFileSystem } from '../wal/files/file-system.js';
+import { readOnlyNodeFileSystem } from '../wal/files/node-file-system.js';
+import { WholeEntries } from '../wal/log/kept-entries.js';
+import type { LogPosition } from '../wal/log/log-checks.js';
+import { recoverSegments } from '../wal/log/recovery.js';
+import { segmentNextIndex, segmentSequence } from '../wal/log/segment-header.js';
+import { openSnapshot } from '../wal/snapshots/open-snapshot.js';
+import { snapshotContent, snapshotPosition } from '../wal/snapshots/snapshot-format.js';
+
+export interface SnapshotFile {
+  readonly revision: number;
+  readonly path: string;
+}
+
+/** The end of a log. It may have entries that are not committed. */
+export interface LogTail {
+  readonly entries: EntryList;
+  readonly firstIndex: number;
+  readonly end: LogPosition;
+}
+
+/** Follows a file that was moved to the past after it was listed. */
+const fileSystem: ReadOnlyFileSystem = {
+  ...readOnlyNodeFileSystem,
+  open: (path, mode) =>
+    readOnlyNodeFileSystem
+      .open(path, mode)
+      .catch(() => readOnlyNodeFileSystem.open(join(dirname(path), '..', PAST_FOLDER, basename(path)), mode)),
+};
+
+/** The paths in a subfolder and in the past, by name. The past is listed last, so a file that moves meanwhile is not missed. */
+async function listWithPast(dataFolder: string, subfolder: string): Promise<ReadonlyMap<string, string>> {
+  const paths = new Map<string, string>();
+  for (const folder of [join(dataFolder, subfolder), join(dataFolder, PAST_FOLDER)]) {
+    for (const name of await fileSystem.list(folder).catch(() => [])) paths.set(name, join(folder, name));
+  }
+  return paths;
+}
+
+export async function listSnapshots(dataFolder: string): Promise<readonly SnapshotFile[]> {
+  return [...(await listWithPast(dataFolder, 'snapshots'))].flatMap(([name, path]) => {
+    const position = snapshotPosition(name);
+    return position === null ? [] : { revision: position.index, path };
+  });
+}
+
+/** Throws if the file is missing or damaged. */
+export async function loadSnapshot(
+  { path }: SnapshotFile,
+  onProgress: (share: number) => void,
+): Promise<RestoredMachine> {
+  const { file, shape } = await openSnapshot(fileSystem, path);
+  try {
+    const loader = new SnapshotLoader();
+    let bytes = 0;
+    for await (const piece of snapshotContent(file, path, shape)) {
+      loader.add(piece);
+      bytes += piece.length;
+      onProgress(bytes / shape.contentBytes);
+    }
+    return loader.finish();
+  } finally {
+    await file.close();
+  }
+}
+
+/** Null if the node has no log, or no longer has the entry after `index`. Throws if a segment is missing or damaged. */
+export async function readLogAfter(
+  dataFolder: string,
+  index: number,
+  onRead: (bytes: number) => void,
+): Promise<LogTail | null> {
+  const paths = await listWithPast(dataFolder, 'log');
+  const names = [...paths.keys()].filter((name) => segmentSequence(name) !== null).sort();
+  // When that segment began, the log had no entry after `index`, so earlier segments have none that still counts.
+  const first = names.findLastIndex((name) => segmentNextIndex(name) <= index + 1);
+  if (first < 0) return null;
+  const kept = new WholeEntries();
+  const folder = join(dataFolder, 'log');
+  const recovered = await recoverSegments(fileSystem, folder, names.slice(first), GROUP_ID, kept, onRead);
+  if (recovered === null || recovered.image.firstIndex > index + 1) return null;
+  return { entries: kept.entries, firstIndex: recovered.image.firstIndex, end: recovered.image.end };
+}

@@ -1,0 +1,184 @@
+/** Answers the questions of a tool about the past. */
+
+import { type BinaryString, ErrorReply } from '../../base/resp/reply.js';
+import { bytesOf, ReplyWriter } from '../../base/resp/reply-writer.js';
+import { upperCase } from '../../base/resp/upper-case.js';
+import type {
+  Comparison,
+  ComparisonQuery,
+  KeyDifference,
+  KeyScope,
+  Moment,
+  Point,
+  Revisions,
+  RevisionsQuery,
+} from '../../contracts/past/past.js';
+import {
+  commandChecksum,
+  type OtherWrites,
+  type PastService,
+  type PastSource,
+  type Reversal,
+} from '../../contracts/past/service.js';
+import { invariant } from '../../protocols/consensus/invariant.js';
+import type { FrozenKeys } from '../store/codec/frozen-keys.js';
+import { singleCommand } from '../store/command.js';
+import { commandTable } from '../store/commands/command-table.js';
+import { KeyComparison, type Side } from './comparison.js';
+import type { Machine } from './machine.js';
+import { describe, type Observation, Observer } from './observer.js';
+import { Scope } from './scope.js';
+import { RefusedError, Timeline } from './timeline.js';
+
+const NAMED_KEYS_MAX = 5;
+const ONLY_READS = new ErrorReply('ERR the past answers only commands that read keys');
+
+export class LocalPastService implements PastService {
+  private readonly timeline: Timeline;
+  private opened: Side | null = null;
+  private copied: FrozenKeys | null = null;
+  private comparison: KeyComparison | null = null;
+
+  constructor(private readonly onProgress: (text: string) => void) {
+    this.timeline = new Timeline(onProgress);
+  }
+
+  async locate(source: PastSource): Promise<void> {
+    this.timeline.locate(source);
+  }
+
+  async check(point: Point): Promise<void> {
+    await this.timeline.requireReach(await this.timeline.revisionOf(point));
+  }
+
+  /** Searches the newest part of the past first, because the limit is often reached there. */
+  async revisions(query: RevisionsQuery): Promise<Revisions> {
+    const { timeline } = this.forget();
+    const { limit } = query;
+    const [first, last] = await this.span(query.since, query.until);
+    const middle = Math.max(first, await timeline.startFor(last));
+    const [machine] = await timeline.machinesAt(middle);
+    let since = momentOf(machine, middle === first ? query.since : undefined);
+    let found = await this.observe(machine, last, query);
+    const until = momentOf(machine, query.until);
+    if (middle > first && found.length <= limit) {
+      const [older] =
+        query.since === undefined ? [await timeline.oldest()] : await timeline.machinesAt(first);
+      if (older.revision < middle) {
+        since = momentOf(older, query.since);
+        found = [...(await this.observe(older, middle, query)), ...found];
+      }
+    }
+    return { since, until, revisions: found.slice(-limit).map(describe), isComplete: found.length <= limit };
+  }
+
+  async otherWrites(
+    sinceRevision: number,
+    scope: KeyScope,
+    expected: readonly number[],
+  ): Promise<OtherWrites> {
+    const { timeline } = this.forget();
+    const own = new Set(expected);
+    const [machine] = await timeline.machinesAt(sinceRevision);
+    const keys = new Map<string, BinaryString>();
+    const checksums = new WeakMap<object, number>();
+    const { apply } = new Observer(machine, new Scope(scope), ({ cause, database, key }) => {
+      if (cause === null) return;
+      if (!checksums.has(cause)) checksums.set(cause, commandChecksum(cause.arguments));
+      if (!own.has(checksums.get(cause) ?? 0)) keys.set(`${database} ${key}`, key ?? '*');
+    });
+    await timeline.replay(machine, timeline.newest, apply);
+    return { count: keys.size, keys: [...keys.values()].slice(0, NAMED_KEYS_MAX) };
+  }
+
+  async open(point: Point): Promise<Moment & { readonly keyCount: number }> {
+    const { timeline } = this.forget();
+    const [machine] = await timeline.machinesAt(await timeline.revisionOf(point));
+    const moment = momentOf(machine, point);
+    this.opened = { ...moment, machine };
+    const { databases } = new Scope({});
+    const counts = databases.map((at) =>
+      machine.keyspace.countAt(machine.keyspace.database(at), moment.timeMs),
+    );
+    return { ...moment, keyCount: counts.reduce((sum, count) => sum + count) };
+  }
+
+  async read(database: number, [name = '', ...rest]: readonly BinaryString[]): Promise<Uint8Array> {
+    invariant(this.opened !== null, 'no revision is open');
+    const { machine, timeMs } = this.opened;
+    const words = [upperCase(name), ...rest];
+    const isRead = commandTable.get(upperCase(name))?.kind === 'read';
+    const writer = new ReplyWriter();
+    const command = singleCommand(words, database);
+    writer.write(isRead ? machine.store.read(command, timeMs, Math.random) : ONLY_READS, 3);
+    const pieces: Buffer[] = [];
+    for (let piece = writer.take(); piece.length > 0; piece = writer.take()) pieces.push(bytesOf(piece));
+    return Buffer.concat(pieces);
+  }
+
+  async copy(): Promise<Uint8Array | null> {
+    invariant(this.opened !== null, 'no revision is open');
+    this.copied ??= this.opened.machine.store.keys();
+    const piece = this.copied.read();
+    if (piece instanceof ErrorReply) throw new Error(piece.detail);
+    return piece?.bytes ?? null;
+  }
+
+  async compare(query: ComparisonQuery): Promise<Comparison> {
+    const { timeline } = this.forget();
+    const [before, after] = await timeline.machinesAt(...(await this.span(query.since, query.until)));
+    const since = momentOf(before, query.since);
+    const until = momentOf(after, query.until);
+    // Otherwise a key that has expired since the last write would seem to come back.
+    const timeMs = before === after ? Math.max(since.timeMs, until.timeMs) : until.timeMs;
+    this.comparison = new KeyComparison({ ...since, machine: before }, { ...until, timeMs, machine: after });
+    await this.comparison.run(new Scope(query), this.onProgress);
+    return this.comparison.summary(query.separator);
+  }
+
+  async differences(keysMax: number, elementsMax: number): Promise<readonly KeyDifference[]> {
+    invariant(this.comparison !== null, 'nothing was compared');
+    return this.comparison.differences(keysMax, elementsMax);
+  }
+
+  async reverse(): Promise<Reversal | null> {
+    invariant(this.comparison !== null, 'nothing was compared');
+    return this.comparison.reverse();
+  }
+
+  /** The machines of the previous question are about to be used for another one. */
+  private forget(): this {
+    this.copied?.end();
+    [this.opened, this.copied, this.comparison] = [null, null, null];
+    return this;
+  }
+
+  private async span(since: Point | undefined, until: Point | undefined): Promise<readonly [number, number]> {
+    const first = since === undefined ? 0 : await this.timeline.revisionOf(since);
+    const last = await this.timeline.revisionOf(until);
+    if (first > last) throw new RefusedError({ kind: 'reversed', since: first, until: last });
+    return [first, last];
+  }
+
+  /** The last observations up to `revision`. There is one more than the limit if that has left any out. */
+  private async observe(
+    machine: Machine,
+    revision: number,
+    query: RevisionsQuery,
+  ): Promise<readonly Observation[]> {
+    const kept = query.limit + 1;
+    let found: Observation[] = [];
+    const { apply } = new Observer(machine, new Scope(query), (observation) => {
+      if (found.push(observation) > 2 * kept) found = found.slice(-kept);
+    });
+    await this.timeline.replay(machine, revision, apply);
+    return found.slice(-kept);
+  }
+}
+
+function momentOf({ revision, timeMs }: Machine, point: Point | undefined): Moment {
+  return {
+    revision,
+    timeMs: point !== undefined && 'timeMs' in point ? Math.max(point.timeMs, timeMs) : timeMs,
+  };
+}
