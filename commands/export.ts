@@ -13,6 +13,8 @@ import { incompleteOutput, StandardOutput } from '../src/ui/cli/backup/standard-
 import { fileArgument } from '../src/ui/cli/flags/value-flags.js';
 import { literalRemark } from '../src/ui/cli/keys/literal-pattern.js';
 import { matchFlag } from '../src/ui/cli/keys/match-flag.js';
+import { momentToJson, pointFlag } from '../src/ui/cli/past/point.js';
+import { momentText } from '../src/ui/terminal/revision-text.js';
 import { outputEnded } from '../src/ui/terminal/standard-streams.js';
 
 export default class Export extends DataCommand {
@@ -25,6 +27,7 @@ The file appears only once it is complete, and replaces an older one, whose perm
     '<%= config.bin %> export fixtures/keys.redis',
     '<%= config.bin %> export users.redis --prefix user:',
     "<%= config.bin %> export - --match 'user:*:name'",
+    '<%= config.bin %> export before.redis --as-of 5m',
   ];
 
   static override args = {
@@ -42,6 +45,7 @@ The file appears only once it is complete, and replaces an older one, whose perm
       exclusive: ['match'],
     }),
     match: matchFlag('Export only keys'),
+    'as-of': pointFlag('Export the keys as they were at this point'),
   };
 
   protected override isHarmless = true;
@@ -65,16 +69,19 @@ The file appears only once it is complete, and replaces an older one, whose perm
         target,
         choice,
         isStreamed && process.stdout.isTTY ? { ...options, onProgress: undefined } : options,
+        flags['as-of'],
       ),
     ).catch((error: unknown) => {
       throw isStreamed && outputEnded.aborted ? incompleteOutput('export') : error;
     });
+    const { asOf, ...result } = exported;
+    if (asOf !== undefined) this.remark(`As of ${momentText(asOf)}.\n`);
     if (!isStreamed)
       this.print(`Exported ${formatCount(exported.keys, 'key')} to ${toPrintableText(args.file)}.\n`);
     if (exported.keys === 0)
       this.remark(literalRemark(prefix, 'prefix', (pattern) => `Use --match ${pattern}`));
     for (const warning of exported.warnings) this.remark(`Warning: ${warning}\n`);
-    this.warnOfMissingKeys(backend, copiesKeys);
-    return { cluster: backend.name, file: args.file, ...exported };
+    if (asOf === undefined) this.warnOfMissingKeys(backend, copiesKeys);
+    return { cluster: backend.name, file: args.file, ...result, ...(asOf && { asOf: momentToJson(asOf) }) };
   }
 }

@@ -1,15 +1,20 @@
 /** `conclave get`. */
 
 import { string } from '@oclif/core/args';
+import { UserError } from '../src/base/errors/user-error.js';
 import { toBinary, toBytes, toJsonField } from '../src/base/text/binary-text.js';
 import { formatNumber } from '../src/base/text/count.js';
 import { toPrintable } from '../src/base/text/printable.js';
-import { withKeys } from '../src/ui/cli/cluster-access.js';
+import { shellWord } from '../src/base/text/shell-word.js';
+import { hasPast } from '../src/cluster/api/past.js';
+import type { Moment } from '../src/contracts/past/past.js';
 import { wholeFlag } from '../src/ui/cli/flags/value-flags.js';
 import { collectionTable } from '../src/ui/cli/keys/collection-table.js';
-import { atFlag, consistencyFlag, databaseFlag, KeyCommand } from '../src/ui/cli/keys/key-flags.js';
+import { KeyCommand, type KeyFlags, readingFlags } from '../src/ui/cli/keys/key-flags.js';
 import { getAnyKey } from '../src/ui/cli/keys/key-operations.js';
+import { clusterWords } from '../src/ui/cli/keys/literal-pattern.js';
 import { collectionToJson, type ShownCollection } from '../src/ui/cli/keys/shown-collection.js';
+import { momentToJson } from '../src/ui/cli/past/point.js';
 
 export default class Get extends KeyCommand {
   static override summary = 'Print the value of a key.';
@@ -22,15 +27,14 @@ Exits with code 1 if the key does not exist.`;
   static override examples = [
     '<%= config.bin %> get greeting',
     '<%= config.bin %> get greeting --db 1',
+    '<%= config.bin %> get greeting --as-of 5m',
     '<%= config.bin %> get photo > photo.jpg',
     '<%= config.bin %> get greeting --at n3 --consistency stale',
   ];
 
   static override args = { key: string({ required: true, ignoreStdin: true, description: 'Key to read.' }) };
   static override flags = {
-    ...atFlag,
-    ...databaseFlag,
-    ...consistencyFlag,
+    ...readingFlags,
     limit: wholeFlag(1)({
       default: 1000,
       description: 'Maximum number of elements of a collection.',
@@ -43,14 +47,44 @@ Exits with code 1 if the key does not exist.`;
   async run(): Promise<unknown> {
     const { args, flags } = await this.parse(Get);
     const key = toBinary(args.key);
-    const value = await withKeys(await this.access(flags), (keys) => getAnyKey(keys, key, flags.limit));
-    if (typeof value !== 'string') return { ...toJsonField('key', key), ...this.show(value, flags.limit) };
+    const { asOf, value } = await this.withReader(flags, async (keys, moment) => ({
+      asOf: moment && { asOf: momentToJson(moment) },
+      value: await getAnyKey(keys, key, flags.limit).catch((error: unknown) =>
+        this.explainAbsence(error, args.key, flags, moment),
+      ),
+    }));
+    if (typeof value !== 'string')
+      return { ...toJsonField('key', key), ...this.show(value, flags.limit), ...asOf };
     if (!this.jsonEnabled()) {
       const { showsValues, endsValues, formatValue = toPrintable } = this.context;
       this.context.write(showsValues ? formatValue(value) : toBytes(value));
       if (showsValues || endsValues) this.context.write('\n');
     }
-    return { ...toJsonField('key', key), ...toJsonField('value', value) };
+    return { ...toJsonField('key', key), ...toJsonField('value', value), ...asOf };
+  }
+
+  /** Tells a person where to find out why a key is missing. */
+  private async explainAbsence(
+    error: unknown,
+    key: string,
+    flags: KeyFlags,
+    moment?: Moment,
+  ): Promise<never> {
+    if (!(error instanceof UserError) || error.code !== 'KEY_NOT_FOUND') throw error;
+    const { momentText } = await import('../src/ui/terminal/revision-text.js');
+    const { ownsTerminal, showsTables } = this.context;
+    const name = toPrintable(toBinary(key));
+    const message = moment ? `There was no key ${name} at ${momentText(moment)}.` : error.message;
+    const isHinted = showsTables && !this.jsonEnabled() && name === key && hasPast(this.backend(flags));
+    const word = `${key.startsWith('-') ? '-- ' : ''}${shellWord(key)}`;
+    const command = ownsTerminal
+      ? `conclave revisions${clusterWords({ cluster: flags.cluster })}`
+      : 'revisions';
+    throw new UserError(
+      error.code,
+      message,
+      isHinted ? `To see what happened to it: ${command} ${word}` : null,
+    );
   }
 
   private show(collection: ShownCollection, limit: number): Record<string, unknown> {

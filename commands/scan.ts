@@ -6,11 +6,10 @@ import { usageError } from '../src/base/errors/user-error.js';
 import { toBinary, toJsonField } from '../src/base/text/binary-text.js';
 import { formatNumber } from '../src/base/text/count.js';
 import { formatJson, toPrintable } from '../src/base/text/printable.js';
-import type { KeyChoice, Keys, ReadKey } from '../src/cluster/api/keys.js';
+import type { KeyChoice, KeyReader, ReadKey } from '../src/cluster/api/keys.js';
 import { patternBytes } from '../src/contracts/faults/command-rule.js';
-import { withKeys } from '../src/ui/cli/cluster-access.js';
 import { wholeFlag } from '../src/ui/cli/flags/value-flags.js';
-import { atFlag, consistencyFlag, databaseFlag, KeyCommand } from '../src/ui/cli/keys/key-flags.js';
+import { KeyCommand, readingFlags } from '../src/ui/cli/keys/key-flags.js';
 import { clusterWords, literalRemark } from '../src/ui/cli/keys/literal-pattern.js';
 import { matchFlag } from '../src/ui/cli/keys/match-flag.js';
 import {
@@ -19,6 +18,7 @@ import {
   readCollection,
   type ShownCollection,
 } from '../src/ui/cli/keys/shown-collection.js';
+import { momentToJson } from '../src/ui/cli/past/point.js';
 import { outputDrained } from '../src/ui/terminal/standard-streams.js';
 
 /** Of each collection. */
@@ -58,9 +58,7 @@ export default class Scan extends KeyCommand {
   };
 
   static override flags = {
-    ...atFlag,
-    ...databaseFlag,
-    ...consistencyFlag,
+    ...readingFlags,
     limit: wholeFlag(1)({
       default: 1000,
       description: 'Maximum number of keys; if there are more, the selection is arbitrary.',
@@ -88,11 +86,12 @@ export default class Scan extends KeyCommand {
     const choice =
       flags.match === undefined ? { prefix: toBinary(prefix) } : { pattern: patternBytes(flags.match) };
     const limit = flags.all ? Number.POSITIVE_INFINITY : flags.limit;
-    const { complete, count, items } = await withKeys(await this.access(flags), (cluster) =>
-      flags.all && !this.context.embedsJson
-        ? this.stream(cluster, choice, flags.values)
-        : this.list(cluster, choice, flags.values, limit),
-    );
+    const { asOf, complete, count, items } = await this.withReader(flags, async (cluster, moment) => ({
+      asOf: moment && { asOf: momentToJson(moment) },
+      ...(flags.all && !this.context.embedsJson
+        ? await this.stream(cluster, choice, flags.values)
+        : await this.list(cluster, choice, flags.values, limit)),
+    }));
     if (count === 0)
       this.remark(
         literalRemark(
@@ -112,14 +111,18 @@ export default class Scan extends KeyCommand {
         `${prefix} is taken as a prefix, not as a cursor.\nTo list all keys: ${all}\nFor the Redis command: ${redis}\n`,
       );
     }
-    return { items, complete };
+    return { items, complete, ...asOf };
   }
 
   /** Ends streamed JSON with the result or the error, so that the output is one value in either case. */
-  override logJson(json: { readonly complete?: boolean; readonly error?: unknown }): void {
-    const { complete = false, error } = json;
+  override logJson(json: {
+    readonly complete?: boolean;
+    readonly error?: unknown;
+    readonly asOf?: unknown;
+  }): void {
+    const { asOf, complete = false, error } = json;
     if (this.isJsonOpen)
-      this.context.write(`${this.lineBreak}],${formatJson({ complete, error }).slice(1)}\n`);
+      this.context.write(`${this.lineBreak}],${formatJson({ complete, error, asOf }).slice(1)}\n`);
     else super.logJson(json);
   }
 
@@ -128,7 +131,12 @@ export default class Scan extends KeyCommand {
     return this.context.ownsTerminal ? '\n' : '';
   }
 
-  private async list(cluster: Keys, choice: KeyChoice, withValues: boolean, limit: number): Promise<Listing> {
+  private async list(
+    cluster: KeyReader,
+    choice: KeyChoice,
+    withValues: boolean,
+    limit: number,
+  ): Promise<Listing> {
     const keys = new Set<string>();
     for await (const page of cluster.scanPages(choice)) {
       for (const key of page) keys.add(key);
@@ -145,7 +153,7 @@ export default class Scan extends KeyCommand {
     return { count: found.length, complete, items: found.map((item) => toJson(item, withValues)) };
   }
 
-  private async stream(cluster: Keys, choice: KeyChoice, withValues: boolean): Promise<Listing> {
+  private async stream(cluster: KeyReader, choice: KeyChoice, withValues: boolean): Promise<Listing> {
     let [count, complete] = [0, false];
     await this.follow(async (signal) => {
       for await (const page of cluster.scanPages(choice)) {
@@ -172,7 +180,7 @@ export default class Scan extends KeyCommand {
 }
 
 async function readItems(
-  cluster: Keys,
+  cluster: KeyReader,
   keys: readonly string[],
   withValues: boolean,
 ): Promise<readonly Item[]> {

@@ -37,6 +37,14 @@ interface DataChange extends Intent {
   readonly kind: 'import' | 'reset';
 }
 
+interface Rewind extends Intent {
+  readonly kind: 'rewind';
+  /** Left out if it is about all keys. */
+  readonly pattern?: BinaryString | undefined;
+  /** The revision before its first write. */
+  readonly undoRevision: number;
+}
+
 interface Recovery extends Intent {
   readonly kind: 'recover';
   /** The nodes that were given up, and those of them whose newer values the survivor takes. */
@@ -62,7 +70,7 @@ export interface MemberChange extends Intent {
   readonly asLearners?: boolean;
 }
 
-export type Operation = Restore | Move | Load | DataChange | Recovery | Upgrade | MemberChange;
+export type Operation = Restore | Move | Load | DataChange | Rewind | Recovery | Upgrade | MemberChange;
 
 /** `stopped`: unfinished, and no one is working on it. */
 export type OperationState = 'running' | 'stopped' | 'ended';
@@ -89,24 +97,32 @@ export function operationOf<Kind extends Operation['kind']>(
 /** Whether one continues or supersedes the other. Different operations may be unfinished at the same time. */
 export function isSameOperation(one: Operation, other: Operation): boolean {
   if (one.kind === 'move' && other.kind === 'move') return one.prefix === other.prefix;
+  if (one.kind === 'rewind' && other.kind === 'rewind') return one.pattern === other.pattern;
   return 'joining' in one || one.kind === 'import' ? one.command === other.command : one.kind === other.kind;
 }
 
 export function copiesKeys({ kind }: Pick<Operation, 'kind'>): boolean {
-  return kind === 'restore' || kind === 'move' || loadsFiles({ kind });
+  return kind === 'restore' || kind === 'move' || changesKeysInUse({ kind });
 }
 
-export function loadsFiles({ kind }: Pick<Operation, 'kind'>): boolean {
+/** Applications may use the cluster meanwhile, and see only a part of the result. */
+export function changesKeysInUse({ kind }: Pick<Operation, 'kind'>): boolean {
+  return kind === 'rewind' || loadsFiles({ kind });
+}
+
+function loadsFiles({ kind }: Pick<Operation, 'kind'>): boolean {
   return kind === 'load' || kind === 'import' || kind === 'reset';
 }
 
-/** Finds an unfinished operation that gives the cluster all its keys. */
+/** Finds an unfinished operation that gives the cluster all its keys, or replaces them. */
 export function fillingOf({
   operations = [],
 }: {
   readonly operations?: readonly Operation[];
 }): Operation | undefined {
-  return operations.find(({ kind }) => kind === 'restore' || kind === 'load' || kind === 'reset');
+  return operations.find(
+    ({ kind }) => kind === 'restore' || kind === 'load' || kind === 'reset' || kind === 'rewind',
+  );
 }
 
 /** One sentence. */

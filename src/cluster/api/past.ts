@@ -1,7 +1,9 @@
 /** The past of a cluster: which commands changed its keys, and what the keys were at a revision. */
 import { UserError } from '../../base/errors/user-error.js';
-import type { Moment, Point, Revisions, RevisionsQuery } from '../../contracts/past/past.js';
-import type { Backend } from './backend.js';
+import type { Moment, Point } from '../../contracts/past/past.js';
+import type { PastService } from '../../contracts/past/service.js';
+import type { EngineName, EngineTraits } from '../../contracts/report/engines.js';
+import type { Sharding } from '../../contracts/shards/slots.js';
 import type { KeyReader } from './keys.js';
 
 export interface PastOptions {
@@ -17,19 +19,24 @@ export interface PastOptions {
  * A process computes the answers from the files of the nodes, one after the other. It keeps the keys of the last answer, so a
  * later revision costs only the entries in between. Methods reject with `OUT_OF_REACH` or `PAST_DAMAGED`.
  */
-export interface Past {
+export interface Past extends Omit<PastService, 'locate' | 'read'> {
   /** Asks the cluster what it has committed by now, which becomes the present. Returns its revision. */
   refresh(): Promise<number>;
-  revisions(query: RevisionsQuery): Promise<Revisions>;
   /** The reader is valid until the next call of another method. */
   keysAt(point: Point, database: number): Promise<{ readonly moment: Moment; readonly keys: KeyReader }>;
   /** Ends the process, and rejects pending calls. */
   close(): void;
 }
 
-type Described = Pick<Backend, 'engine' | 'name' | 'sharding' | 'traits'>;
+/** As a `Backend` describes itself. */
+interface Described {
+  readonly name: string;
+  readonly engine: EngineName;
+  readonly traits: EngineTraits;
+  readonly sharding: Sharding | null;
+}
 
-export function hasPast({ sharding, traits }: Pick<Backend, 'sharding' | 'traits'>): boolean {
+export function hasPast({ sharding, traits }: Pick<Described, 'sharding' | 'traits'>): boolean {
   return traits.canReplay && sharding === null;
 }
 
@@ -41,4 +48,23 @@ export function requirePast(cluster: Described): void {
     'NOT_SUPPORTED',
     `Only Raft without shards keeps the past, but "${cluster.name}" ${reason}.`,
   );
+}
+
+/** Runs `work` with the past of a cluster, and closes that afterwards. */
+export async function withPast<T>(
+  backend: { past(options: PastOptions): Promise<Past> },
+  options: PastOptions,
+  work: (past: Past) => Promise<T>,
+): Promise<T> {
+  const past = await backend.past(options);
+  try {
+    return await work(past);
+  } finally {
+    past.close();
+  }
+}
+
+/** As in `revision 120 (14:02:03.120)`. */
+export function describeMoment({ revision, timeMs }: Moment, timeText: (timeMs: number) => string): string {
+  return `revision ${revision} (${timeMs === 0 ? 'before the first write' : timeText(timeMs)})`;
 }

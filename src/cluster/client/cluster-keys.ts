@@ -23,10 +23,9 @@ import { deleteBySlot } from './delete-by-slot.js';
 import type { ClusterClientOptions } from './failover.js';
 import { ClusterLocks } from './locks/cluster-locks.js';
 import { sendFenced } from './locks/send-fenced.js';
+import { KEYS_AT_ONCE, scanPages } from './scan-pages.js';
 import { refusedBy } from './translate-errors.js';
 
-/** Keys per round trip. */
-const KEYS_AT_ONCE = 1000;
 const READS = { hash: 'HGETALL', list: 'LRANGE', set: 'SMEMBERS', zset: 'ZRANGE', stream: 'XRANGE' } as const;
 
 export class ClusterKeys implements Keys {
@@ -88,18 +87,8 @@ export class ClusterKeys implements Keys {
     return [...keys].slice(0, limit).sort();
   }
 
-  async *scanPages(choice: KeyChoice): AsyncIterable<readonly BinaryString[]> {
-    const pattern = 'pattern' in choice ? choice.pattern : `${escapeGlob(choice.prefix)}*`;
-    let cursor = '0';
-    do {
-      const reply = await this.send(['SCAN', cursor, 'MATCH', pattern, 'COUNT', String(KEYS_AT_ONCE)]);
-      const [next, batch] = Array.isArray(reply) ? reply : [];
-      if (typeof next !== 'string' || !Array.isArray(batch)) {
-        throw new UserError('PROTOCOL', 'The cluster sent an invalid reply to SCAN.');
-      }
-      yield batch.filter((key) => typeof key === 'string');
-      cursor = next;
-    } while (cursor !== '0');
+  scanPages(choice: KeyChoice): AsyncIterable<readonly BinaryString[]> {
+    return scanPages(this, choice);
   }
 
   async read(keys: readonly BinaryString[]): Promise<readonly ReadKey[]> {
@@ -182,9 +171,4 @@ export class ClusterKeys implements Keys {
   private sendForEach(command: string, keys: readonly BinaryString[]): Promise<readonly Reply[]> {
     return Promise.all(keys.map((key) => this.send([command, key])));
   }
-}
-
-/** Escapes the characters that have a meaning in SCAN patterns, so that the prefix matches literally. */
-function escapeGlob(prefix: BinaryString): BinaryString {
-  return prefix.replaceAll(/[*?[\]\\^]/g, (char) => `\\${char}`);
 }

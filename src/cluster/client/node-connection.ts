@@ -13,7 +13,7 @@ import type { NodeAddress } from '../api/backend.js';
 import { ClientError } from '../api/client-error.js';
 import { describeAddress } from './node-address.js';
 
-const REPLY_LIMITS = { replyBytesMax: 1024 * 1024 * 1024, depthMax: 32 };
+export const REPLY_LIMITS = { replyBytesMax: 1024 * 1024 * 1024, depthMax: 32 };
 
 export interface ConnectionHandlers {
   /** Out-of-band data, such as that of `EVENTS FOLLOW`. */

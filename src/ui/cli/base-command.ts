@@ -10,7 +10,7 @@ import { visible } from '../../base/text/printable.js';
 import { withoutPasswords } from '../../base/text/url-passwords.js';
 import type { Backend } from '../../cluster/api/backend.js';
 import { type Clusters, type ClusterUse, clusterOption } from '../../cluster/api/clusters.js';
-import { finishingAdvice, loadsFiles } from '../../cluster/api/operation.js';
+import { changesKeysInUse, finishingAdvice } from '../../cluster/api/operation.js';
 import { describeUnusable, type Project, unnamedClusterError } from '../../cluster/api/settings.js';
 import { type CommandContext, processContext } from './command-context.js';
 import { FoldedArguments } from './flags/folded-arguments.js';
@@ -150,7 +150,7 @@ export abstract class BaseCommand extends Command {
   }
 
   /** Keeps the user from taking a part of the data for all of it. */
-  protected warnOfMissingKeys(backend: Backend, isMeant = loadsFiles): void {
+  protected warnOfMissingKeys(backend: Backend, isMeant = changesKeysInUse): void {
     const { name, operations } = backend;
     for (const operation of operations.filter(isMeant)) {
       this.warning(

@@ -16,6 +16,14 @@ import { lastInterruption, withInterrupt } from '../terminal/interrupt.js';
 import { writeOutput } from '../terminal/standard-streams.js';
 import type { LendTerminal } from '../terminal/user-program.js';
 
+/** Where `diff` continues if it gets no point. */
+export interface LastDiffs {
+  /** For a cluster that has had no `diff` yet. */
+  readonly startedMs: number;
+  /** By the id of the cluster. */
+  readonly revisions: Map<string, number>;
+}
+
 export interface CommandContext {
   /** The clusters that the command works on. */
   readonly clusters: Clusters;
@@ -60,6 +68,8 @@ export interface CommandContext {
   readonly interruption: Interruption | null;
   /** The database that `withKeys` works on unless its options name one. Only the REPL can select another than 0. */
   readonly database: number;
+  /** Present in the REPL. */
+  readonly lastDiffs?: LastDiffs | undefined;
   /** Runs work with the keys of a cluster, and closes the connections afterwards. */
   withKeys<T>(backend: Backend, options: KeysOptions, work: (keys: Keys) => Promise<T>): Promise<T>;
 }

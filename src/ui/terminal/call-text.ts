@@ -10,7 +10,10 @@ export const SCRIPT_BYTES_MAX = 40;
 const SHA_DIGITS = 8;
 
 /** Its words, without its calls. The name is in capitals, and a script or a long word is shortened. */
-export function callText({ isTruncated, words: [name = '', ...rest] }: SeenCall): string {
+export function callText({
+  isTruncated,
+  words: [name = '', ...rest],
+}: Pick<SeenCall, 'isTruncated' | 'words'>): string {
   const command = upperCase(name);
   const source = scriptTraits(command)?.source;
   const texts = rest.map((word, at) => {

@@ -11,7 +11,7 @@ import { ClientError } from '../../api/client-error.js';
 import type { Keys } from '../../api/keys.js';
 import { type MeasureClocks, toServerClock } from './clocks.js';
 import { CollectionLoader, type LoadOptions } from './collection-loader.js';
-import { deleteCommands, fillCommands, loadCommands } from './load-commands.js';
+import { deleteCommands, expiryCommands, fillCommands, loadCommands } from './load-commands.js';
 import { nameRejectedKey } from './name-rejected-key.js';
 import type { PartialKey } from './partial-keys.js';
 
@@ -28,6 +28,9 @@ export class LoadCounts {
   /** Keys that have expired since they were copied. */
   expired = 0;
 }
+
+/** `timed`: only the expiry time is written. */
+type Effect = 'written' | 'deleted' | 'timed';
 
 export interface LoadTraits extends Pick<EngineTraits, 'hasTransactions'> {
   /** A command may name only keys of one slot. */
@@ -91,6 +94,12 @@ export class KeyLoader {
     await this.send(part, 'deleted');
   }
 
+  /** Gives keys that exist their expiry time, or takes it away. It ignores their values. */
+  async expire(records: readonly ArchivedKey[]): Promise<void> {
+    const { clocks } = this.options;
+    await this.send(clocks === undefined ? records : await toServerClock(records, clocks), 'timed');
+  }
+
   /** Resolves once everything is acknowledged. Call it only after the last part of a collection. */
   async finish(): Promise<void> {
     await Promise.all(this.sent.splice(0));
@@ -107,7 +116,7 @@ export class KeyLoader {
     this.database = database;
   }
 
-  private async send(part: readonly ArchivedKey[], effect: 'written' | 'deleted'): Promise<void> {
+  private async send(part: readonly ArchivedKey[], effect: Effect): Promise<void> {
     for (const database of new Set(part.map((key) => key.database))) {
       const keys = part.filter((key) => key.database === database);
       if (database !== this.database) await this.select(database, keys);
@@ -121,7 +130,8 @@ export class KeyLoader {
     }
   }
 
-  private async sendGroup(records: readonly ArchivedKey[], effect: 'written' | 'deleted'): Promise<void> {
+  private async sendGroup(records: readonly ArchivedKey[], effect: Effect): Promise<void> {
+    if (effect === 'timed') return this.sendCommands(records, expiryCommands);
     if (effect === 'deleted') await this.sendCommands(records, deleteCommands);
     else {
       const strings = records.filter(({ part }) => part === undefined);

@@ -13,10 +13,12 @@ import type { BinaryString } from '../../../base/resp/reply.js';
 import { formatNumber } from '../../../base/text/count.js';
 import { toPrintable } from '../../../base/text/printable.js';
 import { type Element, unpackElements } from '../../../contracts/archive/elements.js';
-import { type ArchivedKey, endsKey } from '../../../contracts/archive/record.js';
+import { type ArchivedKey, endsKey, readRecords } from '../../../contracts/archive/record.js';
+import type { Moment, Point } from '../../../contracts/past/past.js';
 import type { Backend } from '../../api/backend.js';
 import type { KeyChoice } from '../../api/keys.js';
 import { requireRestored } from '../../api/operation.js';
+import { withPast } from '../../api/past.js';
 import { clusterClocks } from '../backup/clocks.js';
 import { NewFile, openUnnamedFile } from '../backup/new-file.js';
 import { withOwnKeys } from '../backup/own-keys.js';
@@ -37,6 +39,7 @@ export interface Exported {
   readonly bytes: number;
   /** A sentence for each kind of thing that the file cannot express. */
   readonly warnings: readonly string[];
+  readonly asOf?: Moment;
 }
 
 /** If this fails or is interrupted, an older file of the same name is unchanged. */
@@ -44,9 +47,10 @@ export async function runExport(
   backend: Backend,
   target: string | BackupSink,
   choice: KeyChoice,
-  { onProgress, signal, timeoutMs }: Omit<DataOptions, 'cluster'>,
+  options: Omit<DataOptions, 'cluster'>,
+  asOf?: Point,
 ): Promise<Exported> {
-  requireRestored(backend);
+  if (asOf === undefined) requireRestored(backend);
   const matches: Glob =
     'pattern' in choice ? compileNameGlob(choice.pattern) : (key) => key.startsWith(choice.prefix);
   const file = typeof target === 'string' ? await NewFile.create(target) : target;
@@ -54,19 +58,12 @@ export async function runExport(
   try {
     scratch = await openUnnamedFile();
     const sorter = new KeySorter(scratch);
-    const access = { nodes: null, timeoutMs, signal };
-    const locks = await withOwnKeys(backend, access, signal, async (keys) => {
-      const clocks = clusterClocks(backend, keys, timeoutMs);
-      const reading = clusterSource(copiesOf(backend, keys, access), clocks).read(
-        ({ key }) => matches(key),
-        (read, about) => onProgress?.(`Read ${formatNumber(read)} of about ${formatNumber(about)} keys`),
-      );
-      for await (const records of reading) await sorter.add(records);
-      return (await keys.locks.list()).map(({ name }) => name).filter(matches);
-    });
+    const { locks = [], moment } = await (asOf === undefined
+      ? readPresent(backend, matches, sorter, options)
+      : readPast(backend, asOf, matches, sorter, options));
     const isCompressed = typeof target === 'string' && target.endsWith('.gz');
     for (const piece of sorter.sorted()) {
-      signal.throwIfAborted();
+      options.signal.throwIfAborted();
       await file.write([isCompressed ? gzipSync(piece) : piece]);
     }
     await file.finish();
@@ -78,11 +75,61 @@ export async function runExport(
       ),
       ...naming(`The time to live of these keys was shortened to ${TTL_MS_MAX} ms`, sorter.shortened),
     ];
-    return { keys: sorter.places.length, bytes: file.length, warnings };
+    return { keys: sorter.places.length, bytes: file.length, warnings, ...(moment && { asOf: moment }) };
   } finally {
     await scratch?.close();
     await file.discard();
   }
+}
+
+interface Reading {
+  readonly locks?: readonly BinaryString[];
+  readonly moment?: Moment;
+}
+
+function readPresent(
+  backend: Backend,
+  matches: Glob,
+  sorter: KeySorter,
+  { onProgress, signal, timeoutMs }: Omit<DataOptions, 'cluster'>,
+): Promise<Reading> {
+  const access = { nodes: null, timeoutMs, signal };
+  return withOwnKeys(backend, access, signal, async (keys) => {
+    const clocks = clusterClocks(backend, keys, timeoutMs);
+    const reading = clusterSource(copiesOf(backend, keys, access), clocks).read(
+      ({ key }) => matches(key),
+      (read, about) => onProgress?.(readingText(read, about)),
+    );
+    for await (const records of reading) await sorter.add(records, Date.now());
+    return { locks: (await keys.locks.list()).map(({ name }) => name).filter(matches) };
+  });
+}
+
+function readPast(
+  backend: Backend,
+  point: Point,
+  matches: Glob,
+  sorter: KeySorter,
+  options: Omit<DataOptions, 'cluster'>,
+): Promise<Reading> {
+  return withPast(backend, options, async (past) => {
+    const { keyCount, ...moment } = await past.open(point);
+    let read = 0;
+    for (let bytes = await past.copy(); bytes !== null; bytes = await past.copy()) {
+      const records = readRecords(bytes);
+      await sorter.add(
+        records.filter(({ key }) => matches(key)),
+        moment.timeMs,
+      );
+      read += records.filter(endsKey).length;
+      options.onProgress?.(readingText(read, Math.max(read, keyCount)));
+    }
+    return { moment };
+  });
+}
+
+function readingText(read: number, about: number): string {
+  return `Read ${formatNumber(read)} of about ${formatNumber(about)} keys`;
 }
 
 function naming(sentence: string, names: readonly BinaryString[]): readonly string[] {
@@ -107,8 +154,9 @@ class KeySorter {
 
   constructor(private readonly scratch: FileHandle) {}
 
-  async add(records: readonly ArchivedKey[]): Promise<void> {
-    const lines = records.flatMap((record) => this.linesEndingWith(record));
+  /** Times to live count from `nowMs`. */
+  async add(records: readonly ArchivedKey[], nowMs: number): Promise<void> {
+    const lines = records.flatMap((record) => this.linesEndingWith(record, nowMs));
     await this.scratch.writeFile(Buffer.concat(lines)).catch((error: unknown) => {
       throw writeFailure(error, `a temporary file in ${tmpdir()}`);
     });
@@ -137,12 +185,12 @@ class KeySorter {
     yield Buffer.concat(pending);
   }
 
-  private linesEndingWith(record: ArchivedKey): readonly Buffer[] {
+  private linesEndingWith(record: ArchivedKey, nowMs: number): readonly Buffer[] {
     const { database, expiresAtMs, key, part, value } = record;
     if (part !== undefined) this.parts.push(unpackElements(part.type, value));
     if (!endsKey(record)) return [];
     const elements = this.parts.splice(0).flat();
-    const ttlMs = expiresAtMs === null ? null : Math.min(Math.ceil(expiresAtMs - Date.now()), TTL_MS_MAX);
+    const ttlMs = expiresAtMs === null ? null : Math.min(Math.ceil(expiresAtMs - nowMs), TTL_MS_MAX);
     if (ttlMs !== null && ttlMs <= 0) return [];
     if (ttlMs === TTL_MS_MAX) this.shortened.push(key);
     if (part?.type === 'stream' && elements.some(([kind]) => kind === 'consumer'))

@@ -4,20 +4,18 @@
  */
 
 import { resolve } from 'node:path';
-import { UserError } from '../../../base/errors/user-error.js';
-import { InterruptedError, isAbort } from '../../../base/system/interruption.js';
 import { shellWord } from '../../../base/text/shell-word.js';
 import type { Backend } from '../../api/backend.js';
 import {
   copiesKeys,
-  finishingAdvice,
   isSameOperation,
   type Operation,
+  type OperationEnd,
   requireRestored,
 } from '../../api/operation.js';
+import { asOperation } from './as-operation.js';
 import { FailedCommandError } from './command-loader.js';
 import {
-  type DataOptions,
   emptyCluster,
   type LoadedFile,
   type LoadingOptions,
@@ -43,7 +41,7 @@ export function runImport(
     // That error says exactly what was loaded, so later commands have nothing to add.
     const isExplained = (error: unknown): boolean =>
       !isRepeat && error instanceof FailedCommandError && error.code !== 'UNKNOWN_OUTCOME';
-    return asOperation(backend, operation, options, () => load(backend), isExplained);
+    return asOperation(backend, operation, options, () => load(backend), { isExplained, endOf });
   });
 }
 
@@ -74,11 +72,17 @@ export function runReset(
     const superseded = backend.operations.filter((one) => copiesKeys(one) && one.kind !== 'reset');
     // This fails if one of them is still writing.
     for (const one of superseded) await backend.markOperation(one, 'stopped', options);
-    return asOperation(backend, operation, options, async () => {
-      await emptyCluster(backend, options);
-      for (const one of superseded) await backend.markOperation(one, 'ended', options);
-      return load(backend);
-    });
+    return asOperation(
+      backend,
+      operation,
+      options,
+      async () => {
+        await emptyCluster(backend, options);
+        for (const one of superseded) await backend.markOperation(one, 'ended', options);
+        return load(backend);
+      },
+      { endOf },
+    );
   });
 }
 
@@ -86,22 +90,6 @@ function skipFlag({ skipsInvalid }: LoadingOptions): string {
   return skipsInvalid ? ' --skip-invalid' : '';
 }
 
-async function asOperation(
-  backend: Backend,
-  operation: Operation,
-  { signal, timeoutMs }: DataOptions,
-  work: () => Promise<readonly LoadedFile[]>,
-  isExplained: (error: unknown) => boolean = () => false,
-): Promise<readonly LoadedFile[]> {
-  await backend.markOperation(operation, 'running', { signal, timeoutMs });
-  const result = await work().catch(async (error: unknown) => {
-    await backend.markOperation(operation, isExplained(error) ? 'ended' : 'stopped', { timeoutMs });
-    const state = `The ${operation.kind} is not finished, so keys may be missing.`;
-    if (isAbort(error)) throw new InterruptedError(`Interrupted. ${state}\n${finishingAdvice(operation)}`);
-    if (!(error instanceof UserError) || isExplained(error)) throw error;
-    const hints = [...(error.hint === null ? [] : [error.hint]), finishingAdvice(operation)];
-    throw new UserError(error.code, `${error.message}\n${state}`, hints.join('\n'));
-  });
-  await backend.markOperation(operation, 'ended', { timeoutMs, loaded: result.map(({ file }) => file) });
-  return result;
+function endOf(files: readonly LoadedFile[]): OperationEnd {
+  return { loaded: files.map(({ file }) => file) };
 }

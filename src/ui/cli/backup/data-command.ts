@@ -1,4 +1,4 @@
-/** The base of `import`, `export` and `reset`. */
+/** The base of commands that work on many keys, such as `import`, `export` and `rewind`. */
 
 import { boolean } from '@oclif/core/flags';
 import { inputName } from '../../../base/input/lines.js';

@@ -4,7 +4,7 @@ import { UserError, usageError } from '../../../base/errors/user-error.js';
 import { quoted } from '../../../base/errors/wrong-value.js';
 import type { BinaryString } from '../../../base/resp/reply.js';
 import { toPrintable } from '../../../base/text/printable.js';
-import type { Keys, PutOptions } from '../../../cluster/api/keys.js';
+import type { KeyReader, Keys, PutOptions } from '../../../cluster/api/keys.js';
 import { readCollection, type ShownCollection } from './shown-collection.js';
 
 /** Throws `PRECONDITION_FAILED` if the condition does not hold. */
@@ -20,7 +20,7 @@ export async function putKey(
 }
 
 /** Throws `KEY_NOT_FOUND` if the key does not exist. */
-export async function getKey(keys: Keys, key: BinaryString): Promise<BinaryString> {
+export async function getKey(keys: KeyReader, key: BinaryString): Promise<BinaryString> {
   const value = await keys.get(key);
   if (value !== null) return value;
   throw new UserError('KEY_NOT_FOUND', `There is no key ${toPrintable(key)}.`);
@@ -28,7 +28,7 @@ export async function getKey(keys: Keys, key: BinaryString): Promise<BinaryStrin
 
 /** Like `getKey`, but also reads up to `limit` elements of a collection. */
 export async function getAnyKey(
-  keys: Keys,
+  keys: KeyReader,
   key: BinaryString,
   limit: number,
 ): Promise<BinaryString | ShownCollection> {

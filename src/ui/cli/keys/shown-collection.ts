@@ -5,7 +5,7 @@ import { replyText } from '../../../base/resp/reply-text.js';
 import { toJsonField } from '../../../base/text/binary-text.js';
 import { toPrintable } from '../../../base/text/printable.js';
 import { grouped, readElements, SIZE_COMMANDS } from '../../../cluster/api/collection-pages.js';
-import type { Keys } from '../../../cluster/api/keys.js';
+import type { KeyReader } from '../../../cluster/api/keys.js';
 import { type CollectionType, type Element, isCollectionType } from '../../../contracts/archive/elements.js';
 
 export interface ShownCollection {
@@ -22,7 +22,7 @@ const BYTES_MAX = 16 * 1024 * 1024;
 
 /** Up to `limit` elements. Null if the key holds no collection. Pages are read one after the other, not at one moment. */
 export async function readCollection(
-  keys: Keys,
+  keys: KeyReader,
   key: BinaryString,
   limit: number,
 ): Promise<ShownCollection | null> {
@@ -56,7 +56,7 @@ export function collectionToJson({ elements, size, type }: ShownCollection): Rec
 }
 
 /** Names are never keys of an object: they may be binary, or `__proto__`. A score is text, as JSON has no infinity. */
-function elementToJson(type: CollectionType, [first = '', ...rest]: Element): unknown {
+export function elementToJson(type: CollectionType, [first = '', ...rest]: Element): unknown {
   switch (type) {
     case 'hash':
       return { ...toJsonField('field', first), ...toJsonField('value', rest[0] ?? '') };

@@ -9,6 +9,7 @@ import { resolveOne } from '../../../cluster/api/backend.js';
 import { ClientError } from '../../../cluster/api/client-error.js';
 import { isFollowed } from '../../../cluster/api/connection-commands.js';
 import type { Access } from '../../cli/cluster-access.js';
+import type { LastDiffs } from '../../cli/command-context.js';
 import { worksOnKeys } from '../../cli/command-table.js';
 import { replyTable } from '../../cli/keys/collection-table.js';
 import { followReplies } from '../../cli/keys/follow-replies.js';
@@ -29,6 +30,9 @@ import { flagsOf, type Timer } from './settings.js';
 import { otherMeaning } from './shared-names.js';
 import { explainUnknownCommand } from './unknown-command.js';
 import type { Verbs } from './verbs.js';
+
+/** These can be interrupted, but they end by themselves. */
+const FINITE_VERBS = ['scan', 'get', 'diff', 'revisions'];
 
 export interface RunOptions {
   /** Receives the output as it is written; without a sink, the answer contains it. */
@@ -52,6 +56,7 @@ export interface Answer {
 export class LineRunner {
   readonly redis = new RedisLine();
   private readonly openKeys = new OpenKeys();
+  private readonly lastDiffs: LastDiffs = { startedMs: Date.now(), revisions: new Map() };
   /** The previous line, if repeating it confirms it. */
   private unconfirmed: string | null = null;
 
@@ -80,8 +85,9 @@ export class LineRunner {
         isPageable(request)
       )
         paged.hold();
-      // What goes on until Ctrl-C must be seen as it comes. A scan can be interrupted too, but it ends.
-      if (request.kind !== 'verb' || request.entry.name !== 'scan') run.onLongWork = () => paged.release();
+      // What goes on until Ctrl-C must be seen as it comes.
+      if (request.kind !== 'verb' || !FINITE_VERBS.includes(request.entry.name))
+        run.onLongWork = () => paged.release();
       for (let left = repetitions; left > 0 && run.exitCode === 0 && !run.signal.aborted; left -= 1) {
         await this.timed(run, request);
       }
@@ -123,6 +129,7 @@ export class LineRunner {
       signal,
       openKeys: this.openKeys,
       database: this.redis.database,
+      lastDiffs: this.lastDiffs,
       look: () => lookForLeader(clusters, settings.cluster),
     });
   }

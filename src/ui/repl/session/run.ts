@@ -8,7 +8,7 @@ import { type FormatValue, formatJson } from '../../../base/text/printable.js';
 import type { Backend } from '../../../cluster/api/backend.js';
 import { ClientError } from '../../../cluster/api/client-error.js';
 import type { Clusters } from '../../../cluster/api/clusters.js';
-import type { CommandContext } from '../../cli/command-context.js';
+import type { CommandContext, LastDiffs } from '../../cli/command-context.js';
 import { describeError, formatReport, reportToJson } from '../../cli/error-report.js';
 import type { LendTerminal } from '../../terminal/user-program.js';
 import { flushQuestion } from './flush-question.js';
@@ -48,6 +48,7 @@ export interface RunContext {
   readonly signal: AbortSignal;
   readonly openKeys: OpenKeys;
   readonly database: number;
+  readonly lastDiffs: LastDiffs;
   readonly look: () => Promise<SeenLeader | null>;
 }
 
@@ -119,6 +120,10 @@ export class Run implements CommandContext {
 
   get database(): number {
     return this.scene.database;
+  }
+
+  get lastDiffs(): LastDiffs {
+    return this.scene.lastDiffs;
   }
 
   get signal(): AbortSignal {

@@ -62,6 +62,10 @@ export class ClusterInProcess implements Backend {
     this.recordElection();
   }
 
+  past(): never {
+    throw new Error('nodes in this process have no files');
+  }
+
   /** Call it within a test; it is stopped when the test ends. */
   static async start(name = 'default', engine: EngineName = 'raft', count = 3): Promise<ClusterInProcess> {
     const store = new Store();

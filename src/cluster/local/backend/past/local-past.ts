@@ -1,15 +1,134 @@
-/** Starts the process that computes the past of a cluster, and passes questions to it. */
+/** The past of a cluster on this machine. The cluster says what is committed, and a process of its own reads the files of the nodes. */
+import { UserError, usageError } from '../../../../base/errors/user-error.js';
+import { ErrorReply, type Reply } from '../../../../base/resp/reply.js';
+import { ReplyDecoder } from '../../../../base/resp/reply-decoder.js';
+import { dateTime } from '../../../../base/system/date-time.js';
+import { visible } from '../../../../base/text/printable.js';
+import type { PastRefusal, PastService, PastSource } from '../../../../contracts/past/service.js';
+import { parseReport } from '../../../../contracts/report/node-report.js';
 import type { Backend } from '../../../api/backend.js';
-import { type Past, type PastOptions, requirePast } from '../../../api/past.js';
-import type { ClusterRecord } from '../../registry/cluster-record.js';
+import type { KeyReader, Keys } from '../../../api/keys.js';
+import { finishingAdvice } from '../../../api/operation.js';
+import { describeMoment, type Past, type PastOptions, requirePast } from '../../../api/past.js';
+import { REPLY_LIMITS } from '../../../client/node-connection.js';
+import { quorumRead } from '../../../client/quorum-read.js';
+import { scanPages } from '../../../client/scan-pages.js';
+import { refusedBy } from '../../../client/translate-errors.js';
+import { type ClusterRecord, nodeDataFolder } from '../../registry/cluster-record.js';
 import type { Home } from '../../registry/home.js';
+import { PastProcess } from './past-process.js';
 
+/** `record` returns the present one. */
 export async function openPast(
-  _home: Home,
-  _record: () => ClusterRecord,
+  home: Home,
+  record: () => ClusterRecord,
   backend: Backend,
-  _options: PastOptions,
+  { onProgress, signal, timeoutMs }: PastOptions,
 ): Promise<Past> {
   requirePast(backend);
-  throw new Error('The past cannot be read yet.');
+  requireOwnData(backend);
+  const keys = await backend.keys({ nodes: null, consistency: 'linearizable', timeoutMs, isProbe: true });
+  const child = new PastProcess((refusal) => explain(refusal, record()), onProgress);
+  const close = (): void => {
+    signal?.removeEventListener('abort', close);
+    child.end(signal?.aborted ? signal.reason : new UserError('CLOSED', 'The past is closed.'));
+    keys.close();
+  };
+  const refresh = async (): Promise<number> => {
+    const startedMs = performance.now();
+    const source = await findSource(home, record(), keys).catch(async (error: unknown) => {
+      signal?.throwIfAborted();
+      throw await backend.explain(error, null, performance.now() - startedMs);
+    });
+    await child.method('locate')(source);
+    return source.commitIndex;
+  };
+  signal?.addEventListener('abort', close);
+  try {
+    signal?.throwIfAborted();
+    await refresh();
+  } catch (error) {
+    close();
+    throw error;
+  }
+  return {
+    refresh,
+    close,
+    keysAt: async (point, database) => {
+      const { revision, timeMs } = await child.method('open')(point);
+      return { moment: { revision, timeMs }, keys: readerOf(child.method('read'), database) };
+    },
+    check: child.method('check'),
+    revisions: child.method('revisions'),
+    otherWrites: child.method('otherWrites'),
+    open: child.method('open'),
+    copy: child.method('copy'),
+    compare: child.method('compare'),
+    differences: child.method('differences'),
+    reverse: child.method('reverse'),
+  };
+}
+
+/** Until such an operation has ended, it is not known where the past begins. */
+function requireOwnData({ name, operations }: Backend): void {
+  const unfinished = operations.find(({ kind }) => kind === 'restore' || kind === 'recover');
+  if (unfinished === undefined) return;
+  const message = `"${unfinished.kind}" is not finished in "${name}", so the cluster has no past yet.`;
+  throw new UserError('UNFINISHED_OPERATION', message, finishingAdvice(unfinished));
+}
+
+/** After a linearizable read, the commit index of the node that has answered covers every acknowledged write. */
+async function findSource(home: Home, record: ClusterRecord, keys: Keys): Promise<PastSource> {
+  await keys.send(quorumRead('raft'));
+  const report = parseReport('raft', await keys.send(['RAFT', 'STATUS', 'NODIGEST'], { isBound: true }));
+  // An election has begun since the read, and no log has an entry of its term yet.
+  if (report.lastLogTerm < report.term) return findSource(home, record, keys);
+  const nodes = new Set([report.id, ...record.members.map(({ id }) => id)]);
+  return {
+    folders: [...nodes].map((id) => nodeDataFolder(home, record, id)),
+    commitIndex: report.commitIndex,
+    term: report.term,
+    beginning: record.pastBeginning,
+  };
+}
+
+function readerOf(read: PastService['read'], database: number): KeyReader {
+  const send = async (words: readonly string[]): Promise<Reply> => {
+    const decoder = new ReplyDecoder(REPLY_LIMITS);
+    decoder.push(Buffer.from(await read(database, words)));
+    const reply = decoder.next() ?? null;
+    if (reply instanceof ErrorReply) throw refusedBy(reply, words[0] ?? '');
+    return reply;
+  };
+  return {
+    send,
+    get: async (key) => (await send(['GET', key])) as string | null,
+    read: async (keys) => {
+      const values = await Promise.all(keys.map((key) => send(['MGET', key]) as Promise<(string | null)[]>));
+      return keys.map((key, at) => ({ key, value: values[at]?.[0] ?? null }));
+    },
+    scanPages: (choice) => scanPages({ send }, choice),
+  };
+}
+
+function explain(refusal: PastRefusal, { name }: ClusterRecord): UserError {
+  if (refusal.kind === 'reversed') {
+    const message = `--since is revision ${refusal.since}, which is after --until, revision ${refusal.until}.`;
+    return usageError('BAD_POINT', message, 'Swap the two.');
+  }
+  if (refusal.kind === 'too new') {
+    const message = `That revision does not exist yet: the newest one of "${name}" is ${refusal.newest}.`;
+    return new UserError('OUT_OF_REACH', message, 'A time ago needs a unit, as in 30s or 5m.');
+  }
+  const oldest =
+    refusal.oldest && `The oldest point that works is ${describeMoment(refusal.oldest, dateTime)}.`;
+  if (refusal.kind === 'damaged') {
+    const message = `That part of the past of "${name}" cannot be read: ${visible(refusal.reason)}.`;
+    return new UserError('PAST_DAMAGED', oldest === null ? message : `${message}\n${oldest}`);
+  }
+  const reason =
+    refusal.after === undefined
+      ? `"${name}" no longer has the files for that point.`
+      : `That point is before "${refusal.after}" gave "${name}" its data.`;
+  return new UserError('OUT_OF_REACH', `${reason} ${oldest}`);
 }

@@ -1,0 +1,56 @@
+/** `conclave revisions`. */
+
+import { string } from '@oclif/core/args';
+import { usageError } from '../src/base/errors/user-error.js';
+import { toBinary } from '../src/base/text/binary-text.js';
+import { patternBytes } from '../src/contracts/faults/command-rule.js';
+import { wholeFlag } from '../src/ui/cli/flags/value-flags.js';
+import { literalRemark } from '../src/ui/cli/keys/literal-pattern.js';
+import { matchFlag } from '../src/ui/cli/keys/match-flag.js';
+import { PastCommand, spanFlags } from '../src/ui/cli/past/past-command.js';
+import { revisionsText, revisionsToJson } from '../src/ui/cli/past/revisions-text.js';
+
+export default class Revisions extends PastCommand {
+  static override summary = 'List what happened to a key, and which command did it.';
+  static override description =
+    `Prints the revision, the time and the command of each change, oldest first, also for commands in scripts and transactions. A key is created, changed, deleted, expired, evicted, renamed, moved to another database, flushed, or swapped with its database. Without a key, lists the latest changes of all keys.
+
+Long commands are cut off. To see a value as it was, use "conclave get KEY --as-of REVISION". Needs Raft without shards.`;
+  static override examples = [
+    '<%= config.bin %> revisions greeting',
+    "<%= config.bin %> revisions --match 'bull:mail:*' --since 5m",
+    '<%= config.bin %> revisions --since 1233 --until 1234',
+  ];
+
+  static override args = {
+    key: string({ ignoreStdin: true, description: 'Key to look for, in all databases.' }),
+  };
+  static override flags = {
+    match: matchFlag('List the changes of all keys'),
+    ...spanFlags,
+    limit: wholeFlag(
+      1,
+      1_000_000,
+    )({
+      default: 50,
+      description: 'Maximum number of changes; the newest are listed.',
+      helpValue: 'COUNT',
+    }),
+  };
+
+  async run(): Promise<unknown> {
+    const { args, flags } = await this.parse(Revisions);
+    const { db: database, limit, match, since, until } = flags;
+    if (args.key !== undefined && match !== undefined)
+      throw usageError('USAGE', 'A key and --match cannot be combined.', 'Leave out one of them.');
+    const key = args.key === undefined ? undefined : toBinary(args.key);
+    const pattern = match === undefined ? undefined : patternBytes(match);
+    const found = await this.withPast(await this.wokenBackend(flags), flags, (past) =>
+      past.revisions({ database, key, pattern, since, until, limit }),
+    );
+    this.print(revisionsText(found, key, this.paint));
+    if (found.revisions.length === 0)
+      this.remark(literalRemark(args.key ?? '', 'key', (glob) => `Use --match ${glob}`));
+    return revisionsToJson(found);
+  }
+}

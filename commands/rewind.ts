@@ -1,0 +1,108 @@
+/** `conclave rewind`. */
+
+import { custom } from '@oclif/core/args';
+import { toJsonField } from '../src/base/text/binary-text.js';
+import { formatCount, formatNumber, listed } from '../src/base/text/count.js';
+import { toPrintable, visible } from '../src/base/text/printable.js';
+import { shellWord } from '../src/base/text/shell-word.js';
+import { hasWork, type Rewound, runRewind } from '../src/cluster/transfer/data/run-rewind.js';
+import { patternBytes } from '../src/contracts/faults/command-rule.js';
+import type { Comparison, Point } from '../src/contracts/past/past.js';
+import { DataCommand } from '../src/ui/cli/backup/data-command.js';
+import { yesFlag } from '../src/ui/cli/flags/ignored-flags.js';
+import { matchFlag } from '../src/ui/cli/keys/match-flag.js';
+import { momentToJson, POINT_FORMS, parsePoint } from '../src/ui/cli/past/point.js';
+import { confirm } from '../src/ui/terminal/confirm.js';
+import { momentText } from '../src/ui/terminal/revision-text.js';
+
+export default class Rewind extends DataCommand {
+  static override summary = 'Make the keys as they were at a point in the past.';
+  static override description =
+    `Says how many keys will change, and asks. Keys get the time to live that they had then. Locks and cached scripts are left alone.
+
+It uses ordinary writes, so applications stay connected, and see the keys change one by one. It says so if they write meanwhile. It prints the command that undoes it. If it is interrupted, "conclave status" shows the command that finishes it. Needs Raft without shards.`;
+  static override examples = [
+    '<%= config.bin %> rewind 5m',
+    "<%= config.bin %> rewind 14:02 --match 'user:*'",
+    '<%= config.bin %> rewind 1234 --yes',
+  ];
+
+  static override args = {
+    point: custom<Point>({ parse: async (text) => parsePoint(text, Date.now()) })({
+      required: true,
+      ignoreStdin: true,
+      description: `Where to go back to: ${POINT_FORMS}.`,
+    }),
+  };
+
+  static override flags = { match: matchFlag('Rewind only keys'), yes: yesFlag() };
+
+  async run(): Promise<unknown> {
+    const { args, flags } = await this.parse(Rewind);
+    const { match } = flags;
+    const backend = await this.wokenBackend(flags);
+    const choice = `${match === undefined ? '' : ` --match=${shellWord(match)}`} -c ${backend.name}`;
+    const commandFor = (revision: number): string => `conclave rewind ${revision}${choice}`;
+    const rewound = await this.transfer(flags, (options, progress) => {
+      const ask = (plan: Comparison): Promise<void> => {
+        progress.clear();
+        const question = `Rewind "${backend.name}" to ${momentText(plan.since)}? That ${effectOf(plan, 's')}.`;
+        const isQuiet = this.jsonEnabled();
+        if (this.context.confirm !== undefined && !isQuiet) return this.context.confirm(question);
+        return confirm(question, '--yes', isQuiet || !this.context.ownsTerminal, process, options.signal);
+      };
+      const pattern = match === undefined ? undefined : patternBytes(match);
+      return runRewind(
+        backend,
+        { point: args.point, pattern, commandFor, confirm: flags.yes ? null : ask },
+        options,
+      );
+    });
+    const { comparison, otherWrites, undoRevision } = rewound;
+    const undo = undoRevision === null ? null : commandFor(undoRevision);
+    this.report(rewound, undo, choice);
+    return {
+      cluster: backend.name,
+      ...momentToJson(comparison.since),
+      restored: comparison.removed,
+      deleted: comparison.added,
+      changed: comparison.changed,
+      renewed: comparison.aged,
+      undo,
+      otherWrites: otherWrites && {
+        count: otherWrites.count,
+        keys: otherWrites.keys.map((key) => toJsonField('key', key)),
+      },
+    };
+  }
+
+  private report({ comparison, otherWrites }: Rewound, undo: string | null, choice: string): void {
+    const { since } = comparison;
+    const typed = (command: string): string =>
+      visible(this.context.ownsTerminal ? command : command.replace('conclave ', ''));
+    if (hasWork(comparison)) this.print(`Rewound to ${momentText(since)}: ${effectOf(comparison, 'd')}.\n`);
+    else this.print(`The keys are already as they were at ${momentText(since)}.\n`);
+    if (undo !== null) this.print(`To undo it: ${typed(undo)}\n`);
+    else if (hasWork(comparison))
+      this.warning('The rewind cannot be undone: it wrote more than the cluster keeps of its past.');
+    if (otherWrites === null) this.warning('It is not known whether the application wrote meanwhile.');
+    else if (otherWrites.count > 0) {
+      const { count, keys } = otherWrites;
+      const names = `${keys.map(toPrintable).join(', ')}${count > keys.length ? ', …' : ''}`;
+      this.warning(
+        `The application wrote to ${formatCount(count, 'key')} meanwhile (${names}). The rewind may have overwritten that, or the other way round.\nTo see what differs now: ${typed(`conclave diff --since ${since.revision}${choice}`)}`,
+      );
+    }
+  }
+}
+
+/** `ending` makes the tense of the verbs. */
+function effectOf({ added, aged, changed, removed }: Comparison, ending: 's' | 'd'): string {
+  const parts = Object.entries({ restore: removed, delete: added, change: changed })
+    .filter(([, count]) => count > 0)
+    .map(
+      ([verb, count], at) => `${verb}${ending} ${at === 0 ? formatCount(count, 'key') : formatNumber(count)}`,
+    );
+  const renewal = `${ending === 's' ? 'sets' : 'set'} back the time to live of ${formatCount(aged, parts.length > 0 ? 'other key' : 'key')}`;
+  return listed(aged > 0 ? [...parts, renewal] : parts);
+}

@@ -1,0 +1,71 @@
+/** Starts the process that computes the past, and passes calls to it one after the other. */
+import { type ChildProcess, fork } from 'node:child_process';
+import { UserError } from '../../../../base/errors/user-error.js';
+import { ownEnvironment } from '../../../../base/process/own-environment.js';
+import { builtFile } from '../../../../base/system/built-file.js';
+import { visible } from '../../../../base/text/printable.js';
+import type { PastMessage, PastRefusal, PastService } from '../../../../contracts/past/service.js';
+
+const OUTPUT_LENGTH_MAX = 4000;
+
+export class PastProcess {
+  private readonly child: ChildProcess;
+  private queue: Promise<unknown> = Promise.resolve();
+  private pending: { resolve(result: unknown): void; reject(error: unknown): void } | null = null;
+  private ending: { readonly reason: unknown } | null = null;
+  private output = '';
+
+  constructor(explain: (refusal: PastRefusal) => Error, onProgress?: (text: string) => void) {
+    this.child = fork(builtFile('node', 'past.js'), {
+      env: ownEnvironment(),
+      execArgv: [],
+      serialization: 'advanced',
+      stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
+    });
+    this.child.stderr?.setEncoding('utf8').on('data', (text: string) => {
+      this.output = (this.output + text).slice(-OUTPUT_LENGTH_MAX);
+    });
+    this.child.on('message', (message: PastMessage) => {
+      if ('progress' in message) onProgress?.(message.progress);
+      else if ('refusal' in message) this.pending?.reject(explain(message.refusal));
+      else this.pending?.resolve(message.result);
+    });
+    this.child.on('error', (error) => this.end(this.failure(error.message)));
+    this.child.on('close', (code, signal) => this.end(this.failure(signal ?? `exit code ${code}`)));
+  }
+
+  /** The function that calls a method in the process. */
+  method<Name extends keyof PastService>(method: Name): PastService[Name] {
+    const call = (...values: readonly unknown[]): Promise<unknown> => {
+      const answer = this.queue.then(() => this.send(method, values));
+      this.queue = answer.catch(() => undefined);
+      return answer;
+    };
+    return call as PastService[Name];
+  }
+
+  /** Pending and later calls reject with `reason`. */
+  end(reason: unknown): void {
+    this.ending ??= { reason };
+    this.pending?.reject(this.ending.reason);
+    this.child.kill('SIGKILL');
+  }
+
+  private send(method: keyof PastService, values: readonly unknown[]): Promise<unknown> {
+    return new Promise((resolve, reject) => {
+      if (this.ending !== null) throw this.ending.reason;
+      this.pending = { resolve, reject };
+      // If the process is gone, its end is reported with the better reason.
+      this.child.send({ method, arguments: values }, () => undefined);
+    });
+  }
+
+  private failure(ending: string): UserError {
+    const reason = /^.*(?:Error|ERROR).*$/m.exec(this.output)?.[0].trim();
+    return new UserError(
+      'PAST_FAILED',
+      `The process that reads the past has ended (${ending})${reason === undefined ? '.' : `: ${visible(reason)}`}`,
+      'It needs memory for the log and up to two copies of the keys. The nodes are not affected.',
+    );
+  }
+}

@@ -1,0 +1,33 @@
+/** Saves work on the keys as an operation of the cluster, so that an interruption leaves a trace and says how to finish. */
+import { UserError } from '../../../base/errors/user-error.js';
+import { InterruptedError, isAbort } from '../../../base/system/interruption.js';
+import type { Backend } from '../../api/backend.js';
+import { finishingAdvice, type Operation, type OperationEnd } from '../../api/operation.js';
+import type { DataOptions } from './data-files.js';
+
+interface Ending<Result> {
+  /** Such an error says exactly what was done, so the operation ends with it. */
+  readonly isExplained?: (error: unknown) => boolean;
+  /** What is saved with the end. */
+  readonly endOf?: (result: Result) => OperationEnd;
+}
+
+export async function asOperation<Result>(
+  backend: Backend,
+  operation: Operation,
+  { signal, timeoutMs }: Pick<DataOptions, 'signal' | 'timeoutMs'>,
+  work: () => Promise<Result>,
+  { endOf, isExplained = () => false }: Ending<Result> = {},
+): Promise<Result> {
+  await backend.markOperation(operation, 'running', { signal, timeoutMs });
+  const result = await work().catch(async (error: unknown) => {
+    await backend.markOperation(operation, isExplained(error) ? 'ended' : 'stopped', { timeoutMs });
+    const state = `The ${operation.kind} is not finished, so keys may be missing.`;
+    if (isAbort(error)) throw new InterruptedError(`Interrupted. ${state}\n${finishingAdvice(operation)}`);
+    if (!(error instanceof UserError) || isExplained(error)) throw error;
+    const hints = [...(error.hint === null ? [] : [error.hint]), finishingAdvice(operation)];
+    throw new UserError(error.code, `${error.message}\n${state}`, hints.join('\n'));
+  });
+  await backend.markOperation(operation, 'ended', { timeoutMs, ...endOf?.(result) });
+  return result;
+}

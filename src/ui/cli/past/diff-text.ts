@@ -1,0 +1,182 @@
+/** What `diff` prints for people. */
+
+import { dateTime } from '../../../base/system/date-time.js';
+import { formatCount, formatNumber } from '../../../base/text/count.js';
+import { durationText, formatUptime } from '../../../base/text/duration.js';
+import type { Paint } from '../../../base/text/paint.js';
+import { type FormatValue, toPrintable } from '../../../base/text/printable.js';
+import { formatTable } from '../../../base/text/table.js';
+import { grouped } from '../../../cluster/api/collection-pages.js';
+import type { Element } from '../../../contracts/archive/elements.js';
+import type { Comparison, ElementDifference, KeyDifference, KeyState } from '../../../contracts/past/past.js';
+import { momentText } from '../../terminal/revision-text.js';
+import { changeOf } from './diff-json.js';
+
+const PREFIXES_MAX = 20;
+/** Longer values stand on lines of their own. */
+const INLINE_LENGTH_MAX = 60;
+const INDENT = '    ';
+const SIGNS = { added: ['green', '+'], removed: ['red', '-'], changed: ['yellow', '~'] } as const;
+const NOUNS = { hash: 'field', list: 'element', set: 'member', zset: 'member', stream: 'entry' } as const;
+
+export function headline({ added, changed, removed, since, until }: Comparison): string {
+  const span = `between ${momentText(since)} and ${momentText(until)}`;
+  if (added + removed + changed === 0) return `No key differs ${span}.\n`;
+  return `${formatCount(added, 'key')} added, ${formatNumber(removed)} removed and ${formatNumber(changed)} changed ${span}.\n`;
+}
+
+export function prefixTable({ prefixes }: Comparison): string {
+  const numbers = ['ADDED', 'REMOVED', 'CHANGED'].map((title) => ({ title, alignRight: true }));
+  const rows = prefixes
+    .slice(0, PREFIXES_MAX)
+    .map(({ added, changed, database, prefix, removed }) => [
+      String(database),
+      prefix === '' ? '(no prefix)' : `${toPrintable(prefix)}*`,
+      ...[added, removed, changed].map(formatNumber),
+    ]);
+  const more =
+    prefixes.length > PREFIXES_MAX
+      ? `… and ${formatNumber(prefixes.length - PREFIXES_MAX)} more prefixes\n`
+      : '';
+  const table = formatTable([{ title: 'DB' }, { title: 'PREFIX' }, ...numbers], rows);
+  return `\n${table}${more}\nTo see the keys, choose some with --match, or use --all.\n`;
+}
+
+/** Pass it the keys in their order, since it names each database once. */
+export class DifferencePrinter {
+  private database = 0;
+
+  constructor(
+    private readonly paint: Paint,
+    private readonly formatValue: FormatValue,
+  ) {}
+
+  text(difference: KeyDifference): string {
+    const { after, before, database, elementCount, elements, key } = difference;
+    const heading = database === this.database ? [] : ['', this.paint('bold', `Database ${database}`)];
+    this.database = database;
+    const notes = notesOf(difference).join(', ');
+    const name = toPrintable(key) + (notes === '' ? '' : ` ${this.paint('dim', `(${notes})`)}`);
+    const [former, later] = [before?.value, after?.value].map((value) =>
+      value === undefined ? null : this.formatValue(value),
+    );
+    const inner = elements.flatMap((element) => this.elementLines(element, difference));
+    if (elementCount > elements.length)
+      inner.push(`… and ${formatNumber(elementCount - elements.length)} more; --all shows them`);
+    const lines = [
+      ...heading,
+      ...this.lines(changeOf(difference), name, former ?? null, later ?? null),
+      ...inner.map((line) => INDENT + line),
+    ];
+    return lines.map((line) => `${line}\n`).join('');
+  }
+
+  private elementLines(element: ElementDifference, { after, before }: KeyDifference): readonly string[] {
+    const former = element.before && before && this.nameAndValue(before, element.before);
+    const later = element.after && after && this.nameAndValue(after, element.after);
+    return this.lines(
+      changeOf(element),
+      (later ?? former)?.[0] ?? '',
+      former?.[1] ?? null,
+      later?.[1] ?? null,
+    );
+  }
+
+  private nameAndValue({ type }: KeyState, element: Element): readonly [name: string, value: string | null] {
+    const [first = '', second = ''] = element;
+    if (type === 'set') return [this.formatValue(first), null];
+    if (type === 'zset') return [this.formatValue(second), `score ${first}`];
+    if (type === 'stream') return streamElement(element, this.formatValue);
+    return [type === 'list' ? `[${first}]` : toPrintable(first), this.formatValue(second)];
+  }
+
+  /** Of two long values, it leaves out the lines at both ends that they share. */
+  private lines(
+    change: keyof typeof SIGNS,
+    name: string,
+    former: string | null,
+    later: string | null,
+  ): readonly string[] {
+    const signed = (kind: keyof typeof SIGNS, text: string): string =>
+      `${this.paint(SIGNS[kind][0], SIGNS[kind][1])} ${text}`;
+    const head = name.split('\n').map((line) => signed(change, line));
+    const values = [former, later].filter((value) => value !== null);
+    if (values.length === 0) return head;
+    const isShort = (value: string): boolean => value.length <= INLINE_LENGTH_MAX || values.length === 1;
+    if (values.every((value) => !value.includes('\n') && isShort(value)))
+      return head.with(-1, `${head.at(-1)}  ${values.join(this.paint('dim', ' -> '))}`);
+    const [old, young] = [former?.split('\n') ?? [], later?.split('\n') ?? []];
+    const start = sharedLines(old, young);
+    const end = sharedLines(old.slice(start).reverse(), young.slice(start).reverse());
+    const context = (line: string | undefined): string[] => (line === undefined ? [] : [`  ${line}`]);
+    const inner = [
+      ...context(old[start - 1]),
+      ...old.slice(start, old.length - end).map((line) => signed('removed', line)),
+      ...young.slice(start, young.length - end).map((line) => signed('added', line)),
+      ...context(old[old.length - end]),
+    ];
+    return [...head, ...inner.map((line) => INDENT + line)];
+  }
+}
+
+function sharedLines(one: readonly string[], other: readonly string[]): number {
+  const first = one.findIndex((line, at) => line !== other[at]);
+  return first < 0 ? one.length : first;
+}
+
+/** The type and size of a collection, and the time to live unless it has merely run down. */
+function notesOf({ after, before }: KeyDifference): readonly string[] {
+  const states = [before, after].filter((state) => state !== null);
+  const shapes = [...new Set(states.map(shapeText))].join(' -> ');
+  return [...(shapes === 'string' ? [] : [shapes]), ...expiryNotes(states)];
+}
+
+/** A renewed key often has the same time to live at both moments, so the note says how far its end has moved. */
+function expiryNotes(states: readonly KeyState[]): readonly string[] {
+  const [former = null, later] = states.map(({ expiresAtMs }) => expiresAtMs);
+  if (former === (later ?? null)) return [];
+  const ttls = states.map(({ ttlMs }) => (ttlMs === null ? 'none' : spanText(ttlMs)));
+  if (former === null || later === null || later === undefined) return [`ttl ${ttls.join(' -> ')}`];
+  return [
+    `ttl ${ttls[1]}`,
+    `expires ${spanText(Math.abs(later - former))} ${later > former ? 'later' : 'sooner'}`,
+  ];
+}
+
+function shapeText({ size, type }: KeyState): string {
+  if (type === 'string') return type;
+  return `${type} of ${formatCount(size, NOUNS[type]).replace('entrys', 'entries')}`;
+}
+
+function spanText(ms: number): string {
+  return ms < 60_000 ? durationText(ms) : formatUptime(ms);
+}
+
+/** See `contracts/archive/elements.ts` for the words. */
+function streamElement(
+  [kind, ...words]: Element,
+  formatValue: FormatValue,
+): readonly [string, string | null] {
+  const [first = '', second = '', third = '', fourth = '', fifth = ''] = words.map(toPrintable);
+  switch (kind) {
+    case 'entry': {
+      const fields = grouped(words.slice(1), 2).map(
+        ([field = '', value = '']) => `${toPrintable(field)} ${formatValue(value)}`,
+      );
+      return [first, fields.join(fields.some((field) => field.includes('\n')) ? '\n' : '  ')];
+    }
+    case 'group':
+      return [`group ${first}`, null];
+    case 'consumer':
+      return [`consumer ${second} of group ${first}`, null];
+    case 'pending':
+      return [
+        `pending ${second} in group ${first}`,
+        `delivery ${fourth} to ${third} at ${dateTime(Number(fifth))}`,
+      ];
+    case 'position':
+      return [`group ${first} has read`, `${third === '-1' ? '' : `${third} `}up to ${second}`];
+    default:
+      return ['ids', `${second} added up to ${first}${third === '0-0' ? '' : `, deleted up to ${third}`}`];
+  }
+}

@@ -1,0 +1,61 @@
+/** What `revisions` prints. */
+import type { BinaryString } from '../../../base/resp/reply.js';
+import { dateTime } from '../../../base/system/date-time.js';
+import { toJsonField, toText } from '../../../base/text/binary-text.js';
+import { formatCount } from '../../../base/text/count.js';
+import type { Paint } from '../../../base/text/paint.js';
+import { toPrintable, toReadable } from '../../../base/text/printable.js';
+import { formatTable } from '../../../base/text/table.js';
+import type { Revision, Revisions } from '../../../contracts/past/past.js';
+import { causeText, eventColour, momentText } from '../../terminal/revision-text.js';
+import { momentToJson } from './point.js';
+
+/** `key`: the one that was asked for, if any. */
+export function revisionsText(
+  { isComplete, revisions, since, until }: Revisions,
+  key: BinaryString | undefined,
+  paint: Paint,
+): string {
+  const span = `between ${momentText(since)} and ${momentText(until)}`;
+  if (revisions.length === 0)
+    return `Nothing happened${key === undefined ? '' : ` to ${toPrintable(key)}`} ${span}.\n`;
+  const all: readonly (readonly [title: string, cell: (one: Revision) => string, isShown?: boolean])[] = [
+    ['REVISION', ({ revision }) => String(revision)],
+    ['TIME', ({ timeMs }) => dateTime(timeMs)],
+    ['DB', ({ database }) => String(database), revisions.some(({ database }) => database !== 0)],
+    [
+      'KEY',
+      (one) => (one.key === null ? `(${formatCount(one.keys ?? 0, 'key')})` : toPrintable(one.key)),
+      key === undefined,
+    ],
+    ['EVENT', ({ event }) => paint(eventColour(event), event)],
+    ['COMMAND', causeText],
+  ];
+  const columns = all.filter(([, , isShown = true]) => isShown);
+  const table = formatTable(
+    columns.map(([title]) => ({ title, alignRight: title === 'REVISION' })),
+    revisions.map((one) => columns.map(([, cell]) => cell(one))),
+  );
+  const ending = isComplete
+    ? `That is all that happened ${span}.`
+    : `These are the newest changes up to ${momentText(until)}. For older ones, raise --limit or use --until.`;
+  return `${table}${paint('dim', ending)}\n`;
+}
+
+export function revisionsToJson({ isComplete, revisions, since, until }: Revisions): unknown {
+  return {
+    since: momentToJson(since),
+    until: momentToJson(until),
+    revisions: revisions.map((one) => ({
+      ...momentToJson(one),
+      event: one.event,
+      database: one.database,
+      ...toJsonField('key', one.key),
+      ...(one.keys !== undefined && { keys: one.keys }),
+      command: one.command?.words.map((word) => toText(word) ?? toReadable(word)) ?? null,
+      truncated: one.command?.isTruncated ?? false,
+      within: one.within,
+    })),
+    complete: isComplete,
+  };
+}
