@@ -43,6 +43,7 @@ const BAD_VALUES: Readonly<Record<string, readonly string[]>> = {
   COUNT: NO_NUMBERS,
   DATABASE: [...NO_NUMBERS, '16'],
   REVISION: NO_NUMBERS,
+  POINT: ['', ' ', 'x', '-1', '1.5', '25:00', '2026-02-30', '2999-01-01'],
   PORT: [...NO_NUMBERS, '80', '70000'],
   MS: [...NO_NUMBERS, '0', '1.5', '1.5ms', '9d'],
   NUMBER: NO_NUMBERS.filter((text) => text !== '-1'),

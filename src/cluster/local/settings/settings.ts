@@ -91,7 +91,7 @@ export const SETTINGS: { readonly [Name in SettingName]: SettingDefinition<Setti
   'confirm-flush': switchSetting(SWITCHES['confirm-flush']),
   'dev-notes': switchSetting('whether "dev" notes that it is bypassed or its disk is slow'),
   separator: {
-    description: "what divides keys in the dashboard's tree",
+    description: "what divides keys in the dashboard's tree and in diff's summary",
     builtIn: DEFAULT_SEPARATOR,
     parse: parseSeparator,
   },

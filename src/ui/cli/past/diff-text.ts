@@ -103,7 +103,9 @@ export class DifferencePrinter {
     const values = [former, later].filter((value) => value !== null);
     if (values.length === 0) return head;
     const isShort = (value: string): boolean => value.length <= INLINE_LENGTH_MAX || values.length === 1;
-    if (values.every((value) => !value.includes('\n') && isShort(value)))
+    // A single value that has changed belongs to a key that had another type, or has one now.
+    const isClear = values.length === 2 || change !== 'changed';
+    if (isClear && values.every((value) => !value.includes('\n') && isShort(value)))
       return head.with(-1, `${head.at(-1)}  ${values.join(this.paint('dim', ' -> '))}`);
     const [old, young] = [former?.split('\n') ?? [], later?.split('\n') ?? []];
     const start = sharedLines(old, young);
