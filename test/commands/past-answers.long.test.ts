@@ -27,7 +27,9 @@ test('every answer names its revision and time, also a streamed one and an error
       complete: true,
       asOf,
     });
-  expect(await conclave.run(['export', '-', '--prefix', 'named', '--as-of', revision])).toMatchObject({
+  expect(
+    await conclave.start(['export', '-', '--prefix', 'named', '--as-of', revision]).outcome,
+  ).toMatchObject({
     stdout: 'SET named old\n',
     stderr: expect.stringMatching(new RegExp(`^As of revision ${revision} \\(.*\\d\\d:\\d\\d`)),
   });
