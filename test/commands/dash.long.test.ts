@@ -1,4 +1,5 @@
 /** The dashboard in a real terminal, on a real cluster: its display, its keys, and the terminal afterwards. */
+import { execFileSync } from 'node:child_process';
 import { connect } from 'node:net';
 import { afterAll, beforeAll, beforeEach, expect, onTestFinished, test } from 'vitest';
 import { requireClusterRecord } from '../../src/cluster/local/registry/cluster-record.js';
@@ -40,6 +41,15 @@ async function withDashboard(
 async function leader(terminal: PseudoTerminal): Promise<string> {
   const screen = await terminal.waitFor(/^default raft +★ n\d leads/m);
   return /^default raft +★ (n\d) leads/m.exec(screen)?.[1] ?? '';
+}
+
+/** Those that have not ended. */
+function processes(): readonly { readonly pid: number; readonly parent: number }[] {
+  const table = execFileSync('ps', ['-ax', '-o', 'pid=,ppid=,stat='], { encoding: 'utf8' });
+  return [...table.matchAll(/(\d+) +(\d+) +[^Z ]/g)].map(([, pid, parent]) => ({
+    pid: Number(pid),
+    parent: Number(parent),
+  }));
 }
 
 /** Selects a node. */
@@ -371,4 +381,46 @@ terminalTest('shows the commands and clients of an application through a failove
     },
     { columns: 80, rows: 24 },
   ),
+);
+
+terminalTest(
+  'shows earlier changes and values through a failover, and those of a cluster that takes the name',
+  () =>
+    withDashboard(
+      async (terminal) => {
+        const first = await leader(terminal);
+        await conclave.output('exec', 'HSET', 'cart:1', 'pears', 'few');
+        await conclave.output('exec', 'EVAL', "return redis.call('HSET', 'cart:1', 'pears', 'many')", '0');
+        await conclave.output('put', '--db', '5', 'elsewhere', 'x');
+        terminal.send('7');
+        await terminal.waitFor(/db0 +changed +cart:1 +HSET pears many.*\n.*db5 +created +elsewhere/);
+        await conclave.output('node', 'kill', first);
+        await conclave.output('wait', '--for', 'leader');
+        await conclave.output('del', 'cart:1');
+        await terminal.waitFor(/created +elsewhere.*\n.*deleted +cart:1/);
+        terminal.send('8/cart:1\rv');
+        await terminal.waitFor(/deleted +DEL.*\n.*script +HSET pears many.*\n.*created/);
+        terminal.send('jj');
+        await terminal.waitFor(/PAST: revision \d+ .*cart:1 +hash.*\n.*\n +pears +few/);
+        terminal.send('7');
+        await conclave.output('down', '--wipe', '--yes');
+        await conclave.output('up');
+        await conclave.output('put', 'cart:1', 'anew');
+        await terminal.waitFor(/CHANGES +all databases.*\n.*created +cart:1 +SET anew/);
+        terminal.send('8');
+        await terminal.waitFor(/cart:1 +string/);
+        terminal.send('v');
+        await terminal.waitFor(/PAST: revision \d+ .*cart:1 +string.*\n.*\n +anew/);
+        const children = processes().filter(({ parent }) => parent === terminal.pid);
+        expect(children).not.toEqual([]);
+        terminal.send('q');
+        expect(await terminal.exited).toBe(0);
+        await expect
+          .poll(() => processes().filter(({ pid }) => children.some((child) => child.pid === pid)), {
+            timeout: 20_000,
+          })
+          .toEqual([]);
+      },
+      { columns: 80, rows: 24 },
+    ),
 );

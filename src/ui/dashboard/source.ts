@@ -1,6 +1,7 @@
 /** The source of a dashboard's data: a live cluster or a replay. The views do not depend on which. */
 import type { BinaryString, Reply } from '../../base/resp/reply.js';
 import type { FollowedCommands, NodeClients } from '../../cluster/api/observer.js';
+import type { Past } from '../../cluster/api/past.js';
 import type { ShardId } from '../../contracts/shards/slots.js';
 import type { Coordination } from './model/coordination.js';
 import type { Inspection, Membership, Observation, RegisterInspection } from './model/observation.js';
@@ -29,12 +30,21 @@ export interface DashboardSource {
   readonly readKeys?: (database: number, command: readonly BinaryString[]) => Promise<Reply>;
   /** The memory that each of many keys takes, in bytes; 0 for one that is gone. Left out if the source has no keys. */
   readonly readSizes?: (database: number, keys: readonly BinaryString[]) => Promise<readonly number[]>;
+  /** For the view of keys. Left out if the source has no keys. */
+  readonly past?: PastSource;
   /** Fetches ten entries of a node's log from an index on, or the newest ones (null). Left out if the source has no commands. */
   readonly inspectLog?: (node: string, from: number | null) => Promise<Inspection['entries']>;
 }
 
 export interface CommandListener extends Pick<FollowedCommands, 'onNotice' | 'onSeen'> {
   readonly onClients: (nodes: readonly NodeClients[]) => void;
+}
+
+export interface PastSource {
+  /** It answers only while it is needed, and its process ends a little later. */
+  setNeeded(isNeeded: boolean): void;
+  /** Runs one piece of work after the other. After a failure, or for another cluster, the work gets another `Past`. */
+  use<Answer>(work: (past: Past) => Promise<Answer>): Promise<Answer>;
 }
 
 export interface CoordinationFeed {

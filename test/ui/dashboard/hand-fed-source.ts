@@ -19,6 +19,7 @@ class HandFedSource implements DashboardSource {
   readSizes?: NonNullable<DashboardSource['readSizes']>;
   readKeys?: NonNullable<DashboardSource['readKeys']>;
   followCommands?: NonNullable<DashboardSource['followCommands']>;
+  past?: NonNullable<DashboardSource['past']>;
   inspectLog?: NonNullable<DashboardSource['inspectLog']>;
   /** The source of the shard that was opened last. */
   opened: HandFedSource | null = null;
@@ -146,6 +147,7 @@ interface DeskOptions {
   readonly registers?: readonly RegisterInspection[];
   readonly replay?: Replay;
   readonly readKeys?: DashboardSource['readKeys'];
+  readonly past?: DashboardSource['past'];
   readonly followCommands?: DashboardSource['followCommands'];
 }
 
@@ -165,6 +167,7 @@ export class Desk {
     if (options.readKeys !== undefined) this.source.readKeys = options.readKeys;
     if (options.followCommands !== undefined) this.source.followCommands = options.followCommands;
     if (options.readSizes !== undefined) this.source.readSizes = options.readSizes;
+    if (options.past !== undefined) this.source.past = options.past;
     const { replay = null } = options;
     const past = replay === null ? new History() : new Recording(replay.fromMs, replay.toMs);
     this.store = new DashboardStore(this.source, past);

@@ -96,6 +96,7 @@ export class Controller extends Observable {
             isPretty: parts.isPretty ?? true,
             separator: parts.separator,
             readSizes: store.source.readSizes,
+            past: store.source.past,
             askLine: (prompt, onAnswer) => this.askLine(prompt, onAnswer),
             redraw: () => this.change({}),
           });

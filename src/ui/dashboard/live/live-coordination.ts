@@ -1,11 +1,13 @@
-/** Reads the locks of a running cluster and watches its keys, but only while someone looks: a watch costs its node work. */
+/** Reads the locks of a running cluster and follows the changes of its keys, but only while someone looks: that costs a node or a process work. */
 import { errorMessage, UserError } from '../../../base/errors/user-error.js';
 import type { Backend } from '../../../cluster/api/backend.js';
 import type { WatchState } from '../../../cluster/api/changes.js';
 import type { Keys } from '../../../cluster/api/keys.js';
-import { type Coordination, NOTHING_KNOWN, RecentChanges } from '../model/coordination.js';
+import { hasPast, type Past } from '../../../cluster/api/past.js';
+import { CHANGES_KEPT, type Coordination, NOTHING_KNOWN, RecentChanges } from '../model/coordination.js';
 import { Observable } from '../observable.js';
 import type { CoordinationFeed } from '../source.js';
+import { LivePast } from './live-past.js';
 import { pause } from './pause.js';
 
 const FRAME_MS = 200;
@@ -14,7 +16,10 @@ const RETRY_MS = 1000;
 /** A short look at another view leaves no gap in the changes. */
 const LINGER_MS = 30_000;
 
-type Cluster = Pick<Backend, 'answerTimeoutMs' | 'connectionKey' | 'keys' | 'traits'>;
+type Cluster = Pick<
+  Backend,
+  'answerTimeoutMs' | 'connectionKey' | 'keys' | 'past' | 'patienceMs' | 'sharding' | 'traits'
+>;
 
 export class LiveCoordination extends Observable implements CoordinationFeed {
   private known = NOTHING_KNOWN;
@@ -90,7 +95,8 @@ export class LiveCoordination extends Observable implements CoordinationFeed {
     };
     signal.addEventListener('abort', end);
     try {
-      if (cluster.traits.hasSharedLog) void this.watch(keys, ending.signal);
+      if (hasPast(cluster)) void this.followPast(cluster, ending.signal);
+      else if (cluster.traits.hasSharedLog) void this.watch(keys, ending.signal);
       while (!signal.aborted && this.open().connectionKey === cluster.connectionKey) {
         const news = await keys.locks.list().then(
           (locks) => ({ locks, readMs: Date.now(), failure: null }),
@@ -103,6 +109,36 @@ export class LiveCoordination extends Observable implements CoordinationFeed {
       signal.removeEventListener('abort', end);
       end();
     }
+  }
+
+  private async followPast(cluster: Cluster, signal: AbortSignal): Promise<void> {
+    const source = new LivePast(() => cluster);
+    source.setNeeded(true);
+    signal.addEventListener('abort', () => source.close());
+    let last: number | null = null;
+    while (!signal.aborted) {
+      try {
+        const after: number | null = last;
+        last = await source.use((past) => this.readRevisions(past, after, signal));
+        this.note({ watch: { revision: last } }, signal);
+      } catch (error) {
+        last = null;
+        this.note({ watch: { failure: errorMessage(error) } }, signal);
+      }
+      await pause(last === null ? RETRY_MS : READ_PAUSE_MS, signal);
+    }
+  }
+
+  /** Returns the revision up to which the changes are now known. Without `last`, the recent ones replace all that were known. */
+  private async readRevisions(past: Past, last: number | null, signal: AbortSignal): Promise<number> {
+    const present = await past.refresh();
+    if (present === last) return present;
+    const since = last === null || last > present ? undefined : { revision: last };
+    const { revisions, until } = await past.revisions({ since, limit: CHANGES_KEPT });
+    signal.throwIfAborted();
+    if (since === undefined) this.changes.clear();
+    this.changes.addRevisions(revisions);
+    return until.revision;
   }
 
   private async watch(keys: Keys, signal: AbortSignal): Promise<void> {

@@ -14,12 +14,14 @@ import type { DashboardSource } from '../source.js';
 import { followCommands } from './live-commands.js';
 import { LiveCoordination } from './live-coordination.js';
 import { LiveKeys } from './live-keys.js';
+import { LivePast } from './live-past.js';
 
 export class LiveSource implements DashboardSource {
   readonly membership: Membership;
   readonly observesUsage = true;
   readonly coordination: LiveCoordination;
   readonly followCommands: NonNullable<DashboardSource['followCommands']>;
+  readonly past: LivePast;
   private readonly keys: LiveKeys;
   private observing: Promise<Observing> | null = null;
 
@@ -32,6 +34,7 @@ export class LiveSource implements DashboardSource {
     this.coordination = new LiveCoordination(reopen);
     this.followCommands = (listener): (() => void) => followCommands(reopen, listener);
     this.keys = new LiveKeys(reopen);
+    this.past = new LivePast(reopen);
     const { clusterId, engine, mode, name, nodes, sharding } = backend;
     this.membership = {
       cluster: name,
@@ -53,6 +56,7 @@ export class LiveSource implements DashboardSource {
     return () => {
       this.coordination.close();
       this.keys.close();
+      this.past.close();
       void observing.then((one) => one.close());
     };
   }

@@ -1,16 +1,18 @@
 /** What is known of the locks of a cluster and of the latest changes of its keys. */
 import type { KeyChange } from '../../../cluster/api/changes.js';
 import type { LockClaim, LockState } from '../../../cluster/api/locks.js';
+import type { Revision } from '../../../contracts/past/past.js';
 
 /** More than any terminal shows. */
-const CHANGES_KEPT = 200;
+export const CHANGES_KEPT = 200;
 const BYTES_KEPT = 256;
 /** Locks that were read longer ago than this are shown as outdated. */
 const FRESH_MS = 1500;
 
 /** A gap stands for changes that were not seen. */
-export type RecentChange = { readonly number: number; readonly timeMs: number } & (
+export type RecentChange = { readonly timeMs: number } & (
   | KeyChange
+  | (Revision & { readonly type: 'revision' })
   | { readonly type: 'gap'; readonly reason: string }
 );
 
@@ -23,8 +25,12 @@ export interface Coordination {
   readonly failure: string | null;
   /** Oldest first. */
   readonly changes: readonly RecentChange[];
-  /** The node that sends changes, or why none does; null at the start. */
-  readonly watch: { readonly node: string } | { readonly failure: string } | null;
+  /** The node that sends changes, or how far the past has been read, or why none come; null at the start. */
+  readonly watch:
+    | { readonly node: string }
+    | { readonly revision: number }
+    | { readonly failure: string }
+    | null;
 }
 
 export const NOTHING_KNOWN: Coordination = {
@@ -48,7 +54,6 @@ export function leftMsOf({ remainingMs }: LockClaim, known: Coordination): numbe
 /** Keeps the newest changes, with the beginnings of their keys and values. */
 export class RecentChanges {
   private kept: RecentChange[] = [];
-  private count = 0;
 
   get newest(): readonly RecentChange[] {
     return this.kept.slice(-CHANGES_KEPT);
@@ -57,17 +62,23 @@ export class RecentChanges {
   add(change: KeyChange, timeMs: number): void {
     const { key, value } = change;
     const short = value === undefined ? {} : { value: beginningOf(value) };
-    this.keep({ ...change, ...short, key: key && beginningOf(key), number: this.count, timeMs });
+    this.keep({ ...change, ...short, key: key && beginningOf(key), timeMs });
+  }
+
+  addRevisions(revisions: readonly Revision[]): void {
+    for (const revision of revisions) this.keep({ ...revision, type: 'revision' });
+  }
+
+  clear(): void {
+    this.kept = [];
   }
 
   /** There is no gap before the first change, or directly after another gap. */
   addGap(reason: string, timeMs: number): void {
-    if ((this.kept.at(-1)?.type ?? 'gap') !== 'gap')
-      this.keep({ type: 'gap', reason, number: this.count, timeMs });
+    if ((this.kept.at(-1)?.type ?? 'gap') !== 'gap') this.keep({ type: 'gap', reason, timeMs });
   }
 
   private keep(change: RecentChange): void {
-    this.count += 1;
     if (this.kept.push(change) > 2 * CHANGES_KEPT) this.kept = this.kept.slice(-CHANGES_KEPT);
   }
 }

@@ -9,6 +9,7 @@ import {
 } from '../../../../src/ui/dashboard/model/coordination.js';
 import { NOON_MS } from '../cluster.js';
 import { Desk } from '../hand-fed-source.js';
+import { PlayedPast } from '../played-past.js';
 import { Shown } from './shown.js';
 
 function lock(name: string, waiters = 0): LockState {
@@ -20,13 +21,17 @@ function lock(name: string, waiters = 0): LockState {
   };
 }
 
-async function shown(news: Partial<Coordination> | null, engine: 'raft' | 'paxos' = 'raft'): Promise<Shown> {
+async function shown(
+  news: Partial<Coordination> | null,
+  engine: 'raft' | 'paxos' = 'raft',
+  columns = 80,
+): Promise<Shown> {
   const desk = new Desk({ engine });
   const known = { ...NOTHING_KNOWN, nowMs: NOON_MS + 1000, readMs: NOON_MS, watch: { node: 'n2' }, ...news };
   const end = (): (() => void) => () => undefined;
   if (news !== null) desk.source.coordination = { current: () => known, follow: end, subscribe: end };
   desk.press('7');
-  return Shown.open(desk, { columns: 80, rows: 24 });
+  return Shown.open(desk, { columns, rows: 24 });
 }
 
 test('it shows holders, leases that have run down since the answer, queues, changes and gaps', async () => {
@@ -71,4 +76,17 @@ test('it says why Paxos has no changes, and a replay nothing at all', async () =
   expect(text).toMatch(/none is held.*it has no watch/s);
   expect(text).not.toContain('CHANGES');
   expect((await shown(null)).text).toContain('A replay has no record of locks');
+});
+
+test('revisions show their database and changed fields, in the whole width', async () => {
+  const played = new PlayedPast()
+    .write('created', `HSET job:1 data ${'x'.repeat(100)} state new`)
+    .write('renamed', 'RENAME job:1 job:2');
+  const changes = new RecentChanges();
+  changes.addRevisions(played.log.map((revision) => ({ ...revision, database: 3 })));
+  const known = { locks: [], changes: changes.newest, watch: { revision: 2 } };
+  const { text } = await shown(known);
+  expect(text).toMatch(/all databases, up to revision 2\n.* 1 +db3 +created +job:1 +HSET of data, state/);
+  expect(text).toMatch(/ 2 +db3 +renamed +job:1 +RENAME job:1 job:2/);
+  expect((await shown(known, 'raft', 200)).text).toMatch(/^\S.* job:1 +HSET data x{30,}\S* state new/m);
 });

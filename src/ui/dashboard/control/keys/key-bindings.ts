@@ -20,6 +20,15 @@ const OPEN: Binding = {
   run: ({ keys }) => keys?.toggle(),
 };
 
+const REVISIONS: Binding = {
+  keys: ['v'],
+  label: 'v',
+  hint: 'revisions',
+  group: 'keys',
+  help: 'list the revisions of a key, with its value at each (Raft only)',
+  run: ({ keys }) => keys?.showRevisions(),
+};
+
 const CHANGING: readonly Binding[] = [
   {
     keys: ['e'],
@@ -119,7 +128,7 @@ const BROWSING: readonly Binding[] = [
     label: 'r',
     hint: null,
     group: 'keys',
-    help: 'scan the keys again now',
+    help: 'scan the keys, or list the revisions, again now',
     run: ({ keys }) => keys?.refresh(),
   },
   {
@@ -133,15 +142,19 @@ const BROWSING: readonly Binding[] = [
 ];
 
 export function keysHelp(canAct: boolean): readonly Binding[] {
-  return [OPEN, BACK, ...BROWSING, ...(canAct ? CHANGING : [])];
+  return [OPEN, BACK, REVISIONS, ...BROWSING, ...(canAct ? CHANGING : [])];
 }
 
 /** Those that have something to do at the moment. */
 export function keyBindings(
-  { canOpen, filter, opened, tree }: KeyBrowser,
+  { canOpen, filter, hasPast, opened, revisions, tree }: KeyBrowser,
   canAct: boolean,
 ): readonly Binding[] {
   const { depth = 0, isOpen = false } = tree.row ?? {};
   const canGoBack = opened !== undefined || filter !== '' || isOpen || depth > 0;
-  return keysHelp(canAct).filter((one) => (one !== OPEN || canOpen) && (one !== BACK || canGoBack));
+  // These keys get no hint, but still say why they do nothing.
+  const refused = revisions === undefined ? (hasPast ? [] : [REVISIONS]) : [REVISIONS, ...CHANGING];
+  return keysHelp(canAct)
+    .filter((one) => (one !== OPEN || canOpen) && (one !== BACK || canGoBack))
+    .map((one) => (refused.includes(one) ? { ...one, hint: null } : one));
 }

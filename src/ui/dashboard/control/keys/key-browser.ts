@@ -7,6 +7,7 @@ import { toBinary } from '../../../../base/text/binary-text.js';
 import { toPrintable } from '../../../../base/text/printable.js';
 import type { Send } from '../../../../cluster/api/collection-pages.js';
 import { DEFAULT_SEPARATOR } from '../../../../cluster/api/key-index.js';
+import type { Moment } from '../../../../contracts/past/past.js';
 import { keyFilter } from '../../model/keys/key-filter.js';
 import { shortName } from '../../model/keys/key-name.js';
 import { groupRows } from '../../model/keys/stream-pages.js';
@@ -15,6 +16,7 @@ import { rowName } from '../../model/keys/tree-rows.js';
 import { elementValue, matchingPages, valuePages } from '../../model/keys/value-pages.js';
 import type { DashboardSource } from '../../source.js';
 import { KeyActions, type KeyContext } from './key-actions.js';
+import { KeyRevisions, revisionRows } from './key-revisions.js';
 import type { KeySpace } from './key-scan.js';
 import { KeyTree } from './key-tree.js';
 import { Pager } from './pager.js';
@@ -23,12 +25,16 @@ import { ShownDetails } from './shown-details.js';
 /** The values of keys that the user scrolls past are not read. */
 const PREVIEW_DELAY_MS = 50;
 
-/** The value of a key, or one element of that value in full. */
+/** The value of a key, one element of that value in full, or the revisions of the key. */
 export interface Opened {
   readonly key: BinaryString;
   readonly isElement: boolean;
   /** Only the elements that contain this text are shown. */
   readonly search?: string;
+  /** Only for the list of revisions. */
+  readonly revisions?: KeyRevisions;
+  /** Only for a value or element from the past. */
+  readonly moment?: Moment | undefined;
   readonly pager: Pager;
 }
 
@@ -41,12 +47,14 @@ interface Place {
   readonly isFrozen: boolean;
   /** Changes when another cluster takes the name. */
   readonly identity: string | null;
+  readonly hasPast: boolean;
 }
 
 interface BrowserContext extends KeyContext {
   readonly isPretty: boolean;
   readonly separator: string | undefined;
   readonly readSizes: DashboardSource['readSizes'];
+  readonly past: DashboardSource['past'];
 }
 
 export class KeyBrowser {
@@ -54,6 +62,7 @@ export class KeyBrowser {
   filter = '';
   tree: KeyTree;
   details: ShownDetails;
+  /** The value of the selected key, or at the selected revision. */
   preview: Opened | null = null;
   /** Whether values are decoded, indented and coloured. */
   isPretty: boolean;
@@ -84,7 +93,16 @@ export class KeyBrowser {
 
   get canOpen(): boolean {
     const { opened } = this;
-    return opened === undefined || opened.pager.page?.isNamed === true;
+    return opened === undefined || opened.revisions !== undefined || opened.pager.page?.isNamed === true;
+  }
+
+  /** While they are open, all that is shown is from the past. */
+  get revisions(): KeyRevisions | undefined {
+    return this.stack.find(({ revisions }) => revisions !== undefined)?.revisions;
+  }
+
+  get hasPast(): boolean {
+    return this.place?.hasPast === true;
   }
 
   /** Reads what fits into the place, until the returned function is called. */
@@ -97,6 +115,7 @@ export class KeyBrowser {
     return () => {
       this.place = null;
       this.stop();
+      this.context.past?.setNeeded(false);
     };
   }
 
@@ -132,7 +151,10 @@ export class KeyBrowser {
 
   move(step: number, unit: 'row' | 'screen' | 'end'): void {
     const room = this.place?.rows ?? 1;
-    const rows = room - groupRows(this.opened?.pager.page ?? null, room);
+    const rows =
+      this.opened?.revisions === undefined
+        ? room - groupRows(this.opened?.pager.page ?? null, room)
+        : revisionRows(room);
     const list = this.opened?.pager ?? this.tree;
     this.actions.notice = null;
     if (unit !== 'end') list.move(unit === 'row' ? step : step * rows, rows);
@@ -140,44 +162,77 @@ export class KeyBrowser {
     else list.toEnd();
   }
 
-  /** Opens the selected branch or key, or the selected element of a collection. */
+  /** Opens the selected branch or key, the selected element of a collection, or the value at the selected revision. */
   open(): void {
     const { opened, tree } = this;
     const entry = opened?.key ?? tree.row?.entry;
-    const element = opened?.pager.row;
+    const element = opened?.revisions === undefined ? opened?.pager.row : undefined;
     this.actions.notice = null;
     if (typeof entry !== 'string') {
       tree.expand();
       return;
     }
-    if (opened !== undefined && (element === undefined || !this.canOpen)) return;
+    if (opened !== undefined && (opened.pager.row === undefined || !this.canOpen)) return;
     const columns = (): number => this.place?.columns ?? 1;
     const read =
       element === undefined
-        ? valuePages(this.sender(), entry, columns, () => this.isPretty)
+        ? valuePages(this.valueSender(), entry, columns, () => this.isPretty)
         : elementPages(element, columns, () => this.isPretty);
     this.stop();
-    this.stack.push({ key: entry, isElement: element !== undefined, pager: new Pager(read, this.changed) });
+    this.stack.push({
+      key: entry,
+      isElement: element !== undefined,
+      moment: this.revisions?.selected,
+      pager: new Pager(read, this.changed),
+    });
+    this.resume();
+  }
+
+  /** Lists the revisions of the opened or selected key. If the filter finds nothing, it is taken as the name of a key that is gone. */
+  showRevisions(): void {
+    const { past } = this.context;
+    const key = this.opened?.key ?? this.tree.row?.entry ?? this.tree.filter.exact;
+    if (past === undefined || this.revisions !== undefined) return;
+    if (typeof key !== 'string') {
+      this.actions.show({ text: 'Select a single key, or type its whole name after /.', colour: 'yellow' });
+      return;
+    }
+    const revisions: KeyRevisions = new KeyRevisions(
+      past,
+      this.database,
+      key,
+      () => this.revisions === revisions,
+      this.changed,
+    );
+    this.stop();
+    this.actions.notice = null;
+    this.stack.push({ key, isElement: false, revisions, pager: revisions.pager });
     this.resume();
   }
 
   /** Asks for a text, and shows the elements of the opened collection that contain it. Returns false if none is open. */
   askSearch(): boolean {
     const { opened } = this;
-    const type = this.stack[0]?.pager.page?.details?.type;
+    if (opened?.revisions !== undefined) {
+      this.actions.show({ text: 'Enter opens the value at this revision. There, / finds text.' });
+      return true;
+    }
+    const whole = this.stack.findLastIndex(({ isElement, search }) => !isElement && search === undefined);
+    const type = this.stack[whole]?.pager.page?.details?.type;
     // A key that is still being read may be a collection.
     if (opened === undefined || type === 'string' || type === 'none') return false;
-    const { key } = opened;
+    const { key, moment } = opened;
     this.context.askLine(`Find in ${shortName(key, 28)}:`, (search) => {
       if (search === '' || this.opened !== opened) return;
       this.stop();
-      this.stack.length = 1;
+      this.stack.length = whole + 1;
       this.actions.notice = null;
       this.stack.push({
         key,
         isElement: false,
         search,
-        pager: new Pager(matchingPages(this.sender(), key, search), this.changed),
+        moment,
+        pager: new Pager(matchingPages(this.valueSender(), key, search), this.changed),
       });
       this.resume();
     });
@@ -189,7 +244,8 @@ export class KeyBrowser {
     this.actions.notice = null;
     if (this.opened === undefined) this.tree.collapse();
     else {
-      this.stack.pop()?.pager.stop();
+      this.stop();
+      this.stack.pop();
       this.resume();
     }
   }
@@ -216,12 +272,20 @@ export class KeyBrowser {
   refresh(): void {
     this.actions.notice = null;
     if (this.opened === undefined) this.tree.scan.refresh();
+    else if (this.opened.revisions !== undefined) this.opened.pager.turnTo(0, 0);
     else this.resume();
   }
 
   /** Acts on the opened key, or else on the selected row. */
   act(action: 'copyName' | 'copyValue' | 'delete' | 'edit' | 'expire'): void {
     const { database, tree } = this;
+    if (this.revisions !== undefined && action !== 'copyName' && action !== 'copyValue') {
+      this.actions.show({
+        text: 'The past cannot be changed. Esc leads back to the present.',
+        colour: 'yellow',
+      });
+      return;
+    }
     const value = this.stack.findLast(({ isElement }) => !isElement);
     const entry = value?.key ?? tree.row?.entry;
     if (entry === undefined) return;
@@ -230,7 +294,7 @@ export class KeyBrowser {
       ...row,
       database,
       filter: tree.filter,
-      send: this.sender(),
+      send: this.valueSender(),
       element: elementValue(value?.pager.page?.details?.type, value?.pager.row),
       field: value?.pager.page?.details?.type === 'hash' ? value.pager.row?.[0] : undefined,
       onEdited: () => {
@@ -282,6 +346,10 @@ export class KeyBrowser {
         : Promise.reject(new Error('Another database was chosen.'));
   }
 
+  private valueSender(): Send {
+    return this.revisions?.sender() ?? this.sender();
+  }
+
   private startOver(): void {
     this.stop();
     this.stack.length = 0;
@@ -300,27 +368,32 @@ export class KeyBrowser {
   }
 
   private resume(): void {
-    if (this.place !== null) (this.opened?.pager ?? this.tree.scan).start(this.place.isFrozen);
+    const { opened, place } = this;
+    this.context.past?.setNeeded(place !== null && this.revisions !== undefined);
+    // Revisions are read only once, since going to the present and back to the selected one costs a replay.
+    if (place !== null)
+      (opened?.pager ?? this.tree.scan).start(place.isFrozen || opened?.revisions !== undefined);
     this.changed();
   }
 
-  private showPreview(key: BinaryString | undefined): void {
-    if (key === this.preview?.key) return;
+  private showPreview(key: BinaryString | undefined, moment?: Moment): void {
+    if (key === this.preview?.key && moment?.revision === this.preview?.moment?.revision) return;
     clearTimeout(this.previewTimer);
     this.preview?.pager.stop();
     this.preview = null;
     const { place } = this;
-    if (key === undefined || place === null || place.previewColumns === 0) return;
+    const columns = (moment === undefined ? place?.previewColumns : place?.columns) ?? 0;
+    if (key === undefined || place === null || columns === 0) return;
     const pager = new Pager(
       valuePages(
-        this.sender(),
+        this.valueSender(),
         key,
-        () => place.previewColumns,
+        () => columns,
         () => this.isPretty,
       ),
       this.redraw,
     );
-    this.preview = { key, isElement: false, pager };
+    this.preview = { key, isElement: false, moment, pager };
     this.previewTimer = setTimeout(() => pager.start(place.isFrozen), PREVIEW_DELAY_MS);
   }
 
@@ -334,6 +407,9 @@ export class KeyBrowser {
         place.isFrozen,
       );
       this.showPreview(keys[selected]);
+    } else if (this.opened?.revisions !== undefined) {
+      const { selected } = this.opened.revisions;
+      this.showPreview(selected && this.opened.key, selected);
     }
     this.redraw();
   };

@@ -2,6 +2,7 @@
 import type { BinaryString } from '../../../../base/resp/reply.js';
 import type { Line } from '../../../../base/text/span.js';
 import type { Element } from '../../../../contracts/archive/elements.js';
+import type { Moment, Revision } from '../../../../contracts/past/past.js';
 import type { KeyDetails } from './key-details.js';
 
 export interface StreamGroup {
@@ -26,6 +27,8 @@ export interface Page {
   readonly last?: string;
   /** The consumer groups of a stream. */
   readonly groups?: readonly StreamGroup[];
+  /** What the rows stand for, in a list of revisions. A mere moment is the oldest one within reach. */
+  readonly moments?: readonly (Moment | Revision)[];
   /** The number of pages, if each can be read by its number alone. */
   readonly count?: number;
   /** Whether the first word of a row identifies it. Otherwise its position does. */

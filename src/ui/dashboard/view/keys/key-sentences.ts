@@ -2,6 +2,7 @@
 import { formatCount, formatNumber } from '../../../../base/text/count.js';
 import { sizeText } from '../../../../base/text/figures.js';
 import { type Line, type Span, spread } from '../../../../base/text/span.js';
+import { momentText } from '../../../terminal/revision-text.js';
 import { timeOfDay } from '../../../terminal/time-of-day.js';
 import type { KeyBrowser, Opened } from '../../control/keys/key-browser.js';
 import type { Pager } from '../../control/keys/pager.js';
@@ -35,12 +36,22 @@ export function valueTitle(opened: Opened, width: number): Line {
       ? []
       : [details.type, sizeOf(details), ...(details.ttlMs === null ? [] : [`TTL ${ttlOf(details)}`])];
   const title: Line = [
+    ...pastMark(opened),
+    { text: opened.revisions === undefined ? '' : 'REVISIONS of ', dim: true },
     { text: opened.isElement ? 'ELEMENT of ' : '', dim: true },
     { text: shortName(opened.key), bold: true },
     { text: opened.search === undefined ? '' : `  /${opened.search}`, bold: true, colour: 'yellow' },
     { text: `  ${facts.join(', ')}` },
   ];
   return spread(title, [{ text: pageText(opened.pager), dim: true }], width);
+}
+
+function pastMark({ moment }: Opened): Line {
+  if (moment === undefined) return [];
+  return [
+    { text: ` PAST: ${momentText(moment)} `, inverse: true, bold: true, colour: 'yellow' },
+    { text: ' ' },
+  ];
 }
 
 /** Empty if there is only one page. */
@@ -66,8 +77,7 @@ export function statusOf(browser: KeyBrowser, isFrozen: boolean): Span {
       reader.failure === null || reader.readMs === null ? 'Cannot read' : `As of ${timeOfDay(reader.readMs)}`;
     return { text: `${age}: ${failure}`, colour: 'yellow' };
   }
-  const status =
-    notice ?? (opened === undefined ? treeStatus(browser) : valueStatus(opened, browser.isPretty));
+  const status = notice ?? (opened === undefined ? treeStatus(browser) : openedStatus(opened, browser));
   const hint = opened === undefined ? `o orders by ${tree.isBySize ? 'name' : 'memory'}.` : '';
   return (
     status ?? {
@@ -110,12 +120,26 @@ function treeStatus({ filter, tree }: KeyBrowser): Span | null {
     : { text: `Names as of ${timeOfDay(readMs)}; r scans again.`, dim: true };
 }
 
+function openedStatus(opened: Opened, { hasPast, isPretty, preview }: KeyBrowser): Span | null {
+  const { moment, pager, revisions, search } = opened;
+  if (revisions !== undefined && pager.page === null) return { text: 'Reading the log...', colour: 'yellow' };
+  const { page } = preview?.pager ?? pager;
+  const isPast = moment !== undefined || revisions !== undefined;
+  if (isPast && page === null && search === undefined)
+    return { text: 'Replaying the log up to this revision...', colour: 'yellow' };
+  if (page?.details?.type === 'none') {
+    const gone = `The key no longer exists.${hasPast ? ' v shows what happened to it.' : ''}`;
+    return { text: isPast ? 'The key did not exist after this revision.' : gone, colour: 'yellow' };
+  }
+  if (revisions === undefined) return valueStatus(opened, isPretty);
+  return { text: `Listed at ${timeOfDay(pager.readMs ?? 0)}; r lists them again.`, dim: true };
+}
+
 function valueStatus({ pager, search }: Opened, isPretty: boolean): Span | null {
   const { number, page } = pager;
   if (page === null)
     return { text: search === undefined ? 'Reading...' : 'Searching... Esc stops.', colour: 'yellow' };
   const { details, rows } = page;
-  if (details?.type === 'none') return { text: 'The key no longer exists.', colour: 'yellow' };
   if (search !== undefined && number === 0 && page.next === null)
     return {
       text: `Found ${formatCount(rows.length, 'element')} with this text. Esc shows all again.`,

@@ -3,12 +3,15 @@ import { Text } from 'ink';
 import { type ReactElement, useEffect } from 'react';
 import { BLANK, beside, fitted, type Line } from '../../../../base/text/span.js';
 import { wrapWords } from '../../../../base/text/text-width.js';
+import { ENGINES } from '../../../../contracts/report/engines.js';
 import type { Glyphs } from '../../../terminal/glyphs.js';
 import type { KeyBrowser, Opened } from '../../control/keys/key-browser.js';
+import { revisionRows } from '../../control/keys/key-revisions.js';
 import { Lines } from '../lines.js';
 import { useTheme } from '../theme.js';
 import type { ViewProps } from '../view-props.js';
 import { statusOf, treeTitle, valueTitle } from './key-sentences.js';
+import { revisionLines } from './revision-lines.js';
 import { MARK_COLUMNS } from './table.js';
 import { treeLines } from './tree-lines.js';
 import { valueLines } from './value-lines.js';
@@ -40,9 +43,10 @@ export function KeysView({
   const previewColumns = Math.max(0, columns - treeWidth - DIVIDER_COLUMNS);
   const isFrozen = ui.frozen !== null;
   const { identity } = state;
+  const hasPast = ENGINES[state.engine].canReplay && state.shards === null;
   useEffect(
-    () => browser?.follow({ columns, previewColumns, rows, isFrozen, identity }),
-    [browser, columns, previewColumns, rows, isFrozen, identity],
+    () => browser?.follow({ columns, previewColumns, rows, isFrozen, identity, hasPast }),
+    [browser, columns, previewColumns, rows, isFrozen, identity, hasPast],
   );
   if (browser === null) return <Text dimColor>A replay has no record of keys and values.</Text>;
   const status = statusOf(browser, isFrozen);
@@ -57,12 +61,9 @@ export function KeysView({
           treeTitle(browser, state.opened !== null, treeWidth),
           ...treeLines(browser, state, { rows, width: treeWidth }, glyphs),
         ]
-      : [
-          valueTitle(opened, width),
-          ...valueLines(opened.pager, { rows, width, isPreview: false, isPretty: browser.isPretty }, glyphs),
-        ];
+      : [valueTitle(opened, width), ...openedLines(opened, browser, rows, width, glyphs)];
   const body =
-    preview === null || previewColumns === 0
+    preview === null || previewColumns === 0 || opened !== undefined
       ? main
       : beside(
           main.map((line) => fitted(line, treeWidth, glyphs.ellipsis)),
@@ -76,6 +77,28 @@ export function KeysView({
   return <Lines lines={[...filled, ...statusLines]} width={width} height={height} />;
 }
 
+/** A value, or the revisions of a key above its value at the selected one. */
+function openedLines(
+  { pager, revisions }: Opened,
+  { isPretty, preview }: KeyBrowser,
+  rows: number,
+  width: number,
+  glyphs: Glyphs,
+): readonly Line[] {
+  if (revisions === undefined) return valueLines(pager, { rows, width, isPreview: false, isPretty }, glyphs);
+  if (preview === null) return [];
+  const list = revisionLines(pager, revisionRows(rows), width, glyphs);
+  // The list has a row of titles, and the value has a blank row and its own title above it.
+  const valueRows = Math.max(1, rows - list.length - 2);
+  const value = valueLines(preview.pager, { rows: valueRows + 1, width, isPreview: true, isPretty }, glyphs);
+  const shown = value.length > valueRows + 1 ? [...value.slice(0, valueRows), moreLine(glyphs)] : value;
+  return [...list, BLANK, valueTitle(preview, width), ...shown];
+}
+
+function moreLine({ ellipsis }: Glyphs): Line {
+  return [{ text: `  ${ellipsis} Enter shows all`, dim: true }];
+}
+
 function previewLines(
   preview: Opened,
   isPretty: boolean,
@@ -85,7 +108,7 @@ function previewLines(
 ): readonly Line[] {
   const value = valueLines(preview.pager, { rows, width, isPreview: true, isPretty }, glyphs);
   const lines = [[{ text: '  ' }, ...valueTitle(preview, width - MARK_COLUMNS)], ...value];
-  if (value.length > rows) lines[rows + 1] = [{ text: `  ${glyphs.ellipsis} Enter shows all`, dim: true }];
+  if (value.length > rows) lines[rows + 1] = moreLine(glyphs);
   return Array.from({ length: rows + 2 }, (_, row) => [
     { text: glyphs.stem, dim: true },
     ...(lines[row] ?? []),

@@ -20,6 +20,7 @@ const HINT_ORDER = [
   'calls',
   'edit',
   'delete',
+  'revisions',
   'TTL',
   'copy',
   'database',

@@ -1,0 +1,69 @@
+/** The past of the cluster that has the name at the moment. Its process starts with the first question. */
+import { UserError } from '../../../base/errors/user-error.js';
+import type { Backend } from '../../../cluster/api/backend.js';
+import type { Past } from '../../../cluster/api/past.js';
+import type { PastSource } from '../source.js';
+
+/** A look at the help or at the present costs no new process. */
+const LINGER_MS = 5000;
+
+type Cluster = Pick<Backend, 'answerTimeoutMs' | 'connectionKey' | 'past' | 'patienceMs'>;
+
+interface Opened {
+  readonly connectionKey: string;
+  readonly past: Promise<Past>;
+  readonly closing: AbortController;
+}
+
+export class LivePast implements PastSource {
+  private opened: Opened | null = null;
+  private queue: Promise<unknown> = Promise.resolve();
+  private isNeeded = false;
+  private lingering: NodeJS.Timeout | undefined;
+
+  /** `open` finds the cluster that has the name at the moment. It throws if there is none. */
+  constructor(private readonly open: () => Cluster) {}
+
+  setNeeded(isNeeded: boolean): void {
+    if (isNeeded === this.isNeeded) return;
+    this.isNeeded = isNeeded;
+    clearTimeout(this.lingering);
+    if (!isNeeded) this.lingering = setTimeout(() => this.close(), LINGER_MS).unref();
+  }
+
+  use<Answer>(work: (past: Past) => Promise<Answer>): Promise<Answer> {
+    const answer = this.queue.then(() => this.run(work));
+    this.queue = answer.catch(() => undefined);
+    return answer;
+  }
+
+  close(): void {
+    this.isNeeded = false;
+    clearTimeout(this.lingering);
+    this.endProcess();
+  }
+
+  private async run<Answer>(work: (past: Past) => Promise<Answer>): Promise<Answer> {
+    if (!this.isNeeded) throw new UserError('CLOSED', 'No view shows the past.');
+    const cluster = this.open();
+    const { answerTimeoutMs, connectionKey, patienceMs } = cluster;
+    if (this.opened?.connectionKey !== connectionKey) {
+      this.endProcess();
+      const closing = new AbortController();
+      const past = cluster.past({ timeoutMs: patienceMs + answerTimeoutMs, signal: closing.signal });
+      this.opened = { connectionKey, past, closing };
+    }
+    try {
+      return await work(await this.opened.past);
+    } catch (error) {
+      // The process may have died, or may read files that are gone. The next question gets a new one.
+      this.endProcess();
+      throw error;
+    }
+  }
+
+  private endProcess(): void {
+    this.opened?.closing.abort();
+    this.opened = null;
+  }
+}

@@ -1,0 +1,95 @@
+/** The revisions of a key, in the view of keys. */
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { UserError } from '../../../../src/base/errors/user-error.js';
+import { LivePast } from '../../../../src/ui/dashboard/live/live-past.js';
+import { PlayedPast } from '../played-past.js';
+import { Data, numbers, open } from './key-data.js';
+
+async function openWith(played: PlayedPast, data: Data): ReturnType<typeof open> {
+  const past = new LivePast(() => played);
+  onTestFinished(() => past.close());
+  const opened = await open(data, { past });
+  await opened.sees(/keys? in all/);
+  return opened;
+}
+
+test('a key that vanishes while it is open shows its revisions and earlier values, which cannot be changed', async () => {
+  const played = new PlayedPast()
+    .write('created', 'HSET user name Ann')
+    .write('changed', 'HSET user city Oslo')
+    .write('deleted', 'DEL user');
+  const data = new Data().run('HSET user name Ann city Oslo');
+  const { desk, refresh, screen, sees } = await openWith(played, data);
+  desk.press('return');
+  await sees(/city +Oslo.*v revisions/s);
+  data.run('DEL user');
+  refresh();
+  await sees('The key no longer exists. v shows what happened to it.');
+  desk.press('v');
+  await sees(/▸ 3 .* deleted +DEL\n +2 .* changed +HSET city Oslo\n +1 .* created.*did not exist after/s);
+  desk.press('down');
+  await sees(/PAST: revision 2 .* user +hash, 2 fields\n.*\n +city +Oslo\n +name +Ann/);
+  desk.press('return', '/', 'A', 'return');
+  await sees(/PAST: revision 2 .* user +\/A.*Found 1 element/s);
+  desk.press('C', 'return');
+  await sees(/PAST: revision 2 .*ELEMENT of user/);
+  expect(desk.copied).toEqual(['Ann']);
+  for (const place of ['ELEMENT', '/A', '▸ city', 'REVISIONS']) {
+    await sees(place);
+    desk.press('e', 't', 'd', 'y');
+    await sees('The past cannot be changed.');
+    expect(screen.text).not.toMatch(/e edit|d delete/);
+    desk.press('escape');
+  }
+  await sees('The key no longer exists.');
+  expect(screen.text).not.toContain('PAST');
+  expect(desk.actions.asked).toEqual([]);
+});
+
+test('revisions that the user moves past during a replay are never replayed', async () => {
+  const played = new PlayedPast();
+  for (const at of numbers(9)) played.write('changed', `SET k value-${Number(at) + 1}`);
+  let finish = (): void => undefined;
+  played.pace = new Promise((resolve) => {
+    finish = resolve;
+  });
+  const { desk, sees } = await openWith(played, new Data().run('SET k now'));
+  const use = vi.spyOn(desk.source.past as LivePast, 'use');
+  desk.press('v');
+  await sees(/REVISIONS of k.*Replaying the log/s);
+  // The first two questions are the list and the newest value.
+  for (const questions of [2, 3, 4]) {
+    await expect.poll(() => use.mock.calls.length).toBe(questions);
+    desk.press('down');
+  }
+  finish();
+  await sees(/PAST: revision 6 .*\n\n +value-6/);
+  expect(played.replayed).toEqual([9, 6]);
+});
+
+test('a name that the filter does not find has revisions, and no page divides those of a script', async () => {
+  const played = new PlayedPast().write('changed', 'INCR gone', 5).write('changed', 'INCR gone', 5);
+  for (const at of numbers(999)) played.write('changed', 'INCR gone', 6 + Number(at));
+  const { desk, sees } = await openWith(played, new Data());
+  desk.press('/', ...'gone', 'return', 'v');
+  await sees(/REVISIONS of gone +page 1, more follow\n.*\n▸ 1004 /);
+  desk.press('end');
+  await sees(/page 2, the last\n.*\n +5 .*INCR\n +5 .*INCR\n▸ 0 +the oldest revision within reach/);
+});
+
+test('a failure is a sentence, the view recovers from it, and the process ends soon after the list is closed', async () => {
+  const played = new PlayedPast().write('created', 'SET k old');
+  played.failure = new UserError('PAST_DAMAGED', 'A file of the past is damaged.');
+  const { desk, sees } = await openWith(played, new Data().run('SET k now'));
+  expect(played.processes).toBe(0);
+  desk.press('v');
+  await sees('Cannot read: A file of the past is damaged.');
+  played.failure = null;
+  await sees(/PAST: revision 1 .*\n\n +old/);
+  expect(played.processes).toBe(1);
+  vi.useFakeTimers({ toFake: ['setTimeout'] });
+  onTestFinished(() => void vi.useRealTimers());
+  desk.press('escape');
+  vi.advanceTimersByTime(5000);
+  expect(played.processes).toBe(0);
+});
