@@ -23,6 +23,8 @@ const KEYS_BETWEEN_PAUSES = 4096;
 /** A message to the tool ends after this many keys, or once it has this many bytes. */
 const MESSAGE_KEYS = 2000;
 const MESSAGE_BYTES = 1024 * 1024;
+/** A part of a reversal is written within this time, or its writes have timed out. */
+const WRITING_MS_MAX = 60_000;
 
 export interface Side extends Moment {
   readonly machine: Machine;
@@ -38,9 +40,11 @@ export class KeyComparison {
   private unlisted: Iterator<Finding> | null = null;
   private readonly reversals = this.reversalParts();
 
+  /** `presentMs` is by `performance.now`: when the later keys were those of the cluster, if they are to be reversed. */
   constructor(
     private readonly before: Side,
     private readonly after: Side,
+    private readonly presentMs: number,
   ) {}
 
   async run(scope: Scope, onProgress: (text: string) => void): Promise<void> {
@@ -121,6 +125,12 @@ export class KeyComparison {
     };
   }
 
+  /** A key that expires before its new expiry time arrives would be lost, so it needs its value again. */
+  private outlastsWriting(name: KeyName): boolean {
+    const ttlMs = (recordOf(this.after, name)?.expiresAtMs ?? Number.POSITIVE_INFINITY) - this.after.timeMs;
+    return ttlMs > performance.now() - this.presentMs + WRITING_MS_MAX;
+  }
+
   private *reversalParts(): Generator<Reversal, undefined> {
     const begin = (): {
       surplus: KeyName[];
@@ -140,7 +150,7 @@ export class KeyComparison {
     for (const { kind, ...name } of this.findings) {
       const record = recordOf(this.before, name);
       if (record === null) part.surplus.push(name);
-      else if (kind === 'expiry' || kind === 'aged')
+      else if ((kind === 'expiry' || kind === 'aged') && this.outlastsWriting(name))
         part.expiries.push({ ...name, expiresAtMs: record.expiresAtMs });
       else {
         for (const archived of archive(name, record)) {

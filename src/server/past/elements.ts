@@ -18,20 +18,20 @@ const NAMING_WORDS: Readonly<Record<string, number>> = { consumer: 3, pending: 3
 
 const archiver = new KeyArchiver();
 
-/** The records of a key in a backup. Read them to their end before the next call. */
-export function* archive({ database, key }: KeyName, record: KeyRecord): Iterable<ArchivedKey> {
+/** The records of a key in a backup. */
+export function archive({ database, key }: KeyName, record: KeyRecord): readonly ArchivedKey[] {
+  const records: ArchivedKey[] = [];
   archiver.add(database, key, new SingleRecord(record.copy(), record.encoding, record.expiresAtMs));
   do {
     const piece = archiver.take();
     if (piece instanceof ErrorReply) throw new Error(piece.detail);
-    yield* readRecords(piece.bytes);
+    records.push(...readRecords(piece.bytes));
   } while (!archiver.isIdle);
+  return records;
 }
 
 export function elementsOf(name: KeyName, record: KeyRecord): readonly Element[] {
-  return [...archive(name, record)].flatMap(({ part, value }) =>
-    part ? unpackElements(part.type, value) : [],
-  );
+  return archive(name, record).flatMap(({ part, value }) => (part ? unpackElements(part.type, value) : []));
 }
 
 /** In the order of the elements, with removed ones first. */

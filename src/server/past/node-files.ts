@@ -2,11 +2,14 @@
  * Reads the snapshots and the log of a node that may be running, together with what it keeps for the past. It changes nothing and
  * takes no lock, so a file may move to the past, or disappear, at any time.
  */
+import { existsSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
+import { errorMessage, systemErrorCode } from '../../base/errors/user-error.js';
 import { PAST_FOLDER } from '../../contracts/past/past.js';
 import type { EntryList } from '../../protocols/consensus/entry-list.js';
 import { GROUP_ID } from '../../protocols/consensus/types.js';
 import { type RestoredMachine, SnapshotLoader } from '../store/codec/snapshot-loader.js';
+import { DamagedLogError, DamagedSnapshotError, DiskFailureError } from '../wal/errors.js';
 import type { ReadOnlyFileSystem } from '../wal/files/file-system.js';
 import { readOnlyNodeFileSystem } from '../wal/files/node-file-system.js';
 import { WholeEntries } from '../wal/log/kept-entries.js';
@@ -28,14 +31,33 @@ export interface LogTail {
   readonly end: LogPosition;
 }
 
+function inPast(path: string): string {
+  return join(dirname(path), '..', PAST_FOLDER, basename(path));
+}
+
 /** Follows a file that was moved to the past after it was listed. */
 const fileSystem: ReadOnlyFileSystem = {
   ...readOnlyNodeFileSystem,
   open: (path, mode) =>
-    readOnlyNodeFileSystem
-      .open(path, mode)
-      .catch(() => readOnlyNodeFileSystem.open(join(dirname(path), '..', PAST_FOLDER, basename(path)), mode)),
+    readOnlyNodeFileSystem.open(path, mode).catch((error: unknown) => {
+      if (systemErrorCode(error) !== 'ENOENT') throw error;
+      return readOnlyNodeFileSystem.open(inPast(path), mode);
+    }),
 };
+
+/**
+ * Names the file and its damage, without the advice that these errors have for a node that cannot start. Null if the file is gone,
+ * since a node may drop it at any time. `path` is what was being read.
+ */
+export function damageOf(error: unknown, path: string): string | null {
+  const found = (file: string): string => (existsSync(file) ? file : inPast(file));
+  if (error instanceof DamagedLogError || error instanceof DamagedSnapshotError)
+    return `${found(error.file)}: ${error.reason}`;
+  if (!(error instanceof DiskFailureError)) return `${path}: ${errorMessage(error)}`;
+  return systemErrorCode(error.cause) === 'ENOENT'
+    ? null
+    : `${found(error.file)}: ${errorMessage(error.cause)}`;
+}
 
 /** The paths in a subfolder and in the past, by name. The past is listed last, so a file that moves meanwhile is not missed. */
 async function listWithPast(dataFolder: string, subfolder: string): Promise<ReadonlyMap<string, string>> {

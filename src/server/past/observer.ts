@@ -8,14 +8,14 @@ import type { Change, ChangeListener } from '../store/changes/change.js';
 import { noticesOf } from '../store/changes/key-events.js';
 import { commandBeginning, commandName, commandTime, decodeCommand } from '../store/codec/command-codec.js';
 import { isPlainSet, PlainSet } from '../store/codec/plain-set.js';
-import { type SingleCommand, singleCommand } from '../store/command.js';
+import type { SingleCommand } from '../store/command.js';
 import { fingerprintIn } from '../store/commands/scripts/script-entries.js';
-import { isAboutDatabases } from '../store/fetched-keys.js';
 import type { Machine } from './machine.js';
 import type { Scope } from './scope.js';
 
 const WORDS_MAX = 32;
 const WORD_BYTES_MAX = 256;
+const DATABASE_WRITES: ReadonlySet<string> = new Set(['FLUSHALL', 'FLUSHDB', 'SWAPDB']);
 /** The keyspace notifications that tell other ends of a key from a deletion. */
 const ENDINGS: Readonly<Record<string, RevisionEvent>> = {
   evicted: 'evicted',
@@ -29,6 +29,8 @@ export interface Observation extends Pick<Revision, 'database' | 'key' | 'keys' 
   readonly change: Change;
   readonly cause: SingleCommand | null;
 }
+
+type DatabaseChange = Extract<Change, { readonly kind: 'flush' | 'swap' }>;
 
 export class Observer implements ChangeListener {
   private readonly plainSet = new PlainSet();
@@ -54,11 +56,12 @@ export class Observer implements ChangeListener {
     }
     // The store does not say which keys a flush or a swap strikes, so they are looked up before.
     const causes = databaseCommandsIn(entry);
-    const present = causes.length === 0 ? [] : this.presentKeys();
+    const present = causes.length === 0 ? [] : this.presentKeys(causes);
     this.changes = [];
     machine.apply(entry, this);
     for (const change of this.changes) {
-      if (change.kind === 'flush' || change.kind === 'swap') this.strike(entry, change, causes, present);
+      if (change.kind === 'flush' || change.kind === 'swap')
+        this.strike(entry, change, takeCause(causes, change), present);
       else if ('key' in change && scope.matches(change.key)) {
         const { database, key } = change;
         if (change.kind === 'put') present[database]?.add(key);
@@ -81,19 +84,19 @@ export class Observer implements ChangeListener {
     return !this.scope.has(plainSet.database, latin1Text(key.bytes, key.start, key.start + key.length));
   }
 
-  /** By database. It includes those outside the scope, because a swap may bring their keys into it. */
-  private presentKeys(): Set<BinaryString>[] {
+  /** By database, for those that the commands name. That includes some outside the scope, whose keys a swap may bring into it. */
+  private presentKeys(commands: readonly SingleCommand[]): Set<BinaryString>[] {
     const { machine, scope } = this;
-    return Array.from(
-      { length: DATABASE_COUNT },
-      (_, at) => new Set(scope.keysIn(machine, at, machine.timeMs)),
-    );
+    return Array.from({ length: DATABASE_COUNT }, (_, at) => {
+      const isNamed = commands.some((command) => isAbout(command, at));
+      return new Set(isNamed ? scope.keysIn(machine, at, machine.timeMs) : []);
+    });
   }
 
   private strike(
     entry: LogEntry,
-    change: Extract<Change, { readonly kind: 'flush' | 'swap' }>,
-    causes: readonly SingleCommand[],
+    change: DatabaseChange,
+    cause: SingleCommand | null,
     present: Set<BinaryString>[],
   ): void {
     const { database } = change;
@@ -108,7 +111,6 @@ export class Observer implements ChangeListener {
     const struck = others.size === 0 ? own : new Set([...own, ...others]);
     if (struck.size === 0) return;
     const [only = null] = struck.size === 1 ? struck : [];
-    const cause = causes.find((command) => hasCaused(command, change)) ?? null;
     const { timeMs } = this.machine;
     for (const each of other === null ? [database] : [database, other]) {
       if (!this.scope.hasDatabase(each)) continue;
@@ -125,18 +127,29 @@ export class Observer implements ChangeListener {
   }
 }
 
-/** The commands of an entry that are about whole databases. Most entries need no decoding to tell that they have none. */
-function databaseCommandsIn({ bytes, dataBytes, end }: LogEntry): readonly SingleCommand[] {
+/** The flushes and swaps of an entry. Most entries need no decoding to tell that they have none. */
+function databaseCommandsIn({ bytes, dataBytes, end }: LogEntry): SingleCommand[] {
   const name = commandName(bytes, end - dataBytes);
-  if (name !== null && !isAboutDatabases(singleCommand([name]))) return [];
+  if (name !== null && !DATABASE_WRITES.has(name)) return [];
   const { command } = decodeCommand(bytes.subarray(end - dataBytes, end));
   if (command.kind === 'clock') return [];
-  return (command.kind === 'single' ? [command] : command.commands).filter(isAboutDatabases);
+  const commands = command.kind === 'single' ? [command] : command.commands;
+  return commands.filter((one) => DATABASE_WRITES.has(one.arguments[0] ?? ''));
 }
 
-function hasCaused({ arguments: [name, first], database }: SingleCommand, change: Change): boolean {
-  if (change.kind === 'swap') return name === 'SWAPDB' && Number(first) === change.database;
-  return name === 'FLUSHALL' || (name === 'FLUSHDB' && 'database' in change && database === change.database);
+function isAbout({ arguments: [name, ...numbers], database }: SingleCommand, at: number): boolean {
+  return name === 'SWAPDB' ? numbers.map(Number).includes(at) : name === 'FLUSHALL' || database === at;
+}
+
+/** Changes come in the order of their commands, so this removes the commands that can cause no more. */
+function takeCause(commands: SingleCommand[], change: DatabaseChange): SingleCommand | null {
+  const at = commands.findIndex(
+    (command) =>
+      (command.arguments[0] === 'SWAPDB') === (change.kind === 'swap') && isAbout(command, change.database),
+  );
+  const cause = commands[at] ?? null;
+  commands.splice(0, cause?.arguments[0] === 'FLUSHALL' ? at : at + 1);
+  return cause;
 }
 
 export function describe({ cause, change, entry, ...rest }: Observation): Revision {

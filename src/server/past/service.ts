@@ -38,6 +38,7 @@ export class LocalPastService implements PastService {
   private opened: Side | null = null;
   private copied: FrozenKeys | null = null;
   private comparison: KeyComparison | null = null;
+  private locatedMs = 0;
 
   constructor(private readonly onProgress: (text: string) => void) {
     this.timeline = new Timeline(onProgress);
@@ -45,6 +46,7 @@ export class LocalPastService implements PastService {
 
   async locate(source: PastSource): Promise<void> {
     this.timeline.locate(source);
+    this.locatedMs = performance.now();
   }
 
   async check(point: Point): Promise<void> {
@@ -80,15 +82,19 @@ export class LocalPastService implements PastService {
     const { timeline } = this.forget();
     const own = new Set(expected);
     const [machine] = await timeline.machinesAt(sinceRevision);
-    const keys = new Map<string, BinaryString>();
+    const found = new Map<string, { readonly name: BinaryString; readonly keys: number }>();
     const checksums = new WeakMap<object, number>();
-    const { apply } = new Observer(machine, new Scope(scope), ({ cause, database, key }) => {
+    const { apply } = new Observer(machine, new Scope(scope), ({ cause, database, key, keys = 1 }) => {
       if (cause === null) return;
       if (!checksums.has(cause)) checksums.set(cause, commandChecksum(cause.arguments));
-      if (!own.has(checksums.get(cause) ?? 0)) keys.set(`${database} ${key}`, key ?? '*');
+      if (!own.has(checksums.get(cause) ?? 0)) found.set(`${database} ${key}`, { name: key ?? '*', keys });
     });
     await timeline.replay(machine, timeline.newest, apply);
-    return { count: keys.size, keys: [...keys.values()].slice(0, NAMED_KEYS_MAX) };
+    const writes = [...found.values()];
+    return {
+      count: writes.reduce((sum, { keys }) => sum + keys, 0),
+      keys: writes.slice(0, NAMED_KEYS_MAX).map(({ name }) => name),
+    };
   }
 
   async open(point: Point): Promise<Moment & { readonly keyCount: number }> {
@@ -130,8 +136,12 @@ export class LocalPastService implements PastService {
     const since = momentOf(before, query.since);
     const until = momentOf(after, query.until);
     // Otherwise a key that has expired since the last write would seem to come back.
-    const timeMs = before === after ? Math.max(since.timeMs, until.timeMs) : until.timeMs;
-    this.comparison = new KeyComparison({ ...since, machine: before }, { ...until, timeMs, machine: after });
+    const timeMs = before.timeMs === after.timeMs ? Math.max(since.timeMs, until.timeMs) : until.timeMs;
+    this.comparison = new KeyComparison(
+      { ...since, machine: before },
+      { ...until, timeMs, machine: after },
+      this.locatedMs,
+    );
     await this.comparison.run(new Scope(query), this.onProgress);
     return this.comparison.summary(query.separator);
   }

@@ -7,15 +7,20 @@
  * dissertation, figure 3.2). Only such a log is used, and only up to the commit index.
  */
 import { setImmediate, setTimeout as sleep } from 'node:timers/promises';
-import { errorMessage } from '../../base/errors/user-error.js';
 import { formatNumber, megabytes } from '../../base/text/count.js';
 import type { Moment, Point } from '../../contracts/past/past.js';
 import type { PastRefusal, PastSource } from '../../contracts/past/service.js';
 import { EntryKind, type LogEntry } from '../../protocols/consensus/types.js';
 import { commandTime } from '../store/codec/command-codec.js';
-import { DamagedLogError, DamagedSnapshotError } from '../wal/errors.js';
 import { Machine } from './machine.js';
-import { type LogTail, listSnapshots, loadSnapshot, readLogAfter, type SnapshotFile } from './node-files.js';
+import {
+  damageOf,
+  type LogTail,
+  listSnapshots,
+  loadSnapshot,
+  readLogAfter,
+  type SnapshotFile,
+} from './node-files.js';
 
 const ENTRIES_BETWEEN_PAUSES = 2048;
 /** A node may report a commit just before it writes the entry. */
@@ -64,16 +69,23 @@ export class Timeline {
     if ((await this.logAfter(start.revision)) === null) throw await this.tooOld();
   }
 
-  /** The revision from which `revision` is reached soonest. */
+  /** The earlier revision from which `revision` is reached soonest; itself if the log does not go back to any. */
   async startFor(revision: number): Promise<number> {
     const starts = [...this.kept, ...(await this.snapshots())].map((start) => start.revision);
-    return Math.max(this.floor, ...starts.filter((start) => start < revision));
+    const start = Math.max(this.floor, ...starts.filter((one) => one < revision));
+    return (await this.logAfter(start)) === null ? revision : start;
   }
 
   /** The machine at the oldest revision that is within reach. */
   async oldest(): Promise<Machine> {
     const machine = await this.findOldest();
     if (machine !== null) return machine;
+    // Since the present was chosen, the nodes may have dropped the log up to a later snapshot.
+    const later = (await this.snapshots(Number.POSITIVE_INFINITY)).findLast(
+      ({ revision }) => revision > this.newest,
+    );
+    const moment = later && (await this.load(later));
+    if (moment) throw this.refusalBy(moment);
     const reason = this.damage ?? 'no node has written all committed entries to its log';
     throw new RefusedError({ kind: 'damaged', reason, oldest: null });
   }
@@ -182,10 +194,10 @@ export class Timeline {
   }
 
   /** Oldest first. */
-  private async snapshots(): Promise<readonly SnapshotFile[]> {
+  private async snapshots(revisionMax = this.newest): Promise<readonly SnapshotFile[]> {
     const files = await Promise.all(this.source.folders.map(listSnapshots));
     return [EMPTY, ...files.flat()]
-      .filter(({ revision }) => revision <= this.newest)
+      .filter(({ revision }) => revision <= revisionMax)
       .sort((one, other) => one.revision - other.revision);
   }
 
@@ -226,10 +238,8 @@ export class Timeline {
     return null;
   }
 
-  /** The advice in these errors is for a node that cannot start, so only their reason is kept. */
   private noteDamage(error: unknown, path: string): null {
-    const isKnown = error instanceof DamagedLogError || error instanceof DamagedSnapshotError;
-    this.damage ??= isKnown ? `${error.file}: ${error.reason}` : `${path}: ${errorMessage(error)}`;
+    this.damage ??= damageOf(error, path);
     return null;
   }
 }
