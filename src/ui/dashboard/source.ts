@@ -44,7 +44,7 @@ export interface PastSource {
   /** It answers only while it is needed, and its process ends a little later. */
   setNeeded(isNeeded: boolean): void;
   /** Runs one piece of work after the other. After a failure, or for another cluster, the work gets another `Past`. */
-  use<Answer>(work: (past: Past) => Promise<Answer>): Promise<Answer>;
+  use<Answer>(work: (past: Past) => Promise<Answer>, onProgress?: (text: string) => void): Promise<Answer>;
 }
 
 export interface CoordinationFeed {

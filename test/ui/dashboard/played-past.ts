@@ -34,7 +34,7 @@ export class PlayedPast {
     return this;
   }
 
-  readonly past = async ({ signal }: PastOptions): Promise<Past> => {
+  readonly past = async ({ onProgress, signal }: PastOptions): Promise<Past> => {
     const close = (): void => {
       this.processes -= 1;
     };
@@ -63,6 +63,7 @@ export class PlayedPast {
       keysAt: async (point) => {
         const revision = revisionOf(point) ?? 0;
         this.replayed.push(revision);
+        onProgress?.(`Replaying up to ${revision}`);
         await this.pace;
         if (this.failure !== null) throw this.failure;
         const data = new Data();

@@ -1,13 +1,15 @@
 /** The past of the cluster that has the name at the moment. Its process starts with the first question. */
 import { UserError } from '../../../base/errors/user-error.js';
 import type { Backend } from '../../../cluster/api/backend.js';
-import type { Past } from '../../../cluster/api/past.js';
+import type { Past, PastOptions } from '../../../cluster/api/past.js';
 import type { PastSource } from '../source.js';
 
 /** A look at the help or at the present costs no new process. */
 const LINGER_MS = 5000;
 
 type Cluster = Pick<Backend, 'answerTimeoutMs' | 'connectionKey' | 'past' | 'patienceMs'>;
+
+type OnProgress = PastOptions['onProgress'];
 
 interface Opened {
   readonly connectionKey: string;
@@ -19,6 +21,7 @@ export class LivePast implements PastSource {
   private opened: Opened | null = null;
   private queue: Promise<unknown> = Promise.resolve();
   private isNeeded = false;
+  private running: { readonly onProgress: OnProgress } | null = null;
   private lingering: NodeJS.Timeout | undefined;
 
   /** `open` finds the cluster that has the name at the moment. It throws if there is none. */
@@ -28,11 +31,14 @@ export class LivePast implements PastSource {
     if (isNeeded === this.isNeeded) return;
     this.isNeeded = isNeeded;
     clearTimeout(this.lingering);
-    if (!isNeeded) this.lingering = setTimeout(() => this.close(), LINGER_MS).unref();
+    if (isNeeded) return;
+    // No one waits for that answer any more, and the next question would have to.
+    if (this.running !== null) this.endProcess();
+    this.lingering = setTimeout(() => this.close(), LINGER_MS).unref();
   }
 
-  use<Answer>(work: (past: Past) => Promise<Answer>): Promise<Answer> {
-    const answer = this.queue.then(() => this.run(work));
+  use<Answer>(work: (past: Past) => Promise<Answer>, onProgress?: OnProgress): Promise<Answer> {
+    const answer = this.queue.then(() => this.run(work, onProgress));
     this.queue = answer.catch(() => undefined);
     return answer;
   }
@@ -43,22 +49,29 @@ export class LivePast implements PastSource {
     this.endProcess();
   }
 
-  private async run<Answer>(work: (past: Past) => Promise<Answer>): Promise<Answer> {
+  private async run<Answer>(work: (past: Past) => Promise<Answer>, onProgress: OnProgress): Promise<Answer> {
     if (!this.isNeeded) throw new UserError('CLOSED', 'No view shows the past.');
     const cluster = this.open();
     const { answerTimeoutMs, connectionKey, patienceMs } = cluster;
     if (this.opened?.connectionKey !== connectionKey) {
       this.endProcess();
       const closing = new AbortController();
-      const past = cluster.past({ timeoutMs: patienceMs + answerTimeoutMs, signal: closing.signal });
+      const past = cluster.past({
+        timeoutMs: patienceMs + answerTimeoutMs,
+        signal: closing.signal,
+        onProgress: (text) => this.running?.onProgress?.(text),
+      });
       this.opened = { connectionKey, past, closing };
     }
+    this.running = { onProgress };
     try {
       return await work(await this.opened.past);
     } catch (error) {
       // The process may have died, or may read files that are gone. The next question gets a new one.
       this.endProcess();
       throw error;
+    } finally {
+      this.running = null;
     }
   }
 

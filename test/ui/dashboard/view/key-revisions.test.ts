@@ -56,7 +56,7 @@ test('revisions that the user moves past during a replay are never replayed', as
   const { desk, sees } = await openWith(played, new Data().run('SET k now'));
   const use = vi.spyOn(desk.source.past as LivePast, 'use');
   desk.press('v');
-  await sees(/REVISIONS of k.*Replaying the log/s);
+  await sees(/REVISIONS of k.*Replaying up to 9/s);
   // The first two questions are the list and the newest value.
   for (const questions of [2, 3, 4]) {
     await expect.poll(() => use.mock.calls.length).toBe(questions);
@@ -91,5 +91,15 @@ test('a failure is a sentence, the view recovers from it, and the process ends s
   onTestFinished(() => void vi.useRealTimers());
   desk.press('escape');
   vi.advanceTimersByTime(5000);
+  expect(played.processes).toBe(0);
+});
+
+test('closing the list ends a replay at once', async () => {
+  const played = new PlayedPast().write('created', 'SET k old');
+  played.pace = new Promise(() => undefined);
+  const { desk, sees } = await openWith(played, new Data().run('SET k now'));
+  desk.press('v');
+  await sees('Replaying up to 1');
+  desk.press('escape');
   expect(played.processes).toBe(0);
 });

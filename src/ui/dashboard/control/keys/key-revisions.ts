@@ -18,6 +18,8 @@ export function revisionRows(rows: number): number {
 
 export class KeyRevisions {
   readonly pager: Pager;
+  /** What the process of the past has said last about its present work. */
+  progress: string | null = null;
   /** Where the process of the past stands. */
   private reader: { readonly past: Past; readonly revision: number; readonly keys: KeyReader } | null = null;
 
@@ -26,10 +28,10 @@ export class KeyRevisions {
     private readonly database: number,
     private readonly key: BinaryString,
     private readonly isOpen: () => boolean,
-    onChange: () => void,
+    private readonly onChange: () => void,
   ) {
     this.pager = new Pager(
-      ({ cursor, signal }) => source.use((past) => this.readPage(past, cursor, signal)),
+      ({ cursor, signal }) => this.use((past) => this.readPage(past, cursor, signal)),
       onChange,
     );
   }
@@ -42,7 +44,7 @@ export class KeyRevisions {
   sender(): Send {
     const revision = this.selected?.revision;
     return async (command) => {
-      const reply = await this.source.use(async (past) => {
+      const reply = await this.use(async (past) => {
         if (revision === undefined || revision !== this.selected?.revision || !this.isOpen())
           return undefined;
         if (this.reader?.past !== past || this.reader.revision !== revision)
@@ -52,6 +54,17 @@ export class KeyRevisions {
       if (reply === undefined) throw new Error('That revision is no longer selected.');
       return reply;
     };
+  }
+
+  private async use<Answer>(work: (past: Past) => Promise<Answer>): Promise<Answer> {
+    try {
+      return await this.source.use(work, (text) => {
+        this.progress = text;
+        this.onChange();
+      });
+    } finally {
+      this.progress = null;
+    }
   }
 
   /** The cursor is the newest revision of the page, or 0 for the present. */

@@ -120,7 +120,10 @@ function treeStatus({ filter, tree }: KeyBrowser): Span | null {
     : { text: `Names as of ${timeOfDay(readMs)}; r scans again.`, dim: true };
 }
 
-function openedStatus(opened: Opened, { hasPast, isPretty, preview }: KeyBrowser): Span | null {
+function openedStatus(opened: Opened, browser: KeyBrowser): Span | null {
+  const { hasPast, isPretty, preview } = browser;
+  const progress = browser.revisions?.progress ?? null;
+  if (progress !== null) return { text: progress, colour: 'yellow' };
   const { moment, pager, revisions, search } = opened;
   if (revisions !== undefined && pager.page === null) return { text: 'Reading the log...', colour: 'yellow' };
   const { page } = preview?.pager ?? pager;
