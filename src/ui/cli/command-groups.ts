@@ -71,6 +71,7 @@ export const SHARED_LINES: readonly (readonly [names: readonly string[], summary
   [['revisions', 'diff', 'rewind'], 'See what has changed, or go back.'],
   [['lock', 'locks'], 'Run a command while holding a lock, or list and break locks.'],
   [['import', 'export'], 'Load or write a file of Redis commands.'],
+  [['backup', 'restore'], 'Save all keys to a file, or create a cluster from one.'],
   [['monitor', 'events', 'logs'], "Follow an application's commands, events or logs."],
 ];
 

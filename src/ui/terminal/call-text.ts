@@ -13,7 +13,7 @@ const SHA_DIGITS = 8;
 export function callText({
   isTruncated,
   words: [name = '', ...rest],
-}: Pick<SeenCall, 'isTruncated' | 'words'>): string {
+}: Pick<SeenCall, 'words'> & { readonly isTruncated?: boolean | undefined }): string {
   const command = upperCase(name);
   const source = scriptTraits(command)?.source;
   const texts = rest.map((word, at) => {

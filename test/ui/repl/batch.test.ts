@@ -45,7 +45,7 @@ test('the lines of -e come first, then those of the file', async () => {
 test('stops at the first error and reports its line, or continues with keepsGoing', async () => {
   const session = await openTestSession();
   const file = fileOf('put a 1\n\nget missing\nget a\n');
-  const messages = `Error: There is no key missing.\nThe error is in line 3 of ${file}.\n`;
+  const messages = `Error: There is no key missing.\nTo see what happened to it: revisions missing\nThe error is in line 3 of ${file}.\n`;
   expect(await run(session, batchLines([], file))).toEqual({ exitCode: 1, output: 'OK\n', messages });
   expect(await run(session, batchLines([], file), { keepsGoing: true })).toEqual({
     exitCode: 1,

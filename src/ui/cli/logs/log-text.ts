@@ -2,11 +2,11 @@
 
 import { errorMessage, usageError } from '../../../base/errors/user-error.js';
 import { quoted } from '../../../base/errors/wrong-value.js';
+import { timeOfDay } from '../../../base/system/date-time.js';
 import { parseDuration } from '../../../base/text/duration.js';
 import type { Paint, Style } from '../../../base/text/paint.js';
 import { visible } from '../../../base/text/printable.js';
 import type { LogLevel, NodeLogLine } from '../../../cluster/api/observer.js';
-import { timeOfDay } from '../../terminal/time-of-day.js';
 
 const COLOURS: Readonly<Record<LogLevel, Style>> = {
   fatal: 'red',

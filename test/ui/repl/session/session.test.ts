@@ -18,7 +18,7 @@ describe('a line', () => {
       ['get a', '1\n', 0],
       ['SET b "two words"', 'OK\n', 0],
       ['MGET a b missing', '1) 1\n2) two words\n3) (nil)\n', 0],
-      ['get missing', 'Error: There is no key missing.\n', 1],
+      ['get missing', 'Error: There is no key missing.\nTo see what happened to it: revisions missing\n', 1],
       ['INCR b', 'Error: The cluster rejected the command: value is not an integer or out of range\n', 1],
       ['get "a', expect.stringMatching(/^Error: A quote is not closed/), 2],
       ['nonsense', 'Error: There is no command "nonsense".\nList all commands with: help\n', 2],
@@ -32,7 +32,9 @@ describe('a line', () => {
   test('is repeated until it fails', async () => {
     const { ask, cluster } = await openTestSession();
     expect(await ask('3 incr a')).toBe('1\n2\n3\n');
-    expect(await ask('3 get missing')).toBe('Error: There is no key missing.\n');
+    expect(await ask('3 get missing')).toBe(
+      'Error: There is no key missing.\nTo see what happened to it: revisions missing\n',
+    );
     const asked = cluster.nodes.flatMap(({ engine }) => engine.asked);
     expect(asked.filter((one) => one === 'read GET missing')).toHaveLength(1);
   });
@@ -122,7 +124,9 @@ describe('a setting', () => {
     await ask('put a 1');
     expect(await ask(`.output ${file}`)).toBe(`output ${file}\n`);
     expect(await ask('get a')).toBe('');
-    expect(await ask('get missing')).toBe('Error: There is no key missing.\n');
+    expect(await ask('get missing')).toBe(
+      'Error: There is no key missing.\nTo see what happened to it: revisions missing\n',
+    );
     expect(await ask('GET a')).toBe('');
     expect(await ask('.output screen')).toBe('output screen\n');
     expect(await ask('get a')).toBe('1\n');

@@ -1,4 +1,6 @@
 /** The tables of the view of the application, and the details of a selected row. */
+
+import { timeOfDay } from '../../../../base/system/date-time.js';
 import { formatCount, formatNumber } from '../../../../base/text/count.js';
 import { compact } from '../../../../base/text/figures.js';
 import { toPrintable } from '../../../../base/text/printable.js';
@@ -6,7 +8,6 @@ import type { Line, Span } from '../../../../base/text/span.js';
 import type { SeenCommand } from '../../../../contracts/trace/seen-commands.js';
 import { answerText, portText, waitText } from '../../../terminal/call-text.js';
 import type { Glyphs } from '../../../terminal/glyphs.js';
-import { timeOfDay } from '../../../terminal/time-of-day.js';
 import type { Listing } from '../../control/commands/command-browser.js';
 import type { ClientRow } from '../../model/commands/client-rows.js';
 import { type CommandGroup, workMs } from '../../model/commands/command-groups.js';

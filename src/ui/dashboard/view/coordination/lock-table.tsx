@@ -2,13 +2,13 @@
 import { Box } from 'ink';
 import { Fragment, type ReactElement } from 'react';
 import { LOCKS_LISTED_MAX } from '../../../../base/resp/lock-limits.js';
+import { timeOfDay } from '../../../../base/system/date-time.js';
 import { formatCount } from '../../../../base/text/count.js';
 import { formatUptime } from '../../../../base/text/duration.js';
 import { seconds } from '../../../../base/text/figures.js';
 import { toPrintable } from '../../../../base/text/printable.js';
 import type { Span } from '../../../../base/text/span.js';
 import type { LockClaim, LockState } from '../../../../cluster/api/locks.js';
-import { timeOfDay } from '../../../terminal/time-of-day.js';
 import { type Coordination, isOutdated, leftMsOf } from '../../model/coordination.js';
 import { useTheme } from '../theme.js';
 import { Cell, Row } from './cell.js';

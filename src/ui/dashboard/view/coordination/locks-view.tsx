@@ -1,9 +1,9 @@
 /** The seventh view: locks with their holders, leases and queues, and the latest changes of keys. */
 import { Box, Text } from 'ink';
 import { type ReactElement, useEffect, useState, useSyncExternalStore } from 'react';
+import { timeOfDay } from '../../../../base/system/date-time.js';
 import { toPrintable } from '../../../../base/text/printable.js';
 import { ENGINES } from '../../../../contracts/report/engines.js';
-import { timeOfDay } from '../../../terminal/time-of-day.js';
 import type { Coordination } from '../../model/coordination.js';
 import { passesFilter } from '../../model/filter.js';
 import type { CoordinationFeed } from '../../source.js';

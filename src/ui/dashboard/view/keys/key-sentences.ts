@@ -1,9 +1,10 @@
 /** What the view of keys says above and below its table. */
+
+import { timeOfDay } from '../../../../base/system/date-time.js';
 import { formatCount, formatNumber } from '../../../../base/text/count.js';
 import { sizeText } from '../../../../base/text/figures.js';
 import { type Line, type Span, spread } from '../../../../base/text/span.js';
 import { momentText } from '../../../terminal/revision-text.js';
-import { timeOfDay } from '../../../terminal/time-of-day.js';
 import type { KeyBrowser, Opened } from '../../control/keys/key-browser.js';
 import type { Pager } from '../../control/keys/pager.js';
 import { sizeOf, ttlOf } from '../../model/keys/key-details.js';

@@ -1,5 +1,6 @@
 /** Details of one node: its votes, the progress of its followers, its newest log entries and its log file. */
 
+import { timeOfDay } from '../../../../base/system/date-time.js';
 import { formatNumber } from '../../../../base/text/count.js';
 import { durationText } from '../../../../base/text/duration.js';
 import { BLANK, type Line, plainText } from '../../../../base/text/span.js';
@@ -7,7 +8,6 @@ import { type FixedColumn, rowLine, titleLine } from '../../../../base/text/tabl
 import type { Inspection } from '../../../../cluster/api/observation.js';
 import { ENGINES } from '../../../../contracts/report/engines.js';
 import type { FollowerProgress } from '../../../../contracts/report/raft-report.js';
-import { timeOfDay } from '../../../terminal/time-of-day.js';
 import { type ClusterState, faultsOf, isPresent, type NodeState } from '../../model/cluster-state.js';
 import type { EtcdReport, PaxosReport, RaftReport } from '../../model/observation.js';
 import type { PaxosCounters } from '../../model/paxos-totals.js';

@@ -1,6 +1,7 @@
 /** The last line: key hints, the action in progress, and the position while the view is frozen. */
+
+import { timeOfDay } from '../../../../base/system/date-time.js';
 import { cut, type Line, type Span, widthOf } from '../../../../base/text/span.js';
-import { timeOfDay } from '../../../terminal/time-of-day.js';
 import type { Binding } from '../../control/binding.js';
 import { PARTITION_BINDINGS } from '../../control/partition-bindings.js';
 import type { ViewState } from '../../control/view-state.js';

@@ -1,9 +1,9 @@
 /** The links between nodes: a matrix of symbols, or of words if there is room. */
 
+import { timeOfDay } from '../../../../base/system/date-time.js';
 import { formatNumber } from '../../../../base/text/count.js';
 import { BLANK, type Line, type Span } from '../../../../base/text/span.js';
 import type { Glyphs } from '../../../terminal/glyphs.js';
-import { timeOfDay } from '../../../terminal/time-of-day.js';
 import type { ClusterState } from '../../model/cluster-state.js';
 import { type Link, type LinkState, linkMatrix } from '../../model/links.js';
 import type { Theme } from '../theme.js';

@@ -1,8 +1,8 @@
 /** The position in a replayed run: a line for the whole run, with its main events marked. */
 
+import { timeOfDay } from '../../../../base/system/date-time.js';
 import type { Line, Span } from '../../../../base/text/span.js';
 import type { Glyphs } from '../../../terminal/glyphs.js';
-import { timeOfDay } from '../../../terminal/time-of-day.js';
 import type { ViewState } from '../../control/view-state.js';
 import type { ClusterState } from '../../model/cluster-state.js';
 import type { Tone } from '../../model/timeline/timeline-entry.js';

@@ -1,8 +1,8 @@
 /** The timeline, newest entry last. */
 
+import { timeOfDay } from '../../../../base/system/date-time.js';
 import type { Colour } from '../../../../base/text/paint.js';
 import { cut, type Line, plainText, type Span } from '../../../../base/text/span.js';
-import { timeOfDay } from '../../../terminal/time-of-day.js';
 import type { ClusterState } from '../../model/cluster-state.js';
 import { passesFilter } from '../../model/filter.js';
 import { sentenceOf } from '../../model/timeline/timeline.js';

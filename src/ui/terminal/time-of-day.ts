@@ -1,1 +1,0 @@
-export { timeOfDay } from '../../base/system/date-time.js';
