@@ -148,6 +148,26 @@ test.each(CLUSTERS.filter((name) => hasProjects(name) && name.endsWith('raft')))
   },
 );
 
+test('the log that 18e7c9e3 wrote has a past, to which the cluster can be rewound and back', async () => {
+  const conclave = await storedHome('18e7c9e3-raft');
+  await conclave.output('up', '--timeout', '60s');
+  await conclave.output('fault', 'heal');
+  const file = join(conclave.home.folder, 'keys.redis');
+  const exported = async (...flags: string[]): Promise<string> => {
+    await conclave.output('export', file, ...flags);
+    // Times to live count from different moments.
+    return readFileSync(file, 'utf8').replace(/^(SET .* PX|PEXPIRE .*) \d+$/gm, '$1');
+  };
+  const { since, until }: Record<string, { revision: number }> = await conclave.json('revisions', 'none');
+  const [present, oldest] = [await exported(), await exported('--as-of', String(since.revision))];
+  expect(await exported('--as-of', String(until.revision))).toBe(present);
+  expect(oldest).not.toBe(present);
+  const { undo }: { undo: string } = await conclave.json('rewind', String(since.revision), '--yes');
+  expect(await exported()).toBe(oldest);
+  await conclave.output(...undo.split(' ').slice(1), '--yes');
+  expect(await exported()).toBe(present);
+});
+
 test.each(PROJECTS)('the folder of %s finds its cluster, and its file still applies', async (name) => {
   const { conclave, cluster, folder } = await storedProject(name);
   const json = async (...args: string[]): Promise<unknown> =>
