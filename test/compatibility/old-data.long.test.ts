@@ -158,7 +158,10 @@ test('the log that 18e7c9e3 wrote has a past, to which the cluster can be rewoun
     // Times to live count from different moments.
     return readFileSync(file, 'utf8').replace(/^(SET .* PX|PEXPIRE .*) \d+$/gm, '$1');
   };
-  const { since, until }: Record<string, { revision: number }> = await conclave.json('revisions', 'none');
+  const { since, until }: Record<'since' | 'until', { revision: number }> = await conclave.json(
+    'revisions',
+    'none',
+  );
   const [present, oldest] = [await exported(), await exported('--as-of', String(since.revision))];
   expect(await exported('--as-of', String(until.revision))).toBe(present);
   expect(oldest).not.toBe(present);

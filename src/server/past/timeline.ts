@@ -76,16 +76,10 @@ export class Timeline {
     return (await this.logAfter(start)) === null ? revision : start;
   }
 
-  /** The machine at the oldest revision that is within reach. */
+  /** The machine at the oldest revision that is within reach. It is after the present if the nodes have dropped that meanwhile. */
   async oldest(): Promise<Machine> {
     const machine = await this.findOldest();
     if (machine !== null) return machine;
-    // Since the present was chosen, the nodes may have dropped the log up to a later snapshot.
-    const later = (await this.snapshots(Number.POSITIVE_INFINITY)).findLast(
-      ({ revision }) => revision > this.newest,
-    );
-    const moment = later && (await this.load(later));
-    if (moment) throw this.refusalBy(moment);
     const reason = this.damage ?? 'no node has written all committed entries to its log';
     throw new RefusedError({ kind: 'damaged', reason, oldest: null });
   }
@@ -175,7 +169,8 @@ export class Timeline {
     this.kept = [oldest];
     if (search(await this.logAfter(oldest.revision), oldest.revision)) return index;
     // The time before a restore or a recovery is out of reach, although the keys were no different then.
-    if (oldest.timeMs <= timeMs && (oldest.timeMs > 0 || this.floor === 0)) return oldest.revision;
+    if (oldest.timeMs <= timeMs && (oldest.timeMs > 0 || this.floor === 0))
+      return Math.min(oldest.revision, this.newest);
     throw this.refusalBy(oldest);
   }
 
@@ -193,12 +188,10 @@ export class Timeline {
     );
   }
 
-  /** Oldest first. */
-  private async snapshots(revisionMax = this.newest): Promise<readonly SnapshotFile[]> {
+  /** Oldest first. Some may have been taken since the present was chosen. */
+  private async snapshots(): Promise<readonly SnapshotFile[]> {
     const files = await Promise.all(this.source.folders.map(listSnapshots));
-    return [EMPTY, ...files.flat()]
-      .filter(({ revision }) => revision <= revisionMax)
-      .sort((one, other) => one.revision - other.revision);
+    return [EMPTY, ...files.flat()].sort((one, other) => one.revision - other.revision);
   }
 
   private async load(snapshot: SnapshotFile): Promise<Machine | null> {

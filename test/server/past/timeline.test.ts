@@ -56,7 +56,7 @@ describe('entries that were never committed', () => {
     expect(await valuesIn(past)).toEqual([]);
   });
 
-  test('do not appear from beyond the commit index, by revision, by time or in a snapshot', async () => {
+  test('do not appear from beyond the commit index, by revision or by time', async () => {
     const node = new NodeFiles();
     const past = await (await counted(node)).past([node], { commitIndex: 3 });
     expect(await valuesIn(past)).toEqual(['3']);
