@@ -30,7 +30,7 @@ const record = () => requireClusterRecord(home, 'default');
 beforeAll(() => conclave.output('up', '--election-timeout', '2000', '--heartbeat', '200'));
 afterAll(() => conclave.remove());
 
-async function status(): Promise<{ leader: string; commitIndex: number }> {
+async function status(): Promise<{ leader: string; nodes: { id: string; role: string }[] }> {
   await conclave.output('wait', '--for', 'leader', '--timeout', '60s');
   return conclave.json('status');
 }
@@ -196,6 +196,7 @@ test('entries that an isolated leader could not commit never appear', async () =
   const folder = join(nodeDataFolder(home, record(), leader), 'log');
   const connection = await connectTo(leader);
   await conclave.output('fault', 'isolate', leader);
+  onTestFinished(async () => void (await conclave.output('fault', 'heal')));
   void connection.callAll(
     Array.from({ length: 20 }, () => ['SET', 'split', 'never-committed']),
     ANSWER_MS_MAX,
@@ -206,8 +207,10 @@ test('entries that an isolated leader could not commit never appear', async () =
     )
     .toBe(true);
   connection.close();
-  await expect.poll(async () => (await status()).leader, { timeout: 60_000 }).not.toBe(leader);
-  await conclave.output('put', 'split', 'committed');
+  const leaders = async (): Promise<string> =>
+    (await status()).nodes.flatMap(({ id, role }) => (role === 'leader' ? id : [])).join();
+  await expect.poll(leaders, { timeout: 60_000 }).toMatch(new RegExp(`^(?!${leader})n\\d$`));
+  await conclave.output('put', 'split', 'committed', '--at', await leaders());
   for (const end of [
     ['node', 'pause', leader],
     ['node', 'resume', leader],
