@@ -124,9 +124,7 @@ describe('a setting', () => {
     await ask('put a 1');
     expect(await ask(`.output ${file}`)).toBe(`output ${file}\n`);
     expect(await ask('get a')).toBe('');
-    expect(await ask('get missing')).toBe(
-      'Error: There is no key missing.\nTo see what happened to it: revisions missing\n',
-    );
+    expect(await ask('get missing')).toBe('Error: There is no key missing.\n');
     expect(await ask('GET a')).toBe('');
     expect(await ask('.output screen')).toBe('output screen\n');
     expect(await ask('get a')).toBe('1\n');
