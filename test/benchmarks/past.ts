@@ -31,7 +31,7 @@ async function costOf(cluster: BenchmarkCluster, words: readonly string[]): Prom
   let mebibytes = 0;
   const ms = await timed(async () => {
     const env = { ...process.env, CONCLAVE_HOME: cluster.home.folder };
-    const child = spawn(process.execPath, [RUN, ...words], { env, stdio: 'ignore' });
+    const child = spawn(process.execPath, [RUN, ...words], { env, stdio: ['ignore', 'ignore', 'inherit'] });
     const poll = setInterval(() => {
       mebibytes = Math.max(mebibytes, childMebibytes(child.pid));
     }, POLL_MS);
@@ -51,22 +51,22 @@ function measure(keys: number, writes: number): Promise<ReadonlyMap<string, Cost
     for (let left = writes; left > 0; left -= keys)
       await fillKeys(cluster.members[0]!, Math.min(keys, left), VALUE_BYTES + (Math.floor(left / keys) % 7));
     const { commitIndex, snapshotIndex } = await cluster.status(cluster.members[0]!);
-    const oldest = JSON.parse(await cluster.conclave('revisions', 'rare', '--json')).since.revision;
-    console.log(
-      `${keys} keys: revision ${commitIndex}, snapshot of n1 at ${snapshotIndex}, past from ${oldest}`,
-    );
-    const questions = {
+    console.log(`${keys} keys: revision ${commitIndex}, snapshot of n1 at ${snapshotIndex}`);
+    const questionsFor = (oldest: number) => ({
       'revisions, the latest': ['revisions'],
       'revisions of a key, the whole past': ['revisions', 'rare'],
       'diff, the last 1,000 writes': ['diff', '--since', String(commitIndex - 1000)],
       'diff, the whole past': ['diff', '--since', String(oldest)],
-    };
+    });
     const restartsMs: number[] = [];
-    const costs = new Map(Object.keys(questions).map((title) => [title, [] as Cost[]]));
+    const costs = new Map(Object.keys(questionsFor(0)).map((title) => [title, [] as Cost[]]));
     let elections = 0;
     for (let round = 0; round < ROUNDS; round += 1) {
+      // A long replay at a restart may cause a snapshot.
+      const oldest = JSON.parse(await cluster.conclave('revisions', 'rare', '--json')).since.revision;
+      console.log(`the past begins at ${oldest}`);
       const { term } = await cluster.leader();
-      for (const [title, words] of Object.entries(questions))
+      for (const [title, words] of Object.entries(questionsFor(oldest)))
         costs.get(title)?.push(await costOf(cluster, words));
       elections += (await cluster.leader()).term - term;
       restartsMs.push(

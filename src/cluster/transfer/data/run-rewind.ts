@@ -48,7 +48,14 @@ export function runRewind(backend: Backend, request: RewindRequest, options: Opt
     name: backend.name,
     operations: backend.operations.filter(({ kind }) => kind === 'load'),
   });
-  return withPast(backend, options, (past) => new Rewind(backend, past, request, options).run());
+  return withPast(backend, options, (past) => new Rewind(backend, past, request, options).run()).catch(
+    (error: unknown) => {
+      const isUnfinished = backend.operations.some(({ kind }) => kind === 'rewind');
+      if (!isUnfinished || !(error instanceof UserError) || error.code !== 'OUT_OF_REACH') throw error;
+      const hint = `An earlier rewind is not finished. Rewind to a point within reach, or keep the keys as they are: conclave doctor --abandon -c ${backend.name}`;
+      throw new UserError(error.code, error.message, hint);
+    },
+  );
 }
 
 export function hasWork({ added, aged, changed, removed }: Comparison): boolean {
