@@ -3,7 +3,7 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import type { Exploration } from '../../src/verify/explore/exploration.js';
-import { REMEDIES } from '../../src/verify/explore/judging/damage.js';
+import { REMEDIES } from '../../src/verify/explore/judge/harm.js';
 import { temporaryFolder } from '../temporary-folder.js';
 import { Conclave, type Outcome } from './conclave.js';
 

@@ -1,7 +1,6 @@
 /** What an exploration is asked to do, and what it has found, as `--json` prints it. */
 import type { CommandMatch } from '../../contracts/faults/command-rule.js';
-import type { Exemption, Verdict } from './judging/exemptions.js';
-import type { Frame } from './running/places.js';
+import type { Exemption, Verdict } from './exemptions.js';
 
 export interface Effect {
   /** As in a fault, such as `error READONLY`. */
@@ -48,7 +47,7 @@ export const HARMS = [
   'never expires',
   'race',
 ] as const;
-export type Harm = (typeof HARMS)[number];
+export type HarmKind = (typeof HARMS)[number];
 
 /** What a client library can do by itself that harms any application. */
 export const BEHAVIOURS = ['resends', 'stays with a former master', 'has no timeout'] as const;
@@ -61,6 +60,14 @@ export interface NamedTest {
   /** Relative to the working directory. */
   readonly file: string;
   readonly name: string;
+}
+
+export interface Frame {
+  /** Relative to the working directory. */
+  readonly file: string;
+  readonly line: number;
+  /** Empty if it is unknown. */
+  readonly function: string;
 }
 
 export interface Subject {
@@ -107,7 +114,7 @@ export interface Attempt extends Subject, RunSummary {
 
 /** What findings of one cause have in common, and the keys that it was seen with. */
 export interface Cause {
-  readonly harm: Harm;
+  readonly harm: HarmKind;
   /** Such as `SET NX` or `MULTI HSET RPUSH`. */
   readonly commands: string;
   /** Patterns, as in KEYS. */
@@ -153,14 +160,18 @@ export interface Evidence extends Subject, Pick<Attempt, 'fault' | 'message' | '
 
 export interface ClientFinding extends Pick<Evidence, 'remedy' | 'repeat'> {
   readonly behaviour: Behaviour;
-  readonly writes: readonly { readonly request: string; readonly harm: Harm; readonly place: Frame | null }[];
+  readonly writes: readonly {
+    readonly request: string;
+    readonly harm: HarmKind;
+    readonly place: Frame | null;
+  }[];
 }
 
 export interface Finding extends Omit<Cause, 'sentFrom' | 'undecided'>, Evidence {
   /** The other tests that showed this cause. They were not run alone. */
   readonly otherTests: readonly NamedTest[];
   /** All harms that this cause has done, beginning with `harm`. */
-  readonly harms: readonly Harm[];
+  readonly harms: readonly HarmKind[];
   /** This is empty unless the cause is the client library. The other fields then describe its worst case. */
   readonly client: readonly ClientFinding[];
   /** These entries in the file of accepted findings would cover it. */

@@ -10,8 +10,9 @@ import {
   SCRIPT_PREFIX,
   type SentRequest,
 } from '../../contracts/recording/recording.js';
-import type { Shaper } from './planning/key-shaper.js';
+import type { Shaper } from './key-shaper.js';
 
+export type Requests = readonly RecordedRequest[];
 type Request = Pick<SentRequest, 'commands' | 'isTransaction'>;
 
 const SHA_DIGITS = 8;

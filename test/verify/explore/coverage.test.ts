@@ -4,8 +4,8 @@ import { formatExploration } from '../../../src/ui/cli/explore/exploration-text.
 import { junitOf } from '../../../src/ui/cli/explore/junit.js';
 import type { AdapterMessage } from '../../../src/verify/explore/adapters/protocol.js';
 import type { Exploration } from '../../../src/verify/explore/exploration.js';
-import { lostAdaptersIn } from '../../../src/verify/explore/running/output.js';
-import { StrayFinder } from '../../../src/verify/explore/running/strays.js';
+import { lostAdaptersIn } from '../../../src/verify/explore/suite/output.js';
+import { StrayFinder } from '../../../src/verify/explore/suite/strays.js';
 import { sent, testRun } from './recorded.js';
 import { type Body, broken, exploreSuite, safe, unsafe } from './simulated-suite.js';
 

@@ -5,9 +5,9 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { parsePsText } from '../../../src/base/process/descendants.js';
 import { adapterEnvironment, loaderOf } from '../../../src/verify/explore/adapters/environment.js';
-import { AdapterWatchdog } from '../../../src/verify/explore/running/lost-adapters.js';
-import type { Run, RunOrder } from '../../../src/verify/explore/running/suite-run.js';
-import { withoutTaskCaches } from '../../../src/verify/explore/running/task-caches.js';
+import { AdapterWatchdog } from '../../../src/verify/explore/suite/lost-adapters.js';
+import type { Run, RunOrder } from '../../../src/verify/explore/suite/suite-run.js';
+import { withoutTaskCaches } from '../../../src/verify/explore/suite/task-caches.js';
 import { temporaryFolder } from '../../temporary-folder.js';
 import { exploreSuite, safe, unsafe } from './simulated-suite.js';
 

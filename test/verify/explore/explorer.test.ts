@@ -2,8 +2,8 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { formatExploration } from '../../../src/ui/cli/explore/exploration-text.js';
 import { defaultEffects } from '../../../src/ui/cli/explore/explore-flags.js';
-import { REMEDIES } from '../../../src/verify/explore/judging/damage.js';
-import type { TestRun } from '../../../src/verify/explore/running/suite-run.js';
+import { REMEDIES } from '../../../src/verify/explore/judge/harm.js';
+import type { TestRun } from '../../../src/verify/explore/suite/suite-run.js';
 import { LOSE_REQUEST, placed, testRun } from './recorded.js';
 import { type Body, exploreSuite, safe } from './simulated-suite.js';
 

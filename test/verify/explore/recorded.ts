@@ -1,7 +1,7 @@
 /** Requests as nodes record them. */
 import type { Answered, RecordedRequest } from '../../../src/contracts/recording/recording.js';
-import { baselineOf, type KnownTest } from '../../../src/verify/explore/planning/baseline.js';
-import type { TestRun } from '../../../src/verify/explore/running/suite-run.js';
+import { type BaselineTest, testsIn } from '../../../src/verify/explore/record/baseline.js';
+import type { TestRun } from '../../../src/verify/explore/suite/suite-run.js';
 
 export const LOSE_REPLY = { words: ['lose-reply'], strikesReply: true, needsWrite: false, delayMs: 0 };
 export const LOSE_REQUEST = { ...LOSE_REPLY, words: ['lose-request'], strikesReply: false };
@@ -86,8 +86,8 @@ export function testRun(text: string, rest: Partial<TestRun> = {}): TestRun {
 }
 
 /** From its two runs without faults. */
-export function knownTest(first: string, second = first): KnownTest {
-  return baselineOf([testRun(first), testRun(second)]).tests[0]!;
+export function knownTest(first: string, second = first): BaselineTest {
+  return testsIn([testRun(first), testRun(second)]).tests[0]!;
 }
 
 /** A semicolon separates the stacks of the requests. `same` is a request that the library has sent again. */

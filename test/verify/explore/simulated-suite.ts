@@ -1,13 +1,13 @@
 /** Runs the explorer in this process, on a command that is described by what its tests send. */
-import { type ExploreRequest, Explorer } from '../../../src/verify/explore/explorer.js';
-import { Gates } from '../../../src/verify/explore/running/gates.js';
+import { type ExploreRequest, runExploration } from '../../../src/verify/explore/explorer.js';
+import { Gates } from '../../../src/verify/explore/suite/gates.js';
 import {
   keyOf,
   type Run,
   type RunOrder,
   type TestOrder,
   type TestRun,
-} from '../../../src/verify/explore/running/suite-run.js';
+} from '../../../src/verify/explore/suite/suite-run.js';
 import { LOSE_REPLY, testRun } from './recorded.js';
 
 /** Gets the words of its fault, or '', how often it has run before, and its whole order. */
@@ -72,7 +72,7 @@ export async function exploreSuite(
       ...change(order),
     };
   };
-  const found = await new Explorer({
+  const found = await runExploration({
     ...{ effects: [LOSE_REPLY], commands: null, reads: false, budget: null, timeLimitMs: null, tests: null },
     ...{ only: null, isExhaustive: false, accepted: [], acceptsAll: false, folder: 'runs' },
     ...{ usesAdapters: true, hasChosenPort: false, signal: new AbortController().signal, run },
@@ -81,6 +81,6 @@ export async function exploreSuite(
     repeatLine: (_, fault) => fault,
     notify: () => {},
     ...choices,
-  }).explore();
+  });
   return { ...found, orders, counts, endings };
 }

@@ -12,9 +12,9 @@ import {
   type Untried,
 } from '../../../verify/explore/exploration.js';
 import type { ExploreEvent } from '../../../verify/explore/explorer.js';
-import { placeOf } from '../../../verify/explore/reporting/acceptance.js';
+import { placeOf } from '../../../verify/explore/report/acceptance.js';
 import { groupBy } from '../../../verify/explore/requests.js';
-import { lastLinesOf, readOutput } from '../../../verify/explore/running/output.js';
+import { lastLinesOf, readOutput } from '../../../verify/explore/suite/output.js';
 import {
   briefLines,
   COLUMNS,

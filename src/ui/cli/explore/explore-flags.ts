@@ -230,7 +230,7 @@ function parseRepeat(text: string): ExploreRequest['only'] {
     );
   const { key, match, skip, skipsNil = false } = rule;
   const name = match.type === 'script' ? SCRIPT_PREFIX + match.sha : match.name;
-  return { aim: { name, glob: key, skip, skipsNil }, effect: effectOf(sorted.arguments.slice(1)) };
+  return { filter: { name, glob: key, skip, skipsNil }, effect: effectOf(sorted.arguments.slice(1)) };
 }
 
 /** A name with characters that a terminal would act on is written as a string of JSON. */

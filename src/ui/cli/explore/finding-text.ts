@@ -2,6 +2,7 @@
 import { listed } from '../../../base/text/count.js';
 import { visible } from '../../../base/text/printable.js';
 import { fittingStart, textWidth, wrapText, wrapWords } from '../../../base/text/text-width.js';
+import type { Frame } from '../../../verify/explore/exploration.js';
 import {
   type Behaviour,
   type ClientFinding,
@@ -10,7 +11,6 @@ import {
   type TracedRequest,
   testText,
 } from '../../../verify/explore/exploration.js';
-import type { Frame } from '../../../verify/explore/running/places.js';
 
 export const COLUMNS = 80;
 const LABEL_COLUMNS = 12;

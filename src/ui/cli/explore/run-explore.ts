@@ -22,16 +22,16 @@ import {
   passes,
   testText,
 } from '../../../verify/explore/exploration.js';
-import { type ExploreEvent, type ExploreRequest, Explorer } from '../../../verify/explore/explorer.js';
-import { entriesToAccept } from '../../../verify/explore/reporting/acceptance.js';
+import { type ExploreEvent, type ExploreRequest, runExploration } from '../../../verify/explore/explorer.js';
+import { entriesToAccept } from '../../../verify/explore/report/acceptance.js';
 import {
   NOTHING_ACCEPTED,
   readAccepted,
   writeAccepted,
-} from '../../../verify/explore/reporting/accepted-file.js';
-import { filesChangedSince } from '../../../verify/explore/running/changed-files.js';
-import { ReusedCluster } from '../../../verify/explore/running/reused-cluster.js';
-import { SuiteRun } from '../../../verify/explore/running/suite-run.js';
+} from '../../../verify/explore/report/accepted-file.js';
+import { filesChangedSince } from '../../../verify/explore/suite/changed-files.js';
+import { ReusedCluster } from '../../../verify/explore/suite/reused-cluster.js';
+import { SuiteRun } from '../../../verify/explore/suite/suite-run.js';
 import type { CommandContext } from '../command-context.js';
 import {
   eventText,
@@ -144,7 +144,7 @@ function explore(setup: Setup, options: Options): Promise<Exploration> {
     const hasChosenPort = setup.cluster.port !== undefined;
     try {
       context.writeMessage('Running the command twice without faults.\n');
-      return await new Explorer({
+      return await runExploration({
         ...options,
         changedFiles,
         folder,
@@ -152,7 +152,7 @@ function explore(setup: Setup, options: Options): Promise<Exploration> {
         notify,
         run,
         signal,
-      }).explore();
+      });
     } finally {
       progress.clear();
       supervisor.dismiss();

@@ -1,6 +1,6 @@
 /** Plans and judges recorded runs of real programs, so that a change to a rule shows at once what it gains and loses. */
 import { expect, test } from 'vitest';
-import { REMEDIES } from '../../../../src/verify/explore/judging/damage.js';
+import { REMEDIES } from '../../../../src/verify/explore/judge/harm.js';
 import { type Body, exploreSuite } from '../simulated-suite.js';
 import { effectsOf, LABELS } from './labels.js';
 import { readRuns, runName } from './stored-runs.js';

@@ -1,10 +1,10 @@
 /** The right result for each test in fixtures/shop. The cases are model-labelled. */
 import { defaultEffects } from '../../../../src/ui/cli/explore/explore-flags.js';
-import type { Effect, Harm } from '../../../../src/verify/explore/exploration.js';
-import type { Damage } from '../../../../src/verify/explore/judging/damage.js';
-import type { Exemption } from '../../../../src/verify/explore/judging/exemptions.js';
+import type { Exemption } from '../../../../src/verify/explore/exemptions.js';
+import type { Effect, HarmKind } from '../../../../src/verify/explore/exploration.js';
+import type { Harm } from '../../../../src/verify/explore/judge/harm.js';
 
-type Label = { effect: string } & ({ harm: Harm; remedy: Damage['remedy'] } | { clearedBy: Exemption });
+type Label = { effect: string } & ({ harm: HarmKind; remedy: Harm['remedy'] } | { clearedBy: Exemption });
 
 export const LABELS: Readonly<Record<string, Label>> = {
   'a counter in a folder named spec': { effect: 'stale-read', harm: 'race', remedy: 'atomic' },

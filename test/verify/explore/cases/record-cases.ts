@@ -4,13 +4,13 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { Supervisor } from '../../../../src/base/process/supervisor.js';
 import { LocalClusters } from '../../../../src/cluster/local/local-clusters.js';
-import { ReusedCluster } from '../../../../src/verify/explore/running/reused-cluster.js';
+import { ReusedCluster } from '../../../../src/verify/explore/suite/reused-cluster.js';
 import {
   type Run,
   type RunOrder,
   SuiteRun,
   type TestRun,
-} from '../../../../src/verify/explore/running/suite-run.js';
+} from '../../../../src/verify/explore/suite/suite-run.js';
 import { exploreSuite } from '../simulated-suite.js';
 import { effectsOf, LABELS } from './labels.js';
 import { runName, writeRuns } from './stored-runs.js';

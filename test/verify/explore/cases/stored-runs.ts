@@ -3,7 +3,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import type { RecordedRequest } from '../../../../src/contracts/recording/recording.js';
-import type { TestOrder, TestRun } from '../../../../src/verify/explore/running/suite-run.js';
+import type { TestOrder, TestRun } from '../../../../src/verify/explore/suite/suite-run.js';
 import { sent, testRun } from '../recorded.js';
 
 const FILE = resolve('test/verify/explore/cases/runs.ndjson');

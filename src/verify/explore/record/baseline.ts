@@ -1,0 +1,128 @@
+/** The baseline is what the runs without faults show: the tests that can be trusted, and what each of them sends. */
+import { relative } from 'node:path';
+import type { BinaryString } from '../../../base/resp/reply.js';
+import type { Pipeline, RecordedRequest } from '../../../contracts/recording/recording.js';
+import type { TestId } from '../adapters/protocol.js';
+import type { NamedTest, SetAsideTest } from '../exploration.js';
+import { KeyShaper, type Shaper } from '../key-shaper.js';
+import { groupBy } from '../requests.js';
+import { keyOf, type Run, type RunOrder, type TestRun } from '../suite/suite-run.js';
+import { withWholeBatches } from './batches.js';
+import { type Target, targetsOf } from './targets.js';
+
+export interface BaselineTest {
+  /** Both are null for the whole command, or for the scripts beside its runners. */
+  readonly id: TestId | null;
+  readonly named: NamedTest | null;
+  /** The files of all tests that the runners have reported, as in `named`. */
+  readonly testFiles: ReadonlySet<string>;
+  readonly durationMs: number;
+  /** The requests of its body in each of the runs. */
+  readonly usual: readonly [readonly RecordedRequest[], ...(readonly RecordedRequest[])[]];
+  readonly titles: ReadonlyMap<string, BinaryString>;
+  readonly printed: string;
+  readonly lifetimes: TestRun['lifetimes'];
+  /** Those that its client may write in pieces. */
+  readonly pipelines: readonly Pipeline[];
+  readonly shaper: Shaper;
+  /** Of the kinds that both runs have. */
+  readonly targets: readonly Target[];
+  /** Its run alone, if one of the runs was that. */
+  readonly control?: TestRun | undefined;
+}
+
+export interface Baseline {
+  /** Sorted by file and name, so that the plan does not depend on the order of the tests. */
+  readonly tests: readonly BaselineTest[];
+  readonly setAside: readonly SetAsideTest[];
+  readonly runs: readonly Run[];
+  /** In these runs no test is selected, so only the scripts beside the runners send requests. */
+  readonly scriptRuns: readonly Run[];
+  /** The run that has shown the route. With `keepsGoing` there is none, and chosen tests may need none. */
+  readonly plainRun: Run | null;
+  /** The run that the budget has ended. Nothing is explored then. */
+  readonly cutRun: Run | null;
+  /** Whether the runs have shown all tests that the user has named. It is false if there are no names. */
+  readonly hasChosenTests: boolean;
+  /** What later runs need to take the same route through the command. */
+  readonly rerun: Pick<RunOrder, 'gates' | 'standIns' | 'usesAdapters'>;
+  readonly warnings: readonly string[];
+}
+
+/** The first two results of each test count. `located` has further runs that show pipelines, by `keyOf`. */
+export function testsIn(
+  results: readonly TestRun[],
+  located?: Run['tests'],
+): Pick<Baseline, 'setAside' | 'tests'> {
+  const tests: BaselineTest[] = [];
+  const setAside: SetAsideTest[] = [];
+  const testFiles = new Set(results.flatMap(({ id }) => (id === null ? [] : named(id).file)));
+  const byKey = groupBy(results, ({ id }) => keyOf(id));
+  for (const key of [...byKey.keys()].sort()) {
+    const [one, second] = byKey.get(key) ?? [];
+    // A test that sends nothing has nothing to compare.
+    const other = second ?? (one?.recording.commands === 0 ? one : undefined);
+    if (one === undefined || one.result === 'skipped') continue;
+    const passes = [one, other].filter((run) => run?.result === 'passed').length;
+    const known = other !== undefined && passes === 2 ? baselineTest(one, other, located?.get(key)) : null;
+    const writes = one.recording.requests.some(({ isWrite }) => isWrite);
+    const isSteady = !writes || one.id === null || known?.targets.some(({ request }) => request.isWrite);
+    if (known !== null && isSteady) tests.push({ ...known, testFiles });
+    else if (one.id !== null) {
+      const reason = passes === 0 ? 'fails without faults' : 'varies without faults';
+      setAside.push({ test: named(one.id), reason, message: one.message ?? other?.message ?? null });
+    }
+  }
+  return { tests, setAside };
+}
+
+function baselineTest(
+  one: TestRun,
+  other: TestRun,
+  located: TestRun | undefined,
+): Omit<BaselineTest, 'testFiles'> {
+  const evidence = located ? [one, other, located] : [one, other];
+  const usual = [withWholeBatches(one, evidence), withWholeBatches(other, evidence)] as const;
+  const keys = new KeyShaper(usual[0]);
+  keys.learn(usual[1]);
+  return {
+    id: one.id,
+    named: one.id && named(one.id),
+    durationMs: Math.max(one.durationMs, other.durationMs),
+    usual,
+    titles: one.recording.titles,
+    printed: one.printed,
+    lifetimes: other.lifetimes,
+    pipelines: located?.places?.pipelines ?? [],
+    shaper: keys.shape,
+    targets: targetsOf(usual[0], keys.shape, usual[1]),
+  };
+}
+
+export function named({ file, name }: TestId): NamedTest {
+  return { file: relative('.', file), name };
+}
+
+export function hasPassed({ summary }: Run): boolean {
+  return summary.exitCode === 0;
+}
+
+export function testsOf(runs: readonly Run[]): readonly TestRun[] {
+  return runs.flatMap(({ tests }) => [...tests.values()]);
+}
+
+export function isFailure(test: TestRun | undefined): boolean {
+  return test?.result === 'failed' || test?.result === 'hung';
+}
+
+export function hasRunners({ runs }: Baseline): boolean {
+  return runs.some(({ runners }) => runners.length > 0);
+}
+
+/** What a run takes besides its tests. */
+export function idleMsOf({ runs }: Baseline): number {
+  const each = runs.map((run) =>
+    testsOf([run]).reduce((ms, test) => ms - test.durationMs, run.summary.durationMs),
+  );
+  return Math.max(0, ...each);
+}

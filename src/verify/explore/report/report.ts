@@ -1,0 +1,180 @@
+/** Makes the report of an exploration from its baseline and the results of its trials. */
+import { formatCount } from '../../../base/text/count.js';
+import {
+  type Attempt,
+  type Exploration,
+  type ExploreChoices,
+  hasMissed,
+  timeLimitOf,
+  type Untried,
+} from '../exploration.js';
+import { type Fault, faultsOf, isChosen, needsWindow, subjectOf } from '../plan/faults.js';
+import { likenessOf } from '../plan/sample.js';
+import { type Baseline, type BaselineTest, hasPassed, hasRunners, testsOf } from '../record/baseline.js';
+import type { Target } from '../record/targets.js';
+import type { TrialNotes } from '../run/trials.js';
+import { showsFailedConnection } from '../suite/output.js';
+import type { TestRun } from '../suite/suite-run.js';
+import type { Findings } from './findings.js';
+import { gapsIn } from './gaps.js';
+import { elusiveIn, omissionsIn, whyElusive } from './omissions.js';
+
+/** What the trials have shown so far. */
+export interface Results extends TrialNotes {
+  readonly found: ReturnType<Findings['report']>;
+  readonly attempts: ReadonlyMap<Fault, Attempt>;
+  readonly unconfirmed: readonly Attempt[];
+  /** The runs in which a limit of a node may have hidden a harm. */
+  readonly limited: readonly TestRun[];
+  /** The faults that were not tried yet, and how many need not be. */
+  readonly left: readonly Fault[];
+  readonly skipped: number;
+  readonly isSampled: boolean;
+}
+
+export interface Ending {
+  /** Why faults are left, if any are. */
+  readonly stop: Exclude<Untried['reason'], 'not chosen'>;
+  readonly error?: string;
+}
+
+type Request = ExploreChoices & {
+  readonly folder: string;
+  readonly only: unknown;
+  readonly hasChosenPort: boolean;
+};
+
+export function reportOf(
+  request: Request,
+  baseline: Baseline,
+  results: Results,
+  { error, stop }: Ending,
+): Exploration {
+  const { found, isSampled, left, overheadsMs, skipped, unconfirmed } = results;
+  const { tests } = baseline;
+  const setAside = [...baseline.setAside, ...results.setAside];
+  const [first, second] = baseline.runs;
+  const attempts = attemptsInOrder(results, request);
+  const struck = attempts.filter(([, attempt]) => attempt.struck);
+  const verdict = verdictOf(baseline, stop, found.findings.length, struck.length);
+  const countKinds = (counts: (target: Target) => boolean): number =>
+    new Set(tests.flatMap(({ targets }) => targets.filter(counts).map(({ kind }) => kind))).size;
+  const reads = countKinds((target) => !target.request.isWrite && isChosen(request, target));
+  const unchosen = unchosenIn(tests, request);
+  const overheadMs = overheadsMs.toSorted((one, other) => one - other)[overheadsMs.length >> 1];
+  const notCovered = gapsIn(baseline, results.limited, isSampled);
+  const unchecked = unconfirmed.filter((attempt) => attempt.verdict !== 'no harm');
+  const missed = missedIn(attempts, isSampled);
+  const avoidable = missed.filter((fault) => whyElusive(fault) === null);
+  const leftOut = [left, unchosen, avoidable, setAside, unchecked, notCovered];
+  return {
+    verdict,
+    isComplete: stop === 'budget' && struck.length > 0 && leftOut.every(({ length }) => length === 0),
+    stoppedBy: stop === 'budget' ? null : stop,
+    ...found,
+    unusedAccepted: stop === 'budget' && left.length === 0 ? found.unusedAccepted : [],
+    unconfirmed,
+    runners: [...new Set(baseline.runs.flatMap(({ runners }) => runners))],
+    tests: tests.length,
+    testsStruck: new Set(struck.map(([{ test }]) => test)).size,
+    setAside,
+    firstRun: first?.summary ?? null,
+    controlRun: second?.summary ?? null,
+    writes: countKinds((target) => target.request.isWrite),
+    reads: request.reads || reads > 0 ? reads : null,
+    faultsStruck: struck.length,
+    faultsSkipped: skipped,
+    runs: attempts.map(([, attempt]) => attempt),
+    untried: [
+      ...left.map((fault) => ({ ...subjectOf(fault), reason: stop })),
+      ...unchosen.map((fault) => ({ ...subjectOf(fault), reason: 'not chosen' as const })),
+    ],
+    notCovered,
+    omissions: [...(request.only === null ? omissionsIn(tests, request.effects) : []), ...elusiveIn(missed)],
+    warnings: [
+      ...results.warnings,
+      ...(error === undefined ? [] : [`An error ended the exploration: ${error}`]),
+      ...baseline.warnings,
+      ...notCovered.flatMap(({ reason, writes }) => (writes.length === 0 ? reason : [])),
+      ...(verdict === 'empty' && baseline.cutRun === null
+        ? [whyEmpty(baseline, request, attempts.length + left.length > 0)]
+        : []),
+      ...portAdvice(baseline, request),
+    ],
+    timeLimitMs: tests.reduce(
+      (most, test) => Math.max(most ?? 0, timeLimitOf(test, request)),
+      request.timeLimitMs,
+    ),
+    overheadMs: overheadMs === undefined ? null : Math.round(overheadMs),
+    folder: request.folder,
+  };
+}
+
+function attemptsInOrder(results: Results, request: Request): readonly (readonly [Fault, Attempt])[] {
+  return [...results.attempts].sort(
+    ([one], [other]) =>
+      one.target.request.atMs - other.target.request.atMs ||
+      request.effects.indexOf(one.effect) - request.effects.indexOf(other.effect),
+  );
+}
+
+function unchosenIn(tests: readonly BaselineTest[], request: Request): readonly Fault[] {
+  return faultsOf(
+    tests,
+    request.effects.filter((effect) => !needsWindow(effect) && !effect.isOncePerClient),
+  ).filter(({ target }) => target.request.isWrite && !isChosen(request, target));
+}
+
+/** In a sample, a fault that has missed leaves nothing out if it has struck the same write in another test. */
+function missedIn(attempts: readonly (readonly [Fault, Attempt])[], isSampled: boolean): readonly Fault[] {
+  const struck = new Set(
+    attempts.flatMap(([fault, attempt]) => (isSampled && !hasMissed(attempt) ? likenessOf(fault) : [])),
+  );
+  return attempts.flatMap(([fault, attempt]) =>
+    hasMissed(attempt) && !struck.has(likenessOf(fault)) ? fault : [],
+  );
+}
+
+function verdictOf(
+  { cutRun, runs, tests }: Baseline,
+  stop: Ending['stop'],
+  findings: number,
+  strikes: number,
+): Exploration['verdict'] {
+  if (findings > 0) return 'failed';
+  if (stop !== 'budget') return 'interrupted';
+  if (tests.length === 0 && cutRun === null && !runs.every(hasPassed)) return 'fails without faults';
+  return strikes === 0 ? 'empty' : 'passed';
+}
+
+/** Returns nothing unless a client may have looked for Redis at another port. */
+function portAdvice({ runs }: Baseline, { hasChosenPort }: Request): readonly string[] {
+  const [first, hasTraffic] = [runs[0], runs.some((run) => run.hasTraffic)];
+  if (first === undefined || hasTraffic || hasChosenPort || first.tests.size === 0) return [];
+  const hasOtherError = Boolean(first.summary.exitCode) && !showsFailedConnection(first.printed);
+  return hasOtherError
+    ? []
+    : ['If the application ignores $REDIS_URL and expects a fixed port, add --port 6379.'];
+}
+
+function whyEmpty(
+  baseline: Baseline,
+  { commands, effects, only, reads }: Request,
+  hasFaults: boolean,
+): string {
+  if (testsOf(baseline.runs).length === 0)
+    return 'The command ran no such test, so nothing was tested. Give --test a whole name, as the report prints it.';
+  const where = hasRunners(baseline) ? ' in the body of a test' : '';
+  const count = Math.max(
+    ...[...baseline.runs, ...baseline.scriptRuns].map(({ summary }) => summary.commands),
+  );
+  if (count === 0) return `No client sent a command${where}, so nothing was tested.`;
+  if (hasFaults) return 'No fault struck, so nothing was tested.';
+  const seen = `None of the ${formatCount(count, 'command')}${where}`;
+  if (only !== null)
+    return `${seen} fits --repeat, so nothing was tested. After a fix, explore the test without --repeat.`;
+  if (effects.every(needsWindow)) return `${seen} fits these effects, so nothing was tested.`;
+  const wanted =
+    commands === null ? `was a write${reads ? ' or a read' : ' (--reads adds reads)'}` : 'fits --commands';
+  return `${seen} ${wanted}, so nothing was tested.`;
+}

@@ -1,0 +1,179 @@
+/** Runs tests with their faults, together or alone. It does not look at what the faults have done. */
+import {
+  type Effect,
+  type NamedTest,
+  type RunSummary,
+  type SetAsideTest,
+  TIME_LIMIT,
+  timeLimitOf,
+} from '../exploration.js';
+import type { Fault, RepeatedFault } from '../plan/faults.js';
+import { type Filter, faultWords, filterIn } from '../plan/filters.js';
+import { type Baseline, type BaselineTest, hasRunners, idleMsOf } from '../record/baseline.js';
+import { BudgetSpent, type RecordRequest } from '../record/recorder.js';
+import { keyOf, type Run, type RunOrder, type TestOrder, type TestRun } from '../suite/suite-run.js';
+
+export interface TrialRequest extends Omit<RecordRequest, 'notify'> {
+  /** The only fault to try; null: the plan chooses. */
+  readonly only: RepeatedFault | null;
+  repeatLine(test: NamedTest | null, fault: string): string;
+}
+
+export type FilteredFault = Fault & { readonly filter: Filter };
+
+/** One run of a test with one fault. */
+export interface Trial {
+  readonly fault: FilteredFault;
+  readonly run: TestRun;
+  /** The same test alone and without faults. It is there only if the trial ran alone too. */
+  readonly control: TestRun | null;
+  readonly summary: RunSummary;
+  /** The command line that repeats it. */
+  readonly repeat: string;
+}
+
+/** What running the trials has shown besides them. */
+export interface TrialNotes {
+  readonly setAside: SetAsideTest[];
+  /** What each run took beyond the time of the command. */
+  readonly overheadsMs: number[];
+  readonly warnings: Set<string>;
+}
+
+/** Noting the places of requests takes time. Alone, a test also has its data read. */
+type RunChoice = Partial<Pick<RunOrder, 'ended' | 'findsPlaces' | 'mayHang' | 'readsData'>>;
+const ALONE: RunChoice = { findsPlaces: true, readsData: true };
+
+/** What a test has left open after its fault can keep the command from ending. */
+const LINGER_MS = 2000;
+
+export class TrialRunner {
+  readonly notes: TrialNotes = { setAside: [], overheadsMs: [], warnings: new Set() };
+  /** It is null for a test that did not pass alone, which is then set aside. */
+  private readonly controls = new Map<BaselineTest, TestRun | null>();
+  /** The latest effect that has struck each test without making it hang. A run that confirms it need not see where the test waits. */
+  private readonly endsUnder = new Map<BaselineTest, Effect>();
+
+  constructor(
+    private readonly request: TrialRequest,
+    private readonly baseline: Baseline,
+  ) {
+    for (const test of baseline.tests) if (test.control) this.controls.set(test, test.control);
+  }
+
+  isSetAside(test: BaselineTest): boolean {
+    return this.controls.get(test) === null;
+  }
+
+  /** Call it before drawing conclusions from a run, which may have been cut short. */
+  throwIfStopped(): void {
+    this.request.signal.throwIfAborted();
+    if (this.request.timeLeftMs() <= 0) throw new BudgetSpent();
+  }
+
+  /** `like` is a run of the test that the next one will resemble, unless a fault has changed its course. */
+  withFilter(fault: Fault, like?: TestRun): FilteredFault {
+    const { effect, target, test } = fault;
+    const isModel = like !== undefined && !like.hasStruck && this.request.only === null;
+    const filter =
+      (isModel ? filterIn(like.recording.requests, target, effect, test.shaper) : null) ??
+      fault.filter ??
+      filterIn(test.usual[0], target, effect, test.shaper);
+    if (filter === null) throw new Error('A target is missing from the run that it was taken from.');
+    return { ...fault, filter };
+  }
+
+  /** Resolves with null if the test cannot run alone. */
+  async alone(fault: Fault): Promise<Trial | null> {
+    const { test } = fault;
+    if (!this.controls.has(test)) {
+      const control = await this.runAlone(test, {});
+      if (control?.result === 'passed') this.controls.set(test, control);
+      else
+        this.setAside(test, control === undefined ? 'does not run alone' : 'fails alone', control?.message);
+    }
+    const control = this.controls.get(test);
+    if (!control) return null;
+    const [trial] = await this.together([this.withFilter(fault, control)], ALONE, control);
+    this.throwIfStopped();
+    if (trial === undefined) this.setAside(test, 'does not run alone');
+    return trial ?? null;
+  }
+
+  /** For a run that is no trial of a planned fault. */
+  async runAlone(test: BaselineTest, order: Partial<TestOrder>): Promise<TestRun | undefined> {
+    const whole = { fault: null, timeLimitMs: timeLimitOf(test, this.request), ...order };
+    const { tests } = await this.runTests(new Map([[test, whole]]), ALONE);
+    this.throwIfStopped();
+    return tests.get(keyOf(test.id));
+  }
+
+  /** Each test may have only one fault. The result is in the order in which the tests ran, and lacks those that did not run. */
+  async together(
+    faults: readonly FilteredFault[],
+    choice: RunChoice,
+    control: TestRun | null = null,
+  ): Promise<readonly Trial[]> {
+    const orders = faults.map(({ effect, filter, test, window }): [BaselineTest, TestOrder] => [
+      test,
+      {
+        fault: faultWords(filter, effect),
+        timeLimitMs: timeLimitOf(test, this.request, effect.delayMs),
+        pipelines: test.pipelines,
+        readsLifetimes: window !== undefined,
+      },
+    ]);
+    const mayHang = faults.some(({ effect, test }) => this.endsUnder.get(test) !== effect);
+    const startedMs = performance.now();
+    const { printed, summary, tests } = await this.runTests(new Map(orders), { ...choice, mayHang });
+    this.notes.overheadsMs.push(performance.now() - startedMs - summary.durationMs);
+    const byKey = new Map(faults.map((fault) => [keyOf(fault.test.id), fault]));
+    return [...tests].flatMap(([key, ran]) => {
+      const fault = byKey.get(key);
+      if (fault === undefined) return [];
+      const { effect, filter, test } = fault;
+      if (ran.hasStruck && ran.result !== 'hung') this.endsUnder.set(test, effect);
+      else this.endsUnder.delete(test);
+      // Runners print what a test has logged when they like, so only the output of a test that ran alone is surely its own.
+      const run =
+        control !== null && ran.id !== null ? { ...ran, printed: `${ran.printed}\n${printed}` } : ran;
+      const repeat = this.request.repeatLine(test.named, faultWords(filter, effect).join(' '));
+      return { fault, run, control, summary, repeat };
+    });
+  }
+
+  private setAside(test: BaselineTest, reason: SetAsideTest['reason'], message: string | null = null): void {
+    this.controls.set(test, null);
+    if (test.named !== null) this.notes.setAside.push({ test: test.named, reason, message });
+  }
+
+  private async runTests(orders: ReadonlyMap<BaselineTest, TestOrder>, choice: RunChoice): Promise<Run> {
+    const { baseline, request } = this;
+    const { rerun, runs } = baseline;
+    const { extraMs, factor } = TIME_LIMIT;
+    const ids = [...orders.keys()].flatMap(({ id }) => id ?? []);
+    const byKey = new Map([...orders].map(([{ id }, order]) => [keyOf(id), order]));
+    const durationMs = Math.max(...runs.map(({ summary }) => summary.durationMs));
+    const idleLimitsMs = {
+      between: factor * idleMsOf(baseline) + extraMs,
+      after: factor * Math.max(...runs.map(({ afterMs }) => afterMs)) + LINGER_MS,
+    };
+    const unselected = { fault: null, timeLimitMs: timeLimitOf({ durationMs }, request) };
+    const run = await request.run({
+      ...rerun,
+      tests: hasRunners(baseline) ? ids : null,
+      skipped: [],
+      isRerun: true,
+      findsStrays: false,
+      readsData: false,
+      ended: () => true,
+      ...choice,
+      findsPlaces: rerun.usesAdapters && choice.findsPlaces === true,
+      idleLimitsMs: ids.length === 0 ? null : idleLimitsMs,
+      timeLeftMs: request.timeLeftMs(),
+      orderFor: (key) => byKey.get(key) ?? unselected,
+    });
+    for (const warning of run.placeWarnings ?? []) this.notes.warnings.add(warning);
+    return run;
+  }
+}
