@@ -76,16 +76,45 @@ test('a failover strikes only in the body of a test, and is over before the next
   expect(runs).toMatchObject([passedOn, passedOn]);
 });
 
+test('a test that needs the one before gets its fault, and the line of its finding repeats that', async () => {
+  const cwd = temporaryFolder();
+  const suite = `const test = require('node:test');
+    const { execSync } = require('node:child_process');
+    const redis = 'redis-cli -u $REDIS_URL';
+    test('opens', () => { execSync(redis + ' set open 1'); });
+    test('pays', () => {
+      if (String(execSync(redis + ' get open')).trim()) execSync(redis + ' incr paid || ' + redis + ' incr paid');
+    });`;
+  writeFileSync(join(cwd, 'unit.cjs'), suite);
+  const words = [
+    'explore',
+    '--json',
+    '--effects',
+    'lose-reply',
+    '--commands',
+    'INCR',
+    '--',
+    'node',
+    'unit.cjs',
+  ];
+  const found: Exploration = JSON.parse((await conclave.start(words, { cwd }).outcome).stdout);
+  const findings = [{ harm: 'applied twice', test: { name: 'pays' } }];
+  expect(found).toMatchObject({ findings, setAside: [] });
+  const program = `'${process.execPath}' '${resolve('bin/run.js')}' explore --json`;
+  const line = found.findings[0]!.repeat.replace('conclave explore', program);
+  const { stdout } = await conclave.start([], { cwd, wrapper: ['sh', ['-c', line]] }).outcome;
+  expect(JSON.parse(stdout)).toMatchObject({ findings, tests: 1, faultsStruck: 1, isComplete: true });
+});
+
 test('tests that cannot be trusted are set aside, and a finding can be repeated and accepted', async () => {
   const found = await explore(['--effects', 'lose-reply', '--junit', inHome('report.xml')], SHARING);
   expect(found.setAside.map(({ reason, test }) => `${test.name}: ${reason}`)).toEqual([
     'fails: fails without faults',
     'passes once: varies without faults',
-    'needs the one before: fails alone',
   ]);
-  expect(found).toMatchObject({ code: 1, faultsStruck: 3, findings: [{ commands: 'RPUSH', message: null }] });
+  expect(found).toMatchObject({ code: 1, faultsStruck: 4, findings: [{ commands: 'RPUSH', message: null }] });
   const xml = readFileSync(inHome('report.xml'), 'utf8');
-  expect(xml).toContain('tests="7" failures="1" errors="0" skipped="4"');
+  expect(xml).toContain('tests="7" failures="1" errors="0" skipped="3"');
   expect(xml).toContain('pushes &lt;a> &amp; &quot;b&quot; \\x1b[2J');
   expect(xml).not.toContain('<jobs>');
 
@@ -184,6 +213,7 @@ test.each([
   ['--accepted @missing.json', 'missing.json'],
   ['--junit @missing/report.xml', 'report.xml', 1],
   ['--keep-going --no-adapters', 'Only an adapter'],
+  ['--in-order --no-adapters', 'Only an adapter'],
   ['--test name', 'FILE::NAME'],
   ['--repeat failover', 'one named command'],
 ])('%s is refused before any run', async (flags, message, exitCode = 2) => {

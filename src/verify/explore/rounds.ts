@@ -136,7 +136,7 @@ export class Rounds {
       findsPlaces: this.expectsHarm,
       ended: this.follower(faults),
     });
-    const judged = trials.map(this.judge).filter(({ run }) => run.hasStruck || run.result === 'passed');
+    const judged = trials.map(this.judge).filter(this.isTelling);
     for (const { attempt, fault, harm, reaction, run } of judged) {
       unfinished.delete(fault);
       if (attempt.outcome === 'never struck' && !fault.isRetry)
@@ -145,6 +145,12 @@ export class Rounds {
       if (reaction !== null) this.plan.note(fault, reaction);
     }
     await this.confirmNew(judged.filter(isHarmful));
+    for (const one of judged) {
+      if (one.attempt.outcome === 'never struck' && one.fault.isRetry) await this.runner.explainMiss(one);
+      if (!this.runner.isOutdated(one) || !this.attempts.delete(one.fault)) continue;
+      this.unconfirmed.delete(one.fault);
+      unfinished.add(this.runner.withFilter({ ...one.fault, filter: undefined, isRetry: false }));
+    }
     // Only the first test of a run cannot have been spoiled by another.
     const first = trials[0]?.fault ?? faults[0];
     return first === undefined || first === judged[0]?.fault ? [] : [first];
@@ -168,13 +174,17 @@ export class Rounds {
         ).map(this.judge)
       : [];
     for (const first of harmful.toSorted(worstFirst)) {
-      const again = located.find(({ fault }) => fault === first.fault);
+      const again = located.find(
+        (one) => one.fault === first.fault && (!one.followsFault || this.isTelling(one)),
+      );
       const seen = { ...first, harm: again?.harm ?? first.harm };
+      if (runner.isOutdated(seen)) continue;
       if (again?.isDismissed) this.note(seen.fault, again.attempt, false);
       else if (isKnown(seen)) this.addHarm(seen);
       else {
         runner.throwIfStopped();
-        await this.confirm(seen);
+        await runner.controlFor(seen.fault);
+        if (!runner.isOutdated(seen)) await this.confirm(seen);
       }
     }
   }
@@ -190,6 +200,15 @@ export class Rounds {
     if (judged.harm !== null) this.expectsHarm = true;
     else if (trial.run.recording.limits.length > 0) this.limited.push(trial.run);
     return judged;
+  };
+
+  /** Whether a trial of a shared run says something about its own fault. If not, it is tried again. */
+  private readonly isTelling = (judged: Judgement): boolean => {
+    const { attempt, followsFault, run } = judged;
+    if (!followsFault) return run.hasStruck || run.result === 'passed';
+    if (!isHarmful(judged)) return attempt.outcome === 'passed' || attempt.passedOnError;
+    // An earlier fault can make the test fail or leave other data, but it cannot make a write count twice.
+    return attempt.appliedTwice === 'yes' || this.findings.isKnown(judged, this.plan.isLarge);
   };
 
   private readonly reruns: Reruns = {
@@ -242,7 +261,7 @@ export class Rounds {
     const all = done + faults.length + later.length;
     let spoiled = 0;
     return ({ hasStruck, id, result }) => {
-      done += 1;
+      if (durations.has(keyOf(id))) done += 1;
       this.expectedMs += durations.get(keyOf(id)) ?? 0;
       const slowdown = (performance.now() - this.startedMs) / Math.max(1, this.expectedMs);
       const leftMs = Math.max(0, Math.min((allMs - this.expectedMs) * slowdown, timeLeftMs()));

@@ -10,8 +10,8 @@ import {
 } from '../../../src/verify/explore/suite/suite-run.js';
 import { LOSE_REPLY, testRun } from './recorded.js';
 
-/** Gets the words of its fault, or '', how often it has run before, and its whole order. */
-export type Body = (fault: string, runs: number, order?: TestOrder) => TestRun;
+/** Gets the words of its fault, or '', how often it has run before, its whole order, and the earlier tests of this run. */
+export type Body = (fault: string, runs: number, order?: TestOrder, earlier?: readonly TestRun[]) => TestRun;
 
 export const safe: Body = () => testRun('SET label');
 export const unsafe: Body = (fault) =>
@@ -41,7 +41,7 @@ export async function exploreSuite(
         if (isListed === (order.tests === null)) continue;
         const id = { file: `${process.cwd()}/${file}`, name };
         const fault = order.orderFor(keyOf(id)).fault?.join(' ') ?? '';
-        const ran = body(fault, counts.get(name) ?? 0, order.orderFor(keyOf(id)));
+        const ran = body(fault, counts.get(name) ?? 0, order.orderFor(keyOf(id)), [...tests.values()]);
         const test = { ...ran, id, hasStruck: fault !== '' && ran.hasStruck };
         if (!order.findsPlaces) test.places = null;
         counts.set(name, (counts.get(name) ?? 0) + 1);
@@ -77,8 +77,9 @@ export async function exploreSuite(
     ...{ only: null, isExhaustive: false, accepted: [], acceptsAll: false, folder: 'runs' },
     ...{ usesAdapters: true, hasChosenPort: false, signal: new AbortController().signal, run },
     keepsGoing: false,
+    isInOrder: false,
     changedFiles: () => [],
-    repeatLine: (_, fault) => fault,
+    repeatLine: (_, fault, isInOrder) => (isInOrder ? `--in-order ${fault}` : fault),
     notify: () => {},
     ...choices,
   });

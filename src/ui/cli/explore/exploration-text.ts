@@ -44,6 +44,8 @@ export function eventText(event: ExploreEvent): string {
       return `Run ${event.run} without faults: ${formatCount(event.tests, 'test')} so far`;
     case 'searching':
       return 'Running all tests once, to see whether the command reaches the chosen ones.';
+    case 'ordering':
+      return 'Running the tests up to the chosen ones, to see which come before them.';
     case 'restoring':
       return listLines(
         'Running the command once more without faults, since these files have changed',

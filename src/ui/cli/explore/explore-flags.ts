@@ -68,6 +68,11 @@ export const exploreFlags = {
     helpValue: 'FILE::NAME',
     helpGroup: 'EXPLORE',
   }),
+  'in-order': boolean({
+    description:
+      'Run each test after those before it in its file. Without this, only the tests that turn out to need it do so.',
+    helpGroup: 'EXPLORE',
+  }),
   repeat: custom<ExploreRequest['only']>({ parse: reading(parseRepeat) })({
     description: 'Try only this fault, as the report prints it for a finding.',
     helpValue: 'FAULT',
@@ -169,6 +174,8 @@ export function checkExploreFlags(flags: ExploreFlags): void {
     throw usageError('USAGE', '--repeat names the only fault to try.', `Use either --repeat or --${choice}.`);
   if (flags.test !== undefined && flags.adapters === false)
     throw usageError('USAGE', 'Only an adapter can select tests.', 'Use either --test or --no-adapters.');
+  if (flags['in-order'] && flags.adapters === false)
+    throw usageError('USAGE', 'Only an adapter can select tests.', 'Use either --in-order or --no-adapters.');
   if (flags['keep-going'] && flags.adapters === false)
     throw usageError(
       'USAGE',

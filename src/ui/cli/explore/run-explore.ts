@@ -75,6 +75,7 @@ export async function exploreTests(setup: Setup, flags: ExploreFlags, asJson: bo
     ...choicesOf(flags),
     effects: flags.effects ?? defaultEffects(),
     tests: flags.test ?? null,
+    isInOrder: flags['in-order'] === true,
     only: flags.repeat ?? null,
     isExhaustive: flags.exhaustive === true,
     accepted: causes,
@@ -82,7 +83,8 @@ export async function exploreTests(setup: Setup, flags: ExploreFlags, asJson: bo
     usesAdapters: flags.adapters !== false,
     keepsGoing: flags['keep-going'] === true,
     output: flags.output,
-    repeatLine: (test, fault) => repeatLine(setup, flags, test, fault),
+    repeatLine: (test, fault, isInOrder) =>
+      repeatLine(setup, { ...flags, 'in-order': isInOrder }, test, fault),
   });
   const isStrict = flags.strict === true;
   print(setup, found, asJson, flags.errors === true);
@@ -103,6 +105,7 @@ export async function exploreWhole(setup: Setup, flags: RunExploreFlags, asJson:
   const found = await explore(setup, {
     ...choicesOf(flags),
     tests: null,
+    isInOrder: false,
     only: null,
     isExhaustive: true,
     accepted: [],
@@ -186,6 +189,7 @@ function repeatLine(setup: Setup, flags: ExploreFlags, test: NamedTest | null, f
     ...(flags.adapters === false ? ['--no-adapters'] : []),
     ...(flags['keep-going'] ? ['--keep-going'] : []),
     ...(flags['time-limit'] === undefined ? [] : ['--time-limit', formatDuration(flags['time-limit'])]),
+    ...(flags['in-order'] ? ['--in-order'] : []),
     ...(test === null ? [] : ['--test', shellWord(isPlain ? name : formatJson(name))]),
     ...['--repeat', fault, '--', ...setup.command].map(shellWord),
   ].join(' ');

@@ -23,12 +23,12 @@ export interface Fault {
   /** It is set if the effect strikes between two requests. */
   readonly window?: Window;
   /** Without it, the filter follows from the first run. */
-  readonly filter?: Filter;
+  readonly filter?: Filter | undefined;
   /** It has missed once, and gets no third try. */
   readonly isRetry?: boolean;
 }
 
-export type RepeatedFault = Required<Pick<Fault, 'effect' | 'filter'>>;
+export type RepeatedFault = Pick<Fault, 'effect'> & { readonly filter: Filter };
 
 /** The faults of a test are sorted by kind, since the order in which concurrent requests arrive differs between runs. */
 export function faultsOf(tests: readonly BaselineTest[], effects: readonly Effect[]): readonly Fault[] {

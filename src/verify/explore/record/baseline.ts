@@ -36,6 +36,10 @@ export interface Baseline {
   readonly tests: readonly BaselineTest[];
   readonly setAside: readonly SetAsideTest[];
   readonly runs: readonly Run[];
+  /** The tests that do not fail, in the order in which they run. It may have more than the chosen ones. */
+  readonly sequence: readonly TestRun[];
+  /** These tests are already known to need those before them in their files. They are named by `keyOf`. */
+  readonly inOrder: ReadonlySet<string>;
   /** In these runs no test is selected, so only the scripts beside the runners send requests. */
   readonly scriptRuns: readonly Run[];
   /** The run that has shown the route. With `keepsGoing` there is none, and chosen tests may need none. */
@@ -109,6 +113,18 @@ export function hasPassed({ summary }: Run): boolean {
 
 export function testsOf(runs: readonly Run[]): readonly TestRun[] {
   return runs.flatMap(({ tests }) => [...tests.values()]);
+}
+
+export function sequenceOf(runs: readonly Run[]): readonly TestRun[] {
+  const firsts = [...groupBy(testsOf(runs), ({ id }) => keyOf(id)).values()].map(([first]) => first);
+  return firsts.filter((test) => !isFailure(test));
+}
+
+/** Returns the tests that come before this one in its file. */
+export function predecessorsIn(sequence: readonly TestRun[], id: TestId | null): readonly TestRun[] {
+  const ofFile = id === null ? [] : sequence.filter((one) => one.id?.file === id.file);
+  const at = ofFile.findIndex((one) => one.id?.name === id?.name);
+  return ofFile.slice(0, Math.max(0, at));
 }
 
 export function isFailure(test: TestRun | undefined): boolean {

@@ -6,7 +6,16 @@ import { COVERAGE_RUNNER, type TestId } from '../adapters/protocol.js';
 import { type ExploreChoices, timeLimitOf } from '../exploration.js';
 import { failsElsewhere, type GateOrder, type Route, UNKNOWN_ROUTE } from '../suite/gates.js';
 import { keyOf, type Run, type RunOrder } from '../suite/suite-run.js';
-import { type Baseline, type BaselineTest, hasPassed, isFailure, testsIn, testsOf } from './baseline.js';
+import {
+  type Baseline,
+  type BaselineTest,
+  hasPassed,
+  isFailure,
+  predecessorsIn,
+  sequenceOf,
+  testsIn,
+  testsOf,
+} from './baseline.js';
 import { mayPipelineInPieces } from './batches.js';
 import { StandIns } from './stand-ins.js';
 
@@ -16,6 +25,8 @@ const RUNS_MAX = 6;
 export interface RecordRequest extends ExploreChoices {
   /** Null: all that the command runs. */
   readonly tests: readonly TestId[] | null;
+  /** Whether each test runs after those before it in its file, even if it would pass alone. */
+  readonly isInOrder: boolean;
   readonly usesAdapters: boolean;
   /** Whether reruns may reach steps of the command that a plain run would not. */
   readonly keepsGoing: boolean;
@@ -30,7 +41,7 @@ export interface RecordRequest extends ExploreChoices {
 
 export type RecordEvent =
   | { readonly type: 'baseline'; readonly run: number; readonly tests: number }
-  | { readonly type: 'searching' }
+  | { readonly type: 'searching' | 'ordering' }
   | { readonly type: 'restoring' | 'changed'; readonly files: readonly string[] };
 
 /** The time of the budget is over. */
@@ -44,6 +55,8 @@ export class BaselineRecorder {
   private brokenRun: Run | null = null;
   private plainRun: Run | null = null;
   private cutRun: Run | null = null;
+  /** The run that has shown which tests come before the chosen ones, and those of the chosen ones that need them. */
+  private order: { readonly run: Run; readonly tests: readonly TestId[] } | null = null;
   /** The time of day until which the project's files were as a plain run leaves them. */
   private plainUntilMs = Date.now();
   private plainFiles: readonly string[] = [];
@@ -65,7 +78,10 @@ export class BaselineRecorder {
           ];
     const hasChosenTests = runs.some((run) => this.showsChosenTests(run));
     const rerun = { usesAdapters, standIns: standIns.languages, gates: this.gatesFor(true) };
-    return { ...this.known, runs, scriptRuns, plainRun, cutRun, hasChosenTests, rerun, warnings };
+    const sequence = sequenceOf(this.order ? [this.order.run, ...runs] : runs);
+    const dependent = this.request.isInOrder ? sequence.map(({ id }) => id) : (this.order?.tests ?? []);
+    const order = { sequence, inOrder: new Set(dependent.map(keyOf)) };
+    return { ...this.known, ...order, runs, scriptRuns, plainRun, cutRun, hasChosenTests, rerun, warnings };
   }
 
   async record(): Promise<Baseline> {
@@ -166,7 +182,7 @@ export class BaselineRecorder {
 
   private async runFirst(): Promise<Run> {
     const { keepsGoing, tests, usesAdapters } = this.request;
-    if (tests !== null) return this.runChosen();
+    if (tests !== null) return this.runChosenInOrder(tests);
     const first = await this.standIns.settle((order) => this.run({ ...order, isRerun: false }));
     if (!keepsGoing) this.plainRun = first;
     const works = hasPassed(first) || testsOf([first]).some(({ result }) => result === 'passed');
@@ -178,6 +194,41 @@ export class BaselineRecorder {
     return plain;
   }
 
+  /** A test that fails alone gets another try after those before it in its file. */
+  private async runChosenInOrder(tests: readonly TestId[]): Promise<Run> {
+    const { isInOrder } = this.request;
+    // Alone, such a test might wait for ever.
+    if (isInOrder) this.order = { run: await this.runUpTo(tests), tests };
+    const first = await this.runChosen();
+    const failed = tests.filter((id) => isFailure(first.tests.get(keyOf(id))));
+    if (isInOrder || failed.length === 0) return first;
+    this.order = { run: this.plainRun ?? (await this.runUpTo(failed)), tests: failed };
+    return this.withPredecessors(failed).length > failed.length ? this.run({}) : first;
+  }
+
+  /** Adapters select tests by name, so only a run without a selection shows the names of earlier tests. It ends at the first runner. */
+  private runUpTo(tests: readonly TestId[]): Promise<Run> {
+    this.request.notify({ type: 'ordering' });
+    const gates = this.gatesFor(true) && {
+      route: { ...UNKNOWN_ROUTE, tests: Number.POSITIVE_INFINITY },
+      hidesFailures: true,
+    };
+    return this.standIns.settle((order) => {
+      const awaited = new Set(tests.map(keyOf));
+      const ended: RunOrder['ended'] = ({ id }) => !awaited.delete(keyOf(id)) || awaited.size > 0;
+      return this.run({ ...order, tests: null, gates, ended });
+    });
+  }
+
+  private withPredecessors(tests: readonly TestId[]): readonly TestId[] {
+    if (this.order === null) return tests;
+    const sequence = sequenceOf([this.order.run]);
+    const earlier = this.order.tests
+      .filter((id) => tests.some((one) => keyOf(one) === keyOf(id)))
+      .flatMap((id) => predecessorsIn(sequence, id).flatMap((test) => test.id ?? []));
+    return [...new Map([...earlier, ...tests].map((id) => [keyOf(id), id])).values()];
+  }
+
   /** This run ends at the first runner. If the tests belong to another one, only a plain run can tell whether the command gets there. */
   private async runChosen(): Promise<Run> {
     const first = await this.standIns.settle((order) => this.run(order));
@@ -186,6 +237,7 @@ export class BaselineRecorder {
     this.request.notify({ type: 'searching' });
     this.plainRun = await this.standIns.settle((order) => this.runPlainly(order));
     this.notePlainFiles();
+    this.order &&= { ...this.order, run: this.plainRun };
     return this.run({});
   }
 
@@ -216,7 +268,6 @@ export class BaselineRecorder {
     request.notify(event);
     const { tests = request.tests } = order;
     const run = await request.run({
-      tests,
       gates: this.gatesFor(tests !== null),
       skipped: [],
       usesAdapters: this.usesAdapters,
@@ -241,12 +292,16 @@ export class BaselineRecorder {
         return true;
       },
       ...order,
+      tests: tests && this.withPredecessors(tests),
     });
     request.signal.throwIfAborted();
     if (run.unfinished !== undefined) {
       this.cutRun = run;
       throw new BudgetSpent();
     }
-    return run;
+    if (this.order === null || tests === null) return run;
+    // The earlier tests only prepare the chosen ones, and are not explored.
+    const chosen = new Set(tests.map(keyOf));
+    return { ...run, tests: new Map([...run.tests].filter(([key]) => chosen.has(key))) };
   }
 }

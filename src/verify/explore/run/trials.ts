@@ -1,4 +1,7 @@
-/** Runs tests with their faults, together or alone. It does not look at what the faults have done. */
+/**
+ * Runs tests with their faults, together or alone. It does not look at what the faults have done. A test that depends on its order always
+ * runs after its predecessors, even when it is said to run alone.
+ */
 import {
   type Effect,
   type NamedTest,
@@ -9,14 +12,15 @@ import {
 } from '../exploration.js';
 import type { Fault, RepeatedFault } from '../plan/faults.js';
 import { type Filter, faultWords, filterIn } from '../plan/filters.js';
-import { type Baseline, type BaselineTest, hasRunners, idleMsOf } from '../record/baseline.js';
+import { type Baseline, type BaselineTest, hasRunners, idleMsOf, isFailure } from '../record/baseline.js';
 import { BudgetSpent, type RecordRequest } from '../record/recorder.js';
 import { keyOf, type Run, type RunOrder, type TestOrder, type TestRun } from '../suite/suite-run.js';
+import { Predecessors, reachesTarget } from './predecessors.js';
 
 export interface TrialRequest extends Omit<RecordRequest, 'notify'> {
   /** The only fault to try; null: the plan chooses. */
   readonly only: RepeatedFault | null;
-  repeatLine(test: NamedTest | null, fault: string): string;
+  repeatLine(test: NamedTest | null, fault: string, isInOrder: boolean): string;
 }
 
 export type FilteredFault = Fault & { readonly filter: Filter };
@@ -27,6 +31,10 @@ export interface Trial {
   readonly run: TestRun;
   /** The same test alone and without faults. It is there only if the trial ran alone too. */
   readonly control: TestRun | null;
+  /** Whether the test ran after its predecessors. */
+  readonly isInOrder: boolean;
+  /** Whether a fault had struck one of those, which may have spoiled what the test needs. */
+  readonly followsFault: boolean;
   readonly summary: RunSummary;
   /** The command line that repeats it. */
   readonly repeat: string;
@@ -53,16 +61,30 @@ export class TrialRunner {
   private readonly controls = new Map<BaselineTest, TestRun | null>();
   /** The latest effect that has struck each test without making it hang. A run that confirms it need not see where the test waits. */
   private readonly endsUnder = new Map<BaselineTest, Effect>();
+  private readonly predecessors: Predecessors;
+  /** These tests have had a run with their predecessors, to see whether they need them. */
+  private readonly triedInOrder = new Set<BaselineTest>();
 
   constructor(
     private readonly request: TrialRequest,
     private readonly baseline: Baseline,
   ) {
+    this.predecessors = new Predecessors(baseline);
     for (const test of baseline.tests) if (test.control) this.controls.set(test, test.control);
   }
 
   isSetAside(test: BaselineTest): boolean {
     return this.controls.get(test) === null;
+  }
+
+  /** Whether the test has since turned out to need the predecessors that it lacked in this trial. */
+  isOutdated({ fault, isInOrder }: Trial): boolean {
+    return !isInOrder && this.predecessors.areNeededBy(fault.test);
+  }
+
+  /** Call it for a trial whose fault has missed for good. The test may send that request only after its predecessors. */
+  async explainMiss({ fault, run }: Trial): Promise<void> {
+    if (!reachesTarget(run, fault)) await this.tryInOrder(fault);
   }
 
   /** Call it before drawing conclusions from a run, which may have been cut short. */
@@ -83,17 +105,28 @@ export class TrialRunner {
     return { ...fault, filter };
   }
 
+  /** Makes the control if there is none yet. Resolves with null if the test cannot run alone. */
+  async controlFor(fault: Fault): Promise<TestRun | null> {
+    const { controls, predecessors } = this;
+    const { test } = fault;
+    const known = controls.get(test);
+    if (known === null) return null;
+    const control = known ?? (await this.runAlone(test, {}));
+    if (control?.result === 'passed') {
+      controls.set(test, control);
+      if (!predecessors.areNeededBy(test)) predecessors.note(test, false);
+    }
+    if (!reachesTarget(control, fault)) await this.tryInOrder(fault);
+    if (!controls.has(test))
+      this.setAside(test, isFailure(control) ? 'fails alone' : 'does not run alone', control?.message);
+    return controls.get(test) ?? null;
+  }
+
   /** Resolves with null if the test cannot run alone. */
   async alone(fault: Fault): Promise<Trial | null> {
     const { test } = fault;
-    if (!this.controls.has(test)) {
-      const control = await this.runAlone(test, {});
-      if (control?.result === 'passed') this.controls.set(test, control);
-      else
-        this.setAside(test, control === undefined ? 'does not run alone' : 'fails alone', control?.message);
-    }
-    const control = this.controls.get(test);
-    if (!control) return null;
+    const control = await this.controlFor(fault);
+    if (control === null) return null;
     const [trial] = await this.together([this.withFilter(fault, control)], ALONE, control);
     this.throwIfStopped();
     if (trial === undefined) this.setAside(test, 'does not run alone');
@@ -101,9 +134,13 @@ export class TrialRunner {
   }
 
   /** For a run that is no trial of a planned fault. */
-  async runAlone(test: BaselineTest, order: Partial<TestOrder>): Promise<TestRun | undefined> {
+  async runAlone(
+    test: BaselineTest,
+    order: Partial<TestOrder>,
+    earlier = this.earlierThan([test]),
+  ): Promise<TestRun | undefined> {
     const whole = { fault: null, timeLimitMs: timeLimitOf(test, this.request), ...order };
-    const { tests } = await this.runTests(new Map([[test, whole]]), ALONE);
+    const { tests } = await this.runTests(new Map([[test, whole]]), earlier, ALONE);
     this.throwIfStopped();
     return tests.get(keyOf(test.id));
   }
@@ -124,10 +161,12 @@ export class TrialRunner {
       },
     ]);
     const mayHang = faults.some(({ effect, test }) => this.endsUnder.get(test) !== effect);
+    const earlier = this.earlierThan(faults.map(({ test }) => test));
     const startedMs = performance.now();
-    const { printed, summary, tests } = await this.runTests(new Map(orders), { ...choice, mayHang });
+    const { printed, summary, tests } = await this.runTests(new Map(orders), earlier, { ...choice, mayHang });
     this.notes.overheadsMs.push(performance.now() - startedMs - summary.durationMs);
     const byKey = new Map(faults.map((fault) => [keyOf(fault.test.id), fault]));
+    const struckFiles = new Set<string | undefined>();
     return [...tests].flatMap(([key, ran]) => {
       const fault = byKey.get(key);
       if (fault === undefined) return [];
@@ -137,9 +176,33 @@ export class TrialRunner {
       // Runners print what a test has logged when they like, so only the output of a test that ran alone is surely its own.
       const run =
         control !== null && ran.id !== null ? { ...ran, printed: `${ran.printed}\n${printed}` } : ran;
-      const repeat = this.request.repeatLine(test.named, faultWords(filter, effect).join(' '));
-      return { fault, run, control, summary, repeat };
+      const isInOrder = this.predecessors.areNeededBy(test);
+      const followsFault = isInOrder && struckFiles.has(ran.id?.file);
+      if (ran.hasStruck) struckFiles.add(ran.id?.file);
+      const repeat = this.request.repeatLine(test.named, faultWords(filter, effect).join(' '), isInOrder);
+      return { fault, run, control, isInOrder, followsFault, summary, repeat };
     });
+  }
+
+  /** The test has not come to its target without its predecessors. If it does so after them, that run is its control. */
+  private async tryInOrder(fault: Fault): Promise<void> {
+    const { predecessors, triedInOrder } = this;
+    const { test } = fault;
+    const earlier = predecessors.of(test);
+    if (earlier.length === 0 || predecessors.areNeededBy(test) || triedInOrder.has(test)) return;
+    triedInOrder.add(test);
+    const control = await this.runAlone(test, {}, earlier);
+    if (control === undefined || !reachesTarget(control, fault)) return;
+    predecessors.note(test, true);
+    this.controls.set(test, control);
+  }
+
+  /** Returns the predecessors that these tests need. */
+  private earlierThan(tests: readonly BaselineTest[]): readonly TestRun[] {
+    const { predecessors } = this;
+    return [
+      ...new Set(tests.flatMap((test) => (predecessors.areNeededBy(test) ? predecessors.of(test) : []))),
+    ];
   }
 
   private setAside(test: BaselineTest, reason: SetAsideTest['reason'], message: string | null = null): void {
@@ -147,12 +210,19 @@ export class TrialRunner {
     if (test.named !== null) this.notes.setAside.push({ test: test.named, reason, message });
   }
 
-  private async runTests(orders: ReadonlyMap<BaselineTest, TestOrder>, choice: RunChoice): Promise<Run> {
+  private async runTests(
+    orders: ReadonlyMap<BaselineTest, TestOrder>,
+    earlier: readonly TestRun[],
+    choice: RunChoice,
+  ): Promise<Run> {
     const { baseline, request } = this;
     const { rerun, runs } = baseline;
     const { extraMs, factor } = TIME_LIMIT;
-    const ids = [...orders.keys()].flatMap(({ id }) => id ?? []);
-    const byKey = new Map([...orders].map(([{ id }, order]) => [keyOf(id), order]));
+    const plain = earlier.map(
+      (test) => [test, { fault: null, timeLimitMs: timeLimitOf(test, request) }] as const,
+    );
+    const byKey = new Map([...plain, ...orders].map(([{ id }, order]) => [keyOf(id), { id, order }]));
+    const ids = [...byKey.values()].flatMap(({ id }) => id ?? []);
     const durationMs = Math.max(...runs.map(({ summary }) => summary.durationMs));
     const idleLimitsMs = {
       between: factor * idleMsOf(baseline) + extraMs,
@@ -171,7 +241,7 @@ export class TrialRunner {
       findsPlaces: rerun.usesAdapters && choice.findsPlaces === true,
       idleLimitsMs: ids.length === 0 ? null : idleLimitsMs,
       timeLeftMs: request.timeLeftMs(),
-      orderFor: (key) => byKey.get(key) ?? unselected,
+      orderFor: (key) => byKey.get(key)?.order ?? unselected,
     });
     for (const warning of run.placeWarnings ?? []) this.notes.warnings.add(warning);
     return run;

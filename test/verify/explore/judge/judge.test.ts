@@ -15,7 +15,15 @@ function judged(usual: string, name: string, now: string, rest: Partial<TestRun>
 function judgeRun(test: BaselineTest, target: Target, name: string, run: TestRun) {
   const fault = { test, target, effect: LOSE_REPLY, filter: { name, glob: null, skip: 0 } };
   const summary = { exitCode: 0, durationMs: 1, commands: 1, output: '' };
-  const { attempt, harm } = judge({ fault, run, control: null, summary, repeat: '' });
+  const { attempt, harm } = judge({
+    fault,
+    run,
+    control: null,
+    isInOrder: false,
+    followsFault: false,
+    summary,
+    repeat: '',
+  });
   return { ...attempt, harm };
 }
 
