@@ -193,7 +193,13 @@ export interface AcceptedCause extends Cause {
 
 export interface SetAsideTest {
   readonly test: NamedTest;
-  readonly reason: 'fails without faults' | 'varies without faults' | 'fails alone' | 'does not run alone';
+  readonly reason:
+    | 'fails without faults'
+    | 'varies without faults'
+    | 'fails once failing tests are left out'
+    | 'ran only once'
+    | 'fails alone'
+    | 'does not run alone';
   readonly message: string | null;
 }
 

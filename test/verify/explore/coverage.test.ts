@@ -6,7 +6,7 @@ import type { AdapterMessage } from '../../../src/verify/explore/adapters/protoc
 import type { Exploration } from '../../../src/verify/explore/exploration.js';
 import { lostAdaptersIn } from '../../../src/verify/explore/suite/output.js';
 import { StrayFinder } from '../../../src/verify/explore/suite/strays.js';
-import { sent, testRun } from './recorded.js';
+import { LOSE_REPLY, LOSE_REQUEST, sent, testRun } from './recorded.js';
 import { type Body, broken, exploreSuite, safe, unsafe } from './simulated-suite.js';
 
 const lastLine = (found: Exploration) =>
@@ -118,4 +118,61 @@ test('JUnit XML has times, and classes without the extension of the file', async
     '0.001',
   ]);
   expect(xml).toContain('classname="shop.test" ');
+});
+
+const effectOf = (name: string) => ({ ...LOSE_REQUEST, words: [name] });
+const reads: Body = () => testRun('GET a');
+const failsAlone: Body = (fault, runs) =>
+  runs < 2 ? safe(fault, runs) : { ...broken(fault, runs), hasStruck: false };
+
+test.each<[string, Parameters<typeof exploreSuite>]>([
+  ['was a write (--reads adds reads)', [[{ reads }]]],
+  ['The command ran no test,', [[{}]]],
+  ['The command ran no such test', [[{ safe }], { tests: [{ file: 'a', name: 'other' }] }]],
+  ['Every test with a fault to try was set aside', [[{ failsAlone }]]],
+  [
+    'both runs of a test that passed twice',
+    [[{ reads, fails: () => testRun('SET a', { result: 'failed' }) }]],
+  ],
+  ['fits these effects', [[{ safe }], { effects: [effectOf('forget-scripts')] }]],
+  ['The budget ended before the first fault', [[{ safe }], { budget: { ms: 0 } }]],
+])('if nothing was tested, the report says "%s"', async (reason, suite) => {
+  expect((await exploreSuite(...suite)).warnings.at(-1)).toContain(reason);
+});
+
+test.each<[string, string | null, Parameters<typeof exploreSuite>]>([
+  ['varies without faults', 'broken', [[{ flaky }]]],
+  ['fails once failing tests are left out', 'broken', [[{ broken, flaky }]]],
+  [
+    'varies without faults',
+    'Its two runs have no write in common.',
+    [[{ varies: (_, runs) => testRun(runs ? 'SET a' : 'DEL a') }]],
+  ],
+  ['ran only once', null, [[{ safe }], {}, ({ isRerun }) => (isRerun ? { tests: new Map() } : {})]],
+])('a test is set aside because it %s: %s', async (reason, message, suite) => {
+  expect((await exploreSuite(...suite)).setAside.at(-1)).toMatchObject({ reason, message });
+});
+
+test('a write that both runs send is not said to come in only one', async () => {
+  const names: Body = (_, runs) => testRun(`DEL a; ${runs === 0 ? 'SET one; INCR b' : 'SET x:y:z'}`);
+  expect((await exploreSuite([{ names }])).notCovered).toMatchObject([
+    { writes: ['SET one', 'SET x:y:z'], reason: expect.stringContaining('not alike') },
+    { writes: ['INCR b'], reason: expect.stringContaining('Only one') },
+  ]);
+});
+
+test.each([
+  [
+    'cut-off',
+    [/^No cut-off was tried for 2 pairs of requests, such as INCR a and then EXPIRE a \(one-batch\)/],
+  ],
+  ['stale-read', []],
+])('the pairs that an idiom skips are one omission if %s is meant for them', async (name, lines) => {
+  const counts: Body = () => testRun('INCR a, EXPIRE a 9; INCR b, EXPIRE b 9');
+  expect(
+    await exploreSuite([{ counts, again: counts }], { effects: [LOSE_REPLY, effectOf(name)] }),
+  ).toMatchObject({
+    isComplete: true,
+    omissions: lines.map((line) => expect.stringMatching(line)),
+  });
 });

@@ -105,18 +105,21 @@ export function subjectOf({ effect, target, test }: Fault, request = target.requ
   };
 }
 
-export function isChosen({ commands, reads }: ExploreChoices, { request }: Target): boolean {
+export function isChosen({ commands, reads }: ExploreChoices, { request }: Pick<Target, 'request'>): boolean {
   if (commands === null) return request.isWrite || reads;
   return (reads && !request.isWrite) || commands.some((match) => isMatch(match, request));
 }
 
+export function isChosenWindow(choices: ExploreChoices, { opener, struck }: Window): boolean {
+  return choices.commands === null || [opener, struck].some((request) => isChosen(choices, { request }));
+}
+
 /** Returns the faults that the user has chosen. An effect that each client gets once goes to its simplest test. */
 export function chosenFaults(tests: readonly BaselineTest[], choices: ExploreChoices): readonly Fault[] {
-  const faults = faultsOf(tests, choices.effects).filter(
-    ({ effect, target, window }) =>
-      (choices.commands === null && (window !== undefined || forgetsScripts(effect))) ||
-      isChosen(choices, target) ||
-      (window && isChosen(choices, { ...target, request: window.opener })),
+  const faults = faultsOf(tests, choices.effects).filter(({ effect, target, window }) =>
+    window
+      ? isChosenWindow(choices, window)
+      : (choices.commands === null && forgetsScripts(effect)) || isChosen(choices, target),
   );
   const kindsIn = ({ targets }: BaselineTest): number => new Set(targets.map(({ kind }) => kind)).size;
   const single = faults

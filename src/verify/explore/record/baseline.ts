@@ -72,12 +72,30 @@ export function testsIn(
     const writes = one.recording.requests.some(({ isWrite }) => isWrite);
     const isSteady = !writes || one.id === null || known?.targets.some(({ request }) => request.isWrite);
     if (known !== null && isSteady) tests.push({ ...known, testFiles });
-    else if (one.id !== null) {
-      const reason = passes === 0 ? 'fails without faults' : 'varies without faults';
-      setAside.push({ test: named(one.id), reason, message: one.message ?? other?.message ?? null });
-    }
+    else if (one.id !== null) setAside.push({ test: named(one.id), ...whySetAside(one, other, results) });
   }
   return { tests, setAside };
+}
+
+function whySetAside(
+  one: TestRun,
+  other: TestRun | undefined,
+  results: readonly TestRun[],
+): Omit<SetAsideTest, 'test'> {
+  const message = one.message ?? other?.message ?? null;
+  if (one.result !== 'passed')
+    return { reason: other?.result === 'passed' ? 'varies without faults' : 'fails without faults', message };
+  if (other === undefined) return { reason: 'ran only once', message };
+  if (other.result === 'passed')
+    return { reason: 'varies without faults', message: 'Its two runs have no write in common.' };
+  if (other.result === 'skipped')
+    return { reason: 'varies without faults', message: 'It skipped itself in its second run.' };
+  // Each run leaves out the tests that have failed before, and this test may need one of them.
+  const followsFailure = predecessorsIn(results.slice(0, results.indexOf(one) + 1), one.id).some(isFailure);
+  return {
+    reason: followsFailure ? 'fails once failing tests are left out' : 'varies without faults',
+    message,
+  };
 }
 
 function baselineTest(

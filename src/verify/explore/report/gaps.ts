@@ -5,7 +5,7 @@ import { COVERAGE_RUNNER } from '../adapters/protocol.js';
 import { type Gap, type NamedTest, testText } from '../exploration.js';
 import { writerOf } from '../plan/sample.js';
 import { type Baseline, hasPassed, isFailure, named, testsOf } from '../record/baseline.js';
-import { describeRequest, groupBy } from '../requests.js';
+import { commandsOf, describeRequest, groupBy } from '../requests.js';
 import type { Stray } from '../suite/strays.js';
 import { keyOf, type Run, type TestRun } from '../suite/suite-run.js';
 
@@ -56,7 +56,20 @@ export function gapsIn(baseline: Baseline, limited: readonly TestRun[], isSample
       .filter(
         (request) => !kinds.has(kindOfRequest(request, test.shaper)) && !sampled.has(writerOf(request, test)),
       );
-    add(test.named, unsteady, 'Only one of two runs without faults sent them.');
+    const left = new Set(unsteady);
+    const byRun = test.usual.map((all) => new Set(all.filter((one) => left.has(one)).map(commandsOf)));
+    const isInBoth = (request: RecordedRequest): boolean =>
+      byRun.every((all) => all.has(commandsOf(request)));
+    add(
+      test.named,
+      unsteady.filter(isInBoth),
+      'The two runs without faults sent them with keys that are not alike.',
+    );
+    add(
+      test.named,
+      unsteady.filter((one) => !isInBoth(one)),
+      'Only one of two runs without faults sent them.',
+    );
   }
 
   if (unreached.length === 0 && !runs.some(hasPassed)) {

@@ -1,36 +1,73 @@
-/** Says where planning has reached one of its bounds. Like sampling, that leaves a report complete. */
-import { formatCount } from '../../../base/text/count.js';
-import type { Effect } from '../exploration.js';
-import { type Fault, subjectOf } from '../plan/faults.js';
+/** Says where planning has reached one of its bounds, or has recognized an idiom. Like sampling, that leaves a report complete. */
+import { formatCount, listed } from '../../../base/text/count.js';
+import type { ExploreChoices } from '../exploration.js';
+import {
+  type Fault,
+  forgetsScripts,
+  isChosen,
+  isChosenWindow,
+  needsWindow,
+  subjectOf,
+} from '../plan/faults.js';
 import { IDIOMS } from '../plan/idioms.js';
 import { isConcurrent } from '../plan/sample.js';
-import { pairsIn, valuesTakenBy } from '../plan/windows.js';
+import { guardedKeysIn, pairsIn, RULES, valuesTakenBy } from '../plan/windows.js';
 import type { BaselineTest } from '../record/baseline.js';
 import { candidatesIn } from '../record/targets.js';
-import { describeRequest, onlyDeletes, type Requests } from '../requests.js';
+import { describeRequest, groupBy, onlyDeletes, type Requests } from '../requests.js';
 
-export function omissionsIn(tests: readonly BaselineTest[], effects: readonly Effect[]): readonly string[] {
+export function omissionsIn(tests: readonly BaselineTest[], choices: ExploreChoices): readonly string[] {
   const warn = (find: (test: BaselineTest) => Requests, textOf: (writes: string) => string): string[] => {
     const names = tests.flatMap((test) => find(test).map((one) => describeRequest(one, test.shaper))).sort();
     return names.length === 0 ? [] : [textOf(`${formatCount(names.length, 'write')}, such as ${names[0]}`)];
   };
   const loops = warn(
-    untriedRounds,
+    (test) => untriedRounds(test).filter((request) => isChosen(choices, { request })),
     (writes) => `Only some rounds of a loop get faults. That leaves out ${writes}.`,
   );
-  if (!effects.some(({ words }) => words[0] === 'cut-off')) return loops;
+  const truncated = warn(
+    truncatedAfterTaking,
+    (writes) =>
+      `The recording has only the start of ${writes}. A value that is moved in the rest is not followed.`,
+  );
+  const { effects } = choices;
   return [
-    ...loops,
-    ...warn(
-      distantExpiries,
-      (writes) => `No client is cut off before ${writes}. ${IDIOMS['distant-expiry']}`,
-    ),
-    ...warn(
-      truncatedAfterTaking,
-      (writes) =>
-        `The recording has only the start of ${writes}. A value that is moved in the rest is not followed.`,
-    ),
+    ...(effects.some((effect) => !needsWindow(effect) && !forgetsScripts(effect) && !effect.isOncePerClient)
+      ? loops
+      : []),
+    ...idiomsIn(tests, choices),
+    ...(effects.some(({ words }) => words[0] === RULES.move.effect) ? truncated : []),
   ];
+}
+
+/** Returns one line for each idiom that has spared a fault which the user has chosen. */
+function idiomsIn(tests: readonly BaselineTest[], choices: ExploreChoices): readonly string[] {
+  const effects = new Set(choices.effects.filter(needsWindow).map(({ words }) => words[0]));
+  if (effects.size === 0) return [];
+  const guarded = guardedKeysIn(tests);
+  const skipped = tests.flatMap((test) => {
+    const pairs = pairsIn(test, guarded).filter(
+      (pair) => effects.has(RULES[pair.rule].effect) && isChosenWindow(choices, pair),
+    );
+    // The request gets the fault anyway if it also closes a window.
+    const tried = groupBy(
+      pairs.filter(({ idiom }) => idiom === null),
+      ({ struck }) => struck,
+    );
+    return pairs.flatMap(({ idiom, opener, rule, struck }) => {
+      if (idiom === null || tried.get(struck)?.some((one) => one.rule === rule)) return [];
+      const name = [opener, struck].map((one) => describeRequest(one, test.shaper)).join(' and then ');
+      return { idiom, effect: RULES[rule].effect, name };
+    });
+  });
+  const lines = [...groupBy(skipped, ({ idiom }) => idiom)].map(([idiom, alike]) => {
+    const names = [...new Set(alike.map(({ name }) => name))].sort();
+    const spared = listed([...new Set(alike.map(({ effect }) => effect))].sort(), 'or');
+    const pairs =
+      names.length === 1 ? names[0] : `${formatCount(names.length, 'pair')} of requests, such as ${names[0]}`;
+    return `No ${spared} was tried for ${pairs} (${idiom}). ${IDIOMS[idiom]}`;
+  });
+  return lines.sort();
 }
 
 /** Returns why no fault can be sure to hit the request of this fault, or null if one can. */
@@ -59,13 +96,6 @@ function untriedRounds({ shaper, targets, usual }: BaselineTest): Requests {
   return [...candidatesIn(usual[0], shaper).values()]
     .flatMap((all) => all.slice(1).map(({ target }) => target.request))
     .filter((request) => request.isWrite && !tried.has(request));
-}
-
-function distantExpiries(test: BaselineTest): Requests {
-  const pairs = pairsIn(test, new Set()).filter(({ rule }) => rule === 'together');
-  const distant = new Set(pairs.flatMap(({ idiom, struck }) => (idiom === 'distant-expiry' ? struck : [])));
-  for (const { idiom, struck } of pairs) if (idiom === null) distant.delete(struck);
-  return [...distant];
 }
 
 function truncatedAfterTaking({ usual: [requests] }: BaselineTest): Requests {

@@ -1,5 +1,6 @@
 /** Makes the report of an exploration from its baseline and the results of its trials. */
 import { formatCount } from '../../../base/text/count.js';
+import type { RecordedRequest } from '../../../contracts/recording/recording.js';
 import {
   type Attempt,
   type Exploration,
@@ -41,6 +42,7 @@ export interface Ending {
 type Request = ExploreChoices & {
   readonly folder: string;
   readonly only: unknown;
+  readonly tests: unknown;
   readonly hasChosenPort: boolean;
 };
 
@@ -90,15 +92,13 @@ export function reportOf(
       ...unchosen.map((fault) => ({ ...subjectOf(fault), reason: 'not chosen' as const })),
     ],
     notCovered,
-    omissions: [...(request.only === null ? omissionsIn(tests, request.effects) : []), ...elusiveIn(missed)],
+    omissions: [...(request.only === null ? omissionsIn(tests, request) : []), ...elusiveIn(missed)],
     warnings: [
       ...results.warnings,
       ...(error === undefined ? [] : [`An error ended the exploration: ${error}`]),
       ...baseline.warnings,
       ...notCovered.flatMap(({ reason, writes }) => (writes.length === 0 ? reason : [])),
-      ...(verdict === 'empty' && baseline.cutRun === null
-        ? [whyEmpty(baseline, request, attempts.length + left.length > 0)]
-        : []),
+      ...(verdict === 'empty' && baseline.cutRun === null ? [whyEmpty(baseline, request, results)] : []),
       ...portAdvice(baseline, request),
     ],
     timeLimitMs: tests.reduce(
@@ -157,24 +157,32 @@ function portAdvice({ runs }: Baseline, { hasChosenPort }: Request): readonly st
     : ['If the application ignores $REDIS_URL and expects a fixed port, add --port 6379.'];
 }
 
-function whyEmpty(
-  baseline: Baseline,
-  { commands, effects, only, reads }: Request,
-  hasFaults: boolean,
-): string {
-  if (testsOf(baseline.runs).length === 0)
-    return 'The command ran no such test, so nothing was tested. Give --test a whole name, as the report prints it.';
+function whyEmpty(baseline: Baseline, request: Request, results: Results): string {
+  const { commands, effects, only, reads } = request;
+  const { runs, scriptRuns, tests } = baseline;
+  const ran = testsOf([...runs, ...scriptRuns]);
+  if (ran.length === 0)
+    return request.tests === null
+      ? 'The command ran no test, so nothing was tested.'
+      : 'The command ran no such test, so nothing was tested. Give --test a whole name, as the report prints it.';
+  if (results.attempts.size > 0) return 'No fault struck, so nothing was tested.';
+  if (results.left.length > 0) return 'The budget ended before the first fault, so nothing was tested.';
+  if (results.setAside.length > 0)
+    return 'Every test with a fault to try was set aside, so nothing was tested.';
   const where = hasRunners(baseline) ? ' in the body of a test' : '';
-  const count = Math.max(
-    ...[...baseline.runs, ...baseline.scriptRuns].map(({ summary }) => summary.commands),
+  if (ran.every(({ recording }) => recording.commands === 0))
+    return `No client sent a command${where}, so nothing was tested.`;
+  const isWanted = (one: RecordedRequest): boolean => isChosen(request, { request: one });
+  const hasTarget = tests.some(({ targets }) => targets.some((target) => isWanted(target.request)));
+  const wanted = commands === null ? `was a write${reads ? ' or a read' : ''}` : 'fits --commands';
+  if (!hasTarget && ran.some(({ recording }) => recording.requests.some(isWanted)))
+    return `No command that ${wanted} came in both runs of a test that passed twice, so nothing was tested.`;
+  const counts = [...runs, ...scriptRuns].map((run) =>
+    testsOf([run]).reduce((sum, { recording }) => sum + recording.commands, 0),
   );
-  if (count === 0) return `No client sent a command${where}, so nothing was tested.`;
-  if (hasFaults) return 'No fault struck, so nothing was tested.';
-  const seen = `None of the ${formatCount(count, 'command')}${where}`;
+  const seen = `None of the ${formatCount(Math.max(...counts), 'command')}${where}`;
   if (only !== null)
     return `${seen} fits --repeat, so nothing was tested. After a fix, explore the test without --repeat.`;
-  if (effects.every(needsWindow)) return `${seen} fits these effects, so nothing was tested.`;
-  const wanted =
-    commands === null ? `was a write${reads ? ' or a read' : ' (--reads adds reads)'}` : 'fits --commands';
-  return `${seen} ${wanted}, so nothing was tested.`;
+  if (hasTarget || effects.every(needsWindow)) return `${seen} fits these effects, so nothing was tested.`;
+  return `${seen} ${wanted}${commands === null && !reads ? ' (--reads adds reads)' : ''}, so nothing was tested.`;
 }

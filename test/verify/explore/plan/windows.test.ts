@@ -5,7 +5,7 @@ import { defaultEffects } from '../../../../src/ui/cli/explore/explore-flags.js'
 import { junitOf } from '../../../../src/ui/cli/explore/junit.js';
 import type { Idiom } from '../../../../src/verify/explore/plan/idioms.js';
 import { guardedKeysIn, pairsIn, windowsIn } from '../../../../src/verify/explore/plan/windows.js';
-import { knownTest, placed, testRun } from '../recorded.js';
+import { knownTest, LOSE_REQUEST, placed, testRun } from '../recorded.js';
 import { type Body, exploreSuite } from '../simulated-suite.js';
 
 test.each([
@@ -146,9 +146,9 @@ test.each([
 
 test('the report names the rounds of a loop and the distant EXPIRE that got no fault', async () => {
   const counts: Body = () => testRun(`${'INCR a; '.repeat(9)}GET b; GET c; EXPIRE a 9`);
-  expect((await exploreSuite([{ counts }], { effects })).omissions.join()).toMatch(
-    /5 writes, such as INCR a.*1 write, such as EXPIRE a/,
-  );
+  expect(
+    (await exploreSuite([{ counts }], { effects: [LOSE_REQUEST, ...effects] })).omissions.join(),
+  ).toMatch(/5 writes, such as INCR a.*No cut-off was tried for INCR a and then EXPIRE a \(distant-expiry\)/);
 });
 
 test.each([
