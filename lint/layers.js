@@ -191,6 +191,7 @@ export const FOUNDATIONS = {
     'run',
     'judge',
     'report',
+    'estimate.ts',
     'rounds.ts',
     'explorer.ts',
   ],

@@ -20,7 +20,12 @@ export interface ExploreRequest extends Omit<RoundsRequest, 'timeLeftMs'> {
 export type ExploreEvent =
   | RecordEvent
   | RoundEvent
-  | { readonly type: 'planned'; readonly exploration: Exploration; readonly faults: number };
+  | {
+      readonly type: 'planned';
+      readonly exploration: Exploration;
+      readonly faults: number;
+      readonly mayGrow: boolean;
+    };
 
 /** After an interruption or an error of the cluster, it still resolves with what is known. */
 export async function runExploration(given: ExploreRequest): Promise<Exploration> {
@@ -35,8 +40,9 @@ export async function runExploration(given: ExploreRequest): Promise<Exploration
   try {
     const baseline = await recorder.record();
     rounds = new Rounds(request, baseline);
+    const { later, mayGrow } = rounds.outlook;
     if (baseline.tests.length > 0)
-      notify({ type: 'planned', exploration: report(), faults: rounds.expectedFaults });
+      notify({ type: 'planned', exploration: report(), faults: later.length, mayGrow });
     await rounds.run();
     await recorder.restoreFiles();
     return report();

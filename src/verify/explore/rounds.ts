@@ -1,10 +1,11 @@
 /** Takes faults from the plan, runs and judges their trials, and confirms the harms. It alone keeps the results, and tells the plan of them. */
+import { Estimate, type Outlook, type TimeLeft } from './estimate.js';
 import { type AcceptedCause, type Attempt, type Finding, hasMissed } from './exploration.js';
 import { confirm, type Reruns } from './judge/confirm.js';
 import { type Harmful, isHarmful, type Judgement, judge, verdictOn } from './judge/judge.js';
 import { chosenFaults, type Fault, repeatedFaults } from './plan/faults.js';
-import { Plan } from './plan/plan.js';
-import { type Baseline, idleMsOf } from './record/baseline.js';
+import { Plan, roundSizeAfter } from './plan/plan.js';
+import type { Baseline } from './record/baseline.js';
 import { BudgetSpent } from './record/recorder.js';
 import { acceptsNoTimeout } from './report/acceptance.js';
 import { Findings, worstFirst } from './report/findings.js';
@@ -23,10 +24,8 @@ export interface RoundsRequest extends TrialRequest {
 
 export type RoundEvent =
   | { readonly type: 'found'; readonly finding: Finding }
-  | ({ readonly type: 'progress' } & Readonly<Record<'all' | 'done' | 'findings' | 'leftMs', number>>);
+  | ({ readonly type: 'progress' } & Readonly<Record<'all' | 'done' | 'findings', number>> & TimeLeft);
 
-/** Findings are confirmed between runs, so the first runs are short. */
-const FIRST_ROUND_FAULTS = 10;
 /** If so many tests in a row fail before their faults, an earlier one has broken what they share, and a new process is quicker. */
 const SPOILED_TESTS_MAX = 2;
 
@@ -39,13 +38,11 @@ export class Rounds {
   private readonly limited: TestRun[] = [];
   /** Harms are told apart and accepted by their places. Once harm is likely, noting those in every run spares a second one. */
   private expectsHarm: boolean;
-  private readonly startedMs = performance.now();
-  /** The time that the runs with faults so far would have taken without them. */
-  private expectedMs = 0;
+  private readonly estimate: Estimate;
 
   constructor(
     private readonly request: RoundsRequest,
-    private readonly baseline: Baseline,
+    baseline: Baseline,
   ) {
     const { accepted, acceptsAll, effects, isExhaustive, only } = request;
     const isByDefault =
@@ -59,12 +56,13 @@ export class Rounds {
       isExhaustive,
     );
     this.runner = new TrialRunner(request, baseline);
+    this.estimate = new Estimate(request, this.runner);
     this.findings = new Findings(accepted, assumed);
     this.expectsHarm = acceptsAll || accepted.length > 0;
   }
 
-  get expectedFaults(): number {
-    return Math.min(this.plan.expected.length, this.faultsLeft);
+  get outlook(): Outlook {
+    return this.outlookAfter(0, []);
   }
 
   get results(): Results {
@@ -99,7 +97,7 @@ export class Rounds {
   private async runRound(): Promise<void> {
     const { attempts, plan, runner } = this;
     const faults = plan
-      .take(Math.min(this.faultsLeft, FIRST_ROUND_FAULTS + attempts.size))
+      .take(Math.min(this.faultsLeft, roundSizeAfter(attempts.size)))
       .map((fault) => runner.withFilter(fault));
     const unfinished = new Set<Fault>(faults);
     try {
@@ -109,6 +107,7 @@ export class Rounds {
         : await this.tryTogether(faults, unfinished);
       for (const fault of needRunAlone) {
         runner.throwIfStopped();
+        this.announce(fault, unfinished);
         const alone = await this.reruns.judgeAlone(fault);
         unfinished.delete(fault);
         if (alone !== null) this.note(fault, alone.attempt, alone.harm !== null);
@@ -144,7 +143,8 @@ export class Rounds {
       else this.note(fault, attempt, harm !== null);
       if (reaction !== null) this.plan.note(fault, reaction);
     }
-    await this.confirmNew(judged.filter(isHarmful));
+    this.estimate.endRun(judged.map(({ fault }) => fault));
+    await this.confirmNew(judged.filter(isHarmful), unfinished);
     for (const one of judged) {
       if (one.attempt.outcome === 'never struck' && one.fault.isRetry) await this.runner.explainMiss(one);
       if (!this.runner.isOutdated(one) || !this.attempts.delete(one.fault)) continue;
@@ -157,7 +157,7 @@ export class Rounds {
   }
 
   /** To spare most runs of single tests, one shared run first finds the lines that the harms come from. */
-  private async confirmNew(harmful: readonly Harmful[]): Promise<void> {
+  private async confirmNew(harmful: readonly Harmful[], unfinished: ReadonlySet<Fault>): Promise<void> {
     const { findings, plan, runner } = this;
     const isKnown = (one: Harmful): boolean => findings.isKnown(one, plan.isLarge);
     // A hang would cost its whole time limit once more.
@@ -183,6 +183,7 @@ export class Rounds {
       else if (isKnown(seen)) this.addHarm(seen);
       else {
         runner.throwIfStopped();
+        this.announce(seen.fault, unfinished);
         await runner.controlFor(seen.fault);
         if (!runner.isOutdated(seen)) await this.confirm(seen);
       }
@@ -248,26 +249,47 @@ export class Rounds {
 
   /** Reports the progress of a run with these faults, and decides after each test whether it continues. */
   private follower(faults: readonly Fault[]): RunOrder['ended'] {
-    const { notify, timeLeftMs } = this.request;
-    const sumMs = (all: readonly Fault[]): number => all.reduce((ms, { test }) => ms + test.durationMs, 0);
-    const later = this.plan.expected.slice(0, this.faultsLeft - faults.length);
-    const durations = new Map(faults.map(({ test }) => [keyOf(test.id), test.durationMs]));
-    const idleMs = idleMsOf(this.baseline);
+    const { timeLeftMs } = this.request;
+    const outlook = this.outlookAfter(faults.length, []);
+    const timeLeftAfter = this.estimate.beginRun(faults, outlook);
+    const awaited = new Set(faults.map(({ test }) => keyOf(test.id)));
     // The other half of the time is for confirming what this run sees.
     const reserveMs = timeLeftMs() / 2;
-    this.expectedMs += idleMs;
-    const allMs = this.expectedMs + sumMs(faults) + sumMs(later) + (later.length / faults.length) * idleMs;
-    let done = this.attempts.size;
-    const all = done + faults.length + later.length;
     let spoiled = 0;
-    return ({ hasStruck, id, result }) => {
-      if (durations.has(keyOf(id))) done += 1;
-      this.expectedMs += durations.get(keyOf(id)) ?? 0;
-      const slowdown = (performance.now() - this.startedMs) / Math.max(1, this.expectedMs);
-      const leftMs = Math.max(0, Math.min((allMs - this.expectedMs) * slowdown, timeLeftMs()));
-      notify({ type: 'progress', done, all, findings: this.findings.count, leftMs });
-      spoiled = hasStruck || result === 'passed' ? 0 : spoiled + 1;
+    let seemsHarmed = false;
+    return ({ hasChangedTwice, hasStruck, id, result }) => {
+      const hasFault = awaited.delete(keyOf(id));
+      seemsHarmed ||= hasChangedTwice || result === 'hung';
+      this.report(outlook, awaited.size, timeLeftAfter(faults.length - awaited.size, seemsHarmed));
+      // A predecessor that fails quickly costs less than running all of them again.
+      if (hasFault || result === 'hung') spoiled = hasStruck || result === 'passed' ? 0 : spoiled + 1;
       return spoiled < SPOILED_TESTS_MAX && timeLeftMs() >= reserveMs;
     };
+  }
+
+  /** Reports the progress before the test of this fault runs alone. */
+  private announce(fault: Fault, unfinished: ReadonlySet<Fault>): void {
+    const running = Number(unfinished.has(fault));
+    const outlook = this.outlookAfter(
+      running,
+      [...unfinished].filter((one) => one !== fault),
+    );
+    this.report(outlook, running, this.estimate.beforeAlone(fault, outlook));
+  }
+
+  /** So many faults are `running`, and the `unfinished` ones of this round will return to the plan. */
+  private outlookAfter(running: number, unfinished: readonly Fault[]): Outlook {
+    const { attempts, faultsLeft, plan } = this;
+    const later = [...unfinished, ...plan.expected].slice(0, Math.max(0, faultsLeft - running));
+    return {
+      later,
+      done: attempts.size + running,
+      mayGrow: plan.isInPilot && running + later.length < faultsLeft,
+    };
+  }
+
+  private report({ done, later }: Outlook, running: number, timeLeft: TimeLeft): void {
+    const counts = { done: done - running, all: done + later.length, findings: this.findings.count };
+    this.request.notify({ type: 'progress', ...counts, ...timeLeft });
   }
 }

@@ -64,13 +64,13 @@ export function eventText(event: ExploreEvent): string {
       const { firstRun, runners, tests, writes } = event.exploration;
       const subject =
         runners.length === 0 ? 'The command' : `${formatCount(tests, 'test')} of ${oneLine(listed(runners))}`;
-      const found = `${formatCount(writes, 'distinct write')}. Trying about ${formatCount(event.faults, 'fault')}`;
+      const found = `${formatCount(writes, 'distinct write')}. Trying ${event.mayGrow ? 'at least' : 'about'} ${formatCount(event.faults, 'fault')}`;
       return wrapped(`${subject} passed in ${durationText(firstRun?.durationMs ?? 0)}, with ${found}.`).join(
         '\n',
       );
     }
     case 'progress':
-      return `${formatNumber(event.done)} of ${formatCount(event.all, 'fault')}, ${formatCount(event.findings, 'finding')}, about ${formatUptime(Math.max(1000, event.leftMs))} left`;
+      return `${formatNumber(event.done)} of ${formatCount(event.all, 'fault')}, ${formatCount(event.findings, 'finding')}, ${event.isLowerBound ? 'at least' : 'about'} ${formatUptime(Math.max(1000, event.leftMs))} left`;
     case 'found': {
       const { test } = event.finding;
       return (

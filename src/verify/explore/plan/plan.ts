@@ -25,6 +25,14 @@ const GROWTH = 4;
 /** A plan with more faults is sampled. */
 const SMALL_FAULTS_MAX = 60;
 
+/** Findings are confirmed between runs, so the first runs are short. */
+const FIRST_ROUND_FAULTS = 10;
+
+/** Returns the most faults that a round takes once so many have a result. */
+export function roundSizeAfter(done: number): number {
+  return FIRST_ROUND_FAULTS + done;
+}
+
 export class Plan {
   readonly isLarge: boolean;
   private waiting: readonly Waiting[];
@@ -63,6 +71,10 @@ export class Plan {
   /** The faults that will be tried unless a finding spares them. More may follow the pilot. */
   get expected(): readonly Fault[] {
     return [...this.unfinished, ...this.waiting.map(({ fault }) => fault)];
+  }
+
+  get isInPilot(): boolean {
+    return this.deferred.length > 0;
   }
 
   get isEmpty(): boolean {

@@ -61,6 +61,7 @@ export class TrialRunner {
   private readonly controls = new Map<BaselineTest, TestRun | null>();
   /** The latest effect that has struck each test without making it hang. A run that confirms it need not see where the test waits. */
   private readonly endsUnder = new Map<BaselineTest, Effect>();
+  private readonly idleMs: number;
   private readonly predecessors: Predecessors;
   /** These tests have had a run with their predecessors, to see whether they need them. */
   private readonly triedInOrder = new Set<BaselineTest>();
@@ -69,12 +70,22 @@ export class TrialRunner {
     private readonly request: TrialRequest,
     private readonly baseline: Baseline,
   ) {
+    this.idleMs = idleMsOf(baseline);
     this.predecessors = new Predecessors(baseline);
     for (const test of baseline.tests) if (test.control) this.controls.set(test, test.control);
   }
 
   isSetAside(test: BaselineTest): boolean {
     return this.controls.get(test) === null;
+  }
+
+  /** Returns what a run of the tests of these faults would take without the faults. */
+  usualMsOf(faults: readonly Fault[]): number {
+    const tests = faults.map(({ test }) => test);
+    const all = new Map(
+      [...this.earlierThan(tests), ...tests].map((test) => [keyOf(test.id), test.durationMs]),
+    );
+    return [...all.values()].reduce((sum, ms) => sum + ms, this.idleMs);
   }
 
   /** Whether the test has since turned out to need the predecessors that it lacked in this trial. */
@@ -225,7 +236,7 @@ export class TrialRunner {
     const ids = [...byKey.values()].flatMap(({ id }) => id ?? []);
     const durationMs = Math.max(...runs.map(({ summary }) => summary.durationMs));
     const idleLimitsMs = {
-      between: factor * idleMsOf(baseline) + extraMs,
+      between: factor * this.idleMs + extraMs,
       after: factor * Math.max(...runs.map(({ afterMs }) => afterMs)) + LINGER_MS,
     };
     const unselected = { fault: null, timeLimitMs: timeLimitOf({ durationMs }, request) };

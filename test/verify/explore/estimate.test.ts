@@ -1,0 +1,60 @@
+/** The time that is said to be left, against a simulated clock. */
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { defaultEffects } from '../../../src/ui/cli/explore/explore-flags.js';
+import { TIME_LIMIT } from '../../../src/verify/explore/exploration.js';
+import type { ExploreRequest } from '../../../src/verify/explore/explorer.js';
+import { placed, testRun } from './recorded.js';
+import { type Body, exploreSuite, safe } from './simulated-suite.js';
+
+const TEST_MS = 100;
+
+/** Returns each estimate with the time that really remained. A silence lasts until the time limit. */
+async function estimatesFor(
+  count: number,
+  bodyOf: (at: number) => Body,
+  choices: Partial<ExploreRequest> = {},
+) {
+  let nowMs = 0;
+  const clock = vi.spyOn(performance, 'now').mockImplementation(() => nowMs);
+  onTestFinished(() => clock.mockRestore());
+  const timed =
+    (body: Body): Body =>
+    (fault, runs) => {
+      nowMs += fault.includes('silence') ? TIME_LIMIT.factor * TEST_MS + TIME_LIMIT.extraMs : TEST_MS;
+      return { ...body(fault, runs), durationMs: TEST_MS };
+    };
+  const said: { atMs: number; leftMs: number; isLowerBound: boolean }[] = [];
+  const suite = Object.fromEntries(Array.from({ length: count }, (_, at) => [`t${at}`, timed(bodyOf(at))]));
+  await exploreSuite([suite], {
+    ...choices,
+    notify: (event) => event.type === 'progress' && said.push({ ...event, atMs: nowMs }),
+  });
+  return said.map(({ atMs, ...estimate }) => ({ ...estimate, realMs: nowMs - atMs }));
+}
+
+const retries =
+  (at: number): Body =>
+  (fault) =>
+    fault
+      ? placed(
+          testRun(`INCR ${'k'.repeat(at + 1)} | INCR ${'k'.repeat(at + 1)}`, { hasChangedTwice: true }),
+          `app.js:${at}; app.js:${at}`,
+        )
+      : testRun(`INCR ${'k'.repeat(at + 1)}`);
+
+test.each<[string, Parameters<typeof estimatesFor>]>([
+  ['a silence', [8, () => safe, { effects: defaultEffects() }]],
+  ['confirmations', [15, retries]],
+  ['faults behind the pilot', [70, () => safe]],
+])('with %s, an estimate is close or says that it is a lower bound', async (_, suite) => {
+  const estimates = await estimatesFor(...suite);
+  const wrong = estimates.filter(({ isLowerBound, leftMs, realMs }) =>
+    isLowerBound ? leftMs > realMs : Math.abs(leftMs - realMs) > 0.1 * realMs,
+  );
+  expect([estimates.length > 10, wrong]).toEqual([true, []]);
+});
+
+test('after a round without harm, the estimate is no longer a lower bound', async () => {
+  const estimates = await estimatesFor(30, () => safe);
+  expect([estimates[0]?.isLowerBound, estimates[15]?.isLowerBound]).toEqual([true, false]);
+});
