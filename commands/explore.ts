@@ -14,7 +14,7 @@ export default class Explore extends TemporaryCommand {
   static override description =
     `Runs everything after "--" on a temporary cluster that answers as one Redis, at $REDIS_URL or at --port. Two runs without faults show what each test sends. Further runs have one fault in the body of each test: calls overlap, a client stops, a key or a lock expires, a request or its reply is lost, or the server fails over.
 
-The report has one entry for each cause, with its line: a race, a key that never expires, a lost value, a lock of another owner, a write that was applied twice, a wrong result, or a test that hung. What the client library does by itself is one entry at the end. Each was confirmed by running a test alone. A test that only reports the injected error is no finding.
+The report has one entry for each cause, with its line: a race, a key that never expires, a lost value, a lock of another owner, a write that was applied twice, a wrong result, or a test that hung. What the client library does by itself is one entry at the end. Each was confirmed by running a test alone. A test that only reports the injected error is no finding. If that error leaves a call half done, the call is listed at the end, and fails only --atomic.
 
 It works test by test with pytest, Vitest, Jest, Mocha, node:test, Minitest and RSpec, also behind a script, and needs no change to your project. Any other command counts as one test. The command gets no input, and its output goes into a file for each run. Ctrl-C prints the report so far.
 

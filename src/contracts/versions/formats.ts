@@ -49,8 +49,8 @@ export const FORMATS = {
   etcdValues: { version: 2, title: 'values in etcd', code: 'DATA_TOO_NEW' },
   // A lease of a later format counts as that of another program: see `server/etcd/keys/lease-ids.ts`.
   etcdLease: { version: 2, title: 'lease id in etcd', code: 'DATA_TOO_NEW' },
-  /** Version 3 adds `sentFrom` and `undecided`. A release that ignored them would accept too much. */
-  accepted: { version: 3, title: 'accepted findings', code: 'ACCEPTED_TOO_NEW' },
+  /** Version 3 adds `sentFrom` and `undecided`. A release that ignored them would accept too much. Only a file with the harm `half done` has version 4. */
+  accepted: { version: 4, title: 'accepted findings', code: 'ACCEPTED_TOO_NEW' },
   ring: { version: 1, title: 'ring', code: 'RING_TOO_NEW' },
   /** Version 7 adds bursts, and gives each source of chance its own random stream. Version 8 adds read leases. */
   plan: { version: 8, title: 'simulation plan', code: 'PLAN_TOO_NEW' },

@@ -29,6 +29,7 @@ export const EXEMPTIONS = {
   healed: evidence('The key was left without a time to live, but the next call repairs that.'),
   'stored-again': evidence('The value that the client had taken out was stored again.'),
   'no-second-write': evidence('The second call did not follow its stale read with the same write.'),
+  'same-data': evidence('The test passed, and the overlapping calls left the same data as without a fault.'),
   reserved: evidence('The key is named after an element that the caller has reserved for itself.'),
   'expected-key': evidence(
     'The application did not throw, and only the test expected the key that has expired.',

@@ -114,7 +114,7 @@ export interface Attempt extends Subject, RunSummary {
 
 /** What findings of one cause have in common, and the keys that it was seen with. */
 export interface Cause {
-  readonly harm: HarmKind;
+  readonly harm: HarmKind | typeof HALF_DONE;
   /** Such as `SET NX` or `MULTI HSET RPUSH`. */
   readonly commands: string;
   /** Patterns, as in KEYS. */
@@ -167,7 +167,8 @@ export interface ClientFinding extends Pick<Evidence, 'remedy' | 'repeat'> {
   }[];
 }
 
-export interface Finding extends Omit<Cause, 'sentFrom' | 'undecided'>, Evidence {
+export interface Finding extends Pick<Cause, 'commands' | 'keys'>, Evidence {
+  readonly harm: HarmKind;
   /** The other tests that showed this cause. They were not run alone. */
   readonly otherTests: readonly NamedTest[];
   /** All harms that this cause has done, beginning with `harm`. */
@@ -186,6 +187,16 @@ export interface Undecided extends Finding {
   /** The sentence of that rule. */
   readonly reason: string;
 }
+
+/** A function that a fault has stopped between two writes. It is no harm, because only its author knows whether it matters. */
+export interface HalfDone extends Pick<Attempt, 'effect' | 'fault' | 'repeat' | 'test'> {
+  readonly place: Frame | null;
+  /** What was left, in a sentence. */
+  readonly left: string;
+  readonly toAccept: readonly Cause[];
+}
+
+export const HALF_DONE = 'half done';
 
 export interface AcceptedCause extends Cause {
   readonly reason: string;
@@ -226,6 +237,8 @@ export interface Exploration {
   readonly findings: readonly Finding[];
   /** One for each undecided cause that is not accepted. They affect neither `verdict` nor `isComplete`. */
   readonly undecided: readonly Undecided[];
+  /** One for each function that is not accepted. They affect neither `verdict` nor `isComplete`. */
+  readonly halfDone: readonly HalfDone[];
   /** What looked like a finding once, but did not come back when the test ran alone, or was interrupted before that. */
   readonly unconfirmed: readonly Attempt[];
   /** The entries of the file of accepted findings that were seen, and the others unless faults are left to try. */
@@ -261,8 +274,18 @@ export interface Exploration {
   readonly folder: string;
 }
 
-export function passes({ isComplete, undecided, verdict }: Exploration, isStrict: boolean): boolean {
-  return verdict === 'passed' && (!isStrict || (isComplete && undecided.length === 0));
+export function passes(
+  { halfDone, isComplete, undecided, verdict }: Exploration,
+  isStrict: boolean,
+  isAtomic = false,
+): boolean {
+  const isDoubtful = !isComplete || undecided.length > 0;
+  return verdict === 'passed' && !(isStrict && isDoubtful) && !(isAtomic && halfDone.length > 0);
+}
+
+/** Equal for the lines of one function. A line stands for a function that has no name. */
+export function functionOf(frame: Frame): string {
+  return `${frame.file} ${frame.function || frame.line}`;
 }
 
 export function hasFailed({ outcome }: Attempt): boolean {

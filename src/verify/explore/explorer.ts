@@ -6,11 +6,12 @@ import { UserError } from '../../base/errors/user-error.js';
 import { ProgramError } from '../../base/process/run-program.js';
 import { isAbort } from '../../base/system/interruption.js';
 import type { Exploration } from './exploration.js';
+import { strikesAnyWrite } from './plan/faults.js';
 import { BaselineRecorder, BudgetSpent, type RecordEvent } from './record/recorder.js';
 import { type Ending, reportOf } from './report/report.js';
 import { type RoundEvent, Rounds, type RoundsRequest } from './rounds.js';
 
-export interface ExploreRequest extends Omit<RoundsRequest, 'timeLeftMs'> {
+export interface ExploreRequest extends Omit<RoundsRequest, 'needsWritePairs' | 'timeLeftMs'> {
   /** It has the output of each run. */
   readonly folder: string;
   readonly hasChosenPort: boolean;
@@ -29,10 +30,11 @@ export type ExploreEvent =
 
 /** After an interruption or an error of the cluster, it still resolves with what is known. */
 export async function runExploration(given: ExploreRequest): Promise<Exploration> {
-  const { budget, notify } = given;
+  const { budget, effects, notify, only } = given;
   const endMs =
     performance.now() + (budget !== null && 'ms' in budget ? budget.ms : Number.POSITIVE_INFINITY);
-  const request = { ...given, timeLeftMs: (): number => endMs - performance.now() };
+  const needsWritePairs = (only === null ? effects : [only.effect]).some(strikesAnyWrite);
+  const request = { ...given, needsWritePairs, timeLeftMs: (): number => endMs - performance.now() };
   const recorder = new BaselineRecorder(request);
   let rounds = new Rounds(request, recorder.baseline);
   const report = (ending: Ending = { stop: 'budget' }): Exploration =>

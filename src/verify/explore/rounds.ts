@@ -9,6 +9,7 @@ import type { Baseline } from './record/baseline.js';
 import { BudgetSpent } from './record/recorder.js';
 import { acceptsNoTimeout } from './report/acceptance.js';
 import { Findings, worstFirst } from './report/findings.js';
+import { withHalfDone } from './report/half-done.js';
 import type { Results } from './report/report.js';
 import { type FilteredFault, type Trial, type TrialRequest, TrialRunner } from './run/trials.js';
 import { keyOf, type RunOrder, type TestRun } from './suite/suite-run.js';
@@ -35,6 +36,7 @@ export class Rounds {
   private readonly findings: Findings;
   private readonly attempts = new Map<Fault, Attempt>();
   private readonly unconfirmed = new Map<Fault, Attempt>();
+  private readonly halfDone: Judgement[] = [];
   private readonly limited: TestRun[] = [];
   /** Harms are told apart and accepted by their places. Once harm is likely, noting those in every run spares a second one. */
   private expectsHarm: boolean;
@@ -71,7 +73,7 @@ export class Rounds {
     return {
       ...runner.notes,
       ...ofPlan,
-      found: findings.report(),
+      found: withHalfDone(findings.report(), this.halfDone, this.request.accepted),
       attempts,
       unconfirmed: [...this.unconfirmed.values()],
       limited,
@@ -192,12 +194,14 @@ export class Rounds {
 
   private async confirm(seen: Harmful): Promise<void> {
     const judged = { ...(await confirm(seen, this.reruns)), fault: seen.fault };
+    if (judged.halfDone !== null) this.halfDone.push(judged);
     if (isHarmful(judged)) this.addHarm(judged);
     else this.note(seen.fault, judged.attempt, !judged.isDismissed);
   }
 
   private readonly judge = (trial: Trial): Judgement => {
     const judged = judge(trial);
+    if (judged.halfDone !== null) this.halfDone.push(judged);
     if (judged.harm !== null) this.expectsHarm = true;
     else if (trial.run.recording.limits.length > 0) this.limited.push(trial.run);
     return judged;

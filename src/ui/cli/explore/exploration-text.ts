@@ -20,6 +20,7 @@ import {
   COLUMNS,
   cut,
   findingLines,
+  halfDoneText,
   type Lines,
   messageLines,
   nameOf,
@@ -121,6 +122,13 @@ function reportText(exploration: Exploration, paint: Paint, listsErrors: boolean
       cut(`Perhaps ${titleOf(one)}`, COLUMNS),
       ...findingLines(one),
     ]),
+    list(
+      'To repeat the calls that were left half done',
+      (Number.isFinite(limits.whole) ? [] : exploration.halfDone).map((one) => [
+        halfDoneText(one),
+        `  ${visible(one.repeat)}`,
+      ]),
+    ),
     list('Seen once, but not confirmed', unconfirmed.map(attemptLines)),
     list(
       'Failed although no fault struck',
@@ -259,11 +267,23 @@ function summaryLines(exploration: Exploration, listsErrors: boolean): Lines {
       ? ['No adapter reported tests, so the whole command counted as one test.']
       : []),
     `report.txt, report.json and the output of each run are in ${visible(folder)}`,
+    ...halfDoneLines(exploration),
     ...undecidedLines(exploration),
     ...(exploration.isComplete ? [] : [incompleteText(exploration)]),
     ...(exploration.isComplete && faultsSkipped > 0
       ? ['This was a sample: --exhaustive also tries the faults that were skipped.']
       : []),
+  ];
+}
+
+/** One line for each function. */
+export function halfDoneLines({ halfDone }: Exploration): Lines {
+  if (halfDone.length === 0) return [];
+  return [
+    ...wrapped(
+      'An error leaves these calls half done. If that matters, send their writes in one MULTI or script. --atomic fails for them, and --accept accepts them:',
+    ),
+    ...halfDone.map((one) => `  Half done: ${halfDoneText(one)}`),
   ];
 }
 

@@ -97,13 +97,18 @@ export const exploreFlags = {
     description: 'Exit with code 1 if a test, a write or a fault was left out, or if a harm is undecided.',
     helpGroup: 'REPORT',
   }),
+  atomic: boolean({
+    description: 'Exit with code 1 if an error can leave a call half done.',
+    helpGroup: 'REPORT',
+  }),
   errors: boolean({
     description: 'Also list the tests that only failed with the injected error.',
     helpGroup: 'REPORT',
     ...ignored(UNDER_JSON),
   }),
   accept: custom<string>({ parse: reading(parseReason) })({
-    description: 'Add the findings to the file of accepted ones, with this reason.',
+    description:
+      'Add the findings, undecided causes and half-done calls to the file of accepted ones, with this reason.',
     helpValue: 'REASON',
     helpGroup: 'REPORT',
   }),

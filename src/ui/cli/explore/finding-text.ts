@@ -7,6 +7,7 @@ import {
   type Behaviour,
   type ClientFinding,
   type Finding,
+  type HalfDone,
   type NamedTest,
   type TracedRequest,
   testText,
@@ -30,6 +31,12 @@ export type Lines = readonly string[];
 export function titleOf({ client, harm, library, request }: Finding): string {
   if (client.length === 0) return `${harm}: ${request}`;
   return `the client${library === null ? '' : ` (${oneLine(library)})`} ${listed(client.map(({ behaviour }) => behaviour))}`;
+}
+
+export function halfDoneText({ left, place }: HalfDone): string {
+  const where =
+    place === null ? '' : `${placeText(place)}${place.function && ` in ${oneLine(place.function)}`}: `;
+  return where + oneLine(left);
 }
 
 export function findingLines(finding: Finding, listedMax = Number.POSITIVE_INFINITY): Lines {

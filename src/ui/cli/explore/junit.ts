@@ -6,36 +6,33 @@ import { visible } from '../../../base/text/printable.js';
 import {
   type Attempt,
   type Exploration,
+  HALF_DONE,
   type NamedTest,
   testText,
 } from '../../../verify/explore/exploration.js';
 import { groupBy } from '../../../verify/explore/requests.js';
-import { findingLines, placeText, titleOf } from './finding-text.js';
+import { findingLines, halfDoneText, placeText, titleOf } from './finding-text.js';
 
 const WHOLE: NamedTest = { file: 'conclave explore', name: 'the whole command' };
 
-/** With `isStrict`, an incomplete exploration is an error, and an undecided cause fails instead of being skipped. */
-export function junitOf(exploration: Exploration, isStrict: boolean): string {
+/** With `isStrict`, an incomplete exploration is an error, and an undecided cause fails instead of being skipped. With `isAtomic`, a half-done call fails. */
+export function junitOf(exploration: Exploration, isStrict: boolean, isAtomic = false): string {
+  const halfDone = isAtomic ? exploration.halfDone : [];
   const isTooLittle = isStrict && !exploration.isComplete;
   const { findings, runs, undecided, verdict, warnings } = exploration;
   const skipped = skippedIn(exploration);
   const attempts = groupBy(runs, nameOf);
-  const clean = new Map(
-    runs.filter(({ struck }) => struck).map(({ test }) => [testText(test ?? WHOLE), test]),
-  );
-  for (const { test } of [...findings, ...undecided, ...skipped]) clean.delete(testText(test ?? WHOLE));
-  for (const test of [...findings, ...undecided].flatMap(({ otherTests }) => otherTests))
-    clean.delete(testText(test));
+  const clean = cleanTestsIn(exploration, [...halfDone, ...skipped]);
   const problem = verdict !== 'passed' && verdict !== 'failed' ? verdict : isTooLittle ? 'incomplete' : null;
   const errors = problem === null ? 0 : 1;
-  const tests = findings.length + undecided.length + clean.size + skipped.length + errors;
+  const tests = findings.length + undecided.length + halfDone.length + clean.length + skipped.length + errors;
   const suite = xmlbuilder
     .create('testsuites', { encoding: 'UTF-8', invalidCharReplacement: '?' })
     .attribute('time', secondsOf(runs))
     .element('testsuite', {
       name: WHOLE.file,
       tests,
-      failures: findings.length + (isStrict ? undecided.length : 0),
+      failures: findings.length + halfDone.length + (isStrict ? undecided.length : 0),
       errors,
       skipped: skipped.length + (isStrict ? 0 : undecided.length),
       time: secondsOf(runs),
@@ -74,11 +71,31 @@ export function junitOf(exploration: Exploration, isStrict: boolean): string {
     if (isStrict) element.element('failure', { type: 'undecided', message }, findingLines(one).join('\n'));
     else element.element('skipped', { message });
   }
-  for (const test of clean.values()) addCase(test);
+  for (const one of halfDone) {
+    const message = halfDoneText(one);
+    addCase(one.test, ` (${HALF_DONE}: ${message})`).element(
+      'failure',
+      { type: HALF_DONE, message },
+      visible(one.repeat),
+    );
+  }
+  for (const test of clean) addCase(test);
   for (const { reason, test } of skipped) addCase(test).element('skipped', { message: visible(reason) });
   if (problem !== null)
     addCase(null, ` (${problem})`).element('error', { message: problem }, visible(warnings.join('\n')));
   return `${suite.end({ pretty: true })}\n`;
+}
+
+/** Returns the tests that a fault has struck, and that neither a finding nor one of the `listed` items names. */
+function cleanTestsIn(
+  { findings, runs, undecided }: Exploration,
+  listed: readonly { readonly test: NamedTest | null }[],
+): readonly (NamedTest | null)[] {
+  const clean = new Map(runs.filter(({ struck }) => struck).map((run) => [nameOf(run), run.test]));
+  for (const item of [...findings, ...undecided, ...listed]) clean.delete(nameOf(item));
+  for (const test of [...findings, ...undecided].flatMap(({ otherTests }) => otherTests))
+    clean.delete(testText(test));
+  return [...clean.values()];
 }
 
 /** Returns the first reason for each test that was not explored in full. */

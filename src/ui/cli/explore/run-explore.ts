@@ -5,7 +5,7 @@ import { systemErrorCode, usageError, withFileErrors } from '../../../base/error
 import { checkWritable, writeUserFile } from '../../../base/input/user-file.js';
 import { Supervisor } from '../../../base/process/supervisor.js';
 import { Progress } from '../../../base/system/progress.js';
-import { formatCount } from '../../../base/text/count.js';
+import { formatCount, listed } from '../../../base/text/count.js';
 import { formatDuration } from '../../../base/text/duration.js';
 import { formatJson, visible } from '../../../base/text/printable.js';
 import { shellWord } from '../../../base/text/shell-word.js';
@@ -36,6 +36,7 @@ import type { CommandContext } from '../command-context.js';
 import {
   eventText,
   formatExploration,
+  halfDoneLines,
   incompleteText,
   undecidedLines,
   wholeReport,
@@ -88,15 +89,18 @@ export async function exploreTests(setup: Setup, flags: ExploreFlags, asJson: bo
   });
   const isStrict = flags.strict === true;
   print(setup, found, asJson, flags.errors === true);
-  if (junit !== undefined) writeUserFile(junit, junitOf(found, isStrict));
+  if (junit !== undefined) writeUserFile(junit, junitOf(found, isStrict, flags.atomic));
   if (found.stoppedBy !== null) return context.interruption?.exitCode ?? 1;
-  const { findings, isComplete, undecided } = found;
+  const { findings, halfDone, isComplete, undecided } = found;
   const added = reason === undefined ? [] : entriesToAccept(found, reason);
-  if (added.length === 0) return passes(found, isStrict) ? 0 : 1;
+  if (added.length === 0) return passes(found, isStrict, flags.atomic) ? 0 : 1;
   // Its authors may have edited the file during the exploration.
   writeAccepted(file, readFile(), added);
-  const others = undecided.length === 0 ? '' : ` and ${formatCount(undecided.length, 'undecided cause')}`;
-  context.writeMessage(`Accepted ${formatCount(findings.length, 'finding')}${others} in ${visible(file)}.\n`);
+  const others = Object.entries({ 'undecided cause': undecided, 'half-done call': halfDone }).flatMap(
+    ([noun, { length }]) => (length === 0 ? [] : formatCount(length, noun)),
+  );
+  context.writeMessage(`Accepted ${listed([formatCount(findings.length, 'finding'), ...others])} in ${visible(file)}.
+`);
   return isStrict && !isComplete ? 1 : 0;
 }
 
@@ -167,7 +171,7 @@ function explore(setup: Setup, options: Options): Promise<Exploration> {
 function print({ context }: Setup, found: Exploration, asJson: boolean, listsErrors: boolean): void {
   if (asJson) {
     for (const warning of found.warnings) context.writeMessage(`Warning: ${visible(warning)}\n`);
-    for (const line of undecidedLines(found)) context.writeMessage(`${line}\n`);
+    for (const line of [...halfDoneLines(found), ...undecidedLines(found)]) context.writeMessage(`${line}\n`);
     if (!found.isComplete) context.writeMessage(`${incompleteText(found)}\n`);
     context.writeJson(found);
   } else {

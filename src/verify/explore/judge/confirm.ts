@@ -14,8 +14,10 @@ import { targetOf } from '../record/targets.js';
 import { commandsOf, commandsOn, fetches, mainKeyOf } from '../requests.js';
 import type { TrialRunner } from '../run/trials.js';
 import type { TestRun } from '../suite/suite-run.js';
+import { untilHealed } from './half-done.js';
 import { healingIn } from './healing.js';
 import { type Harmful, type Judgement, mereDelayIn } from './judge.js';
+import { leavesOtherData } from './lost-update.js';
 
 export interface Reruns extends Pick<TrialRunner, 'runAlone'> {
   /** Resolves with null if the test cannot run alone. */
@@ -34,13 +36,18 @@ export async function confirm(seen: Harmful, reruns: Reruns): Promise<Judgement>
   const { attempt, harm } = alone;
   if (harm === null)
     return harmless(seen, attempt.verdict === null ? { note: MISSED } : exemptBy('not-repeated'), false);
+  if (await keepsData(alone, reruns)) return harmless(alone, exemptBy('same-data'), true);
   const delay = mereDelayIn(harm);
   const delayed = delay && (await reruns.judgeAlone({ ...seen.fault, effect: delay }));
   if (delayed && delayed.run.result !== 'passed') return harmless(seen, exemptBy('late-reply'), false);
   const early = await tryEarlyExpiry(alone, reruns);
   if (early !== null) return harmless(alone, early, true);
   const healing = await tryHealing(alone, reruns);
-  if (healing === 'healed') return harmless(alone, exemptBy(healing), true);
+  if (healing === 'healed')
+    return {
+      ...harmless(alone, exemptBy(healing), true),
+      halfDone: untilHealed(harm, seen.fault.test.shaper),
+    };
   return { ...alone, harm: { ...harm, doubt: harm.doubt ?? healing } };
 }
 
@@ -59,6 +66,16 @@ async function repeat({ attempt, fault }: Harmful, { judgeAlone }: Reruns): Prom
   if (alone.attempt.verdict === null) return judgeAlone(fault);
   const again = attempt.outcome === 'passed' && attempt.verdict === 'harm' ? await judgeAlone(fault) : null;
   return again?.harm ? again : alone;
+}
+
+/** Whether a race that the test has not noticed has left the usual data. */
+async function keepsData(
+  { control, fault: { test }, harm, run }: Judgement,
+  reruns: Reruns,
+): Promise<boolean> {
+  if (harm?.kind !== 'race' || !harm.window || run.result !== 'passed' || control === null) return false;
+  const again = await reruns.runAlone(test, {});
+  return again?.result !== 'passed' || !leavesOtherData(run, [control, again], harm.window.key, test.shaper);
 }
 
 /** An application may throw on purpose if a key is missing. So this lets the key expire before the call first uses it, and compares the errors. */

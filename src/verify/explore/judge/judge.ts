@@ -25,6 +25,7 @@ import {
 } from '../requests.js';
 import type { Trial } from '../run/trials.js';
 import { type Retry, retryIn } from './applied-twice.js';
+import { type HalfDoneCall, halfDoneIn } from './half-done.js';
 import type { Harm } from './harm.js';
 import { hasLoopDied, hasPrinted, passingOnIn, REFUSAL, seemsAssertion } from './reported.js';
 import { judgeWindow } from './window-judge.js';
@@ -36,6 +37,7 @@ export interface Judgement extends Trial {
   /** Whether a rule has cleared the harm for a reason that holds in every run, such as its place. */
   readonly isDismissed: boolean;
   readonly reaction: Reaction | null;
+  readonly halfDone: HalfDoneCall | null;
 }
 
 export type Harmful = Judgement & { readonly harm: Harm };
@@ -58,14 +60,14 @@ const LOOP_DIED = 'The error ended a loop in the background, which never asked f
 
 export function judge(trial: Trial): Judgement {
   const { fault, repeat, run, summary } = trial;
-  const { harm = null, isDismissed = false, reaction = null, ...ruled } = rule(trial);
+  const { halfDone = null, harm = null, isDismissed = false, reaction = null, ...ruled } = rule(trial);
   const { durationMs, hasStruck: struck, message, recording, result } = run;
   const outcome = result === 'skipped' ? 'passed' : result;
   const seen = { outcome, appliedTwice: 'no', ...NOTHING_SEEN, ...ruled } as const;
   const words = faultWords(fault.filter, fault.effect).join(' ');
   const own = { struck, message, durationMs, commands: recording.commands, fault: words, repeat };
   const attempt = { ...subjectOf(fault), ...seen, ...summary, ...own };
-  return { ...trial, harm, isDismissed, reaction, attempt };
+  return { ...trial, halfDone, harm, isDismissed, reaction, attempt };
 }
 
 export function isHarmful(judgement: Judgement | null | undefined): judgement is Harmful {
@@ -95,7 +97,7 @@ function rule({ control, fault, run }: Trial): Ruling {
   const later = requests.slice(requests.indexOf(struck) + 1).filter((one) => !isSameBatch(one, struck));
   const strike = retryIn({ fault, run, struck, later, usual });
   const ruling = forgetsScripts(effect) ? judgeForgetting(strike) : judgeStrike(strike);
-  return { note: miss ?? noteOn(strike), ...ruling };
+  return { note: miss ?? noteOn(strike), halfDone: ruling.harm ? null : halfDoneIn(strike), ...ruling };
 }
 
 /** Other errors may be passed on. But NOSCRIPT comes again at every call, until the client sends the script. */

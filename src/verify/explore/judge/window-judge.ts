@@ -3,7 +3,7 @@ import type { BinaryString } from '../../../base/resp/reply.js';
 import { toPrintable } from '../../../base/text/printable.js';
 import { kindOfRequest, type RecordedRequest } from '../../../contracts/recording/recording.js';
 import { clears, type Exemption } from '../exemptions.js';
-import { lifetimesLike, RULES, stores, valuesTakenBy, type Window } from '../plan/windows.js';
+import { lifetimesLike, nextOnKey, RULES, stores, valuesTakenBy, type Window } from '../plan/windows.js';
 import type { BaselineTest } from '../record/baseline.js';
 import { Callers } from '../record/callers.js';
 import {
@@ -25,6 +25,8 @@ interface StruckWindow extends Window {
   readonly test: BaselineTest;
   readonly run: TestRun;
   readonly later: readonly RecordedRequest[];
+  /** As it was without faults. */
+  readonly usual: Window;
 }
 
 interface WindowHarm {
@@ -75,17 +77,20 @@ const JUDGES: Readonly<Record<Window['rule'], (struck: StruckWindow) => WindowHa
     const note = `The lock expired and got another owner. Its former holder then ${action} it.`;
     return hasResult(struck) ? { write: struck, note } : null;
   },
-  atomic: ({ key, later, opener, run, struck }) => {
+  atomic: ({ key, later, opener, run, struck, test, usual }) => {
     const { requests } = run.recording;
     const isOnKey = (one: RecordedRequest): boolean => commandsOn(one, key).length > 0;
     const read = requests.slice(0, requests.indexOf(opener)).findLast(isOnKey);
     const write = later.find(isOnKey);
-    if (run.result !== 'failed' || read === undefined) return null;
+    // If the test has passed and the write is the usual one, so is the data. Otherwise, `confirm.ts` compares it.
+    const mayBeLost = run.result === 'passed' && write?.digest !== nextOnKey(test, usual)?.digest;
+    if ((run.result !== 'failed' && !mayBeLost) || read === undefined) return null;
     if (write === undefined || commandsOf(write) !== commandsOf(opener)) return 'no-second-write';
     const between = requests.slice(requests.indexOf(opener) + 1, requests.indexOf(struck));
     if (between.some((one) => reservesKey(one, key))) return 'reserved';
     const remedy = commandsOf(struck) === 'GET' && onlyDeletes(write) ? 'getdel' : 'atomic';
-    const note = 'The test makes two calls in turn. When both read before either writes, it fails.';
+    const result = mayBeLost ? 'an update is lost, although the test passes' : 'it fails';
+    const note = `The test makes two calls in turn. When both read before either writes, ${result}.`;
     return { write, story: [read, struck, opener, write], note, remedy };
   },
 };
@@ -114,7 +119,7 @@ export function judgeWindow(
     );
   const later = requests.slice(at + 1).filter(wasCarriedOut);
   if (opener === undefined) return 'missed';
-  const seen = JUDGES[rule]({ rule, opener, struck, key, test, run, later });
+  const seen = JUDGES[rule]({ rule, opener, struck, key, test, run, later, usual });
   if (!seen || typeof seen === 'string') return seen;
   const { note, remedy = rule, story = [opener, struck], write } = seen;
   const partner = write === struck ? opener : struck;

@@ -33,7 +33,7 @@ export type RepeatedFault = Pick<Fault, 'effect'> & { readonly filter: Filter };
 /** The faults of a test are sorted by kind, since the order in which concurrent requests arrive differs between runs. */
 export function faultsOf(tests: readonly BaselineTest[], effects: readonly Effect[]): readonly Fault[] {
   const guarded = guardedKeysIn(tests);
-  const plain = effects.filter((effect) => !needsWindow(effect) && !forgetsScripts(effect));
+  const plain = effects.filter(strikesAnyWrite);
   return tests.flatMap((test): Fault[] => [
     ...(effects.some(needsWindow) ? windowsIn(test, guarded) : [])
       .flatMap((window): Fault | [] => {
@@ -55,6 +55,10 @@ export function faultsOf(tests: readonly BaselineTest[], effects: readonly Effec
       .filter(forgetsScripts)
       .flatMap((effect) => firstCallsBySha(test).map((target) => ({ test, target, effect }))),
   ]);
+}
+
+export function strikesAnyWrite(effect: Effect): boolean {
+  return !needsWindow(effect) && !forgetsScripts(effect);
 }
 
 export function forgetsScripts({ words }: Effect): boolean {

@@ -7,7 +7,7 @@
  */
 import { murmurHash64 } from '../../../base/bytes/murmur-hash.js';
 import type { RecordedRequest } from '../../../contracts/recording/recording.js';
-import { testText } from '../exploration.js';
+import { functionOf, testText } from '../exploration.js';
 import type { BaselineTest } from '../record/baseline.js';
 import {
   claimsKey,
@@ -22,6 +22,7 @@ import {
 } from '../requests.js';
 import type { Fault } from './faults.js';
 import { familyOf } from './filters.js';
+import { nextOnKey } from './windows.js';
 
 export type Reaction = 'passes on' | 'resends' | 'other';
 
@@ -47,7 +48,10 @@ const LIGHT_REQUESTS_MAX = 500;
 
 export class Sample {
   private readonly faults: readonly Fault[];
-  /** Only an error shows whether a write comes from a background thread or a loop. So each test gets at least one failover. */
+  /**
+   * Only an error shows whether a write comes from a background thread or a loop, so each test gets at least one failover. Each
+   * function with several writes also gets errors between them.
+   */
   private readonly probes: ReadonlySet<Fault>;
   private readonly reactions = new Counter();
   /** These tests use several connections. */
@@ -61,7 +65,14 @@ export class Sample {
       .sort((one, other) => one.lot - other.lot)
       .map(({ fault }) => fault);
     const byTest = groupBy(faults, ({ test }) => test);
-    this.probes = new Set([...byTest.values()].flatMap((all) => all.find(isFailover) ?? []));
+    const byPlace = groupBy(
+      this.faults.filter(placeBefore),
+      (fault) => `${placeBefore(fault)} ${fault.effect.words}`,
+    );
+    this.probes = new Set([
+      ...[...byTest.values()].flatMap((all) => all.find(isFailover) ?? []),
+      ...[...byPlace.values()].map(([first]) => first),
+    ]);
     this.concurrent = new Set([...byTest.keys()].filter(isConcurrent));
   }
 
@@ -123,6 +134,7 @@ export class Sample {
       const traits = [
         fault.window?.rule,
         fault.window && commandsOf(fault.window.opener),
+        writesAnew(fault),
         isUnsafe(request),
         isFruitfulScript(request),
         mayDecide(fault),
@@ -190,6 +202,12 @@ function mayDecide({ effect, target: { request }, test }: Fault): boolean {
   return next?.isWrite === true && mainKeyOf(next) !== mainKeyOf(request);
 }
 
+/** Whether the second call of a race writes something else than the first. Only then can the data show a lost update. */
+function writesAnew({ test, window }: Fault): boolean {
+  const next = window?.rule === 'atomic' ? nextOnKey(test, window) : undefined;
+  return next?.isWrite === true && next.digest !== window?.opener.digest;
+}
+
 /** Workers poll with scripts, and the calls that find nothing must not crowd out the others. */
 function isFruitfulScript(request: RecordedRequest): boolean {
   return isScript(request) && hasResult(request);
@@ -211,6 +229,15 @@ export function likenessOf({ effect, target, test }: Fault): string {
 
 export function isConcurrent({ usual }: BaselineTest): boolean {
   return usual.some((requests) => requests.some(({ connection }) => connection !== requests[0]?.connection));
+}
+
+/** Names the function that the fault would leave half done by keeping its target from being carried out; empty if there is none. */
+function placeBefore({ effect, target, test, window }: Fault): string {
+  const pair =
+    window || effect.strikesReply
+      ? undefined
+      : test.writePairs.find(({ second }) => second === target.request);
+  return pair === undefined ? '' : functionOf(pair.place);
 }
 
 function isLikelyHarmful({ effect, target }: Fault): boolean {

@@ -305,6 +305,16 @@ function readModifyWrite({ after, before, command, key, opener, test }: Opening)
   return [{ rule: 'atomic', opener, struck, key, idiom }];
 }
 
+/** Returns the request on the key that follows the struck one without faults. In a race, that is the write of the second call. */
+export function nextOnKey(
+  { usual: [requests] }: BaselineTest,
+  { key, struck }: Window,
+): RecordedRequest | undefined {
+  return requests
+    .slice(requests.indexOf(struck) + 1)
+    .find((one) => wasCarriedOut(one) && commandsOn(one, key).length > 0);
+}
+
 function mayExpire({ before, key, opener, test }: Opening): boolean {
   return [...before, opener].some((one) => expires(one, key)) || lifetimesLike(test, key).includes('expires');
 }

@@ -7,8 +7,9 @@ import type { NamedTest, SetAsideTest } from '../exploration.js';
 import { KeyShaper, type Shaper } from '../key-shaper.js';
 import { groupBy } from '../requests.js';
 import { keyOf, type Run, type RunOrder, type TestRun } from '../suite/suite-run.js';
-import { withWholeBatches } from './batches.js';
+import { mayPipelineInPieces, withWholeBatches } from './batches.js';
 import { type Target, targetsOf } from './targets.js';
+import { type WritePair, writePairsIn } from './write-pairs.js';
 
 export interface BaselineTest {
   /** Both are null for the whole command, or for the scripts beside its runners. */
@@ -27,6 +28,7 @@ export interface BaselineTest {
   readonly shaper: Shaper;
   /** Of the kinds that both runs have. */
   readonly targets: readonly Target[];
+  readonly writePairs: readonly WritePair[];
   /** Its run alone, if one of the runs was that. */
   readonly control?: TestRun | undefined;
 }
@@ -53,7 +55,7 @@ export interface Baseline {
   readonly warnings: readonly string[];
 }
 
-/** The first two results of each test count. `located` has further runs that show pipelines, by `keyOf`. */
+/** The first two results of each test count. `located` has further runs with places, by `keyOf`. */
 export function testsIn(
   results: readonly TestRun[],
   located?: Run['tests'],
@@ -68,10 +70,13 @@ export function testsIn(
     const other = second ?? (one?.recording.commands === 0 ? one : undefined);
     if (one === undefined || one.result === 'skipped') continue;
     const passes = [one, other].filter((run) => run?.result === 'passed').length;
-    const known = other !== undefined && passes === 2 ? baselineTest(one, other, located?.get(key)) : null;
+    const known =
+      other !== undefined && passes === 2
+        ? baselineTest(one, other, mayPipelineInPieces(other) ? located?.get(key) : undefined)
+        : null;
     const writes = one.recording.requests.some(({ isWrite }) => isWrite);
     const isSteady = !writes || one.id === null || known?.targets.some(({ request }) => request.isWrite);
-    if (known !== null && isSteady) tests.push({ ...known, testFiles });
+    if (known !== null && isSteady) tests.push(withWritePairs({ ...known, testFiles }, located?.get(key)));
     else if (one.id !== null) setAside.push({ test: named(one.id), ...whySetAside(one, other, results) });
   }
   return { tests, setAside };
@@ -102,7 +107,7 @@ function baselineTest(
   one: TestRun,
   other: TestRun,
   located: TestRun | undefined,
-): Omit<BaselineTest, 'testFiles'> {
+): Omit<BaselineTest, 'testFiles' | 'writePairs'> {
   const evidence = located ? [one, other, located] : [one, other];
   const usual = [withWholeBatches(one, evidence), withWholeBatches(other, evidence)] as const;
   const keys = new KeyShaper(usual[0]);
@@ -118,6 +123,13 @@ function baselineTest(
     pipelines: located?.places?.pipelines ?? [],
     shaper: keys.shape,
     targets: targetsOf(usual[0], keys.shape, usual[1]),
+  };
+}
+
+function withWritePairs(test: Omit<BaselineTest, 'writePairs'>, located: TestRun | undefined): BaselineTest {
+  return {
+    ...test,
+    writePairs: located?.result === 'passed' ? writePairsIn(test, test.usual[0], located) : [],
   };
 }
 

@@ -2,18 +2,27 @@
 import type { BinaryString } from '../../../base/resp/reply.js';
 import { kindOfRequest, type RecordedRequest } from '../../../contracts/recording/recording.js';
 import type { Exemption } from '../exemptions.js';
-import type { Frame } from '../exploration.js';
+import type { Frame, NamedTest } from '../exploration.js';
+import type { Shaper } from '../key-shaper.js';
 import { commandsOn } from '../requests.js';
 import type { TestRun } from '../suite/suite-run.js';
-import type { BaselineTest } from './baseline.js';
+import type { Target } from './targets.js';
 
 const TEST_FOLDER = /^(?:.*\/)?(?:tests?|__tests__|spec)\//;
 /** The body of a test has no name, or one that its runner looks for. */
 const NAMED_FUNCTION = /^(?:<callback in )?(?!test)\w+>?$/;
 
+/** What it needs of a test of the baseline. */
+export interface CalledTest {
+  readonly named: NamedTest | null;
+  readonly testFiles: ReadonlySet<string>;
+  readonly shaper: Shaper;
+  readonly targets: readonly Target[];
+}
+
 export class Callers {
   constructor(
-    private readonly test: BaselineTest,
+    private readonly test: CalledTest,
     private readonly run: TestRun,
     /** Whether to guess that the other files in a folder of tests belong to the tests. */
     private readonly includesHelpers = false,
@@ -75,9 +84,7 @@ export class Callers {
   /** Whether two requests belong to different calls that the test has made. */
   areApart(one: RecordedRequest, other: RecordedRequest): boolean {
     const [ours, theirs] = [this.fromOutside(one, other), this.fromOutside(other, one)];
-    const depth = ours.findIndex(
-      (frame, at) => frame.line !== theirs[at]?.line || frame.file !== theirs[at]?.file,
-    );
+    const depth = partingDepth(ours, theirs);
     const [own, foreign] = [ours[depth], theirs[depth]];
     if (!this.isInTests(own) || !this.isInTests(foreign)) return false;
     return (
@@ -92,6 +99,24 @@ export class Callers {
     const isShared = (frame: Frame): boolean =>
       this.framesOf(other).some((each) => each.file === frame.file && each.function === frame.function);
     return frames.find(isShared) ?? frames[0];
+  }
+
+  /** Returns the line of the application that sends `next`, if one call of its function has sent `request` before. */
+  lineAfter(request: RecordedRequest, next: RecordedRequest): Frame | undefined {
+    const [ours, theirs] = [this.fromOutside(request, next), this.fromOutside(next, request)];
+    const parting = Math.max(partingDepth(ours, theirs), partingDepth(theirs, ours));
+    const [earlier, later] = [ours[parting], theirs[parting]];
+    const isOneFunction =
+      earlier !== undefined && earlier.file === later?.file && earlier.function === later.function;
+    // The same stack or an earlier line begins the next call, or the next round of a loop.
+    if (parting < 0 || (isOneFunction && earlier.line > later.line)) return undefined;
+    // Otherwise, a single line has called both functions.
+    const depth = isOneFunction ? parting : parting - 1;
+    const line = theirs[depth];
+    const hasOwnFiles = this.test.named !== null && this.hasApplication;
+    return (hasOwnFiles ? !this.isInTests(line) : depth > 0 && NAMED_FUNCTION.test(line?.function ?? ''))
+      ? line
+      : undefined;
   }
 
   get waitsInApplication(): boolean {
@@ -119,4 +144,9 @@ export class Callers {
     const folder = this.includesHelpers ? TEST_FOLDER.exec(frame.file)?.[0] : undefined;
     return folder !== undefined && [...testFiles].some((file) => file.startsWith(folder));
   }
+}
+
+/** Returns the first depth at which two stacks differ, counted from outside; -1 if the first has no such frame. */
+function partingDepth(one: readonly Frame[], other: readonly Frame[]): number {
+  return one.findIndex(({ file, line }, at) => line !== other[at]?.line || file !== other[at]?.file);
 }

@@ -5,7 +5,7 @@
 import { COVERAGE_RUNNER, type TestId } from '../adapters/protocol.js';
 import { type ExploreChoices, timeLimitOf } from '../exploration.js';
 import { failsElsewhere, type GateOrder, type Route, UNKNOWN_ROUTE } from '../suite/gates.js';
-import { keyOf, type Run, type RunOrder } from '../suite/suite-run.js';
+import { keyOf, type Run, type RunOrder, type TestRun } from '../suite/suite-run.js';
 import {
   type Baseline,
   type BaselineTest,
@@ -18,6 +18,7 @@ import {
 } from './baseline.js';
 import { mayPipelineInPieces } from './batches.js';
 import { StandIns } from './stand-ins.js';
+import { mayHaveWritePairs } from './write-pairs.js';
 
 /** A suite in which other tests fail each time would never settle. */
 const RUNS_MAX = 6;
@@ -30,6 +31,8 @@ export interface RecordRequest extends ExploreChoices {
   readonly usesAdapters: boolean;
   /** Whether reruns may reach steps of the command that a plain run would not. */
   readonly keepsGoing: boolean;
+  /** Whether a fault may cause an error between two writes. */
+  readonly needsWritePairs: boolean;
   readonly signal: AbortSignal;
   /** What is left of the budget. */
   timeLeftMs(): number;
@@ -87,7 +90,7 @@ export class BaselineRecorder {
   async record(): Promise<Baseline> {
     await this.runUntilSettled();
     const runs = [...this.runs, ...this.scriptRuns.filter(({ hasTraffic }) => hasTraffic)];
-    const { setAside, tests } = testsIn(testsOf(runs), await this.locatePipelines());
+    const { setAside, tests } = testsIn(testsOf(runs), await this.locateRequests());
     const alone = testsOf(runs.filter((run) => run.tests.size === 1));
     const withControl = (test: BaselineTest): BaselineTest => {
       const last = alone.findLast(({ id, result }) => keyOf(id) === keyOf(test.id) && result === 'passed');
@@ -159,14 +162,14 @@ export class BaselineRecorder {
       scriptRuns.push(await this.run({ tests: [], readsData: true }));
   }
 
-  /** Makes one more run, with places, of the tests that may write pipelines in pieces. Its results do not count. */
-  private async locatePipelines(): Promise<Run['tests']> {
-    const wanted = testsOf(this.runs.slice(1)).filter(
-      (test) => test.result === 'passed' && mayPipelineInPieces(test),
-    );
-    const tests = [...new Map(wanted.map(({ id }) => [keyOf(id), id])).values()].flatMap((id) => id ?? []);
-    if (tests.length === 0) return new Map();
-    return (await this.run({ tests, findsPlaces: true, findsStrays: false })).tests;
+  /** Makes one more run, with places, if a test may have pipelines in pieces or calls with several writes. Its results do not count. */
+  private async locateRequests(): Promise<Run['tests']> {
+    const needsPlaces = (test: TestRun): boolean =>
+      test.result === 'passed' &&
+      (mayPipelineInPieces(test) || (this.request.needsWritePairs && mayHaveWritePairs(test)));
+    if (!this.usesAdapters || !testsOf(this.runs.slice(1)).some(needsPlaces)) return new Map();
+    const skipped = testsOf(this.runs).flatMap((test) => (isFailure(test) ? (test.id ?? []) : []));
+    return (await this.run({ skipped, findsPlaces: true, findsStrays: false })).tests;
   }
 
   /** Runs the whole command like the first time, so that it writes its reports and snapshots again. */

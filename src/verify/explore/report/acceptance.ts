@@ -8,8 +8,8 @@ import {
   type Behaviour,
   type Cause,
   type Exploration,
+  HALF_DONE,
   HARMS,
-  type HarmKind,
 } from '../exploration.js';
 import { groupBy } from '../requests.js';
 
@@ -17,7 +17,7 @@ export const ANY_WRITE = 'any write';
 const ANY_SCRIPT = 'any script (forget-scripts)';
 export const CLIENT = 'the client';
 /** Whether a test fails or waits in vain depends on the test, and not on the cause. */
-const FAILURES: readonly HarmKind[] = ['wrong result', 'hung'];
+const FAILURES: readonly Cause['harm'][] = ['wrong result', 'hung'];
 
 /** One harm that a fault has done, in the terms of the file. */
 export interface Instance {
@@ -32,6 +32,7 @@ export interface Instance {
 
 export function covers(entry: Cause, instance: Instance): boolean {
   const { behaviour, cause, key } = instance;
+  if ((entry.harm === HALF_DONE) !== (cause.harm === HALF_DONE)) return false;
   if (entry.undecided !== undefined && entry.undecided !== cause.undecided) return false;
   if (entry.sentFrom !== undefined && placeOf(entry) !== placeOf(cause)) return false;
   const coversClient =
@@ -49,7 +50,7 @@ function isSameFlaw(
   { cause, isForgotten, isRepeat }: Instance,
 ): boolean {
   if (sentFrom === undefined) return false;
-  if (undecided !== undefined) return true;
+  if (undecided !== undefined || harm === HALF_DONE) return true;
   if (commands === ANY_SCRIPT) return isForgotten;
   const isSameWrite =
     commands === cause.commands || [commands, cause.commands].every((one) => one.startsWith('MULTI'));
@@ -65,7 +66,7 @@ function isSameFlaw(
  */
 export function entriesFor(instances: readonly Instance[]): readonly Cause[] {
   const textOf = ({ cause }: Instance): string =>
-    `${placeOf(cause)} ${HARMS.indexOf(cause.harm)} ${cause.commands}`;
+    `${placeOf(cause)} ${[...HARMS, HALF_DONE].indexOf(cause.harm)} ${cause.commands}`;
   const sorted = instances.toSorted((one, other) => (textOf(one) < textOf(other) ? -1 : 1));
   const entries: Cause[] = [];
   for (const instance of sorted) {
@@ -99,10 +100,10 @@ function entriesByKeys(instances: readonly Instance[]): readonly Cause[] {
 
 /** Two lines of one function are two findings, but need only one entry. */
 export function entriesToAccept(
-  { findings, undecided }: Exploration,
+  { findings, halfDone, undecided }: Exploration,
   reason: string,
 ): readonly AcceptedCause[] {
-  const causes = [...findings, ...undecided].flatMap(({ toAccept }) => toAccept);
+  const causes = [...findings, ...undecided, ...halfDone].flatMap(({ toAccept }) => toAccept);
   return [...groupBy(causes, (cause) => JSON.stringify(cause))]
     .sort(([one], [other]) => (one < other ? -1 : 1))
     .map(([, [cause]]) => ({ ...cause, reason }));

@@ -7,8 +7,10 @@ import { formatJson } from '../../../base/text/printable.js';
 import { patternProblem } from '../../../contracts/faults/kinds/command.js';
 import { checkFormat } from '../../../contracts/versions/file-format.js';
 import { FORMATS } from '../../../contracts/versions/formats.js';
-import { type AcceptedCause, HARMS } from '../exploration.js';
+import { type AcceptedCause, HALF_DONE, HARMS } from '../exploration.js';
 
+/** A file gets this version if it can, so that a team may mix releases. */
+const VERSION_WITHOUT_HALF_DONE = 3;
 const TEXT = v.pipe(v.string(), v.trim(), v.nonEmpty('is empty'));
 const PATTERN = v.pipe(
   v.string(),
@@ -20,7 +22,7 @@ const PATTERN = v.pipe(
 const FILE = fields({
   accepted: v.array(
     fields({
-      harm: v.picklist(HARMS),
+      harm: v.picklist([...HARMS, HALF_DONE]),
       commands: TEXT,
       keys: v.array(PATTERN),
       sentFrom: v.optional(fields({ file: TEXT, function: v.string() })),
@@ -52,9 +54,11 @@ export function readAccepted(file: string): AcceptedFile {
 
 export function writeAccepted(
   file: string,
-  { content }: AcceptedFile,
+  { causes, content }: AcceptedFile,
   added: readonly AcceptedCause[],
 ): void {
-  const whole = { ...content, version: FORMATS.accepted.version, accepted: [...content.accepted, ...added] };
+  const hasHalfDone = [...causes, ...added].some(({ harm }) => harm === HALF_DONE);
+  const version = hasHalfDone ? FORMATS.accepted.version : VERSION_WITHOUT_HALF_DONE;
+  const whole = { ...content, version, accepted: [...content.accepted, ...added] };
   writeUserFile(file, `${formatJson(whole, 2)}\n`);
 }

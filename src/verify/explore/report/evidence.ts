@@ -11,6 +11,8 @@ import type { TestRun } from '../suite/suite-run.js';
 
 const FRAMES_MAX = 4;
 const SHOWN_WORDS_MAX = 8;
+/** On either side of the first difference between two values. */
+const CONTEXT_BYTES = 15;
 const SHOWN_BYTES_MAX = 100;
 
 export function evidenceOf(judged: Harmful): Evidence {
@@ -37,7 +39,28 @@ function changesIn({ control, harm, fault, run }: Harmful): readonly DataChange[
   const firstTries = writesOf(run).filter((one) => repeat === undefined || !isSameBatch(one, repeat));
   const hasFinished =
     run.result === 'passed' || (run.result === 'failed' && firstTries.length >= writesOf(control).length);
-  return hasFinished ? changesBetween(control.data, run.data, write, fault.test.shaper) : null;
+  if (!hasFinished) return null;
+  const changes = changesBetween(control.data, run.data, write, fault.test.shaper);
+  return changes.length === 0 && window && run.result === 'passed'
+    ? exactChangeOf(window.key, run, control)
+    : changes;
+}
+
+/** The summary of the data hides numbers and long values, but a race that its test has not noticed rests on them. */
+function exactChangeOf(key: string, run: TestRun, control: TestRun): readonly DataChange[] {
+  const [own = '', usual = ''] = [run, control].map(({ copies }) =>
+    copies
+      .find((copy) => copy.key === key)
+      ?.command.slice(2)
+      .join(' '),
+  );
+  const differsAt = [...`${own} `].findIndex((byte, at) => byte !== usual[at]);
+  const start = Math.max(0, differsAt - CONTEXT_BYTES);
+  const shown = (value: string): string =>
+    `${start > 0 ? '...' : ''}${toPrintable(value.slice(start, start + 2 * CONTEXT_BYTES))}`;
+  return own === '' || usual === ''
+    ? []
+    : [{ key: toPrintable(key), withFault: shown(own), withoutFault: shown(usual) }];
 }
 
 function traceOf({ harm, fault, run: { places, recording } }: Harmful): readonly TracedRequest[] {

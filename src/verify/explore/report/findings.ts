@@ -185,7 +185,7 @@ export class Findings {
     ];
   }
 
-  private causeOf({ harm, fault }: Harmful): Cause {
+  private causeOf({ harm, fault }: Harmful): Cause & Pick<Finding, 'harm'> {
     if (harm.remedy === 'reconnect' || harm.remedy === 'timeout')
       return { harm: harm.kind, commands: `${ANY_WRITE} (${fault.effect.words[0]})`, keys: ['*'] };
     const repeated = this.repeatedIn(harm);

@@ -16,13 +16,13 @@ import type { Target } from '../record/targets.js';
 import type { TrialNotes } from '../run/trials.js';
 import { showsFailedConnection } from '../suite/output.js';
 import type { TestRun } from '../suite/suite-run.js';
-import type { Findings } from './findings.js';
 import { gapsIn } from './gaps.js';
+import type { withHalfDone } from './half-done.js';
 import { elusiveIn, omissionsIn, whyElusive } from './omissions.js';
 
 /** What the trials have shown so far. */
 export interface Results extends TrialNotes {
-  readonly found: ReturnType<Findings['report']>;
+  readonly found: ReturnType<typeof withHalfDone>;
   readonly attempts: ReadonlyMap<Fault, Attempt>;
   readonly unconfirmed: readonly Attempt[];
   /** The runs in which a limit of a node may have hidden a harm. */

@@ -1,4 +1,4 @@
-/** Finds out which keys a test has left without a time to live, and copies them, so that the test can run again from that state. */
+/** Finds out which keys a test has left with a time to live, and copies its keys, to compare them or to run the test again from that state. */
 import { flatReply } from '../../../base/resp/flat-reply.js';
 import type { BinaryString } from '../../../base/resp/reply.js';
 import { replyText } from '../../../base/resp/reply-text.js';
@@ -39,14 +39,14 @@ export async function readLifetimes(keys: Keys, names: readonly BinaryString[]):
 }
 
 /** Streams are not copied. */
-export async function copyStayingKeys(
+export async function copyKeys(
   keys: Keys,
   lifetimes: Lifetimes,
   database: number,
 ): Promise<readonly KeyCopy[]> {
   const copies: KeyCopy[] = [];
   for (const [key, lifetime] of lifetimes) {
-    const type = lifetime === 'stays' ? replyText(await keys.send(['TYPE', key])) : '';
+    const type = lifetime === 'missing' ? '' : replyText(await keys.send(['TYPE', key]));
     const [writer, reader, ...rest] = COPIERS[type] ?? [];
     if (writer === undefined || reader === undefined) continue;
     const reply = flatReply(await keys.send([reader, key, ...rest]));

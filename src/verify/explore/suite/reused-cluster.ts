@@ -11,7 +11,7 @@ import type { Keys } from '../../../cluster/api/keys.js';
 import type { Recorder } from '../../../cluster/api/recorder.js';
 import { withCheckedData } from '../../../cluster/transfer/data/data-files.js';
 import type { Pipeline, Recording } from '../../../contracts/recording/recording.js';
-import { copyStayingKeys, type KeyCopy, keysInWindows, type Lifetimes, readLifetimes } from './lifetimes.js';
+import { copyKeys, type KeyCopy, keysInWindows, type Lifetimes, readLifetimes } from './lifetimes.js';
 import { readData, type StoredData } from './stored-data.js';
 
 const SINGLY_DELETED_MAX = 1000;
@@ -34,7 +34,7 @@ export interface Observation {
   readonly hasChangedTwice: boolean;
   /** At the end of the body; null unless it was asked for and could be read. */
   readonly data: StoredData | null;
-  /** These are empty unless `readsLifetimes` was set. The keys are copied only along with the data. */
+  /** These are about the keys that several requests name. They are read along with the data, and the first also with `readsLifetimes`. */
   readonly lifetimes: Lifetimes;
   readonly copies: readonly KeyCopy[];
 }
@@ -135,13 +135,13 @@ export class ReusedCluster {
     let stored = NOT_READ;
     try {
       for (const database of new Set(restored ? [restored.database] : used.length > 0 ? used : [0])) {
-        const own = order.readsLifetimes ? requests.filter((one) => one.database === database) : [];
+        const own =
+          order.readsLifetimes || readsData ? requests.filter((one) => one.database === database) : [];
         const names = restored ? [restored.key] : keysInWindows(own);
         if (!readsData && names.length === 0) continue;
         stored = await this.withKeys(backend, database, async (keys) => {
           const lifetimes = await readLifetimes(keys, names);
-          const copies =
-            readsData && order.fault !== null ? await copyStayingKeys(keys, lifetimes, database) : [];
+          const copies = readsData ? await copyKeys(keys, lifetimes, database) : [];
           return {
             lifetimes: new Map([...lifetimes, ...stored.lifetimes]),
             copies: [...stored.copies, ...copies],

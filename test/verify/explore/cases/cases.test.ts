@@ -14,5 +14,10 @@ test.each(Object.entries(LABELS))('%s gives %j', async (name, label) => {
   const found = await exploreSuite([{ [name]: replay }], { effects: effectsOf(label) });
   const findings = 'harm' in label ? [{ harm: label.harm, remedy: REMEDIES[label.remedy] }] : [];
   expect(found).toMatchObject({ findings, undecided: [], unconfirmed: [] });
+  expect(found.halfDone.map(({ left }) => left)).toEqual(
+    'clearedBy' in label && label.clearedBy === 'healed'
+      ? [expect.stringContaining('until a later call')]
+      : [],
+  );
   if ('clearedBy' in label) expect(found.runs.map(({ exemption }) => exemption)).toContain(label.clearedBy);
 });

@@ -45,6 +45,15 @@ function race({ between = '', write = 'SET n:7 1', line = 6 }): Case {
   );
 }
 
+/** A race in a test that passes. The second write differs from run to run, and the fault leaves the key with this value. */
+const unnoticed = (value: string): Case => [
+  'stale-read',
+  (fault, runs) =>
+    testRun(`GET n = nil; SET n a; GET n = ${fault ? 'nil' : 'a'}; SET n ${runs}`, {
+      copies: [{ database: 0, key: 'n', command: ['SET', 'n', fault ? value : 'a,b'] }],
+    }),
+];
+
 /** `next` is what the test sends when it begins with the key that was left. */
 function leftKey(write: string, next: string, usually: 'expires' | 'stays' = 'expires'): Case {
   const key = write.split(' ')[1]!;
@@ -96,6 +105,7 @@ const CASES: Record<Exemption, readonly [holds: Case, harmStands: Case]> = {
   healed: [leftKey('INCR a', 'INCR a; EXPIRE a 9'), leftKey('INCR a', 'SET a 0 EX 9; INCR a')],
   'stored-again': [moved(' | LPUSH q job'), moved(' | LPUSH q other')],
   'no-second-write': [race({ write: 'GET b' }), race({})],
+  'same-data': [unnoticed('a,b'), unnoticed('b')],
   reserved: [race({ between: 'RPOPLPUSH q b = 7; ' }), race({ between: 'RPOPLPUSH q b = 8; ' })],
   'expected-key': [readTwice(asserts()), readTwice(throws('TypeError'))],
   'ordinary-miss': [

@@ -153,7 +153,8 @@ test('a pipeline that arrived in pieces in every run is known from its adapter',
     }),
   );
   const places = placesIn(lines.join('\n'), run.recording.requests);
-  const [known] = testsIn([run, run], new Map([['/a::a', { ...run, places }]])).tests;
+  const ruby = { ...run, id: { file: '/a.rb', name: 'a' } };
+  const [known] = testsIn([ruby, ruby], new Map([['/a.rb::a', { ...run, places }]])).tests;
   expect(known?.pipelines).toEqual([{ name: 'INCR', skip: 1, length: 2 }]);
   expect(known?.usual[0].map(({ batch }) => batch)).toEqual([0, 1, 1]);
 });
