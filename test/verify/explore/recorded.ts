@@ -27,7 +27,7 @@ export function sent(
     commands: [
       {
         name,
-        keys: name === 'KEYS' ? [] : [key],
+        keys: name === 'KEYS' ? [] : name === 'RPOPLPUSH' ? [key, ...rest] : [key],
         words: [key, ...rest],
         count: 1,
         isBySha: name.startsWith('script:'),

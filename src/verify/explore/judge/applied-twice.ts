@@ -25,6 +25,7 @@ import {
   wasCarriedOut,
 } from '../requests.js';
 import type { Harm, Strike } from './harm.js';
+import { isRequeued } from './requeued.js';
 
 type Excuse = 'begins-afresh' | 'usual-count' | 'varying-count';
 
@@ -61,8 +62,14 @@ export function retryIn(strike: Strike): Retry {
     const repeat = repeatOf(write);
     if (repeat === undefined) return 'no';
     const counts = counters.map((run) => run.get(kindOf(write))?.(write) ?? 0);
-    const byCount = compareCounts(sendings.get(write.digest)?.length ?? 0, counts);
-    return byCount !== 'usual-count' && beginsAfresh(written, write, repeat) ? 'begins-afresh' : byCount;
+    const count = sendings.get(write.digest)?.length ?? 0;
+    const byCount = compareCounts(count, counts);
+    if (byCount === 'usual-count') return byCount;
+    // One fault loses a job once, so a second extra push is a duplicate.
+    const mayRecover = !write.commands.some(pushes) || count <= Math.max(1, ...counts) + 1;
+    const isUndone =
+      beginsAfresh(written, write, repeat) || (mayRecover && isRequeued(strike, write, repeat));
+    return isUndone ? 'begins-afresh' : byCount;
   };
 
   const alike = written.filter((request) => isCounted(request) && kindOf(request) === kindOf(struck));

@@ -12,8 +12,8 @@ function judged(usual: string, name: string, now: string, rest: Partial<TestRun>
   return judgeRun(known, target, name, testRun(now, rest));
 }
 
-function judgeRun(test: BaselineTest, target: Target, name: string, run: TestRun) {
-  const fault = { test, target, effect: LOSE_REPLY, filter: { name, glob: null, skip: 0 } };
+function judgeRun(test: BaselineTest, target: Target, name: string, run: TestRun, skip = 0) {
+  const fault = { test, target, effect: LOSE_REPLY, filter: { name, glob: null, skip } };
   const summary = { exitCode: 0, durationMs: 1, commands: 1, output: '' };
   const { attempt, harm } = judge({
     fault,
@@ -55,6 +55,73 @@ test.each([
     expect(judged(batch, name, `${batch} | ${batch}`, { hasChangedTwice: true }).appliedTwice, name).toBe(
       verdict,
     );
+});
+
+const [PUSH, MOVE, ACK] = ['RPUSH q j', 'RPOPLPUSH q p = j', 'LREM p 1 j = 1'];
+const WORK = `${MOVE}; SADD done j; ${ACK}`;
+
+test.each([
+  ['no', 'RPOPLPUSH', `${PUSH}; ${MOVE} | RPOPLPUSH p q = j; ${WORK}`],
+  ['no', 'RPOPLPUSH', `${PUSH}; ${MOVE} | ${ACK}; ${PUSH}; ${WORK}`],
+  ['no', 'RPOPLPUSH', `${PUSH}; ${MOVE} | ${PUSH}; ${ACK}; ${WORK}`],
+  ['no', 'SADD', `${PUSH}; ${MOVE}; SADD done j | ${ACK}; ${PUSH}; ${WORK}`],
+  ['no', 'LREM', `${PUSH}; ${WORK} | ${PUSH}; ${WORK}`],
+  ['no', 'LREM', `${PUSH} | ${WORK} | ${PUSH}; ${WORK}`],
+  // The copy of the worker stays.
+  ['yes', 'RPOPLPUSH', `${PUSH}; ${MOVE} | ${PUSH}; ${WORK}`],
+  // It is put back twice.
+  ['yes', 'RPOPLPUSH', `${PUSH}; ${MOVE} | ${ACK}; ${PUSH}; ${PUSH}; ${WORK}; ${WORK}`],
+  // The worker was undisturbed, and so runs the job twice.
+  ['yes', 'RPUSH', `${PUSH} | ${WORK} | ${PUSH} | ${WORK}`],
+  ['yes', 'LREM', `${PUSH}; ${WORK} | ${ACK}`],
+])('a job that is moved and acknowledged: applied twice? %s, if %s is struck in %s', (verdict, name, now) => {
+  expect(judged(`${PUSH}; ${WORK}`, name, now, { hasChangedTwice: true }).appliedTwice).toBe(verdict);
+});
+
+test.each([
+  ['no', 'RPUSH q j; LPOP q = j', 'RPUSH q j; LPOP q = j | RPUSH q j; LPOP q = j'],
+  ['no', 'ZPOPMIN q = [j]', 'ZPOPMIN q = [j] | ZADD q 2 j; ZPOPMIN q = [j]'],
+  ['yes', 'LPOP q = j', 'LPOP q = j | LPOP q = k'],
+  ['yes', 'LPOP q = j', 'LPOP q = j | RPUSH q k; LPOP q = k'],
+  // The test gives back the token that it got, and the other is lost.
+  ['yes', 'LPOP q = 1; RPUSH q 1', 'LPOP q = 1 | LPOP q = 1; RPUSH q 1'],
+  // The recovery also queues a job that was done.
+  [
+    'yes',
+    'RPUSH q j; RPUSH q k; LPOP q = j; LPOP q = k',
+    'RPUSH q j; RPUSH q k; LPOP q = j; LPOP q = k | RPUSH q j; RPUSH q k; LPOP q = j; LPOP q = k',
+  ],
+])('a job that is popped: applied twice? %s, if %s becomes %s', (verdict, usual, now) => {
+  const name = /\w*POP\w*/.exec(usual)![0];
+  const known = knownTest(usual);
+  const targets = known.targets.filter(({ request }) => request.commands[0]!.name === name);
+  const run = testRun(now, { hasChangedTwice: true });
+  expect(judgeRun(known, targets.at(-1)!, name, run, targets.length - 1).appliedTwice).toBe(verdict);
+});
+
+test.each([
+  ['no', '[[s, [[1-0, [j]]]]]', 'XACK s g 1-0; '],
+  ['no', '1 fields', 'XACK s g 1-0; '],
+  ['yes', '1 fields', ''],
+])(
+  'an entry that is added to its stream again: applied twice? %s, after %s and "%s"',
+  (verdict, reply, ack) => {
+    const usual = 'XADD s * j = 1-0; XREADGROUP s; XACK s g 1-0';
+    const now = `XADD s * j = 1-0; XREADGROUP s | XADD s * j = 2-0; ${ack}XREADGROUP s; XACK s g 2-0`;
+    const { recording } = testRun(now);
+    const [first, second] = recording.requests.filter(({ digest }) => digest === 'XREADGROUP s');
+    Object.assign(first!.answer!, { text: reply });
+    Object.assign(second!.answer!, { text: reply.replace('1-0', '2-0') });
+    expect(judged(usual, 'XREADGROUP', now, { hasChangedTwice: true, recording }).appliedTwice).toBe(verdict);
+  },
+);
+
+test('a job that runs again is applied twice if its work is not safe to repeat', () => {
+  const work = `${MOVE}; INCR paid; ${ACK}`;
+  const { harm } = judged(`${PUSH}; ${work}`, 'LREM', `${PUSH}; ${work} | ${PUSH}; ${work}`, {
+    hasChangedTwice: true,
+  });
+  expect([harm?.kind, harm?.write.digest]).toEqual(['applied twice', 'INCR paid']);
 });
 
 test('a loop that was too long to record proves no retry', () => {
