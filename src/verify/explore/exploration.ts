@@ -177,6 +177,8 @@ export interface Finding extends Pick<Cause, 'commands' | 'keys'>, Evidence {
   readonly client: readonly ClientFinding[];
   /** These entries in the file of accepted findings would cover it. */
   readonly toAccept: readonly Cause[];
+  /** The further flaws of the same line, which need remedies of their own. One that is undecided has the name of its rule. */
+  readonly also: readonly (Finding & { readonly exemption: Exemption | null })[];
 }
 
 /** A cause whose harm only a guess would clear. */

@@ -56,6 +56,7 @@ export function findingLines(finding: Finding, listedMax = Number.POSITIVE_INFIN
     title,
   } = finding;
   const others = otherTests.length === 0 ? '' : ` (and ${otherTests.length} more)`;
+  const harms = finding.harms.slice(1).filter((one) => !finding.also.some((flaw) => flaw.harm === one));
   return [
     ...client.flatMap((one) => clientLines(one, Math.max(listedMax, WRITES_MIN))),
     ...fieldLines({
@@ -71,20 +72,33 @@ export function findingLines(finding: Finding, listedMax = Number.POSITIVE_INFIN
         prose(`${key}: ${withFault} (without the fault: ${withoutFault})`),
       ),
       Result: resultLines(finding),
-      Also: client.length === 0 && finding.harms.length > 1 ? [listed(finding.harms.slice(1))] : [],
+      Also: client.length === 0 && harms.length > 0 ? [listed(harms)] : [],
       Note: prose(note),
       Remedy: client.length === 0 ? prose(remedy) : [],
       Output: [visible(output)],
       Repeat: [visible(repeat)],
     }),
+    ...finding.also.flatMap((flaw) =>
+      fieldLines({
+        Also: prose(alsoText(flaw)),
+        Note: prose(flaw.note),
+        Remedy: flaw.remedy === remedy ? [] : prose(flaw.remedy),
+        Repeat: [visible(flaw.repeat)],
+      }),
+    ),
   ];
 }
 
-export function briefLines({ client, place, repeat }: Finding): Lines {
+function alsoText({ effect, exemption, harm, request }: Finding['also'][number]): string {
+  return `${harm}: ${request}, with ${effect}${exemption === null ? '' : ` (undecided: ${exemption})`}`;
+}
+
+export function briefLines({ also, client, place, repeat }: Finding): Lines {
   return [
     ...client.flatMap((one) => clientLines(one, WRITES_MIN)),
     ...fieldLines({
       Line: client.length === 0 ? stackLines(place.slice(0, 2)) : [],
+      Also: also.flatMap((flaw) => prose(alsoText(flaw))),
       Repeat: [visible(repeat)],
     }),
   ];

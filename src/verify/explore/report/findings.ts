@@ -1,6 +1,7 @@
 /**
  * Sorts the harms that faults have done into one entry for each cause. A cause is a line of the application, or its commands if the line is
- * unknown. All that the client library does by itself is one entry, which comes last.
+ * unknown. Each flaw of a line is confirmed and accepted by itself. All that the client library does by itself is one entry,
+ * which comes last.
  */
 import type { RecordedRequest } from '../../../contracts/recording/recording.js';
 import { EXEMPTIONS } from '../exemptions.js';
@@ -35,6 +36,13 @@ import { evidenceOf } from './evidence.js';
 /** If so many different commands are sent again unchanged, that is a habit of the client, and not a retry around one call. */
 const RESENT_COMMANDS_MIN = 3;
 
+/** The harms that one remedy would end. `shown` is the worst that was confirmed. */
+interface Flaw {
+  readonly harms: readonly Harmful[];
+  readonly shown: Harmful;
+  readonly finding: Finding;
+}
+
 export class Findings {
   private readonly seen: Harmful[] = [];
   /** The commands that are known to be applied twice. */
@@ -51,9 +59,7 @@ export class Findings {
 
   get count(): number {
     return new Set(
-      this.confirmed
-        .filter((one) => !one.harm.doubt && !this.isAccepted(one))
-        .map((one) => this.entryOf(one)),
+      this.confirmed.filter((one) => !one.harm.doubt && !this.isAccepted(one)).map((one) => this.lineOf(one)),
     ).size;
   }
 
@@ -80,7 +86,9 @@ export class Findings {
   /** It must be known, or be of a test that ran alone. Returns its finding if that is new. */
   add(judged: Harmful): Finding | null {
     const { client, doubt, kind, origin, write } = judged.harm;
-    const isNew = !doubt && !this.isAccepted(judged) && this.confirmedLike(judged).length === 0;
+    const isOfLine = (one: Harmful): boolean =>
+      !one.harm.doubt && !this.isAccepted(one) && this.lineOf(one) === this.lineOf(judged);
+    const isNew = !doubt && !this.isAccepted(judged) && !this.confirmed.some(isOfLine);
     this.seen.push(judged);
     if (kind === 'applied twice' && !doubt) this.repeated.add(commandsOf(write));
     const twin = this.twinOf(judged);
@@ -94,32 +102,50 @@ export class Findings {
     const open = this.seen.filter((one) => !this.isAccepted(one));
     const rankOf = ({ client, harm, message }: Finding): number =>
       client.length > 0 ? 2 * HARMS.length : 2 * HARMS.indexOf(harm) + Number(message === null);
-    const byEntry = (all: readonly Harmful[]): Harmful[][] => [
-      ...groupBy(all, (one) => this.entryOf(one)).values(),
-    ];
-    const findings = byEntry(open.filter(({ harm }) => !harm.doubt))
-      .flatMap((all) => this.findingOf(all) ?? [])
-      .sort((one, other) => rankOf(one) - rankOf(other));
+    const byFlaw = (all: readonly Harmful[]): Flaw[] =>
+      [...groupBy(all, (one) => this.flawNameOf(one)).values()].flatMap((harms) => {
+        const [shown, finding] = [worstConfirmed(harms), this.findingOf(harms)];
+        return shown && finding ? { harms, shown, finding } : [];
+      });
+    const proven = byFlaw(open.filter(({ harm }) => !harm.doubt)).sort(
+      (one, other) => rankOf(one.finding) - rankOf(other.finding),
+    );
     // Another test may have decided the cause.
-    const decided = findings.flatMap(({ toAccept }) => toAccept);
+    const decided = proven.flatMap(({ finding }) => finding.toAccept);
     const isDecided = (one: Harmful): boolean => decided.some((entry) => covers(entry, this.instanceOf(one)));
+    const doubted = byFlaw(open.filter(({ harm }) => harm.doubt))
+      .filter(({ harms }) => !harms.every(isDecided))
+      .sort((one, other) => (this.flawNameOf(one.shown) < this.flawNameOf(other.shown) ? -1 : 1));
+    const lines = groupBy(proven, ({ shown }) => this.lineOf(shown));
+    const apart: Flaw[] = [];
+    for (const flaw of doubted) {
+      const rest = flaw.harms.filter((one) => !lines.has(this.lineOf(one)));
+      const [elsewhere, shown] = [this.findingOf(rest), worstConfirmed(rest)];
+      if (elsewhere && shown)
+        apart.push({ ...flaw, shown, finding: { ...elsewhere, toAccept: flaw.finding.toAccept } });
+      else lines.get(this.lineOf(flaw.shown))?.push(flaw);
+    }
     return {
-      findings,
-      undecided: byEntry(open.filter(({ harm }) => harm.doubt))
-        .flatMap((all) => (all.every(isDecided) ? [] : this.undecidedOf(all)))
-        .sort((one, other) => (one.exemption + one.cause < other.exemption + other.cause ? -1 : 1)),
+      findings: [...lines.values()].map(entryOf),
+      undecided: [...groupBy(apart, ({ shown }) => this.undecidedCauseOf(shown))].flatMap(undecidedOf),
       accepted: this.accepted.filter((entry) => used.has(entry)),
       unusedAccepted: this.accepted.filter((entry) => !used.has(entry)),
     };
   }
 
   private confirmedLike(judged: Harmful): readonly Harmful[] {
-    const entry = this.entryOf(judged);
-    return this.confirmed.filter((one) => !this.isAccepted(one) && this.entryOf(one) === entry);
+    const name = this.flawNameOf(judged);
+    return this.confirmed.filter((one) => !this.isAccepted(one) && this.flawNameOf(one) === name);
   }
 
   /** Returns a name that is equal for the harms of one entry. */
-  private entryOf(judged: Harmful): string {
+  private lineOf(judged: Harmful): string {
+    const origin = this.behaviourOf(judged) === null ? this.originOf(judged) : undefined;
+    return origin ? `${origin.file}:${origin.line}` : this.flawNameOf(judged);
+  }
+
+  /** Returns a name that is equal for the harms of one flaw. */
+  private flawNameOf(judged: Harmful): string {
     const { doubt, window, write } = judged.harm;
     if (doubt) return `${doubt} ${this.undecidedCauseOf(judged)}`;
     if (this.behaviourOf(judged) !== null) return CLIENT;
@@ -173,16 +199,8 @@ export class Findings {
     );
     const toAccept = entriesFor(all.map((one) => this.instanceOf(one)));
     const harms = [...new Set([cause, ...causes].map(({ harm }) => harm))];
-    return { ...cause, harms, keys, ...evidenceOf(shown), otherTests: [...others], client, toAccept };
-  }
-
-  private undecidedOf(all: readonly Harmful[]): Undecided[] {
-    const [finding, [first]] = [this.findingOf(all), all];
-    if (finding === null || !first?.harm.doubt) return [];
-    const exemption = first.harm.doubt;
-    return [
-      { cause: this.undecidedCauseOf(first), exemption, reason: EXEMPTIONS[exemption].sentence, ...finding },
-    ];
+    const otherTests = [...others];
+    return { ...cause, harms, keys, ...evidenceOf(shown), otherTests, client, toAccept, also: [] };
   }
 
   private causeOf({ harm, fault }: Harmful): Cause & Pick<Finding, 'harm'> {
@@ -223,6 +241,31 @@ export class Findings {
       isForgotten: flawOf(judged) === 'script',
     };
   }
+}
+
+/** The first flaw of a line describes its entry, and the others follow in `also`. */
+function entryOf([first, ...others]: readonly [Flaw, ...Flaw[]]): Finding {
+  const all = [first, ...others].map(({ finding }) => finding);
+  // What is undecided adds neither a harm nor a test to a finding.
+  const alike = [first, ...others].filter(({ shown }) => !shown.harm.doubt === !first.shown.harm.doubt);
+  const tests = new Set(alike.flatMap(({ harms }) => harms.flatMap(({ fault }) => fault.test.named ?? [])));
+  return {
+    ...first.finding,
+    harms: [...new Set(alike.flatMap(({ finding }) => finding.harms))],
+    otherTests: [...tests].filter((test) => test !== first.shown.fault.test.named),
+    toAccept: [
+      ...groupBy(
+        all.flatMap(({ toAccept }) => toAccept),
+        (one) => JSON.stringify(one),
+      ).values(),
+    ].map(([one]) => one),
+    also: others.map(({ finding, shown }) => ({ ...finding, exemption: shown.harm.doubt })),
+  };
+}
+
+function undecidedOf([cause, flaws]: readonly [string, readonly [Flaw, ...Flaw[]]]): Undecided[] {
+  const exemption = flaws[0].shown.harm.doubt;
+  return exemption ? [{ cause, exemption, reason: EXEMPTIONS[exemption].sentence, ...entryOf(flaws) }] : [];
 }
 
 /**

@@ -107,3 +107,48 @@ test('a cause that another test proves is not undecided', async () => {
   const found = await exploreSuite([{ a: swallows('ada', LOGGED), b: swallows('bob', FAILED) }]);
   expect(found).toMatchObject({ findings: [{ harm: 'wrong result' }], undecided: [] });
 });
+
+const retried: Body = (fault) =>
+  placed(
+    testRun(fault ? 'INCR n | INCR n' : 'INCR n', { hasChangedTwice: true }),
+    'app.js:1:save; app.js:1:save',
+  );
+
+test('the flaws of one line are one entry, whose acceptance covers each of them', async () => {
+  const suite = { a: swallows('ada', FAILED), b: retried, c: swallows('bob', FAILED, 'app.js:2:save') };
+  const found = await exploreSuite([suite]);
+  expect(found.findings).toMatchObject([
+    {
+      harms: ['applied twice', 'wrong result'],
+      otherTests: [{ name: 'a' }],
+      also: [{ harm: 'wrong result', request: 'SET ada', exemption: null }],
+    },
+    { place: [{ line: 2 }], also: [] },
+  ]);
+  expect(formatExploration(found, (_, text) => text, false)).toMatch(
+    /Also: +wrong result: SET ada, with lose-reply/,
+  );
+  const accepted = found.findings[0]!.toAccept.map((cause) => ({ ...cause, reason: 'Known.' }));
+  expect(passes(await exploreSuite([{ a: suite.a, b: retried }], { accepted }), true)).toBe(true);
+  const { findings } = await exploreSuite([{ a: suite.a, b: retried }], { accepted: accepted.slice(0, 1) });
+  expect(findings).toMatchObject([{ harms: ['wrong result'] }]);
+});
+
+test('what is undecided on the line of a finding belongs to its entry, and is accepted with it', async () => {
+  const suite = { a: swallows('ada', LOGGED), b: retried };
+  expect(await exploreSuite([suite])).toMatchObject({
+    findings: [{ harms: ['applied twice'], also: [{ exemption: 'logged-error' }] }],
+    undecided: [],
+  });
+  expect(passes(await exploreSuite([suite], { accepted: await accept(suite) }), true)).toBe(true);
+  const apart = await exploreSuite([{ a: swallows('ada', LOGGED, 'app.js:2:save'), b: retried }]);
+  expect(apart).toMatchObject({ findings: [{ also: [] }], undecided: [{ place: [{ line: 2 }] }] });
+});
+
+test('a line that two rules leave undecided is listed once, and accepted for both', async () => {
+  const suite = { a: swallows('ada', LOGGED), b: swallows('bob', { ...FAILED, message: '500 is not 200' }) };
+  expect((await exploreSuite([suite])).undecided).toMatchObject([
+    { exemption: 'error-in-assertion', also: [{ exemption: 'logged-error' }] },
+  ]);
+  expect(passes(await exploreSuite([suite], { accepted: await accept(suite) }), true)).toBe(true);
+});
