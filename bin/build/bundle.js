@@ -262,6 +262,7 @@ const modules = [
       'conclave_pytest-1.dist-info/entry_points.txt',
       'sitecustomize.py',
       'conclave_places.py',
+      'conclave_frames.rb',
       'conclave_places.rb',
       'conclave_connection.rb',
       'conclave_minitest.rb',

@@ -43,7 +43,7 @@ export const EXEMPTIONS = {
     'An assertion failed, and its message seems to quote an error or an HTTP status 5xx.',
   ),
   'unknown-error': guess(
-    'The test failed at the fault, but its adapter did not say whether an assertion failed.',
+    'The test failed at the fault, but its adapter did not say what kind of error that was.',
   ),
   'test-helper': guess('The requests come from a folder of tests, but from a file that has no tests.'),
   'varying-count': guess(

@@ -1,10 +1,11 @@
 /** The parts of the JavaScript adapters that need no runner. */
 import { AssertionError } from 'node:assert';
-import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, realpathSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import * as v from 'valibot';
 import { expect, test } from 'vitest';
 import { callbackName } from '../../../src/verify/explore/adapters/callback-name.js';
-import { describeError, isAssertion } from '../../../src/verify/explore/adapters/errors.js';
+import { crashedAt, describeError, isAssertion } from '../../../src/verify/explore/adapters/errors.js';
 import { oldClientWarning } from '../../../src/verify/explore/adapters/old-clients.js';
 import { cleanUpWireit, prepareWireit } from '../../../src/verify/explore/adapters/wireit.js';
 import { temporaryFolder } from '../../temporary-folder.js';
@@ -18,6 +19,37 @@ test('the kind of an error tells an assertion, and its words do not', () => {
   expect(isAssertion(new AssertionError({ message: 'Connection is closed.' }))).toBe(true);
   for (const other of [new Error('AssertionError: expected 1'), 'assert', null])
     expect(isAssertion(other)).toBe(false);
+});
+
+test('only a mistake in the code of the project is a crash', () => {
+  class StoreError extends TypeError {}
+  const lost = new Error('Connection is closed.');
+  const handlers = {
+    readsField: () => Object(lost).response[String(lost.stack)],
+    callsBuiltIn: () => JSON.parse(lost.message),
+    callsNode: () => Buffer.from(Object(lost).code),
+    callsPackage: () => v.parse(Object(lost).schema, 1),
+    passesOn: () => Promise.reject(lost),
+    throwsOnPurpose: () => Promise.reject(new TypeError('Not saved', { cause: lost })),
+    throwsOwnClass: () => Promise.reject(new StoreError('Not saved')),
+  };
+  const crashes = Object.values(handlers).map((handler) =>
+    (async () => handler())().catch((error) => crashedAt(error)[0]?.function),
+  );
+  return expect(Promise.all(crashes)).resolves.toEqual([
+    'readsField',
+    'callsBuiltIn',
+    'callsNode',
+    ...Array(4).fill(undefined),
+  ]);
+});
+
+test('a crash is also found in a stack with relative paths, as Mocha leaves it', () => {
+  const file = 'test/verify/explore/fixtures/shop/shop.js';
+  const stack = `TypeError: x\n    at from (node:buffer:3:9)\n    at Object.save [as put] (${file}:1:1)`;
+  expect(crashedAt({ name: 'TypeError', message: 'x', stack })).toEqual([
+    { file: realpathSync(file), line: 1, function: 'save' },
+  ]);
 });
 
 test('a cause is reported behind a long message, and only once in a cycle', () => {

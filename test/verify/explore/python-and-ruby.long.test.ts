@@ -30,6 +30,8 @@ class Project {
   /** By the last test that has ended. */
   reported: string | undefined;
   isAssertion: boolean | null | undefined;
+  /** The function of each crash. */
+  readonly crashes: string[] = [];
   private readonly scratch = realpathSync(temporaryFolder());
   private readonly folder = join(this.scratch, 'project');
 
@@ -62,6 +64,8 @@ class Project {
         notes += noteOf(message);
         if (message.type === 'end') this.reported = message.reported;
         if (message.type === 'end') this.isAssertion = message.isAssertion;
+        if (message.type === 'end' && message.crashedAt?.[0])
+          this.crashes.push(message.crashedAt[0].function);
         socket.write('{}\n');
       });
     }).listen(path);
@@ -122,6 +126,18 @@ describe.skipIf(CURRENT_PYTHON.interpreter === undefined)(
       expect(output).not.toContain('# traceback');
       expect(adapterEnvironment({})).not.toHaveProperty('PYTHONDONTWRITEBYTECODE');
       expect(readdirSync('dist/adapters', { recursive: true }).join()).not.toContain('.pyc');
+    });
+
+    test('only a mistake in the code of the project is a crash', async () => {
+      const project = new Project();
+      expect((await project.run(pytest('crashes.py'))).tests).toEqual(
+        Array(6).fill(expect.stringContaining('failed')),
+      );
+      expect(project.crashes).toEqual([
+        'crashes_at_attribute',
+        'crashes_at_index',
+        'crashes_in_standard_library',
+      ]);
     });
 
     test('a sitecustomize.py that ours hides still runs', async () => {
@@ -215,6 +231,18 @@ describe.skipIf(!hasProgram('ruby'))('Minitest (needs ruby-minitest-reporters an
     expect(Object.keys(plain.files())).toEqual(
       expect.arrayContaining(['coverage/.resultset.json', expect.stringContaining('test/reports/TEST-')]),
     );
+  });
+
+  test('only a mistake in the code of the project is a crash', async () => {
+    const project = new Project();
+    expect((await project.run('ruby crashes.rb')).tests).toEqual(
+      Array(5).fill(expect.stringContaining('failed')),
+    );
+    expect(project.crashes.sort()).toEqual([
+      'crashes_at_method',
+      'crashes_in_core',
+      'crashes_in_standard_library',
+    ]);
   });
 
   test.for(['RUBYLIB=. ruby pair.rb', 'RUBYOPT=-w ruby pair.rb', 'ruby late.rb'])(

@@ -1,5 +1,6 @@
 # The Ruby adapters' side of the protocol in docs/ADAPTERS.md.
 # Ruby loads this before every program, so it requires nothing until Bundler has chosen the versions of the gems.
+require_relative "conclave_frames"
 require_relative "conclave_places" if ENV["CONCLAVE_EXPLORE_PLACES"]
 
 module ConclaveConnection
@@ -79,7 +80,8 @@ module ConclaveConnection
       return tell "end", result: skipped ? "skipped" : "passed" if skipped || errors.empty?
       message, *others = errors.map { |error| describe_error(error) }
       reported = others.empty? ? {} : { reported: others.join("\n") }
-      tell "end", result: "failed", message: message, isAssertion: assertion?(errors.first), **reported
+      kind = { isAssertion: assertion?(errors.first), crashedAt: ConclaveFrames.crashed_at(errors.first) }
+      tell "end", result: "failed", message: message, **kind, **reported
     end
 
     private

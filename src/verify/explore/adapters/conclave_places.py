@@ -1,4 +1,4 @@
-"""Notes where the project calls redis-py, and where a test waits. protocol.ts describes the lines. PYTEST_DONT_REWRITE"""
+"""Notes where the project calls redis-py, where a test waits, and where it crashes. protocol.ts describes the lines. PYTEST_DONT_REWRITE"""
 
 import os
 import sys
@@ -6,6 +6,7 @@ import threading
 import time
 from _thread import allocate_lock, get_ident, start_new_thread
 from contextlib import suppress
+from dis import opmap
 from functools import lru_cache
 from hashlib import sha1
 from io import BytesIO, FileIO
@@ -28,6 +29,8 @@ WATCHED = CALLS | {WRITE}
 # The frames outside these packages belong to the scripts that start them.
 LAUNCHERS = {"pluggy", "coverage"}
 FOREIGN_FOLDERS = tuple(os.path.realpath(os.path.dirname(file)) + os.sep for file in (threading.__file__, __file__))
+# The language itself raises these at a mistake in the code.
+CRASHES = (TypeError, AttributeError, NameError, LookupError, ValueError, ArithmeticError)
 
 numbers = count()
 call_by_frame, call_by_task = {}, {}
@@ -57,11 +60,33 @@ def stack_from(frame):
 
 
 def project_frames(stack):
+    return frames_at((frame, frame.f_lineno) for frame in stack)
+
+
+def frames_at(positions):
     return [
         {"file": project_file(code.co_filename), "line": line, "function": "" if code.co_name[0] == "<" else code.co_name}
-        for code, line in ((frame.f_code, frame.f_lineno) for frame in stack if package_of(frame) != "redis")
+        for code, line in ((frame.f_code, line) for frame, line in positions if package_of(frame) != "redis")
         if line and project_file(code.co_filename)
     ]
+
+
+def crashed_at(error):
+    """The project's frames of an error that its own code has caused by mistake. For any other error, the list is empty."""
+    steps, step = [], error.__traceback__ if isinstance(error, CRASHES) else None
+    while step:
+        # What the standard library raises is the mistake of its caller.
+        if not is_standard(step.tb_frame.f_code.co_filename):
+            steps.insert(0, step)
+        step = step.tb_next
+    positions = [(step.tb_frame, step.tb_lineno) for step in steps]
+    if not frames_at(positions[:1]) or steps[0].tb_frame.f_code.co_code[steps[0].tb_lasti] == opmap["RAISE_VARARGS"]:
+        return []
+    return frames_at(positions)
+
+
+def is_standard(name):
+    return name.startswith("<") or (os.path.realpath(name).startswith(FOREIGN_FOLDERS) and "-packages/" not in name)
 
 
 def commands_in(packed):

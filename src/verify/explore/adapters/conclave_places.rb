@@ -1,5 +1,5 @@
 # Notes where the project calls redis-rb or redis-client, and where a test waits. protocol.ts describes the lines.
-require "rbconfig"
+require_relative "conclave_frames"
 
 module ConclavePlaces
   PATH = ENV["CONCLAVE_EXPLORE_PLACES"]
@@ -10,7 +10,7 @@ module ConclavePlaces
   READ_CLOCK = Process.method(:clock_gettime)
   APPEND = File.method(:write)
 
-  @count, @files, @traces, @signal = 0, {}, {}, nil
+  @count, @traces, @signal = 0, {}, nil
 
   class << self
     # Call this whenever the body of a class or a module ends.
@@ -73,7 +73,7 @@ module ConclavePlaces
     end
 
     def sent(client, commands, resends: false)
-      commands, frames = commands.map { |command| words_of(command) }, project_frames(caller_locations)
+      commands, frames = commands.map { |command| words_of(command) }, ConclaveFrames.project_frames(caller_locations)
       write(type: "sent", call: calls.last[:id], atMs: now_ms, client: client, resends: resends, commands: commands, frames: frames)
       await_signal
     end
@@ -87,23 +87,6 @@ module ConclavePlaces
       words.map { |word| word[0, SENT_BYTES_MAX].encode("UTF-8", "ISO-8859-1") }
     end
 
-    def project_frames(locations)
-      locations.take_while { |location| !location.path.to_s.end_with?("/minitest/test.rb", "/rspec/core/example.rb") }.map do |location|
-        file = @files.fetch(location.absolute_path) { |path| @files[path] = project_file(path) }
-        file && { file: file, line: location.lineno, function: location.base_label.sub(/\A<.*>\z/, "") }
-      end.compact.chunk { |frame| frame.values_at(:file, :line) }.map do |_, frames|
-        # A method that is written in C has the line of its caller.
-        frames.last
-      end
-    end
-
-    def project_file(path)
-      return unless path && File.file?(path) && !path.match?(%r{/lib/redis_client[/.]})
-      folders = [__dir__, *RbConfig::CONFIG.values_at("rubylibprefix", "rubyarchdir", "vendordir", "sitedir", "bindir")]
-      folders += Gem.path + Gem.default_path + [Gem.bindir] if defined?(Gem)
-      File.realpath(path).force_encoding("UTF-8") if folders.compact.none? { |folder| path.start_with?("#{folder}/") }
-    end
-
     # The explorer ends a hung test with SIGTERM, which Ruby raises while all threads still stand where they wait.
     def await_signal
       @traces[:signal] ||= TracePoint.trace(:raise) do |point|
@@ -115,7 +98,7 @@ module ConclavePlaces
 
     def sample
       is_test = @test_pid == Process.pid
-      frames = project_frames((is_test ? @test_thread : Thread.main).backtrace_locations)
+      frames = ConclaveFrames.project_frames((is_test ? @test_thread : Thread.main).backtrace_locations)
       write(type: "waiting", isTest: is_test, frames: frames) unless frames.empty?
     end
 

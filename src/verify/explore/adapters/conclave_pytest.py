@@ -160,6 +160,7 @@ def stop_coverage(early_config):
 def outcome_of(error):
     # unittest's failures are AssertionErrors too, and pytest.raises reports through pytest.fail.
     is_assertion = isinstance(error, (AssertionError, pytest.fail.Exception))
+    crashed_at = conclave_places.crashed_at(error)
     lines = []
     while error is not None and len(lines) < 10:
         try:
@@ -170,7 +171,7 @@ def outcome_of(error):
     message = COLOR.sub("", "\n".join(lines))
     if re.match(r"Failed: Timeout \(?>", message):
         return {"result": "timeout", "message": message}
-    return {"result": "failed", "message": message, "isAssertion": is_assertion}
+    return {"result": "failed", "message": message, "isAssertion": is_assertion, "crashedAt": crashed_at}
 
 
 def reported_in(texts):

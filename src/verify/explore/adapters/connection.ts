@@ -7,15 +7,15 @@ import { createHash } from 'node:crypto';
 import { writeSync } from 'node:fs';
 import { stripVTControlCharacters } from 'node:util';
 import { Worker } from 'node:worker_threads';
-import { describeError, isAssertion } from './errors.js';
+import { crashedAt, describeError, isAssertion } from './errors.js';
 import {
   type AdapterMessage,
+  type Ending,
   GATE_VARIABLE,
   type GateMessage,
   PROTOCOL_VERSION,
   SOCKET_VARIABLE,
   type TestId,
-  type TestResult,
 } from './protocol.js';
 
 const [WAITING, ANSWERED, CLOSED] = [0, 1, 2];
@@ -109,7 +109,7 @@ export class Connection {
   readonly #path = process.env[SOCKET_VARIABLE];
   readonly #channel = new Channel(this.#path);
   #last: AdapterMessage['type'] = 'hello';
-  #outcome: { result: TestResult; message?: string; isAssertion?: boolean } | undefined;
+  #outcome: Omit<Ending, 'type'> | undefined;
   readonly #reported = new Set<string>();
 
   /** Returns once it is this process's turn. With a `reason`, the adapter declines, and can only close. */
@@ -141,6 +141,7 @@ export class Connection {
       result: isTimeout ? 'timeout' : 'failed',
       message: describeError(error),
       isAssertion: isKnownAssertion || isAssertion(error),
+      crashedAt: crashedAt(error),
     };
     this.reportError(error);
   }

@@ -1,11 +1,20 @@
 /** What the JavaScript adapters say about an error. It may come from another context or be a copy, so `instanceof` does not tell its kind. */
+import { readFileSync } from 'node:fs';
+import { resolve } from 'node:path';
 import { inspect, stripVTControlCharacters } from 'node:util';
+import { projectFrame } from './node-stack.js';
+import type { SourceFrame } from './protocol.js';
 
 /** The classes of node:assert, Chai, should, Vitest, Jest and Sinon. Jest uses `ErrorWithStack` for `expect.assertions`. */
 const ASSERTION_CLASS =
   /^(AssertionError|JestAssertionError|JestExtendError|ErrorWithStack|AssertError|ExpectationError)$/;
 /** These libraries also fail with a plain `Error`, so the frame that has created it tells. */
 const ASSERTION_LIBRARY = /\/node_modules\/(expect|expect\.js|@vitest\/(expect|snapshot)|supertest)\//;
+/** The language itself throws these at a mistake in the code. */
+const CRASH_CLASS = /^(TypeError|ReferenceError|RangeError|SyntaxError)$/;
+/** Only a frame with a file matches, so built-in functions and the modules of Node.js are passed over. */
+const FRAME =
+  /^\s+at (?:async )?(?:(?:new )?(.*?)(?: \[as .*\])? \()?((?:file:)?[^\s:][^:\n]*):(\d+):(\d+)\)?$/gm;
 
 export function isAssertion(error: unknown): boolean {
   const { name, constructor: type, matcherResult, diff, stack } = Object(error);
@@ -14,6 +23,23 @@ export function isAssertion(error: unknown): boolean {
   if (matcherResult !== undefined || typeof diff === 'string') return true;
   const origin = /^\s+at .*/m.exec(String(stack))?.[0] ?? '';
   return name === 'Error' && ASSERTION_LIBRARY.test(origin);
+}
+
+/** Returns the project's frames of an error that its own code has caused by mistake. For any other error, the list is empty. */
+export function crashedAt(error: unknown): readonly SourceFrame[] {
+  const { name, message, stack } = Object(error);
+  if (!CRASH_CLASS.test(name)) return [];
+  // The message may quote the stack of another error.
+  const sites = [...String(stack).replace(message, '').matchAll(FRAME)];
+  const frames = sites.map(([, inside = '', file = '', line]) =>
+    // Mocha makes the paths relative.
+    projectFrame({ file: file.startsWith('file:') ? file : resolve(file), line: Number(line) }, inside),
+  );
+  const [top] = frames;
+  if (!top) return [];
+  const source = readFileSync(top.file, 'utf8').split('\n')[top.line - 1] ?? '';
+  const isOnPurpose = source.includes(`${name}(`) || source.startsWith('new ', Number(sites[0]?.[4]) - 1);
+  return isOnPurpose ? [] : frames.flatMap((frame) => frame ?? []);
 }
 
 /** The error and each of its causes, on a line of its own. */

@@ -45,10 +45,14 @@ const isOwn = (file: string): boolean =>
 
 function frameOf(site: NodeJS.CallSite): SourceFrame | null {
   if (!isOwn(pathOf(site.getFileName() ?? ''))) return null;
-  const source = sourceOf(site);
+  return projectFrame(sourceOf(site), site.getFunctionName() ?? '');
+}
+
+/** Returns null for a position outside the project. */
+export function projectFrame(source: Position, functionName: string): SourceFrame | null {
   const [file, { line }] = [pathOf(source.file), source];
   if (!isOwn(file)) return null;
-  const name = site.getFunctionName()?.split('.').at(-1) ?? '';
+  const name = functionName.split('.').at(-1) ?? '';
   const isAnonymous = MADE_UP_NAME.test(name);
   return {
     file: realPath(file),

@@ -49,7 +49,11 @@ export type AdapterMessage =
       readonly reported?: string;
       /** Whether the error of `message` is a failed assertion, by its kind. It is left out if the adapter cannot tell. */
       readonly isAssertion?: boolean | null | undefined;
+      /** If that error is a crash of the project's own code, its frames, and otherwise none. It is left out if the adapter cannot tell. */
+      readonly crashedAt?: readonly SourceFrame[] | null | undefined;
     };
+
+export type Ending = Extract<AdapterMessage, { type: 'end' }>;
 
 /** Tells apart the runners of one command. */
 export interface RunnerId {

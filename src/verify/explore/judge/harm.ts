@@ -68,6 +68,8 @@ export const REMEDIES = {
   unchanged:
     'If that other write is a retry, the first try has changed its input. Let each try work on a copy.',
   retry: 'If the application catches this error, pass it on, or make the write safe to repeat and try again.',
+  handler:
+    'Let the code that handles this error expect any kind of error. That of a client has none of the fields of your own errors, and the call has no result.',
   wake: 'If the error ends a thread or a loop, catch it there. Then reconnect and continue, or pass it on to whoever waits.',
   reconnect:
     'After READONLY, close the connection, and send the refused write on a new one. ioredis has reconnectOnError for that.',

@@ -134,6 +134,11 @@ function judgeStrike(strike: Retry): Ruling {
   const callers = new Callers(fault.test, run);
   const failure = run.result === 'hung' ? 'hung' : run.result === 'failed' ? 'wrong result' : null;
   const report = failure !== null && appliedTwice !== 'yes' ? reportIn(strike, callers) : null;
+  if (failure !== null && appliedTwice !== 'yes' && callers.hasCrashedAfter(struck)) {
+    // A crash may also follow from the reply of a repeat or from a lost write, which have remedies of their own.
+    const isOfHandler = report === null ? remedyFor(failure, strike) === 'retry' : report !== 'stopped';
+    if (isOfHandler) return judgeCrash(strike, callers);
+  }
   const reaction = report !== null ? 'passes on' : resendIn(strike) ? 'resends' : 'other';
   const judged = { appliedTwice, reaction, verdict: 'no harm' } as const;
   const isLoopDead =
@@ -160,6 +165,25 @@ function judgeStrike(strike: Retry): Ruling {
   const place = { origin: callers.framesOf(write).at(isOfThread ? -1 : 0), isLocated: run.places !== null };
   const harm: Harm = { kind, doubt, struck, write, repeat, resent, remedy, client, ...place };
   return { ...judged, ...verdictOn(harm), harm, ...(isLoopDead && { note: LOOP_DIED }) };
+}
+
+/** A handler that crashes has not passed the error on, whatever the message of the crash quotes. */
+function judgeCrash({ appliedTwice, run, struck }: Retry, callers: Callers): Ruling {
+  const harm: Harm = {
+    kind: 'wrong result',
+    remedy: 'handler',
+    doubt: callers.withHelpers.hasCrashedAfter(struck) ? null : 'test-helper',
+    struck,
+    write: struck,
+    repeat: undefined,
+    resent: [],
+    client: null,
+    origin: callers.framesOf(struck)[0],
+    isLocated: run.places !== null,
+  };
+  const [top] = run.crashedAt ?? [];
+  const note = `The application did not pass the error on, but crashed at ${top?.file}:${top?.line}.`;
+  return { ...verdictOn(harm), appliedTwice, reaction: 'other', harm, note };
 }
 
 export function verdictOn({ doubt }: Harm): Pick<Attempt, 'exemption' | 'verdict'> {

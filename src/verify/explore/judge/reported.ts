@@ -24,6 +24,7 @@ export const REFUSAL = /READONLY|ReadOnlyError|read only replica|EXECABORT|UNBLO
 const SERVER_ERROR = /\b50[0234]\b/;
 const HTTP = /\b[23]0\d\b|status|Server Error|Unavailable|Gateway/i;
 const ASSERTION = /assert|expect/i;
+const CRASH = /^(?:Type|Reference|Attribute|Name|UnboundLocal|NoMethod)Error\b/;
 /** Jest and Vitest quote the code around a failure, which may name an error that never happened. */
 const SOURCE_LINE = /^[\s>]*\d+ ?\|/;
 
@@ -48,13 +49,17 @@ export function passingOnIn(strike: Strike, callers: Callers): Exemption | null 
     (type === 'error' &&
       [errorName, struck.answer?.text.slice(-20) ?? errorName].some((text) => message.includes(text)));
   const isThrown = !seemsAssertion(run);
-  if ((isThrown && namesError) || quotesRefusal(message, struck)) return 'passed-on';
+  // Only the adapter can tell whether this is a crash of the code that handles the error.
+  const mayBeCrash = run.crashedAt === undefined && CRASH.test(message);
+  if ((isThrown && namesError) || quotesRefusal(message, struck))
+    return mayBeCrash ? 'unknown-error' : 'passed-on';
   // The application may have returned a failure, which is only wrong if the write has happened after all.
-  if ((hasStopped || onlyWorkersPoll(strike, callers)) && !wasCarriedOut(struck)) return 'nothing-written';
+  if ((hasStopped || onlyWorkersPoll(strike, callers)) && !wasCarriedOut(struck))
+    return mayBeCrash ? 'unknown-error' : 'nothing-written';
   if (!isThrown)
     return namesError || (hasStopped && showsServerError(message, struck)) ? 'error-in-assertion' : null;
   if (!hasStopped && !onlyCleansUp(strike)) return null;
-  return run.isAssertion === null ? 'unknown-error' : 'own-error';
+  return run.isAssertion === null || mayBeCrash ? 'unknown-error' : 'own-error';
 }
 
 /** Whether the test's call has stopped, and only a worker still polls in vain. It is chance whether such a poll comes before the test ends. */

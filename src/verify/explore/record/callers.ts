@@ -61,6 +61,26 @@ export class Callers {
     return frames?.every((frame) => this.isInTests(frame) && !NAMED_FUNCTION.test(frame.function)) ?? false;
   }
 
+  /** Whether the application has crashed in the call that sent the request. The test, or its next call, may instead trip over a result. */
+  hasCrashedAfter(request: RecordedRequest): boolean {
+    const [crash, sender] = [this.run.crashedAt ?? [], this.framesOf(request)];
+    const [top] = crash;
+    if (top === undefined) return false;
+    const isNamed = (frame: Frame): boolean => !this.isInTests(frame) || NAMED_FUNCTION.test(frame.function);
+    if (this.run.places === null) return isNamed(top);
+    const isShared = (frame: Frame): boolean =>
+      sender.some((one) => one.file === frame.file && one.function === frame.function);
+    // A small program may have its code and its tests in one file.
+    if (this.isInTests(top)) return !this.hasApplication && isNamed(top) && isShared(top);
+    const [ours, theirs] = [crash, sender].map((all) => all.find((frame) => this.isInTests(frame)));
+    return (
+      !ours ||
+      !theirs ||
+      ours.line === theirs.line ||
+      crash.some((one) => !this.isInTests(one) && isShared(one))
+    );
+  }
+
   /** Whether the request has a stack, and no test is on it. */
   isInBackground(request: RecordedRequest): boolean {
     const frames = this.framesOf(request);

@@ -20,6 +20,7 @@ import {
 } from '../adapters/protocol.js';
 import { cleanUpWireit } from '../adapters/wireit.js';
 import type { Gates } from './gates.js';
+import { FRAMES } from './places.js';
 
 const MESSAGE = v.variant('type', [
   v.object({ type: v.literal('hello'), version: v.literal(PROTOCOL_VERSION), runner: v.string() }),
@@ -33,6 +34,7 @@ const MESSAGE = v.variant('type', [
     message: v.nullish(v.string(), ''),
     reported: v.nullish(v.string(), ''),
     isAssertion: v.nullish(v.boolean()),
+    crashedAt: v.nullish(FRAMES),
   }),
 ]);
 const GATE_MESSAGE = v.variant('type', [

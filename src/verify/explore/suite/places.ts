@@ -52,7 +52,7 @@ const BLOCKING = /^(B[LRZ]|XREAD)/i;
 /** JavaScript has no stack that shows where it waits, and a Ruby program that traps SIGTERM does not note its own. */
 const UNSAMPLED_CLIENTS = ['ioredis', 'node-redis', 'redis-rb', 'redis-client'];
 
-const FRAMES = v.array(v.object({ file: v.string(), line: v.number(), function: v.string() }));
+export const FRAMES = v.array(v.object({ file: v.string(), line: v.number(), function: v.string() }));
 const LINE: v.GenericSchema<PlaceLine> = v.variant('type', [
   v.object({
     type: v.literal('sent'),
@@ -98,7 +98,7 @@ function parseLine(line: string): PlaceLine[] {
   }
 }
 
-function shown(frames: readonly Frame[]): readonly Frame[] {
+export function shown(frames: readonly Frame[]): readonly Frame[] {
   return frames.map((frame) => ({ ...frame, file: relative('.', frame.file) }));
 }
 

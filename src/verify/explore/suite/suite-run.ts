@@ -11,18 +11,19 @@ import { durationText, WAIT_MS_MAX } from '../../../base/text/duration.js';
 import { adapterEnvironment, type Language } from '../adapters/environment.js';
 import {
   type AdapterMessage,
+  type Ending,
   PLACES_VARIABLE,
   placeWarningsFile,
   RERUN_VARIABLE,
   type TestId,
   WAITS_VARIABLE,
 } from '../adapters/protocol.js';
-import { type RunSummary, testText } from '../exploration.js';
+import { type Frame, type RunSummary, testText } from '../exploration.js';
 import { type AdapterListener, serveAdapters, type TestChoice } from './adapter-server.js';
 import { type GateOrder, Gates, type RunnerExit } from './gates.js';
 import { AdapterWatchdog } from './lost-adapters.js';
 import { lastLinesOf, lostAdaptersIn, lostLanguagesIn, readOutput, unreadOutputIn } from './output.js';
-import { type Places, placesIn } from './places.js';
+import { type Places, placesIn, shown } from './places.js';
 import {
   type BodyOrder,
   type EmptyCluster,
@@ -81,6 +82,8 @@ export interface TestRun extends Observation {
   readonly message: string | null;
   /** Whether the error of `message` is a failed assertion. This is null if the adapter does not say. */
   readonly isAssertion: boolean | null;
+  /** Where the project's code has crashed. The list is empty for any other error, and missing if the adapter does not say. */
+  readonly crashedAt?: readonly Frame[];
   readonly durationMs: number;
   /** The end of what the whole command has printed. For a test of a runner, it is what that has reported besides `message`. */
   readonly printed: string;
@@ -229,8 +232,7 @@ export class SuiteRun implements AdapterListener {
       await this.endTest(
         message.result === 'timeout' ? 'hung' : message.result,
         message.message || null,
-        message.reported,
-        message.isAssertion,
+        message,
       );
     else running.endBody ??= await this.beginBody(running.id);
   }
@@ -304,8 +306,7 @@ export class SuiteRun implements AdapterListener {
   private async endTest(
     result: TestRun['result'],
     message: string | null,
-    reported = '',
-    isAssertion: boolean | null = null,
+    { crashedAt, isAssertion = null, reported = '' }: Partial<Ending> = {},
   ): Promise<void> {
     const { order, running, tests } = this;
     this.running = null;
@@ -322,6 +323,7 @@ export class SuiteRun implements AdapterListener {
       result,
       message,
       isAssertion,
+      ...(crashedAt && { crashedAt: shown(crashedAt) }),
       durationMs,
       printed,
       places: running.places ?? null,
