@@ -25,7 +25,9 @@ export interface Outlook {
 export class Estimate {
   /** What the shared runs have taken, and what their usable trials would have taken without faults. */
   private readonly shared = { realMs: 0, usualMs: 0 };
-  private runStartedMs = 0;
+  /** How many faults the latest shared runs have had, and how many of them got a result. Each run halves the weight of the earlier ones. */
+  private recent = { taken: 0, finished: 0 };
+  private run = { startedMs: 0, faults: 0 };
   /** Whether the latest round has needed no run of a test alone. */
   private isCalm = false;
 
@@ -38,18 +40,22 @@ export class Estimate {
   beginRun(faults: readonly Fault[], outlook: Outlook): (ended: number, seemsHarmed: boolean) => TimeLeft {
     const [idleMs, runMs] = [this.runner.usualMsOf([]), this.runner.usualMsOf(faults)];
     const laterMs = this.usualMsOf(outlook);
-    this.runStartedMs = performance.now();
+    this.run = { startedMs: performance.now(), faults: faults.length };
     return (ended, seemsHarmed) => {
       const passedMs = idleMs + ((runMs - idleMs) * ended) / faults.length;
-      const slowdown = this.slowdownWith(performance.now() - this.runStartedMs, passedMs);
+      const slowdown = this.slowdownWith(performance.now() - this.run.startedMs, passedMs);
       return this.timeLeft((runMs - passedMs + laterMs) * slowdown, outlook, this.isCalm && !seemsHarmed);
     };
   }
 
   /** The faults that are not `finished` need another run, so they count as time that was lost. */
   endRun(finished: readonly Fault[]): void {
-    this.shared.realMs += performance.now() - this.runStartedMs;
+    this.shared.realMs += performance.now() - this.run.startedMs;
     this.shared.usualMs += this.runner.usualMsOf(finished);
+    this.recent = {
+      taken: this.recent.taken / 2 + this.run.faults,
+      finished: this.recent.finished / 2 + finished.length,
+    };
     this.isCalm = true;
   }
 
@@ -82,8 +88,11 @@ export class Estimate {
     let usualMs = single.reduce((ms, fault) => ms + 2 * this.runner.usualMsOf([fault]), 0);
     const shared = later.filter(({ effect }) => !effect.isOncePerClient);
     let queues: readonly Fault[][] = [...groupBy(shared, ({ test }) => test).values()].map((all) => [...all]);
+    // If each fault spoils the tests behind it, a run finishes only a few.
+    const share = this.recent.taken > 0 ? this.recent.finished / this.recent.taken : 1;
     for (let taken = done; queues.length > 0; queues = queues.filter(({ length }) => length > 0)) {
-      const round = queues.slice(0, roundSizeAfter(taken)).flatMap((queue) => queue.pop() ?? []);
+      const size = Math.max(1, Math.round(share * Math.min(queues.length, roundSizeAfter(taken))));
+      const round = queues.slice(0, size).flatMap((queue) => queue.pop() ?? []);
       usualMs += this.runner.usualMsOf(round);
       taken += round.length;
     }

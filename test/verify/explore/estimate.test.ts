@@ -19,9 +19,9 @@ async function estimatesFor(
   onTestFinished(() => clock.mockRestore());
   const timed =
     (body: Body): Body =>
-    (fault, runs) => {
+    (fault, runs, order, earlier) => {
       nowMs += fault.includes('silence') ? TIME_LIMIT.factor * TEST_MS + TIME_LIMIT.extraMs : TEST_MS;
-      return { ...body(fault, runs), durationMs: TEST_MS };
+      return { ...body(fault, runs, order, earlier), durationMs: TEST_MS };
     };
   const said: { atMs: number; leftMs: number; isLowerBound: boolean }[] = [];
   const suite = Object.fromEntries(Array.from({ length: count }, (_, at) => [`t${at}`, timed(bodyOf(at))]));
@@ -57,4 +57,16 @@ test.each<[string, Parameters<typeof estimatesFor>]>([
 test('after a round without harm, the estimate is no longer a lower bound', async () => {
   const estimates = await estimatesFor(30, () => safe);
   expect([estimates[0]?.isLowerBound, estimates[15]?.isLowerBound]).toEqual([true, false]);
+});
+
+test('if each fault spoils the tests behind it, the estimate counts a run for each', async () => {
+  const link: Body = (fault, _runs, _order, earlier = []) => {
+    const isSpoiled = earlier.some(({ hasStruck }) => hasStruck);
+    const failure = { result: 'failed', message: 'Connection is closed.', hasStruck: !isSpoiled } as const;
+    return testRun('SET a', fault ? failure : {});
+  };
+  const estimates = await estimatesFor(30, () => link, { isInOrder: true });
+  const { leftMs = 0, realMs = 0 } = estimates[estimates.length >> 1] ?? {};
+  expect(leftMs / realMs).toBeGreaterThan(0.5);
+  expect(leftMs / realMs).toBeLessThan(2);
 });
