@@ -69,11 +69,13 @@ export class Rounds {
 
   get results(): Results {
     const { attempts, findings, limited, plan, runner } = this;
+    // Without its predecessors, a test may have had no reason for its second write.
+    const halfDone = this.halfDone.filter((one) => one.attempt.passedOnError || !runner.isOutdated(one));
     const ofPlan = { left: plan.faults, skipped: plan.skipped, isSampled: plan.isLarge };
     return {
       ...runner.notes,
       ...ofPlan,
-      found: withHalfDone(findings.report(), this.halfDone, this.request.accepted),
+      found: withHalfDone(findings.report(), halfDone, this.request.accepted),
       attempts,
       unconfirmed: [...this.unconfirmed.values()],
       limited,
@@ -147,15 +149,20 @@ export class Rounds {
     }
     this.estimate.endRun(judged.map(({ fault }) => fault));
     await this.confirmNew(judged.filter(isHarmful), unfinished);
+    await this.reopenOutdated(judged, unfinished);
+    // Only the first test of a run cannot have been spoiled by another.
+    const first = trials[0]?.fault ?? faults[0];
+    return first === undefined || first === judged[0]?.fault ? [] : [first];
+  }
+
+  /** Takes back the results of tests that turn out to need the predecessors which they lacked, so that their faults are tried again. */
+  private async reopenOutdated(judged: readonly Judgement[], unfinished: Set<Fault>): Promise<void> {
     for (const one of judged) {
       if (one.attempt.outcome === 'never struck' && one.fault.isRetry) await this.runner.explainMiss(one);
       if (!this.runner.isOutdated(one) || !this.attempts.delete(one.fault)) continue;
       this.unconfirmed.delete(one.fault);
       unfinished.add(this.runner.withFilter({ ...one.fault, filter: undefined, isRetry: false }));
     }
-    // Only the first test of a run cannot have been spoiled by another.
-    const first = trials[0]?.fault ?? faults[0];
-    return first === undefined || first === judged[0]?.fault ? [] : [first];
   }
 
   /** To spare most runs of single tests, one shared run first finds the lines that the harms come from. */
@@ -201,7 +208,8 @@ export class Rounds {
 
   private readonly judge = (trial: Trial): Judgement => {
     const judged = judge(trial);
-    if (judged.halfDone !== null) this.halfDone.push(judged);
+    if (judged.halfDone !== null && (!trial.followsFault || this.isTelling(judged)))
+      this.halfDone.push(judged);
     if (judged.harm !== null) this.expectsHarm = true;
     else if (trial.run.recording.limits.length > 0) this.limited.push(trial.run);
     return judged;
@@ -211,7 +219,8 @@ export class Rounds {
   private readonly isTelling = (judged: Judgement): boolean => {
     const { attempt, followsFault, run } = judged;
     if (!followsFault) return run.hasStruck || run.result === 'passed';
-    if (!isHarmful(judged)) return attempt.outcome === 'passed' || attempt.passedOnError;
+    if (!isHarmful(judged))
+      return attempt.passedOnError || (attempt.outcome === 'passed' && judged.halfDone === null);
     // An earlier fault can make the test fail or leave other data, but it cannot make a write count twice.
     return attempt.appliedTwice === 'yes' || this.findings.isKnown(judged, this.plan.isLarge);
   };

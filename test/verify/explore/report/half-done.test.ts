@@ -138,3 +138,18 @@ test('a sample leaves out no function with several writes', async () => {
   const found = await exploreSuite([Object.fromEntries(suite)], LOST);
   expect([found.faultsSkipped > 0, found.halfDone.length]).toEqual([true, names.length]);
 });
+
+test.each([true, false])(
+  'a call that takes another course for lack of an earlier test is not half done (--in-order: %s)',
+  async (isInOrder) => {
+    const opens: Body = (fault) => testRun('SET open', fault ? ERROR : {});
+    const pays: Body = (fault, runs, _order, earlier = []) => {
+      const first = fault.includes('DECR') ? 'DECR from = error | DECR from = 1' : 'DECR from = 1';
+      if (earlier[0]?.result !== 'passed') return testRun(first, { hasStruck: fault.includes('DECR') });
+      if (fault === '') return transfer(fault, runs);
+      return testRun(`${first}; ${fault.includes('INCR') ? 'INCR to = error | ' : ''}INCR to = 1`);
+    };
+    const found = await exploreSuite([{ opens, pays }], { ...LOST, isInOrder });
+    expect(found).toMatchObject({ faultsStruck: 3, findings: [], halfDone: [] });
+  },
+);
