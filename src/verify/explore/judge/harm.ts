@@ -69,7 +69,7 @@ export const REMEDIES = {
     'If that other write is a retry, the first try has changed its input. Let each try work on a copy.',
   retry: 'If the application catches this error, pass it on, or make the write safe to repeat and try again.',
   handler:
-    'Let the code that handles this error expect any kind of error. That of a client has none of the fields of your own errors, and the call has no result.',
+    'Fix the line that crashes. It must expect any error of the client, and a call that has failed without a result. Or catch only the errors that it can handle.',
   wake: 'If the error ends a thread or a loop, catch it there. Then reconnect and continue, or pass it on to whoever waits.',
   reconnect:
     'After READONLY, close the connection, and send the refused write on a new one. ioredis has reconnectOnError for that.',
