@@ -186,7 +186,7 @@ export class Rounds {
       const again = located.find(
         (one) => one.fault === first.fault && (!one.followsFault || this.isTelling(one)),
       );
-      const seen = { ...first, harm: again?.harm ?? first.harm };
+      const seen = isHarmful(again) ? { ...first, harm: again.harm, run: again.run } : first;
       if (runner.isOutdated(seen)) continue;
       if (again?.isDismissed) this.note(seen.fault, again.attempt, false);
       else if (isKnown(seen)) this.addHarm(seen);

@@ -299,3 +299,25 @@ test.each([
     omissions: isComplete ? [expect.stringContaining('at DEL old, because it deletes whichever keys')] : [],
   });
 });
+
+test.each([
+  ['update', 1],
+  ['rename', 2],
+])(
+  'a write of a helper that a race reaches from two lines of %s gives %i entries',
+  async (other, entries) => {
+    const race = (line: number, name: string): Body => {
+      const call = `app.js:${line - 1}:${name}; app.js:30:save app.js:${line}:${name}`;
+      return body(
+        'GET n = 0; SET n 1; GET n = 1; SET n 2',
+        'GET n = 0; SET n 1; GET n = 0; SET n 1',
+        `${call}; ${call}`,
+        FAILED,
+      );
+    };
+    const effects = [{ ...LOSE_REQUEST, words: ['stale-read'] }];
+    expect(
+      (await exploreSuite([{ a: race(10, 'update'), b: race(15, other) }], { effects })).findings,
+    ).toHaveLength(entries);
+  },
+);

@@ -14,6 +14,7 @@ import {
   type ClientFinding,
   type Exploration,
   type Finding,
+  functionOf,
   HARMS,
   type Undecided,
 } from '../exploration.js';
@@ -141,7 +142,14 @@ export class Findings {
   /** Returns a name that is equal for the harms of one entry. */
   private lineOf(judged: Harmful): string {
     const origin = this.behaviourOf(judged) === null ? this.originOf(judged) : undefined;
-    return origin ? `${origin.file}:${origin.line}` : this.flawNameOf(judged);
+    if (origin === undefined) return this.flawNameOf(judged);
+    const [top = origin] = judged.run.places?.calls.get(judged.harm.write)?.frames ?? [];
+    // The function that opens a window may reach the same write of a helper from several of its lines.
+    const isOfHelper =
+      judged.harm.window !== undefined &&
+      judged.harm.remedy !== 'owner' &&
+      functionOf(top) !== functionOf(origin);
+    return isOfHelper ? `${top.file}:${top.line} ${functionOf(origin)}` : `${origin.file}:${origin.line}`;
   }
 
   /** Returns a name that is equal for the harms of one flaw. */
