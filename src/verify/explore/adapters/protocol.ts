@@ -32,7 +32,7 @@ export interface TestId {
   readonly name: string;
 }
 
-export type TestResult = 'passed' | 'failed' | 'timeout' | 'skipped';
+type TestResult = 'passed' | 'failed' | 'timeout' | 'skipped';
 
 /** Each is one line of JSON, after which the adapter waits for one line in answer. */
 export type AdapterMessage =
