@@ -79,6 +79,8 @@ function changingWrites(requests: Requests): Requests {
 function changesNothing(request: RecordedRequest, before: RecordedRequest | undefined): boolean {
   const { commands, digest, isTransaction } = request;
   const [only] = commandsOn(request, mainKeyOf(request));
+  // A script that the application lets fail on purpose, to choose another way, counts as carried out.
+  if (request.answer?.text.startsWith('error ')) return true;
   if (digest === before?.digest && commands.every(isIdempotent)) return true;
   if (isTransaction || only === undefined) return false;
   if (hasEffect(only, 'replaces') && before?.isWrite === false && only.words[1] === before.answer?.text)

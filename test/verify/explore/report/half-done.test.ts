@@ -80,6 +80,18 @@ test.each([
   expect([found.faultsStruck > 1, found.halfDone]).toEqual([true, []]);
 });
 
+test('a script that answers with an error has done nothing', async () => {
+  const run = calling('script:ab n = 1; SET n 2');
+  const fallsBack: Body = (...order) => {
+    const ran = run(...order);
+    const { answer } = ran.recording.requests[0]!;
+    if (answer?.how === 'served') Object.assign(answer, { text: 'error ERR overflow' });
+    return ran;
+  };
+  const counts = await Promise.all([run, fallsBack].map((a) => exploreSuite([{ a }], LOST)));
+  expect(counts.map(({ halfDone }) => halfDone.length)).toEqual([1, 0]);
+});
+
 test('a read that another function makes for the second write does not end the call', async () => {
   const stacks = [inTransfer(1), `app.js:9:balance ${inTransfer(2)}`, inTransfer(2)];
   const { halfDone } = await exploreSuite(
