@@ -209,7 +209,6 @@ export interface SetAsideTest {
   readonly reason:
     | 'fails without faults'
     | 'varies without faults'
-    | 'fails once failing tests are left out'
     | 'ran only once'
     | 'fails alone'
     | 'does not run alone';

@@ -142,7 +142,11 @@ test.each<[string, Parameters<typeof exploreSuite>]>([
 
 test.each<[string, string | null, Parameters<typeof exploreSuite>]>([
   ['varies without faults', 'broken', [[{ flaky }]]],
-  ['fails once failing tests are left out', 'broken', [[{ broken, flaky }]]],
+  [
+    'varies without faults',
+    'Its second run left out a failing test before it, which it may need.\nbroken',
+    [[{ broken, flaky }]],
+  ],
   [
     'varies without faults',
     'Its two runs have no write in common.',

@@ -19,7 +19,7 @@ import type { Strike } from './harm.js';
 
 /** How clients word a connection that has closed or gone silent, and the refusals of a former master. */
 const CONNECTION_ERROR =
-  /Connection(?:Error|Lost|Reset)|(?:connection|socket)(?: is| was| has been)? (?:closed?|lost|reset)|closed the connection|ECONNRESET|EPIPE|EOFError|MaxRetriesPerRequest|Stream isn't writeable|client is (?:closed|offline)|Command timed out|Timeout reading from|Socket timeout|Redis(?:Client)?::\w*TimeoutError/i;
+  /Connection(?:Error|Lost|Reset)|(?:connection|socket)(?: is| was| has been)? (?:closed?|lost|reset)|closed the connection|ECONNRESET|EPIPE|EOFError|MaxRetriesPerRequest|UNCERTAIN_STATE|Stream isn't writeable|client is (?:closed|offline)|Command timed out|Timeout reading from|Socket timeout|Redis(?:Client)?::\w*TimeoutError/i;
 export const REFUSAL = /READONLY|ReadOnlyError|read only replica|EXECABORT|UNBLOCKED/;
 const SERVER_ERROR = /\b50[0234]\b/;
 const HTTP = /\b[23]0\d\b|status|Server Error|Unavailable|Gateway/i;

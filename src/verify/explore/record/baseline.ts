@@ -97,9 +97,13 @@ function whySetAside(
     return { reason: 'varies without faults', message: 'It skipped itself in its second run.' };
   // Each run leaves out the tests that have failed before, and this test may need one of them.
   const followsFailure = predecessorsIn(results.slice(0, results.indexOf(one) + 1), one.id).some(isFailure);
+  const hint = 'Its second run left out a failing test before it, which it may need.';
   return {
-    reason: followsFailure ? 'fails once failing tests are left out' : 'varies without faults',
-    message,
+    reason: 'varies without faults',
+    message: followsFailure
+      ? `${hint}
+${message ?? ''}`
+      : message,
   };
 }
 

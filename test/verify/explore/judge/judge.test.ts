@@ -136,6 +136,7 @@ test('a loop that was too long to record proves no retry', () => {
 test.each([
   ['INCR c | DEL c', 'StoreError: not saved\nConnectionError: Connection closed by server.', 'no harm'],
   ['INCR c', 'AssertionError: expected 500 to be 200', 'undecided'],
+  ['INCR c', 'AssertionError: expected AbortError UNCERTAIN_STATE to not exist', 'undecided'],
   ['INCR c | GET c', 'AssertionError: expected 1 to be 0', 'harm'],
   ['INCR c | DEL lock', 'Error: Could not save the order', 'no harm'],
   ['INCR c', 'AssertionError: 0 == 1', 'harm'],
