@@ -103,7 +103,10 @@ interface Case {
 /** The required arguments and flags. */
 function needed(command: KnownCommand): string[] {
   const required = Object.entries(command.args).filter(([, { required }]) => required === true);
-  return [...required.map(([name]) => (name === 'seed' ? '1' : 'x')), ...neededFlags(command)];
+  return [
+    ...required.map(([name]) => (['seed', 'point'].includes(name) ? '1' : 'x')),
+    ...neededFlags(command),
+  ];
 }
 
 function neededFlags({ flags }: KnownCommand): string[] {
@@ -162,7 +165,7 @@ function casesOf(id: string, command: KnownCommand): Case[] {
   });
   if (!args.some(([, { multiple }]) => multiple === true)) {
     const words = args.map(
-      ([name, { options }]) => options?.[0] ?? (['seed', 'count'].includes(name) ? '1' : 'x'),
+      ([name, { options }]) => options?.[0] ?? (['seed', 'count', 'point'].includes(name) ? '1' : 'x'),
     );
     cases.push({ id, argv: [...words, 'surplus', ...neededFlags(command)], names: ['surplus'] });
   }
