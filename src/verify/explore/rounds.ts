@@ -41,6 +41,7 @@ export class Rounds {
   /** Harms are told apart and accepted by their places. Once harm is likely, noting those in every run spares a second one. */
   private expectsHarm: boolean;
   private readonly estimate: Estimate;
+  private reportedDone = 0;
 
   constructor(
     private readonly request: RoundsRequest,
@@ -302,7 +303,10 @@ export class Rounds {
   }
 
   private report({ done, later }: Outlook, running: number, timeLeft: TimeLeft): void {
-    const counts = { done: done - running, all: done + later.length, findings: this.findings.count };
+    const all = done + later.length;
+    // A fault counts when its test ends, but may turn out to need another run. The count then waits instead of falling.
+    this.reportedDone = Math.min(all, Math.max(this.reportedDone, done - running));
+    const counts = { done: this.reportedDone, all, findings: this.findings.count };
     this.request.notify({ type: 'progress', ...counts, ...timeLeft });
   }
 }

@@ -23,7 +23,7 @@ async function estimatesFor(
       nowMs += fault.includes('silence') ? TIME_LIMIT.factor * TEST_MS + TIME_LIMIT.extraMs : TEST_MS;
       return { ...body(fault, runs, order, earlier), durationMs: TEST_MS };
     };
-  const said: { atMs: number; leftMs: number; isLowerBound: boolean }[] = [];
+  const said: { atMs: number; all: number; done: number; leftMs: number; isLowerBound: boolean }[] = [];
   const suite = Object.fromEntries(Array.from({ length: count }, (_, at) => [`t${at}`, timed(bodyOf(at))]));
   await exploreSuite([suite], {
     ...choices,
@@ -59,14 +59,23 @@ test('after a round without harm, the estimate is no longer a lower bound', asyn
   expect([estimates[0]?.isLowerBound, estimates[15]?.isLowerBound]).toEqual([true, false]);
 });
 
+const link: Body = (fault, _runs, _order, earlier = []) => {
+  const isSpoiled = earlier.some(({ hasStruck }) => hasStruck);
+  const failure = { result: 'failed', message: 'Connection is closed.', hasStruck: !isSpoiled } as const;
+  return testRun('SET a', fault ? failure : {});
+};
+
 test('if each fault spoils the tests behind it, the estimate counts a run for each', async () => {
-  const link: Body = (fault, _runs, _order, earlier = []) => {
-    const isSpoiled = earlier.some(({ hasStruck }) => hasStruck);
-    const failure = { result: 'failed', message: 'Connection is closed.', hasStruck: !isSpoiled } as const;
-    return testRun('SET a', fault ? failure : {});
-  };
   const estimates = await estimatesFor(30, () => link, { isInOrder: true });
   const { leftMs = 0, realMs = 0 } = estimates[estimates.length >> 1] ?? {};
   expect(leftMs / realMs).toBeGreaterThan(0.5);
   expect(leftMs / realMs).toBeLessThan(2);
+});
+
+test('the count of finished faults does not fall when spoiled tests are tried again', async () => {
+  const estimates = await estimatesFor(30, () => link, { isInOrder: true });
+  const counts = estimates.map(({ done }) => done);
+  expect(counts).toEqual(counts.toSorted((one, other) => one - other));
+  expect(estimates.filter(({ all, done }) => done > all)).toEqual([]);
+  expect(counts.at(-1)).toBe(estimates.at(-1)?.all);
 });
