@@ -1,11 +1,12 @@
 /** A file that gets its name only once it is complete and on disk, so a half-written one is never mistaken for it. */
 import { randomUUID } from 'node:crypto';
 import { lstatSync, readlinkSync, type Stats, statSync } from 'node:fs';
-import { type FileHandle, open, rename, rm } from 'node:fs/promises';
+import { type FileHandle, open, readdir, rename, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { dirname, isAbsolute, join } from 'node:path';
+import { basename, dirname, isAbsolute, join } from 'node:path';
 import { UserError, usageError } from '../../../base/errors/user-error.js';
 import { writeFailure } from '../../../base/input/user-file.js';
+import { identityOf } from '../../../base/process/process-identity.js';
 
 /** Only the owner may read the data of a new file, as in the folder of the cluster. */
 const MODE = 0o600;
@@ -33,7 +34,8 @@ export class NewFile {
       if (statSync(name, { throwIfNoEntry: false })?.isFile() === false)
         throw usageError('FILE_FAILED', `${name} is not a regular file.`, 'Give the name of a new file.');
       const target = followLinks(name);
-      const draft = `${target}.${process.pid}.part`;
+      await removeAbandonedDrafts(target);
+      const draft = draftOf(target, process.pid);
       return new NewFile(name, target, draft, await open(draft, 'w', MODE));
     } catch (error) {
       throw error instanceof UserError ? error : writeFailure(error, name);
@@ -74,6 +76,20 @@ export class NewFile {
     } catch (error) {
       throw writeFailure(error, this.name);
     }
+  }
+}
+
+/** The name has "conclave" in it, so that no file of the user is mistaken for a draft. */
+function draftOf(target: string, pid: number): string {
+  return `${target}.conclave-${pid}.part`;
+}
+
+/** A process that was killed could not delete its draft. One that cannot be deleted now is no reason to refuse the new file. */
+async function removeAbandonedDrafts(target: string): Promise<void> {
+  for (const name of await readdir(dirname(target)).catch(() => [])) {
+    const pid = Number(/(\d+)\.part$/.exec(name)?.[1] ?? 0);
+    if (pid > 0 && name === draftOf(basename(target), pid) && identityOf(pid) === null)
+      await rm(draftOf(target, pid)).catch(() => undefined);
   }
 }
 

@@ -1,4 +1,14 @@
-import { chmodSync, chownSync, lstatSync, readFileSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
+import { spawnSync } from 'node:child_process';
+import {
+  chmodSync,
+  chownSync,
+  lstatSync,
+  readdirSync,
+  readFileSync,
+  statSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { NewFile } from '../../../../src/cluster/transfer/backup/new-file.js';
@@ -35,4 +45,19 @@ test('a link to itself is explained', async () => {
   const link = join(temporaryFolder(), 'link');
   symlinkSync('link', link);
   await expect(write(link)).rejects.toMatchObject({ code: 'FILE_FAILED' });
+});
+
+test('the draft of a process that was killed is deleted, and no other file', async () => {
+  const folder = temporaryFolder();
+  const ended = spawnSync('true').pid;
+  const others = [
+    `keys.${ended}.part`,
+    `keys.conclave-${process.ppid}.part`,
+    `keys.conclave-${ended}.part.gz`,
+    `more.conclave-${ended}.part`,
+  ];
+  for (const name of [...others, `keys.conclave-${ended}.part`]) writeFileSync(join(folder, name), 'old');
+  const file = await NewFile.create(join(folder, 'keys'));
+  expect(readdirSync(folder).sort()).toEqual([...others, `keys.conclave-${process.pid}.part`].sort());
+  await file.discard();
 });
