@@ -21,7 +21,7 @@ test.each(['raft', 'paxos'])('%s survives faults of disks, clocks and clients', 
   // A full disk: no writes, but reads.
   expect(await ask('SET', 'k', '1')).toEqual(OK);
   await begin('full-disk', struck);
-  await expect.poll(() => ask('SET', 'k', '2')).toMatchObject({ message: expect.stringMatching(/^MISCONF/) });
+  expect(await ask('SET', 'k', '2')).toMatchObject({ message: expect.stringMatching(/^MISCONF/) });
   expect(await ask('GET', 'k')).toBe('1');
   await heal();
   await expect.poll(() => ask('SET', 'k', '3')).toEqual(OK);

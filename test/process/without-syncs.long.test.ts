@@ -66,7 +66,7 @@ describe('a cluster of the library', () => {
     await cluster.heal();
 
     await cluster.fault('full-disk', 'all');
-    await expect.poll(() => ask(node, 'SET', 'k', 'full'), patience).toMatchObject({ code: 'MISCONF' });
+    expect(await ask(node, 'SET', 'k', 'full')).toMatchObject({ code: 'MISCONF' });
     await cluster.heal();
     await expect.poll(() => ask(node, 'SET', 'k', 'kept'), patience).toEqual(OK);
 

@@ -254,6 +254,33 @@ test.each<[string, (node: Node) => Promise<unknown>]>([
   expect([node.wal.isShortOfRoom, isFull(), node.logged]).toEqual([false, false, [GIVEN_UP]]);
 });
 
+test('an injected full disk rejects writes at once, before the past is deleted', async () => {
+  const faults = new DiskFaults();
+  const node = await withPast(faults.wrap(DISK));
+  faults.set([{ type: 'full' }]);
+  node.wal.checkDisk();
+  expect([node.wal.isShortOfRoom, node.kept]).toEqual([true, ['snapshot 3', 'from 4']]);
+  await expect.poll(() => node.logged).toEqual([GIVEN_UP]);
+});
+
+test('a measurement from before an injected full disk does not let writes in again', async () => {
+  const faults = new DiskFaults();
+  const answers: ((bytes: number) => void)[] = [];
+  let isSlow = false;
+  const freeBytes = (folder: string): Promise<number> =>
+    isSlow ? new Promise((resolve) => answers.push(resolve)) : DISK.freeBytes(folder);
+  const node = await withPast(faults.wrap({ ...DISK, freeBytes }));
+  isSlow = true;
+  node.wal.checkDisk();
+  faults.set([{ type: 'full' }]);
+  node.wal.checkDisk();
+  await expect.poll(() => node.logged).toEqual([GIVEN_UP]);
+  expect(answers).not.toEqual([]);
+  for (const answer of answers) answer(2 ** 40);
+  await new Promise(setImmediate);
+  expect(node.wal.isShortOfRoom).toBe(true);
+});
+
 test('an injected full disk takes the past of its node, and a real one also that of the neighbours', async () => {
   const faults = new DiskFaults();
   const [node, neighbour] = [await withPast(faults.wrap(DISK)), await withPast()];
@@ -261,8 +288,8 @@ test('an injected full disk takes the past of its node, and a real one also that
   await node.restart();
   faults.set([{ type: 'full' }]);
   node.wal.checkDisk();
-  await expect.poll(() => node.wal.isShortOfRoom).toBe(true);
-  expect([node.kept, neighbour.kept, node.logged]).toEqual([[], ['snapshot 3', 'from 4'], [GIVEN_UP]]);
+  await expect.poll(() => node.logged).toEqual([GIVEN_UP]);
+  expect([node.kept, neighbour.kept, node.wal.isShortOfRoom]).toEqual([[], ['snapshot 3', 'from 4'], true]);
   const real = vi.spyOn(nodeFileSystem, 'freeBytes').mockResolvedValue(0);
   onTestFinished(() => real.mockRestore());
   node.wal.checkDisk();

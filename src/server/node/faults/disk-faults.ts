@@ -63,6 +63,7 @@ export class DiskFaults {
       remove: (path) => unlessFailing(() => fileSystem.remove(path)),
       syncFolder: (folder) => this.sync(() => fileSystem.syncFolder(folder)),
       freeBytes: (folder) => unlessFailing(async () => (this.isFull ? 0 : fileSystem.freeBytes(folder))),
+      staysFull: () => this.isFull,
     };
   }
 }

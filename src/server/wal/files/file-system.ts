@@ -47,4 +47,6 @@ export interface FileSystem extends ReadOnlyFileSystem {
   syncFolder(folder: string): Promise<void>;
   /** Space that this process may still use on the disk of `folder`. */
   freeBytes(folder: string): Promise<number>;
+  /** True if the disk has no room whatever is deleted, as under an injected fault, so that nobody needs to wait for `freeBytes`. */
+  staysFull?(): boolean;
 }

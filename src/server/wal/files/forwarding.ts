@@ -9,6 +9,7 @@ export function forwardingTo(disk: FileSystem): FileSystem {
     remove: (path) => disk.remove(path),
     bootId: () => disk.bootId(),
     freeBytes: (folder) => disk.freeBytes(folder),
+    staysFull: () => disk.staysFull?.() ?? false,
     syncFolder: (folder) => disk.syncFolder(folder),
   };
 }

@@ -54,7 +54,11 @@ export class SpareSegment {
 
   /** Measures the room now. Otherwise, a full or failing disk is only noticed when a new file is due. */
   check(): void {
-    if (!this.isClosed) this.measure().catch(this.options.onFailure);
+    if (this.isClosed) return;
+    const { fileSystem, onFailure } = this.options;
+    // Measuring may first delete files to make room, and no write may succeed once a fault has begun.
+    if (fileSystem.staysFull?.()) this.becomeShort();
+    this.measure().catch(onFailure);
   }
 
   /**
@@ -81,7 +85,7 @@ export class SpareSegment {
   private async measure(): Promise<void> {
     const { fileSystem, folder, segmentBytes, log } = this.options;
     const freeBytes = await attempt(folder, 'measure', () => fileSystem.freeBytes(folder));
-    if (freeBytes < (this.isShort ? 2 : 1) * segmentBytes) {
+    if (fileSystem.staysFull?.() || freeBytes < (this.isShort ? 2 : 1) * segmentBytes) {
       this.becomeShort();
     } else if (this.isShort) {
       this.isShort = false;
