@@ -1,7 +1,8 @@
 /** Real nodes that sync in the background: killed, stopped, and after a power failure that is imitated on their files. */
-import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
 import { Random } from '../../src/base/random/random.js';
 import {
   DURABLE_MARK_POSITION,
@@ -9,6 +10,7 @@ import {
   readDurableMark,
 } from '../../src/server/wal/log/durable-mark.js';
 import { decodeSegmentHeader } from '../../src/server/wal/log/segment-header.js';
+import { freeBasePort } from '../cluster/local/free-ports.js';
 import { TEST_SEED } from '../seed.js';
 import { Cluster } from './cluster.js';
 
@@ -85,4 +87,53 @@ test('kills and stops lose nothing; after a power failure, the cluster starts wi
     losePower(path, readFileSync(path), random);
   await cluster.command('node', 'start', 'all');
   expect(await up()).toBe(true);
+});
+
+/** How many nodes would still have `text` after a power failure. The mark of a log names its last batch that is synced. */
+function syncedCopies(cluster: Cluster, name: string, text: string): number {
+  return cluster.ids.filter((id) => {
+    const { dataFolder } = JSON.parse(readFileSync(cluster.home.nodeConfigurationFile(name, id), 'utf8'));
+    const folder = join(dataFolder, 'log');
+    const bytes = readFileSync(join(folder, readdirSync(folder).find((file) => file.endsWith('.wal'))!));
+    const { salt } = decodeSegmentHeader(bytes) as { salt: Buffer };
+    const at = bytes.lastIndexOf(text);
+    return at >= 0 && at < readDurableMark(bytes, salt)!.start;
+  }).length;
+}
+
+test('a command that loads keys has synced them when it ends', async () => {
+  const folder = mkdtempSync(join(tmpdir(), 'conclave-sync-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const fileWith = (text: string, more = ''): string => {
+    writeFileSync(join(folder, text), `SET key ${text}\n${more}`);
+    return join(folder, text);
+  };
+  const cluster = await Cluster.up({ nodes: 1, flags: ['--no-sync', '--data', fileWith('from-up')] });
+  expect.soft(syncedCopies(cluster, 'default', 'from-up'), 'up').toBe(1);
+  await cluster.command('import', fileWith('from-import'));
+  expect.soft(syncedCopies(cluster, 'default', 'from-import'), 'import').toBe(1);
+  expect((await cluster.run('import', fileWith('before-error', 'LPUSH key a\n'))).code).toBe(1);
+  expect.soft(syncedCopies(cluster, 'default', 'before-error'), 'import that fails').toBe(1);
+  await cluster.command('reset', '--data', fileWith('from-reset'), '--yes');
+  expect.soft(syncedCopies(cluster, 'default', 'from-reset'), 'reset').toBe(1);
+
+  const backup = join(folder, 'backup');
+  await cluster.command('backup', backup);
+  onTestFinished(async () => void (await cluster.run('down', '-c', 'copy', '--wipe', '--yes')));
+  const basePort = String(await freeBasePort(1));
+  await cluster.command(
+    'restore',
+    backup,
+    '-c',
+    'copy',
+    '--nodes',
+    '1',
+    '--no-sync',
+    '--base-port',
+    basePort,
+  );
+  expect.soft(syncedCopies(cluster, 'copy', 'from-reset'), 'restore').toBe(1);
+  await cluster.command('put', 'key', 'from-move');
+  await cluster.command('move', '--from', 'default', '--to', 'copy', '--wipe', '--yes');
+  expect.soft(syncedCopies(cluster, 'copy', 'from-move'), 'move').toBe(1);
 });

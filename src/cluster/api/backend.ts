@@ -81,6 +81,8 @@ export interface Backend extends NamedCluster {
   readonly isAttached?: true;
   /** Its addresses answer only while conclave or another client uses the cluster. */
   readonly stopsWhenIdle: boolean;
+  /** `sync` is off, so a power failure may lose the writes that were acknowledged last. */
+  readonly syncsInBackground?: boolean;
   /** The files with which `up` filled the cluster, if any. */
   readonly dataFiles?: readonly string[] | undefined;
   /** Operations of several steps that have begun and not ended. */

@@ -174,6 +174,10 @@ export class LocalBackend implements Backend {
     return this.opened.attached?.isGatewayKept === false;
   }
 
+  get syncsInBackground(): boolean {
+    return this.record.sync === false;
+  }
+
   get dataFiles(): readonly string[] | undefined {
     return this.record.data;
   }

@@ -1,6 +1,6 @@
 /**
  * Fills a new cluster with its `data`. The load is saved as an operation in the very first record of the cluster, and the endpoint
- * starts only after it has ended. If the command is killed, the next `up` starts the load over.
+ * starts only after it has ended. If the command is killed or the power fails, the next `up` starts the load over.
  */
 
 import { UserError } from '../../../base/errors/user-error.js';
@@ -41,6 +41,7 @@ export async function withInitialData<T>(
     endpoint,
   };
   const { emptyCluster, withCheckedData } = await import('../../transfer/data/data-files.js');
+  const { syncWrites } = await import('../../transfer/backup/sync-writes.js');
   const options = { cluster: name, timeoutMs, signal, onProgress: onData, onWarning: onDataWarning };
   return withCheckedData(files, shape, options, (load) =>
     start({
@@ -52,6 +53,7 @@ export async function withInitialData<T>(
           // Commands such as RPUSH must not run twice.
           if (isRepeat) await emptyCluster(backend, options);
           await load(backend);
+          await syncWrites(backend, options);
         } catch (error) {
           if (!(error instanceof UserError) || isRepeat || !rollback) throw error;
           throw new UserError(error.code, `${error.message}\nThe new cluster was removed again.`, error.hint);

@@ -47,7 +47,7 @@ export class CollectionLoader {
       return [this.latest];
     });
     await Promise.all([begun, ...written]);
-    partial?.end(records);
+    await partial?.end(records);
   }
 
   private async findAbsent(records: readonly ArchivedKey[]): Promise<ReadonlySet<ArchivedKey>> {

@@ -79,7 +79,7 @@ export class KeyLoader {
       };
       await Promise.all(some.map(discard));
     }
-    this.options.partial?.clear();
+    await this.options.partial?.clear();
   }
 
   /** Resolves once there is room for more. Pass all parts of a collection, in their order, with times by this machine's clock. */
@@ -103,7 +103,7 @@ export class KeyLoader {
   /** Resolves once everything is acknowledged. Call it only after the last part of a collection. */
   async finish(): Promise<void> {
     await Promise.all(this.sent.splice(0));
-    this.options.partial?.clear();
+    await this.options.partial?.clear();
   }
 
   /** All commands depend on this connection, since another one would use database 0. */

@@ -8,7 +8,7 @@ export const WRITE_MS_MIN = 60_000;
 /** Errors of the cluster are explained by the state of its nodes. Aborting `signal` ends all operations. */
 export async function withOwnKeys<T>(
   backend: Backend,
-  options: Pick<KeysOptions, 'nodes' | 'timeoutMs'>,
+  options: Pick<KeysOptions, 'isProbe' | 'nodes' | 'timeoutMs'>,
   signal: AbortSignal,
   work: (keys: Keys) => Promise<T>,
 ): Promise<T> {

@@ -24,8 +24,15 @@ const LINE = /^([+-])([a-z]+ \d+ \S*)\.$/;
 export class PartialKeys {
   private readonly file: string;
 
-  /** The file is beside the journal of moves, and has its version. Moves of different prefixes may run at the same time. */
-  constructor(journal: string, prefix: BinaryString) {
+  /**
+   * The file is beside the journal of moves, and has its version. Moves of different prefixes may run at the same time. A key stays noted
+   * until `syncWrites` has resolved, because a power failure could take its last parts, or its deletion.
+   */
+  constructor(
+    journal: string,
+    prefix: BinaryString,
+    private readonly syncWrites: () => Promise<void>,
+  ) {
     const { dir, ext } = parse(journal);
     this.file = join(dir, `partial-keys-${crc32(prefix).toString(16)}${ext}`);
   }
@@ -39,11 +46,10 @@ export class PartialKeys {
   }
 
   /** Call it once the parts are acknowledged. */
-  end(parts: readonly ArchivedKey[]): void {
-    this.append(
-      '-',
-      parts.filter(({ part }) => part?.isLast),
-    );
+  async end(parts: readonly ArchivedKey[]): Promise<void> {
+    const lasts = parts.filter(({ part }) => part?.isLast);
+    if (lasts.length > 0) await this.syncWrites();
+    this.append('-', lasts);
   }
 
   /** The keys that were begun and not ended. They are few, since few are on their way at a time. */
@@ -62,7 +68,9 @@ export class PartialKeys {
   }
 
   /** Call it when no key is partial. */
-  clear(): void {
+  async clear(): Promise<void> {
+    if (!existsSync(this.file)) return;
+    await this.syncWrites();
     withFileErrors(this.file, () => rmSync(this.file, { force: true }));
   }
 

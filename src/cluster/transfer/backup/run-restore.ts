@@ -26,6 +26,7 @@ import { KeyLoader, LoadCounts, loadTraitsOf } from './key-loader.js';
 import { WRITE_MS_MIN, withOwnKeys } from './own-keys.js';
 import { PartialKeys } from './partial-keys.js';
 import { raiseTokens } from './raise-tokens.js';
+import { syncWrites } from './sync-writes.js';
 
 /** How long the removal of a cluster waits for another command on it. */
 const REMOVAL_MS_MAX = 10_000;
@@ -79,6 +80,7 @@ export async function runRestore(
       request.up({ ...request.cluster, ...creation, wait: true, rollback: true });
     const load = async (backend: Backend, up: UpResult): Promise<Restored> => {
       const counts = new LoadCounts();
+      const sync = (): Promise<void> => syncWrites(backend, { signal, timeoutMs: request.timeoutMs });
       await withOwnKeys(
         backend,
         { nodes: null, timeoutMs: Math.max(request.timeoutMs, WRITE_MS_MIN) },
@@ -89,7 +91,7 @@ export async function runRestore(
           const loader = new KeyLoader(keys, loadTraitsOf(backend), counts, {
             clocks: clusterClocks(backend, keys, request.timeoutMs),
             keepsExisting: existing !== null,
-            partial: new PartialKeys(backend.moveJournalFile, ''),
+            partial: new PartialKeys(backend.moveJournalFile, '', sync),
           });
           await loader.discardPartial();
           await file.read(async (part) => {
@@ -99,6 +101,7 @@ export async function runRestore(
           await loader.finish();
         },
       );
+      await sync();
       await backend.markOperation(operation, 'ended', { timeoutMs: WRITE_MS_MIN });
       const status = await backend.describe(request.timeoutMs);
       return { archive, up: { ...up, status }, keys: counts.written, expired: counts.expired };

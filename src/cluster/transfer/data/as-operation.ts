@@ -4,6 +4,7 @@ import { InterruptedError, isAbort } from '../../../base/system/interruption.js'
 import type { Backend } from '../../api/backend.js';
 import { ClientError, explainClientError } from '../../api/client-error.js';
 import { finishingAdvice, type Operation, type OperationEnd } from '../../api/operation.js';
+import { syncWrites } from '../backup/sync-writes.js';
 import type { DataOptions } from './data-files.js';
 
 interface Ending<Result> {
@@ -13,6 +14,7 @@ interface Ending<Result> {
   readonly endOf?: (result: Result) => OperationEnd;
 }
 
+/** The operation ends only once its writes are synced, because a power failure would otherwise lose them without a trace. */
 export async function asOperation<Result>(
   backend: Backend,
   operation: Operation,
@@ -21,7 +23,18 @@ export async function asOperation<Result>(
   { endOf, isExplained = () => false }: Ending<Result> = {},
 ): Promise<Result> {
   await backend.markOperation(operation, 'running', { signal, timeoutMs });
-  const result = await work().catch(async (error: unknown) => {
+  const sync = (): Promise<void> => syncWrites(backend, { signal, timeoutMs });
+  const synced = work().then(
+    async (result) => {
+      await sync();
+      return result;
+    },
+    async (error: unknown) => {
+      if (isExplained(error)) await sync();
+      throw error;
+    },
+  );
+  const result = await synced.catch(async (error: unknown) => {
     await backend.markOperation(operation, isExplained(error) ? 'ended' : 'stopped', { timeoutMs });
     const state = `The ${operation.kind} is not finished, so keys may be missing.`;
     if (isAbort(error)) throw new InterruptedError(`Interrupted. ${state}\n${finishingAdvice(operation)}`);

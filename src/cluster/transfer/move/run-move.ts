@@ -13,6 +13,7 @@ import { moveCommand } from '../../api/operation-commands.js';
 import { KeyLoader, LoadCounts } from '../backup/key-loader.js';
 import { PartialKeys } from '../backup/partial-keys.js';
 import { raiseTokens } from '../backup/raise-tokens.js';
+import { syncWrites } from '../backup/sync-writes.js';
 import { claimTarget, targetNotEmpty } from './claim-target.js';
 import { type Compared, equalize, type Sides } from './equalize.js';
 import { type MoveRequest, scopeOf } from './move-side.js';
@@ -71,6 +72,7 @@ class Move {
       let earlier: Compared | null = null;
       for (let pass = 1; ; pass += 1) {
         const compared = await this.pass();
+        await this.syncTarget();
         isComplete = compared.source.equals(compared.target);
         const obstacle = isComplete ? null : this.obstacleOf(compared, earlier);
         // Further passes would only evict more keys.
@@ -85,6 +87,12 @@ class Move {
       if (operation !== null)
         await request.to.markOperation(operation, isComplete ? 'ended' : 'stopped', request);
     }
+  }
+
+  /** When Redis syncs is up to its own configuration. */
+  private async syncTarget(): Promise<void> {
+    const { timeoutMs, to } = this.request;
+    if (to.engine !== 'redis') await syncWrites(to, { signal: this.signal, timeoutMs });
   }
 
   /** A pass leaves the target with the keys that it found in the source, so the next one shows which side has changed. */
@@ -149,7 +157,7 @@ class Move {
         withSide(to, request, this.signal, async (writer) => {
           const loader = new KeyLoader(writer, writer.traits, this.counts, {
             clocks: writer.clocks,
-            partial: new PartialKeys(journal, prefix),
+            partial: new PartialKeys(journal, prefix, () => this.syncTarget()),
           });
           const result = await work({ source, target, journal, loader });
           if (to.engine !== 'redis') await raiseTokens(writer, source.highestToken?.() ?? null);

@@ -88,7 +88,7 @@ test('a restore that continues replaces half a collection, and keeps what client
   const restore = async (part: readonly ArchivedKey[], keepsExisting: boolean): Promise<void> => {
     const keys = await to.cluster.keys(OPTIONS);
     onTestFinished(() => keys.close());
-    const partial = new PartialKeys(to.cluster.moveJournalFile, '');
+    const partial = new PartialKeys(to.cluster.moveJournalFile, '', async () => undefined);
     const loader = new KeyLoader(keys, to.cluster.traits, undefined, { keepsExisting, partial });
     await loader.discardPartial();
     await loader.load(part);
