@@ -13,13 +13,17 @@ import { encodedFrame } from '../../src/server/node/peers/frames/frame-codec.js'
 import type { ReplicaMessage, SurveyMessage } from '../../src/server/replica/contract/replica-message.js';
 import { encodeRecords } from '../../src/server/replica/engines/paxos/register-codec.js';
 import { encodeCommand } from '../../src/server/store/codec/command-codec.js';
+import { singleCommand } from '../../src/server/store/command.js';
 import { KEEP_SCRIPT, Origin } from '../../src/server/store/commands/scripts/script-cache.js';
 import { encodeEffects } from '../../src/server/store/commands/scripts/script-entries.js';
 import { Encoding } from '../../src/server/store/keyspace/key-record.js';
 import { SingleRecord } from '../../src/server/store/keyspace/single-record.js';
 import { GroupCommand, LockCommand } from '../../src/server/store/locks/handlers.js';
 import { commandFor } from '../../src/server/store/revised-commands.js';
+import { RewindCommand } from '../../src/server/store/rewind/names.js';
+import { encodeHeader, RANGE_COUNT, StepKind, StepWriter } from '../../src/server/store/rewind/plan.js';
 import { SingleKeyMachine } from '../../src/server/store/single-key.js';
+import { Store } from '../../src/server/store/store.js';
 import { encodeBatch } from '../../src/server/wal/log/batch.js';
 import { DurableMarkEncoder } from '../../src/server/wal/log/durable-mark.js';
 import { encodeSegmentHeader } from '../../src/server/wal/log/segment-header.js';
@@ -95,6 +99,32 @@ function locks(): Buffer {
     `${LockCommand.Shorten} a sz 500`,
   );
   return Buffer.concat([...sample.log, snapshotOf(sample.store)]);
+}
+
+/** The entries of a rewind, with the store before and after its commit. */
+function rewind(): Buffer {
+  const store = new Store();
+  const apply = (...words: string[]): Uint8Array => {
+    const entry = encodeCommand(singleCommand(words), START_MS);
+    store.apply(store.lastApplied + 1, entry);
+    return entry;
+  };
+  const counts = Array.from({ length: RANGE_COUNT }, () => 0);
+  const header = encodeHeader({ base: { revision: 0, timeMs: 2, pattern: 'k*' }, counts, pointMs: 1 });
+  const steps = new StepWriter();
+  const step = { database: 3, key, expiresAtMs: 9, encoding: Encoding.Raw, value: 'value' };
+  for (const kind of [StepKind.Delete, StepKind.Expire, StepKind.Spare]) steps.write(kind, step);
+  steps.writeEntries(Buffer.from('\x02a'));
+  steps.write(StepKind.Create, { ...step, database: 4, encoding: Encoding.List, value: '\0' });
+  steps.write(StepKind.Replace, { ...step, database: 5 });
+  return Buffer.concat([
+    apply(RewindCommand.Begin, 'id', header),
+    apply(RewindCommand.Part, 'id', '1', '1000', steps.takePart()),
+    snapshotOf(store),
+    apply(RewindCommand.Commit, 'id', '1', '7'),
+    apply(RewindCommand.Cancel, 'another'),
+    snapshotOf(store),
+  ]);
 }
 
 function registerState(): Buffer {
@@ -260,6 +290,7 @@ export const LAYOUTS: Readonly<Record<string, Uint8Array>> = {
   commands: Buffer.concat(machine().log),
   'effects of a script, and the cache of scripts': scriptEffects(),
   'commands and records of locks': locks(),
+  rewind: rewind(),
   store: snapshotOf(machine().store),
   'register state': registerState(),
   'register records': encodeRecords([

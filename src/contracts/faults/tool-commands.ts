@@ -14,6 +14,7 @@ export const TOOL_COMMANDS: ReadonlySet<string> = new Set([
   'FAULT',
   'PAXOS',
   'RAFT',
+  'REWIND',
   'SHARD',
   'SNAPSHOT',
   'TRACE',

@@ -39,7 +39,7 @@ import { internalCommands } from './commands/internal-commands.js';
 import { DATABASE_OUT_OF_RANGE, REPLY_TOO_LONG } from './errors.js';
 import type { KeyRecord } from './keyspace/key-record.js';
 import type { Keys } from './keyspace/keys.js';
-import { DATABASE_COUNT, Keyspace } from './keyspace/keyspace.js';
+import { DATABASE_COUNT, INTERNAL_DATABASE, Keyspace } from './keyspace/keyspace.js';
 import { StoredKeys } from './keyspace/stored-keys.js';
 import type { LockListener } from './locks/lock.js';
 import { FENCED } from './locks/rules.js';
@@ -49,6 +49,7 @@ import type { Audience, Publication } from './publication.js';
 import { isRead, wouldExceed } from './reply-room.js';
 import { type BugLog, isAllocationFailure, requestFailed } from './request-bugs.js';
 import { countedBytes } from './revised-commands.js';
+import { STAGE_KEY } from './rewind/names.js';
 
 /**
  * How many expired keys are removed before an entry is applied. If more are due, they no longer exist for any
@@ -122,9 +123,10 @@ export class Store {
     return this.recorder.expiredKeys;
   }
 
-  /** The memory that all keys and values take. */
+  /** The memory that all keys and values take. The stage of a rewind is left out, so that it never makes clients' writes fail. */
   get dataBytes(): number {
-    return this.keyspace.dataBytes;
+    const internal = this.keyspace.database(INTERNAL_DATABASE);
+    return this.keyspace.dataBytes - (internal.keys.expiry.size > 0 ? internal.bytesOf(STAGE_KEY) : 0);
   }
 
   /** The keys at `lastApplied`, only to be read, and only until the next entry is applied. */

@@ -20,6 +20,7 @@ const OWN_COMMANDS = [
   'PAXOS',
   'RAFT',
   'SHARD',
+  'REWIND',
   'SNAPSHOT',
   'TRACE',
 ];

@@ -272,6 +272,16 @@ export const serverCommands = onNode('server', [
     summary: 'Writes a snapshot of this node now, and deletes the log that it covers',
   },
   {
+    name: 'REWIND',
+    arity: -3,
+    flags: ['admin', 'noscript', 'no_multi'],
+    subcommands: { BEGIN: 5, PART: -5, COMMIT: 5, CANCEL: 3 },
+    clusterVersion: 7,
+    syntax: 'BEGIN|PART|COMMIT|CANCEL id [argument ...]',
+    since: '0.8.0',
+    summary: 'Collects keys out of sight and puts them in place at once, for conclave rewind',
+  },
+  {
     name: 'ROLE',
     arity: 1,
     flags: ['noscript', 'loading', 'stale', 'fast'],

@@ -3,7 +3,9 @@
 import { describedWrite } from '../../../base/resp/catalog/catalog.js';
 import type { BinaryString } from '../../../base/resp/reply.js';
 import { EVICTION_TIME } from '../../../contracts/faults/redis-rule.js';
+import { isCollection } from '../keyspace/key-record.js';
 import { DATABASE_COUNT } from '../keyspace/keyspace.js';
+import { RewindCommand } from '../rewind/names.js';
 import type { Change } from './change.js';
 
 /** The letter of its class in `notify-keyspace-events`, and its name. */
@@ -47,6 +49,7 @@ function eventsOf(change: Write): readonly KeyEvent[] {
   const words = change.cause?.arguments ?? [];
   const [name = ''] = words;
   if (name === 'PEXPIREAT' && words[2] === EVICTION_TIME) return EVICTED;
+  if (name === RewindCommand.Commit) return rewindEventsOf(change);
   const command = describedWrite(name);
   if (command === undefined) return [];
   const collectionClass = COLLECTION_CLASSES[command.group];
@@ -66,6 +69,15 @@ function eventsOf(change: Write): readonly KeyEvent[] {
   if (isMovedAway(change)) return own;
   // The last element was removed, unless the key was to be replaced by an empty result.
   return collectionClass === undefined || command.effect === 'combines' ? [DELETED] : [...own, DELETED];
+}
+
+/** A rewind is announced like the DEL, SET or RESTORE that would have the same effect on the key. */
+function rewindEventsOf(change: Write): readonly KeyEvent[] {
+  if (change.kind === 'delete') return [DELETED];
+  const { encoding, expiresAtMs } = change.record;
+  const created: KeyEvent[] = change.isNew ? [['n', 'new']] : [];
+  if (isCollection(encoding)) return [...created, ['g', 'restore']];
+  return [...created, ['$', 'set'], ...(expiresAtMs === null ? [] : [['g', 'expire'] as const])];
 }
 
 function namesOf({ cause, key, kind }: Write): readonly string[] {

@@ -27,7 +27,6 @@ const KIND_TRANSACTION = 1;
 const KIND_CLOCK = 2;
 const LONGEST_NAME_BYTES = 16;
 const TEXT_PART_BYTES = 256;
-const LOCK_PREFIX = '#LOCK';
 
 const scratch = new Float64Array(1);
 const scratchBytes = new Uint8Array(scratch.buffer);
@@ -76,13 +75,13 @@ export function commandName(payload: Uint8Array, start = 0): string | null {
   return nameAt(payload, countAt + 2, countAt + 2 + (payload[countAt + 1] ?? 0));
 }
 
-/** Whether the encoded command that starts at `start` is one of the internal commands of locks, with any number of arguments. */
-export function namesLockCommand(bytes: Uint8Array, start: number): boolean {
+/** Whether the name of the encoded command that starts at `start` begins with `prefix`. It may have any number of arguments. */
+export function nameBeginsWith(bytes: Uint8Array, start: number, prefix: string): boolean {
   if (bytes[start + TIME_BYTES] !== KIND_SINGLE) return false;
   let countAt = start + TIME_BYTES + 2;
   while ((bytes[countAt] ?? 0) >= HIGH_BIT) countAt += 1;
-  for (let at = 0; at < LOCK_PREFIX.length; at += 1) {
-    if (bytes[countAt + 2 + at] !== LOCK_PREFIX.charCodeAt(at)) return false;
+  for (let at = 0; at < prefix.length; at += 1) {
+    if (bytes[countAt + 2 + at] !== prefix.charCodeAt(at)) return false;
   }
   return true;
 }

@@ -26,6 +26,8 @@ import { stringCommands } from '../../../base/resp/catalog/strings.js';
 import type { BinaryString, ErrorReply } from '../../../base/resp/reply.js';
 import { upperCase } from '../../../base/resp/upper-case.js';
 import { Refusal } from '../refusal.js';
+import { commitRewind } from '../rewind/handlers.js';
+import { RewindCommand } from '../rewind/names.js';
 import { checkArity, unknownCommand } from './arity.js';
 import { bitHandlers } from './bits/bits.js';
 import { counterHandlers } from './counters.js';
@@ -121,6 +123,7 @@ function longFormOf({ withPauses }: Handler & { readonly withPauses?: LongHandle
 
 /** Null if the command never pauses. */
 export function longHandlerOf(name: string): LongHandler | null {
+  if (name === RewindCommand.Commit) return commitRewind;
   return commandTable.get(name)?.runLong ?? longReads.get(name) ?? null;
 }
 

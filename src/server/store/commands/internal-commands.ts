@@ -1,6 +1,7 @@
 /** Commands that only nodes create. Clients cannot send them, because their names are in no command table. */
 
 import { lockHandlers } from '../locks/handlers.js';
+import { rewindHandlers } from '../rewind/handlers.js';
 import type { Handler } from './execution.js';
 import { internalReads } from './internal-reads.js';
 import {
@@ -18,6 +19,7 @@ export const EFFECTS_MARK = '#EFFECTS';
 export const internalCommands: ReadonlyMap<string, Handler> = new Map([
   ...internalReads,
   ...lockHandlers,
+  ...rewindHandlers,
   [DROP_SCRIPTS, dropScripts],
   [EFFECTS_MARK, () => null],
   [FIND_SCRIPT, (execution, [, name = '']) => findScript(execution, name)],

@@ -42,6 +42,12 @@ export class Database {
     return new StoredRecord(keys, address);
   }
 
+  /** The memory that a key takes, even if it has expired; 0 if it is missing. */
+  bytesOf(key: BinaryString): number {
+    const address = this.keys.find(KeyBytes.of(key));
+    return address === NO_RECORD ? 0 : this.keys.bytesAt(address);
+  }
+
   /** The version that WATCH remembers, for comparison when the transaction is applied. */
   versionAt(key: BinaryString, nowMs: number): number {
     const bytes = KeyBytes.of(key);

@@ -56,6 +56,11 @@ export class KeyTable {
     return this.memory.liveBytes + this.size * INDEXED_BYTES;
   }
 
+  /** The share of one record in `dataBytes`. */
+  bytesAt(address: Address): number {
+    return this.memory.recordBytes(address) + INDEXED_BYTES;
+  }
+
   /** The record of a key, or `NO_RECORD`. */
   find(key: KeyBytes): Address {
     const { memory } = this;

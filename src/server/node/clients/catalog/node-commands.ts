@@ -34,6 +34,7 @@ import { memoryStatistics } from '../node-commands/memory.js';
 import { monitor } from '../node-commands/monitor.js';
 import { paxos } from '../node-commands/paxos.js';
 import { raft } from '../node-commands/raft.js';
+import { rewind } from '../node-commands/rewind.js';
 import { role } from '../node-commands/role.js';
 import { save, shutdown } from '../node-commands/save.js';
 import { shardCommand } from '../node-commands/shard.js';
@@ -78,6 +79,7 @@ const BEHAVIOUR: Readonly<Record<NameIn<typeof DESCRIPTIONS>, NodeBehaviour>> = 
   READONLY: setStale(true),
   READWRITE: setStale(false),
   RESET: reset,
+  REWIND: rewind,
   ROLE: role,
   SAVE: save,
   SELECT: select,

@@ -12,26 +12,31 @@
  * - Changes of the members, and the end of a recovery. They depend on a configuration or an empty entry, and both are barriers. So is the
  *   first entry of a term, which keeps entries that an earlier leader left behind from coming back.
  * - Fencing tokens, which a client may have shown to another system. The commands of locks are barriers.
+ * - A rewind, which its user has seen finish. Its commit is a barrier.
  * - Snapshots. One that had a lost entry would make its node differ from the others for good. So a node keeps a snapshot only once a later
  *   barrier is committed, and proposes one for that purpose.
  */
 
 import { ErrorReply } from '../../../../base/resp/reply.js';
 import { EntryKind, type LogEntry } from '../../../../protocols/consensus/types.js';
-import { namesLockCommand } from '../../../store/codec/command-codec.js';
+import { nameBeginsWith } from '../../../store/codec/command-codec.js';
 import { singleCommand } from '../../../store/command.js';
 import { GroupCommand } from '../../../store/locks/handlers.js';
 import { groupKeyOf } from '../../../store/locks/lock-group.js';
+import { RewindCommand } from '../../../store/rewind/names.js';
 import type { Engine } from '../../contract/engine.js';
 import { stopping } from '../../contract/error-replies.js';
 
+const LOCK_PREFIX = '#LOCK';
 /** Without a token, this command changes nothing. */
 const BARRIER = singleCommand([GroupCommand.Floor, groupKeyOf('')]);
 /** A barrier fails when the leader changes. Without it, a finished snapshot is thrown away. */
 const ATTEMPTS_MAX = 3;
 
 export function isBarrier({ bytes, dataBytes, end, kind }: LogEntry): boolean {
-  return kind !== EntryKind.Command || namesLockCommand(bytes, end - dataBytes);
+  if (kind !== EntryKind.Command) return true;
+  const start = end - dataBytes;
+  return nameBeginsWith(bytes, start, LOCK_PREFIX) || nameBeginsWith(bytes, start, RewindCommand.Commit);
 }
 
 export class Barriers {

@@ -13,6 +13,7 @@ import type { SingleCommand, WatchedKey } from '../../command.js';
 import { FetchedKeysMachine, isAboutDatabases } from '../../fetched-keys.js';
 import type { Keys } from '../../keyspace/keys.js';
 import { Overlay } from '../../keyspace/overlay.js';
+import { rewindHandlers } from '../../rewind/handlers.js';
 import { commandTable } from '../command-table.js';
 import { SeededRandom } from '../execution.js';
 import { internalCommands } from '../internal-commands.js';
@@ -151,5 +152,6 @@ export class Speculation {
 
 function isPredictable(command: SingleCommand): boolean {
   const [name = ''] = command.arguments;
+  if (rewindHandlers.has(name)) return false;
   return (commandTable.has(name) || internalCommands.has(name)) && !isAboutDatabases(command);
 }

@@ -1,0 +1,42 @@
+/** REWIND BEGIN | PART | COMMIT | CANCEL, for `conclave rewind`. The store does the work: see `store/rewind/handlers.ts`. */
+import { type BinaryString, ErrorReply } from '../../../../base/resp/reply.js';
+import { upperCase } from '../../../../base/resp/upper-case.js';
+import type { DataMemory } from '../../../replica/contract/engine.js';
+import { type SingleCommand, singleCommand } from '../../../store/command.js';
+import { OUT_OF_MEMORY } from '../../../store/errors.js';
+import { RewindCommand } from '../../../store/rewind/names.js';
+import type { NodeBehaviour } from '../context/node-command.js';
+
+const NO_PAST = new ErrorReply('NOTSUPPORTED only Raft without shards keeps the past');
+
+export const rewind: NodeBehaviour = {
+  run: ({ server: { engine } }, words, answer) => {
+    const { kind, memory, shards } = engine;
+    const hasPast = kind === 'raft' && shards === null && memory !== null;
+    const command = hasPast ? rewindCommand(words, memory) : NO_PAST;
+    if (command instanceof ErrorReply) answer(command);
+    else engine.write(command, answer);
+  },
+};
+
+/**
+ * The stage does not count as data, or a full cluster could not take back the writes that have filled it. So the limit on memory is
+ * checked here: for the keys that the rewind will leave, and once more for the stage by itself.
+ */
+export function rewindCommand(
+  [, subcommand = '', id = '', number = '', ...rest]: readonly BinaryString[],
+  { dataBytes, dataBytesMax }: DataMemory,
+): SingleCommand | ErrorReply {
+  switch (upperCase(subcommand)) {
+    case 'BEGIN':
+      return Number(number) > Math.max(dataBytesMax - dataBytes, 0)
+        ? OUT_OF_MEMORY
+        : singleCommand([RewindCommand.Begin, id, ...rest]);
+    case 'PART':
+      return singleCommand([RewindCommand.Part, id, number, String(dataBytesMax), rest.join('')]);
+    case 'COMMIT':
+      return singleCommand([RewindCommand.Commit, id, number, ...rest]);
+    default:
+      return singleCommand([RewindCommand.Cancel, id]);
+  }
+}
