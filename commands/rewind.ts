@@ -20,7 +20,7 @@ export default class Rewind extends DataCommand {
   static override description =
     `Says how many keys will change, and asks. Keys get the time to live that they had then. Locks and cached scripts are left alone.
 
-It uses ordinary writes, so applications stay connected, and see the keys change one by one. It says so if they write meanwhile. It prints the command that undoes it. If it is interrupted, "conclave status" shows the command that finishes it. Needs Raft without shards.`;
+All keys change in one step, so applications can keep running. What they write before that step is taken back too. If it is interrupted, nothing changes. It prints the command that undoes it. Needs Raft without shards.`;
   static override examples = [
     '<%= config.bin %> rewind 5m',
     "<%= config.bin %> rewind 14:02 --match 'user:*'",
@@ -60,7 +60,7 @@ It uses ordinary writes, so applications stay connected, and see the keys change
     });
     const { comparison, otherWrites, undoRevision } = rewound;
     const undo = undoRevision === null ? null : commandFor(undoRevision);
-    this.report(rewound, undo, choice);
+    this.report(rewound, undo);
     return {
       cluster: backend.name,
       ...momentToJson(comparison.since),
@@ -76,7 +76,7 @@ It uses ordinary writes, so applications stay connected, and see the keys change
     };
   }
 
-  private report({ comparison, otherWrites }: Rewound, undo: string | null, choice: string): void {
+  private report({ comparison, otherWrites }: Rewound, undo: string | null): void {
     const { since } = comparison;
     const typed = (command: string): string =>
       visible(this.context.ownsTerminal ? command : command.replace('conclave ', ''));
@@ -84,13 +84,13 @@ It uses ordinary writes, so applications stay connected, and see the keys change
     else this.print(`The keys are already as they were at ${momentText(since)}.\n`);
     if (undo !== null) this.print(`To undo it: ${typed(undo)}\n`);
     else if (hasWork(comparison))
-      this.warning('The rewind cannot be undone: it wrote more than the cluster keeps of its past.');
+      this.warning('The rewind cannot be undone: the cluster no longer has the keys of before.');
     if (otherWrites === null) this.warning('It is not known whether the application wrote meanwhile.');
     else if (otherWrites.count > 0) {
       const { count, keys } = otherWrites;
       const names = `${keys.map(toPrintable).join(', ')}${count > keys.length ? ', …' : ''}`;
       this.warning(
-        `The application wrote to ${formatCount(count, 'key')} meanwhile (${names}). The rewind may have overwritten that, or the other way round.\nTo see what differs now: ${typed(`conclave diff --since ${since.revision}${choice}`)}`,
+        `The application wrote to ${formatCount(count, 'key')} while the rewind was prepared (${names}). That was taken back too.`,
       );
     }
   }

@@ -1,11 +1,9 @@
 /** `revisions`, `diff`, `rewind` and `--as-of` on real clusters. `test/server/past` has more seeds, and the cases of damaged files. */
 
-import { execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync, truncateSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
-import { identityOf, stateOf } from '../../src/base/process/process-identity.js';
 import { Random } from '../../src/base/random/random.js';
 import { splitArguments } from '../../src/base/resp/split-arguments.js';
 import { ClientError } from '../../src/cluster/api/client-error.js';
@@ -15,7 +13,6 @@ import { nodeDataFolder, requireClusterRecord } from '../../src/cluster/local/re
 import { asOperation } from '../../src/cluster/transfer/data/as-operation.js';
 import { IS_CAMPAIGN, TEST_SEED } from '../seed.js';
 import { type Request, randomRequests } from '../server/past/random-writes.js';
-import { temporaryFolder } from '../temporary-folder.js';
 import { Conclave } from './conclave.js';
 
 const ROUNDS = IS_CAMPAIGN ? 10 : 1;
@@ -243,91 +240,21 @@ test('a rewind of some keys leaves the others, and keeps times to live under a w
     undefined,
     ['SET out new'],
   ]);
-  // The offset of a clock is measured in whole seconds.
   expect(Math.abs(Number(/\d+/.exec(await conclave.output('exec', 'PTTL', 'in:a'))) - ttlMs!)).toBeLessThan(
-    Date.now() - startMs + 1000,
+    Date.now() - startMs + 2,
   );
-});
-
-/** Starts a command that pauses itself after some groups of writes. Also returns the process that reads the past for it. */
-async function pausedWhileWriting(...words: string[]) {
-  const hook = `import { subscribe } from 'node:diagnostics_channel'; let left = 4;
-    subscribe('conclave:step', () => --left === 0 && process.kill(process.pid, 'SIGSTOP'));`;
-  const env = {
-    NODE_OPTIONS: `--import=data:text/javascript,${encodeURIComponent(hook)}`,
-    TMPDIR: temporaryFolder(),
-  };
-  const { child, outcome } = conclave.start([...words, '--yes', '--timeout', '5s'], { env });
-  onTestFinished(() => void child.kill('SIGKILL'));
-  const identity = identityOf(child.pid!)!;
-  await expect.poll(() => stateOf(identity), { timeout: 60_000 }).toBe('paused');
-  const table = execFileSync('ps', ['-ax', '-o', 'pid=,ppid='], { encoding: 'utf8' });
-  const reader = identityOf(Number(new RegExp(`(\\d+) +${child.pid}$`, 'm').exec(table)![1]))!;
-  return { child, outcome, reader, temporary: env.TMPDIR };
-}
-
-/** Flushes many keys, a large collection and a stream, and returns the revision before that. */
-async function flushed(count: number): Promise<number> {
-  const words = Array.from({ length: count }, (_, at) => [`key:${at}`, 'value']).flat();
-  const commands = [
-    ['FLUSHALL'],
-    ['MSET', ...words],
-    ['RPUSH', 'large', ...words.slice(0, 6000)],
-    ['XADD', 'stream', '*', 'a', 'b'],
-    ['XGROUP', 'CREATE', 'stream', 'g', '0'],
-    ['XREADGROUP', 'GROUP', 'g', 'c', 'STREAMS', 'stream', '>'],
-  ];
-  await send([{ database: 0, commands }]);
-  const revision = await mark();
-  await send([{ database: 0, commands: [['FLUSHALL'], ['SET', 'later', '1']] }]);
-  return revision;
-}
-
-test('an interrupted rewind leaves no process, is explained, and can be finished and undone', async () => {
-  const endings = [...(IS_CAMPAIGN ? (['no quorum'] as const) : []), 'SIGINT', 'SIGKILL'] as const;
-  const revision = await flushed(4000 * endings.length);
-  const command = `conclave rewind ${revision} -c default`;
-  for (const ending of endings) {
-    const { child, outcome, reader, temporary } = await pausedWhileWriting('rewind', String(revision));
-    if (ending === 'no quorum') await conclave.output('node', 'kill', 'n1,n2');
-    else child.kill(ending);
-    child.kill('SIGCONT');
-    const { stderr } = await outcome;
-    if (ending === 'no quorum') {
-      await conclave.output('node', 'start', 'n1,n2');
-      await status();
-    }
-    if (ending !== 'SIGKILL') expect(stderr, ending).toContain(command);
-    await expect.poll(() => stateOf(reader)).toBe('ended');
-    expect(readdirSync(temporary)).toEqual([]);
-    for (const words of [['status'], ['get', 'key:0'], ['doctor']]) {
-      const { stdout, stderr } = await conclave.run(words);
-      expect(stdout + stderr, `${words[0]} after ${ending}`).toContain(command);
-    }
-  }
-  const undo = await expectRewind(command, await exported(revision));
-  expect(await conclave.output('status')).not.toContain('rewind');
-  await conclave.output(...undo.split(' ').slice(1), '--yes');
-  expect(await conclave.output('scan')).toBe('later\n');
 });
 
 test('a write of unknown outcome also says how to finish its operation', async () => {
   const backend = new LocalClusters(home).open('default');
-  const operation = { kind: 'rewind', command: 'conclave rewind 1', undoRevision: 2 } as const;
+  const operation = { kind: 'reset', command: 'conclave reset' } as const;
   const options = { signal: new AbortController().signal, timeoutMs: ANSWER_MS_MAX };
   onTestFinished(() => backend.markOperation(operation, 'ended', options));
   const lose = (): Promise<void> => Promise.reject(new ClientError('UNKNOWN_OUTCOME', 'no reply', 'wait'));
   await expect(asOperation(backend, operation, options, lose)).rejects.toMatchObject({
     code: 'UNKNOWN_OUTCOME',
-    hint: 'Wait.\nTo finish it: conclave rewind 1',
+    hint: 'Wait.\nTo delete all keys and start it over: conclave reset',
   });
-});
-
-test('a rewind names what the application has written meanwhile', async () => {
-  const { child, outcome } = await pausedWhileWriting('rewind', String(await flushed(2000)), '--json');
-  await conclave.output('put', 'meanwhile', '1');
-  child.kill('SIGCONT');
-  expect(JSON.parse((await outcome).stdout).otherWrites).toEqual({ count: 1, keys: [{ key: 'meanwhile' }] });
 });
 
 test('nodes do not mind a damaged past, and the oldest point that its error names works', async () => {

@@ -1,6 +1,5 @@
 /** The calls that a tool makes to the process that computes the past, and the messages that carry them. */
 import type { BinaryString } from '../../base/resp/reply.js';
-import type { ArchivedKey } from '../archive/record.js';
 import type {
   Comparison,
   ComparisonQuery,
@@ -28,16 +27,14 @@ export interface KeyName {
   readonly key: BinaryString;
 }
 
-/** A part of the work that turns the later keys of a comparison into the earlier ones. Times are those of the past. */
-export interface Reversal {
-  readonly surplus: readonly KeyName[];
-  /** A collection may continue in the next part. */
-  readonly records: readonly ArchivedKey[];
-  /** These have the right value already. */
-  readonly expiries: readonly (KeyName & { readonly expiresAtMs: number | null })[];
+/** The beginning of the plan that turns the later keys of a comparison into the earlier ones. Only the store reads its bytes. */
+export interface RewindPlan {
+  readonly header: BinaryString;
+  /** How much more memory the keys will take; negative if they will take less. */
+  readonly growthBytes: number;
 }
 
-/** The keys that other commands than the expected ones have changed. */
+/** The keys that commands have changed between two revisions. */
 export interface OtherWrites {
   readonly count: number;
   /** Some of them. */
@@ -51,8 +48,7 @@ export interface PastService {
   /** Throws unless the point is within reach. */
   check(point: Point): Promise<void>;
   revisions(query: RevisionsQuery): Promise<Revisions>;
-  /** `expected` has a `commandChecksum` for each command that does not count. */
-  otherWrites(sinceRevision: number, scope: KeyScope, expected: readonly number[]): Promise<OtherWrites>;
+  otherWrites(sinceRevision: number, untilRevision: number, scope: KeyScope): Promise<OtherWrites>;
 
   /** Chooses the keys for the next two methods. */
   open(point: Point): Promise<Moment & { readonly keyCount: number }>;
@@ -61,12 +57,15 @@ export interface PastService {
   /** The next records of a backup of the keys; null after the last ones. */
   copy(): Promise<Uint8Array | null>;
 
-  /** Chooses the keys for the next two methods. */
+  /** Chooses the keys for the remaining methods. */
   compare(query: ComparisonQuery): Promise<Comparison>;
   /** The next of the keys that differ, in sorted order; none after the last one. */
   differences(keysMax: number, elementsMax: number): Promise<readonly KeyDifference[]>;
-  /** Null after the last part. */
-  reverse(): Promise<Reversal | null>;
+  planRewind(): Promise<RewindPlan>;
+  /** The next part of that plan; null after the last one. */
+  nextPart(): Promise<BinaryString | null>;
+  /** Adds parts that resolve the conflicts with which the cluster has refused the plan. */
+  addSpares(conflicts: readonly number[]): Promise<void>;
 }
 
 export interface PastCall {
@@ -84,13 +83,3 @@ export type PastRefusal =
   | { readonly kind: 'too new'; readonly newest: number }
   | { readonly kind: 'reversed'; readonly since: number; readonly until: number }
   | { readonly kind: 'damaged'; readonly reason: string; readonly oldest: Moment | null };
-
-/** FNV-1a of a command, by which a tool recognizes its own writes in the log. */
-export function commandChecksum(words: readonly BinaryString[]): number {
-  let hash = 0x811c9dc5;
-  for (const word of words) {
-    for (let at = 0; at < word.length; at += 1) hash = Math.imul(hash ^ word.charCodeAt(at), 0x01000193);
-    hash = Math.imul(hash ^ word.length, 0x01000193);
-  }
-  return hash;
-}

@@ -3,7 +3,6 @@ import { setImmediate } from 'node:timers/promises';
 import type { BinaryString } from '../../base/resp/reply.js';
 import { formatNumber } from '../../base/text/count.js';
 import type { Element } from '../../contracts/archive/elements.js';
-import type { ArchivedKey } from '../../contracts/archive/record.js';
 import type {
   Comparison,
   DifferenceCounts,
@@ -13,9 +12,9 @@ import type {
   Moment,
   PrefixCounts,
 } from '../../contracts/past/past.js';
-import type { KeyName, Reversal } from '../../contracts/past/service.js';
+import type { KeyName } from '../../contracts/past/service.js';
 import { type KeyRecord, typeName } from '../store/keyspace/key-record.js';
-import { archive, elementDifferences, elementsOf } from './elements.js';
+import { elementDifferences, elementsOf } from './elements.js';
 import type { Machine } from './machine.js';
 import type { Scope } from './scope.js';
 
@@ -23,31 +22,28 @@ const KEYS_BETWEEN_PAUSES = 4096;
 /** A message to the tool ends after this many keys, or once it has this many bytes. */
 const MESSAGE_KEYS = 2000;
 const MESSAGE_BYTES = 1024 * 1024;
-/** A part of a reversal is written within this time, or its writes have timed out. */
-const WRITING_MS_MAX = 60_000;
 
 export interface Side extends Moment {
   readonly machine: Machine;
 }
 
-interface Finding extends KeyName {
+export interface Finding extends KeyName {
   /** `expiry`: only that has changed. `aged`: nothing has, but the key has a time to live. */
   readonly kind: keyof DifferenceCounts | 'expiry' | 'aged';
 }
 
 export class KeyComparison {
-  private readonly findings: Finding[] = [];
+  readonly findings: Finding[] = [];
   private unlisted: Iterator<Finding> | null = null;
-  private readonly reversals = this.reversalParts();
 
-  /** `presentMs` is by `performance.now`: when the later keys were those of the cluster, if they are to be reversed. */
   constructor(
-    private readonly before: Side,
-    private readonly after: Side,
-    private readonly presentMs: number,
+    readonly before: Side,
+    readonly after: Side,
+    readonly scope: Scope,
   ) {}
 
-  async run(scope: Scope, onProgress: (text: string) => void): Promise<void> {
+  async run(onProgress: (text: string) => void): Promise<void> {
+    const { scope } = this;
     let count = 0;
     for (const database of scope.databases) {
       for (const side of [this.after, this.before]) {
@@ -88,10 +84,6 @@ export class KeyComparison {
     return page;
   }
 
-  reverse(): Reversal | null {
-    return this.reversals.next().value ?? null;
-  }
-
   private changes(): Finding[] {
     return this.findings.filter(({ kind }) => kind !== 'aged');
   }
@@ -124,50 +116,9 @@ export class KeyComparison {
       elementCount: elements.length,
     };
   }
-
-  /** A key that expires before its new expiry time arrives would be lost, so it needs its value again. */
-  private outlastsWriting(name: KeyName): boolean {
-    const ttlMs = (recordOf(this.after, name)?.expiresAtMs ?? Number.POSITIVE_INFINITY) - this.after.timeMs;
-    return ttlMs > performance.now() - this.presentMs + WRITING_MS_MAX;
-  }
-
-  private *reversalParts(): Generator<Reversal, undefined> {
-    const begin = (): {
-      surplus: KeyName[];
-      records: ArchivedKey[];
-      expiries: Reversal['expiries'][number][];
-    } => ({
-      surplus: [],
-      records: [],
-      expiries: [],
-    });
-    let [part, keys, bytes] = [begin(), 0, 0];
-    function* endIfFull(): Generator<Reversal> {
-      if (keys < MESSAGE_KEYS && bytes < MESSAGE_BYTES) return;
-      yield part;
-      [part, keys, bytes] = [begin(), 0, 0];
-    }
-    for (const { kind, ...name } of this.findings) {
-      const record = recordOf(this.before, name);
-      if (record === null) part.surplus.push(name);
-      else if ((kind === 'expiry' || kind === 'aged') && this.outlastsWriting(name))
-        part.expiries.push({ ...name, expiresAtMs: record.expiresAtMs });
-      else {
-        for (const archived of archive(name, record)) {
-          part.records.push(archived);
-          bytes += archived.value.length;
-          yield* endIfFull();
-        }
-      }
-      keys += 1;
-      yield* endIfFull();
-    }
-    yield part;
-    return undefined;
-  }
 }
 
-function recordOf({ machine, timeMs }: Side, { database, key }: KeyName): KeyRecord | null {
+export function recordOf({ machine, timeMs }: Side, { database, key }: KeyName): KeyRecord | null {
   return machine.keyspace.database(database).recordAt(key, timeMs);
 }
 

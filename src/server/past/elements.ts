@@ -19,7 +19,7 @@ const NAMING_WORDS: Readonly<Record<string, number>> = { consumer: 3, pending: 3
 const archiver = new KeyArchiver();
 
 /** The records of a key in a backup. */
-export function archive({ database, key }: KeyName, record: KeyRecord): readonly ArchivedKey[] {
+function archive({ database, key }: KeyName, record: KeyRecord): readonly ArchivedKey[] {
   const records: ArchivedKey[] = [];
   archiver.add(database, key, new SingleRecord(record.copy(), record.encoding, record.expiresAtMs));
   do {

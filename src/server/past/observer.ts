@@ -10,6 +10,7 @@ import { commandBeginning, commandName, commandTime, decodeCommand } from '../st
 import { isPlainSet, PlainSet } from '../store/codec/plain-set.js';
 import type { SingleCommand } from '../store/command.js';
 import { fingerprintIn } from '../store/commands/scripts/script-entries.js';
+import { RewindCommand } from '../store/rewind/names.js';
 import type { Machine } from './machine.js';
 import type { Scope } from './scope.js';
 
@@ -153,7 +154,7 @@ function takeCause(commands: SingleCommand[], change: DatabaseChange): SingleCom
 }
 
 export function describe({ cause, change, entry, ...rest }: Observation): Revision {
-  const words = cause?.arguments ?? [];
+  const words = shownWords(cause?.arguments ?? []);
   const isInTransaction = commandBeginning(entry.data, 0).kind === 'transaction';
   const within = fingerprintIn(entry.data) === null ? 'transaction' : 'script';
   return {
@@ -166,6 +167,11 @@ export function describe({ cause, change, entry, ...rest }: Observation): Revisi
     },
     within: cause !== null && isInTransaction ? within : null,
   };
+}
+
+/** A rewind is shown as its user has typed it. */
+function shownWords(words: readonly BinaryString[]): readonly BinaryString[] {
+  return words[0] === RewindCommand.Commit ? ['conclave', 'rewind', words[3] ?? ''] : words;
 }
 
 function eventOf(change: Change): RevisionEvent {

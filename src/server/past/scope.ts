@@ -8,13 +8,15 @@ import type { Machine } from './machine.js';
 export class Scope {
   /** Never the internal one, which has the locks. */
   readonly databases: readonly number[];
+  readonly pattern: BinaryString;
   readonly matches: Glob;
 
   constructor(private readonly scope: KeyScope) {
-    const { database, key, pattern } = scope;
+    const { database, key, pattern = '*' } = scope;
+    this.pattern = pattern;
     this.databases =
       database === undefined ? Array.from({ length: DATABASE_COUNT }, (_, at) => at) : [database];
-    this.matches = key === undefined ? compileNameGlob(pattern ?? '*') : (name) => name === key;
+    this.matches = key === undefined ? compileNameGlob(pattern) : (name) => name === key;
   }
 
   has(database: number, key: BinaryString): boolean {

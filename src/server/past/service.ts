@@ -13,13 +13,7 @@ import type {
   Revisions,
   RevisionsQuery,
 } from '../../contracts/past/past.js';
-import {
-  commandChecksum,
-  type OtherWrites,
-  type PastService,
-  type PastSource,
-  type Reversal,
-} from '../../contracts/past/service.js';
+import type { OtherWrites, PastService, PastSource, RewindPlan } from '../../contracts/past/service.js';
 import { invariant } from '../../protocols/consensus/invariant.js';
 import type { FrozenKeys } from '../store/codec/frozen-keys.js';
 import { singleCommand } from '../store/command.js';
@@ -27,6 +21,7 @@ import { commandTable } from '../store/commands/command-table.js';
 import { KeyComparison, type Side } from './comparison.js';
 import type { Machine } from './machine.js';
 import { describe, type Observation, Observer } from './observer.js';
+import { Reversal } from './reversal.js';
 import { Scope } from './scope.js';
 import { RefusedError, Timeline } from './timeline.js';
 
@@ -38,7 +33,7 @@ export class LocalPastService implements PastService {
   private opened: Side | null = null;
   private copied: FrozenKeys | null = null;
   private comparison: KeyComparison | null = null;
-  private locatedMs = 0;
+  private reversal: Reversal | null = null;
 
   constructor(private readonly onProgress: (text: string) => void) {
     this.timeline = new Timeline(onProgress);
@@ -46,7 +41,6 @@ export class LocalPastService implements PastService {
 
   async locate(source: PastSource): Promise<void> {
     this.timeline.locate(source);
-    this.locatedMs = performance.now();
   }
 
   async check(point: Point): Promise<void> {
@@ -74,22 +68,14 @@ export class LocalPastService implements PastService {
     return { since, until, revisions: found.slice(-limit).map(describe), isComplete: found.length <= limit };
   }
 
-  async otherWrites(
-    sinceRevision: number,
-    scope: KeyScope,
-    expected: readonly number[],
-  ): Promise<OtherWrites> {
+  async otherWrites(sinceRevision: number, untilRevision: number, scope: KeyScope): Promise<OtherWrites> {
     const { timeline } = this.forget();
-    const own = new Set(expected);
     const [machine] = await timeline.machinesAt(sinceRevision);
     const found = new Map<string, { readonly name: BinaryString; readonly keys: number }>();
-    const checksums = new WeakMap<object, number>();
     const { apply } = new Observer(machine, new Scope(scope), ({ cause, database, key, keys = 1 }) => {
-      if (cause === null) return;
-      if (!checksums.has(cause)) checksums.set(cause, commandChecksum(cause.arguments));
-      if (!own.has(checksums.get(cause) ?? 0)) found.set(`${database} ${key}`, { name: key ?? '*', keys });
+      if (cause !== null) found.set(`${database} ${key}`, { name: key ?? '*', keys });
     });
-    await timeline.replay(machine, timeline.newest, apply);
+    await timeline.replay(machine, untilRevision, apply);
     const writes = [...found.values()];
     return {
       count: writes.reduce((sum, { keys }) => sum + keys, 0),
@@ -140,9 +126,9 @@ export class LocalPastService implements PastService {
     this.comparison = new KeyComparison(
       { ...since, machine: before },
       { ...until, timeMs, machine: after },
-      this.locatedMs,
+      new Scope(query),
     );
-    await this.comparison.run(new Scope(query), this.onProgress);
+    await this.comparison.run(this.onProgress);
     return this.comparison.summary(query.separator);
   }
 
@@ -151,15 +137,26 @@ export class LocalPastService implements PastService {
     return this.comparison.differences(keysMax, elementsMax);
   }
 
-  async reverse(): Promise<Reversal | null> {
+  async planRewind(): Promise<RewindPlan> {
     invariant(this.comparison !== null, 'nothing was compared');
-    return this.comparison.reverse();
+    this.reversal = new Reversal(this.comparison, this.onProgress);
+    return this.reversal.plan();
+  }
+
+  async nextPart(): Promise<BinaryString | null> {
+    invariant(this.reversal !== null, 'no rewind was planned');
+    return this.reversal.nextPart();
+  }
+
+  async addSpares(conflicts: readonly number[]): Promise<void> {
+    invariant(this.reversal !== null, 'no rewind was planned');
+    this.reversal.addSpares(conflicts);
   }
 
   /** The machines of the previous question are about to be used for another one. */
   private forget(): this {
     this.copied?.end();
-    [this.opened, this.copied, this.comparison] = [null, null, null];
+    [this.opened, this.copied, this.comparison, this.reversal] = [null, null, null, null];
     return this;
   }
 

@@ -3,6 +3,7 @@ import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { onTestFinished } from 'vitest';
+import type { Reply } from '../../../src/base/resp/reply.js';
 import type { PastRefusal, PastSource } from '../../../src/contracts/past/service.js';
 import { FORMATS } from '../../../src/contracts/versions/formats.js';
 import { newConfiguration } from '../../../src/protocols/consensus/configuration.js';
@@ -65,8 +66,13 @@ export class History {
         conditions,
       ));
     }
-    store.apply(this.revision + 1, payload);
+    this.append(payload);
+  }
+
+  append(payload: Uint8Array): Reply {
+    const reply = this.store.apply(this.revision + 1, payload);
     this.entries.push(new LogEntry(this.revision, this.term, EntryKind.Command, payload));
+    return reply;
   }
 
   /** A new leader appends an entry without a command. */

@@ -61,5 +61,5 @@ test('flushes and swaps count the keys that they find in the middle of a transac
 test('a flush by the application counts as a write to each of its keys', async () => {
   const history = new History().write('MSET a 1 b 2 c 3', 'FLUSHALL');
   const past = await history.past([await new NodeFiles().follow(history)]);
-  expect(await past.otherWrites(1, {}, [])).toMatchObject({ count: 3 });
+  expect(await past.otherWrites(1, history.revision, {})).toMatchObject({ count: 3 });
 });

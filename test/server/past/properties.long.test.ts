@@ -1,16 +1,14 @@
 /** Random histories in real files. The past is compared with what the store had when it was the present. */
 import { expect, test } from 'vitest';
 import { Random } from '../../../src/base/random/random.js';
-import { partCommands } from '../../../src/cluster/transfer/backup/collection-commands.js';
-import { expiryCommands, loadCommands } from '../../../src/cluster/transfer/backup/load-commands.js';
 import { keyLines } from '../../../src/cluster/transfer/data/key-lines.js';
 import { unpackElements } from '../../../src/contracts/archive/elements.js';
 import { type ArchivedKey, readRecords } from '../../../src/contracts/archive/record.js';
-import { commandChecksum } from '../../../src/contracts/past/service.js';
 import type { LocalPastService } from '../../../src/server/past/service.js';
 import { IS_CAMPAIGN, TEST_SEED } from '../../seed.js';
 import { History, NodeFiles } from './histories.js';
 import { randomRequests } from './random-writes.js';
+import { RewoundCluster } from './rewound-cluster.js';
 
 const SEEDS = Array.from({ length: IS_CAMPAIGN ? 100 : 8 }, (_, at) => TEST_SEED * 1000 + at);
 const TTLS_MS = [5, 100, 1000, 10_000_000];
@@ -56,39 +54,6 @@ function differing(before: Keys, after: Keys): string[] {
   return [...new Set([...before.keys(), ...after.keys()])].filter((name) => !isSame(name)).sort();
 }
 
-/** Sends what a rewind would, a second after the comparison. Returns by how much it has put off expiry, and the checksums. */
-async function rewind(
-  history: History,
-  past: LocalPastService,
-  revision: number,
-): Promise<[number, number[]]> {
-  const { since } = await past.compare({ since: { revision }, separator: ':' });
-  history.nowMs += 1000;
-  const shiftMs = history.nowMs - since.timeMs;
-  const checksums: number[] = [];
-  const send = (database: number, commands: readonly (readonly string[])[]): void => {
-    for (const words of commands) {
-      checksums.push(commandChecksum(words));
-      history.run({ database, commands: [[...words]] });
-    }
-  };
-  const later = <Key extends { expiresAtMs: number | null }>(key: Key): Key => ({
-    ...key,
-    expiresAtMs: key.expiresAtMs && key.expiresAtMs + shiftMs,
-  });
-  send(0, [['DEL', 'nothing']]);
-  for (let part = await past.reverse(); part !== null; part = await past.reverse()) {
-    for (const { database, key } of part.surplus) send(database, [['DEL', key]]);
-    for (const key of part.records.map(later))
-      send(
-        key.database,
-        key.part ? partCommands(key, key.part) : loadCommands([key], { hasTransactions: true }),
-      );
-    for (const key of part.expiries.map(later)) send(key.database, expiryCommands([{ ...key, value: '' }]));
-  }
-  return [shiftMs, checksums];
-}
-
 test.each(SEEDS)('the past is what the present was, for seed %i', async (seed) => {
   const random = new Random(seed);
   const history = new History();
@@ -130,23 +95,28 @@ test.each(SEEDS)('the past is what the present was, for seed %i', async (seed) =
     expect((await past.revisions({ key, limit: 3 })).revisions).toEqual(revisions.slice(-3));
   }
 
-  const [target, before] = [anyRevision(), history.revision];
-  const [shiftMs, checksums] = await rewind(history, past, target);
-  const expected = [...states[target]!].map(
-    ([name, { expiresAtMs, lines }]) =>
-      [name, { lines, expiresAtMs: expiresAtMs && Math.min(expiresAtMs + shiftMs, 2 ** 63) }] as const,
-  );
-  expect(present(history)).toEqual(new Map(expected));
-  await nodes[0]!.follow(history);
-  await past.locate(history.source(nodes));
-  expect(await past.otherWrites(before, {}, checksums)).toEqual({ count: 0, keys: [] });
-});
-
-test('a rewind restores a key that expires between its comparison and its writes', async () => {
-  const history = new History().write(
-    'MULTI + SET aged 1 PX 1500 + SADD lasting a + EXEC',
-    'PEXPIRE lasting 500',
-  );
-  await rewind(history, await history.past([await new NodeFiles().follow(history)]), 1);
-  expect([...present(history).keys()].sort()).toEqual(['0 aged', '0 lasting']);
+  // The application goes on writing between any two requests of the rewind, and some replies are lost.
+  const cluster = new RewoundCluster(history, nodes);
+  const [target, busyness] = [anyRevision(), random.pick([0, 1, 10])];
+  const later = randomRequests(random, 12, TTLS_MS);
+  cluster.beforeRequest = () => {
+    if (cluster.commit !== null) return;
+    history.nowMs += random.pick([0, 20, 1000]);
+    for (const request of later.splice(0, busyness)) history.run(request);
+    history.write('DEL nothing');
+    states[history.revision] = present(history);
+  };
+  cluster.losesReply = () => random.chance(0.3);
+  const rewindTo = async (revision: number): Promise<number | null> => {
+    const { comparison, undoRevision } = await cluster.rewind({ point: { revision } });
+    const shiftMs = (cluster.commit?.timeMs ?? 0) - comparison.since.timeMs;
+    const expected = [...states[revision]!].map(
+      ([name, { expiresAtMs, lines }]) =>
+        [name, { lines, expiresAtMs: expiresAtMs && Math.min(expiresAtMs + shiftMs, 2 ** 63) }] as const,
+    );
+    expect(present(history)).toEqual(new Map(expected));
+    return undoRevision;
+  };
+  const undoRevision = await rewindTo(target);
+  if (undoRevision !== null) await rewindTo(undoRevision);
 });

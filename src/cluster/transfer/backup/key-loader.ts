@@ -11,7 +11,7 @@ import { ClientError } from '../../api/client-error.js';
 import type { Keys } from '../../api/keys.js';
 import { type MeasureClocks, toServerClock } from './clocks.js';
 import { CollectionLoader, type LoadOptions } from './collection-loader.js';
-import { deleteCommands, expiryCommands, fillCommands, loadCommands } from './load-commands.js';
+import { deleteCommands, fillCommands, loadCommands } from './load-commands.js';
 import { nameRejectedKey } from './name-rejected-key.js';
 import type { PartialKey } from './partial-keys.js';
 
@@ -30,7 +30,7 @@ export class LoadCounts {
 }
 
 /** `timed`: only the expiry time is written. */
-type Effect = 'written' | 'deleted' | 'timed';
+type Effect = 'written' | 'deleted';
 
 export interface LoadTraits extends Pick<EngineTraits, 'hasTransactions'> {
   /** A command may name only keys of one slot. */
@@ -94,12 +94,6 @@ export class KeyLoader {
     await this.send(part, 'deleted');
   }
 
-  /** Gives keys that exist their expiry time, or takes it away. It ignores their values. */
-  async expire(records: readonly ArchivedKey[]): Promise<void> {
-    const { clocks } = this.options;
-    await this.send(clocks === undefined ? records : await toServerClock(records, clocks), 'timed');
-  }
-
   /** Resolves once everything is acknowledged. Call it only after the last part of a collection. */
   async finish(): Promise<void> {
     await Promise.all(this.sent.splice(0));
@@ -131,7 +125,6 @@ export class KeyLoader {
   }
 
   private async sendGroup(records: readonly ArchivedKey[], effect: Effect): Promise<void> {
-    if (effect === 'timed') return this.sendCommands(records, expiryCommands);
     if (effect === 'deleted') await this.sendCommands(records, deleteCommands);
     else {
       const strings = records.filter(({ part }) => part === undefined);

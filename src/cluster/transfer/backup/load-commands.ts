@@ -53,12 +53,6 @@ export function deleteCommands(
   return commands;
 }
 
-export function expiryCommands(keys: readonly ArchivedKey[]): readonly (readonly BinaryString[])[] {
-  return keys.map(({ expiresAtMs, key }) =>
-    expiresAtMs === null ? ['PERSIST', key] : ['PEXPIREAT', key, expiryText(expiresAtMs)],
-  );
-}
-
 export function expiryText(expiresAtMs: number): string {
   const exact = BigInt(expiresAtMs);
   return String(exact < EXPIRY_MS_MAX ? exact : EXPIRY_MS_MAX);

@@ -1,26 +1,17 @@
 /**
- * Runs `conclave rewind`. It compares the past with the present, and writes only what differs, with ordinary commands. So a second
- * run finishes one that was interrupted, and a rewind to the revision before its first write undoes it.
+ * Runs `conclave rewind`. It compares the past with the present, and has the cluster put in place what differs, with one entry of its
+ * log. So a rewind to the revision before that entry undoes it.
  */
-import { randomUUID } from 'node:crypto';
 import { UserError } from '../../../base/errors/user-error.js';
-import type { BinaryString, Reply } from '../../../base/resp/reply.js';
-import { formatNumber } from '../../../base/text/count.js';
-import { type ArchivedKey, beginsKey } from '../../../contracts/archive/record.js';
+import type { BinaryString } from '../../../base/resp/reply.js';
 import type { Comparison, Point } from '../../../contracts/past/past.js';
-import { commandChecksum, type OtherWrites, type Reversal } from '../../../contracts/past/service.js';
+import type { OtherWrites } from '../../../contracts/past/service.js';
 import type { Backend } from '../../api/backend.js';
-import type { CallOptions, Keys } from '../../api/keys.js';
-import { isSameOperation, type Operation, requireRestored } from '../../api/operation.js';
+import { type Operation, requireRestored } from '../../api/operation.js';
 import { type Past, withPast } from '../../api/past.js';
-import { clusterClocks } from '../backup/clocks.js';
-import { KeyLoader, loadTraitsOf } from '../backup/key-loader.js';
-import { WRITE_MS_MIN, withOwnKeys } from '../backup/own-keys.js';
-import { asOperation } from './as-operation.js';
+import { syncWrites } from '../backup/sync-writes.js';
 import type { DataOptions } from './data-files.js';
-
-/** A key with less time to live may expire before it is sent. */
-const SHORT_TTL_MS = 1000;
+import { StagedRewind } from './stage-rewind.js';
 
 export interface RewindRequest {
   readonly point: Point;
@@ -34,9 +25,9 @@ export interface RewindRequest {
 export interface Rewound {
   /** From the point to the present before the rewind. */
   readonly comparison: Comparison;
-  /** Null if nothing was written, or if the rewind has written so much that its own beginning is out of reach. */
+  /** Null if nothing was written, or if the keys of before are out of reach. */
   readonly undoRevision: number | null;
-  /** Null if that is not known, for the same reason. */
+  /** What clients have written since the first comparison, and the rewind has taken back too. Null if that is not known. */
   readonly otherWrites: OtherWrites | null;
 }
 
@@ -63,9 +54,6 @@ export function hasWork({ added, aged, changed, removed }: Comparison): boolean 
 }
 
 class Rewind {
-  /** Of the commands that were sent, to tell them from those of the application. */
-  private readonly checksums: number[] = [];
-
   constructor(
     private readonly backend: Backend,
     private readonly past: Past,
@@ -75,27 +63,27 @@ class Rewind {
 
   async run(): Promise<Rewound> {
     const { backend, options, past, request } = this;
-    const plan = request.confirm && (await this.compare());
-    if (plan === null) await past.check(request.point);
-    else if (hasWork(plan)) await request.confirm?.(plan);
-    // The log learns the time only from writes. Without this one, undoing would give keys the time to live of the last write.
-    await this.withKeys(options.timeoutMs, (keys) => keys.send(['DEL', `conclave:rewind:${randomUUID()}`]));
-    await past.refresh();
-    const comparison = await this.compare();
-    const operation = this.operationFor(comparison);
-    const superseded = backend.operations.filter(
-      (one) => this.supersedes(one) && !isSameOperation(one, operation),
-    );
+    const first = await this.compare();
+    let comparison = first;
+    if (request.confirm !== null && hasWork(first)) {
+      await request.confirm(first);
+      // The answer may have taken minutes, and each key that has changed meanwhile would be a conflict.
+      if ((await past.refresh()) > first.until.revision) comparison = await this.compare();
+    }
+    const superseded = backend.operations.filter((one) => this.supersedes(one));
     // This fails if one of them is still writing.
     for (const one of superseded) await backend.markOperation(one, 'stopped', options);
-    await asOperation(backend, operation, options, async () => {
-      await this.withKeys(Math.max(options.timeoutMs, WRITE_MS_MIN), (keys) => this.write(keys, comparison));
-      for (const one of superseded) await backend.markOperation(one, 'ended', options);
-    });
-    const { undoRevision } = operation;
-    if (!hasWork(comparison) && undoRevision === comparison.until.revision)
-      return { comparison, undoRevision: null, otherWrites: { count: 0, keys: [] } };
-    return { comparison, ...(await this.review((plan ?? comparison).until.revision, undoRevision)) };
+    const revision = hasWork(comparison)
+      ? await new StagedRewind(backend, past, comparison.since.revision, options).run()
+      : null;
+    // A commit is synced by itself. Without one, the keys are right only because of writes that a power failure could still take.
+    if (revision === null && superseded.length > 0) await syncWrites(backend, options);
+    for (const one of superseded) await backend.markOperation(one, 'ended', { timeoutMs: options.timeoutMs });
+    const lastBefore = revision === null ? null : revision - 1;
+    const undoRevision = this.begunBefore(superseded, comparison) ?? lastBefore;
+    const otherWrites =
+      lastBefore === null ? { count: 0, keys: [] } : await this.otherWrites(first.until.revision, lastBefore);
+    return { comparison, otherWrites, undoRevision: await this.withinReach(undoRevision) };
   }
 
   private compare(): Promise<Comparison> {
@@ -103,80 +91,36 @@ class Rewind {
     return this.past.compare({ since: point, pattern, separator: ':' });
   }
 
-  /** If it finishes an earlier run, undoing goes back to before that one. */
-  private operationFor({ since, until }: Comparison): Operation & { readonly kind: 'rewind' } {
-    const command = this.request.commandFor(since.revision);
-    const begun = this.backend.operations.find((one) => one.command === command);
-    const undoRevision = begun?.kind === 'rewind' ? begun.undoRevision : until.revision;
-    return { kind: 'rewind', command, pattern: this.request.pattern, undoRevision };
+  /** Whether this rewind leaves nothing of what an unfinished operation has written. */
+  private supersedes(operation: Operation): boolean {
+    const { pattern } = this.request;
+    if (operation.kind === 'rewind') return pattern === undefined || pattern === operation.pattern;
+    return pattern === undefined && (operation.kind === 'reset' || operation.kind === 'import');
   }
 
-  /** A rewind of all keys leaves nothing of what these have written. */
-  private supersedes({ kind }: Operation): boolean {
-    return this.request.pattern === undefined && (kind === 'rewind' || kind === 'reset' || kind === 'import');
+  /** If this finishes a rewind that release 0.7 has left, undoing goes back to before that one. */
+  private begunBefore(superseded: readonly Operation[], { since }: Comparison): number | undefined {
+    const begun = superseded.find(({ command }) => command === this.request.commandFor(since.revision));
+    return begun?.kind === 'rewind' ? begun.undoRevision : undefined;
   }
 
-  private withKeys<T>(timeoutMs: number, work: (keys: Keys) => Promise<T>): Promise<T> {
-    return withOwnKeys(this.backend, { nodes: null, timeoutMs }, this.options.signal, work);
-  }
-
-  private async write(keys: Keys, { added, aged, changed, removed, since }: Comparison): Promise<void> {
-    const { backend, options } = this;
-    const send = (words: readonly BinaryString[], call?: CallOptions): Promise<Reply> => {
-      this.checksums.push(commandChecksum(words));
-      return keys.send(words, call);
-    };
-    const clocks = clusterClocks(backend, keys, options.timeoutMs);
-    const loader = new KeyLoader({ send }, loadTraitsOf(backend), undefined, { clocks });
-    let done = 0;
-    for (let part = await this.past.reverse(); part !== null; part = await this.past.reverse()) {
-      await writePart(loader, part, since.timeMs);
-      done += part.surplus.length + part.expiries.length + part.records.filter(beginsKey).length;
-      options.onProgress?.(
-        `Rewound ${formatNumber(done)} of ${formatNumber(added + aged + changed + removed)} keys`,
-      );
-    }
-    await loader.finish();
-  }
-
-  /** The rewind is complete, so a failure here only leaves these questions open. */
-  private async review(sinceRevision: number, undoRevision: number): Promise<Omit<Rewound, 'comparison'>> {
-    const { checksums, past, request } = this;
-    const unknown = (error: unknown): null => {
+  /** The rewind is complete, so a failure only leaves this question open. */
+  private async otherWrites(since: number, until: number): Promise<OtherWrites | null> {
+    try {
+      await this.past.refresh();
+      return await this.past.otherWrites(since, until, { pattern: this.request.pattern });
+    } catch (error) {
       if (error instanceof UserError || this.options.signal.aborted) return null;
       throw error;
-    };
-    const otherWrites = await past
-      .refresh()
-      .then(() => past.otherWrites(sinceRevision, { pattern: request.pattern }, checksums))
-      .catch(unknown);
-    const isLost = (error: unknown): boolean => error instanceof UserError && error.code === 'OUT_OF_REACH';
-    const canUndo = await past.check({ revision: undoRevision }).then(
-      () => true,
-      (error: unknown) => !isLost(error),
-    );
-    return { otherWrites, undoRevision: canUndo ? undoRevision : null };
+    }
   }
-}
 
-/** Each key gets the time to live that it had at `thenMs`, counted from now. */
-async function writePart(
-  loader: KeyLoader,
-  { expiries, records, surplus }: Reversal,
-  thenMs: number,
-): Promise<void> {
-  const fromNow = (keys: readonly ArchivedKey[]): readonly ArchivedKey[] => {
-    const shiftMs = Date.now() - thenMs;
-    return keys.map((key) => ({
-      ...key,
-      expiresAtMs: key.expiresAtMs === null ? null : key.expiresAtMs + shiftMs,
-    }));
-  };
-  // The loader leaves out a key that has expired, which must not keep its later value.
-  const fleeting = records.filter(
-    (key) => beginsKey(key) && (key.expiresAtMs ?? Infinity) - thenMs < SHORT_TTL_MS,
-  );
-  await loader.delete([...surplus.map((name) => ({ ...name, value: '', expiresAtMs: null })), ...fleeting]);
-  await loader.load(fromNow(records));
-  await loader.expire(fromNow(expiries.map((name) => ({ ...name, value: '' }))));
+  private async withinReach(revision: number | null): Promise<number | null> {
+    if (revision === null) return null;
+    const isLost = (error: unknown): boolean => error instanceof UserError && error.code === 'OUT_OF_REACH';
+    return this.past.check({ revision }).then(
+      () => revision,
+      (error: unknown) => (isLost(error) ? null : revision),
+    );
+  }
 }

@@ -65,7 +65,9 @@ export async function openPast(
     copy: child.method('copy'),
     compare: child.method('compare'),
     differences: child.method('differences'),
-    reverse: child.method('reverse'),
+    planRewind: child.method('planRewind'),
+    nextPart: child.method('nextPart'),
+    addSpares: child.method('addSpares'),
   };
 }
 

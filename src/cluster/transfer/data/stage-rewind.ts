@@ -1,0 +1,114 @@
+/**
+ * Sends the plan of a rewind to the cluster, which keeps it out of sight until one entry carries it out. The cluster ignores a request
+ * that it has had before, so the rewind continues after a failover.
+ */
+import { randomUUID } from 'node:crypto';
+import { UserError } from '../../../base/errors/user-error.js';
+import { VALUE_BYTES_MAX } from '../../../base/resp/limits.js';
+import type { BinaryString, Reply } from '../../../base/resp/reply.js';
+import { InterruptedError, isAbort } from '../../../base/system/interruption.js';
+import { markStep } from '../../../base/system/step.js';
+import type { Backend } from '../../api/backend.js';
+import { ClientError, explainClientError } from '../../api/client-error.js';
+import type { Keys } from '../../api/keys.js';
+import type { Past } from '../../api/past.js';
+import { WRITE_MS_MIN, withOwnKeys } from '../backup/own-keys.js';
+import type { DataOptions } from './data-files.js';
+
+/** After these, the cluster would not answer a cancellation either. The stage then expires by itself. */
+const NO_ANSWER: ReadonlySet<string> = new Set(['NO_QUORUM', 'NOT_RUNNING', 'UNREACHABLE']);
+
+export class StagedRewind {
+  private readonly id = randomUUID();
+  /** Whether the reply to the latest commit is missing. */
+  private mayBeCommitted = false;
+
+  /** `past` has compared the point, whose revision is `pointRevision`, with the present. */
+  constructor(
+    private readonly backend: Backend,
+    private readonly past: Past,
+    private readonly pointRevision: number,
+    private readonly options: Omit<DataOptions, 'cluster'>,
+  ) {}
+
+  /** Returns the revision of the rewind. An error says whether anything may have changed. */
+  async run(): Promise<number> {
+    try {
+      return await this.withKeys(this.options.signal, (keys) => this.commit(keys));
+    } catch (error) {
+      const revision = await this.cancel(error);
+      if (revision !== null && revision > 0) return revision;
+      throw this.explained(error, revision === null && this.mayBeCommitted);
+    }
+  }
+
+  private async commit(keys: Keys): Promise<number> {
+    const { past } = this;
+    const { growthBytes, header } = await past.planRewind();
+    await this.send(keys, 'BEGIN', String(growthBytes), header);
+    for (let count = 0; ; ) {
+      for (let part = await past.nextPart(); part !== null; ) {
+        count += 1;
+        [part] = await Promise.all([past.nextPart(), this.send(keys, 'PART', String(count), ...cut(part))]);
+      }
+      this.options.onProgress?.('Putting the keys in place');
+      const reply = await this.send(keys, 'COMMIT', String(count), String(this.pointRevision));
+      if (typeof reply === 'number') return reply;
+      this.mayBeCommitted = false;
+      await past.addSpares(reply as number[]);
+    }
+  }
+
+  /** Returns the revision if the rewind was committed, 0 if it never will be, and null if the cluster does not say. */
+  private async cancel(cause: unknown): Promise<number | null> {
+    if (isKnown(cause) && NO_ANSWER.has(cause.code)) return null;
+    const send = (keys: Keys): Promise<Reply> => keys.send(['REWIND', 'CANCEL', this.id]);
+    return this.withKeys(new AbortController().signal, send).then(Number, (error: unknown) =>
+      isKnown(error) ? null : Promise.reject(error),
+    );
+  }
+
+  private async send(keys: Keys, subcommand: string, ...words: readonly BinaryString[]): Promise<Reply> {
+    const deadlineMs = performance.now() + WRITE_MS_MIN;
+    for (;;) {
+      try {
+        const reply = await keys.send(['REWIND', subcommand, this.id, ...words]);
+        markStep();
+        return reply;
+      } catch (error) {
+        const isUnknown = error instanceof ClientError && error.code === 'UNKNOWN_OUTCOME';
+        const { aborted } = this.options.signal;
+        this.mayBeCommitted ||= subcommand === 'COMMIT' && (isUnknown || aborted);
+        if (!isUnknown || aborted || performance.now() > deadlineMs) throw error;
+      }
+    }
+  }
+
+  private withKeys<T>(signal: AbortSignal, work: (keys: Keys) => Promise<T>): Promise<T> {
+    return withOwnKeys(this.backend, { nodes: null, timeoutMs: this.options.timeoutMs }, signal, work);
+  }
+
+  private explained(error: unknown, isUnknown: boolean): unknown {
+    const state = isUnknown ? 'The keys were either all rewound or not at all.' : 'No key was changed.';
+    const check = isUnknown
+      ? [`To see which: conclave revisions --match '*' --limit 3 -c ${this.backend.name}`]
+      : [];
+    if (isAbort(error)) return new InterruptedError([`Interrupted. ${state}`, ...check].join('\n'));
+    if (!isKnown(error)) return error;
+    const { code, hint, message } = explainClientError(error);
+    if (isUnknown) return new UserError('UNKNOWN_OUTCOME', `${message}\n${state}`, check.join());
+    // Only the fate of the stage is unknown, which no client sees.
+    if (code === 'UNKNOWN_OUTCOME') return new UserError('TIMEOUT', `${message}\n${state}`, 'Run it again.');
+    return new UserError(code, `${message}\n${state}`, hint);
+  }
+}
+
+function isKnown(error: unknown): error is UserError | ClientError {
+  return error instanceof UserError || error instanceof ClientError;
+}
+
+/** A part with a value of the greatest length is longer than an argument may be. */
+function cut(part: BinaryString): readonly BinaryString[] {
+  const length = Math.ceil(part.length / VALUE_BYTES_MAX);
+  return Array.from({ length }, (_, at) => part.slice(at * VALUE_BYTES_MAX, (at + 1) * VALUE_BYTES_MAX));
+}
