@@ -14,9 +14,9 @@ export const TOOL_COMMANDS: ReadonlySet<string> = new Set([
   'FAULT',
   'PAXOS',
   'RAFT',
-  'REWIND',
   'SHARD',
   'SNAPSHOT',
+  'STAGE',
   'TRACE',
 ]);
 

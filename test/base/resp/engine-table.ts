@@ -20,8 +20,8 @@ const OWN_COMMANDS = [
   'PAXOS',
   'RAFT',
   'SHARD',
-  'REWIND',
   'SNAPSHOT',
+  'STAGE',
   'TRACE',
 ];
 /** A node refuses them, except for FUNCTION FLUSH, which does nothing. The page names them among the commands that conclave lacks. */

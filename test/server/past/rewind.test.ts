@@ -295,7 +295,7 @@ describe('failures', () => {
         ['BEGIN', 'other', '0', 'no header'],
         ['PART', id, '2', part],
         ['COMMIT', id, '1', '1'],
-      ].map((words) => (cluster.answer(['REWIND', ...words]) as ErrorReply).message);
+      ].map((words) => (cluster.answer(['STAGE', ...words]) as ErrorReply).message);
       expect(refusals.map((message) => /invalid|cancelled/.exec(message)?.[0]).join()).toBe(
         'invalid,invalid,invalid,invalid,cancelled,cancelled',
       );

@@ -10,7 +10,7 @@ import {
   type Rewound,
   runRewind,
 } from '../../../src/cluster/transfer/data/run-rewind.js';
-import { rewindCommand } from '../../../src/server/node/clients/node-commands/rewind.js';
+import { stageCommand } from '../../../src/server/node/clients/node-commands/stage.js';
 import { RefusedError } from '../../../src/server/past/timeline.js';
 import { encodeCommand } from '../../../src/server/store/codec/command-codec.js';
 import { type History, NodeFiles } from './histories.js';
@@ -26,7 +26,7 @@ export class RewoundCluster {
   dataBytesMax = 2 ** 30;
   operations: Operation[] = [];
   syncsInBackground = false;
-  /** The subcommands of REWIND, the names of other commands, and the changes of operations. */
+  /** The subcommands of STAGE, the names of other commands, and the changes of operations. */
   readonly requests: string[] = [];
   readonly interruption = new AbortController();
 
@@ -52,10 +52,10 @@ export class RewoundCluster {
     return runRewind(backend, { pattern: undefined, confirm: null, commandFor, ...request }, options);
   }
 
-  /** As a node answers REWIND. */
+  /** As a node answers STAGE. */
   answer(words: readonly string[]): Reply {
     const { dataBytesMax, history } = this;
-    const command = rewindCommand(words, { dataBytes: history.store.dataBytes, dataBytesMax });
+    const command = stageCommand(words, { dataBytes: history.store.dataBytes, dataBytesMax });
     if (command instanceof ErrorReply) return command;
     const reply = history.append(encodeCommand(command, history.nowMs));
     if (reply === history.revision) this.commit = { revision: reply, timeMs: history.nowMs };
@@ -64,8 +64,8 @@ export class RewoundCluster {
 
   private async request(words: readonly string[]): Promise<Reply> {
     const [name = '', subcommand = ''] = words;
-    this.requests.push(name === 'REWIND' ? subcommand : name);
-    if (name !== 'REWIND') return 0;
+    this.requests.push(name === 'STAGE' ? subcommand : name);
+    if (name !== 'STAGE') return 0;
     await this.beforeRequest(subcommand, words);
     const reply = this.answer(words);
     if (this.losesReply(subcommand)) throw new ClientError('UNKNOWN_OUTCOME', 'the node is gone', 'check');

@@ -272,7 +272,7 @@ export const serverCommands = onNode('server', [
     summary: 'Writes a snapshot of this node now, and deletes the log that it covers',
   },
   {
-    name: 'REWIND',
+    name: 'STAGE',
     arity: -3,
     flags: ['admin', 'noscript', 'no_multi'],
     subcommands: { BEGIN: 5, PART: -5, COMMIT: 5, CANCEL: 3 },

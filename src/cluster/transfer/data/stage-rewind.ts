@@ -62,7 +62,7 @@ export class StagedRewind {
   /** Returns the revision if the rewind was committed, 0 if it never will be, and null if the cluster does not say. */
   private async cancel(cause: unknown): Promise<number | null> {
     if (isKnown(cause) && NO_ANSWER.has(cause.code)) return null;
-    const send = (keys: Keys): Promise<Reply> => keys.send(['REWIND', 'CANCEL', this.id]);
+    const send = (keys: Keys): Promise<Reply> => keys.send(['STAGE', 'CANCEL', this.id]);
     return this.withKeys(new AbortController().signal, send).then(Number, (error: unknown) =>
       isKnown(error) ? null : Promise.reject(error),
     );
@@ -72,7 +72,7 @@ export class StagedRewind {
     const deadlineMs = performance.now() + WRITE_MS_MIN;
     for (;;) {
       try {
-        const reply = await keys.send(['REWIND', subcommand, this.id, ...words]);
+        const reply = await keys.send(['STAGE', subcommand, this.id, ...words]);
         markStep();
         return reply;
       } catch (error) {

@@ -34,11 +34,11 @@ import { memoryStatistics } from '../node-commands/memory.js';
 import { monitor } from '../node-commands/monitor.js';
 import { paxos } from '../node-commands/paxos.js';
 import { raft } from '../node-commands/raft.js';
-import { rewind } from '../node-commands/rewind.js';
 import { role } from '../node-commands/role.js';
 import { save, shutdown } from '../node-commands/save.js';
 import { shardCommand } from '../node-commands/shard.js';
 import { snapshot } from '../node-commands/snapshot.js';
+import { stage } from '../node-commands/stage.js';
 import { pubsub, subscribe, unsubscribe } from '../node-commands/subscribe.js';
 import { time } from '../node-commands/time.js';
 import { wait } from '../node-commands/wait.js';
@@ -79,7 +79,6 @@ const BEHAVIOUR: Readonly<Record<NameIn<typeof DESCRIPTIONS>, NodeBehaviour>> = 
   READONLY: setStale(true),
   READWRITE: setStale(false),
   RESET: reset,
-  REWIND: rewind,
   ROLE: role,
   SAVE: save,
   SELECT: select,
@@ -89,6 +88,7 @@ const BEHAVIOUR: Readonly<Record<NameIn<typeof DESCRIPTIONS>, NodeBehaviour>> = 
   SLOWLOG: slowlog,
   SNAPSHOT: snapshot,
   SSUBSCRIBE: subscribe('sharded'),
+  STAGE: stage,
   SUBSCRIBE: subscribe('channel'),
   SUNSUBSCRIBE: unsubscribe('sharded'),
   TIME: time,

@@ -1,4 +1,4 @@
-/** REWIND BEGIN | PART | COMMIT | CANCEL, for `conclave rewind`. The store does the work: see `store/rewind/handlers.ts`. */
+/** STAGE BEGIN | PART | COMMIT | CANCEL, for `conclave rewind`. The store does the work: see `store/rewind/handlers.ts`. */
 import { type BinaryString, ErrorReply } from '../../../../base/resp/reply.js';
 import { upperCase } from '../../../../base/resp/upper-case.js';
 import type { DataMemory } from '../../../replica/contract/engine.js';
@@ -9,11 +9,11 @@ import type { NodeBehaviour } from '../context/node-command.js';
 
 const NO_PAST = new ErrorReply('NOTSUPPORTED only Raft without shards keeps the past');
 
-export const rewind: NodeBehaviour = {
+export const stage: NodeBehaviour = {
   run: ({ server: { engine } }, words, answer) => {
     const { kind, memory, shards } = engine;
     const hasPast = kind === 'raft' && shards === null && memory !== null;
-    const command = hasPast ? rewindCommand(words, memory) : NO_PAST;
+    const command = hasPast ? stageCommand(words, memory) : NO_PAST;
     if (command instanceof ErrorReply) answer(command);
     else engine.write(command, answer);
   },
@@ -23,7 +23,7 @@ export const rewind: NodeBehaviour = {
  * The stage does not count as data, or a full cluster could not take back the writes that have filled it. So the limit on memory is
  * checked here: for the keys that the rewind will leave, and once more for the stage by itself.
  */
-export function rewindCommand(
+export function stageCommand(
   [, subcommand = '', id = '', number = '', ...rest]: readonly BinaryString[],
   { dataBytes, dataBytesMax }: DataMemory,
 ): SingleCommand | ErrorReply {
