@@ -6,9 +6,14 @@ import { EntryKind, type LogIndex } from '../../../../protocols/consensus/types.
 import { encodeCommand } from '../../../store/codec/command-codec.js';
 import type { RaftParts } from './raft-parts.js';
 
+/** `pending`: an entry has to be applied first. `notLeader`: likewise, but this node cannot propose it. */
+export type Expiry = 'done' | 'pending' | 'notLeader';
+
 export class ClockEntries {
   /** The newest one proposed here. */
   private last = { index: 0, term: 0, timeMs: 0 };
+  /** The count of expired keys, and an index by which it had been reached. */
+  private expired = { count: 0, index: 0 };
 
   constructor(private readonly parts: RaftParts) {}
 
@@ -22,24 +27,60 @@ export class ClockEntries {
     return store.timeMs > nowMs ? 0 : expiryMs - nowMs - 1;
   }
 
-  /** Proposes one if a key is due, or if the machine's clock is ahead. Returns the index that reads wait for, or 0. */
-  proposeDue(): LogIndex {
-    const { clock, core, store, turns } = this.parts;
-    if (core.role !== 'leader') return 0;
+  /** A replica that has applied this index lacks none of the expiries that this one has applied. */
+  get expiryIndex(): LogIndex {
+    return Math.min(Math.max(this.last.index, this.expired.index), this.parts.store.lastApplied);
+  }
+
+  /** Entries were applied. Each removes only some of the keys that are due. */
+  applied(): void {
+    const { store } = this.parts;
+    if (store.expiredKeys !== this.expired.count)
+      this.expired = { count: store.expiredKeys, index: store.lastApplied };
+    if (store.hasExpiredKeys) this.proposeDue();
+  }
+
+  /** Returns the time for `expireBy`, or null unless this node leads. Keys that are due expire while the read is being confirmed. */
+  beginRead(): number | null {
+    const { clock, core } = this.parts;
+    if (core.role !== 'leader') return null;
+    this.proposeDue();
+    return clock.nowMs();
+  }
+
+  /**
+   * Whether the store hides every key whose time was over at `timeMs`, by default now. If not, it proposes an entry. Ask only after the
+   * read's index is applied: until then, the store of a new leader may not even have the key.
+   */
+  expireBy(timeMs: number = Number.POSITIVE_INFINITY): Expiry {
+    const { clock, core, store } = this.parts;
     const { nextExpiryMs } = store;
-    if (nextExpiryMs === Number.POSITIVE_INFINITY) return 0;
+    if (nextExpiryMs === Number.POSITIVE_INFINITY) return 'done';
+    const nowMs = clock.nowMs();
+    // A clock that was set back since then would not reach that time soon.
+    const dueMs = Math.min(timeMs, nowMs);
+    if (store.timeMs <= nowMs && (nextExpiryMs > dueMs || store.timeMs >= dueMs)) return 'done';
+    this.proposeDue();
+    return core.role === 'leader' ? 'pending' : 'notLeader';
+  }
+
+  /** Proposes one if a key is due, or if the machine's clock is ahead. */
+  proposeDue(): void {
+    const { clock, core, store, turns } = this.parts;
+    if (core.role !== 'leader') return;
+    const { nextExpiryMs } = store;
+    if (nextExpiryMs === Number.POSITIVE_INFINITY) return;
     const stamp = clock.stamp(core.term);
     const timeMs = Math.abs(stamp);
     const isAhead = store.timeMs > timeMs;
-    if (nextExpiryMs > timeMs && !isAhead) return 0;
+    if (nextExpiryMs > timeMs && !isAhead) return;
     const { last } = this;
     const isPending = last.term === core.term && last.index > store.lastApplied;
-    if (isPending && (isAhead || nextExpiryMs <= last.timeMs)) return last.index;
+    if (isPending && (isAhead || nextExpiryMs <= last.timeMs)) return;
     const proposed = core.propose(EntryKind.Command, encodeCommand({ kind: 'clock' }, stamp));
-    if (!('index' in proposed)) return 0;
+    if (!('index' in proposed)) return;
     clock.appended(stamp, proposed.term);
     this.last = { ...proposed, timeMs };
     turns.wake();
-    return proposed.index;
   }
 }

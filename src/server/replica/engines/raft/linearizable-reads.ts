@@ -1,6 +1,7 @@
 /**
  * Reads that must see every write answered before they started (dissertation, section 6.4). All reads of one
- * turn share one confirmation by a majority.
+ * turn share one confirmation by a majority. They see no key whose time was over when they started. The leader that confirms them
+ * ensures that: here for its own reads, and in `follower-reads.ts` for those of others.
  */
 
 import { invariant } from '../../../../protocols/consensus/invariant.js';
@@ -9,6 +10,7 @@ import type { ReadCommand } from '../../../store/command.js';
 import type { Answer } from '../../contract/engine.js';
 import { readBehindLog, readUnconfirmed } from '../../contract/error-replies.js';
 import type { Host } from '../../contract/host.js';
+import type { ClockEntries } from './clock-entries.js';
 
 export interface Read {
   readonly command: ReadCommand;
@@ -26,14 +28,14 @@ interface ReadBatch {
   readonly contexts: number[];
   /** The machine must have applied this index before the reads are answered. */
   index: LogIndex;
+  /** The time by which keys must have expired. Null unless this node has asked as the leader. */
+  timeMs: number | null;
 }
 
 /** What the reads need from the engine. */
-export interface ReadPorts {
+export interface ReadPorts extends Pick<ClockEntries, 'beginRead' | 'expireBy'> {
   /** Requests a confirmation. `ready` or `refused` is called with `context` later, or never. */
   requestRead(context: number, reads: readonly Read[]): void;
-  /** Expires keys that are due. Returns the index that must be applied for this, or 0. */
-  expireDueKeys(): LogIndex;
   appliedIndex(): LogIndex;
   answer(reads: readonly Read[]): void;
 }
@@ -61,8 +63,14 @@ export class LinearizableReads {
   requestConfirmation(): void {
     if (this.gathering.length === 0) return;
     const nowMs = this.host.nowMs();
-    const index = this.ports.expireDueKeys();
-    const batch: ReadBatch = { reads: this.gathering, startedMs: nowMs, askedMs: nowMs, contexts: [], index };
+    const batch: ReadBatch = {
+      reads: this.gathering,
+      startedMs: nowMs,
+      askedMs: nowMs,
+      contexts: [],
+      index: 0,
+      timeMs: null,
+    };
     this.gathering = [];
     this.unconfirmed.add(batch);
     this.ask(batch);
@@ -73,7 +81,7 @@ export class LinearizableReads {
     if (batch === undefined) return;
     this.forget(batch);
     batch.index = Math.max(batch.index, index);
-    if (batch.index <= this.ports.appliedIndex()) this.answerAll(batch);
+    if (batch.index <= this.ports.appliedIndex()) this.answerOnceExpired(batch);
     else this.confirmed.push(batch);
   }
 
@@ -91,7 +99,7 @@ export class LinearizableReads {
     const ripe = this.confirmed.filter((batch) => batch.index <= index);
     if (ripe.length === 0) return;
     this.confirmed = this.confirmed.filter((batch) => batch.index > index);
-    for (const batch of ripe) this.answerAll(batch);
+    for (const batch of ripe) this.answerOnceExpired(batch);
   }
 
   /** Removes and returns all reads that are not answered. */
@@ -119,6 +127,8 @@ export class LinearizableReads {
   tick(clockMs: number = this.host.nowMs()): void {
     if (this.isIdle) return;
     const nowMs = this.host.nowMs();
+    // The entry that was to expire keys may have been refused, or lost with the leadership.
+    this.applied(this.ports.appliedIndex());
     for (const batch of this.unconfirmed) {
       if (this.gaveUp(batch, clockMs)) this.forget(batch);
       else if (nowMs - batch.askedMs >= this.askAgainMs) {
@@ -131,6 +141,7 @@ export class LinearizableReads {
 
   /** Contexts are never reused, so a late confirmation cannot serve a newer read. */
   private ask(batch: ReadBatch): void {
+    batch.timeMs ??= this.ports.beginRead();
     this.lastContext += 1;
     this.asked.set(this.lastContext, batch);
     batch.contexts.push(this.lastContext);
@@ -142,6 +153,18 @@ export class LinearizableReads {
     for (const context of batch.contexts) this.asked.delete(context);
   }
 
+  private answerOnceExpired(batch: ReadBatch): void {
+    const expiry = batch.timeMs === null ? 'done' : this.ports.expireBy(batch.timeMs);
+    if (expiry === 'done') this.answerAll(batch);
+    else if (expiry === 'pending') this.confirmed.push(batch);
+    else {
+      // The next leader's clock decides.
+      batch.timeMs = null;
+      batch.askedMs = Number.NEGATIVE_INFINITY;
+      this.unconfirmed.add(batch);
+    }
+  }
+
   private answerAll(batch: ReadBatch): void {
     invariant(!this.unconfirmed.has(batch), 'a read is answered without a confirmation');
     invariant(batch.index <= this.ports.appliedIndex(), 'a read is answered before its index is applied');
@@ -151,9 +174,10 @@ export class LinearizableReads {
   private gaveUp(batch: ReadBatch, nowMs: number): boolean {
     const waitedMs = nowMs - batch.startedMs;
     if (waitedMs < this.timeoutMs) return false;
-    const error = this.unconfirmed.has(batch)
-      ? readUnconfirmed(waitedMs)
-      : readBehindLog({ applied: this.ports.appliedIndex(), committed: batch.index }, waitedMs);
+    const error =
+      this.unconfirmed.has(batch) || batch.index <= this.ports.appliedIndex()
+        ? readUnconfirmed(waitedMs)
+        : readBehindLog({ applied: this.ports.appliedIndex(), committed: batch.index }, waitedMs);
     for (const read of batch.reads) read.answer(error);
     return true;
   }

@@ -3,16 +3,16 @@
  */
 import { carryOut, type EffectPorts } from '../../../../protocols/consensus/drive.js';
 import type { Effects } from '../../../../protocols/consensus/effects.js';
-import type { LogEntry, LogIndex, Term } from '../../../../protocols/consensus/types.js';
+import type { LogEntry } from '../../../../protocols/consensus/types.js';
 import type { RaftCore } from '../../../../protocols/raft/core.js';
-import type { RaftMessage } from '../../../../protocols/raft/messages.js';
+import type { RaftMessage, ReadIndex } from '../../../../protocols/raft/messages.js';
 import { isQuickWrite } from '../../../store/long-commands.js';
 import type { GroupLog } from '../../../wal/group-log.js';
 import type { Host } from '../../contract/host.js';
 import type { Turns } from '../../shared/batcher.js';
-import { Queue } from '../../shared/queue.js';
 import { type Ticked, Ticker, ticksWithin } from '../../shared/ticker.js';
 import { DiskWatchdog } from './disk-watchdog.js';
+import { FollowerReads } from './follower-reads.js';
 import type { EngineSettings, RaftEngine } from './raft-engine.js';
 import { APPLY_MS, type NodeShares } from './raft-parts.js';
 import type { SnapshotKeeper } from './snapshot-keeper.js';
@@ -41,8 +41,7 @@ export class RaftDriver implements Ticked {
   private readonly applier: Applier;
   private readonly disk: DiskWatchdog;
   private diskHangs = false;
-  /** Requests for a read index that wait until the entry which expires due keys is committed. */
-  private readonly heldReads = new Queue<{ index: LogIndex; term: Term; message: RaftMessage }>();
+  private readonly followerReads: FollowerReads;
   private tickIsDue = false;
   private tickedMs: number;
   private isAnnouncing = false;
@@ -58,6 +57,11 @@ export class RaftDriver implements Ticked {
     this.disk = new DiskWatchdog(times.electionMs, times.requestMs);
     this.tickedMs = host.nowMs();
     this.applier = new Applier(host, engine, shares.applyMs);
+    this.followerReads = new FollowerReads(engine.clockEntries, {
+      appliedIndex: () => core.appliedIndex,
+      send: (response) => this.send(response),
+      announceCommit: () => engine.proposer.announceCommit(),
+    });
     this.ticker = new Ticker(host, times.tickMs, this);
   }
 
@@ -104,10 +108,8 @@ export class RaftDriver implements Ticked {
 
   step(message: RaftMessage): void {
     this.ticker.catchUp();
-    // Like a read on the leader, that of a follower must not see a key whose time was over before it began.
-    const index = message.type === 'readIndex' ? this.engine.expireDueKeys() : 0;
-    if (index > this.core.commitIndex) this.heldReads.push({ index, term: this.core.term, message });
-    else this.deliver(message);
+    if (message.type === 'readIndex') this.stepRead(message);
+    else this.core.step(message);
     this.parts.turns.wake();
   }
 
@@ -116,25 +118,16 @@ export class RaftDriver implements Ticked {
     this.applier.clear();
   }
 
-  private deliver(message: RaftMessage): void {
+  private stepRead(message: ReadIndex): void {
     const { core } = this;
-    if (message.type !== 'readIndex') {
-      core.step(message);
-      return;
-    }
     const { leasedReadCount, readRound } = core;
+    this.followerReads.asked();
     core.step(message);
     this.host.steps.readQueued(message, readRound, core.leasedReadCount > leasedReadCount);
   }
 
-  /** To the core, a held request is only a message that was slow. */
-  private releaseReads(): void {
-    const { core, heldReads } = this;
-    for (let held = heldReads.first; held !== undefined; held = heldReads.first) {
-      if (core.role === 'leader' && core.term === held.term && core.commitIndex < held.index) return;
-      heldReads.shift();
-      this.deliver(held.message);
-    }
+  private send(message: RaftMessage): void {
+    if (this.maySend) this.host.send(message.to, { type: 'raft', message });
   }
 
   private tick(): void {
@@ -154,7 +147,7 @@ export class RaftDriver implements Ticked {
     const { locks, reads, router } = this.engine;
     this.ticker.catchUp();
     if (this.tickIsDue) this.tick();
-    this.releaseReads();
+    this.followerReads.release();
     locks.proposeDue();
     router.flush();
     reads.requestConfirmation();
@@ -204,13 +197,16 @@ export class RaftDriver implements Ticked {
     this.host.steps.entries('applied', applied);
     this.core.applied(last.index);
     this.engine.applied(last.index);
+    this.followerReads.release();
     // Called after the core, because a new snapshot reads the last of these entries from it.
     this.parts.keeper.applied(applied, this.applier.busyMs);
   }
 
   private readonly effectPorts: EffectPorts<RaftMessage> = {
     send: (message) => {
-      if (this.maySend) this.host.send(message.to, { type: 'raft', message });
+      if (message.type === 'readIndexResponse' && message.refused === null)
+        this.followerReads.confirmed(message);
+      else this.send(message);
     },
     persist: (persist) => {
       // The followers write to their disks while this node writes to its own.

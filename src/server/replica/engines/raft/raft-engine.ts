@@ -97,7 +97,7 @@ export class RaftEngine implements RaftNodeEngine {
   private transfer: PendingTransfer | null = null;
   private readonly awaitingDigest: DigestAnswer[] = [];
   private readonly memberChanges: MemberChanges;
-  private readonly clockEntries: ClockEntries;
+  readonly clockEntries: ClockEntries;
   /** The latest terms in which this process has led, and the term of the entry that is being applied. */
   private ledTerms: readonly Term[] = [];
   private applyingTerm: Term = 0;
@@ -137,7 +137,8 @@ export class RaftEngine implements RaftNodeEngine {
           host.steps.readAsked(reads, context, readRound, core.leasedReadCount > leasedReadCount);
           turns.wake();
         },
-        expireDueKeys: () => this.expireDueKeys(),
+        beginRead: () => this.clockEntries.beginRead(),
+        expireBy: (timeMs) => this.clockEntries.expireBy(timeMs),
         appliedIndex: () => store.lastApplied,
         answer: (reads) => this.answerAll(reads),
       },
@@ -169,16 +170,11 @@ export class RaftEngine implements RaftNodeEngine {
   readAtOnce(command: ReadCommand, answer: Answer, origin = this.parts.host.steps.origin): boolean {
     const { core, store } = this;
     if (!core.hasLease || store.lastApplied < core.commitIndex || !this.reads.isEmpty) return false;
-    if (this.clockEntries.proposeDue() > 0) return false;
+    if (this.clockEntries.expireBy() !== 'done') return false;
     const reads = [{ command, answer, origin }];
     if (origin !== null) this.parts.host.steps.readAsked(reads, NO_CONTEXT, core.readRound, true);
     this.answerAll(reads);
     return true;
-  }
-
-  /** Returns the index that a read which begins now has to wait for, or 0. */
-  expireDueKeys(): LogIndex {
-    return this.clockEntries.proposeDue();
   }
 
   get orderedTerm(): Term | null {
@@ -310,8 +306,7 @@ export class RaftEngine implements RaftNodeEngine {
   applied(index: LogIndex): void {
     this.reads.applied(index);
     this.proposer.applied();
-    // Each entry removes only some of the keys that are due.
-    if (this.store.hasExpiredKeys) this.clockEntries.proposeDue();
+    this.clockEntries.applied();
   }
 
   /** A snapshot replaced the machine. */
@@ -417,7 +412,7 @@ export class RaftEngine implements RaftNodeEngine {
 
   /**
    * The clock affects the reply to TTL, but never which keys exist. That depends on the log alone, so a key
-   * that is due but not yet expired in the log is still visible.
+   * that is due but not yet expired in the log is still visible. A linearizable read has waited for that entry.
    */
   private get shownMs(): number {
     const { clock, host } = this.parts;

@@ -1,5 +1,6 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import { ErrorReply, type Reply } from '../../../../../src/base/resp/reply.js';
+import type { Expiry } from '../../../../../src/server/replica/engines/raft/clock-entries.js';
 import {
   LinearizableReads,
   type Read,
@@ -19,7 +20,8 @@ describe('linearizable reads', () => {
   function createReads(): LinearizableReads {
     const ports = {
       requestRead: (context: number) => asked.push(context),
-      expireDueKeys: () => expiryIndex,
+      beginRead: () => nowMs,
+      expireBy: (): Expiry => (applied < expiryIndex ? 'pending' : 'done'),
       appliedIndex: () => applied,
       answer: (batch: readonly Read[]) => {
         for (const { answer } of batch) answer(`at ${applied}`);
