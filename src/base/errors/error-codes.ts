@@ -83,6 +83,8 @@ export const ERROR_CODES: Readonly<Record<string, Readonly<Record<string, string
     NO_VOTE: 'The node cannot lead, because it has no vote or is not a replica of the shard.',
     OUT_OF_MEMORY:
       'A write was rejected because the data has reached the memory limit, or a node ran out of memory.',
+    AMBIGUOUS_TIME:
+      'A clock has jumped, so the time does not name one revision. The message names those that it may mean; give one of them instead.',
     OUT_OF_REACH:
       'The cluster no longer has the past at that point, or does not have that revision yet. The message names the nearest one that works.',
     OVERLOADED:

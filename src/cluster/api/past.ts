@@ -13,6 +13,8 @@ export interface PastOptions {
   readonly signal?: AbortSignal | undefined;
   /** Gets a sentence now and then during long work. */
   readonly onProgress?: ((text: string) => void) | undefined;
+  /** Gets a sentence about a point that may not be the one that the user means, before the point is used. */
+  readonly onWarning?: ((text: string) => void) | undefined;
 }
 
 /**

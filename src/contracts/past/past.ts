@@ -8,8 +8,11 @@ import type { CollectionType, Element } from '../archive/elements.js';
  */
 export const PAST_FOLDER = 'past';
 
-/** A point in the past, as a user names it. The time is in milliseconds since the epoch. */
-export type Point = { readonly revision: number } | { readonly timeMs: number };
+/**
+ * A point in the past, as a user names it. The time is in milliseconds since the epoch, by the machine's clock. `reading` is a sentence
+ * that says how the user's words were understood, if that may surprise.
+ */
+export type Point = { readonly revision: number } | { readonly timeMs: number; readonly reading?: string };
 
 /** A point that is within reach: the keys after the entry `revision`, without those that have expired by `timeMs`. */
 export interface Moment {

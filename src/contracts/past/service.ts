@@ -81,5 +81,6 @@ export type PastMessage =
 export type PastRefusal =
   | { readonly kind: 'too old'; readonly oldest: Moment; readonly after?: PastBeginning['after'] | undefined }
   | { readonly kind: 'too new'; readonly newest: number }
+  | { readonly kind: 'ambiguous'; readonly earliest: number; readonly latest: number }
   | { readonly kind: 'reversed'; readonly since: number; readonly until: number }
   | { readonly kind: 'damaged'; readonly reason: string; readonly oldest: Moment | null };

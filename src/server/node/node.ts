@@ -34,6 +34,7 @@ import { MemberNames } from './etcd/election-events.js';
 import { EtcdProcess } from './etcd/etcd-process.js';
 import { ClientFaults } from './faults/client-faults.js';
 import { ClockFaults } from './faults/clock-faults.js';
+import { ClockNotebook } from './faults/clock-notebook.js';
 import { CommandFaults } from './faults/command-faults.js';
 import { DiskFaults } from './faults/disk-faults.js';
 import { type FaultInForce, NodeFaults } from './faults/node-faults.js';
@@ -87,6 +88,7 @@ export class ClusterNode {
   private readonly redisFaults: RedisFaults;
   private readonly loop = new EventLoop();
   private readonly clock = new ClockFaults();
+  private readonly clockNotebook: ClockNotebook;
   private readonly diskFaults = new DiskFaults();
   private readonly disk = { syncs: 0 };
   private readonly pauses = new LoopPauses(this.clock.nowMs);
@@ -126,6 +128,7 @@ export class ClusterNode {
       if (!isSample(event)) log.info({ event: event.type, shard: event.shard }, describeEvent(event));
     });
     this.clusterVersion = new ClusterVersion(configuration.dataFolder, log);
+    this.clockNotebook = new ClockNotebook(configuration.dataFolder, this.clock, log);
     this.transport = this.createTransport();
     this.lifeSigns = new LifeSigns(configuration.heartbeatMs, {
       nowMs: this.clock.nowMs,
@@ -256,6 +259,8 @@ export class ClusterNode {
       record: (event) => {
         events.record(event);
         if (MEMBER_EVENTS.has(event.type)) this.connectMembers();
+        if (event.type === 'roleChanged' && event.to === 'leader' && this.hasPast)
+          this.clockNotebook.note(event.term, 0);
       },
       steps,
       workContinues: this.lifeSigns.workContinues,
@@ -274,12 +279,25 @@ export class ClusterNode {
   private applyFaults(faults: readonly FaultInForce[]): void {
     this.transport.faults.set(faults.filter((fault) => fault.of === 'links'));
     this.clock.set(faults.flatMap((fault) => (fault.of === 'clock' ? fault.rule : [])));
+    this.noteClock();
     this.diskFaults.set(faults.flatMap((fault) => (fault.of === 'disk' ? fault.rule : [])));
     this.clientFaults.set(faults.filter((fault) => fault.of === 'clients'));
     this.commandFaults.set(faults.filter((fault) => fault.of === 'commands'));
     this.redisFaults.set(faults);
     this.parts?.clients.faultsChanged();
     this.parts?.replica.checkDisk();
+  }
+
+  /** Only Raft without shards has a past. */
+  private get hasPast(): boolean {
+    const engine = this.parts?.replica.engine;
+    return engine?.kind === 'raft' && engine.shards === null;
+  }
+
+  private noteClock(): void {
+    const status = this.hasPast ? this.parts?.replica.engine.status() : undefined;
+    if (status?.engine === 'raft' && status.role === 'leader')
+      this.clockNotebook.note(status.term, status.lastLogIndex);
   }
 
   private createTransport(): PeerTransport {

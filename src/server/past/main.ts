@@ -1,15 +1,12 @@
 /**
  * The process that computes the past for one tool. It only reads, and it ends with its channel to the tool, so nothing is left
- * behind if either is killed.
+ * behind if either is killed. It keeps the tool's priority, because a user waits for it, and a lower one starves on a busy machine.
  */
-import { setPriority } from 'node:os';
 import type { PastCall, PastMessage } from '../../contracts/past/service.js';
 import { LocalPastService } from './service.js';
 import { RefusedError } from './timeline.js';
 
 const PROGRESS_MS = 100;
-/** Nodes get the processor first, so that a long replay causes no election. */
-const NICENESS = 10;
 
 const send = (message: PastMessage): void => void process.send?.(message, () => undefined);
 
@@ -20,11 +17,6 @@ const service = new LocalPastService((progress) => {
   send({ progress });
 });
 
-try {
-  setPriority(NICENESS);
-} catch {
-  // The process has a lower priority already, which it may not raise.
-}
 process.on('disconnect', () => process.exit());
 // Ctrl-C reaches both processes, and the tool decides what it means.
 process.on('SIGINT', () => undefined);

@@ -3,8 +3,10 @@
  * takes no lock, so a file may move to the past, or disappear, at any time.
  */
 import { existsSync } from 'node:fs';
+import { readFile } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { errorMessage, systemErrorCode } from '../../base/errors/user-error.js';
+import { CLOCK_NOTES_FILE, type ClockNote, parseClockNotes } from '../../contracts/past/clock-notes.js';
 import { PAST_FOLDER } from '../../contracts/past/past.js';
 import type { EntryList } from '../../protocols/consensus/entry-list.js';
 import { GROUP_ID } from '../../protocols/consensus/types.js';
@@ -73,6 +75,10 @@ export async function listSnapshots(dataFolder: string): Promise<readonly Snapsh
     const position = snapshotPosition(name);
     return position === null ? [] : { revision: position.index, path };
   });
+}
+
+export function readClockNotes(dataFolder: string): Promise<readonly ClockNote[]> {
+  return readFile(join(dataFolder, CLOCK_NOTES_FILE), 'utf8').then(parseClockNotes, () => []);
 }
 
 /** Throws if the file is missing or damaged. */

@@ -65,7 +65,8 @@ export class LocalPastService implements PastService {
         found = [...(await this.observe(older, middle, query)), ...found];
       }
     }
-    return { since, until, revisions: found.slice(-limit).map(describe), isComplete: found.length <= limit };
+    const revisions = await timeline.byMachineClock(found.slice(-limit).map(describe));
+    return { since, until, revisions, isComplete: found.length <= limit };
   }
 
   async otherWrites(sinceRevision: number, untilRevision: number, scope: KeyScope): Promise<OtherWrites> {

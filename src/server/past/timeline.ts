@@ -10,14 +10,15 @@ import { setImmediate, setTimeout as sleep } from 'node:timers/promises';
 import { formatNumber, megabytes } from '../../base/text/count.js';
 import type { Moment, Point } from '../../contracts/past/past.js';
 import type { PastRefusal, PastSource } from '../../contracts/past/service.js';
-import { EntryKind, type LogEntry } from '../../protocols/consensus/types.js';
-import { commandTime } from '../store/codec/command-codec.js';
+import type { LogEntry } from '../../protocols/consensus/types.js';
+import { EntryTimes } from './entry-times.js';
 import { Machine } from './machine.js';
 import {
   damageOf,
   type LogTail,
   listSnapshots,
   loadSnapshot,
+  readClockNotes,
   readLogAfter,
   type SnapshotFile,
 } from './node-files.js';
@@ -57,10 +58,17 @@ export class Timeline {
   /** A time means the last entry that is not later. Throws `RefusedError`. */
   async revisionOf(point: Point = { revision: this.newest }): Promise<number> {
     this.damage = null;
-    const revision = 'revision' in point ? point.revision : await this.lastBy(point.timeMs);
+    const revision = 'revision' in point ? point.revision : await this.revisionAt(point.timeMs);
     if (revision > this.newest) throw new RefusedError({ kind: 'too new', newest: this.newest });
     if (revision < this.floor) throw await this.tooOld();
     return revision;
+  }
+
+  /** Gives revisions that were just replayed the times of the machine's clock, by which a user can name them. */
+  async byMachineClock<Found extends Moment>(found: readonly Found[]): Promise<readonly Found[]> {
+    const { log } = this;
+    const times = await this.entryTimes();
+    return found.map((one) => ({ ...one, timeMs: (log && times.at(log, one.revision)) ?? one.timeMs }));
   }
 
   /** Cheaper than reaching the revision, because it does not look into the snapshot. Throws `RefusedError`. */
@@ -151,14 +159,30 @@ export class Timeline {
     return null;
   }
 
-  /** Times need not rise, because a leader's clock may be wrong. So the search goes back from the present. */
-  private async lastBy(timeMs: number): Promise<number> {
+  /** Refuses a time whose revision a step of the clock has left in doubt. */
+  private async revisionAt(timeMs: number): Promise<number> {
+    const times = await this.entryTimes();
+    const found = await this.lastBy(timeMs, times);
+    for (const { revision } of await this.snapshots()) {
+      const log = await this.logAfter(revision);
+      if (log === null) continue;
+      const doubt = times.doubtAbout(log, found, this.newest, timeMs);
+      if (doubt === null) break;
+      throw new RefusedError({ kind: 'ambiguous', ...doubt });
+    }
+    return found;
+  }
+
+  private async entryTimes(): Promise<EntryTimes> {
+    return new EntryTimes((await Promise.all(this.source.folders.map(readClockNotes))).flat());
+  }
+
+  /** Times need not rise, because a clock may have been set back. So the search goes back from the present. */
+  private async lastBy(timeMs: number, times: EntryTimes): Promise<number> {
     let index = this.newest;
     const search = (log: LogTail | null, end: number): boolean => {
       for (; log !== null && index > end; index -= 1) {
-        const { bytes, dataBytes, end, kind } = log.entries.get(index - log.firstIndex) as LogEntry;
-        if (kind === EntryKind.Command && Math.abs(commandTime(bytes, end - dataBytes)) <= timeMs)
-          return true;
+        if ((times.at(log, index) ?? Number.POSITIVE_INFINITY) <= timeMs) return true;
       }
       return false;
     };
@@ -169,7 +193,8 @@ export class Timeline {
     this.kept = [oldest];
     if (search(await this.logAfter(oldest.revision), oldest.revision)) return index;
     // The time before a restore or a recovery is out of reach, although the keys were no different then.
-    if (oldest.timeMs <= timeMs && (oldest.timeMs > 0 || this.floor === 0))
+    const oldestMs = (this.log && times.at(this.log, oldest.revision)) ?? oldest.timeMs;
+    if (oldestMs <= timeMs && (oldest.timeMs > 0 || this.floor === 0))
       return Math.min(oldest.revision, this.newest);
     throw this.refusalBy(oldest);
   }

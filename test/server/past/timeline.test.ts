@@ -2,6 +2,7 @@
 import { mkdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
+import { CLOCK_NOTES_FILE } from '../../../src/contracts/past/clock-notes.js';
 import type { Point } from '../../../src/contracts/past/past.js';
 import type { LocalPastService } from '../../../src/server/past/service.js';
 import { START_MS } from '../store/machine.js';
@@ -145,5 +146,41 @@ test('a key that has expired since the last write does not come back with an ele
   const past = await history.past([await new NodeFiles().follow(history)]);
   expect(await past.compare({ since: { timeMs: history.nowMs + 600 }, separator: ':' })).toMatchObject({
     added: 0,
+  });
+});
+
+describe.each([-3_600_000, 1e13])('if the clock was wrong by %i ms for revisions 3 and 4', (aheadMs) => {
+  async function jumped(hasNotes: boolean): Promise<LocalPastService> {
+    const history = new History().write('SET k 1', 'SET k 2');
+    history.nowMs += aheadMs;
+    history.write('SET k 3', 'SET k 4');
+    history.nowMs -= aheadMs;
+    const nodes = [await new NodeFiles().follow(history.write('SET k 5')), new NodeFiles()];
+    const notes = [
+      { term: 1, afterIndex: 2, atMs: at(2).timeMs, aheadMs, rate: 1 },
+      { term: 1, afterIndex: 4, atMs: at(4).timeMs, aheadMs: 0, rate: 1 },
+      { term: 2, afterIndex: 0, atMs: 0, aheadMs: 5000, rate: 2 },
+    ];
+    writeFileSync(join(nodes[1]!.folder, CLOCK_NOTES_FILE), hasNotes ? JSON.stringify(notes) : '[{"te');
+    return history.past(nodes);
+  }
+  const after = (revision: number): Point => ({ timeMs: at(revision).timeMs + 500 });
+
+  test('the notes of its leader give each time its revision, and each revision its time', async () => {
+    const past = await jumped(true);
+    for (const revision of [1, 2, 3, 4, 5])
+      expect(await valueAt(past, after(revision))).toBe(String(revision));
+    expect((await past.revisions({ limit: 9 })).revisions).toMatchObject([1, 2, 3, 4, 5].map(at));
+  });
+
+  test('without notes, a time is refused unless it names one revision', async () => {
+    const past = await jumped(false);
+    for (const revision of [2, 3, 4])
+      expect(await refusalOf(valueAt(past, after(revision)))).toEqual({
+        kind: 'ambiguous',
+        earliest: 2,
+        latest: 4,
+      });
+    expect(await valueAt(past, after(5))).toBe('5');
   });
 });

@@ -25,7 +25,7 @@ import { withOwnKeys } from '../backup/own-keys.js';
 import type { BackupSink } from '../backup/save-keys.js';
 import { copiesOf } from '../backup/shard-copies.js';
 import { clusterSource } from '../move/live-keys.js';
-import type { DataOptions } from './data-files.js';
+import type { DataOptions, LoadingOptions } from './data-files.js';
 import { compareBytes, keyLines } from './key-lines.js';
 
 const PIECE_BYTES = 2 ** 20;
@@ -47,7 +47,7 @@ export async function runExport(
   backend: Backend,
   target: string | BackupSink,
   choice: KeyChoice,
-  options: Omit<DataOptions, 'cluster'>,
+  options: Omit<LoadingOptions, 'cluster'>,
   asOf?: Point,
 ): Promise<Exported> {
   if (asOf === undefined) requireRestored(backend);
@@ -110,7 +110,7 @@ function readPast(
   point: Point,
   matches: Glob,
   sorter: KeySorter,
-  options: Omit<DataOptions, 'cluster'>,
+  options: Omit<LoadingOptions, 'cluster'>,
 ): Promise<Reading> {
   return withPast(backend, options, async (past) => {
     const { keyCount, ...moment } = await past.open(point);

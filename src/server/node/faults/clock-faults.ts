@@ -23,6 +23,10 @@ export class ClockFaults {
     for (const action of this.repeated) action.restart();
   }
 
+  get rate(): number {
+    return this.clock.rate;
+  }
+
   /** Monotonic milliseconds. */
   readonly nowMs = (): number => this.clock.nowMs();
 

@@ -89,6 +89,7 @@ export abstract class KeyCommand extends BaseCommand {
     const options = {
       timeoutMs: this.timeoutMs(flags),
       onProgress: (text: string): void => progress.update(text),
+      onWarning: (text: string): void => this.warning(text),
     };
     return this.context.interruptible((signal) =>
       withPast(backend, { ...options, signal }, async (past) => {

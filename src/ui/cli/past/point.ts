@@ -6,6 +6,9 @@ import { quoted } from '../../../base/errors/wrong-value.js';
 import { durationOf } from '../../../base/text/duration.js';
 import type { Moment, Point } from '../../../contracts/past/past.js';
 import { reading } from '../flags/value-flags.js';
+import { DAY_MS, occurrencesOf, shownAt, withOffset } from './local-time.js';
+
+type TimePoint = Extract<Point, { readonly timeMs: number }>;
 
 export const POINT_FORMS = 'a revision (1234), a time ago (5m), or a time of day or date (14:02, 2026-03-01)';
 
@@ -24,32 +27,67 @@ export function pointFlag(action: string, more: object = {}): OptionFlag<Point |
   });
 }
 
-/** Times are local unless they name a zone. A time of day that is still to come means yesterday's. Throws a usage error. */
+/** Times are local unless they name a zone. A time of day means the last time that a clock showed it. Throws a usage error. */
 export function parsePoint(given: string, nowMs: number): Point {
   const text = given.trim();
   if (/^\d{1,15}$/.test(text)) return { revision: Number(text) };
   const agoMs = /[a-z]/i.test(text) ? durationOf(text.replace(/ ago$/i, ''), Number.NaN) : Number.NaN;
-  const timeMs = Math.floor(Number.isNaN(agoMs) ? timeOf(text, nowMs) : nowMs - agoMs);
-  if (timeMs > 0 && timeMs <= nowMs) return { timeMs };
-  const problem = timeMs > nowMs ? 'is in the future' : 'is not a point in the past';
+  const point = Number.isNaN(agoMs) ? timeOf(text, nowMs) : { timeMs: Math.floor(nowMs - agoMs) };
+  if (point.timeMs > 0 && point.timeMs <= nowMs) return point;
+  const problem = point.timeMs > nowMs ? 'is in the future' : 'is not a point in the past';
   throw usageError('BAD_POINT', `${quoted(given)} ${problem}.`, `Give ${POINT_FORMS}.`);
 }
 
-/** NaN for other text, and for a day that does not exist. */
-function timeOf(text: string, nowMs: number): number {
+/** The time is NaN for other text, and for a day that does not exist. */
+function timeOf(text: string, nowMs: number): TimePoint {
   const parts = (DATE_AND_TIME.exec(text) ?? TIME_OF_DAY.exec(text))?.groups;
-  if (parts === undefined) return Number.NaN;
-  const { day, hour = '0', minute = '00', month, second = '0', year, zone = '' } = parts;
-  const withinMinuteMs = Math.round(1000 * Number(second));
-  if (year === undefined) {
-    const date = new Date(nowMs);
-    date.setHours(Number(hour), Number(minute), 0, withinMinuteMs);
-    return date.getTime() > nowMs ? date.setDate(date.getDate() - 1) : date.getTime();
-  }
+  if (parts === undefined) return { timeMs: Number.NaN };
+  const { day, hour, minute = '0', month, second = '0', year, zone } = parts;
+  const withinDayMs = 60_000 * (60 * Number(hour ?? 0) + Number(minute)) + Math.round(1000 * Number(second));
+  if (year === undefined) return lastTimeOfDay(text, withinDayMs, nowMs);
+  const date = `${year}-${month}-${day}`;
   // `Date` takes 30 February for a day in March.
-  if (new Date(`${year}-${month}-${day}`).getUTCDate() !== Number(day)) return Number.NaN;
-  const offset = zone.toUpperCase().replace(/(\d\d):?(\d\d)/, '$1:$2');
-  return Date.parse(`${year}-${month}-${day}T${hour.padStart(2, '0')}:${minute}${offset}`) + withinMinuteMs;
+  if (new Date(date).getUTCDate() !== Number(day)) return { timeMs: Number.NaN };
+  const offset = zone?.toUpperCase().replace(/(\d\d):?(\d\d)/, '$1:$2');
+  // A day has a beginning even where its midnight is skipped.
+  if (hour === undefined || offset !== undefined)
+    return { timeMs: Date.parse(`${date}T00:00${offset ?? ''}`) + withinDayMs };
+  const [first, other] = occurrencesIn(text, Date.parse(date) + withinDayMs);
+  return other === undefined || other > nowMs
+    ? { timeMs: first }
+    : { timeMs: first, reading: twice(text, first, other) };
+}
+
+function lastTimeOfDay(text: string, withinDayMs: number, nowMs: number): TimePoint {
+  const todayMs = new Date(shownAt(nowMs)).setUTCHours(0, 0, 0, 0) + withinDayMs;
+  const isToday = todayMs <= shownAt(nowMs) || occurrencesOf(todayMs).some((timeMs) => timeMs <= nowMs);
+  const [first, second = Number.POSITIVE_INFINITY] = occurrencesIn(
+    text,
+    isToday ? todayMs : todayMs - DAY_MS,
+  );
+  const timeMs = second <= nowMs ? second : first;
+  const readings = [
+    ...(isToday ? [] : [`${text} is still to come today, so it means yesterday: ${withOffset(timeMs)}.`]),
+    ...(timeMs === first ? [] : [twice(text, second, first)]),
+  ];
+  return readings.length === 0 ? { timeMs } : { timeMs, reading: readings.join(' ') };
+}
+
+/** Throws a usage error if the clocks have skipped that time. */
+function occurrencesIn(text: string, shownMs: number): readonly [number, number | undefined] {
+  const [first, second] = occurrencesOf(shownMs);
+  if (first !== undefined) return [first, second];
+  const day = new Date(shownMs).toISOString().slice(0, 10);
+  throw usageError(
+    'BAD_POINT',
+    `${quoted(text)} does not exist on ${day}, because the clocks are set forward over it.`,
+    `Give a time before or after that hour, or a time ago (5m).`,
+  );
+}
+
+function twice(text: string, chosenMs: number, otherMs: number): string {
+  const choice = `This uses the ${chosenMs < otherMs ? 'first' : 'second'}, ${withOffset(chosenMs)}.`;
+  return `${text} occurred twice, because the clocks were set back. ${choice} For the other, give ${withOffset(otherMs)}.`;
 }
 
 /** The time is null before the first write. */

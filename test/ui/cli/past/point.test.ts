@@ -1,4 +1,4 @@
-import { describe, expect, test } from 'vitest';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { dateTime } from '../../../../src/base/system/date-time.js';
 import { parsePoint } from '../../../../src/ui/cli/past/point.js';
 
@@ -18,13 +18,19 @@ describe('a point', () => {
     ['0s', NOW_MS],
     ['14:02', local(10, 14, 2)],
     ['9:05:07.250', local(10, 9, 5, 7, 250)],
-    ['23:59', local(9, 23, 59)],
     ['2026-03-01', local(1)],
     ['2026-03-01 14:02', local(1, 14, 2)],
     ['2026-03-01T14:02:03.120Z', Date.UTC(2026, 2, 1, 14, 2, 3, 120)],
     ['2026-03-01T14:02+0530', Date.UTC(2026, 2, 1, 8, 32)],
   ])('%s is a time', (text, timeMs) => {
     expect(parsePoint(text, NOW_MS)).toEqual({ timeMs });
+  });
+
+  test('that is still to come today says that it means yesterday', () => {
+    expect(parsePoint('23:59', NOW_MS)).toEqual({
+      timeMs: local(9, 23, 59),
+      reading: expect.stringContaining('means yesterday: 2026-03-09T23:59:00'),
+    });
   });
 
   test('may be any time that an answer has printed', () => {
@@ -44,5 +50,38 @@ describe('a point', () => {
 
   test('in the future is refused', () => {
     expect(() => parsePoint('2026-03-11', NOW_MS)).toThrow('is in the future');
+  });
+});
+
+describe('around a change of daylight saving time', () => {
+  /** In New York, 01:00 to 02:00 occurs twice on 1 November 2026, and 02:00 to 03:00 is skipped on 8 March. */
+  function inNewYork(text: string, now: string) {
+    vi.stubEnv('TZ', 'America/New_York');
+    onTestFinished(() => void vi.unstubAllEnvs());
+    return parsePoint(text, Date.parse(now));
+  }
+
+  test.each([
+    ['01:30', '2026-11-01T01:45-04:00', '2026-11-01T01:30-04:00', null],
+    ['01:30', '2026-11-01T01:15-05:00', '2026-11-01T01:30-04:00', null],
+    ['01:30', '2026-11-01T01:45-05:00', '2026-11-01T01:30-05:00', 'give 2026-11-01T01:30:00-04:00'],
+    ['01:30', '2026-11-02T01:00-05:00', '2026-11-01T01:30-05:00', 'yesterday.*twice'],
+    ['2026-11-01 01:30', '2026-11-03T12:00Z', '2026-11-01T01:30-04:00', 'give 2026-11-01T01:30:00-05:00'],
+    ['2026-11-01T01:30:00-05:00', '2026-11-03T12:00Z', '2026-11-01T01:30-05:00', null],
+    ['02:30', '2026-03-08T01:00-05:00', '2026-03-07T02:30-05:00', 'yesterday'],
+    ['12:00', '2026-03-08T04:00-04:00', '2026-03-07T12:00-05:00', 'yesterday'],
+  ])('%s at %s is %s', (text, now, meant, reading) => {
+    expect(inNewYork(text, now)).toEqual({
+      timeMs: Date.parse(meant),
+      reading: reading === null ? undefined : expect.stringMatching(reading),
+    });
+  });
+
+  test.each([
+    ['02:30', '2026-03-08T04:00-04:00'],
+    ['02:30', '2026-03-09T01:00-04:00'],
+    ['2026-03-08 02:30', '2026-04-01T12:00Z'],
+  ])('%s at %s is refused, because it was skipped', (text, now) => {
+    expect(() => inNewYork(text, now)).toThrow('does not exist on 2026-03-08');
   });
 });

@@ -4,6 +4,7 @@ import { ErrorReply, type Reply } from '../../../../base/resp/reply.js';
 import { ReplyDecoder } from '../../../../base/resp/reply-decoder.js';
 import { dateTime } from '../../../../base/system/date-time.js';
 import { visible } from '../../../../base/text/printable.js';
+import type { Point } from '../../../../contracts/past/past.js';
 import type { PastRefusal, PastService, PastSource } from '../../../../contracts/past/service.js';
 import { parseReport } from '../../../../contracts/report/node-report.js';
 import type { Backend } from '../../../api/backend.js';
@@ -23,12 +24,23 @@ export async function openPast(
   home: Home,
   record: () => ClusterRecord,
   backend: Backend,
-  { onProgress, signal, timeoutMs }: PastOptions,
+  { onProgress, onWarning, signal, timeoutMs }: PastOptions,
 ): Promise<Past> {
   requirePast(backend);
   requireOwnData(backend);
   const keys = await backend.keys({ nodes: null, consistency: 'linearizable', timeoutMs, isProbe: true });
-  const child = new PastProcess((refusal) => explain(refusal, record()), onProgress);
+  const warned = new Set<string>();
+  const warn = (points: readonly Point[], isOnlyBound: boolean): void => {
+    for (const text of points.flatMap((point) => warningsAbout(point, isOnlyBound ? null : record()))) {
+      if (!warned.has(text)) onWarning?.(text);
+      warned.add(text);
+    }
+  };
+  const child = new PastProcess(
+    (refusal) => explain(refusal, record()),
+    onProgress,
+    (method, values) => warn(pointsIn(values), method === 'revisions'),
+  );
   const close = (): void => {
     signal?.removeEventListener('abort', close);
     child.end(signal?.aborted ? signal.reason : new UserError('CLOSED', 'The past is closed.'));
@@ -69,6 +81,22 @@ export async function openPast(
     nextPart: child.method('nextPart'),
     addSpares: child.method('addSpares'),
   };
+}
+
+/** A call takes a point by itself, or as an end of a span. */
+function pointsIn([first]: readonly unknown[]): readonly Point[] {
+  const { since, until } = Object(first) as { readonly since?: Point; readonly until?: Point };
+  return [first, since, until].filter((one): one is Point => one instanceof Object && 'timeMs' in one);
+}
+
+/** `record` is null if the point only bounds a search, for which it does not matter when the cluster began. */
+function warningsAbout(point: Point, record: ClusterRecord | null): readonly string[] {
+  if (!('timeMs' in point)) return [];
+  const { reading, timeMs } = point;
+  const warnings = reading === undefined ? [] : [reading];
+  if (record === null || timeMs >= record.createdMs) return warnings;
+  const creation = `It was created at ${dateTime(record.createdMs)}, and had no keys before.`;
+  return [...warnings, `${dateTime(timeMs)} is before "${record.name}" existed. ${creation}`];
 }
 
 /** Until such an operation has ended, it is not known where the past begins. */
@@ -117,6 +145,12 @@ function explain(refusal: PastRefusal, { name }: ClusterRecord): UserError {
   if (refusal.kind === 'reversed') {
     const message = `--since is revision ${refusal.since}, which is after --until, revision ${refusal.until}.`;
     return usageError('BAD_POINT', message, 'Swap the two.');
+  }
+  if (refusal.kind === 'ambiguous') {
+    const { earliest, latest } = refusal;
+    const message = `The clock of "${name}" has jumped, so that time may mean any revision from ${earliest} to ${latest}.`;
+    const hint = `Give a revision instead. To list them: conclave revisions --since ${earliest} --until ${latest} -c ${name}`;
+    return new UserError('AMBIGUOUS_TIME', message, hint);
   }
   if (refusal.kind === 'too new') {
     const message = `That revision does not exist yet: the newest one of "${name}" is ${refusal.newest}.`;

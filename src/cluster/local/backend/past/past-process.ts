@@ -15,7 +15,12 @@ export class PastProcess {
   private ending: { readonly reason: unknown } | null = null;
   private output = '';
 
-  constructor(explain: (refusal: PastRefusal) => Error, onProgress?: (text: string) => void) {
+  /** `onCall` sees each call before the process does. */
+  constructor(
+    explain: (refusal: PastRefusal) => Error,
+    onProgress?: (text: string) => void,
+    private readonly onCall?: (method: keyof PastService, values: readonly unknown[]) => void,
+  ) {
     this.child = fork(builtFile('node', 'past.js'), {
       env: ownEnvironment(),
       execArgv: [],
@@ -37,6 +42,7 @@ export class PastProcess {
   /** The function that calls a method in the process. */
   method<Name extends keyof PastService>(method: Name): PastService[Name] {
     const call = (...values: readonly unknown[]): Promise<unknown> => {
+      this.onCall?.(method, values);
       const answer = this.queue.then(() => this.send(method, values));
       this.queue = answer.catch(() => undefined);
       return answer;
