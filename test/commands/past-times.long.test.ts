@@ -22,7 +22,7 @@ test('a time names the same revision whatever fault the clock has had', async ()
   await put('before');
   await conclave.output('fault', 'clock', 'n1', '-1h');
   await put('behind');
-  await conclave.output('heal');
+  await conclave.output('fault', 'heal');
   await put('healed');
   await conclave.output('fault', 'clock', 'n1', '+1h');
   await conclave.output('node', 'restart', 'n1');
@@ -38,7 +38,7 @@ test.each([['get', 'k', '--as-of'], ['export', '-', '--as-of'], ['diff', '--sinc
     const zone = new Date().getUTCHours() < 12 ? 'UTC' : 'Etc/GMT+12';
     const { stderr } = await conclave.run([...words, '23:59'], { env: { TZ: zone } });
     expect(stderr).toMatch(
-      /23:59 is still to come today, so it means yesterday[^]*is before "default" existed/,
+      /23:59 is still to come today, so it means yesterday.*is before "default" existed/s,
     );
   },
 );

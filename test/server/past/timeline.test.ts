@@ -164,23 +164,23 @@ describe.each([-3_600_000, 1e13])('if the clock was wrong by %i ms for revisions
     writeFileSync(join(nodes[1]!.folder, CLOCK_NOTES_FILE), hasNotes ? JSON.stringify(notes) : '[{"te');
     return history.past(nodes);
   }
-  const after = (revision: number): Point => ({ timeMs: at(revision).timeMs + 500 });
+  const justAfter = (revision: number): Point => ({ timeMs: at(revision).timeMs + 500 });
 
   test('the notes of its leader give each time its revision, and each revision its time', async () => {
     const past = await jumped(true);
     for (const revision of [1, 2, 3, 4, 5])
-      expect(await valueAt(past, after(revision))).toBe(String(revision));
+      expect(await valueAt(past, justAfter(revision))).toBe(String(revision));
     expect((await past.revisions({ limit: 9 })).revisions).toMatchObject([1, 2, 3, 4, 5].map(at));
   });
 
   test('without notes, a time is refused unless it names one revision', async () => {
     const past = await jumped(false);
     for (const revision of [2, 3, 4])
-      expect(await refusalOf(valueAt(past, after(revision)))).toEqual({
+      expect(await refusalOf(valueAt(past, justAfter(revision)))).toEqual({
         kind: 'ambiguous',
         earliest: 2,
         latest: 4,
       });
-    expect(await valueAt(past, after(5))).toBe('5');
+    expect(await valueAt(past, justAfter(5))).toBe('5');
   });
 });

@@ -1,6 +1,7 @@
 /** No read that begins after the time of a key returns it, whatever has kept the cluster from expiring it. */
 import { describe, expect, it } from 'vitest';
 import { ErrorReply, type Reply } from '../../../src/base/resp/reply.js';
+import type { Engine } from '../../../src/server/replica/contract/engine.js';
 import { plain } from '../store/machine.js';
 import { UNTIMED, words } from './script-cluster.js';
 import { single, VirtualCluster } from './virtual-cluster.js';
@@ -67,7 +68,7 @@ async function wrongReplies(cluster: VirtualCluster, hasScripts: boolean): Promi
   for (let round = 0; round < 6; round += 1) {
     for (const { id, isPaused, replica } of cluster.nodes) {
       if (isPaused || replica === null) continue;
-      const { engine } = replica;
+      const engine: Engine = replica.engine;
       for (const [text, absent] of Object.entries(READS)) {
         const answer = expecting(`${text} at ${id}`, absent);
         if (!engine.readAtOnce?.(single(text), answer)) engine.read(single(text), 'linearizable', answer);

@@ -11,14 +11,26 @@ const ADDITIONS = { hash: 'HSET', list: 'RPUSH', set: 'SADD', zset: 'ZADD' } as 
 /** Counted for each element besides its words, which limits the elements of a command. */
 const ELEMENT_BYTES = 16;
 const PLACEHOLDER = ['', ''];
+const HIGHEST_ID = '18446744073709551615-18446744073709551615';
+/** Few enough for a script that holds up no node. */
+const CLAIMS_TOGETHER_MAX = 100;
+const CLAIM_SCRIPT = [
+  'local key = KEYS[1]',
+  'for at = 1, #ARGV, 5 do local group, id, consumer, deliveries, time = unpack(ARGV, at, at + 4)',
+  "redis.call('XADD', key, id, '', '')",
+  "redis.call('XCLAIM', key, group, consumer, '0', id, 'TIME', time, 'RETRYCOUNT', deliveries, 'FORCE', 'JUSTID') end",
+  "redis.call('XTRIM', key, 'MAXLEN', '0')",
+  "return redis.call('XSETID', key, '0-0')",
+].join(' ');
 
-/** They must run in this order, after those of the earlier parts. */
+/** They must run in this order, after those of the earlier parts. Only with scripts can they hide the placeholders of a stream. */
 export function partCommands(
   { expiresAtMs, key, value }: ArchivedKey,
   part: CollectionPart,
+  hasScripts = false,
 ): readonly Command[] {
   return [
-    ...contentCommands(key, part, unpackElements(part.type, value), COMMAND_BYTES),
+    ...contentCommands(key, part, unpackElements(part.type, value), COMMAND_BYTES, hasScripts),
     ...(part.isLast && expiresAtMs !== null ? [['PEXPIREAT', key, expiryText(expiresAtMs)]] : []),
   ];
 }
@@ -29,12 +41,15 @@ export function contentCommands(
   { isFirst, type }: Omit<CollectionPart, 'isLast'>,
   elements: readonly Element[],
   commandBytes: number,
+  hasScripts: boolean,
 ): readonly Command[] {
+  // XSETID needs a stream, and no group or entry creates this one. The placeholder is trimmed by the command that adds it.
+  const isBare = isFirst && type === 'stream' && elements[0]?.[0] === 'state';
   return [
     ...(isFirst ? [['DEL', key]] : []),
-    ...(isFirst && type === 'stream' ? [['XADD', key, '0-1', ...PLACEHOLDER], ...emptyStream(key)] : []),
+    ...(isBare ? [['XADD', key, 'MAXLEN', '0', '0-1', ...PLACEHOLDER]] : []),
     ...(type === 'stream'
-      ? streamCommands(key, elements)
+      ? streamCommands(key, elements, hasScripts)
       : additions([ADDITIONS[type], key], elements, commandBytes)),
   ];
 }
@@ -58,41 +73,53 @@ function additions(
 }
 
 /**
- * An entry may be pending although it was deleted, but only one that exists can be claimed. So pending entries are claimed
- * first, as placeholders, and the stream is emptied again before it gets its real entries.
+ * Clients may wait for a stream while it is written, and must get only its real entries. So a group begins at the highest id, where it
+ * delivers nothing, and gets its position last.
  */
-function streamCommands(key: BinaryString, elements: readonly Element[]): readonly Command[] {
-  return elements.flatMap((element, at) => {
-    const isLastClaim = element[0] === 'pending' && elements[at + 1]?.[0] !== 'pending';
-    return [...elementCommands(key, element), ...(isLastClaim ? emptyStream(key) : [])];
-  });
+function streamCommands(
+  key: BinaryString,
+  elements: readonly Element[],
+  hasScripts: boolean,
+): readonly Command[] {
+  const commands: Command[] = [];
+  let claims: Element[] = [];
+  for (const [at, element] of elements.entries()) {
+    if (element[0] !== 'pending') commands.push(...elementCommands(key, element));
+    else if (claims.push(element) === CLAIMS_TOGETHER_MAX || elements[at + 1]?.[0] !== 'pending') {
+      commands.push(...(hasScripts ? [claimScript(key, claims)] : claimCommands(key, claims)));
+      claims = [];
+    }
+  }
+  return commands;
+}
+
+/**
+ * An entry may be pending although it was deleted, but only one that exists can be claimed. So pending entries are claimed first, as
+ * placeholders, and the stream is emptied again before it gets its real entries. Unlike XDEL, trimming leaves no highest deleted id behind.
+ */
+function claimCommands(key: BinaryString, claims: readonly Element[]): readonly Command[] {
+  return [
+    ...claims.flatMap(([, group = '', id = '', consumer = '', deliveries = '', timeMs = '']) => [
+      ['XADD', key, id, ...PLACEHOLDER],
+      ['XCLAIM', key, group, consumer, '0', id, 'TIME', timeMs, 'RETRYCOUNT', deliveries, 'FORCE', 'JUSTID'],
+    ]),
+    ['XTRIM', key, 'MAXLEN', '0'],
+    ['XSETID', key, '0-0'],
+  ];
+}
+
+/** Does what `claimCommands` do in one step, so that no client sees a placeholder. Paxos has no transactions, but every engine has scripts. */
+function claimScript(key: BinaryString, claims: readonly Element[]): Command {
+  return ['EVAL', CLAIM_SCRIPT, '1', key, ...claims.flatMap((claim) => claim.slice(1))];
 }
 
 function elementCommands(key: BinaryString, [kind, ...words]: Element): readonly Command[] {
-  const [first = '', second = '', third = '', deliveries = '', timeMs = ''] = words;
+  const [first = '', second = '', third = ''] = words;
   switch (kind) {
     case 'group':
-      return [['XGROUP', 'CREATE', key, first, '0-0']];
+      return [['XGROUP', 'CREATE', key, first, HIGHEST_ID, 'MKSTREAM']];
     case 'consumer':
       return [['XGROUP', 'CREATECONSUMER', key, first, second]];
-    case 'pending':
-      return [
-        ['XADD', key, second, ...PLACEHOLDER],
-        [
-          'XCLAIM',
-          key,
-          first,
-          third,
-          '0',
-          second,
-          'TIME',
-          timeMs,
-          'RETRYCOUNT',
-          deliveries,
-          'FORCE',
-          'JUSTID',
-        ],
-      ];
     case 'state':
       return stateCommands(key, first, second, third);
     case 'position':
@@ -119,12 +146,4 @@ export function stateCommands(
 
 function numberOfId(id: string): bigint {
   return id.split('-').reduce((number, half) => (number << 64n) + BigInt(half), 0n);
-}
-
-/** Unlike XDEL, trimming leaves no highest deleted id behind. */
-function emptyStream(key: BinaryString): readonly Command[] {
-  return [
-    ['XTRIM', key, 'MAXLEN', '0'],
-    ['XSETID', key, '0-0'],
-  ];
 }

@@ -22,6 +22,7 @@ const BOUND = { isBound: true };
 export class CollectionLoader {
   /** Resolves once the latest part is acknowledged, with whether its key is being written. */
   private latest: Promise<boolean> = Promise.resolve(false);
+  private hasScripts: Promise<boolean> | null = null;
 
   /** `commandsAtOnce` is for each key. */
   constructor(
@@ -57,7 +58,9 @@ export class CollectionLoader {
   }
 
   private async write(record: ArchivedKey, part: CollectionPart): Promise<true> {
-    const commands = partCommands(record, part);
+    let commands = partCommands(record, part, true);
+    if (commands.some(([name]) => name === 'EVAL') && !(await this.mayRunScripts(record.key)))
+      commands = partCommands(record, part, false);
     try {
       for (let start = 0; start < commands.length; start += this.commandsAtOnce) {
         const some = commands.slice(start, start + this.commandsAtOnce);
@@ -68,6 +71,15 @@ export class CollectionLoader {
     }
     if (part.type === 'stream') await this.checkEntriesRead(record.key, commands);
     return true;
+  }
+
+  /** A user of Redis may lack that right. The question names a key, so that it reaches a server that will be written to. */
+  private mayRunScripts(key: BinaryString): Promise<boolean> {
+    this.hasScripts ??= this.keys.send(['EVAL', 'return 0', '1', key], BOUND).then(
+      () => true,
+      (error: unknown) => (error instanceof UserError ? false : Promise.reject(error)),
+    );
+    return this.hasScripts;
   }
 
   /** Redis 7.0 and conclave let a group have read more entries than were added. Redis 8.8 lowers the count without an error. */

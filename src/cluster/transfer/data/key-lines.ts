@@ -31,7 +31,7 @@ export function keyLines(
     at === null ? elements : elements.toSorted((one, other) => compareBytes(one[at] ?? '', other[at] ?? ''));
   const commandBytes = elements.length > SINGLE_ELEMENTS_MAX ? COMMAND_BYTES : 0;
   return [
-    ...contentCommands(key, { type: part.type, isFirst: true }, sorted, commandBytes),
+    ...contentCommands(key, { type: part.type, isFirst: true }, sorted, commandBytes, true),
     ...(ttlMs === null ? [] : [['PEXPIRE', key, String(ttlMs)]]),
   ].map(lineOf);
 }
