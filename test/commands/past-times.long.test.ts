@@ -28,7 +28,7 @@ test('a time names the same revision whatever fault the clock has had', async ()
   await conclave.output('node', 'restart', 'n1');
   await put('ahead');
   for (const [value, time] of times)
-    expect.soft(await conclave.output('get', 'k', '--as-of', time)).toBe(`${value}\n`);
+    expect.soft(await conclave.output('get', 'k', '--as-of', time)).toBe(value);
 });
 
 test.each([['get', 'k', '--as-of'], ['export', '-', '--as-of'], ['diff', '--since'], ['rewind']])(
