@@ -6,6 +6,7 @@ import type { BinaryString, Reply } from '../../../base/resp/reply.js';
 import { quoteBytes, toPrintable } from '../../../base/text/printable.js';
 import { fieldsOf } from '../../../contracts/archive/collection-parts.js';
 import type { ArchivedKey, CollectionPart } from '../../../contracts/archive/record.js';
+import { ClientError } from '../../api/client-error.js';
 import type { Keys } from '../../api/keys.js';
 import { partCommands } from './collection-commands.js';
 import { nameRejectedKey } from './name-rejected-key.js';
@@ -77,7 +78,11 @@ export class CollectionLoader {
   private mayRunScripts(key: BinaryString): Promise<boolean> {
     this.hasScripts ??= this.keys.send(['EVAL', 'return 0', '1', key], BOUND).then(
       () => true,
-      (error: unknown) => (error instanceof UserError ? false : Promise.reject(error)),
+      (error: unknown) => {
+        if (error instanceof UserError || (error instanceof ClientError && error.code === 'NOT_SUPPORTED'))
+          return false;
+        throw error;
+      },
     );
     return this.hasScripts;
   }
