@@ -12,9 +12,10 @@ import { readPlanFile } from '../../src/ui/cli/sim/plan-file.js';
 import { findScenario } from '../../src/ui/learn/play/scenario-files.js';
 import { isProblem } from '../../src/verify/sim/scenario/frame.js';
 import { playScenario } from '../../src/verify/sim/scenario/play-scenario.js';
-import type { Conclave } from '../commands/conclave.js';
+import type { Conclave, Outcome } from '../commands/conclave.js';
 import { hasEtcd } from '../server/etcd/etcd-cluster.js';
 import { EXPIRY_MS, readAllKeys, SAMPLE_KEYS, withClient } from './sample-keys.js';
+import { dumpKeys } from './sample-past.js';
 import {
   countVisitors,
   LONG_FAULT_MATCHES,
@@ -25,17 +26,20 @@ import {
   VISITORS,
 } from './sample-structures.js';
 import { readJson, storedFolders } from './stored-folder.js';
-import { filesLike, storedHome, storedProject } from './stored-home.js';
+import { filesLike, storedHome, storedProject, storedTrust } from './stored-home.js';
 
-const FILES = storedFolders().filter((name) => name.endsWith('-files'));
-const PROJECTS = storedFolders().filter((name) => name.endsWith('-project'));
-const CLUSTERS = storedFolders().filter((name) => ![...FILES, ...PROJECTS].includes(name));
+const storedAs = (kind: string): readonly string[] =>
+  storedFolders().filter((name) => name.endsWith(`-${kind}`));
+const FILES = storedAs('files');
+const PROJECTS = storedAs('project');
+const CLUSTERS = storedFolders().filter((name) => /-(raft|paxos|etcd|shards)/.test(name));
 const isLater = (name: string): boolean => !name.startsWith('2cb29b9');
 const hasStructures = (name: string): boolean => isLater(name) && !name.startsWith('7a08f8db');
 const hasCommandFaults = (name: string): boolean => hasStructures(name) && !name.startsWith('925ddaf8');
 const hasScenarios = (name: string): boolean => hasCommandFaults(name) && !name.startsWith('39aee077');
 const hasRaces = (name: string): boolean => hasScenarios(name) && !name.startsWith('176a9502');
 const hasProjects = (name: string): boolean => hasRaces(name) && !name.startsWith('9db13796');
+const hasPast = (name: string): boolean => hasProjects(name) && !name.startsWith('18e7c9e3');
 
 async function expectFaultContinues(conclave: Conclave, name: string): Promise<void> {
   const { faults } = await conclave.json('fault', 'list');
@@ -87,7 +91,7 @@ test.for(CLUSTERS)('the cluster %s starts with all its keys, and works', async (
   );
   for (const node of nodes) expect(node).toMatchObject({ process: 'running', reachable: true });
   if (isSharded) expect(nodes.map(({ id }) => id)).toEqual(['n1', 'n3', 'n4', 'spare']);
-  else if (!isEtcd) expect(filesLike(conclave, /n[13].*\.snapshot$/)).toHaveLength(2);
+  else if (!isEtcd) expect(filesLike(conclave, /n[13].*snapshots.*\.snapshot$/)).toHaveLength(2);
   if (!isEtcd && !isSharded && isLater(name)) {
     expect(nodes.map(({ id }) => id)).toEqual(['n1', 'n3', 'spare']);
     expect(nodes[1]?.faults.join()).toContain('delay');
@@ -170,6 +174,61 @@ test('the log that 18e7c9e3 wrote has a past, to which the cluster can be rewoun
   await conclave.output(...undo.split(' ').slice(1), '--yes');
   expect(await exported()).toBe(present);
 });
+
+test.each(storedAs('unsynced'))('the cluster %s keeps its mode, its keys and its past', async (name) => {
+  const conclave = await storedHome(name);
+  const { folder } = conclave.home;
+  expect((await conclave.run(['doctor'])).stdout).not.toMatch(/damaged|lost|wipe/);
+  await conclave.output('up', '--timeout', '60s');
+  expect(await conclave.json('status')).toMatchObject({ backgroundSync: true, leaseReads: true });
+  expect(await readAllKeys(folder)).toEqual(SAMPLE_KEYS);
+  expect(await readCollections(folder)).toEqual(SAMPLE_COLLECTIONS);
+  const { revisions } = readJson(join(folder, 'revisions.json'));
+  expect(revisions).toHaveLength(3);
+  expect(await conclave.json('revisions', 'greeting')).toMatchObject({ revisions });
+  expect(await conclave.output('get', 'greeting', '--as-of', String(revisions[0].revision))).toBe('first');
+  expect(await conclave.output('get', 'greeting', '--as-of', String(revisions[1].revision))).toBe('second');
+});
+
+test.each(storedAs('rewind'))(
+  'the command that status shows finishes %s, and can be undone',
+  async (name) => {
+    const conclave = await storedHome(name);
+    const { folder } = conclave.home;
+    const { later, point } = readJson(join(folder, 'keys.json'));
+    const run = (command: string): Promise<{ undo: string }> =>
+      conclave.json(...command.split(' ').slice(1), '--yes');
+    await conclave.output('up', '--timeout', '60s');
+    const half = await dumpKeys(folder);
+    for (const whole of [point, later]) expect(half).not.toEqual(whole);
+    const { unfinished }: { unfinished: [{ command: string }] } = await conclave.json('status');
+    expect(unfinished).toMatchObject([
+      { command: expect.stringMatching(/^conclave rewind \d+ -c default$/) },
+    ]);
+    const { undo } = await run(unfinished[0].command);
+    expect(await dumpKeys(folder)).toEqual(point);
+    expect(await conclave.output('status')).not.toContain('rewind');
+    await run(undo);
+    expect(await dumpKeys(folder)).toEqual(later);
+  },
+);
+
+test.each(storedAs('trust'))(
+  'the project of %s is trusted, and starts at its reserved address',
+  async (name) => {
+    const { conclave, folder, port } = await storedTrust(name);
+    const run = (...args: string[]): Promise<Outcome> => conclave.run([...args, '--json'], { cwd: folder });
+    const { REDIS_PASSWORD } = readJson(join(conclave.home.folder, 'env.json'));
+    expect(await run('up', '--election-timeout', '3s')).toMatchObject({ code: 0 });
+    const { stderr, stdout } = await run('env');
+    expect(stderr).not.toContain('conclave trust');
+    expect(JSON.parse(stdout)).toMatchObject({
+      REDIS_PASSWORD,
+      REDIS_PORT: `${port}`,
+      QUEUE_PORT: `${port}`,
+    });
+  },
+);
 
 test.each(PROJECTS)('the folder of %s finds its cluster, and its file still applies', async (name) => {
   const { conclave, cluster, folder } = await storedProject(name);
@@ -274,5 +333,16 @@ test.each(FILES.filter(hasProjects))('a finding that %s accepted covers only its
   expect(await explore(conclave, 'visits.cjs', ...flags)).toMatchObject({
     findings: [{ harm: 'never expires' }],
     unusedAccepted: [{ sentFrom: { file: 'visits.cjs', function: 'countVisit' } }],
+  });
+});
+
+test.each(FILES.filter(hasPast))('a half-done call that %s accepted passes --atomic', async (name) => {
+  const conclave = await storedHome(name);
+  expect(readFileSync(filesLike(conclave, /bank.json/)[0], 'utf8')).toContain('half done');
+  const flags = '--engine raft --nodes 1 --effects lose-request --atomic --accepted bank.json'.split(' ');
+  expect(await explore(conclave, 'bank.test.cjs', ...flags)).toMatchObject({
+    code: 0,
+    halfDone: [],
+    unusedAccepted: [],
   });
 });

@@ -6,6 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { execa } from 'execa';
 import { buildRelease } from './build-release.js';
 import { type Phase, withClient, writeSampleKeys } from './sample-keys.js';
+import { dumpKeys, writeKeysOfPoint, writeLaterKeys } from './sample-past.js';
 import {
   COMMAND_FAULT,
   LONG_FAULT,
@@ -31,6 +32,8 @@ const hasScenarios = existsSync(join(release, 'commands/play.ts'));
 const hasRaces = existsSync(join(release, 'examples/scenarios/04a-figure-7.txt'));
 /** Exports, `forget-scripts` and the places of accepted findings came with them. */
 const hasProjects = existsSync(join(release, 'commands/init.ts'));
+/** Trust, reservations, `--no-sync` and half-done calls came with it. */
+const hasPast = existsSync(join(release, 'commands/rewind.ts'));
 
 const PROJECT_FILE = `{
   // The release allows comments, and a comma after the last item.
@@ -43,6 +46,16 @@ const PROJECT_FILE = `{
   "max-memory": "64MB",
   "password-file": "password",
   "data": ["fixtures/keys.redis"],
+}
+`;
+
+/** Its address and its variable need trust, and its password is generated. */
+const TRUSTED_PROJECT_FILE = `{
+  "nodes": 1,
+  "bind": "0.0.0.0",
+  "sync": false,
+  "lease-reads": true,
+  "env": { "QUEUE_PORT": "\${REDIS_PORT}" }
 }
 `;
 
@@ -66,6 +79,20 @@ const PLACED_APPLICATION = `const redis = new (require('ioredis'))(process.env.R
 (async function countVisit() {
   if ((await redis.incr('visits')) === 1) await redis.expire('visits', 60);
 })().finally(() => process.exit());`;
+
+/** An error of its second write leaves the first one in place, which `explore` lists as half done. */
+const TRANSFERRING_APPLICATION = `exports.transfer = async function transfer(redis) {
+  await redis.decrby('from', 30);
+  await redis.incrby('to', 30);
+};`;
+
+const TRANSFERRING_TEST = `const { after, test } = require('node:test');
+const redis = new (require('ioredis'))(process.env.REDIS_URL, { maxRetriesPerRequest: 0 }).on('error', () => {});
+after(() => redis.disconnect());
+test('moves money', async () => {
+  await redis.flushdb();
+  await require('./bank.cjs').transfer(redis);
+});`;
 
 async function run(home: string, line: string, build = release): Promise<string> {
   const options = {
@@ -182,6 +209,54 @@ async function recordProject(home: string): Promise<void> {
   pack(home, `${commit}-project`);
 }
 
+/** The project is trusted and has never been started, so the address that `env` has printed is only reserved. */
+async function recordTrust(home: string): Promise<void> {
+  const cwd = join(home, 'Café Shop');
+  mkdirSync(cwd);
+  writeFileSync(join(cwd, 'conclave.config.json'), TRUSTED_PROJECT_FILE);
+  const options = { cwd, env: { CONCLAVE_HOME: home, CONCLAVE_CLUSTER: undefined } };
+  await execa('node', [join(release, 'bin/run.js'), 'trust', '--yes'], options);
+  const { stdout } = await execa('node', [join(release, 'bin/run.js'), 'env', '--json'], options);
+  writeFileSync(join(home, 'env.json'), stdout);
+  pack(home, `${commit}-trust`);
+}
+
+/** The cluster does not wait for syncs. The first changes of `greeting` are only in the files of the past. */
+async function recordUnsynced(home: string): Promise<void> {
+  await run(home, 'up --no-sync --lease-reads');
+  await writeSamples(home, 'early');
+  for (const line of ['snapshot all', 'put greeting first', 'put greeting second', 'snapshot all'])
+    await run(home, line);
+  await run(home, 'del greeting');
+  await writeSamples(home, 'late');
+  writeFileSync(join(home, 'revisions.json'), await run(home, 'revisions greeting --json'));
+  await run(home, 'node kill all');
+  pack(home, `${commit}-unsynced`);
+}
+
+/** The rewind is killed while a stream consists of placeholders, and before it has reached all other keys. */
+async function recordRewind(home: string): Promise<void> {
+  await run(home, 'up');
+  await writeKeysOfPoint(home);
+  const point = await dumpKeys(home);
+  const { until } = JSON.parse(await run(home, 'revisions --json'));
+  await writeLaterKeys(home);
+  writeFileSync(join(home, 'keys.json'), JSON.stringify({ point, later: await dumpKeys(home) }));
+  const rewind = execa('node', [join(release, 'bin/run.js'), 'rewind', String(until.revision), '--yes'], {
+    env: { CONCLAVE_HOME: home, CONCLAVE_CLUSTER: 'default' },
+    reject: false,
+  });
+  await withClient(home, async (client) => {
+    while (rewind.exitCode === null && (await client.xlen('jobs')) < 2) await sleep(1);
+    rewind.kill('SIGKILL');
+    await rewind;
+    const [first] = await client.xrange('jobs', '-', '+', 'COUNT', 1);
+    if (first?.[1][0] !== '') throw new Error('The rewind was not killed half way. Record it again.');
+  });
+  await run(home, 'node kill all');
+  pack(home, `${commit}-rewind`);
+}
+
 async function recordFiles(home: string): Promise<void> {
   await run(home, 'config set nodes 5');
   await run(home, 'config set engine paxos');
@@ -217,6 +292,14 @@ async function recordFiles(home: string): Promise<void> {
       writeFileSync(join(home, 'visits.cjs'), PLACED_APPLICATION);
       await run(home, 'explore --effects cut-off --accepted visits.json --accept Rare. -- node visits.cjs');
     }
+    if (hasPast) {
+      writeFileSync(join(home, 'bank.cjs'), TRANSFERRING_APPLICATION);
+      writeFileSync(join(home, 'bank.test.cjs'), TRANSFERRING_TEST);
+      await run(
+        home,
+        'explore --engine raft --nodes 1 --effects lose-request --accepted bank.json --accept Audited. -- node bank.test.cjs',
+      );
+    }
     rmSync(join(home, 'explorations'), { recursive: true, force: true });
   }
   pack(home, `${commit}-files`);
@@ -228,3 +311,4 @@ for (const engine of isFirst ? ['raft', 'paxos'] : ['raft', 'paxos', 'etcd']) {
 }
 if (hasStructures) await inHome(recordShards);
 if (hasProjects) await inHome(recordProject);
+if (hasPast) for (const record of [recordTrust, recordUnsynced, recordRewind]) await inHome(record);

@@ -30,8 +30,6 @@ export async function storedProject(name: string): Promise<StoredProject> {
   const clusters = join(conclave.home.folder, 'clusters');
   const [stored = ''] = readdirSync(clusters).filter((one) => existsSync(conclave.home.recordFile(one)));
   const storedFolder: string = readJson(conclave.home.recordFile(stored)).project.folder;
-  const nameAt = (path: string): string =>
-    `cafe-shop-${createHash('sha256').update(path).digest('hex').slice(0, 8)}`;
   expect(stored).toBe(nameAt(storedFolder));
   const folder = join(conclave.home.folder, basename(storedFolder));
   const cluster = nameAt(folder);
@@ -42,6 +40,31 @@ export async function storedProject(name: string): Promise<StoredProject> {
   }
   await adaptToMachine(conclave, cluster);
   return { conclave, folder, cluster };
+}
+
+/** The names of a reservation and of what is trusted follow from the project's path too. The reserved port becomes a free one. */
+export async function storedTrust(name: string): Promise<StoredProject & { readonly port: number }> {
+  const conclave = await storedHome(name);
+  const [reservation] = filesLike(conclave, /cafe-shop-\w+\.json$/);
+  const storedFolder: string = readJson(reservation).folder;
+  const [trust] = filesLike(conclave, new RegExp(`${digestOf(storedFolder)}\\.json$`));
+  const folder = join(conclave.home.folder, basename(storedFolder));
+  const [cluster, port] = [nameAt(folder), await freePort()];
+  const move = (file: string, newName: string, changes: object): void => {
+    writeFileSync(file, JSON.stringify({ ...readJson(file), ...changes }));
+    renameSync(file, join(dirname(file), `${newName}.json`));
+  };
+  move(reservation, cluster, { folder, port });
+  move(trust, digestOf(folder), { project: folder });
+  return { conclave, folder, cluster, port };
+}
+
+function nameAt(projectFolder: string): string {
+  return `cafe-shop-${digestOf(projectFolder).slice(0, 8)}`;
+}
+
+function digestOf(text: string): string {
+  return createHash('sha256').update(text).digest('hex');
 }
 
 async function adaptToMachine({ home }: Conclave, cluster: string): Promise<void> {

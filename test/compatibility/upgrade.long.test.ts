@@ -22,7 +22,8 @@ const FOURTH = '39aee077';
 const FIFTH = '176a9502';
 const SIXTH = '9db13796';
 const SEVENTH = '18e7c9e3';
-/** For each release, an effect of a later one. The latest release has them all. */
+const EIGHTH = '259053bf';
+/** For each release, an effect of a later one. The latest releases have them all. */
 const UNKNOWN_EFFECTS: Readonly<Record<string, string>> = {
   [SECOND]: 'lose-reply',
   [THIRD]: 'lose-reply',
@@ -62,7 +63,7 @@ async function expectAdvice(conclave: Conclave): Promise<void> {
     otherVersions: [{ nodes: ['n1', 'n2', 'n3'] }],
   });
   for (const command of ['status', 'doctor']) {
-    expect((await conclave.run([command])).stdout).toMatch(/run conclave 0\.[1-6]\.0.*Run: conclave upgrade/);
+    expect((await conclave.run([command])).stdout).toMatch(/run conclave 0\.[1-7]\.0.*Run: conclave upgrade/);
   }
 }
 
@@ -100,12 +101,12 @@ async function interruptUpgrade(conclave: Conclave, signal: NodeJS.Signals): Pro
 describe.skipIf(!hasHistory)('an upgrade (needs the Git history)', BUILDING, () => {
   it.for([
     // Each kind of cluster comes from the oldest and from the newest release that lets it keep serving.
-    ...[SECOND, SEVENTH].flatMap((commit) => ENGINE_NAMES.map((engine) => [commit, engine, []] as const)),
-    ...[THIRD, SEVENTH].map((commit) => [commit, 'raft', ['--shards', '4']] as const),
+    ...[SECOND, EIGHTH].flatMap((commit) => ENGINE_NAMES.map((engine) => [commit, engine, []] as const)),
+    ...[THIRD, EIGHTH].map((commit) => [commit, 'raft', ['--shards', '4']] as const),
     // Only this release forwards runs of writes without their order.
     [FOURTH, 'raft', []] as const,
-    // These lack only some effects of faults.
-    ...[FIFTH, SIXTH].map((commit) => [commit, 'raft', []] as const),
+    // These lack only some effects of faults, or the past.
+    ...[FIFTH, SIXTH, SEVENTH].map((commit) => [commit, 'raft', []] as const),
   ])(`from %s keeps serving under %s %j (seed ${SEED})`, async ([commit, engine, flags], { skip }) => {
     skip(engine === 'etcd' && !hasEtcd, 'needs etcd');
     const { conclave } = await oldCluster(
