@@ -32,8 +32,8 @@ export const COMMAND_GROUPS: readonly CommandGroup[] = [
     names: [
       'put',
       'get',
-      'edit',
       'del',
+      'edit',
       'incr',
       'scan',
       'exec',
@@ -63,16 +63,9 @@ export const COMMAND_GROUPS: readonly CommandGroup[] = [
   },
 ];
 
-/** These neighbours share a line, so that the page fits on one screen. */
-export const SHARED_LINES: readonly (readonly [names: readonly string[], summary: string])[] = [
-  [['init', 'trust'], 'Give each checkout its own cluster, or trust its file.'],
-  [['attach', 'detach'], 'Use an etcd cluster that is already running, or forget it.'],
-  [['put', 'get', 'del'], 'Set, print or delete keys.'],
-  [['revisions', 'diff', 'rewind'], 'See what has changed, or go back.'],
-  [['lock', 'locks'], 'Run a command while holding a lock, or list and break locks.'],
-  [['import', 'export'], 'Load or write a file of Redis commands.'],
-  [['backup', 'restore'], 'Save all keys to a file, or create a cluster from one.'],
-  [['monitor', 'events', 'logs'], "Follow an application's commands, events or logs."],
+export const EXAMPLES: readonly string[] = [
+  'conclave up --nodes 5',
+  'conclave put greeting hello',
+  'conclave node kill leader',
+  'conclave dev -- npm start',
 ];
-
-export const EXAMPLES: readonly string[] = ['conclave up --nodes 5', 'conclave node kill leader'];

@@ -1,8 +1,8 @@
 /** The help of one command as text. */
 import type { Command } from '@oclif/core/command';
-import { Help } from '@oclif/core/help';
+import { FittingHelp } from './fitting-help.js';
 
-export class CommandText extends Help {
+export class CommandText extends FittingHelp {
   of(command: Command.Loadable): string {
     // The formatter changes the id of the command, so it gets a copy.
     return `${this.formatCommand({ ...command })}\n`;

@@ -5,14 +5,14 @@
 
 import type { Command } from '@oclif/core/command';
 import { exit } from '@oclif/core/errors';
-import { Help } from '@oclif/core/help';
 import { painterFor } from '../../base/text/paint.js';
 import { report, unknownCommand } from './command-not-found.js';
 import { EXIT_USAGE } from './error-report.js';
+import { FittingHelp } from './fitting-help.js';
 import { splitGlobalFlags } from './flags/global-flags.js';
 import { formatRootHelp } from './root-help.js';
 
-export default class ConclaveHelp extends Help {
+export default class ConclaveHelp extends FittingHelp {
   override async showHelp(argv: string[]): Promise<void> {
     const { flags, others } = splitGlobalFlags(process.argv.slice(2));
     const typed = others.filter((word) => !word.startsWith('-'));
@@ -44,7 +44,8 @@ export default class ConclaveHelp extends Help {
         name.includes(':') ? [] : { id: name, summary: description },
       ),
     ];
-    this.log(formatRootHelp(pjson.description ?? '', listed, painterFor(process.stdout, process.env)));
+    const paint = painterFor(process.stdout, process.env);
+    this.log(formatRootHelp(pjson.description ?? '', listed, paint, this.opts.maxWidth));
   }
 
   /** Without the summary, which `showCommandHelp` has already printed. */

@@ -4,6 +4,7 @@ import { closest } from '../../../base/errors/did-you-mean.js';
 import { usageError } from '../../../base/errors/user-error.js';
 import { COMMAND_GROUPS, describedCommand } from '../../../base/resp/catalog/catalog.js';
 import { missingCommand, notSupported } from '../../../base/resp/catalog/missing-commands.js';
+import { type DescribedRow, formatDescribedRows } from '../../../base/text/described-rows.js';
 import { SWITCHES } from '../../../cluster/api/settings.js';
 import { COMMAND_GROUPS as TASKS } from '../../cli/command-groups.js';
 import type { CommandTable } from '../../cli/command-table.js';
@@ -67,8 +68,6 @@ function settingHelp(name: string): string {
   return `.${name} ${usage}\n\nSets ${description}. Without a value, shows the current one.\n`;
 }
 
-type Row = readonly [string, string];
-
 const OVERVIEW = [
   section('Start with', [
     ['put KEY VALUE', 'Set the value of a key.'],
@@ -120,7 +119,7 @@ function commandsPage(title: string, verbs: Verbs, names: readonly string[]): st
 
 function redisPage(): string {
   const groups = [...COMMAND_GROUPS].map(
-    ([name, commands]): Row => [
+    ([name, commands]): DescribedRow => [
       `help @${name}`,
       commands
         .slice(0, 4)
@@ -139,7 +138,7 @@ function settingsPage(): string {
 }
 
 function everything(verbs: Verbs): string {
-  const short = [...verbs.shortNames].map(([name, entry]): Row => [name, entry.name]);
+  const short = [...verbs.shortNames].map(([name, entry]): DescribedRow => [name, entry.name]);
   return [
     section('Commands, with the same names and flags as on the command line', verbs.entries.map(verbRow)),
     section('Short names', short),
@@ -149,7 +148,7 @@ function everything(verbs: Verbs): string {
   ].join('\n');
 }
 
-const EDITING: readonly Row[] = [
+const EDITING: readonly DescribedRow[] = [
   ['5 incr visits', 'repeats the command 5 times'],
   [`put a '{"b": 1}'`, 'quotes JSON; an open quote continues on the next line'],
   ['# …', 'a comment'],
@@ -159,11 +158,10 @@ const EDITING: readonly Row[] = [
   ['Ctrl-D, quit', 'leaves; the cluster keeps running'],
 ];
 
-function verbRow({ name, summary }: { readonly name: string; readonly summary: string }): Row {
+function verbRow({ name, summary }: { readonly name: string; readonly summary: string }): DescribedRow {
   return [name, summary];
 }
 
-function section(title: string, rows: readonly Row[]): string {
-  const width = Math.max(...rows.map(([left]) => left.length));
-  return `${title}:\n${rows.map(([left, right]) => `  ${left.padEnd(width)}  ${right}\n`).join('')}`;
+function section(title: string, rows: readonly DescribedRow[]): string {
+  return `${title}:\n${formatDescribedRows(rows).join('\n')}\n`;
 }

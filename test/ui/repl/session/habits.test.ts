@@ -2,6 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { COMMAND_GROUPS } from '../../../../src/base/resp/catalog/catalog.js';
 import { replyTable } from '../../../../src/ui/cli/keys/collection-table.js';
 import { temporaryUserFolder } from '../../../temporary-folder.js';
 import { openTestSession } from '../open-test-session.js';
@@ -14,6 +15,19 @@ test('help fits 80x24 with its prompts, and each topic that it names exists', as
   expect(lines.slice(1, 4).join('\n')).toMatch(/^ {2}put .*\n {2}get .*\n {2}ring lookup /);
   for (const topic of lines.flatMap((line) => /^ {2}(help [a-z]+)/.exec(line)?.[1] ?? []))
     expect(await session.run(topic), topic).toMatchObject({ ok: true });
+});
+
+test('the pages of help fit 80 columns', async () => {
+  const { ask } = await openTestSession();
+  const topics = [
+    'all',
+    'data',
+    'clusters',
+    'faults',
+    'node',
+    ...[...COMMAND_GROUPS.keys()].map((name) => `@${name}`),
+  ];
+  for (const topic of topics) expect((await ask(`help ${topic}`)).match(/.{81,}/g), topic).toBeNull();
 });
 
 test('flags may come first, patterns need --match, and words of other tools get a hint', async () => {
