@@ -4,16 +4,12 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { findProgram } from '../../src/base/system/programs.js';
 import type { ClusterStatus } from '../../src/cluster/api/status.js';
+import { certify, saveCertified } from '../certificates.js';
 import { freePort } from '../cluster/local/free-ports.js';
-import {
-  createCertificate,
-  HOST,
-  senderTo,
-  startRedisCluster,
-  startServer,
-} from '../cluster/transfer/redis/redis-servers.js';
+import { HOST, senderTo, startRedisCluster, startServer } from '../cluster/transfer/redis/redis-servers.js';
 import { fillSample, SAMPLE_KEY_COUNT, type Send, viewSample } from '../cluster/transfer/sample-keys.js';
 import { hasEtcd } from '../server/etcd/etcd-cluster.js';
+import { temporaryFolder } from '../temporary-folder.js';
 import { Conclave } from './conclave.js';
 
 const hasRedis = findProgram('redis-server', process.env) !== null;
@@ -120,7 +116,7 @@ describe.skipIf(!hasRedis || !hasEtcd)('with Redis (needs redis-server and etcd)
   });
 
   test('a move over TLS continues after a failure, and its password is in no message or file', async () => {
-    const [certificate, key] = createCertificate();
+    const [certificate, key] = saveCertified(temporaryFolder(), certify('redis'));
     const tlsPort = await freePort();
     const tls = [
       '--tls-port',

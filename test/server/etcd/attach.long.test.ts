@@ -6,18 +6,16 @@ import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { identityOf, stateOf } from '../../../src/base/process/process-identity.js';
-import { findProgram } from '../../../src/base/system/programs.js';
 import type { AttachResult } from '../../../src/cluster/api/clusters.js';
 import type { ClusterStatus } from '../../../src/cluster/api/status.js';
 import { AttachedBackend } from '../../../src/cluster/local/attached/attached-backend.js';
 import { readNodeProcess, writeNodeProcess } from '../../../src/cluster/local/processes/node-files.js';
 import { requireClusterRecord } from '../../../src/cluster/local/registry/cluster-record.js';
+import { certify, saveCertified } from '../../certificates.js';
 import { freePort } from '../../cluster/local/free-ports.js';
 import { Conclave } from '../../commands/conclave.js';
 import { EtcdCluster, hasEtcd } from './etcd-cluster.js';
 import { PASSWORD, SecuredEtcd, USER } from './secured-etcd.js';
-
-const hasTls = hasEtcd && findProgram('openssl', process.env) !== null;
 
 async function ports(count: number): Promise<number[]> {
   const found = new Set<number>();
@@ -30,7 +28,7 @@ async function secured(days?: number): Promise<SecuredEtcd> {
   return new SecuredEtcd([client, peer], days);
 }
 
-describe.skipIf(!hasTls)('an etcd with TLS and a password', () => {
+describe.skipIf(!hasEtcd)('an etcd with TLS and a password', () => {
   let etcd: SecuredEtcd;
   let conclave: Conclave;
 
@@ -96,7 +94,7 @@ describe.skipIf(!hasTls)('an etcd with TLS and a password', () => {
       code: 'NOPERM',
       hint: expect.stringContaining('--user'),
     });
-    const other = etcd.createAuthority('other');
+    const [other] = saveCertified(etcd.folder, certify('other'));
     const unknown = ['attach', '--etcd', etcd.url, '--cacert', other];
     expect(await conclave.failure(...unknown)).toMatchObject({
       exit: 1,

@@ -1,5 +1,4 @@
 /** A real etcd with TLS and a password, and the files that its clients need. */
-import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { request } from 'node:https';
@@ -7,6 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { certify, saveCertified } from '../../certificates.js';
 import { RestartableProcess } from './etcd-cluster.js';
 
 const START_MS_MAX = 30_000;
@@ -16,7 +16,8 @@ export const PASSWORD = 'correct horse';
 
 export class SecuredEtcd {
   readonly folder = mkdtempSync(join(tmpdir(), 'conclave-tls-'));
-  readonly authority = this.createAuthority('authority');
+  private readonly issuer = certify('authority');
+  readonly authority = saveCertified(this.folder, this.issuer)[0];
   private readonly member: RestartableProcess;
 
   /** `days`: how long the certificate of the server is valid; negative: it has expired. */
@@ -24,7 +25,7 @@ export class SecuredEtcd {
     private readonly ports: readonly [client: number, peer: number],
     days = 1,
   ) {
-    const [certificate, key] = this.createCertificate('server', days);
+    const [certificate, key] = saveCertified(this.folder, certify('server', { issuer: this.issuer, days }));
     const [peerUrl, url] = [`http://127.0.0.1:${ports[1]}`, this.url];
     const options = [
       ...['--name', 'secured', '--data-dir', join(this.folder, 'data'), '--log-level', 'error'],
@@ -45,14 +46,6 @@ export class SecuredEtcd {
     const path = join(this.folder, name);
     writeFileSync(path, content, { mode: 0o600 });
     return path;
-  }
-
-  /** The certificate of an authority, and its key beside it. */
-  createAuthority(name: string): string {
-    const [certificate, key] = this.filesOf(name);
-    const subject = ['-subj', `/CN=${name}`, '-days', '2', '-nodes'];
-    openssl('req', '-x509', ...NEW_KEY, ...subject, '-keyout', key, '-out', certificate);
-    return certificate;
   }
 
   /** Requires a password from now on. Waits until etcd has started. */
@@ -111,29 +104,6 @@ export class SecuredEtcd {
     const [response] = await once(call, 'response');
     return { status: response.statusCode, answer: await text(response) };
   }
-
-  private createCertificate(name: string, days: number): readonly [certificate: string, key: string] {
-    const [certificate, key] = this.filesOf(name);
-    const [request, extensions] = [
-      join(this.folder, `${name}.csr`),
-      this.file('names', 'subjectAltName=IP:127.0.0.1\n'),
-    ];
-    openssl('req', ...NEW_KEY, '-nodes', '-subj', `/CN=${name}`, '-keyout', key, '-out', request);
-    const signer = ['-CA', this.authority, '-CAkey', this.filesOf('authority')[1], '-CAcreateserial'];
-    const result = ['-days', String(days), '-extfile', extensions, '-out', certificate];
-    openssl('x509', '-req', '-in', request, ...signer, ...result);
-    return [certificate, key];
-  }
-
-  private filesOf(name: string): readonly [certificate: string, key: string] {
-    return [join(this.folder, `${name}.pem`), join(this.folder, `${name}.key`)];
-  }
-}
-
-export const NEW_KEY = ['-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:prime256v1'];
-
-function openssl(...options: readonly string[]): void {
-  execFileSync('openssl', options, { stdio: 'pipe' });
 }
 
 function base64(value: string): string {

@@ -1,10 +1,9 @@
 /** Gateways to an etcd cluster that requires certificates, or a user with a password. */
-import { execFileSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it } from 'vitest';
+import { certify, saveCertified } from '../../certificates.js';
 import { eventually } from '../../eventually.js';
-import { hasProgram } from '../../process/cluster.js';
 import { temporaryFolder } from '../../temporary-folder.js';
 import { plain } from '../store/machine.js';
 import { EtcdCluster, hasEtcd } from './etcd-cluster.js';
@@ -27,8 +26,10 @@ describe.skipIf(!hasEtcd)('a gateway to a secured etcd (needs etcd)', () => {
     return plain(reply);
   }
 
-  it.skipIf(!hasProgram('openssl'))('identifies itself by a certificate (needs openssl)', async () => {
-    const { authority, certificate, key } = makeCertificates(temporaryFolder());
+  it('identifies itself by a certificate', async () => {
+    const [folder, issuer] = [temporaryFolder(), certify('authority')];
+    const [authority] = saveCertified(folder, issuer);
+    const [certificate, key] = saveCertified(folder, certify('gateway', { issuer }));
     cluster = EtcdCluster.start(await portsFor(1), {
       isSecure: true,
       options: [
@@ -83,50 +84,6 @@ describe.skipIf(!hasEtcd)('a gateway to a secured etcd (needs etcd)', () => {
     expect(await taken).toEqual(['q', 'a']);
   });
 });
-
-/** One certificate for the member and for its clients, signed by an authority of its own. */
-function makeCertificates(folder: string): {
-  readonly authority: string;
-  readonly certificate: string;
-  readonly key: string;
-} {
-  const file = (name: string): string => join(folder, name);
-  const openssl = (...options: string[]): Buffer => execFileSync('openssl', options, { stdio: 'pipe' });
-  const newKey = ['-newkey', 'rsa:2048', '-nodes', '-days', '2'];
-  writeFileSync(file('names'), 'subjectAltName=IP:127.0.0.1\nextendedKeyUsage=serverAuth,clientAuth\n');
-  openssl(
-    'req',
-    '-x509',
-    ...newKey,
-    '-subj',
-    '/CN=authority',
-    '-keyout',
-    file('ca.key'),
-    '-out',
-    file('ca.pem'),
-  );
-  openssl(
-    'req',
-    ...newKey.slice(0, 3),
-    '-subj',
-    '/CN=gateway',
-    '-keyout',
-    file('key'),
-    '-out',
-    file('request'),
-  );
-  const signing = [
-    '-CA',
-    file('ca.pem'),
-    '-CAkey',
-    file('ca.key'),
-    '-CAcreateserial',
-    '-extfile',
-    file('names'),
-  ];
-  openssl('x509', '-req', '-in', file('request'), ...signing, '-days', '2', '-out', file('certificate'));
-  return { authority: file('ca.pem'), certificate: file('certificate'), key: file('key') };
-}
 
 /** Creates a user that may only use the keys of the first database. */
 async function requireUsers(endpoint: string, folder = 'conclave/0'): Promise<void> {

@@ -1,12 +1,10 @@
 /** Real servers of Redis on loopback, which end with the test. */
-import { execFileSync, spawn } from 'node:child_process';
+import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { join } from 'node:path';
 import { Redis, type RedisOptions } from 'ioredis';
 import { expect, onTestFinished } from 'vitest';
 import type { Reply } from '../../../../src/base/resp/reply.js';
 import { eventually } from '../../../eventually.js';
-import { NEW_KEY } from '../../../server/etcd/secured-etcd.js';
 import { temporaryFolder } from '../../../temporary-folder.js';
 import { freePort, requireListening } from '../../local/free-ports.js';
 import type { Send } from '../sample-keys.js';
@@ -78,15 +76,4 @@ export function senderTo(port: number, options: RedisOptions = {}): Send {
         words.map((word) => Buffer.from(word, 'latin1')),
       ),
     );
-}
-
-/** The files of a certificate for loopback that is its own authority. */
-export function createCertificate(): readonly [certificate: string, key: string] {
-  const folder = temporaryFolder();
-  const files = [join(folder, 'certificate.pem'), join(folder, 'key.pem')] as const;
-  const subject = ['-subj', '/CN=test', '-addext', `subjectAltName=IP:${HOST}`, '-days', '2', '-nodes'];
-  execFileSync('openssl', ['req', '-x509', ...NEW_KEY, ...subject, '-out', files[0], '-keyout', files[1]], {
-    stdio: 'pipe',
-  });
-  return files;
 }
