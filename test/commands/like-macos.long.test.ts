@@ -1,9 +1,18 @@
-/** The commands work without /proc, and with the signals of macOS. */
-import { readFileSync } from 'node:fs';
+/** The commands work without /proc, with the signals of macOS, and with the environments that it hides. */
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { describe, expect, onTestFinished, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
+import {
+  identityOf,
+  type ProcessIdentity,
+  signalProcess,
+  stateOf,
+} from '../../src/base/process/process-identity.js';
+import { findProgram } from '../../src/base/system/programs.js';
+import { eventually } from '../eventually.js';
 import { temporaryFolder } from '../temporary-folder.js';
 import { Conclave } from './conclave.js';
+import { RUN } from './run-file.js';
 
 const PRELOAD = `--import ${new URL('fixtures/like-macos.js', import.meta.url)}`;
 
@@ -57,5 +66,93 @@ describe.runIf(process.platform === 'linux')('with macOS imitated', () => {
     ]);
     await run('down');
     expect(conclave.pids()).toEqual([]);
+  });
+});
+
+const STEP = 'sleep 600 >&- 2>&- & echo $!';
+/** Node.js closes inherited files when it starts a program, so only its parent shows whose step this is. */
+const STEP_OF_NODE = `node -e 'console.log(child_process.spawn("sleep", ["600"], { stdio: "ignore" }).pid)'`;
+/** Each prints the pid of a program of the system: in the background, an orphan, one in another session, and one that ignores SIGTERM. */
+const STEPS = [STEP, `(${STEP})`, `(setsid ${STEP})`, `(trap '' TERM; ${STEP})`];
+
+const canImitate = process.platform === 'linux' && findProgram('lsof', process.env) !== null;
+
+describe.runIf(canImitate)('with the environments of system programs hidden (needs lsof)', () => {
+  const conclave = new Conclave();
+  const env = { NODE_OPTIONS: PRELOAD, CONCLAVE_NODE_OPTIONS: PRELOAD };
+  beforeAll(() => conclave.run(['up', '--nodes', '1'], { env }));
+  afterAll(() => conclave.remove());
+
+  /** Resolves once each of the steps has printed a pid. */
+  async function start(
+    words: readonly string[],
+    steps: readonly string[],
+    script = `${steps.join('\n')}\nwait`,
+  ) {
+    const { child, outcome } = conclave.start([...words, '--', 'sh', '-c', script], { env });
+    onTestFinished(() => void child.kill('SIGKILL'));
+    let seen = '';
+    child.stdout?.on('data', (chunk) => (seen += chunk));
+    await eventually(() => expect(seen.match(/^\d+\n/gm)).toHaveLength(steps.length));
+    const identities = (seen.match(/^\d+$/gm) ?? []).map((pid) => identityOf(Number(pid)) as ProcessIdentity);
+    onTestFinished(() => {
+      for (const identity of identities) signalProcess(identity, 'SIGKILL');
+    });
+    const living = (): readonly string[] => steps.filter((_, at) => stateOf(identities[at]!) !== 'ended');
+    expect(living()).toEqual(steps);
+    return { child, living, outcome };
+  }
+
+  test.each([
+    ['SIGTERM', ['lock', 'terminated']],
+    ['SIGHUP', ['elect', 'hung-up', 'me']],
+    ['SIGINT', ['run', '--nodes', '1']],
+    ['SIGKILL', ['lock', 'killed']],
+  ] as const)('%s to %j ends every step, and no step of another command', async (signal, words) => {
+    const [ended, other] = await Promise.all([
+      start(words, STEPS),
+      start(['lock', signal], [`(${STEP})`, STEP]),
+    ]);
+    ended.child.kill(signal);
+    await ended.outcome;
+    await eventually(() => expect(ended.living()).toEqual([]));
+    expect(other.living()).toHaveLength(2);
+  });
+
+  test('the next holder of a lock finds no step of a script that was ended, even below Node.js', async () => {
+    const steps = [STEP, STEP_OF_NODE];
+    const { child, living } = await start(['lock', 'passed'], steps);
+    child.kill('SIGTERM');
+    await conclave.output('lock', 'passed', '--', 'true');
+    expect(living()).toEqual([]);
+  });
+
+  test('a lost lock ends the orphans of a nested command', async () => {
+    const step = `(trap '' TERM; ${STEP})`;
+    const nested = `node "${RUN}" lock inner -- sh -c "${step.replace('$', '\\$')}; trap '' TERM; sleep 600"`;
+    const { living, outcome } = await start(['lock', 'outer', '--ttl', '6s'], [step], nested);
+    await conclave.output('locks', '--break', 'outer');
+    expect((await outcome).stderr).toContain('The command was ended.');
+    await eventually(() => expect(living()).toEqual([]));
+  });
+
+  test('dev ends the steps in its process group, and spares what was detached', async () => {
+    const { child, living, outcome } = await start(['dev'], STEPS.slice(0, 3));
+    child.kill('SIGTERM');
+    await outcome;
+    await eventually(() => expect(living()).toEqual([STEPS[2]]));
+  });
+
+  test('the cluster of a run is removed if that is killed together with the lock around it', async () => {
+    const before = conclave.pids();
+    const name = join(temporaryFolder(), 'name');
+    const run = `node "${RUN}" run --nodes 1 -- sh -c 'echo $CONCLAVE_CLUSTER >"${name}"; ${STEP}; wait'`;
+    const { child } = await start(['lock', 'around'], [run]);
+    expect(conclave.pids()).toHaveLength(before.length + 1);
+    child.kill('SIGKILL');
+    await eventually(() => expect(conclave.pids()).toEqual(before));
+    await eventually(() =>
+      expect(existsSync(conclave.home.recordFile(readFileSync(name, 'utf8').trim()))).toBe(false),
+    );
   });
 });

@@ -11,8 +11,8 @@ beforeAll(async () => {
 });
 afterAll(() => conclave.remove());
 
-/** Prints the pids of an orphan that ignores SIGTERM, and of a child. */
-const FAMILY = `(trap '' TERM; sleep 60 >&- 2>&- & echo $!); sleep 60 >&- 2>&- & echo $!; wait`;
+/** Prints the pids of an orphan that ignores SIGTERM, and of a child without an environment. */
+const FAMILY = `(trap '' TERM; sleep 60 >&- 2>&- & echo $!); env -i sleep 60 >&- 2>&- & echo $!; wait`;
 
 describe.each([
   ['watch', 'k', '--initial'],

@@ -1,7 +1,7 @@
 /** Shows how the processes below this one were started. On Linux, it is cheap enough to ask many times a second. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { factsOf } from './proc-files.js';
-import { listFromPs } from './process-family.js';
+import { listFromPs } from './process-list.js';
 
 export interface StartedProcess {
   readonly words: readonly string[];

@@ -13,7 +13,7 @@ async function strike(reason: string): Promise<void> {
   if (isStriking) return;
   isStriking = true;
   if (order === null) process.exit();
-  const family = new ProcessFamily(order.mark, order.foreground);
+  const family = new ProcessFamily(order.mark, order.foreground, order.members);
   if (order.pid !== null) family.add(order.pid);
   if (await family.kill()) writeSync(2, `Killed the command, because ${reason}.\n`);
   process.exit();

@@ -96,7 +96,7 @@ async function listLater(selection: readonly string[]): Promise<Listing> {
 }
 
 /** Times must not depend on the user's language or zone. The character set stays, or `ps` would escape the letters of a path. */
-function psOptions(): { encoding: 'utf8'; maxBuffer: number; env: NodeJS.ProcessEnv } {
+export function psOptions(): { encoding: 'utf8'; maxBuffer: number; env: NodeJS.ProcessEnv } {
   const { LC_ALL, ...others } = process.env;
   const env = { ...others, LC_CTYPE: LC_ALL || others.LC_CTYPE, LC_TIME: 'C', TZ: 'UTC0' };
   return { encoding: 'utf8', maxBuffer: Number.POSITIVE_INFINITY, env };

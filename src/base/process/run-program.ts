@@ -58,8 +58,7 @@ export async function runProgram(
   supervisor: Supervisor,
   { endsChildren = false, exited, graceMs, started }: ProgramHooks,
 ): Promise<ProgramEnd> {
-  const environment = supervisor.begin(order.environment);
-  const end = await runWithSignals({ ...order, environment }, supervisor, (pid) => {
+  const end = await runWithSignals({ ...order, ...supervisor.begin(order) }, supervisor, (pid) => {
     supervisor.started(pid);
     started();
   });
@@ -73,7 +72,7 @@ async function runWithSignals(
   supervisor: Supervisor,
   started: (pid: number) => void,
 ): Promise<ProgramEnd> {
-  const relay = new SignalRelay();
+  const relay = new SignalRelay(() => supervisor.observe());
   const released = new Int32Array(new SharedArrayBuffer(4));
   let exited: Promise<number> = Promise.resolve(0);
   try {

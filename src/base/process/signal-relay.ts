@@ -22,6 +22,7 @@ const NAMES = [
   'CONT',
   'WINCH',
 ] as const;
+const HARMLESS: ReadonlySet<NodeJS.Signals> = new Set(['SIGTSTP', 'SIGCONT', 'SIGWINCH']);
 
 /**
  * Prints the name of each signal, and answers each line with an empty one.
@@ -42,7 +43,8 @@ export class SignalRelay {
   private queue: Promise<void> = Promise.resolve();
   private isSuspended = false;
 
-  constructor() {
+  /** `beforeEnding` is awaited before a signal that may end the program is passed on. */
+  constructor(private readonly beforeEnding: () => Promise<void>) {
     this.witness = spawn('/bin/sh', ['-c', WITNESS, 'conclave', ...NAMES], {
       stdio: ['pipe', 'pipe', 'ignore'],
       env: {},
@@ -81,6 +83,7 @@ export class SignalRelay {
 
   private async pass(signal: NodeJS.Signals, hasStarted: boolean): Promise<void> {
     await this.ask();
+    if (!HARMLESS.has(signal)) await this.beforeEnding();
     if (this.pid === null) return;
     const place = this.witnessed.indexOf(signal);
     if (place >= 0) this.witnessed.splice(place, 1);

@@ -5,24 +5,35 @@
  */
 import { spawn } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
+import { closeSync } from 'node:fs';
 import { Worker } from 'node:worker_threads';
 import { UserError } from '../errors/user-error.js';
 import { builtFile } from '../system/built-file.js';
-import { ownProcessGroup, ProcessFamily, withMark } from './process-family.js';
+import { openMarkFile, withMarkFile } from './mark-file.js';
+import { type Member, ownProcessGroup, ProcessFamily, withMark } from './process-family.js';
 
 /** From SIGTERM to SIGKILL, unless a lease says otherwise. */
 export const GRACE_MS = 1000;
 /** As shells report the signals 1 to 64. */
 const SIGNAL_EXIT_CODES = { least: 129, most: 192 };
+/** Each listing starts `ps`, so the pause between two of them doubles from the least to the most. */
+const OBSERVATION_PAUSE_MS = { least: 100, most: 1000 };
 
 export interface GuardOrder {
   /** See `ProcessFamily`. */
   readonly mark: string;
   readonly foreground: readonly number[] | null;
+  readonly members: readonly Member[];
   /** Null while the command is not running. */
   readonly pid: number | null;
   /** By `machineTimeMs`; null without a lease. Unlike a duration, it stays right if the order is late. */
   readonly killAtMs: number | null;
+}
+
+/** What a command is started with. */
+interface Inheritance<Stream> {
+  readonly environment: NodeJS.ProcessEnv;
+  readonly stdio: readonly Stream[];
 }
 
 /** Monotonic, and the same in all processes. */
@@ -42,6 +53,8 @@ export class Supervisor {
   });
   private command: { readonly mark: string; readonly family: ProcessFamily; pid: number | null } | null =
     null;
+  private markFile: number | undefined;
+  private observation: NodeJS.Timeout | undefined;
   private killAtMs: number | null = null;
   private ending: Promise<boolean> | null = null;
   /** The thread for the first command starts while conclave prepares that command. */
@@ -71,13 +84,16 @@ export class Supervisor {
     this.ready.catch(() => undefined);
   }
 
-  /** Call it before a command starts. Returns the environment to give it. */
-  begin(environment: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
+  /** Call it before a command starts. Adds the marks to what the command inherits. */
+  begin<Stream>({ environment, stdio }: Inheritance<Stream>): Inheritance<Stream | number | 'ignore'> {
+    this.finish();
     const mark = randomUUID();
     this.command = { mark, family: new ProcessFamily(mark, this.foreground), pid: null };
     this.ending = null;
     this.instructGuard();
-    return withMark(environment, mark);
+    const marked = withMark(environment, mark);
+    this.markFile = openMarkFile(marked.CONCLAVE_LOCK_MARKS);
+    return { environment: marked, stdio: withMarkFile(stdio, this.markFile) };
   }
 
   /** A thread that waits for one `ProgramOrder`. */
@@ -92,6 +108,16 @@ export class Supervisor {
     this.command.pid = pid;
     this.command.family.add(pid);
     this.instructGuard();
+    // Node.js and Python do not pass the file with the mark on, so without /proc some orphans are known only from before.
+    if (process.platform !== 'linux') this.observeAfter(OBSERVATION_PAUSE_MS.least);
+  }
+
+  /** Notes the processes that the command has now, so that they are found even if they lose their parent. It never rejects. */
+  async observe(): Promise<void> {
+    const { command } = this;
+    // If the listing fails, the marks remain.
+    await command?.family.observe().catch(() => undefined);
+    if (this.command === command) this.instructGuard();
   }
 
   /** The guard kills the command at this time, by `machineTimeMs`, unless a later call replaces it. */
@@ -120,13 +146,29 @@ export class Supervisor {
     this.instructGuard();
     const isSignal = exitCode >= SIGNAL_EXIT_CODES.least && exitCode <= SIGNAL_EXIT_CODES.most;
     await (isSignal || isInterrupted ? this.end(graceMs) : this.ending);
-    this.command = null;
+    this.finish();
     this.instructGuard();
   }
 
   dismiss(): void {
+    this.finish();
     this.guard.kill('SIGKILL');
     void this.spareThread?.terminate();
+  }
+
+  private observeAfter(pauseMs: number): void {
+    const { command } = this;
+    this.observation = setTimeout(async () => {
+      await this.observe();
+      if (this.command === command) this.observeAfter(Math.min(2 * pauseMs, OBSERVATION_PAUSE_MS.most));
+    }, pauseMs);
+  }
+
+  private finish(): void {
+    this.command = null;
+    clearTimeout(this.observation);
+    if (this.markFile !== undefined) closeSync(this.markFile);
+    this.markFile = undefined;
   }
 
   private instructGuard(): void {
@@ -134,6 +176,7 @@ export class Supervisor {
     const order: GuardOrder | null = command && {
       mark: command.mark,
       foreground,
+      members: command.family.members,
       pid: command.pid,
       killAtMs,
     };

@@ -6,13 +6,14 @@
 import { type ChildProcessByStdio, spawn } from 'node:child_process';
 import type { Writable } from 'node:stream';
 import { ownEnvironment } from '../../../base/process/own-environment.js';
+import { SPARED_SCRIPT } from '../../../base/process/process-family.js';
 import { identityOf, type ProcessIdentity } from '../../../base/process/process-identity.js';
 
 /**
  * The first line is the name of the cluster, the second says that the owner has cleaned up. If there is no second line, the shell
  * becomes the program that does so. A signal to all children of the owner must not end the shell first.
  */
-const SCRIPT = 'trap "" HUP INT TERM; read -r cluster && { read -r line || exec "$@" "$cluster"; }';
+const SCRIPT = `${SPARED_SCRIPT} trap "" HUP INT TERM; read -r cluster && { read -r line || exec "$@" "$cluster"; }`;
 
 export class OwnerWatchdog {
   /** Runs for as long as the cluster may exist. Null if the shell did not start: then only the owner cleans up. */

@@ -24,17 +24,20 @@ export async function runForChange(
   let end = (): void => undefined;
   let exitCode: number;
   try {
-    const env = supervisor.begin(environmentOf(change));
-    const program = spawn(name, words, { stdio: ['pipe', 'inherit', 'inherit'], env });
+    const { environment, stdio } = supervisor.begin({
+      environment: environmentOf(change),
+      stdio: ['pipe', 'inherit', 'inherit'] as const,
+    });
+    const program = spawn(name, words, { stdio: [...stdio], env: environment });
     if (program.pid !== undefined) supervisor.started(program.pid);
     end = () => {
       timer = setTimeout(() => supervisor.terminate(), OWN_END_MS);
     };
     signal.addEventListener('abort', end);
     // It need not read its input.
-    program.stdin.on('error', () => undefined).end(toBytes(change.value ?? ''));
+    program.stdin?.on('error', () => undefined).end(toBytes(change.value ?? ''));
     const [code, ending] = await once(program, 'exit');
-    program.stdin.destroy();
+    program.stdin?.destroy();
     exitCode = code ?? 128 + constants.signals[ending as NodeJS.Signals];
   } catch (error) {
     throw explainStartFailure(name, error);
