@@ -7,6 +7,8 @@ requireNode(process, TO_RUN);
 leaveDeletedFolder(process);
 // Node.js has it since 22.8.
 module.enableCompileCache?.();
-// Imported late, because an old Node.js cannot load it.
+// Imported late, because an old Node.js cannot load them.
+const { setUserDefaults } = await import('../dist/cli/unknown-user.js');
+const removeUserDefaults = setUserDefaults(process.env);
 const { execute } = await import('../dist/cli/execute.js');
-await execute({ dir: import.meta.url });
+await execute({ dir: import.meta.url, removeUserDefaults });

@@ -165,6 +165,8 @@ const COMMON_JS = {
 const helpers = ['program-thread', 'guard-process'].map((name) => ({
   [name]: `src/base/process/${name}.ts`,
 }));
+/** It runs before the libraries of the commands load, so it shares no chunk with them. */
+const unknownUser = { 'unknown-user': 'src/base/system/unknown-user.ts' };
 
 const LUA = fileURLToPath(import.meta.resolve('wasmoon-lua5.1/dist/liblua5.1.wasm'));
 const SERVERS = {
@@ -230,7 +232,7 @@ const libraries = Object.entries(LIBRARIES).map(([name, source]) => ({ [name]: s
 const BOTH_FORMATS = [{ format: 'esm' }, { format: 'cjs', entryFileNames: '[name].cjs', strict: true }];
 const modules = [
   LUA,
-  ...(await bundle('cli', [cli, workers, ...helpers], (input) => ({
+  ...(await bundle('cli', [cli, workers, unknownUser, ...helpers], (input) => ({
     ...SMALLER,
     ...(input === cli && FEWER_FILES),
     ...(helpers.includes(input) && COMMON_JS),

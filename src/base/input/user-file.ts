@@ -8,7 +8,12 @@ import { decodeText } from './text-encoding.js';
 
 /** Replaces a leading `~` with the home folder. No shell does that at conclave's own prompts, or in `--flag=~/file`. */
 export function expandHome(path: string): string {
-  return path.replace(/^~(?=\/|$)/, (tilde) => homedir() || tilde);
+  try {
+    return path.replace(/^~(?=\/|$)/, (tilde) => homedir() || tilde);
+  } catch {
+    // This user has neither HOME nor an entry in /etc/passwd.
+    return path;
+  }
 }
 
 /**

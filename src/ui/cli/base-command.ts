@@ -20,6 +20,7 @@ import { ignoredFlagWarnings } from './flags/ignored-flags.js';
 import type { Usage } from './flags/usage-errors.js';
 import { withLenientOptions } from './flags/value-flags.js';
 import type { DescribedProject } from './project/project-keys.js';
+import { userDefaults } from './user-defaults.js';
 
 /** Values of the global flags; undefined if neither the command line nor the environment sets them. */
 export interface GlobalFlags {
@@ -203,6 +204,7 @@ export abstract class BaseCommand extends Command {
   }
 
   override async init(): Promise<void> {
+    userDefaults.remove();
     await super.init();
     if (this.context.ownsTerminal && this.argv.some((word) => word.includes('\uFFFD'))) {
       const { checkArgumentBytes } = await import('./flags/argument-bytes.js');

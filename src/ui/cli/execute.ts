@@ -9,13 +9,18 @@ import { withoutPasswords } from '../../base/text/url-passwords.js';
 import { guardStandardStreams, isReported, writeLastWords } from '../terminal/standard-streams.js';
 import { describeError, formatReport } from './error-report.js';
 import { commandFirst } from './flags/global-flags.js';
+import { userDefaults } from './user-defaults.js';
 
 /** `dir`: the URL of bin/run.js. */
-export async function execute(options: { readonly dir: string }): Promise<void> {
+export async function execute(options: {
+  readonly dir: string;
+  readonly removeUserDefaults: () => void;
+}): Promise<void> {
   guardStandardStreams();
   process.on('uncaughtException', endByBug);
   // The commands are built already, whatever NODE_ENV says.
   settings.enableAutoTranspile = false;
+  userDefaults.remove = options.removeUserDefaults;
   const root = fileURLToPath(new URL('..', options.dir));
   // The help and the hook for unknown commands read the words from here, too.
   process.argv = [...process.argv.slice(0, 2), ...commandFirst(process.argv.slice(2))];

@@ -6,6 +6,7 @@ import { UserError, withFileErrors } from '../../../base/errors/user-error.js';
 import { readBounded } from '../../../base/input/read-failure.js';
 import { decodeText } from '../../../base/input/text-encoding.js';
 import { makeFolder } from '../../../base/system/make-folder.js';
+import { setUserDefaults } from '../../../base/system/unknown-user.js';
 import { checkFormat } from '../../../contracts/versions/file-format.js';
 import { FORMATS } from '../../../contracts/versions/formats.js';
 import type { SettingValue } from '../../api/settings.js';
@@ -121,7 +122,8 @@ const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
  */
 async function loadConf(): Promise<typeof Conf> {
   const before = new Map(SIGNALS.map((signal) => [signal, process.rawListeners(signal)]));
-  const module = await import('conf');
+  const removeDefaults = setUserDefaults(process.env);
+  const module = await import('conf').finally(removeDefaults);
   for (const [signal, known] of before) {
     for (const listener of process.rawListeners(signal)) {
       if (!known.includes(listener)) process.removeListener(signal, listener as NodeJS.SignalsListener);
