@@ -4,6 +4,7 @@
  */
 import { readFileSync } from 'node:fs';
 import { systemErrorCode, UserError } from '../errors/user-error.js';
+import { isOtherPidNamespace, ownPidNamespace } from './namespaces.js';
 import { psTable } from './ps-table.js';
 
 export interface ProcessIdentity {
@@ -12,6 +13,8 @@ export interface ProcessIdentity {
   readonly startTime: string;
   /** Different after each boot, so that ticks of two boots are never compared. */
   readonly bootId: string;
+  /** Only on Linux. Containers that start together can have the same pids with the same start times. */
+  readonly pidNamespace?: number | undefined;
 }
 
 /** `ended` includes zombies: dead processes that their parent has not yet reaped. */
@@ -38,15 +41,15 @@ export function identityOf(pid: number): ProcessIdentity | null {
   const observed = observe(pid);
   return observed === null || observed === 'hidden' || observed.state === 'ended'
     ? null
-    : { pid, startTime: observed.startTime, bootId: bootId() };
+    : { pid, startTime: observed.startTime, bootId: bootId(), pidNamespace: ownPidNamespace() };
 }
 
 /**
  * Also `ended` if the pid now belongs to another process. A process that this user may not see counts as
- * running, since it could be the right one.
+ * running, since it could be the right one. One in another namespace of pids counts as ended, since no pid here is that process.
  */
 export function stateOf(identity: ProcessIdentity): ProcessState {
-  if (identity.bootId !== bootId()) return 'ended';
+  if (identity.bootId !== bootId() || isOtherPidNamespace(identity.pidNamespace)) return 'ended';
   const observed = observe(identity.pid);
   if (observed === 'hidden') return 'running';
   return observed !== null && isSameStart(observed.startTime, identity.startTime) ? observed.state : 'ended';

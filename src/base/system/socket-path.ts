@@ -5,7 +5,11 @@ import { join } from 'node:path';
 /** macOS has 104 bytes for such a path, with its terminator. Node.js 20 cuts a longer one without an error. */
 const SOCKET_PATH_BYTES_MAX = 103;
 
+export function fitsSocketAddress(path: string): boolean {
+  return Buffer.byteLength(path) <= SOCKET_PATH_BYTES_MAX;
+}
+
 /** The user's temporary folder if a socket can have `relativePath` in it, and otherwise that of the system. */
 export function temporaryFolderForSocket(relativePath: string): string {
-  return Buffer.byteLength(join(tmpdir(), relativePath)) <= SOCKET_PATH_BYTES_MAX ? tmpdir() : '/tmp';
+  return fitsSocketAddress(join(tmpdir(), relativePath)) ? tmpdir() : '/tmp';
 }

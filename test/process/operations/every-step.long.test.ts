@@ -104,7 +104,8 @@ test.each(CASES)(
     await prepare(site);
     const [folder, copy] = [site.home.clusterFolder('default'), join(site.home.folder, 'copy')];
     const exists = readClusterRecord(site.home, 'default') !== null;
-    if (exists) cpSync(folder, copy, { recursive: true });
+    // Node.js cannot copy the sockets that killed nodes have left.
+    if (exists) cpSync(folder, copy, { recursive: true, filter: (path) => !path.endsWith('.socket') });
     let unfinished = 0;
     for (let step = 1; ; step += 1) {
       await start?.(site);

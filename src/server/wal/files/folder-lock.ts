@@ -1,13 +1,13 @@
 /**
- * One process per data folder. The lock is a listening socket, which the kernel closes when the process ends
- * for any reason, so locks never go stale. On Linux the socket is in the abstract namespace and leaves no
- * file; elsewhere it is a socket file in the folder, and a dead process leaves the file behind. The lock
- * works within one machine (on Linux: one network namespace).
+ * One process per data folder. The lock consists of two listening sockets, which the kernel closes when the process ends for any
+ * reason. That of `socket-lock.ts` reaches other containers. The local one, in this file, is the only one that earlier releases know,
+ * and it tells the pid of its holder. On Linux it is in the abstract namespace, and so belongs to one network; elsewhere it is a file.
  */
 import { createHash } from 'node:crypto';
 import { realpath, rename, stat, unlink } from 'node:fs/promises';
 import { createConnection, createServer, type Server } from 'node:net';
 import { join } from 'node:path';
+import { hasSocketLock, takeSocketLock } from '../../../base/system/socket-lock.js';
 import { temporaryFolderForSocket } from '../../../base/system/socket-path.js';
 import { FolderLockedError } from '../errors.js';
 
@@ -23,19 +23,34 @@ export interface FolderLock {
 /** Throws FolderLockedError if a running process has locked `folder`, which must exist. */
 export async function lockFolder(folder: string): Promise<FolderLock> {
   const real = await realpath(folder);
-  if (process.platform !== 'linux') return lockBySocketFile(real);
-  const address = await abstractAddress(real);
-  const server = await listen(address);
-  if (server === null) throw new FolderLockedError(real, (await askHolder(address)).pid);
-  return { release: () => closeServer(server) };
+  const local = await (process.platform === 'linux' ? lockByAbstractSocket(real) : lockBySocketFile(real));
+  const shared = await takeSocketLock(real);
+  if (shared === null) {
+    await local.release();
+    throw new FolderLockedError(real, null);
+  }
+  return {
+    release: () => {
+      shared.close();
+      return local.release();
+    },
+  };
 }
 
 /**
  * Whether a running process has locked `folder`. Does not take the lock, so it never blocks another process.
  */
 export async function isLocked(folder: string): Promise<boolean> {
+  if (await hasSocketLock(folder)) return true;
   const address = await addressOf(folder);
   return address !== null && (await askHolder(address)).alive;
+}
+
+async function lockByAbstractSocket(folder: string): Promise<FolderLock> {
+  const address = await abstractAddress(folder);
+  const server = await listen(address);
+  if (server === null) throw new FolderLockedError(folder, (await askHolder(address)).pid);
+  return { release: () => closeServer(server) };
 }
 
 /** For systems without abstract sockets. */

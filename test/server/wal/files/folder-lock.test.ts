@@ -1,7 +1,7 @@
 /** Only one process can use a data folder, no matter how earlier processes ended. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdir, mkdtemp, realpath, rm, symlink } from 'node:fs/promises';
+import { mkdir, mkdtemp, readdir, realpath, rename, rm, symlink } from 'node:fs/promises';
 import { createServer, Server, Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -94,6 +94,22 @@ describe('the lock of a folder', () => {
     expect(await isLocked(folder)).toBe(true);
     await lock.release();
   });
+
+  test.each([1, 150])(
+    'is seen by its file alone, as from another container, in a folder with a name of %i bytes',
+    async (bytes) => {
+      const [before, after] = [join(folder, 'a'.repeat(bytes)), join(folder, 'b'.repeat(bytes))];
+      await mkdir(before);
+      const lock = await lockFolder(before);
+      // The abstract socket depends on the path.
+      await rename(before, after);
+      expect(await isLocked(after)).toBe(true);
+      await expect(lockFolder(after)).rejects.toThrow(FolderLockedError);
+      await lock.release();
+      await (await lockFolder(after)).release();
+      expect((await readdir(after)).filter((name) => name.includes('lock-'))).toEqual([]);
+    },
+  );
 
   test('requires the folder to exist', async () => {
     await expect(lockFolder(join(folder, 'missing'))).rejects.toThrow(/ENOENT/);

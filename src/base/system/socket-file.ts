@@ -1,0 +1,120 @@
+/**
+ * Socket files that show whether a process is alive. Containers and sandboxes that share a folder share neither pids nor abstract
+ * sockets, but a socket file reaches all of them on one kernel. It accepts connections for exactly as long as its process exists,
+ * even while that is paused.
+ */
+import { randomBytes } from 'node:crypto';
+import { chmodSync, closeSync, openSync, renameSync, symlinkSync, unlinkSync } from 'node:fs';
+import { createConnection, createServer } from 'node:net';
+import { join } from 'node:path';
+import { Worker } from 'node:worker_threads';
+import { systemErrorCode } from '../errors/user-error.js';
+import { fitsSocketAddress, temporaryFolderForSocket } from './socket-path.js';
+
+/** Any other error, such as a full queue of connections or a lack of permission, does not show that the process has ended. */
+const NOBODY_LISTENS: readonly (string | null)[] = ['ECONNREFUSED', 'ENOENT', 'ENOTDIR', 'ENOTSOCK'];
+
+const THREAD_MS_MAX = 10_000;
+const [UNKNOWN, LISTENS, ENDED] = [0, 1, 2];
+const CONNECT_IN_THREAD = `
+const { address, answer, nobodyListens } = require('node:worker_threads').workerData;
+const socket = require('node:net').createConnection(address);
+const finish = (error) => {
+  socket.destroy();
+  Atomics.store(answer, 0, nobodyListens.includes(error?.code) ? ${ENDED} : ${LISTENS});
+  Atomics.notify(answer, 0);
+};
+socket.on('connect', finish).on('error', finish);`;
+
+export interface SocketFile {
+  /** Also removes the file. */
+  close(): void;
+}
+
+/**
+ * Listens on `name` in `folder`, without keeping the process alive. No other process may use that name. Null if the file cannot be
+ * created, for example because the file system is full or has no sockets.
+ */
+export function listenIn(folder: string, name: string): SocketFile | null {
+  // A socket refuses connections until it listens, so it gets its name only then.
+  const draft = `.${name}`;
+  const server = createServer((socket) => socket.destroy()).on('error', () => undefined);
+  try {
+    const { address, release } = addressOf(folder, draft);
+    try {
+      server.listen({ path: address, exclusive: true }).unref();
+    } finally {
+      release();
+    }
+    // To connect, a user needs permission to write. The folder decides who gets that far.
+    chmodSync(join(folder, draft), 0o666);
+    renameSync(join(folder, draft), join(folder, name));
+  } catch {
+    server.close();
+    return null;
+  }
+  return {
+    close: () => {
+      removeSocketFile(folder, name);
+      server.close();
+    },
+  };
+}
+
+/** Never fails, because a file on which nobody listens does no harm. */
+export function removeSocketFile(folder: string, name: string): void {
+  try {
+    unlinkSync(join(folder, name));
+  } catch {
+    // It is gone already, or the folder is read-only.
+  }
+}
+
+/** True unless it is certain that no process listens there. */
+export async function isListening(folder: string, name: string): Promise<boolean> {
+  try {
+    const { address, release } = addressOf(folder, name);
+    const socket = createConnection(address);
+    await new Promise((resolve, reject) => socket.on('connect', resolve).on('error', reject)).finally(() => {
+      socket.destroy();
+      release();
+    });
+    return true;
+  } catch (error) {
+    return !NOBODY_LISTENS.includes(systemErrorCode(error));
+  }
+}
+
+/** Like `isListening`, for code that cannot wait. Node.js has no blocking way to connect, so this starts a thread, which is slow. */
+export function isListeningSync(folder: string, name: string): boolean {
+  try {
+    const { address, release } = addressOf(folder, name);
+    try {
+      const answer = new Int32Array(new SharedArrayBuffer(4));
+      const workerData = { address, answer, nobodyListens: NOBODY_LISTENS };
+      new Worker(CONNECT_IN_THREAD, { eval: true, env: {}, execArgv: [], workerData })
+        .on('error', () => undefined)
+        .unref();
+      Atomics.wait(answer, 0, UNKNOWN, THREAD_MS_MAX);
+      return Atomics.load(answer, 0) !== ENDED;
+    } finally {
+      release();
+    }
+  } catch (error) {
+    return !NOBODY_LISTENS.includes(systemErrorCode(error));
+  }
+}
+
+/** A path to the file that is short enough for a socket, however long that of the folder is. It is valid until `release`. */
+function addressOf(folder: string, name: string): { readonly address: string; release(): void } {
+  const path = join(folder, name);
+  if (fitsSocketAddress(path)) return { address: path, release: () => undefined };
+  if (process.platform === 'linux') {
+    const descriptor = openSync(folder, 'r');
+    return { address: `/proc/self/fd/${descriptor}/${name}`, release: () => closeSync(descriptor) };
+  }
+  const linkName = `conclave-${randomBytes(6).toString('hex')}`;
+  const link = join(temporaryFolderForSocket(join(linkName, name)), linkName);
+  symlinkSync(folder, link);
+  return { address: join(link, name), release: () => unlinkSync(link) };
+}
