@@ -1,6 +1,6 @@
 /** The commands work without /proc, with the signals of macOS, and with the environments that it hides. */
-import { existsSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { existsSync, readFileSync, rmdirSync, rmSync, symlinkSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import {
   identityOf,
@@ -16,10 +16,11 @@ import { RUN } from './run-file.js';
 
 const PRELOAD = `--import ${new URL('fixtures/like-macos.js', import.meta.url)}`;
 
-function likeMacos() {
+function likeMacos(homeOf = (folder: string): string => folder) {
   const conclave = new Conclave();
   onTestFinished(() => conclave.remove());
   const env = {
+    CONCLAVE_HOME: homeOf(conclave.home.folder),
     NODE_OPTIONS: PRELOAD,
     CONCLAVE_NODE_OPTIONS: PRELOAD,
     PS_CALLS: join(temporaryFolder(), 'calls'),
@@ -47,6 +48,18 @@ describe.runIf(process.platform === 'linux')('with macOS imitated', () => {
       write,
     );
     expect(JSON.parse(report)).toMatchObject({ findings: [] });
+  });
+
+  test('down finds a node without its file in a new home below a symbolic link', async () => {
+    const { conclave, run } = likeMacos((folder) => {
+      const link = join(temporaryFolder(), 'link');
+      symlinkSync(dirname(folder), link);
+      rmdirSync(folder);
+      return join(link, basename(folder));
+    });
+    await run('up', '--nodes', '1');
+    rmSync(conclave.home.nodeProcessFile('default', 'n1'));
+    expect(JSON.parse(await run('down', '--json')).nodes).toEqual([{ id: 'n1', outcome: 'stopped' }]);
   });
 
   test('nodes are paused, killed and stopped, and status does not call ps for each of them', async () => {

@@ -20,6 +20,8 @@ export interface ListedCluster {
   readonly running: number;
   /** Nodes whose process is suspended by a signal. */
   readonly paused: number;
+  /** Present if it runs in another container or sandbox. Nodes whose process is hidden there count as running. */
+  readonly outOfSight?: true;
   readonly ephemeral: boolean;
   /** Present if the cluster has shards. */
   readonly sharding?: Sharding;
@@ -158,6 +160,7 @@ export interface SlowSyncs {
 
 export type FindingKind =
   | 'orphan'
+  | 'out of sight'
   | 'stale lock'
   | 'foreign pid'
   | 'taken port'

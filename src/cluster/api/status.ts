@@ -45,6 +45,8 @@ export interface NodeStatus extends Reported {
   /** Only under Paxos, where nodes have no role, term or commit index. */
   readonly paxos?: PaxosFigures | null;
   readonly pid: number | null;
+  /** Present if it runs in another container or sandbox. If its process is hidden there, it counts as running, and has no pid. */
+  readonly outOfSight?: true;
   readonly host: string;
   readonly port: number;
   /** Null for a node that conclave did not start. */
@@ -73,7 +75,10 @@ export interface NodeStatus extends Reported {
 }
 
 /** The process that passes connections to a node that can serve. */
-export type EndpointStatus = Pick<NodeStatus, 'host' | 'port' | 'process' | 'reachable' | 'pid'> & {
+export type EndpointStatus = Pick<
+  NodeStatus,
+  'host' | 'port' | 'process' | 'reachable' | 'pid' | 'outOfSight'
+> & {
   /** Present if it answers as one Redis without cluster support. */
   readonly standalone?: true;
   /** Present if it listens on this address as well as on loopback. Unlike `host`, it can be a wildcard. */
@@ -112,6 +117,8 @@ export interface ClusterStatus extends Mode {
   readonly paxos?: PaxosFigures | null;
   /** A majority of the nodes answers, is not recovering, and is not isolated. */
   readonly quorum: boolean;
+  /** Present if nodes run in another container or sandbox. Other fields then say only what can be seen from here. */
+  readonly outOfSight?: true;
   /** Present if the gateway to an attached etcd has found something to fix, such as a wrong clock. */
   readonly warnings?: readonly string[];
   /** The shortest time without a leader after which a node starts an election. */
@@ -137,8 +144,20 @@ export interface ClusterStatus extends Mode {
   readonly commandFaults?: readonly ClusterFault[];
 }
 
+export function describeOutOfSight(cluster: string): string {
+  return `"${cluster}" runs out of sight, probably in another container or sandbox.`;
+}
+
+export const OUT_OF_SIGHT_HINT =
+  'Run the command where the cluster was started, or stop it there first.\nFor a separate cluster here, choose another name with --cluster.';
+
 /** The state of an endpoint in a word or two, for tables. */
-export function endpointState({ process, reachable }: EndpointStatus): NodeProcessState | 'no answer' {
+export function endpointState({
+  outOfSight,
+  process,
+  reachable,
+}: EndpointStatus): NodeProcessState | 'no answer' | 'out of sight' {
+  if (outOfSight) return 'out of sight';
   return process === 'running' && !reachable ? 'no answer' : process;
 }
 
@@ -150,8 +169,9 @@ const ENDPOINT_TROUBLES: Readonly<Record<NodeProcessState, string>> = {
 };
 
 /** Such as `the endpoint on port 7404 has crashed`. */
-export function describeEndpoint({ port, process, reachable }: EndpointStatus): string {
-  return `the endpoint on port ${port} ${reachable ? 'answers' : ENDPOINT_TROUBLES[process]}`;
+export function describeEndpoint({ outOfSight, port, process, reachable }: EndpointStatus): string {
+  const trouble = outOfSight ? 'runs out of sight' : ENDPOINT_TROUBLES[process];
+  return `the endpoint on port ${port} ${reachable ? 'answers' : trouble}`;
 }
 
 /** Without nodes that are not members, or not for certain. */

@@ -2,11 +2,13 @@
  * The process of an endpoint, one address for a whole cluster: `main.js HOME/clusters/CLUSTER/.endpoint/endpoint.json`. It
  * prints `LISTENING`, or the code of the error that prevents that, and logs to standard error.
  */
+
 import { createServer, type Server, type Socket } from 'node:net';
-import { basename, resolve } from 'node:path';
+import { basename, dirname, resolve } from 'node:path';
 import { systemErrorCode, UserError } from '../../base/errors/user-error.js';
 import { isExposed } from '../../base/system/bind-address.js';
 import { FileChanges } from '../../base/system/file-changes.js';
+import { takeSocketLock } from '../../base/system/socket-lock.js';
 import {
   clientPassword,
   endpointFile,
@@ -43,21 +45,31 @@ const files = new FileChanges([endpointFile(home, name), home.recordFile(name)])
 // Neither a full disk nor the end of the command that started it may stop the endpoint.
 for (const stream of [process.stdout, process.stderr]) stream.on('error', () => undefined);
 
-listenAt(settings, newServer).then(
-  (servers) => {
-    for (const server of servers) server.on('error', (error) => log(error.message));
-    log(`listening on port ${port} of localhost${bind === undefined ? '' : ` and ${bind}`}`);
-    process.stdout.write(LISTENING);
-    setInterval(() => {
-      refresh();
-      router.checkRoutinely();
-    }, ROUTINE_MS);
-  },
-  (error: Error) => {
-    log(error.message);
-    process.stdout.write(`${systemErrorCode(error)}`);
-  },
-);
+lockFolder()
+  .then(() => listenAt(settings, newServer))
+  .then(
+    (servers) => {
+      for (const server of servers) server.on('error', (error) => log(error.message));
+      log(`listening on port ${port} of localhost${bind === undefined ? '' : ` and ${bind}`}`);
+      process.stdout.write(LISTENING);
+      setInterval(() => {
+        refresh();
+        router.checkRoutinely();
+      }, ROUTINE_MS);
+    },
+    (error: Error) => {
+      log(error.message);
+      process.stdout.write(`${systemErrorCode(error)}`);
+    },
+  );
+
+/** The lock shows other containers that the endpoint runs. */
+async function lockFolder(): Promise<void> {
+  const lock = await takeSocketLock(dirname(endpointFile(home, name)));
+  if (lock === null) throw new Error('another process is the endpoint of this cluster');
+  process.on('exit', () => lock.close());
+  process.on('SIGTERM', () => process.exit(0));
+}
 
 function newServer(): Server {
   return createServer({ allowHalfOpen: true, noDelay: true }, (client) => void serve(client));

@@ -1,13 +1,18 @@
 import { spawn } from 'node:child_process';
 import { existsSync, mkdirSync, utimesSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:net';
+import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { afterEach, beforeEach, expect, test } from 'vitest';
+import { afterEach, beforeEach, describe, expect, onTestFinished, test } from 'vitest';
 import { identityOf } from '../../../src/base/process/process-identity.js';
+import { requireClusterRecord } from '../../../src/cluster/local/registry/cluster-record.js';
 import {
   breakStaleLock,
   readLock,
   withOperationLock,
 } from '../../../src/cluster/local/registry/operation-lock.js';
+import { endOperation, markOperation, unfinishedOf } from '../../../src/cluster/local/registry/operations.js';
+import { saveClusterRecord } from '../../../src/cluster/local/registry/registry.js';
 import { World } from './world.js';
 
 let world: World;
@@ -73,6 +78,53 @@ test.each([
   expect(readLock(world.home, 'default')?.stale).toBe(true);
   expect(await withOperationLock(world.home, 'default', 'up', { timeoutMs: 2000 }, async () => 2)).toBe(2);
 });
+
+describe.runIf(process.platform === 'linux')('an owner in another container', () => {
+  const socket = '1-7-abcd.socket';
+  const writeForeignLock = (): void =>
+    writeLock({ process: { ...identityOf(process.pid), pidNamespace: 1, socket }, operation: 'up' });
+
+  test('keeps its lock while its socket listens', async () => {
+    writeForeignLock();
+    const server = createServer().listen(join(world.home.locksFolder, socket));
+    onTestFinished(() => void server.close());
+    await expect(
+      withOperationLock(world.home, 'default', 'down', { timeoutMs: 0 }, async () => 1),
+    ).rejects.toMatchObject({
+      code: 'CLUSTER_BUSY',
+      message: expect.stringContaining('another container'),
+    });
+  });
+
+  test('loses its lock once it has ended, although a process here has the same pid and start time', async () => {
+    writeForeignLock();
+    writeFileSync(join(world.home.locksFolder, socket), '');
+    expect(await withOperationLock(world.home, 'default', 'up', { timeoutMs: 0 }, async () => 1)).toBe(1);
+    expect(existsSync(world.home.locksFolder)).toBe(false);
+  });
+});
+
+test.runIf(process.platform === 'linux')(
+  'other containers see a worker until its operation ends',
+  async () => {
+    const { record } = await world.up({ nodes: 1 });
+    const operation = { kind: 'reset', command: 'conclave reset' } as const;
+    const wait = { timeoutMs: 5000 };
+    await markOperation(world.home, record, operation, 'running', wait);
+    const { operations = [] } = requireClusterRecord(world.home, 'default');
+    const foreign = {
+      ...record,
+      operations: [{ ...operation, worker: { ...operations[0]!.worker!, pidNamespace: 1 } }],
+    };
+    saveClusterRecord(world.home, foreign);
+    await expect(markOperation(world.home, record, operation, 'running', wait)).rejects.toMatchObject({
+      code: 'CLUSTER_BUSY',
+    });
+    expect(unfinishedOf(world.home, foreign)).toMatchObject([{ pid: process.pid }]);
+    endOperation(world.home, record, operation);
+    expect(unfinishedOf(world.home, foreign)).toMatchObject([{ pid: null }]);
+  },
+);
 
 test('a process that crashed while breaking a lock does not block it forever', async () => {
   writeLock('{}');

@@ -1,4 +1,5 @@
 /** Registers an etcd cluster that others operate, and ends that again. */
+
 import { randomBytes, randomUUID } from 'node:crypto';
 import { join } from 'node:path';
 import { UserError } from '../../../base/errors/user-error.js';
@@ -16,6 +17,7 @@ import type { Patience } from '../../api/control.js';
 import type { ClusterStatus } from '../../api/status.js';
 import { quorumRead } from '../../client/quorum-read.js';
 import { PREFIX } from '../processes/etcd-settings.js';
+import { withNodesInSight } from '../processes/out-of-sight.js';
 import { portsOfOthers } from '../processes/port-users.js';
 import { stopGraceMs, stopNodes } from '../processes/stop-nodes.js';
 import {
@@ -25,7 +27,6 @@ import {
   requireClusterRecord,
 } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
-import { withOperationLock } from '../registry/operation-lock.js';
 import { chooseFreePorts, LOOPBACK } from '../registry/ports.js';
 import { removeCluster, saveClusterRecord } from '../registry/registry.js';
 import { writeWhole } from '../registry/write-whole.js';
@@ -46,7 +47,7 @@ export async function attach(home: Home, request: AttachRequest, patience: Patie
   const { name } = request;
   checkClusterName(name);
   const problems = await checkEndpoints(request);
-  await withOperationLock(home, name, 'attach', patience, async () => {
+  await withNodesInSight(home, name, 'attach', patience, async () => {
     const existing = readClusterRecord(home, name);
     if (existing !== null) throw clusterExists(name, removalCommand(existing));
     // The gateway pins the cluster that answers at the first endpoint.
@@ -179,7 +180,7 @@ function changeEndpoints(
   patience: Patience,
   change: (endpoints: readonly string[]) => readonly string[],
 ): Promise<void> {
-  return withOperationLock(home, name, 'attach', patience, async () => {
+  return withNodesInSight(home, name, 'attach', patience, async () => {
     const record = requireClusterRecord(home, name);
     const { attached } = record;
     if (attached === undefined) return;
@@ -192,7 +193,7 @@ function changeEndpoints(
 /** Stops the gateway and forgets the cluster, whose data stays as it is. Throws `NOT_ATTACHED`. */
 export async function detach(home: Home, name: string, patience: Patience): Promise<void> {
   requireClusterRecord(home, name);
-  await withOperationLock(home, name, 'detach', patience, async () => {
+  await withNodesInSight(home, name, 'detach', { ...patience, onlySignals: true }, async () => {
     const record = requireClusterRecord(home, name);
     if (record.attached === undefined) {
       throw new UserError(

@@ -23,6 +23,9 @@ const GREETING_MS_MAX = 500;
 /** Resolves once the gateway answers clients. A new one gets a moment to reach etcd, too. */
 export async function ensureGateway(home: Home, cluster: string): Promise<void> {
   if (isRunning(home, cluster) && (await remainsRunning(home, cluster))) return;
+  // One in another container cannot be replaced, but its port may be in reach.
+  const { findOutOfSight } = await import('../processes/out-of-sight.js');
+  if ((await findOutOfSight(home, cluster)).size > 0) return;
   const [{ actOnNodes }, { nodeEntryFile }, { queryNode }] = await Promise.all([
     import('../nodes/node-actions.js'),
     import('../processes/launch.js'),

@@ -3,7 +3,7 @@
 import { UserError } from '../../../base/errors/user-error.js';
 import { durationText } from '../../../base/text/duration.js';
 import { ClientError } from '../../api/client-error.js';
-import { isStopped } from '../../api/status.js';
+import { describeOutOfSight, isStopped, OUT_OF_SIGHT_HINT } from '../../api/status.js';
 import type { ClusterRecord } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
 import { shardGroups } from '../state/shard-status.js';
@@ -39,6 +39,16 @@ export async function explainRefusal(
   if (!(error instanceof ClientError) || !EXPLAINABLE.includes(error.code)) return error;
   const nodes = await observeNodes(home, record);
   if (error.code === 'UNKNOWN_OUTCOME') return explainUnknownOutcome(error, home, record, nodes);
+  if (
+    nodes.some(({ outOfSight }) => outOfSight) &&
+    nodes.every(({ report, wantsPassword }) => !report && !wantsPassword)
+  ) {
+    // Scripts know nodes whose processes can be seen, but that do not answer, as a lack of quorum.
+    const code = nodes.some(({ identity, outOfSight }) => outOfSight && identity)
+      ? 'NO_QUORUM'
+      : 'UNREACHABLE';
+    return new UserError(code, describeOutOfSight(record.name), OUT_OF_SIGHT_HINT);
+  }
   const diagnosis = diagnoseFor(error, home, record, nodes);
   if (diagnosis !== null) {
     const isDown = nodes.every(({ process }) => process === 'stopped' || process === 'crashed');

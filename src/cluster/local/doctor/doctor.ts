@@ -14,6 +14,7 @@ import {
   findUnfinishedRebuilds,
 } from './find-files.js';
 import { findClosedFolder, findForeignOwners } from './find-foreign-owners.js';
+import { findClustersOutOfSight } from './find-out-of-sight.js';
 import { findTakenPorts } from './find-ports.js';
 import { findFailedEndpoints, findForeignPids, findLostProcesses, findOrphans } from './find-processes.js';
 import { findTroubledNodes } from './find-troubled-nodes.js';
@@ -23,6 +24,7 @@ type Search = (home: Home, examination: Examination) => readonly Problem[] | Pro
 
 /** Locks come before everything that takes locks to repair. */
 const SEARCHES: readonly Search[] = [
+  findClustersOutOfSight,
   findForeignOwners,
   findFullDisks,
   findFailedNodes,
@@ -55,6 +57,13 @@ export async function examine(
       const { finding, repair } = problem;
       // Several searches may report the same file.
       if (earlier.some((one) => one.finding.message === finding.message)) continue;
+      // From here, a cluster that runs out of sight would seem to have all sorts of problems.
+      if (
+        earlier.some(
+          ({ finding: { cluster, kind } }) => kind === 'out of sight' && cluster === finding.cluster,
+        )
+      )
+        continue;
       if (fix) await repair?.();
       findings.push({ ...finding, fixed: fix && repair !== null });
       earlier.push(problem);

@@ -60,7 +60,8 @@ function describe(
 }
 
 function foreignFiles(path: string, owner: Owner, depth: number): readonly string[] {
-  const found = isForeign(path, owner) ? [path] : [];
+  // Every user can use the socket of a lock.
+  const found = isForeign(path, owner) && !path.endsWith('.socket') ? [path] : [];
   if (depth === 0 || !isFolder(path)) return found;
   return [...found, ...namesIn(path).flatMap((name) => foreignFiles(join(path, name), owner, depth - 1))];
 }

@@ -33,6 +33,7 @@ const KINDS = {
   locked: 'wrong password',
   refusing: 'silent node',
   silent: 'silent node',
+  unseen: 'out of sight',
   isolated: 'isolated node',
   recovering: 'recovering node',
 } as const satisfies Readonly<Record<Exclude<Trouble, 'stopped'>, string>>;

@@ -1,9 +1,10 @@
 /** The findings of `doctor` and their repairs. */
+
 import { READ_HINT, UserError } from '../../../base/errors/user-error.js';
 import { NewerFormatError } from '../../../contracts/versions/newer-format.js';
 import type { Finding, FindingKind } from '../../api/clusters.js';
+import { withNodesInSight } from '../processes/out-of-sight.js';
 import type { Home } from '../registry/home.js';
-import { withOperationLock } from '../registry/operation-lock.js';
 
 const LOCK_WAIT_MS = 2000;
 
@@ -45,5 +46,5 @@ export function problemOfError(error: unknown, cluster: string | null): Problem 
 
 /** Wraps `action` so that it runs while no other operation works on the cluster. */
 export function underLock(home: Home, cluster: string, action: () => Promise<void>): () => Promise<void> {
-  return () => withOperationLock(home, cluster, 'doctor', { timeoutMs: LOCK_WAIT_MS }, action);
+  return () => withNodesInSight(home, cluster, 'doctor', { timeoutMs: LOCK_WAIT_MS }, action);
 }

@@ -4,7 +4,9 @@
  * So at least one of them sees the other.
  */
 
+import { ownPidNamespace } from '../../../base/process/namespaces.js';
 import { stateOf } from '../../../base/process/process-identity.js';
+import { findOutOfSight } from '../processes/out-of-sight.js';
 import { type ClusterRecord, readClusterRecord } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
 import {
@@ -18,9 +20,15 @@ import {
 import { saveClusterRecord } from '../registry/registry.js';
 import { stopCluster } from './down.js';
 
-/** No cluster can have this name. */
+/** Linux has no pid of more than seven digits, and a number of fifteen digits is still exact. */
+const [PID_LIMIT, NAMESPACE_LIMIT] = [1e7, 1e8];
+
+/**
+ * No cluster can have this name. Users in two containers may have the same pid, so it also has their namespace. Both form one number,
+ * because earlier releases recognize no other name.
+ */
 export function userLock(cluster: string, pid: number): string {
-  return `.user-${pid}-${cluster}`;
+  return `.user-${((ownPidNamespace() ?? 0) % NAMESPACE_LIMIT) * PID_LIMIT + pid}-${cluster}`;
 }
 
 /** Returns whether it has stopped the cluster. Unlike `down`, it keeps the data of an ephemeral one. */
@@ -36,7 +44,8 @@ export async function leaveCluster(home: Home, name: string, pid: number, wait: 
   if (unused() === null) return false;
   return withOperationLock(home, name, RESTING_OPERATION, { ...wait, isOptional: true }, async () => {
     const record = unused();
-    if (record === null) return false;
+    // Nodes in another container go on until one of their users there leaves.
+    if (record === null || [...(await findOutOfSight(home, name)).values()].includes('hidden')) return false;
     const nodes = await stopCluster(home, record);
     // If no node was running, the user has stopped them, and they stay stopped.
     const rests = record.isResting || nodes.some(({ outcome }) => outcome !== 'was not running');
@@ -52,8 +61,7 @@ export function otherUsers(
   pid: number,
 ): { readonly isAnyRunning: boolean; readonly staleLocks: readonly string[] } {
   const locks = listLocks(home).flatMap((lock) => {
-    const holder = Number(/^\.user-(\d+)-/.exec(lock)?.[1]);
-    return holder !== pid && lock === userLock(name, holder)
+    return /^\.user-\d+-(.*)$/.exec(lock)?.[1] === name && lock !== userLock(name, pid)
       ? { lock, isStale: readLock(home, lock)?.stale }
       : [];
   });

@@ -2,6 +2,8 @@
 
 import { UserError } from '../../../base/errors/user-error.js';
 import type { DownResult } from '../../api/control.js';
+import { OUT_OF_SIGHT_HINT } from '../../api/status.js';
+import { outOfSightError, requireInSight } from '../processes/out-of-sight.js';
 import { findNodeProcesses } from '../processes/process-table.js';
 import { stopGraceMs, stopNodes } from '../processes/stop-nodes.js';
 import { type ClusterRecord, requireClusterRecord } from '../registry/cluster-record.js';
@@ -11,19 +13,23 @@ import { type LockWait, withOperationLock } from '../registry/operation-lock.js'
 import { keepStopped, removeCluster, setClusterAside } from '../registry/registry.js';
 import { queryNode } from '../state/node-probe.js';
 
+async function answeringNodes(record: ClusterRecord): Promise<readonly string[]> {
+  const answers = await Promise.all(record.members.map((member) => queryNode(record, member)));
+  return record.members
+    .filter((_, position) => answers[position] !== null && answers[position] !== 'wrong password')
+    .map(({ id }) => id);
+}
+
 /**
  * A node that answers is running, even if this user cannot see its process, so its data must not be deleted.
  */
 async function requireNoAnswers(record: ClusterRecord): Promise<void> {
-  const answers = await Promise.all(record.members.map((member) => queryNode(record, member)));
-  const alive = record.members
-    .filter((_, position) => answers[position] !== null && answers[position] !== 'wrong password')
-    .map(({ id }) => id);
+  const alive = await answeringNodes(record);
   if (alive.length === 0) return;
   throw new UserError(
     'NODE_RUNS',
     `Nothing was deleted: ${alive.join(', ')} of "${record.name}" ${alive.length === 1 ? 'is' : 'are'} still running in a process that you cannot see.`,
-    'Run the command as the user who started the cluster, or with sudo.',
+    OUT_OF_SIGHT_HINT,
   );
 }
 
@@ -41,8 +47,12 @@ export function takeDown(
   requireClusterRecord(home, name);
   return withOperationLock(home, name, 'down', { ...wait, isOptional: true }, async () => {
     const record = requireClusterRecord(home, name);
-    const nodes = await stopCluster(home, record, graceMs);
     const wiped = wipe !== false || record.ephemeral;
+    await requireInSight(home, name, true).catch(async (error: unknown) => {
+      // Scripts know a deletion that is refused because a node answers by this code.
+      throw wiped && (await answeringNodes(record)).length > 0 ? outOfSightError('NODE_RUNS', name) : error;
+    });
+    const nodes = await stopCluster(home, record, graceMs);
     const result = { cluster: name, nodes, wiped };
     if (!wiped) {
       keepStopped(home, record);

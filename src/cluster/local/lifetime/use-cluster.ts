@@ -7,6 +7,7 @@ import { retitledOrphans } from '../../../base/process/process-family.js';
 import { identityOf } from '../../../base/process/process-identity.js';
 import { builtFile } from '../../../base/system/built-file.js';
 import type { ClusterUse, UpOptions } from '../../api/clusters.js';
+import { findOutOfSight } from '../processes/out-of-sight.js';
 import { findNodeProcesses } from '../processes/process-table.js';
 import { readClusterRecord } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
@@ -96,7 +97,8 @@ export async function wakeCluster(home: Home, name: string, options: UpOptions):
     if (isJoined || (!isChanging && !isResting(home, name))) return use;
     const keepsWaiting = (): boolean => options.isPatient;
     await withOperationLock(home, name, RESTING_OPERATION, { ...options, keepsWaiting }, async () => {
-      if (!isResting(home, name)) return;
+      // A cluster that runs out of sight needs no start, and its ports may be in reach.
+      if (!isResting(home, name) || (await findOutOfSight(home, name)).size > 0) return;
       const [{ startLocked }, { nodeEntryFile }] = await Promise.all([
         import('../start/start-cluster.js'),
         import('../processes/launch.js'),

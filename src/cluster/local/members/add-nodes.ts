@@ -13,8 +13,8 @@ import type { AddRequest, NodeActionResult } from '../../api/control.js';
 import type { MemberChange } from '../../api/operation.js';
 import { addCommand } from '../../api/operation-commands.js';
 import type { ClusterContext } from '../processes/launch.js';
+import { withNodesInSight } from '../processes/out-of-sight.js';
 import { type ClusterRecord, requireClusterRecord } from '../registry/cluster-record.js';
-import { withOperationLock } from '../registry/operation-lock.js';
 import { endOperation, saveOperation } from '../registry/operations.js';
 import { presentRecord } from '../registry/present-record.js';
 import { awaitCaughtUp, whileCatchingUp } from './catching-up.js';
@@ -39,7 +39,7 @@ export function addNodes(
   options: MemberOptions,
 ): Promise<readonly NodeActionResult[]> {
   const { home } = context;
-  return withOperationLock(home, cluster, 'node add', options, async () => {
+  return withNodesInSight(home, cluster, 'node add', options, async () => {
     const record = requireClusterRecord(home, cluster);
     if (request.asLearners) checkLearners(record);
     checkWeight(record, request);

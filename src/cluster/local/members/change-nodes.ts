@@ -7,9 +7,9 @@ import type { MemberAction, NodeActionResult } from '../../api/control.js';
 import type { MemberChange } from '../../api/operation.js';
 import { resolveSelectors } from '../nodes/resolve-selectors.js';
 import type { ClusterContext } from '../processes/launch.js';
+import { withNodesInSight } from '../processes/out-of-sight.js';
 import { stopGraceMs, stopNodes } from '../processes/stop-nodes.js';
 import { type ClusterRecord, requireClusterRecord } from '../registry/cluster-record.js';
-import { withOperationLock } from '../registry/operation-lock.js';
 import { endOperation, saveOperation } from '../registry/operations.js';
 import { whileCatchingUp } from './catching-up.js';
 import { areLearners, areRemoved, areVoters } from './join-nodes.js';
@@ -68,7 +68,7 @@ export function changeNodes(
   options: MemberOptions,
 ): Promise<readonly NodeActionResult[]> {
   const { home } = context;
-  return withOperationLock(home, cluster, `node ${action}`, options, async () => {
+  return withNodesInSight(home, cluster, `node ${action}`, options, async () => {
     const record = requireClusterRecord(home, cluster);
     const requests = requestContext(home, record, options);
     const known = await askForMembers(requests);

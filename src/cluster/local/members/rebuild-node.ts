@@ -20,6 +20,7 @@ import { answerTimeoutMs, electionMsMax } from '../../api/timeouts.js';
 import { start } from '../nodes/start-actions.js';
 import { awaitWholeShards } from '../nodes/whole-shards.js';
 import type { ClusterContext } from '../processes/launch.js';
+import { requireInSight, withNodesInSight } from '../processes/out-of-sight.js';
 import { processesBeforeStart } from '../processes/stop-nodes.js';
 import {
   type ClusterRecord,
@@ -31,7 +32,7 @@ import {
 import { adoptDataFolder, refuseNewerNode } from '../registry/data-folders.js';
 import type { Home } from '../registry/home.js';
 import { lossHint, readGroupLosses, readNodeLoss } from '../registry/intact-data.js';
-import { type LockWait, withOperationLock } from '../registry/operation-lock.js';
+import type { LockWait } from '../registry/operation-lock.js';
 import { setAside } from '../registry/registry.js';
 import { remove } from '../registry/remove.js';
 import { NodeProgress } from '../state/node-progress.js';
@@ -57,7 +58,7 @@ export function rebuildNode(
 ): Promise<NodeActionResult> {
   const { home } = context;
   requireClusterRecord(home, cluster);
-  return withOperationLock(home, cluster, 'node rebuild', options, async () => {
+  return withNodesInSight(home, cluster, 'node rebuild', options, async () => {
     await checkRebuild(home, cluster, id);
     const record = requireClusterRecord(home, cluster);
     const members = record.members.map((member) => member.id);
@@ -87,6 +88,7 @@ export async function checkRebuild(home: Home, cluster: string, id: string): Pro
   const record = requireClusterRecord(home, cluster);
   const members = record.members.map((member) => member.id);
   checkRequest(record, members, id);
+  await requireInSight(home, cluster);
   refuseNewerNode(home, record, id);
   const processes = await processesBeforeStart(home, record, [id]);
   const isRunning = (processes.get(id) ?? []).length > 0;
@@ -264,7 +266,7 @@ export function damageTail(
   wait: LockWait,
 ): Promise<void> {
   const { home } = context;
-  return withOperationLock(home, cluster, 'node rebuild', wait, async () => {
+  return withNodesInSight(home, cluster, 'node rebuild', wait, async () => {
     await checkRebuild(home, cluster, id);
     const record = requireClusterRecord(home, cluster);
     const members = record.members.map((member) => member.id);

@@ -17,6 +17,7 @@ import { answerTimeoutMs } from '../../api/timeouts.js';
 import { connectToNode } from '../../client/connect-to-node.js';
 import { start } from '../nodes/start-actions.js';
 import type { ClusterContext } from '../processes/launch.js';
+import { withNodesInSight } from '../processes/out-of-sight.js';
 import { processesBeforeStart, stopGraceMs, stopNodes } from '../processes/stop-nodes.js';
 import {
   type ClusterRecord,
@@ -28,7 +29,7 @@ import {
 } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
 import { intactMembers, isIntactMajority, lossHint, withoutRemovedVoters } from '../registry/intact-data.js';
-import { type LockWait, withOperationLock } from '../registry/operation-lock.js';
+import type { LockWait } from '../registry/operation-lock.js';
 import { clientPassword } from '../registry/password.js';
 import { recoveredFrom } from '../registry/recovered-cluster.js';
 import { saveClusterRecord } from '../registry/registry.js';
@@ -49,7 +50,7 @@ export function examineSurvivor(
   patience: Patience,
 ): Promise<Survivor> {
   const { home } = context;
-  return withOperationLock(home, cluster, 'recover', patience, async () => {
+  return withNodesInSight(home, cluster, 'recover', patience, async () => {
     const record = requireClusterRecord(home, cluster);
     const survivor = await chooseSurvivor(home, record, id);
     if (survivor.isConfirmed || record.sharding !== undefined) return survivor;
@@ -74,7 +75,7 @@ export function recover(
   wait: LockWait,
 ): Promise<ClusterStatus> {
   const { home } = context;
-  return withOperationLock(home, cluster, 'recover', wait, async () => {
+  return withNodesInSight(home, cluster, 'recover', wait, async () => {
     let record = requireClusterRecord(home, cluster);
     const { better, id, isConfirmed, merged, others, shards } = await chooseSurvivor(
       home,

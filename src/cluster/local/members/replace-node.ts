@@ -11,9 +11,9 @@ import type { NodeActionResult } from '../../api/control.js';
 import type { MemberChange } from '../../api/operation.js';
 import { checkSelector } from '../../api/selectors.js';
 import type { ClusterContext } from '../processes/launch.js';
+import { withNodesInSight } from '../processes/out-of-sight.js';
 import { stopGraceMs, stopNodes } from '../processes/stop-nodes.js';
 import { type ClusterRecord, requireClusterRecord } from '../registry/cluster-record.js';
-import { withOperationLock } from '../registry/operation-lock.js';
 import { endOperation } from '../registry/operations.js';
 import { whileCatchingUp } from './catching-up.js';
 import { areLearners, areRemoved, areVoters, joinNodes } from './join-nodes.js';
@@ -31,7 +31,7 @@ export function replaceNode(
   options: MemberOptions,
 ): Promise<readonly NodeActionResult[]> {
   const { home } = context;
-  return withOperationLock(home, cluster, 'node replace', options, async () => {
+  return withNodesInSight(home, cluster, 'node replace', options, async () => {
     const record = requireClusterRecord(home, cluster);
     const members = record.members.map(({ id }) => id);
     const earlier = earlierChange(

@@ -23,6 +23,7 @@ import { restart } from '../nodes/start-actions.js';
 import { awaitWholeShards } from '../nodes/whole-shards.js';
 import { firstReleaseNodes } from '../processes/first-release.js';
 import { nodeEntryFile } from '../processes/launch.js';
+import { withNodesInSight } from '../processes/out-of-sight.js';
 import { processesBeforeStart, processesOf } from '../processes/stop-nodes.js';
 import {
   type ClusterRecord,
@@ -33,7 +34,6 @@ import {
 } from '../registry/cluster-record.js';
 import { knownEndpoint } from '../registry/endpoint-file.js';
 import type { Home } from '../registry/home.js';
-import { withOperationLock } from '../registry/operation-lock.js';
 import { endOperation, operationOf, saveOperation } from '../registry/operations.js';
 import { NodeProgress } from '../state/node-progress.js';
 import { otherVersionsOf } from '../state/other-versions.js';
@@ -60,7 +60,7 @@ export function upgradeCluster(
   onStep: OnUpgradeStep,
 ): Promise<UpgradeResult> {
   requireClusterRecord(home, cluster);
-  return withOperationLock(home, cluster, 'upgrade', options, () =>
+  return withNodesInSight(home, cluster, 'upgrade', options, () =>
     new Upgrade(home, cluster, options, onStep).run(),
   );
 }

@@ -6,6 +6,7 @@ import { ENGINES, hasOwnLog } from '../../../contracts/report/engines.js';
 import type { ActionPatience, NodeAction, NodeActionResult } from '../../api/control.js';
 import { resolveSelector } from '../../api/selectors.js';
 import type { ClusterContext } from '../processes/launch.js';
+import { requireInSight, withNodesInSight } from '../processes/out-of-sight.js';
 import {
   processesBeforeStart,
   requirePermission,
@@ -19,7 +20,7 @@ import {
   settledMembersOf,
   votingMembersOf,
 } from '../registry/cluster-record.js';
-import { type LockWait, withOperationLock } from '../registry/operation-lock.js';
+import type { LockWait } from '../registry/operation-lock.js';
 import { keepStopped } from '../registry/registry.js';
 import { observeFor } from '../state/after-election.js';
 import { awaitApplied } from '../state/await-applied.js';
@@ -60,7 +61,7 @@ function actUnderLock(
   const { home } = context;
   requireClusterRecord(home, cluster);
   // Actions that only send signals must work on a full disk, too.
-  const isOptional = !STARTING.includes(action);
+  const onlySignals = !STARTING.includes(action);
   const act = async (): Promise<readonly NodeActionResult[]> => {
     const record = requireClusterRecord(home, cluster);
     const members = record.members.map((member) => member.id);
@@ -85,8 +86,14 @@ function actUnderLock(
     const present = record.isResting ? keepStopped(home, record) : record;
     return carryOut(action, { ...context, record: present, processes, wait }, chosen);
   };
-  if (action === 'kill' && wait.ignoresLock) return act();
-  return withOperationLock(home, cluster, `node ${action}`, { ...wait, isOptional }, act);
+  if (action === 'kill' && wait.ignoresLock) return requireInSight(home, cluster, onlySignals).then(act);
+  return withNodesInSight(
+    home,
+    cluster,
+    `node ${action}`,
+    { ...wait, isOptional: onlySignals, onlySignals },
+    act,
+  );
 }
 
 /** Selectors such as `random` choose among the nodes on which the action has an effect. */

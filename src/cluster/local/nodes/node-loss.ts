@@ -9,10 +9,11 @@ import { forgetLoss } from '../../../server/wal/loss.js';
 import { groupFolder } from '../../../server/wal/shared/group-folders.js';
 import { clusterChanged, clusterOption } from '../../api/clusters.js';
 import type { NodeLoss } from '../../api/control.js';
+import { withNodesInSight } from '../processes/out-of-sight.js';
 import { type ClusterRecord, nodeDataFolder, requireClusterRecord } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
 import { readGroupLosses, readLossIn, readNodeLoss, rebuildHint } from '../registry/intact-data.js';
-import { type LockWait, withOperationLock } from '../registry/operation-lock.js';
+import type { LockWait } from '../registry/operation-lock.js';
 import { observeShards } from '../state/shard-status.js';
 import { hasQuorum, observeNodes } from '../state/status.js';
 
@@ -26,7 +27,7 @@ export function acceptNodeLoss(
   { id, reason }: NodeLoss,
   wait: LockWait,
 ): Promise<void> {
-  return withOperationLock(home, cluster, 'node start', wait, async () => {
+  return withNodesInSight(home, cluster, 'node start', wait, async () => {
     const record = requireClusterRecord(home, cluster);
     const loss = readNodeLoss(home, record, id);
     if (loss === null) return;

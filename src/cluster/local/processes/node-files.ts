@@ -3,6 +3,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { withFileErrors } from '../../../base/errors/user-error.js';
+import { namespaceOf } from '../../../base/process/namespaces.js';
 import { isProcessIdentity, type ProcessIdentity } from '../../../base/process/process-identity.js';
 import { makeFolder } from '../../../base/system/make-folder.js';
 import { tryParseJson } from '../../../base/text/json.js';
@@ -67,6 +68,8 @@ export interface RecordedProcess extends ProcessIdentity {
   readonly isStopping?: boolean;
   /** `countMemoryKills` when it was first recorded. */
   readonly memoryKills?: number | undefined;
+  /** Its network namespace; only on Linux. */
+  readonly network?: number | undefined;
 }
 
 /**
@@ -80,7 +83,11 @@ export function readNodeProcess(home: Home, cluster: string, node: string): Reco
 }
 
 export function writeNodeProcess(home: Home, cluster: string, node: string, identity: RecordedProcess): void {
-  const recorded = { memoryKills: countMemoryKills(), ...identity };
+  const recorded = {
+    memoryKills: countMemoryKills(),
+    network: namespaceOf(identity.pid, 'net'),
+    ...identity,
+  };
   withFileErrors(home.folder, () =>
     // Not a secret: other users who may enter the folder need to see whose process it is.
     // The process does not survive a power failure, so its record need not either.

@@ -1,12 +1,14 @@
 /** Finds node processes by their command line. Unlike files, the process table is always right. */
 
-import { readdirSync } from 'node:fs';
-import { sep } from 'node:path';
+import { readdirSync, statSync } from 'node:fs';
+import { isContained } from '../../../base/process/namespaces.js';
 import { identityOf, type ProcessIdentity } from '../../../base/process/process-identity.js';
 import { psTable } from '../../../base/process/ps-table.js';
 import { commandLineOf } from '../../../base/system/process-texts.js';
 import { ENDPOINT, ENDPOINT_FILE } from '../registry/endpoint-file.js';
-import type { Home } from '../registry/home.js';
+import { type Home, withoutLinks } from '../registry/home.js';
+
+const NODE_COMMAND = /main\.js[\0 ](\/[^\0]*clusters)\/([^/]+)\/([^/]+)\/(\w+\.json)[\0\s]*$/;
 
 export interface NodeProcess {
   readonly identity: ProcessIdentity;
@@ -14,8 +16,23 @@ export interface NodeProcess {
   readonly node: string;
 }
 
-/** Every process that was started as a node of a cluster in this home folder, or as its `ENDPOINT`. */
+/**
+ * Every process that was started as a node of a cluster in this home folder, or as its `ENDPOINT`. Those in containers are left out:
+ * they know themselves by other pids, and the same path may lead to another folder there.
+ */
 export function findNodeProcesses(home: Home): readonly NodeProcess[] {
+  return findByCommandLine(home).filter(({ identity }) => !isContained(identity.pid));
+}
+
+/** The nodes in containers below this process that have this very home folder under the same path. */
+export function findContainedNodes(home: Home): readonly NodeProcess[] {
+  if (process.platform !== 'linux') return [];
+  return findByCommandLine(home).filter(
+    ({ identity: { pid } }) => isContained(pid) && isSameFile(home.folder, `/proc/${pid}/root${home.folder}`),
+  );
+}
+
+function findByCommandLine(home: Home): readonly NodeProcess[] {
   const commandLines = process.platform === 'linux' ? commandLinesByProc() : psTable.all();
   const found: NodeProcess[] = [];
   for (const { pid, line } of commandLines) {
@@ -28,14 +45,21 @@ export function findNodeProcesses(home: Home): readonly NodeProcess[] {
 
 /** Parses the command line that `launch.ts` uses: `node …/main.js HOME/clusters/CLUSTER/NODE/node.json`. */
 function parsePlace(home: Home, line: string): { cluster: string; node: string } | null {
-  const prefix = `${home.clustersFolder}${sep}`;
-  const start = line.indexOf(prefix);
-  if (start < 0 || !line.slice(0, start).includes('main.js')) return null;
-  const rest = line.slice(start + prefix.length).replace(/[\0\s]+$/, '');
-  const [cluster, node, file, ...more] = rest.split(sep);
-  const expected = node === ENDPOINT ? ENDPOINT_FILE : 'node.json';
-  if (cluster === undefined || node === undefined || file !== expected || more.length > 0) return null;
-  return { cluster, node };
+  const [, folder, cluster, node, file] = NODE_COMMAND.exec(line) ?? [];
+  if (folder === undefined || cluster === undefined || node === undefined) return null;
+  if (file !== (node === ENDPOINT ? ENDPOINT_FILE : 'node.json')) return null;
+  // Earlier releases did not resolve the links in the path of a new home folder.
+  const isOfHome = folder === home.clustersFolder || withoutLinks(folder) === home.clustersFolder;
+  return isOfHome ? { cluster, node } : null;
+}
+
+function isSameFile(one: string, other: string): boolean {
+  try {
+    const [first, second] = [statSync(one), statSync(other)];
+    return first.dev === second.dev && first.ino === second.ino;
+  } catch {
+    return false;
+  }
 }
 
 interface CommandLine {

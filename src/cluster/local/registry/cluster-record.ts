@@ -4,7 +4,6 @@
  */
 
 import { readdirSync } from 'node:fs';
-import { join } from 'node:path';
 import * as v from 'valibot';
 import { closest } from '../../../base/errors/did-you-mean.js';
 import { attempt, explainReadError, systemErrorCode, UserError } from '../../../base/errors/user-error.js';
@@ -23,6 +22,7 @@ import type { NamedCluster } from '../../api/backend.js';
 import { checkClusterName, clusterOption, type ProjectSummary } from '../../api/clusters.js';
 import type { Operation } from '../../api/operation.js';
 import { withoutMarks } from './former-marks.js';
+import type { Holder } from './holders.js';
 import type { Home } from './home.js';
 import type { NodePorts } from './ports.js';
 import { isThere, listFolder } from './presence.js';
@@ -41,7 +41,7 @@ interface AttachedEtcd {
 }
 
 /** `worker`: the process of an operation that does not hold the operation lock all the time. */
-export type SavedOperation = Operation & { readonly worker?: ProcessIdentity };
+export type SavedOperation = Operation & { readonly worker?: Holder };
 
 export interface FileDigest {
   readonly file: string;
@@ -333,11 +333,9 @@ export function readableRecords(home: Home): readonly ClusterRecord[] {
   return listClusterNames(home).flatMap((name) => attempt(() => readClusterRecord(home, name)) ?? []);
 }
 
-/** An absolute path. Ephemeral clusters keep their data in a separate place. */
+/** An absolute path. */
 export function nodeDataFolder(home: Home, record: ClusterRecord, node: string): string {
-  return record.ephemeral
-    ? join(home.ephemeralFolder(record.name), node)
-    : join(home.nodeFolder(record.name, node), 'data');
+  return home.dataFolder(record.name, node, record.ephemeral);
 }
 
 export function upgradeCommand(record: ClusterRecord): string {

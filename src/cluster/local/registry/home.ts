@@ -3,7 +3,7 @@
 import { randomUUID } from 'node:crypto';
 import { realpathSync } from 'node:fs';
 import { homedir, tmpdir, userInfo } from 'node:os';
-import { isAbsolute, join, resolve } from 'node:path';
+import { basename, dirname, isAbsolute, join, resolve } from 'node:path';
 import { UserError } from '../../../base/errors/user-error.js';
 import {
   CONFIGURATION_FILE,
@@ -109,6 +109,13 @@ export class Home {
     return join(this.ephemeralClustersFolder, cluster);
   }
 
+  /** Ephemeral clusters keep their data in a separate place. */
+  dataFolder(cluster: string, node: string, isEphemeral: boolean): string {
+    return isEphemeral
+      ? join(this.ephemeralFolder(cluster), node)
+      : join(this.nodeFolder(cluster, node), 'data');
+  }
+
   lockFile(cluster: string): string {
     return join(this.locksFolder, `${cluster}.lock`);
   }
@@ -122,12 +129,16 @@ export class Home {
 export function resolveHome(environment: NodeJS.ProcessEnv): Home {
   const given = environment.XDG_DATA_HOME ?? '';
   const dataFolder = (): string => (isAbsolute(given) ? given : join(userFolder(), '.local', 'share'));
-  const folder = resolve(environment.CONCLAVE_HOME || join(dataFolder(), 'conclave'));
+  return new Home(withoutLinks(resolve(environment.CONCLAVE_HOME || join(dataFolder(), 'conclave'))));
+}
+
+/** A folder that does not exist yet gets the path that it will have once the first write has created it. */
+export function withoutLinks(folder: string): string {
   try {
-    return new Home(realpathSync(folder));
+    return realpathSync(folder);
   } catch {
-    // It does not exist yet; the first write creates it.
-    return new Home(folder);
+    const parent = dirname(folder);
+    return parent === folder ? folder : join(withoutLinks(parent), basename(folder));
   }
 }
 

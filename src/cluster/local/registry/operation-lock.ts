@@ -1,42 +1,47 @@
 /**
  * Allows one operation at a time on a cluster, with a lock file that names its owner. A lock is broken only
- * if its owner no longer runs; otherwise others wait for it.
+ * if its owner no longer runs, here or in another container; otherwise others wait for it.
  */
 
 import { randomBytes } from 'node:crypto';
 import { linkSync, readFileSync, statSync, unlinkSync, writeFileSync } from 'node:fs';
 import {
+  attempt,
   explainFileError,
   explainReadError,
   systemErrorCode,
   UserError,
   withFileErrors,
 } from '../../../base/errors/user-error.js';
+import { isOtherPidNamespace } from '../../../base/process/namespaces.js';
 import {
   identityOf,
   isProcessIdentity,
   type ProcessIdentity,
-  stateOf,
 } from '../../../base/process/process-identity.js';
 import { makeFolder } from '../../../base/system/make-folder.js';
 import { Deadline, poll } from '../../../base/system/poll.js';
 import { tryParseJson } from '../../../base/text/json.js';
 import { makeRoom } from './full-disk.js';
+import { announce, type Holder, isAlive, newHolder, removeDeadSockets, withdraw } from './holders.js';
 import type { Home } from './home.js';
-import { isAbsence, listFolder } from './presence.js';
+import { ifPresent, isAbsence, listFolder } from './presence.js';
 import { removeIfEmpty } from './registry.js';
 import { remove } from './remove.js';
+import { writeWhole } from './write-whole.js';
 
 const BRIEF_RETRY_MS = 2;
 const BRIEF_WAIT_MS_MAX = 5000;
 /** Breaking a lock takes microseconds, so the owner of an older breaker file must have died. */
 const BREAKER_AGE_MS_MAX = 5000;
+/** Not a secret: other users who may enter the folder need to see what they are waiting for. */
+const LOCK_MODE = 0o644;
 
 /** The operation that stops a cluster of `dev` for its rest, or starts it again. */
 export const RESTING_OPERATION = 'dev';
 
 export interface LockOwner {
-  readonly process: ProcessIdentity;
+  readonly process: Holder;
   /** The operation, such as `up`. */
   readonly operation: string;
 }
@@ -82,8 +87,13 @@ export async function withOperationLock<T>(
 export function readLock(home: Home, cluster: string): { owner: LockOwner | null; stale: boolean } | null {
   const file = home.lockFile(cluster);
   try {
-    const owner = parseOwner(readFileSync(file, 'utf8'));
-    return { owner, stale: owner === null || stateOf(owner.process) === 'ended' };
+    for (;;) {
+      const text = readFileSync(file, 'utf8');
+      const owner = parseOwner(text);
+      if (owner !== null && isAlive(home.locksFolder, owner.process)) return { owner, stale: false };
+      // The owner may have finished while it was asked, and another may have taken the lock.
+      if (readFileSync(file, 'utf8') === text) return { owner, stale: true };
+    }
   } catch (error) {
     if (isAbsence(error)) return null;
     if (isForbidden(error)) return { owner: null, stale: false };
@@ -112,6 +122,7 @@ export function breakStaleLock(home: Home, cluster: string): boolean {
     const lock = readLock(home, cluster);
     if (lock?.stale !== true) return lock === null;
     withFileErrors(file, () => unlinkSync(file));
+    withdraw(home.locksFolder, lock.owner?.process);
     return true;
   } finally {
     remove(breaker);
@@ -137,6 +148,16 @@ export function withBriefLock<T>(home: Home, name: string, operation: string, wo
 /** Takes the lock for `owner` without waiting. Returns false if another process holds it. */
 export function takeFreeLock(home: Home, name: string, owner: LockOwner): boolean {
   return tryToTake(home, name, owner, false) === 'taken';
+}
+
+/** Takes over a lock that another process has taken for this one, so that other containers still see it after that one has ended. */
+export function adoptLock(home: Home, name: string, operation: string): void {
+  const owner = { process: newHolder(ownIdentity()), operation };
+  withFileErrors(home.folder, () => {
+    makeFolder(home.locksFolder);
+    announce(home.locksFolder, owner.process);
+    writeWhole(home.lockFile(name), JSON.stringify(owner), LOCK_MODE, { flush: false });
+  });
 }
 
 function takeLock(home: Home, cluster: string, operation: string, wait: LockWait): Promise<() => void> {
@@ -171,8 +192,11 @@ function tryToTake(
 }
 
 export function busyError(cluster: string, owner: LockOwner | null): UserError {
+  const where = isOtherPidNamespace(owner?.process.pidNamespace) ? ' of another container or sandbox' : '';
   const who =
-    owner === null ? 'a command of another user' : `"${owner.operation}" (process ${owner.process.pid})`;
+    owner === null
+      ? 'a command of another user'
+      : `"${owner.operation}" (process ${owner.process.pid}${where})`;
   return new UserError(
     'CLUSTER_BUSY',
     `The cluster "${cluster}" is busy: ${who} is working on it.`,
@@ -190,13 +214,15 @@ function tryLock(
   const file = home.lockFile(cluster);
   return withFileErrors(home.folder, () => {
     const draft = `${file}.${process.pid}-${randomBytes(4).toString('hex')}`;
+    const holder = newHolder(owner.process);
     try {
       makeFolder(home.locksFolder);
-      // Not a secret: other users who may enter the folder need to see what they are waiting for.
-      writeFileSync(draft, JSON.stringify(owner), { mode: 0o644 });
+      writeFileSync(draft, JSON.stringify({ ...owner, process: holder }), { mode: LOCK_MODE });
+      announce(home.locksFolder, holder);
       linkSync(draft, file);
       return 'taken';
     } catch (error) {
+      withdraw(home.locksFolder, holder);
       const code = systemErrorCode(error);
       // ENOENT: another command removed the empty folder between the two steps.
       if (code === 'EEXIST' || code === 'ENOENT') return 'held by another';
@@ -212,7 +238,10 @@ function tryLock(
 /** Only for the owner of the lock. */
 export function releaseLock(home: Home, cluster: string): void {
   const file = home.lockFile(cluster);
+  const text = attempt(() => ifPresent(file, () => readFileSync(file, 'utf8')));
   withFileErrors(file, () => remove(file));
+  withdraw(home.locksFolder, parseOwner(text ?? '')?.process);
+  removeDeadSockets(home.locksFolder);
   removeIfEmpty(home.locksFolder);
 }
 

@@ -1,6 +1,5 @@
 /** Saves operations of several steps in the record of their cluster. The caller holds the operation lock to change them. */
 
-import { stateOf } from '../../../base/process/process-identity.js';
 import { clusterChanged } from '../../api/clusters.js';
 import {
   isSameOperation,
@@ -11,6 +10,7 @@ import {
   type UnfinishedOperation,
 } from '../../api/operation.js';
 import { type ClusterRecord, readClusterRecord, type SavedOperation } from './cluster-record.js';
+import { announce, type Holder, isAlive, isRival, newHolder, withdraw } from './holders.js';
 import type { Home } from './home.js';
 import { digestsAfter } from './loaded-files.js';
 import { busyError, type LockWait, ownIdentity, readLock, withOperationLock } from './operation-lock.js';
@@ -28,8 +28,13 @@ export function withOperation(record: ClusterRecord, operation: SavedOperation):
 
 /** Saves the intent before the first step, or progress after a later one. */
 export function saveOperation(home: Home, known: ClusterRecord, operation: SavedOperation): ClusterRecord {
-  const record = withOperation(presentRecord(home, known), operation);
+  const present = presentRecord(home, known);
+  const record = withOperation(present, operation);
+  const former = workerOn(present, operation);
+  const isTakenOver = former?.socket !== operation.worker?.socket;
+  if (isTakenOver) announce(home.clusterFolder(record.name), operation.worker);
   saveClusterRecord(home, record);
+  if (isTakenOver) withdraw(home.clusterFolder(record.name), former);
   return record;
 }
 
@@ -43,7 +48,17 @@ export function endOperation(
   const present = presentRecord(home, known);
   const record = { ...present, ...result, operations: othersThan(present, operation) };
   saveClusterRecord(home, record);
+  withdraw(home.clusterFolder(record.name), workerOn(present, operation));
   return record;
+}
+
+/** This process as the worker on an operation. Its socket belongs into the folder of the cluster. */
+export function ownWorker(): Holder {
+  return newHolder(ownIdentity());
+}
+
+export function workerOn({ operations }: ClusterRecord, operation: Operation): Holder | undefined {
+  return operations?.find((one) => isSameOperation(one, operation))?.worker;
 }
 
 function othersThan({ operations = [] }: ClusterRecord, operation: Operation): readonly SavedOperation[] {
@@ -55,9 +70,14 @@ export function unfinishedOf(
   { name, operations = [] }: ClusterRecord,
 ): readonly UnfinishedOperation[] {
   return operations.map(({ command, kind, worker }) => {
-    const owner = readLock(home, name)?.owner;
-    const process = worker ?? (owner?.operation === kind ? owner.process : null);
-    return { kind, command, pid: process === null || stateOf(process) === 'ended' ? null : process.pid };
+    if (worker !== undefined)
+      return { kind, command, pid: isAlive(home.clusterFolder(name), worker) ? worker.pid : null };
+    const lock = readLock(home, name);
+    return {
+      kind,
+      command,
+      pid: !lock?.stale && lock?.owner?.operation === kind ? lock.owner.process.pid : null,
+    };
   });
 }
 
@@ -78,12 +98,12 @@ export function markOperation(
       if (state === 'running') throw clusterChanged(known.name);
       return;
     }
-    const worker = record.operations?.find((one) => isSameOperation(one, operation))?.worker;
-    if (worker !== undefined && worker.pid !== process.pid && stateOf(worker) !== 'ended') {
+    const worker = workerOn(record, operation);
+    if (worker !== undefined && isRival(home.clusterFolder(record.name), worker)) {
       throw busyError(known.name, { process: worker, operation: operation.kind });
     }
     if (state !== 'ended') {
-      saveOperation(home, record, state === 'running' ? { ...operation, worker: ownIdentity() } : operation);
+      saveOperation(home, record, state === 'running' ? { ...operation, worker: ownWorker() } : operation);
       return;
     }
     const { loaded, pastBeginning } = wait;

@@ -3,15 +3,17 @@ import { hash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { withFileErrors } from '../../../base/errors/user-error.js';
-import { isProcessIdentity, stateOf } from '../../../base/process/process-identity.js';
+import { isProcessIdentity } from '../../../base/process/process-identity.js';
 import { makeFolder } from '../../../base/system/make-folder.js';
 import { tryParseJson } from '../../../base/text/json.js';
 import { FORMATS } from '../../../contracts/versions/formats.js';
 import type { MoveNotes } from '../../api/clusters.js';
 import { isSameOperation } from '../../api/operation.js';
 import type { SavedOperation } from './cluster-record.js';
+import { announce, isRival, withdraw } from './holders.js';
 import type { Home } from './home.js';
-import { busyError, ownIdentity, withOperationLock } from './operation-lock.js';
+import { busyError, withOperationLock } from './operation-lock.js';
+import { ownWorker } from './operations.js';
 import { isThere } from './presence.js';
 import { removeIfEmpty } from './registry.js';
 import { remove } from './remove.js';
@@ -31,14 +33,16 @@ export function outsideMoves(home: Home, id: string): MoveNotes {
       withOperationLock(home, LOCK, operation.kind, patience, async () => {
         const saved = readOperations(file);
         const worker = saved.find((one) => isSameOperation(one, operation))?.worker;
-        if (isProcessIdentity(worker) && worker.pid !== process.pid && stateOf(worker) !== 'ended') {
+        if (isProcessIdentity(worker) && isRival(folder, worker)) {
           throw busyError(id, { process: worker, operation: operation.kind });
         }
-        const own = state === 'running' ? { ...operation, worker: ownIdentity() } : operation;
+        const own: SavedOperation = state === 'running' ? { ...operation, worker: ownWorker() } : operation;
         save(file, [
           ...saved.filter((one) => !isSameOperation(one, operation)),
           ...(state === 'ended' ? [] : [own]),
         ]);
+        if (state === 'running') announce(folder, own.worker);
+        withdraw(folder, worker);
       }),
   };
 }

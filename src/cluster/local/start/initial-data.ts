@@ -10,8 +10,7 @@ import type { Operation } from '../../api/operation.js';
 import type { ClusterContext } from '../processes/launch.js';
 import { type ClusterRecord, readClusterRecord } from '../registry/cluster-record.js';
 import { digestsOf } from '../registry/loaded-files.js';
-import { ownIdentity } from '../registry/operation-lock.js';
-import { endOperation, saveOperation } from '../registry/operations.js';
+import { endOperation, ownWorker, saveOperation } from '../registry/operations.js';
 import type { StartPlan } from './plan.js';
 
 export interface StartContext extends ClusterContext {
@@ -47,7 +46,7 @@ export async function withInitialData<T>(
     start({
       operation,
       run: async (record) => {
-        const backend = backendOf(saveOperation(home, record, { ...operation, worker: ownIdentity() }));
+        const backend = backendOf(saveOperation(home, record, { ...operation, worker: ownWorker() }));
         const loaded = await digestsOf(files);
         try {
           // Commands such as RPUSH must not run twice.

@@ -9,7 +9,7 @@ import { findEtcd } from '../processes/etcd-settings.js';
 import { describeReservation, portsOfOthers } from '../processes/port-users.js';
 import type { ClusterRecord } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
-import { ownIdentity } from '../registry/operation-lock.js';
+import { ownWorker } from '../registry/operations.js';
 import { chooseFreePorts, LOOPBACK, portsOf, requirePorts } from '../registry/ports.js';
 import { findBasePort } from '../settings/settings-sources.js';
 import type { StartPlan } from './plan.js';
@@ -51,7 +51,7 @@ export async function newRecord(home: Home, request: UpRequest, plan: StartPlan)
     ...(etcdProgram && { etcdProgram }),
     ...(plan.data && { data: plan.data }),
     ...(project && { project: project.summary }),
-    ...(operation && { operations: [{ ...operation, worker: ownIdentity() }] }),
+    ...(operation && { operations: [{ ...operation, worker: ownWorker() }] }),
     portsFixed: basePort !== undefined,
     formed: false,
     createdMs: Date.now(),

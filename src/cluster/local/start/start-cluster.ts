@@ -21,6 +21,7 @@ import {
 } from '../endpoint/endpoint-process.js';
 import { findEtcd } from '../processes/etcd-settings.js';
 import { NodeEndedError } from '../processes/node-exit.js';
+import { requireInSight, withNodesInSight } from '../processes/out-of-sight.js';
 import { processesBeforeStart, stopNodes } from '../processes/stop-nodes.js';
 import {
   type ClusterRecord,
@@ -30,10 +31,11 @@ import {
   requireClusterRecord,
 } from '../registry/cluster-record.js';
 import { ENDPOINT, knownEndpoint } from '../registry/endpoint-file.js';
+import { announce } from '../registry/holders.js';
 import type { Home } from '../registry/home.js';
 import { changedFiles } from '../registry/loaded-files.js';
-import { type LockOwner, RESTING_OPERATION, withOperationLock } from '../registry/operation-lock.js';
-import { endOperation } from '../registry/operations.js';
+import { type LockOwner, RESTING_OPERATION } from '../registry/operation-lock.js';
+import { endOperation, workerOn } from '../registry/operations.js';
 import { removeCluster, saveClusterRecord } from '../registry/registry.js';
 import { withEndpoint } from '../state/endpoint-status.js';
 import { clusterStatus, withUnfinished } from '../state/status.js';
@@ -67,7 +69,7 @@ export function bringUp(
       (owner?.operation === 'up' &&
         (purpose === 'dev' ||
           (settings.data ?? readClusterRecord(context.home, name)?.data ?? []).length > 0)));
-  return withOperationLock(context.home, name, 'up', { ...options, keepsWaiting }, () =>
+  return withNodesInSight(context.home, name, 'up', { ...options, keepsWaiting }, () =>
     startLocked(context, request, options),
   );
 }
@@ -96,6 +98,9 @@ export async function startLocked(
       nodes = isNew
         ? await startBesideEndpoint(context, planned, plan, waiting)
         : await startMissingNodes(context, planned, plan.nodes, waiting);
+      // The worker of a restore outlasts the lock. Its socket needs the folder of the cluster, which exists only now.
+      if (isNew && request.operation)
+        announce(home.clusterFolder(name), workerOn(planned, request.operation));
       const status = load === null ? nodes.status : await clusterStatus(home, await load.run(nodes.record));
       if (plan.endpoint.standalone) requireUpgraded(status);
       const endpoint = await (purpose === 'wake'
@@ -134,6 +139,7 @@ function outcomeOf({ down, isStopped, record }: Observed): UpResult['outcome'] {
 
 /** See `Clusters.plan`. */
 export async function previewStart(home: Home, request: UpRequest): Promise<UpPlan> {
+  await requireInSight(home, request.name);
   const observed = await observe(home, request.name);
   return describePlan(request, observed, planStart(await withAddress(home, request, observed), observed));
 }

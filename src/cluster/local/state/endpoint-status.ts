@@ -1,9 +1,12 @@
 /** Finds out whether the endpoint of a cluster works. Every tool that reports on it asks here. */
 
 import { connect } from 'node:net';
+import { namespaceOf } from '../../../base/process/namespaces.js';
 import { isEnding, stateOf } from '../../../base/process/process-identity.js';
 import type { ClusterStatus, EndpointStatus } from '../../api/status.js';
 import { answerTimeoutMs } from '../../api/timeouts.js';
+import type { RecordedProcess } from '../processes/node-files.js';
+import { outOfSightAmong } from '../processes/out-of-sight.js';
 import { processesOf, readIfAllowed } from '../processes/stop-nodes.js';
 import type { ClusterRecord } from '../registry/cluster-record.js';
 import { ENDPOINT, HEALTH_CHECK, healthReply, hostOf, knownEndpoint } from '../registry/endpoint-file.js';
@@ -26,20 +29,28 @@ export async function endpointStatus(
     onFile !== null && stateOf(onFile) !== 'ended'
       ? onFile
       : processesOf(home, name, [ENDPOINT]).get(ENDPOINT)?.[0];
+  const distance = (await outOfSightAmong(home, name, [ENDPOINT])).get(ENDPOINT);
   // Without the process, whatever listens on the port is another server, which must get no request. A process that is exiting
   // may have released the port already.
+  const isRunning = alive !== undefined && !isEnding(alive) && stateOf(alive) === 'running';
+  const pid = isRunning
+    ? alive.pid
+    : distance === 'hidden' && sharesNetwork(onFile)
+      ? onFile?.pid
+      : undefined;
   const reachable =
-    alive !== undefined &&
-    !isEnding(alive) &&
-    stateOf(alive) === 'running' &&
-    (await answers(host, port, alive.pid, timeoutMs));
-  const process = reachable ? 'running' : nodeProcessStateNow(home, name, ENDPOINT, alive ?? onFile);
+    pid !== undefined && distance !== 'other network' && (await answers(host, port, pid, timeoutMs));
+  const process =
+    reachable || distance === 'hidden'
+      ? 'running'
+      : nodeProcessStateNow(home, name, ENDPOINT, alive ?? onFile);
   return {
     host,
     port,
     process,
     reachable,
     pid: process === 'running' || process === 'paused' ? (alive?.pid ?? null) : null,
+    ...(distance && { outOfSight: true }),
     ...(standalone ? { standalone } : {}),
     ...(bind === undefined ? {} : { bind }),
   };
@@ -47,6 +58,10 @@ export async function endpointStatus(
 
 export function withEndpoint(status: ClusterStatus, endpoint: EndpointStatus | null): ClusterStatus {
   return endpoint === null ? status : { ...status, endpoint };
+}
+
+function sharesNetwork(recorded: RecordedProcess | null): boolean {
+  return recorded?.network === namespaceOf('self', 'net');
 }
 
 function answers(host: string, port: number, pid: number, timeoutMs: number): Promise<boolean> {

@@ -3,6 +3,7 @@
 import { errorMessage } from '../../../base/errors/user-error.js';
 import { stateOf } from '../../../base/process/process-identity.js';
 import type { ListedCluster } from '../../api/clusters.js';
+import { outOfSightAmong } from '../processes/out-of-sight.js';
 import { processesOf } from '../processes/stop-nodes.js';
 import { listClusterNames, requireClusterRecord } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
@@ -24,13 +25,16 @@ async function describe(home: Home, name: string): Promise<ListedCluster> {
   const record = requireClusterRecord(home, name);
   const ids = record.members.map((member) => member.id);
   const states = [...processesOf(home, name, ids).values()].map((processes) => processes.map(stateOf));
+  const distances = await outOfSightAmong(home, name, ids);
+  const hidden = [...distances.values()].filter((distance) => distance === 'hidden');
   const endpoint = await endpointStatus(home, record);
   return {
     name,
     engine: record.engine,
     nodes: ids.length,
-    running: states.filter((ofNode) => ofNode.includes('running')).length,
+    running: states.filter((ofNode) => ofNode.includes('running')).length + hidden.length,
     paused: states.filter((ofNode) => ofNode.includes('paused') && !ofNode.includes('running')).length,
+    ...((distances.size > 0 || endpoint?.outOfSight) && { outOfSight: true }),
     ephemeral: record.ephemeral,
     ...(record.sharding === undefined ? {} : { sharding: record.sharding }),
     ports: record.members.map((member) => member.clientPort),

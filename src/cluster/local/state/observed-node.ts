@@ -18,6 +18,8 @@ export interface ObservedNode extends Omit<SeenNode, 'id'> {
   readonly progressedAtMs?: number;
   /** It was started with a different password than the record has now, or etcd rejects the user of the record. */
   readonly wantsPassword?: true;
+  /** It runs in another container or sandbox. */
+  readonly outOfSight?: true;
   /** Left out for members. */
   readonly membership?: PartialMembership;
   /** Where a node listens that conclave did not start. Its `member` has the address of the gateway to it. */

@@ -18,6 +18,7 @@ import { newestSharding } from '../../../contracts/report/shard-state.js';
 import type { ClusterStatus, NodeProcessState, NodeStatus } from '../../api/status.js';
 import { modeOf } from '../../api/status.js';
 import type { ReportDetail } from '../../client/node-report.js';
+import { outOfSightAmong } from '../processes/out-of-sight.js';
 import { processesOf, readIfAllowed } from '../processes/stop-nodes.js';
 import { type ClusterRecord, joiningOf, type MemberAddress } from '../registry/cluster-record.js';
 import { faultNames } from '../registry/fault-files.js';
@@ -61,16 +62,21 @@ export async function observeLocalNodes(
   isPolling?: boolean,
 ): Promise<readonly ObservedNode[]> {
   const identities = await identitiesOf(home, record);
+  const distances = await outOfSightAmong(home, record.name, [...identities.keys()]);
+  const options = { timeoutMs, detail, isPolling };
   return Promise.all(
-    record.members.map((member) =>
-      observeNode(home, record, member, identities.get(member.id) ?? null, { timeoutMs, detail, isPolling }),
-    ),
+    record.members.map(async (member): Promise<ObservedNode> => {
+      const distance = distances.get(member.id);
+      const identity = distance === 'hidden' ? distance : (identities.get(member.id) ?? null);
+      const node = await observeNode(home, record, member, identity, options);
+      return distance === undefined ? node : { ...node, outOfSight: true };
+    }),
   );
 }
 
 /** The members of an attached cluster, in place of the gateway to them. */
 function nodesBehind({ attached }: ClusterRecord): (gateway: ObservedNode) => readonly ObservedNode[] {
-  return ({ member, report }) => {
+  return ({ member, outOfSight, report }) => {
     const gateway = report?.engine === 'etcd' ? report : null;
     return membersBehind(gateway, attached?.access.endpoints ?? []).map(
       ({ host, id, isHidden = false, port, report: own }) => ({
@@ -81,6 +87,7 @@ function nodesBehind({ attached }: ClusterRecord): (gateway: ObservedNode) => re
         ...(gateway?.rejected ? { wantsPassword: true } : {}),
         place: { host, port },
         isHidden,
+        ...(outOfSight && { outOfSight }),
         warnings: gateway?.warnings ?? [],
       }),
     );
@@ -194,6 +201,7 @@ export function summarize(record: ClusterRecord, nodes: readonly ObservedNode[])
     commitIndex,
     ...(record.engine === 'paxos' ? { paxos: sumOfFigures(figures) } : {}),
     quorum: hasQuorum(nodes, nodes),
+    ...(nodes.some(({ outOfSight }) => outOfSight) && { outOfSight: true as const }),
     ...(warnings.length === 0 ? {} : { warnings }),
     electionTimeoutMs: record.electionTimeoutMs,
     ...(record.password === undefined ? {} : { password: true as const }),
@@ -228,13 +236,15 @@ async function observeNode(
   home: Home,
   record: ClusterRecord,
   member: MemberAddress,
-  identity: ProcessIdentity | null,
+  seen: ProcessIdentity | 'hidden' | null,
   options: QueryOptions,
 ): Promise<ObservedNode> {
+  const identity = seen === 'hidden' ? null : seen;
   let process: NodeProcessState = 'running';
   const isRunning = (): boolean => {
     // A node that was seen paused stays so in this observation: if it has resumed since, it had no chance to answer.
-    if (process === 'running') process = nodeProcessStateNow(home, record.name, member.id, identity);
+    if (process === 'running' && seen !== 'hidden')
+      process = nodeProcessStateNow(home, record.name, member.id, identity);
     return process === 'running';
   };
   const answer = await queryNode(record, member, { ...options, isRunning });
@@ -266,6 +276,7 @@ function describeNode(engine: EngineName, node: ObservedNode, commitIndex: numbe
     lag: led === null ? null : Math.max(0, (commitIndex ?? 0) - led.lastApplied),
     ...(engine === 'paxos' ? { paxos: report?.engine === 'paxos' ? figuresOf(report) : null } : {}),
     pid: isAlive ? (identity?.pid ?? null) : null,
+    ...(node.outOfSight && { outOfSight: true }),
     host: place?.host ?? member.host,
     port: place?.port ?? member.clientPort,
     peerPort: place === undefined ? member.peerPort : null,

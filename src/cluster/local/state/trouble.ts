@@ -7,7 +7,7 @@ import { cuttersOf } from '../../../contracts/report/links.js';
 import type { NodeReport } from '../../../contracts/report/node-report.js';
 import { clusterOption } from '../../api/clusters.js';
 import { nameShards } from '../../api/sharding.js';
-import { isStopped } from '../../api/status.js';
+import { isStopped, OUT_OF_SIGHT_HINT } from '../../api/status.js';
 import { PREFIX } from '../processes/etcd-settings.js';
 import {
   type ClusterRecord,
@@ -30,6 +30,7 @@ import {
 /**
  * `locked`: it needs a different password than the record of the cluster has. `refusing`: an injected fault keeps all clients
  * out. `silent`: it runs but does not answer. `isolated`: it answers, but injected faults keep it out of every majority.
+ * `unseen`: it runs in another container or sandbox, and does not answer here.
  * `recovering`: it may have lost acknowledged writes, and does not count toward a quorum until the others have restored them.
  */
 export type Trouble = (typeof TROUBLES)[number];
@@ -49,6 +50,7 @@ const TROUBLES = [
   'locked',
   'refusing',
   'silent',
+  'unseen',
   'isolated',
   'recovering',
 ] as const;
@@ -63,6 +65,7 @@ const DESCRIPTIONS: Readonly<Record<Trouble, readonly [one: string, several: str
   ],
   refusing: ['refuses clients', 'refuse clients'],
   silent: ['does not answer', 'do not answer'],
+  unseen: ['runs out of sight', 'run out of sight'],
   isolated: ['is isolated', 'are isolated'],
   recovering: ['is recovering', 'are recovering'],
 };
@@ -72,7 +75,7 @@ export function troubleOf(node: ObservedNode, nodes: readonly ObservedNode[]): T
   if (node.process !== 'running') return node.process;
   if (node.wantsPassword) return 'locked';
   if (refusesClients(node)) return 'refusing';
-  if (node.report === null) return 'silent';
+  if (node.report === null) return node.outOfSight ? 'unseen' : 'silent';
   if (isIsolated(node, nodes)) return 'isolated';
   return node.report.recovering === null ? null : 'recovering';
 }
@@ -203,6 +206,7 @@ export function describeProblem(
 
 /** Does not suggest to start nodes that would fail again; `doctor` says what each of them needs. */
 function adviseFor(home: Home, record: ClusterRecord, groups: readonly TroubledNodes[]): string {
+  if (groups.some(({ trouble }) => trouble === 'unseen')) return OUT_OF_SIGHT_HINT;
   const failed = groups
     .filter(({ trouble }) => trouble === 'stopped' || trouble === 'crashed')
     .flatMap(({ ids }) => ids.filter((id) => !canStart(home, record, id)));

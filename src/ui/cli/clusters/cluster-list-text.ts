@@ -39,8 +39,12 @@ export function formatClusters(clusters: readonly ListedCluster[], paint: Paint)
   );
 }
 
-function formatState({ endpoint, nodes, paused, problem, running }: ListedCluster, paint: Paint): string {
+function formatState(
+  { endpoint, nodes, outOfSight, paused, problem, running }: ListedCluster,
+  paint: Paint,
+): string {
   if (problem !== null) return paint('red', problem);
+  if (outOfSight) return paint('yellow', 'out of sight');
   if (running > 0 && endpoint?.reachable === false)
     return paint('red', `endpoint: ${endpointState(endpoint)}`);
   if (paused > 0) return paint('yellow', paused === nodes ? 'paused' : `${paused} paused`);

@@ -13,10 +13,12 @@ import {
   describeApplyingNodes,
   describeEndpoint,
   describeMode,
+  describeOutOfSight,
   endpointState,
   isStopped,
   type NodeProcessState,
   type NodeStatus,
+  OUT_OF_SIGHT_HINT,
   type PartialMembership,
 } from '../../../cluster/api/status.js';
 import { describeOtherVersion } from '../../../cluster/api/upgrade.js';
@@ -114,7 +116,8 @@ export function formatStatus(
     const advice = other.command === null ? '' : ` Run: ${other.command}`;
     notes.push(`${describeOtherVersion(status.cluster, other)}${advice}`);
   }
-  if (status.endpoint?.reachable === false && status.nodes.some(({ reachable }) => reachable))
+  if (status.outOfSight) notes.push(describeOutOfSight(status.cluster), ...OUT_OF_SIGHT_HINT.split('\n'));
+  else if (status.endpoint?.reachable === false && status.nodes.some(({ reachable }) => reachable))
     notes.push(
       `Applications are not served: ${describeEndpoint(status.endpoint)}. Run: conclave up${option}`,
     );
@@ -139,7 +142,7 @@ function formatEndpoint({ endpoint }: ClusterStatus, paint: Paint): string {
   const { bind, host, pid, port, standalone } = endpoint;
   const state = endpointState(endpoint);
   const wildcard = bind === undefined || bind === host ? '' : `bound to ${bind}   `;
-  return `endpoint ${bracketed(host)}:${port}   ${wildcard}${standalone ? 'standalone   ' : ''}${paint(state === 'no answer' ? 'yellow' : PROCESS_COLOURS[state], state)}${pid === null ? '' : `   pid ${pid}`}\n`;
+  return `endpoint ${bracketed(host)}:${port}   ${wildcard}${standalone ? 'standalone   ' : ''}${paint(state === 'no answer' || state === 'out of sight' ? 'yellow' : PROCESS_COLOURS[state], state)}${pid === null ? '' : `   pid ${pid}`}\n`;
 }
 
 function notesOn({ faults, id, longestPauseMs }: NodeStatus, electionTimeoutMs: number): readonly string[] {
@@ -163,6 +166,8 @@ function formatHeadline(status: ClusterStatus, paint: Paint, option: string): st
     ...(password ? ['password'] : []),
     ...(status.skipsSync ? ['no disk sync'] : []),
   ];
+  if (status.outOfSight && status.nodes.every(({ reachable }) => !reachable))
+    return [...cluster, paint('yellow', 'out of sight')].join('   ');
   if (isStopped(status))
     return [
       ...cluster,
@@ -196,7 +201,11 @@ function describePaxos({ paxos }: ClusterStatus): readonly string[] {
   ];
 }
 
-function describeProcess({ process, reachable, wantsPassword }: NodeStatus, paint: Paint): string {
+function describeProcess(
+  { outOfSight, process, reachable, wantsPassword }: NodeStatus,
+  paint: Paint,
+): string {
+  if (outOfSight && process === 'running') return paint('yellow', 'out of sight');
   if (wantsPassword) return paint('yellow', 'wrong password');
   const isUnresponsive = process === 'running' && !reachable;
   return isUnresponsive ? paint('yellow', 'no answer') : paint(PROCESS_COLOURS[process], process);

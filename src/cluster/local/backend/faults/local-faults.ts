@@ -21,6 +21,7 @@ import type { SavedFault } from '../../../../contracts/faults/saved-fault.js';
 import { ENGINES } from '../../../../contracts/report/engines.js';
 import { clusterOption } from '../../../api/clusters.js';
 import type { ClusterFault, FaultControl, HealChoice } from '../../../api/faults/fault-control.js';
+import { requireInSight } from '../../processes/out-of-sight.js';
 import { processesOf } from '../../processes/stop-nodes.js';
 import { type ClusterRecord, upgradeCommand } from '../../registry/cluster-record.js';
 import {
@@ -154,7 +155,10 @@ export class LocalFaults implements FaultControl {
   /** A lock of its own, so that faults can begin and end while nodes are being added or started. */
   private change<T>(operation: string, work: () => Promise<T>): Promise<T> {
     const name = `.faults-${this.record.name}`;
-    return withOperationLock(this.home, name, operation, { timeoutMs: LOCK_MS_MAX }, work);
+    return withOperationLock(this.home, name, operation, { timeoutMs: LOCK_MS_MAX }, async () => {
+      await requireInSight(this.home, this.record.name, true);
+      return work();
+    });
   }
 }
 

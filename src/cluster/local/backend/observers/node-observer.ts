@@ -12,6 +12,7 @@ import { connectToNode } from '../../../client/connect-to-node.js';
 import type { NodeConnection } from '../../../client/node-connection.js';
 import { memberReport } from '../../../client/node-report.js';
 import { readNodeProcess } from '../../processes/node-files.js';
+import { type Distance, outOfSightAmong } from '../../processes/out-of-sight.js';
 import type { ClusterRecord, MemberAddress } from '../../registry/cluster-record.js';
 import { faultNames } from '../../registry/fault-files.js';
 import type { Home } from '../../registry/home.js';
@@ -27,6 +28,7 @@ export class NodeObserver {
   private isPolling = false;
   private usageAskedMs = Number.NEGATIVE_INFINITY;
   private isClosed = false;
+  private distance: Distance | undefined;
   private lastProcess: NodeProcessState | null = null;
 
   constructor(
@@ -48,11 +50,12 @@ export class NodeObserver {
   async poll(): Promise<void> {
     if (this.isPolling || this.isClosed) return;
     this.isPolling = true;
+    await this.checkDistance();
     const polledMs = Date.now();
     const identity = readNodeProcess(this.home, this.record.name, this.member.id);
     let hasRun = true;
     const isRunning = (): boolean => {
-      hasRun &&= nodeProcessState(identity) === 'running';
+      hasRun &&= this.distance === 'hidden' || nodeProcessState(identity) === 'running';
       return hasRun;
     };
     const query = (signal: AbortSignal): Promise<NodeReport> => this.status(signal);
@@ -91,7 +94,16 @@ export class NodeObserver {
     this.observe({ type: 'usage', timeMs: Date.now(), host, port, usage: usage ?? 'unreachable' });
   }
 
+  private async checkDistance(): Promise<void> {
+    const { distance: before, home, member, record } = this;
+    this.distance = (await outOfSightAmong(home, record.name, [member.id])).get(member.id);
+    if (before !== undefined || this.distance === undefined || this.isClosed) return;
+    const text = `${member.id} runs out of sight, probably in another container or sandbox`;
+    this.observe({ type: 'action', timeMs: Date.now(), text, failed: true });
+  }
+
   private processNow(): { process: NodeProcessState; pid: number | null } {
+    if (this.distance === 'hidden') return { process: 'running', pid: null };
     const { home, member, record } = this;
     const identity = readNodeProcess(home, record.name, member.id);
     const process = nodeProcessStateNow(home, record.name, member.id, identity);

@@ -1,0 +1,98 @@
+/**
+ * Finds nodes that run out of sight: in another container or sandbox that shares the home folder. Their pids and ports mean nothing
+ * here, so they would pass for crashed or silent nodes. The locks of their folders show that they are alive.
+ */
+import { attempt, UserError } from '../../../base/errors/user-error.js';
+import { namespaceOf, ownPidNamespace } from '../../../base/process/namespaces.js';
+import { stateOf } from '../../../base/process/process-identity.js';
+import { isLocked } from '../../../server/wal/files/folder-lock.js';
+import { describeOutOfSight, OUT_OF_SIGHT_HINT } from '../../api/status.js';
+import { ENDPOINT } from '../registry/endpoint-file.js';
+import type { Home } from '../registry/home.js';
+import { type LockWait, withOperationLock } from '../registry/operation-lock.js';
+import { listFolder } from '../registry/presence.js';
+import type { RecordedProcess } from './node-files.js';
+import { findContainedNodes } from './process-table.js';
+import { processesOf, readIfAllowed } from './stop-nodes.js';
+
+/**
+ * `hidden`: its process is not among those of this container, although its port may be in reach. `other network`: signals reach
+ * its process, but connections do not.
+ */
+export type Distance = 'hidden' | 'other network';
+
+/** The nodes that run out of sight, and the `ENDPOINT` if it does. It needs no record, since that may be lost. */
+export async function findOutOfSight(home: Home, cluster: string): Promise<ReadonlyMap<string, Distance>> {
+  const folders = [home.clusterFolder(cluster), home.ephemeralFolder(cluster)];
+  const nodes = new Set(folders.flatMap((folder) => attempt(() => listFolder(folder)) ?? []));
+  const found = await outOfSightAmong(home, cluster, [...nodes].sort());
+  return new Map([...found, ...containedNodes(home, cluster).map((node) => [node, 'hidden'] as const)]);
+}
+
+/** Like `findOutOfSight`, for certain nodes. It is cheap enough for polling, since it rarely needs the process table. */
+export async function outOfSightAmong(
+  home: Home,
+  cluster: string,
+  nodes: readonly string[],
+): Promise<ReadonlyMap<string, Distance>> {
+  const distances = await Promise.all(nodes.map((node) => distanceOf(home, cluster, node)));
+  return new Map(nodes.flatMap((node, at) => (distances[at] ? [[node, distances[at]] as const] : [])));
+}
+
+/** Null if the node is in sight, or does not run. */
+async function distanceOf(home: Home, cluster: string, node: string): Promise<Distance | null> {
+  const onFile = readIfAllowed(home, cluster, node);
+  if (onFile !== null && stateOf(onFile) !== 'ended') return networkDistance(onFile);
+  if (!(await holdsFolder(home, cluster, node))) {
+    const mayBeContained = onFile !== null && onFile.pidNamespace !== ownPidNamespace();
+    return mayBeContained && containedNodes(home, cluster).includes(node) ? 'hidden' : null;
+  }
+  const [seen] = attempt(() => processesOf(home, cluster, [node]).get(node)) ?? [];
+  if (seen !== undefined) return networkDistance(seen);
+  // A node that has ended since the first look is missing from the process table too.
+  return (await holdsFolder(home, cluster, node)) ? 'hidden' : null;
+}
+
+/** The locks of earlier releases do not reach beyond their network, but the host of a container sees its processes. */
+function containedNodes(home: Home, cluster: string): readonly string[] {
+  return findContainedNodes(home).flatMap((found) => (found.cluster === cluster ? found.node : []));
+}
+
+/** Throws `OUT_OF_SIGHT`. With `onlySignals`, another network is no obstacle, and a cluster whose sandbox is gone can still be stopped. */
+export async function requireInSight(home: Home, cluster: string, onlySignals = false): Promise<void> {
+  const distances = [...(await findOutOfSight(home, cluster)).values()];
+  if (distances.includes('hidden') || (distances.length > 0 && !onlySignals))
+    throw outOfSightError('OUT_OF_SIGHT', cluster);
+}
+
+export function outOfSightError(code: string, cluster: string): UserError {
+  return new UserError(code, `${describeOutOfSight(cluster)}\nNothing was done.`, OUT_OF_SIGHT_HINT);
+}
+
+/** Like `withOperationLock`, for everything that starts, stops or repairs nodes, or changes their files. Throws like `requireInSight`. */
+export function withNodesInSight<T>(
+  home: Home,
+  cluster: string,
+  operation: string,
+  wait: LockWait & { readonly onlySignals?: boolean },
+  work: () => Promise<T>,
+): Promise<T> {
+  return withOperationLock(home, cluster, operation, wait, async () => {
+    await requireInSight(home, cluster, wait.onlySignals);
+    return work();
+  });
+}
+
+/** The file is for users who may not inspect the process. */
+function networkDistance({ network, pid }: RecordedProcess): Distance | null {
+  const [own, other] = [namespaceOf('self', 'net'), namespaceOf(pid, 'net') ?? network];
+  return own !== undefined && other !== undefined && own !== other ? 'other network' : null;
+}
+
+async function holdsFolder(home: Home, cluster: string, node: string): Promise<boolean> {
+  const folders =
+    node === ENDPOINT
+      ? [home.nodeFolder(cluster, node)]
+      : [true, false].map((isEphemeral) => home.dataFolder(cluster, node, isEphemeral));
+  return (await Promise.all(folders.map(isLocked))).includes(true);
+}
