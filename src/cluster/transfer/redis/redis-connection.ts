@@ -14,8 +14,8 @@ import { type Information, type Place, RedisServer, type Send } from './redis-se
 const MAJOR_VERSION_MIN = 7;
 /** Replicas of replicas. A longer chain is probably a circle. */
 const CHAIN_LENGTH_MAX = 8;
-/** Their key follows a subcommand. */
-const CONTAINERS: readonly string[] = ['XGROUP', 'XINFO'];
+/** Where the first key is in those commands of a move that do not begin with it. */
+const KEY_POSITIONS: Readonly<Record<string, number>> = { XGROUP: 2, XINFO: 2, EVAL: 3 };
 
 export class RedisConnection {
   private readonly seed: RedisServer;
@@ -68,7 +68,7 @@ export class RedisConnection {
 
   /** Sends a command to the server of its first key. */
   readonly send: Send = (command) =>
-    this.ownerOf(command[CONTAINERS.includes(command[0] ?? '') ? 2 : 1] ?? '').send(command);
+    this.ownerOf(command[KEY_POSITIONS[command[0] ?? ''] ?? 1] ?? '').send(command);
 
   ownerOf(key: BinaryString): RedisServer {
     return this.cluster?.ownerOf(key) ?? this.seed;
