@@ -117,7 +117,7 @@ function rewind(): Buffer {
   steps.writeEntries(Buffer.from('\x02a'));
   steps.write(StepKind.Create, { ...step, database: 4, encoding: Encoding.List, value: '\0' });
   steps.write(StepKind.Replace, { ...step, database: 5 });
-  return Buffer.concat([
+  const bytes = Buffer.concat([
     apply(RewindCommand.Begin, 'id', header),
     apply(RewindCommand.Part, 'id', '1', '1000', steps.takePart()),
     snapshotOf(store),
@@ -125,6 +125,10 @@ function rewind(): Buffer {
     apply(RewindCommand.Cancel, 'another'),
     snapshotOf(store),
   ]);
+  return Buffer.from(
+    bytes.toString('latin1').replaceAll('\0'.repeat(RANGE_COUNT), `<${RANGE_COUNT} counts>`),
+    'latin1',
+  );
 }
 
 function registerState(): Buffer {

@@ -169,9 +169,9 @@ export function describe({ cause, change, entry, ...rest }: Observation): Revisi
   };
 }
 
-/** A rewind is shown as its user has typed it. */
+/** A rewind is shown with the revision of its point. */
 function shownWords(words: readonly BinaryString[]): readonly BinaryString[] {
-  return words[0] === RewindCommand.Commit ? ['conclave', 'rewind', words[3] ?? ''] : words;
+  return words[0] === RewindCommand.Commit ? ['REWIND', words[3] ?? ''] : words;
 }
 
 function eventOf(change: Change): RevisionEvent {

@@ -2,12 +2,18 @@
 import type { BinaryString } from '../../base/resp/reply.js';
 import { formatNumber } from '../../base/text/count.js';
 import type { KeyName, RewindPlan } from '../../contracts/past/service.js';
-import { hashText } from '../store/keyspace/key-hash.js';
-import { Encoding, isCollection } from '../store/keyspace/key-record.js';
+import { Encoding, isCollection, isDue } from '../store/keyspace/key-record.js';
 import { LONG_VALUE_BYTES_MIN } from '../store/keyspace/record-memory.js';
 import { finish } from '../store/long-task.js';
 import { takeCensus } from '../store/rewind/carry-out.js';
-import { encodeHeader, RANGE_COUNT, rangeOf, StepKind, StepWriter } from '../store/rewind/plan.js';
+import {
+  encodeHeader,
+  firstHashOf,
+  RANGE_COUNT,
+  rangeOf,
+  StepKind,
+  StepWriter,
+} from '../store/rewind/plan.js';
 import { type Finding, type KeyComparison, recordOf, type Side } from './comparison.js';
 
 /** A part is one entry of the log, which a node applies in a few milliseconds. */
@@ -16,7 +22,7 @@ const PART_BYTES = 512 * 1024;
 const LASTING_MS = 60_000;
 /** After more conflicts than these, or one in more ranges, clients are so busy that all keys get spares. */
 const CONFLICTS_MAX = 3;
-const CONFLICTING_RANGES_MAX = RANGE_COUNT / 4;
+const CONFLICTING_RANGES_MAX = RANGE_COUNT / 2;
 
 interface Step extends KeyName {
   readonly kind: Exclude<StepKind, typeof StepKind.Entries>;
@@ -26,6 +32,8 @@ export class Reversal {
   private readonly steps: readonly Step[];
   private parts: Iterator<BinaryString, undefined>;
   private readonly rangesWithSpares = new Set<number>();
+  /** The names of the keys whose steps do not depend on the present. */
+  private decided: ReadonlySet<string> | null = null;
   private conflicts = 0;
 
   constructor(
@@ -51,22 +59,27 @@ export class Reversal {
 
   /** The next parts have spares for these ranges. A range with spares has no conflict again, so a rewind always ends. */
   addSpares(ranges: readonly number[]): void {
-    const { before, scope } = this.comparison;
     this.conflicts += 1;
     const isBusy = this.conflicts > CONFLICTS_MAX || ranges.length > CONFLICTING_RANGES_MAX;
     const wanted = isBusy ? Array.from({ length: RANGE_COUNT }, (_, range) => range) : ranges;
     const added = new Set(wanted.filter((range) => !this.rangesWithSpares.has(range)));
     if (added.size === 0) throw new Error('the keys of the nodes differ from those that their files give');
     for (const range of added) this.rangesWithSpares.add(range);
-    const decided = new Set(this.steps.filter(({ kind }) => kind !== StepKind.Expire).map(nameOf));
-    const spares: Step[] = [];
+    this.parts = this.write([...added].flatMap((range) => [...this.sparesIn(range)]));
+  }
+
+  private *sparesIn(range: number): Iterable<Step> {
+    const { before, scope } = this.comparison;
+    this.decided ??= new Set(this.steps.filter(({ kind }) => kind !== StepKind.Expire).map(nameOf));
     for (const database of scope.databases) {
-      for (const key of scope.keysIn(before.machine, database, before.timeMs)) {
-        const spare = { database, key, kind: StepKind.Spare };
-        if (added.has(rangeOf(hashText(key))) && !decided.has(nameOf(spare))) spares.push(spare);
+      const { keys } = before.machine.keyspace.database(database);
+      for (const address of keys.size === 0 ? [] : keys.inOrder(firstHashOf(range))) {
+        if (rangeOf(keys.memory.hash(address)) !== range) break;
+        const spare = { database, key: keys.memory.keyText(address), kind: StepKind.Spare };
+        const exists = !isDue(keys.memory.expiresAtMs(address), before.timeMs);
+        if (exists && scope.matches(spare.key) && !this.decided.has(nameOf(spare))) yield spare;
       }
     }
-    this.parts = this.write(spares);
   }
 
   private kindOf(finding: Finding): Step['kind'] {

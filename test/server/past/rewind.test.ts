@@ -73,7 +73,7 @@ describe('one step', () => {
     expect(hasStage(cluster)).toBe(false);
     const past = await history.past(cluster.nodes);
     expect((await past.revisions({ key: 'added', limit: 1 })).revisions).toMatchObject([
-      { event: 'deleted', command: { words: ['conclave', 'rewind', '1'] } },
+      { event: 'deleted', command: { words: ['REWIND', '1'] } },
     ]);
   });
 
@@ -95,6 +95,27 @@ describe('one step', () => {
     const commit = cluster.history.entries.at(-1)!;
     finish(follower.applyLong(commit.index, commit.data));
     expect(finish(follower.digest())).toBe(finish(cluster.history.store.digest()));
+  });
+
+  test('a node with listeners ends with the same keys and the same history as one without', async () => {
+    const cluster = clusterOf(
+      `MULTI + MSET ${pairs(60, 'k')} + SET timed 1 PX 5000 + SET raw 1 + APPEND raw 2 + EXEC`,
+    );
+    const { history } = cluster;
+    history.write(`MULTI + FLUSHALL + ${pairs(60, 'k').replace(/(k\d+) v+/g, 'SET $1 new PX 500 +')} EXEC`);
+    onFirst(cluster, 'COMMIT', () => (history.nowMs += 1000));
+    const [point] = [await cluster.rewind(FIRST), history.write('DEL raw')];
+    await cluster.rewind({ point: { revision: point.undoRevision! + 1 } });
+    const listening = new Store();
+    listening.changes.subscribe({ changed: () => {}, missed: () => {} });
+    for (const { data, index } of history.entries) listening.apply(index, data);
+    const [one, other] = [history.store, listening].map((store) => {
+      const [cursor, changes] = [store.history.cursor(0), [] as unknown[]];
+      while (!cursor.isAtEnd)
+        changes.push(cursor.read().changes.map(({ key, type, value }) => [type, key, value]));
+      return [finish(store.digest()), changes];
+    });
+    expect(one).toEqual(other);
   });
 
   test('a script waits for a rewind that is not applied yet', async () => {
@@ -121,7 +142,7 @@ describe('one step', () => {
 });
 
 describe('beside an application', () => {
-  const neighbour = Array.from({ length: 9999 }, (_, at) => `key${at}`).find(
+  const neighbour = Array.from({ length: 99_999 }, (_, at) => `key${at}`).find(
     (key) => rangeOf(hashText(key)) === rangeOf(hashText('same')),
   );
 
@@ -164,7 +185,16 @@ describe('beside an application', () => {
     expect(cluster.requests).toEqual(['BEGIN', 'PART', 'COMMIT']);
   });
 
-  test('a conflict costs a few spares, and clients that never rest do not keep a rewind from ending', async () => {
+  test('after a conflict, writes are held until the rewind is done', async () => {
+    const cluster = clusterOf(`MSET ${pairs(20, 'k')}`, 'SET added 1');
+    cluster.beforeRequest = () =>
+      cluster.isHolding || cluster.history.write(`SET k${cluster.requests.length} busy`);
+    await cluster.rewind(FIRST);
+    expect(cluster.requests.join(' ')).toBe('BEGIN PART COMMIT PART HOLD COMMIT PART HOLD COMMIT HOLD');
+    expect(cluster.isHolding).toBe(false);
+  });
+
+  test('a conflict costs a few spares, and clients that are not held do not keep a rewind from ending', async () => {
     const cluster = clusterOf(`MSET ${pairs(2000, 'k')}`, 'SET added 1');
     const point = { ...strings(cluster), added: undefined };
     const partBytes: number[] = [];
@@ -266,6 +296,15 @@ describe('failures', () => {
       expect(cluster.requests).not.toContain('CANCEL');
     },
   );
+
+  test('nodes of an earlier release are told to upgrade', async () => {
+    const cluster = usualCluster();
+    cluster.answer = () => new ErrorReply("ERR unknown command 'STAGE', with args beginning with: ");
+    await expect(cluster.rewind(FIRST)).rejects.toMatchObject({
+      code: 'NOT_SUPPORTED',
+      hint: 'Run: conclave upgrade -c default',
+    });
+  });
 
   test('the stage of a tool that is gone does not count as data, and expires', async () => {
     const cluster = usualCluster();

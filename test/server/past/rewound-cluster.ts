@@ -23,6 +23,7 @@ export class RewoundCluster {
   losesReply: (subcommand: string) => boolean = () => false;
   /** The entry with which the present or the last rewind has changed the keys. */
   commit: { revision: number; timeMs: number } | null = null;
+  isHolding = false;
   dataBytesMax = 2 ** 30;
   operations: Operation[] = [];
   syncsInBackground = false;
@@ -43,6 +44,7 @@ export class RewoundCluster {
       syncsInBackground: this.syncsInBackground,
       past: () => this.openPast(),
       keys: async () => ({ send: (words: readonly string[]) => this.request(words), close: () => {} }),
+      resolve: async () => ['n1'],
       explain: async (error: unknown) => error,
       markOperation: async ({ kind }: Operation, state: OperationState) =>
         this.requests.push(`${kind} ${state}`),
@@ -65,7 +67,8 @@ export class RewoundCluster {
   private async request(words: readonly string[]): Promise<Reply> {
     const [name = '', subcommand = ''] = words;
     this.requests.push(name === 'STAGE' ? subcommand : name);
-    if (name !== 'STAGE') return 0;
+    if (subcommand === 'HOLD') this.isHolding = words[2] === 'ON';
+    if (name !== 'STAGE' || subcommand === 'HOLD') return 0;
     await this.beforeRequest(subcommand, words);
     const reply = this.answer(words);
     if (this.losesReply(subcommand)) throw new ClientError('UNKNOWN_OUTCOME', 'the node is gone', 'check');

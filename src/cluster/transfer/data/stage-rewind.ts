@@ -17,11 +17,14 @@ import type { DataOptions } from './data-files.js';
 
 /** After these, the cluster would not answer a cancellation either. The stage then expires by itself. */
 const NO_ANSWER: ReadonlySet<string> = new Set(['NO_QUORUM', 'NOT_RUNNING', 'UNREACHABLE']);
+const HOLD_ANSWER_MS_MAX = 500;
 
 export class StagedRewind {
   private readonly id = randomUUID();
   /** Whether the reply to the latest commit is missing. */
   private mayBeCommitted = false;
+  /** One for each node that holds the writes of its clients; null until they are asked to. */
+  private holders: readonly Keys[] | null = null;
 
   /** `past` has compared the point, whose revision is `pointRevision`, with the present. */
   constructor(
@@ -34,7 +37,9 @@ export class StagedRewind {
   /** Returns the revision of the rewind. An error says whether anything may have changed. */
   async run(): Promise<number> {
     try {
-      return await this.withKeys(this.options.signal, (keys) => this.commit(keys));
+      return await this.withKeys(this.options.signal, (keys) =>
+        this.commit(keys).finally(() => this.release()),
+      );
     } catch (error) {
       const revision = await this.cancel(error);
       if (revision !== null && revision > 0) return revision;
@@ -46,17 +51,37 @@ export class StagedRewind {
     const { past } = this;
     const { growthBytes, header } = await past.planRewind();
     await this.send(keys, 'BEGIN', String(growthBytes), header);
-    for (let count = 0; ; ) {
+    for (let count = 0, attempt = 1; ; attempt += 1) {
       for (let part = await past.nextPart(); part !== null; ) {
         count += 1;
         [part] = await Promise.all([past.nextPart(), this.send(keys, 'PART', String(count), ...cut(part))]);
       }
+      // Clients that keep changing other keys would cause a conflict at every attempt.
+      if (attempt > 1) await this.holdWrites();
       this.options.onProgress?.('Putting the keys in place');
       const reply = await this.send(keys, 'COMMIT', String(count), String(this.pointRevision));
       if (typeof reply === 'number') return reply;
       this.mayBeCommitted = false;
       await past.addSpares(reply as number[]);
     }
+  }
+
+  /** A node that does not answer is left out. Its clients can cause further conflicts, but no wrong result. */
+  private async holdWrites(): Promise<void> {
+    const { backend, options } = this;
+    const open = (node: string): Promise<Keys> =>
+      backend.keys({ nodes: [node], consistency: 'linearizable', timeoutMs: HOLD_ANSWER_MS_MAX });
+    const holders =
+      this.holders ?? (await Promise.all((await backend.resolve(['all'], options.timeoutMs)).map(open)));
+    const answers = await Promise.allSettled(holders.map((keys) => keys.send(['STAGE', 'HOLD', 'ON'])));
+    this.holders = holders.filter((_, at) => answers[at]?.status === 'fulfilled');
+    for (const keys of holders) if (!this.holders.includes(keys)) keys.close();
+  }
+
+  private async release(): Promise<void> {
+    const release = (keys: Keys): Promise<Reply> =>
+      keys.send(['STAGE', 'HOLD', 'OFF']).finally(() => keys.close());
+    await Promise.allSettled((this.holders ?? []).map(release));
   }
 
   /** Returns the revision if the rewind was committed, 0 if it never will be, and null if the cluster does not say. */
@@ -96,6 +121,11 @@ export class StagedRewind {
     if (isAbort(error)) return new InterruptedError([`Interrupted. ${state}`, ...check].join('\n'));
     if (!isKnown(error)) return error;
     const { code, hint, message } = explainClientError(error);
+    if (code === 'REFUSED' && message.includes('unknown command')) {
+      const { name } = this.backend;
+      const reason = `The nodes of "${name}" run an earlier version of conclave, which cannot rewind in one step.`;
+      return new UserError('NOT_SUPPORTED', `${reason}\n${state}`, `Run: conclave upgrade -c ${name}`);
+    }
     if (isUnknown) return new UserError('UNKNOWN_OUTCOME', `${message}\n${state}`, check.join());
     // Only the fate of the stage is unknown, which no client sees.
     if (code === 'UNKNOWN_OUTCOME') return new UserError('TIMEOUT', `${message}\n${state}`, 'Run it again.');

@@ -1,6 +1,7 @@
 /** Writes the changes of each log entry to the history while it is applied, and collects them for listeners. */
 import type { BinaryString } from '../../../base/resp/reply.js';
 import type { SingleCommand } from '../command.js';
+import type { ByteRange } from '../keyspace/key-bytes.js';
 import { isCollection, isDue, type KeyRecord } from '../keyspace/key-record.js';
 import { DATABASE_COUNT } from '../keyspace/keyspace.js';
 import type { Change, Recorder } from './change.js';
@@ -31,6 +32,11 @@ export class ChangeRecorder implements Recorder {
     history.add(change.kind, change.database, key, isString ? change.record.string : null);
     if (change.kind === 'swap' && change.other !== change.database)
       history.add('swap', change.other, '', null);
+  }
+
+  addBytes(database: number, key: ByteRange, value: ByteRange): boolean {
+    if (this.changes === null) this.history.addPut(database, key, value);
+    return this.changes === null;
   }
 
   /** Ends the entry. Returns its changes, if someone listens. */

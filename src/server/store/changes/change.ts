@@ -2,6 +2,7 @@
 import type { ChangeType } from '../../../base/resp/changes.js';
 import type { BinaryString } from '../../../base/resp/reply.js';
 import type { SingleCommand } from '../command.js';
+import type { ByteRange } from '../keyspace/key-bytes.js';
 import { isCollection, type KeyRecord } from '../keyspace/key-record.js';
 
 interface AboutKey {
@@ -65,6 +66,8 @@ export interface Recorder {
   add(change: Change): void;
   /** A command is about to replace `old`, which may have expired without being removed. Null is no record. */
   replacing(database: number, key: BinaryString, old: KeyRecord | null, record: KeyRecord | null): void;
+  /** A short way to report a string that replaces no expired key. It does nothing and returns false if listeners need more than bytes. */
+  addBytes(database: number, key: ByteRange, value: ByteRange): boolean;
 }
 
 /** A change as a watcher gets it. */

@@ -2,6 +2,7 @@
  * The stored form of an entry: a count, which is twice the length of the key, plus 1 if the value is not empty; in that
  * case the length of the value, as a second count; the key; the value. Counts are those of `PayloadReader`.
  */
+import { asBuffer } from '../../../base/bytes/as-buffer.js';
 import { latin1Text } from '../../../base/bytes/latin1-text.js';
 import type { PayloadReader } from '../../../base/bytes/payload-reader.js';
 import type { BinaryString } from '../../../base/resp/reply.js';
@@ -66,6 +67,16 @@ export function countEntries(bytes: Buffer, start: number, end: number): number 
 export function readKey(bytes: Buffer, offset: number): BinaryString {
   const { keyStart, valueStart } = locate(bytes, offset);
   return latin1Text(bytes, keyStart, valueStart);
+}
+
+/** The values of whole entries, without a copy. */
+export function* valuesIn(entries: Uint8Array): Iterable<Buffer> {
+  const bytes = asBuffer(entries);
+  for (let at = 0; at < bytes.length; ) {
+    const { end, valueStart } = locate(bytes, at);
+    at = end;
+    yield bytes.subarray(valueStart, end);
+  }
 }
 
 export function readValue(bytes: Buffer, offset: number): BinaryString {

@@ -21,6 +21,7 @@ const SPARSE_FACTOR = 8;
 const MOVED_PER_CHANGE = 16;
 /** So many buckets are put in order at once. */
 const ORDERED_BUCKETS = 32;
+const UNORDERED_BUCKETS = 2048;
 /** Up to this many records of a bucket are sorted by insertion. */
 const SHORT_BUCKET_MAX = 8;
 
@@ -96,6 +97,23 @@ export class HashIndex {
       const addresses = this.orderedIn(buckets, hash, toHash);
       for (let at = 0; at < addresses.length; at += 1) yield addresses[at] as Address;
       hash = toHash;
+    }
+  }
+
+  /** Several times faster than `inOrder`, but in an order that differs between replicas. Each array has some of the records. */
+  *unordered(): Generator<readonly Address[], void, undefined> {
+    for (const { first } of this.older === null ? [this.buckets] : [this.buckets, this.older]) {
+      for (let from = 0; from < first.length; from += UNORDERED_BUCKETS) {
+        const addresses: Address[] = [];
+        for (const head of first.subarray(from, from + UNORDERED_BUCKETS))
+          if (head !== NO_RECORD) addresses.push(head);
+        // As in `orderedIn`, the processor fetches many records at once, since no step of this loop waits for the one before.
+        for (let at = 0; at < addresses.length; at += 1) {
+          const next = this.memory.next(addresses[at] as Address);
+          if (next !== NO_RECORD) addresses.push(next);
+        }
+        yield addresses;
+      }
     }
   }
 

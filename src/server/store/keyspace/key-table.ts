@@ -110,6 +110,11 @@ export class KeyTable {
     return this.index.inOrder(fromHash);
   }
 
+  /** All records, some at a time, in no certain order. The table must not change meanwhile. */
+  unordered(): Iterable<readonly Address[]> {
+    return this.index.unordered();
+  }
+
   private insert(key: KeyBytes, value: RecordValue, shape: RecordShape): void {
     const address = this.add(key, value, shape);
     this.isUsed = true;

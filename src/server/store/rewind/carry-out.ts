@@ -6,13 +6,15 @@
  * each key of the base must be unchanged, or have a step that decides it. With a conflict nothing is done, and the plan can be given
  * spare copies of the keys in question.
  */
+import { countStep } from '../../../base/progress/work-meter.js';
 import { compileNameGlob } from '../../../base/resp/glob.js';
 import type { BinaryString } from '../../../base/resp/reply.js';
 import { Collection } from '../collections/collection.js';
 import type { Execution } from '../commands/execution.js';
-import { hashText } from '../keyspace/key-hash.js';
+import { KeyBytes } from '../keyspace/key-bytes.js';
 import { type Content, isCollection, isDue } from '../keyspace/key-record.js';
 import { DATABASE_COUNT, type Keyspace } from '../keyspace/keyspace.js';
+import { NO_RECORD } from '../keyspace/slabs.js';
 import type { LongTask } from '../long-task.js';
 import { type Base, type PlanHeader, RANGE_COUNT, rangeOf, StepKind, StepReader } from './plan.js';
 
@@ -21,8 +23,7 @@ const KEYS_BETWEEN_PAUSES = 512;
 const EXPIRY_MS_MAX = 2 ** 63;
 
 export interface Plan extends PlanHeader {
-  /** Can be called more than once. */
-  parts(): Iterable<BinaryString>;
+  readonly parts: readonly Buffer[];
 }
 
 interface Census {
@@ -37,19 +38,19 @@ export function* takeCensus(keyspace: Keyspace, base: Base, nowMs: number): Long
   const matches = base.pattern === '*' ? null : compileNameGlob(base.pattern);
   const counts = new Array<number>(RANGE_COUNT).fill(0);
   const written: [number, BinaryString][] = [];
-  let visited = 0;
   for (const [database, { keys, swappedAtVersion }] of keyspace.databases
     .slice(0, DATABASE_COUNT)
     .entries()) {
     const { memory } = keys;
-    for (const address of keys.inOrder(0)) {
-      visited += 1;
-      if (visited % (8 * KEYS_BETWEEN_PAUSES) === 0) yield;
-      const expiresAtMs = memory.expiresAtMs(address);
-      if (isDue(expiresAtMs, nowMs) || matches?.(memory.keyText(address)) === false) continue;
-      if (isOfBase(base, Math.max(memory.version(address), swappedAtVersion), expiresAtMs))
-        count(counts, memory.hash(address));
-      else written.push([database, memory.keyText(address)]);
+    for (const addresses of keys.unordered()) {
+      for (const address of addresses) {
+        const expiresAtMs = memory.expiresAtMs(address);
+        if (isDue(expiresAtMs, nowMs) || matches?.(memory.keyText(address)) === false) continue;
+        if (isOfBase(base, Math.max(memory.version(address), swappedAtVersion), expiresAtMs))
+          count(counts, memory.hash(address));
+        else written.push([database, memory.keyText(address)]);
+      }
+      yield;
     }
   }
   return { counts, written };
@@ -58,17 +59,25 @@ export function* takeCensus(keyspace: Keyspace, base: Base, nowMs: number): Long
 /** Returns the ranges that have a conflict. If there are none, the keys are those of the point. */
 export function* carryOut(execution: Execution, plan: Plan): LongTask<readonly number[]> {
   const { counts, written } = yield* takeCensus(execution.keyspace, plan.base, execution.nowMs);
-  const conflicts = (): number[] => [...counts.keys()].filter((at) => counts[at] !== plan.counts[at]);
-  if (conflicts().length > 0) {
-    yield* forEachStep(plan, ({ database, key, kind }) => {
+  const isShort = (range: number): boolean => counts[range] !== plan.counts[range];
+  if (plan.counts.some((_, range) => isShort(range))) {
+    yield* forEachStep(plan, ({ database, keyBytes, kind }) => {
       const decides = kind === StepKind.Delete || kind === StepKind.Replace || kind === StepKind.Spare;
-      if (decides && !isKept(execution, plan, database, key)) count(counts, hashText(key));
+      if (decides && isShort(rangeOf(keyBytes.hash)) && !isKept(execution, plan, database, keyBytes))
+        count(counts, keyBytes.hash);
     });
-    if (conflicts().length > 0) return conflicts();
+    const conflicts = [...counts.keys()].filter(isShort);
+    if (conflicts.length > 0) return conflicts;
   }
   yield* takeSteps(execution, plan);
-  for (const [at, [database, key]] of written.entries()) {
-    if (!isKept(execution, plan, database, key)) execution.remove(key, database);
+  const surplus = written.filter(([database, key]) => !isKept(execution, plan, database, KeyBytes.of(key)));
+  // Watchers get the changes of a revision in the same order from every node.
+  surplus.sort(([database, key], [other, otherKey]) => {
+    countStep();
+    return database - other || (key < otherKey ? -1 : 1);
+  });
+  for (const [at, [database, key]] of surplus.entries()) {
+    execution.remove(key, database);
     if (at % KEYS_BETWEEN_PAUSES === 0) yield;
   }
   return [];
@@ -79,23 +88,39 @@ function takeSteps(execution: Execution, plan: Plan): LongTask<void> {
   const shiftMs = execution.nowMs - plan.pointMs;
   let entries: Collection | null = null;
   return forEachStep(plan, (step) => {
-    const { database, key, kind } = step;
+    const { database, keyBytes, kind } = step;
     if (kind === StepKind.Entries) {
       entries ??= new Collection();
       entries.appendPacked(step.entries);
       return;
     }
     const expiresAtMs = step.expiresAtMs && Math.min(step.expiresAtMs + shiftMs, EXPIRY_MS_MAX);
-    if (kind === StepKind.Delete) execution.remove(key, database);
+    if (kind === StepKind.Delete) execution.remove(step.key, database);
     else if (kind === StepKind.Expire) {
-      const record = isKept(execution, plan, database, key) ? execution.find(key, database) : null;
+      const { key } = step;
+      const record = isKept(execution, plan, database, keyBytes) ? execution.find(key, database) : null;
       if (record !== null) execution.put(key, record.copy(), expiresAtMs, record.encoding, database);
-    } else if (kind !== StepKind.Spare || !isKept(execution, plan, database, key)) {
-      const content = contentOf(step, entries);
-      if (content !== null) execution.put(key, content, expiresAtMs, step.encoding, database);
+    } else if (kind !== StepKind.Spare || !isKept(execution, plan, database, keyBytes)) {
+      const content = putBytes(execution, step, expiresAtMs) ? null : contentOf(step, entries);
+      if (content !== null) execution.put(step.key, content, expiresAtMs, step.encoding, database);
     }
     entries = null;
   });
+}
+
+/** The short way of a string, as for a plain SET. Returns false if the key has to take the usual way. */
+function putBytes(
+  { keyspace, nowMs, version }: Execution,
+  step: StepReader,
+  expiresAtMs: number | null,
+): boolean {
+  const { database, encoding, keyBytes, valueBytes } = step;
+  const { keys } = keyspace.database(database);
+  if (isCollection(encoding) || isDue(expiresAtMs, nowMs) || keys.expiry.nextMs <= nowMs) return false;
+  if (keyspace.recorder?.addBytes(database, keyBytes, valueBytes) === false) return false;
+  if (expiresAtMs !== null) keyspace.noteExpiry(expiresAtMs);
+  keys.put(keyBytes, { value: valueBytes, encoding, expiresAtMs, version });
+  return true;
 }
 
 /** Null for a collection without entries, which no store has. */
@@ -107,7 +132,7 @@ function contentOf({ encoding, value }: StepReader, entries: Collection | null):
 }
 
 function* forEachStep(plan: Plan, visit: (step: StepReader) => void): LongTask<void> {
-  for (const part of plan.parts()) {
+  for (const part of plan.parts) {
     const step = new StepReader(part);
     for (let visited = 1; step.next(); visited += 1) {
       visit(step);
@@ -118,11 +143,15 @@ function* forEachStep(plan: Plan, visit: (step: StepReader) => void): LongTask<v
 }
 
 /** Whether a key exists, and is either as in the base or was put by this entry. */
-function isKept(execution: Execution, { base }: Plan, database: number, key: BinaryString): boolean {
-  const record = execution.find(key, database);
-  if (record === null) return false;
-  const version = execution.keyspace.database(database).versionAt(key, execution.nowMs);
-  return version === execution.version || isOfBase(base, version, record.expiresAtMs);
+function isKept(execution: Execution, { base }: Plan, database: number, key: KeyBytes): boolean {
+  const { keys, swappedAtVersion } = execution.keyspace.database(database);
+  const address = keys.find(key);
+  countStep();
+  if (address === NO_RECORD) return false;
+  const expiresAtMs = keys.memory.expiresAtMs(address);
+  const version = Math.max(keys.memory.version(address), swappedAtVersion);
+  if (isDue(expiresAtMs, execution.nowMs)) return false;
+  return version === execution.version || isOfBase(base, version, expiresAtMs);
 }
 
 /** The time of the base can be ahead of the store's clock, and the base lacks the keys that were due by then. */

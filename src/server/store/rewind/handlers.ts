@@ -7,6 +7,7 @@
 import { MalformedBytesError } from '../../../base/bytes/payload-reader.js';
 import { type BinaryString, ErrorReply, OK, type Reply } from '../../../base/resp/reply.js';
 import { Collection, type ReadonlyCollection } from '../collections/collection.js';
+import { valuesIn } from '../collections/entry.js';
 import type { Execution, Handler } from '../commands/execution.js';
 import { atOnce, type LongHandler } from '../commands/long-handlers.js';
 import { OUT_OF_MEMORY } from '../errors.js';
@@ -47,12 +48,8 @@ export const commitRewind: LongHandler = function* (execution, [, id = '', partC
   if (outcome !== null) return outcome || STAGE_LOST;
   const stage = stageOf(execution, id);
   if (stage?.size !== Number(partCount) + 1) return STAGE_LOST;
-  const conflicts = yield* carryOut(execution, {
-    ...decodeHeader(stage.valueAt(0)),
-    *parts() {
-      for (let at = 1; at < stage.size; at += 1) yield stage.valueAt(at);
-    },
-  });
+  const parts = [...stage.pieces()].flatMap((entries) => [...valuesIn(entries)]).slice(1);
+  const conflicts = yield* carryOut(execution, { ...decodeHeader(stage.valueAt(0)), parts });
   return conflicts.length > 0 ? conflicts : end(execution, id, execution.version);
 };
 

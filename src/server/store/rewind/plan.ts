@@ -5,22 +5,28 @@
  * A step is its kind, the database and the key. A step that keeps the key continues with its expiry time, or 0 for none. One that
  * has a value ends with the encoding and the value. A large collection has only its layout there, and its entries in steps before.
  */
+import { latin1Text } from '../../../base/bytes/latin1-text.js';
 import { OutputBuffer } from '../../../base/bytes/output-buffer.js';
 import { PayloadReader } from '../../../base/bytes/payload-reader.js';
 import { checkPattern } from '../../../base/resp/glob.js';
 import { DATABASE_COUNT } from '../../../base/resp/limits.js';
 import type { BinaryString } from '../../../base/resp/reply.js';
 import { checkEntry } from '../collections/entry.js';
+import { KeyBytes } from '../keyspace/key-bytes.js';
 import { HASH_BITS } from '../keyspace/key-hash.js';
 import { Encoding, isCollection } from '../keyspace/key-record.js';
 
 const MARK = 'conclave rewind 1';
-const RANGE_BITS = 8;
+const RANGE_BITS = 12;
 /** Keys are counted by the range of their hashes, so that a conflict concerns only a few of them. */
 export const RANGE_COUNT = 2 ** RANGE_BITS;
 
 export function rangeOf(hash: number): number {
   return hash >>> (HASH_BITS - RANGE_BITS);
+}
+
+export function firstHashOf(range: number): number {
+  return range * 2 ** (HASH_BITS - RANGE_BITS);
 }
 
 /** The keys that the point was compared with. The plan has no step for those that were equal. */
@@ -118,30 +124,35 @@ export class StepWriter {
   }
 }
 
-/** Its fields are those of the step that was read last. Clients wait while a plan is read, so a step makes no object. */
-export class StepReader implements StepKey {
+/** Its fields are those of the step that was read last. Clients wait while a plan is read, so a step makes no text unless it is asked to. */
+export class StepReader {
   kind: StepKind = StepKind.Delete;
   database = 0;
-  key: BinaryString = '';
   expiresAtMs: number | null = null;
   encoding: Encoding = Encoding.Automatic;
-  private readonly bytes: Buffer;
+  readonly keyBytes: KeyBytes;
+  readonly valueBytes: { readonly bytes: Buffer; start: number; length: number };
   private readonly reader: PayloadReader;
-  private valueStart = 0;
 
-  constructor(part: BinaryString) {
-    this.bytes = Buffer.from(part, 'latin1');
-    this.reader = new PayloadReader(this.bytes);
+  constructor(private readonly bytes: Buffer) {
+    this.reader = new PayloadReader(bytes);
+    this.keyBytes = new KeyBytes(bytes, 0, 0);
+    this.valueBytes = { bytes, start: 0, length: 0 };
+  }
+
+  get key(): BinaryString {
+    const { length, start } = this.keyBytes;
+    return latin1Text(this.bytes, start, start + length);
   }
 
   get value(): BinaryString {
-    return this.bytes.toString('latin1', this.valueStart, this.reader.position);
+    return latin1Text(this.bytes, this.valueBytes.start, this.reader.position);
   }
 
   /** The packed entries of an `Entries` step, or of a collection's value. */
   get entries(): Uint8Array {
     const layoutBytes = this.kind === StepKind.Entries ? 0 : 1;
-    return this.bytes.subarray(this.valueStart + layoutBytes, this.reader.position);
+    return this.bytes.subarray(this.valueBytes.start + layoutBytes, this.reader.position);
   }
 
   /** Returns false at the end of the part. Throws `MalformedBytesError`. */
@@ -151,20 +162,22 @@ export class StepReader implements StepKey {
     this.kind = readBelow(reader, StepKind.Entries + 1) as StepKind;
     if (this.kind !== StepKind.Entries) {
       this.database = readBelow(reader, DATABASE_COUNT);
-      this.key = reader.readString();
+      const length = reader.readCount();
+      this.keyBytes.moveTo(this.bytes, reader.pass(length), length);
       if (this.kind === StepKind.Delete) return true;
       this.expiresAtMs = readWhole(reader) || null;
       if (this.kind === StepKind.Expire) return true;
       this.encoding = readBelow(reader, Encoding.Stream + 1) as Encoding;
     }
-    this.valueStart = reader.pass(reader.readCount());
+    this.valueBytes.length = reader.readCount();
+    this.valueBytes.start = reader.pass(this.valueBytes.length);
     return true;
   }
 }
 
 /** Throws `MalformedBytesError` unless the part can be read. Like Redis's RESTORE, it trusts that entries fit the type of their key. */
 export function checkPart(part: BinaryString): void {
-  for (const step = new StepReader(part); step.next(); ) {
+  for (const step = new StepReader(Buffer.from(part, 'latin1')); step.next(); ) {
     const hasValue = step.kind !== StepKind.Delete && step.kind !== StepKind.Expire;
     if (step.kind !== StepKind.Entries && !(hasValue && isCollection(step.encoding))) continue;
     const reader = new PayloadReader(step.entries);

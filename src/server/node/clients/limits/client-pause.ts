@@ -1,6 +1,7 @@
 /**
  * CLIENT PAUSE: for some time this node takes no requests, or no writes, from its clients; they wait.
- * Commands that conclave itself uses are still answered, and so is CLIENT, so a pause can be ended.
+ * Commands that conclave itself uses are still answered, and so is CLIENT, so a pause can be ended. A rewind holds writes
+ * in the same way, without changing a pause that a client has begun.
  */
 import { calledIn } from '../../../../base/resp/catalog/specification.js';
 import type { BinaryString } from '../../../../base/resp/reply.js';
@@ -26,6 +27,7 @@ export class ClientPause {
   private mode: PauseMode | null = null;
   private untilMs = 0;
   private timer: NodeJS.Timeout | null = null;
+  private hold: NodeJS.Timeout | null = null;
 
   /** `ended` is called when requests may be taken again. */
   constructor(private readonly ended: () => void) {}
@@ -46,8 +48,16 @@ export class ClientPause {
     this.ended();
   }
 
+  /** Replaces the hold before it, so 0 ends that. */
+  holdWrites(durationMs: number): void {
+    const { hold } = this;
+    if (hold !== null) clearTimeout(hold);
+    this.hold = durationMs > 0 ? setTimeout(() => this.holdWrites(0), durationMs).unref() : null;
+    if (hold !== null && this.hold === null) this.ended();
+  }
+
   get isActive(): boolean {
-    return this.mode !== null;
+    return this.mode !== null || this.hold !== null;
   }
 
   /**
@@ -55,7 +65,7 @@ export class ClientPause {
    * `words`: for a command with subcommands, all of it.
    */
   holds(name: string, writes: boolean, words: readonly BinaryString[] = []): boolean {
-    if (this.mode === null || NEVER_PAUSED.has(name)) return false;
+    if (!this.isActive || NEVER_PAUSED.has(name)) return false;
     const command = commandTable.get(name);
     const flags = command === undefined ? [] : calledIn(command.specification, words).flags;
     return this.mode === 'ALL' || writes || flags.includes('write') || flags.includes('may_replicate');

@@ -1,16 +1,24 @@
-/** STAGE BEGIN | PART | COMMIT | CANCEL, for `conclave rewind`. The store does the work: see `store/rewind/handlers.ts`. */
-import { type BinaryString, ErrorReply } from '../../../../base/resp/reply.js';
+/** STAGE BEGIN | PART | COMMIT | CANCEL | HOLD, for `conclave rewind`. The store does the work: see `store/rewind/handlers.ts`. */
+import { type BinaryString, ErrorReply, OK } from '../../../../base/resp/reply.js';
 import { upperCase } from '../../../../base/resp/upper-case.js';
 import type { DataMemory } from '../../../replica/contract/engine.js';
 import { type SingleCommand, singleCommand } from '../../../store/command.js';
-import { OUT_OF_MEMORY } from '../../../store/errors.js';
 import { RewindCommand } from '../../../store/rewind/names.js';
 import type { NodeBehaviour } from '../context/node-command.js';
 
+/** If the tool is killed, the clients of this node can write again after this time. */
+const HOLD_MS = 2000;
+
 const NO_PAST = new ErrorReply('NOTSUPPORTED only Raft without shards keeps the past');
+const TOO_MUCH = new ErrorReply("OOM after the rewind, the keys would take more than 'maxmemory'");
 
 export const stage: NodeBehaviour = {
-  run: ({ server: { engine } }, words, answer) => {
+  run: ({ server: { engine, pause } }, words, answer) => {
+    if (upperCase(words[1] ?? '') === 'HOLD') {
+      pause.holdWrites(words[2] === 'ON' ? HOLD_MS : 0);
+      answer(OK);
+      return;
+    }
     const { kind, memory, shards } = engine;
     const hasPast = kind === 'raft' && shards === null && memory !== null;
     const command = hasPast ? stageCommand(words, memory) : NO_PAST;
@@ -30,7 +38,7 @@ export function stageCommand(
   switch (upperCase(subcommand)) {
     case 'BEGIN':
       return Number(number) > Math.max(dataBytesMax - dataBytes, 0)
-        ? OUT_OF_MEMORY
+        ? TOO_MUCH
         : singleCommand([RewindCommand.Begin, id, ...rest]);
     case 'PART':
       return singleCommand([RewindCommand.Part, id, number, String(dataBytesMax), rest.join('')]);
