@@ -60,6 +60,15 @@ export class ClockEntries {
     // A clock that was set back since then would not reach that time soon.
     const dueMs = Math.min(timeMs, nowMs);
     if (store.timeMs <= nowMs && (nextExpiryMs > dueMs || store.timeMs >= dueMs)) return 'done';
+    // A read waits for one entry that sets the clock back, so it is answered even if the store stays ahead.
+    const { last } = this;
+    if (
+      last.term === core.term &&
+      last.index <= store.lastApplied &&
+      last.timeMs >= timeMs &&
+      store.timeMs >= timeMs
+    )
+      return 'done';
     this.proposeDue();
     return core.role === 'leader' ? 'pending' : 'notLeader';
   }
