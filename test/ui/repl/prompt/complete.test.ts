@@ -18,7 +18,7 @@ const offered = async (line: string): Promise<readonly string[]> =>
 
 test.each([
   ['pu', ['publish', 'pubsub', 'punsubscribe', 'put']],
-  ['st', ['start', 'status', 'strlen']],
+  ['st', ['stage', 'start', 'status', 'strlen']],
   ['tran', ['transfer']],
   ['SETN', ['SETNX']],
   ['.ti', ['.timeout', '.timer']],
