@@ -278,7 +278,7 @@ export const serverCommands = onNode('server', [
     subcommands: { BEGIN: 5, PART: -5, COMMIT: 5, CANCEL: 3, HOLD: 3 },
     changesNothing: ['HOLD'],
     clusterVersion: 7,
-    syntax: 'BEGIN|PART|COMMIT|CANCEL|HOLD [argument ...]',
+    syntax: 'BEGIN|PART|COMMIT|CANCEL|HOLD id [number] [bytes]',
     since: '0.8.0',
     summary: 'Collects keys out of sight and puts them in place at once, for conclave rewind',
   },
