@@ -185,6 +185,34 @@ describe('beside an application', () => {
     expect(cluster.requests).toEqual(['BEGIN', 'PART', 'COMMIT']);
   });
 
+  test.each([
+    ['is outside the pattern', `SET ${neighbour} 1`, 's*', '2'],
+    ['had expired at the point', `SET ${neighbour} 1 PX 100`, undefined, null],
+    ['is in the plan already', `SET ${neighbour} ${'v'.repeat(999)}`, undefined, 'v'.repeat(999)],
+  ])('a key in the range of a conflict gets no spare if it %s', async (_, write, pattern, value) => {
+    const cluster = clusterOf(`MULTI + SET same 1 + ${write} + EXEC`);
+    const point = { timeMs: cluster.history.nowMs + 500 };
+    cluster.history.write('SET surplus 2', value === null ? 'DEL nothing' : `SET ${neighbour} 2`);
+    onFirst(cluster, 'COMMIT', () => {
+      cluster.history.write('DEL same');
+      onFirst(cluster, 'PART', (words) => expect(words[4]!.length).toBeLessThan(20));
+    });
+    await cluster.rewind({ point, pattern });
+    expect([read(cluster, 'GET same'), read(cluster, `GET ${neighbour}`)]).toEqual(['1', value]);
+  });
+
+  test('a key that had expired at the point is deleted, even if the clock of the cluster is behind that', async () => {
+    const cluster = clusterOf(`MULTI + SET brief 1 PX 100 + SET lasting 1 PX ${HOUR_MS} + EXEC`);
+    await cluster.rewind({ point: { timeMs: cluster.history.nowMs + 500 } });
+    expect(strings(cluster)).toEqual({ lasting: '1' });
+  });
+
+  test('a key that has come back expires in its time', async () => {
+    const cluster = clusterOf('SET brief 1 PX 1500', 'DEL brief', 'DEL nothing');
+    await cluster.rewind(FIRST);
+    expect(cluster.history.write('DEL nothing', 'DEL nothing').store.expiredKeys).toBe(1);
+  });
+
   test('after a conflict, writes are held until the rewind is done', async () => {
     const cluster = clusterOf(`MSET ${pairs(20, 'k')}`, 'SET added 1');
     cluster.beforeRequest = () =>
