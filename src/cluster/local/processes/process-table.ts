@@ -49,7 +49,8 @@ function parsePlace(home: Home, line: string): { cluster: string; node: string }
   if (folder === undefined || cluster === undefined || node === undefined) return null;
   if (file !== (node === ENDPOINT ? ENDPOINT_FILE : 'node.json')) return null;
   // Earlier releases did not resolve the links in the path of a new home folder.
-  const isOfHome = folder === home.clustersFolder || withoutLinks(folder) === home.clustersFolder;
+  const isOfHome =
+    folder === home.clustersFolder || withoutLinks(folder) === withoutLinks(home.clustersFolder);
   return isOfHome ? { cluster, node } : null;
 }
 
