@@ -2,6 +2,7 @@ import { randomInt } from 'node:crypto';
 import { readdirSync, readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { defineConfig } from 'vitest/config';
+import { CAMPAIGNS_ONLY } from './test/campaigns.js';
 import { LongestFirst } from './test/longest-first.js';
 import { NATIVE_SOURCES, nativeSources } from './test/native-sources.js';
 import { RunReporter } from './test/run-reporter.js';
@@ -32,18 +33,6 @@ const COMMON = {
  * failure, large data, long runs of random faults, and third-party test suites.
  */
 const LONG = 'test/**/*.long.test.ts';
-
-/** Long tests that repeat one trial many times, or in many set-ups. They run only in the campaigns. */
-const CAMPAIGNS_ONLY = [
-  'test/commands/move.long.test.ts',
-  'test/commands/torture-shards.long.test.ts',
-  'test/process/operations/every-step.long.test.ts',
-  'test/process/kill-rounds-paxos.long.test.ts',
-  'test/protocols/paxos/member-chaos.long.test.ts',
-  'test/server/etcd/faults.long.test.ts',
-  'test/server/etcd/topology.long.test.ts',
-  'test/verify/torture/bugs/planted-bugs.long.test.ts',
-];
 
 /** The campaigns also repeat every test that depends on the seed, itself or through one of these helpers. */
 const SEEDED_IMPORT = /from '(fast-check|.*\/(seed|kill-in-rounds|member-chaos|random-runs)\.js)'/;

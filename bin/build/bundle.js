@@ -11,6 +11,7 @@ import { fileURLToPath } from 'node:url';
 import { rolldown } from 'rolldown';
 import { LIBRARIES } from './libraries.js';
 import { licensesOf } from './licenses.js';
+import { HELPERS, SERVERS, SOURCES_BY_FOLDER, WORKERS } from './programs.js';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 const commands = readdirSync(join(root, 'commands'), { recursive: true })
@@ -122,16 +123,6 @@ const cli = {
   // These come last, since `autocomplete script` replaces the command of the plugin.
   ...Object.fromEntries(commands.map((name) => [`commands/${name}`, `commands/${name}.ts`])),
 };
-/** These share no file with the commands, since oclif loads a dependency. */
-const workers = {
-  // The watchdogs of an earlier release start these two by their names, even after an upgrade.
-  'remove-ephemeral': 'src/cluster/local/lifetime/remove-temporary.ts',
-  'leave-cluster': 'src/cluster/local/lifetime/leave-cluster.ts',
-  'library-worker': 'src/cluster/library/worker.ts',
-  'simulation-worker': 'src/verify/sim/campaigns/worker.ts',
-  'bench-worker': 'src/verify/bench/load/worker.ts',
-  'bench-answering-server': 'src/verify/bench/answering/server.ts',
-};
 /** One file for what `get` imports, like most commands, since opening many files takes longer than parsing them. */
 const FEWER_FILES = {
   codeSplitting: {
@@ -162,18 +153,11 @@ const COMMON_JS = {
   chunkFileNames: 'chunks/[name]-[hash].cjs',
   dynamicImportInCjs: false,
 };
-const helpers = ['program-thread', 'guard-process'].map((name) => ({
-  [name]: `src/base/process/${name}.ts`,
-}));
+const helpers = Object.entries(HELPERS).map(([name, source]) => ({ [name]: source }));
 /** It runs before the libraries of the commands load, so it shares no chunk with them. */
 const unknownUser = { 'unknown-user': 'src/base/system/unknown-user.ts' };
 
 const LUA = fileURLToPath(import.meta.resolve('wasmoon-lua5.1/dist/liblua5.1.wasm'));
-const SERVERS = {
-  main: 'src/server/node/main.ts',
-  'endpoint-main': 'src/cluster/endpoint/main.ts',
-  past: 'src/server/past/main.ts',
-};
 /** A plugin that adds NAME.js, which starts NAME.cjs through the code cache. All releases recognize servers by those names. */
 const launchers = {
   name: 'launchers',
@@ -186,7 +170,7 @@ const launchers = {
   },
 };
 
-const ADAPTERS = 'src/verify/explore/adapters';
+const { adapters: ADAPTERS, slides: SLIDES, timeline: TIMELINE } = SOURCES_BY_FOLDER;
 const adapters = [
   'preload.cjs',
   'mocha.cjs',
@@ -232,7 +216,7 @@ const libraries = Object.entries(LIBRARIES).map(([name, source]) => ({ [name]: s
 const BOTH_FORMATS = [{ format: 'esm' }, { format: 'cjs', entryFileNames: '[name].cjs', strict: true }];
 const modules = [
   LUA,
-  ...(await bundle('cli', [cli, workers, unknownUser, ...helpers], (input) => ({
+  ...(await bundle('cli', [cli, WORKERS, unknownUser, ...helpers], (input) => ({
     ...SMALLER,
     ...(input === cli && FEWER_FILES),
     ...(helpers.includes(input) && COMMON_JS),
@@ -251,11 +235,11 @@ const modules = [
     format: 'cjs',
     entryFileNames: '[name].cjs',
   })),
-  ...(await bundle('timeline', [{ page: 'src/verify/torture/timeline/page/main.ts' }], { format: 'iife' }, [
-    copying('src/verify/torture/timeline/page', ['style.css']),
+  ...(await bundle('timeline', [{ page: `${TIMELINE}/main.ts` }], { format: 'iife' }, [
+    copying(TIMELINE, ['style.css']),
   ])),
-  ...(await bundle('slides', [{ page: 'src/ui/learn/play/page/browser/main.ts' }], { format: 'iife' }, [
-    copying('src/ui/learn/play/page/browser', ['style.css']),
+  ...(await bundle('slides', [{ page: `${SLIDES}/main.ts` }], { format: 'iife' }, [
+    copying(SLIDES, ['style.css']),
   ])),
   ...(await bundle('adapters', adapters, formatByExtension, [
     copying(ADAPTERS, [

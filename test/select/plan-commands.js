@@ -2,11 +2,11 @@
 import { existsSync, readFileSync, realpathSync } from 'node:fs';
 import { dirname, relative, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
-import { parseSync } from 'oxc-parser';
 import { isBuildCurrent } from '../../bin/build/build-record.js';
+import { TEST_FILE } from './dependencies.js';
+import { readModule } from './module.js';
 
 const OPTIONS = { testNamePattern: { type: 'string', short: 't' }, update: { type: 'boolean', short: 'u' } };
-const TEST_FILE = /^(test\/.*\.test\.ts|examples\/.*\.test\.js)$/;
 /** These give a test no means to read a file or to start a program. */
 const PURE_PACKAGES =
   /^(vitest|fast-check|valibot|node:(assert|buffer|crypto|events|path|timers|util|zlib)(\/.*)?)$/;
@@ -34,19 +34,10 @@ function mayUseBuild(test) {
     if (!file.endsWith('.ts') || !existsSync(file)) return true;
     const source = readFileSync(file, 'utf8');
     if (DYNAMIC_LOADING.test(source)) return true;
-    for (const name of importsOf(file, source)) {
+    for (const name of readModule(file, source).imports) {
       if (name.startsWith('.')) files.add(resolve(dirname(file), name.replace(/\.js$/, '.ts')));
       else if (!PURE_PACKAGES.test(name)) return true;
     }
   }
   return false;
-}
-
-/** Leaves out `import type`, which loads nothing. */
-function importsOf(file, source) {
-  const { staticExports, staticImports } = parseSync(file, source).module;
-  return [
-    ...staticImports.filter(({ start }) => !source.startsWith('import type ', start)),
-    ...staticExports.flatMap(({ entries }) => entries),
-  ].flatMap(({ moduleRequest }) => moduleRequest?.value ?? []);
 }

@@ -1,0 +1,33 @@
+/** The sources of the programs that conclave starts beside its commands. The build bundles them, and `test:changed` follows them. */
+
+/** These share no file with the commands, since oclif loads a dependency. */
+export const WORKERS = {
+  // The watchdogs of an earlier release start these two by their names, even after an upgrade.
+  'remove-ephemeral': 'src/cluster/local/lifetime/remove-temporary.ts',
+  'leave-cluster': 'src/cluster/local/lifetime/leave-cluster.ts',
+  'library-worker': 'src/cluster/library/worker.ts',
+  'simulation-worker': 'src/verify/sim/campaigns/worker.ts',
+  'bench-worker': 'src/verify/bench/load/worker.ts',
+  'bench-answering-server': 'src/verify/bench/answering/server.ts',
+};
+
+export const HELPERS = {
+  'program-thread': 'src/base/process/program-thread.ts',
+  'guard-process': 'src/base/process/guard-process.ts',
+};
+
+export const SERVERS = {
+  main: 'src/server/node/main.ts',
+  'endpoint-main': 'src/cluster/endpoint/main.ts',
+  past: 'src/server/past/main.ts',
+};
+
+/** By the name of the built file, without its ending. */
+export const PROGRAMS = { ...WORKERS, ...HELPERS, ...SERVERS };
+
+/** By the name of a folder in dist that is used as a whole. */
+export const SOURCES_BY_FOLDER = {
+  adapters: 'src/verify/explore/adapters',
+  slides: 'src/ui/learn/play/page/browser',
+  timeline: 'src/verify/torture/timeline/page',
+};

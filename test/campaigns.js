@@ -1,0 +1,11 @@
+/** Long tests that repeat one trial many times, or in many set-ups. They run only in the campaigns. */
+export const CAMPAIGNS_ONLY = [
+  'test/commands/move.long.test.ts',
+  'test/commands/torture-shards.long.test.ts',
+  'test/process/operations/every-step.long.test.ts',
+  'test/process/kill-rounds-paxos.long.test.ts',
+  'test/protocols/paxos/member-chaos.long.test.ts',
+  'test/server/etcd/faults.long.test.ts',
+  'test/server/etcd/topology.long.test.ts',
+  'test/verify/torture/bugs/planted-bugs.long.test.ts',
+];
