@@ -1,0 +1,141 @@
+/**
+ * What people see first, as the text files in this folder. `npm run screens` writes them again. The clusters are fixed data, since the
+ * ports, times and leader of a real one vary.
+ */
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, onTestFinished, test } from 'vitest';
+import type { ClusterStatus } from '../../src/cluster/api/status.js';
+import { formatClusters } from '../../src/ui/cli/clusters/cluster-list-text.js';
+import { formatStatus } from '../../src/ui/cli/clusters/status-text.js';
+import { formatUpResult } from '../../src/ui/cli/clusters/up-command.js';
+import { NOTHING_KNOWN, RecentChanges } from '../../src/ui/dashboard/model/coordination.js';
+import type { CommandListener } from '../../src/ui/dashboard/source.js';
+import { Conclave } from '../commands/conclave.js';
+import { temporaryFolder } from '../temporary-folder.js';
+import { event, HEALTHY, NOON_MS } from '../ui/dashboard/cluster.js';
+import { Desk } from '../ui/dashboard/hand-fed-source.js';
+import { seen } from '../ui/dashboard/seen-command.js';
+import { Data } from '../ui/dashboard/view/key-data.js';
+import { Shown } from '../ui/dashboard/view/shown.js';
+import { openTestSession } from '../ui/repl/open-test-session.js';
+
+const plain = (_: unknown, text: string): string => text;
+
+async function expectScreen(name: string, text: string): Promise<void> {
+  await expect(`${text.trimEnd()}\n`).toMatchFileSnapshot(`./${name}.txt`);
+}
+
+async function printed(words: string[], cwd?: string): Promise<string> {
+  const conclave = new Conclave();
+  onTestFinished(() => conclave.remove());
+  const { stdout } = await conclave.run(words, { env: { OCLIF_COLUMNS: '80' }, ...(cwd && { cwd }) });
+  return Buffer.from(stdout, 'latin1').toString();
+}
+
+const STATUS = {
+  ...{
+    cluster: 'default',
+    engine: 'raft',
+    leader: 'n1',
+    term: 1,
+    commitIndex: 1,
+    quorum: true,
+    electionTimeoutMs: 300,
+  },
+  nodes: [1, 2, 3].map((number) => ({
+    ...{ id: `n${number}`, process: 'running', reachable: true, role: number === 1 ? 'leader' : 'follower' },
+    ...{ term: 1, leader: 'n1', commitIndex: 1, lastApplied: 1, lastLogIndex: 1, lag: 0, faults: [] },
+    ...{ pid: 4240 + number, host: '127.0.0.1', port: 7400 + number, peerPort: 7500 + number },
+    ...{ uptimeMs: 1000, rssBytes: 61_000_000, longestPauseMs: 20 },
+  })),
+} as unknown as ClusterStatus;
+
+test('the help', async () => expectScreen('help', await printed(['--help'])));
+
+test('up', () => {
+  const result = { outcome: 'created', started: ['n1', 'n2', 'n3'], failed: [], ephemeral: false } as const;
+  return expectScreen('up', formatUpResult({ ...result, status: STATUS }, plain));
+});
+
+test('status', () => expectScreen('status', formatStatus(STATUS, plain)));
+
+test('ls', () => {
+  const cluster = { engine: 'raft', nodes: 3, paused: 0, ephemeral: false, problem: null } as const;
+  const clusters = [
+    { ...cluster, name: 'default', running: 3, ports: [7401, 7402, 7403] },
+    { ...cluster, name: 'trial', running: 0, ports: [7404, 7405, 7406] },
+  ];
+  return expectScreen('ls', formatClusters(clusters, plain));
+});
+
+test('init', async () => {
+  const folder = temporaryFolder();
+  writeFileSync(join(folder, '.env'), 'REDIS_URL=redis://localhost:6379\n');
+  await expectScreen('init', await printed(['init'], folder));
+});
+
+test('the help of the REPL', async () =>
+  expectScreen('repl-help', await (await openTestSession()).ask('help')));
+
+async function busyDesk(): Promise<Desk> {
+  const data = new Data().run(
+    'SET greeting hello',
+    'HSET user:1 name Ada',
+    'HSET user:2 name Alan',
+    'RPUSH jobs a b',
+  );
+  const followCommands = ({ onSeen }: CommandListener) => {
+    for (const line of ['SET greeting hello', 'HSET user:1 name Ada']) onSeen(seen(line));
+    return () => {};
+  };
+  const entries = [16, 17].map((index) => ({ index, term: 3, text: `SET greeting ${index}` }));
+  const lines = [{ timeMs: NOON_MS, text: 'became leader in term 3', isBad: false }];
+  const desk = new Desk({
+    readKeys: data.read,
+    readSizes: data.sizes,
+    followCommands,
+    inspection: { entries, lines },
+  });
+  desk.source.inspectLog = async () => entries;
+  const changes = new RecentChanges();
+  changes.add({ revision: 17, type: 'put', key: 'greeting', value: 'hello', last: true }, NOON_MS);
+  const holder = {
+    owner: 'laptop:4711',
+    token: 1_800_000_000_000_000,
+    value: null,
+    ttlMs: 10_000,
+    remainingMs: 6000,
+  };
+  const known = {
+    ...{ ...NOTHING_KNOWN, nowMs: NOON_MS, readMs: NOON_MS, watch: { node: 'n2' } },
+    ...{ locks: [{ name: 'deploy', holder, waiters: [] }], changes: changes.newest },
+  };
+  desk.source.coordination = { current: () => known, follow: () => () => {}, subscribe: () => () => {} };
+  await desk.feed(
+    ...HEALTHY,
+    event({ type: 'electionStarted', node: 'n1', term: 3, preVote: false }),
+    event({ type: 'voteReceived', node: 'n1', term: 3, voter: 'n2', preVote: false, granted: true }),
+  );
+  return desk;
+}
+
+// A view is complete once it shows the text after its key.
+test.each([
+  ['1', /TIMELINE/],
+  ['2', /greeting 17/],
+  ['3', /n3/],
+  ['4', /election/],
+  ['5', /n3/],
+  ['6', /n3/],
+  ['7', /deploy/],
+  ['8', /string +\d.*list +\d.*keys, \d/s],
+  ['9', /HSET/],
+  ['?', /quit/i],
+])('the dashboard after the key %s, at 80x24', async (key, awaited) => {
+  const desk = await busyDesk();
+  desk.press(key);
+  const screen = await Shown.open(desk, { columns: 80, rows: 24 });
+  await expect.poll(() => screen.text).toMatch(awaited);
+  await expectScreen(`dashboard-${key === '?' ? 'help' : key}`, screen.text);
+});
