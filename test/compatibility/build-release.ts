@@ -5,8 +5,8 @@ import { fileURLToPath } from 'node:url';
 import { execa } from 'execa';
 
 const PROJECT = fileURLToPath(new URL('../..', import.meta.url));
-/** Release 0.5.0. The other releases borrow its packages if they can, so that one installation serves all. */
-const LENDING_RELEASE = '9db13796';
+/** Release 0.2.0. A release borrows the packages of the project or of this release if it can, because installing takes longer than building. */
+const LENDING_RELEASE = '7a08f8db';
 
 /**
  * Returns the folder of the build, whose program is `bin/run.js`. It has no type declarations, which take longest to build.
@@ -24,9 +24,8 @@ export async function buildRelease(commit: string): Promise<string> {
       '-xC',
       draft,
     ]);
-    const lender = commit === LENDING_RELEASE ? null : await buildRelease(LENDING_RELEASE);
-    if (lender !== null && hasSameDependencies(draft, lender))
-      symlinkSync(resolve(lender, 'node_modules'), join(draft, 'node_modules'));
+    const lender = await lenderOf(commit, draft);
+    if (lender !== null) symlinkSync(resolve(lender, 'node_modules'), join(draft, 'node_modules'));
     else
       await execa('npm', ['ci', '--ignore-scripts', '--include=dev'], {
         cwd: draft,
@@ -40,6 +39,12 @@ export async function buildRelease(commit: string): Promise<string> {
   } finally {
     rmSync(draft, { recursive: true, force: true });
   }
+}
+
+async function lenderOf(commit: string, release: string): Promise<string | null> {
+  if (hasSameDependencies(release, PROJECT)) return PROJECT;
+  const older = commit === LENDING_RELEASE ? null : await buildRelease(LENDING_RELEASE);
+  return older !== null && hasSameDependencies(release, older) ? older : null;
 }
 
 /** Whether the lender has every direct dependency of the release in the same version. */

@@ -30,6 +30,7 @@ import { filesLike, storedHome, storedProject, storedTrust } from './stored-home
 
 const storedAs = (kind: string): readonly string[] =>
   storedFolders().filter((name) => name.endsWith(`-${kind}`));
+const ONE_NODE = ['--engine', 'raft', '--nodes', '1'];
 const FILES = storedAs('files');
 const PROJECTS = storedAs('project');
 const CLUSTERS = storedFolders().filter((name) => /-(raft|paxos|etcd|shards)/.test(name));
@@ -69,12 +70,15 @@ async function expectStandalone({ home }: Conclave): Promise<void> {
   expect(await client.info().finally(() => client.disconnect())).toContain('redis_mode:standalone');
 }
 
-/** Runs in the stored folder, because accepted findings name their places relative to it. */
+/** Runs in the stored folder, because accepted findings name their places relative to it. Its settings would start five nodes. */
 async function explore(conclave: Conclave, application: string, ...flags: string[]): Promise<unknown> {
-  const { code, stdout } = await conclave.run(['explore', '--json', ...flags, '--', 'node', application], {
-    cwd: conclave.home.folder,
-    env: { NODE_PATH: fileURLToPath(new URL('../../node_modules', import.meta.url)) },
-  });
+  const { code, stdout } = await conclave.run(
+    ['explore', '--json', ...ONE_NODE, ...flags, '--', 'node', application],
+    {
+      cwd: conclave.home.folder,
+      env: { NODE_PATH: fileURLToPath(new URL('../../node_modules', import.meta.url)) },
+    },
+  );
   return { code, ...JSON.parse(stdout) };
 }
 
@@ -339,7 +343,7 @@ test.each(FILES.filter(hasProjects))('a finding that %s accepted covers only its
 test.each(FILES.filter(hasPast))('a half-done call that %s accepted passes --atomic', async (name) => {
   const conclave = await storedHome(name);
   expect(readFileSync(filesLike(conclave, /bank.json/)[0], 'utf8')).toContain('half done');
-  const flags = '--engine raft --nodes 1 --effects lose-request --atomic --accepted bank.json'.split(' ');
+  const flags = '--effects lose-request --atomic --accepted bank.json'.split(' ');
   expect(await explore(conclave, 'bank.test.cjs', ...flags)).toMatchObject({
     code: 0,
     halfDone: [],

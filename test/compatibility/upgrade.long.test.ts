@@ -12,6 +12,7 @@ import { ENGINE_NAMES, OWN_ENGINE_NAMES } from '../../src/contracts/report/engin
 import { FORMATS } from '../../src/contracts/versions/formats.js';
 import { Conclave } from '../commands/conclave.js';
 import { HistoryClients } from '../process/history-clients.js';
+import { IS_CAMPAIGN } from '../seed.js';
 import { hasEtcd } from '../server/etcd/etcd-cluster.js';
 import { buildRelease } from './build-release.js';
 
@@ -31,6 +32,14 @@ const UNKNOWN_EFFECTS: Readonly<Record<string, string>> = {
   [FIFTH]: 'cut-off',
   [SIXTH]: 'forget-scripts',
 };
+/** Each needs a build of its own, so only the campaigns run them. The stored data of these releases is in `old-data.long.test.ts`. */
+const FROM_MIDDLE_RELEASES = [
+  [THIRD, 'raft', ['--shards', '4']] as const,
+  // Only this release forwards runs of writes without their order.
+  [FOURTH, 'raft', []] as const,
+  // These lack only some effects of faults, or the past.
+  ...[FIFTH, SIXTH, SEVENTH].map((commit) => [commit, 'raft', []] as const),
+];
 const SEED = 1;
 const PAUSE_MS = 15;
 const GAP_MS_MAX = 1000;
@@ -102,11 +111,8 @@ describe.skipIf(!hasHistory)('an upgrade (needs the Git history)', BUILDING, () 
   it.for([
     // Each kind of cluster comes from the oldest and from the newest release that lets it keep serving.
     ...[SECOND, EIGHTH].flatMap((commit) => ENGINE_NAMES.map((engine) => [commit, engine, []] as const)),
-    ...[THIRD, EIGHTH].map((commit) => [commit, 'raft', ['--shards', '4']] as const),
-    // Only this release forwards runs of writes without their order.
-    [FOURTH, 'raft', []] as const,
-    // These lack only some effects of faults, or the past.
-    ...[FIFTH, SIXTH, SEVENTH].map((commit) => [commit, 'raft', []] as const),
+    [EIGHTH, 'raft', ['--shards', '4']] as const,
+    ...(IS_CAMPAIGN ? FROM_MIDDLE_RELEASES : []),
   ])(`from %s keeps serving under %s %j (seed ${SEED})`, async ([commit, engine, flags], { skip }) => {
     skip(engine === 'etcd' && !hasEtcd, 'needs etcd');
     const { conclave } = await oldCluster(
