@@ -5,7 +5,7 @@ import { execa } from 'execa';
 import { expect, test } from 'vitest';
 import { temporaryFolder } from './temporary-folder.js';
 
-function runSuite(suite: string, strict: string, failures = '') {
+function runSuite(suite: string, strict: string, failures = '', times = '') {
   const root = temporaryFolder();
   writeFileSync(join(root, 'one.test.js'), suite);
   writeFileSync(
@@ -16,7 +16,7 @@ function runSuite(suite: string, strict: string, failures = '') {
   return execa('vitest', ['run', '--root', root], {
     preferLocal: true,
     reject: false,
-    env: { TEST_STRICT: strict, TEST_FAILURES: failures },
+    env: { TEST_STRICT: strict, TEST_FAILURES: failures, TEST_TIMES: times },
   });
 }
 
@@ -30,8 +30,9 @@ test('a skipped test fails a strict run, and no other', async () => {
 });
 
 test('a failure comes with the command that repeats it, and is saved for the end of the log', async () => {
-  const failures = join(temporaryFolder(), 'failures');
-  const { stdout } = await runSuite("test('fails', () => expect(1).toBe(2));", '', failures);
+  const [failures = '', times = ''] = ['failures', 'times'].map((name) => join(temporaryFolder(), name));
+  const { stdout } = await runSuite("test('fails', () => expect(1).toBe(2));", '', failures, times);
+  expect(readFileSync(times, 'utf8')).toMatch(/^ +\d+ s {2}one.test.js\n$/);
   expect(readFileSync(failures, 'utf8')).toMatch(/^FAIL one.test.js > fails\n.*expected 1 to be 2/);
   expect(stdout).toContain('Repeat: TEST_SEED=7 npx vitest run --project long one.test.js');
 });

@@ -17,7 +17,7 @@ test.each([
   const modules = states.map((state) => ({
     project: { globalConfig: { testNamePattern } },
     children: { allSuites: () => [], allTests: () => [] },
-    diagnostic: () => ({ duration: 0 }),
+    diagnostic: () => ({ collectDuration: 0, duration: 0 }),
     errors: () => [],
     ok: () => true,
     state: () => state,

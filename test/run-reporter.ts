@@ -1,8 +1,7 @@
-/** Ends a run of tests with what its reader needs: how to repeat each failure, and under `.ci/run`, the slow files and what did not run. */
+/** Ends a run of tests with what its reader needs: how to repeat each failure, and under `.ci/run`, the time of each file and what did not run. */
 import { appendFileSync } from 'node:fs';
 import type { Reporter, TestModule } from 'vitest/node';
 
-const SLOWEST_SHOWN = 10;
 /** Titles of tests that need what no package provides: rights that a container may lack, or recorded data. */
 const MAY_BE_SKIPPED = /\((not as root|needs (to mount|a private|the kernel|CONCLAVE_JEPSEN_HISTORIES))/;
 
@@ -17,10 +16,8 @@ export class RunReporter implements Reporter {
   constructor(private readonly settings: string) {}
 
   onTestRunEnd(modules: readonly TestModule[], unhandled: readonly Failure[]): void {
-    if (process.env.TEST_STRICT === '1') {
-      listSlowest(modules);
-      rejectSkipped(modules);
-    }
+    if (process.env.TEST_STRICT === '1') rejectSkipped(modules);
+    saveTimes(modules);
     rejectUnmatchedName(modules);
     console.log(`The tests ran with ${this.settings}`);
     for (const { project, relativeModuleId } of modules.filter((each) => !each.ok()))
@@ -44,11 +41,15 @@ function saveFailures(place: string, failures: readonly Failure[]): void {
     appendFileSync(file, `FAIL ${place}\n${stack ?? message}\n${diff ?? ''}\n`);
 }
 
-function listSlowest(modules: readonly TestModule[]): void {
-  const seconds = (each: TestModule): number => Math.round(each.diagnostic().duration / 1000);
-  console.log('The slowest files:');
-  for (const each of modules.toSorted((one, other) => seconds(other) - seconds(one)).slice(0, SLOWEST_SHOWN))
-    console.log(`${String(seconds(each)).padStart(5)} s  ${each.relativeModuleId}`);
+/** `.ci/run` ends with the costliest files of all its steps. */
+function saveTimes(modules: readonly TestModule[]): void {
+  const file = process.env.TEST_TIMES;
+  if (!file) return;
+  for (const each of modules) {
+    const { collectDuration, duration } = each.diagnostic();
+    const seconds = Math.round((collectDuration + duration) / 1000);
+    appendFileSync(file, `${String(seconds).padStart(5)} s  ${each.relativeModuleId}\n`);
+  }
 }
 
 /** Vitest itself reports success if the name after `-t` is mistyped. */
