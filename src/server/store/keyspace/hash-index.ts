@@ -102,7 +102,8 @@ export class HashIndex {
 
   /** Several times faster than `inOrder`, but in an order that differs between replicas. Each array has some of the records. */
   *unordered(): Generator<readonly Address[], void, undefined> {
-    for (const { first } of this.older === null ? [this.buckets] : [this.buckets, this.older]) {
+    // The old buckets that were moved still point to their former records.
+    for (const first of [this.buckets.first, this.older?.first.subarray(this.moved) ?? new Uint32Array(0)]) {
       for (let from = 0; from < first.length; from += UNORDERED_BUCKETS) {
         const addresses: Address[] = [];
         for (const head of first.subarray(from, from + UNORDERED_BUCKETS))
