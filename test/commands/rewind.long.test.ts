@@ -197,6 +197,7 @@ test(`clients see only whole states while rewinds run and leaders are killed, wi
     const { code, stdout } = await outcome;
     expect(code, stdout).toBe(0);
     await conclave.output('node', 'start', leader);
+    await status();
     const rewound = Number(JSON.parse(stdout).undo.split(' ')[2]) + 1;
     expect(
       await conclave.json('diff', '--since', String(point), '--until', String(rewound), '--timeout', '30s'),

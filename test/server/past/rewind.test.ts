@@ -325,6 +325,13 @@ describe('failures', () => {
     },
   );
 
+  test('a rewind waits for a slow election until its timeout', async () => {
+    const cluster = Object.assign(usualCluster(), { timeoutMs: HOUR_MS });
+    onFirst(cluster, 'COMMIT', () => Promise.reject(NO_QUORUM));
+    await cluster.rewind(FIRST);
+    expect(strings(cluster)).toEqual(AT_POINT);
+  });
+
   test('nodes of an earlier release are told to upgrade', async () => {
     const cluster = usualCluster();
     cluster.answer = () => new ErrorReply("ERR unknown command 'STAGE', with args beginning with: ");

@@ -24,6 +24,7 @@ export class RewoundCluster {
   /** The entry with which the present or the last rewind has changed the keys. */
   commit: { revision: number; timeMs: number } | null = null;
   isHolding = false;
+  timeoutMs = 0;
   dataBytesMax = 2 ** 30;
   operations: Operation[] = [];
   syncsInBackground = false;
@@ -50,7 +51,7 @@ export class RewoundCluster {
         this.requests.push(`${kind} ${state}`),
     } as unknown as Backend;
     const commandFor = (revision: number): string => `conclave rewind ${revision}`;
-    const options = { signal: this.interruption.signal, timeoutMs: 1000 };
+    const options = { signal: this.interruption.signal, timeoutMs: this.timeoutMs };
     return runRewind(backend, { pattern: undefined, confirm: null, commandFor, ...request }, options);
   }
 

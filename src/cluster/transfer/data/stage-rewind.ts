@@ -3,6 +3,7 @@
  * that it has had before, so the rewind continues after a failover.
  */
 import { randomUUID } from 'node:crypto';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { UserError } from '../../../base/errors/user-error.js';
 import { VALUE_BYTES_MAX } from '../../../base/resp/limits.js';
 import type { BinaryString, Reply } from '../../../base/resp/reply.js';
@@ -18,6 +19,7 @@ import type { DataOptions } from './data-files.js';
 /** After these, the cluster would not answer a cancellation either. The stage then expires by itself. */
 const NO_ANSWER: ReadonlySet<string> = new Set(['NO_QUORUM', 'NOT_RUNNING', 'UNREACHABLE']);
 const HOLD_ANSWER_MS_MAX = 500;
+const RETRY_MS = 20;
 
 export class StagedRewind {
   private readonly id = randomUUID();
@@ -94,7 +96,7 @@ export class StagedRewind {
   }
 
   private async send(keys: Keys, subcommand: string, ...words: readonly BinaryString[]): Promise<Reply> {
-    const deadlineMs = performance.now() + WRITE_MS_MIN;
+    const startedMs = performance.now();
     for (;;) {
       try {
         const reply = await keys.send(['STAGE', subcommand, this.id, ...words]);
@@ -104,7 +106,11 @@ export class StagedRewind {
         const isUnknown = error instanceof ClientError && error.code === 'UNKNOWN_OUTCOME';
         const { aborted } = this.options.signal;
         this.mayBeCommitted ||= subcommand === 'COMMIT' && (isUnknown || aborted);
-        if (!isUnknown || aborted || performance.now() > deadlineMs) throw error;
+        // Nodes give up on an election after a few seconds, which may be long before the user's timeout.
+        const lacksQuorum = error instanceof ClientError && error.code === 'NO_QUORUM';
+        const limitMs = isUnknown ? WRITE_MS_MIN : lacksQuorum ? this.options.timeoutMs : 0;
+        if (aborted || performance.now() - startedMs >= limitMs) throw error;
+        await sleep(RETRY_MS);
       }
     }
   }
