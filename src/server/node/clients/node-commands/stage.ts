@@ -29,7 +29,8 @@ export const stage: NodeBehaviour = {
 
 /**
  * The stage does not count as data, or a full cluster could not take back the writes that have filled it. So the limit on memory is
- * checked here: for the keys that the rewind will leave, and once more for the stage by itself.
+ * checked here: for the keys that the rewind will leave, and once more for the stage by itself. A plan has at most the keys of the point
+ * and the names of the present ones, and either may fill the memory.
  */
 export function stageCommand(
   [, subcommand = '', id = '', number = '', ...rest]: readonly BinaryString[],
@@ -40,8 +41,10 @@ export function stageCommand(
       return Number(number) > Math.max(dataBytesMax - dataBytes, 0)
         ? TOO_MUCH
         : singleCommand([RewindCommand.Begin, id, ...rest]);
-    case 'PART':
-      return singleCommand([RewindCommand.Part, id, number, String(dataBytesMax), rest.join('')]);
+    case 'PART': {
+      const stageBytesMax = 2 * Math.max(dataBytes, dataBytesMax);
+      return singleCommand([RewindCommand.Part, id, number, String(stageBytesMax), rest.join('')]);
+    }
     case 'COMMIT':
       return singleCommand([RewindCommand.Commit, id, number, ...rest]);
     default:
