@@ -9,7 +9,8 @@ import { flatReply } from '../../src/base/resp/flat-reply.js';
 import { ErrorReply, type Reply } from '../../src/base/resp/reply.js';
 import { ClientError } from '../../src/cluster/api/client-error.js';
 import { connectToNode } from '../../src/cluster/client/connect-to-node.js';
-import { requireClusterRecord } from '../../src/cluster/local/registry/cluster-record.js';
+import { nodeDataFolder, requireClusterRecord } from '../../src/cluster/local/registry/cluster-record.js';
+import { listPins } from '../../src/server/wal/pins.js';
 import { IS_CAMPAIGN, TEST_SEED } from '../seed.js';
 import { temporaryFolder } from '../temporary-folder.js';
 import { Conclave } from './conclave.js';
@@ -233,6 +234,21 @@ test('watchers, caches, blocked clients and transactions learn of a rewind on ev
         (await connection.callAll(words('MULTI', 'SET cached lost', 'EXEC'), ANSWER_MS_MAX))[2] as Reply,
       ),
     ).toBe(null);
+  }
+});
+
+test('two snapshots erase the history that an interrupted rewind has kept', async () => {
+  const revision = await send(words('SET secret 1'));
+  await send(words('DEL secret'));
+  const { child, outcome } = await pausedRewind(revision, 1);
+  child.kill('SIGINT');
+  child.kill('SIGCONT');
+  await outcome;
+  const record = requireClusterRecord(conclave.home, 'default');
+  const folders = record.members.map(({ id }) => nodeDataFolder(conclave.home, record, id));
+  for (const left of [1, 0]) {
+    await conclave.output('snapshot');
+    expect(await listPins(folders)).toHaveLength(left);
   }
 });
 

@@ -49,6 +49,10 @@ export interface PastService {
   check(point: Point): Promise<void>;
   revisions(query: RevisionsQuery): Promise<Revisions>;
   otherWrites(sinceRevision: number, untilRevision: number, scope: KeyScope): Promise<OtherWrites>;
+  /** Keeps a revision within reach, however much is written and even if the tool is killed. Returns why it could not, or null. */
+  pin(revision: number): Promise<string | null>;
+  /** Call it once the rewind to the pinned revision has succeeded. */
+  unpin(isOfAllKeys: boolean): Promise<void>;
 
   /** Chooses the keys for the next two methods. */
   open(point: Point): Promise<Moment & { readonly keyCount: number }>;
@@ -79,7 +83,13 @@ export type PastMessage =
 
 /** Tools word these, because they know how their user writes a point. */
 export type PastRefusal =
-  | { readonly kind: 'too old'; readonly oldest: Moment; readonly after?: PastBeginning['after'] | undefined }
+  | {
+      readonly kind: 'too old';
+      readonly oldest: Moment;
+      readonly after?: PastBeginning['after'] | undefined;
+      /** The end of an older stretch of the history, which an unfinished rewind has kept. */
+      readonly pinnedUntil?: number;
+    }
   | { readonly kind: 'too new'; readonly newest: number }
   | { readonly kind: 'ambiguous'; readonly earliest: number; readonly latest: number }
   | { readonly kind: 'reversed'; readonly since: number; readonly until: number }

@@ -31,6 +31,8 @@ export const FORMATS = {
   cluster: { version: 3, title: 'cluster record', code: 'HOME_TOO_NEW' },
   /** The version is in the name of the file. */
   moveJournal: { version: 1, title: 'move journal', code: 'HOME_TOO_NEW' },
+  /** The version is in the name of the folder. A release ignores a pin that it does not know. */
+  pin: { version: 1, title: 'pinned history', code: 'DATA_TOO_NEW' },
   node: { version: 2, title: 'node configuration', code: 'HOME_TOO_NEW' },
   /** Only an endpoint with an address to bind has version 3. Otherwise, only a standalone one has version 2. */
   endpoint: { version: 3, title: 'endpoint', code: 'HOME_TOO_NEW' },

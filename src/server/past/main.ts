@@ -1,5 +1,5 @@
 /**
- * The process that computes the past for one tool. It only reads, and it ends with its channel to the tool, so nothing is left
+ * The process that computes the past for one tool. It changes no file of a node, and it ends with its channel to the tool, so no process is left
  * behind if either is killed. It keeps the tool's priority, because a user waits for it, and a lower one starves on a busy machine.
  */
 import type { PastCall, PastMessage } from '../../contracts/past/service.js';

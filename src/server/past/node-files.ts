@@ -1,9 +1,9 @@
 /**
- * Reads the snapshots and the log of a node that may be running, together with what it keeps for the past. It changes nothing and
+ * Reads the snapshots and the log of a node that may be running, together with what it keeps for the past. It changes none of them and
  * takes no lock, so a file may move to the past, or disappear, at any time.
  */
 import { existsSync } from 'node:fs';
-import { readFile } from 'node:fs/promises';
+import { copyFile, link, mkdir, readFile, rename } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { errorMessage, systemErrorCode } from '../../base/errors/user-error.js';
 import { CLOCK_NOTES_FILE, type ClockNote, parseClockNotes } from '../../contracts/past/clock-notes.js';
@@ -75,6 +75,35 @@ export async function listSnapshots(dataFolder: string): Promise<readonly Snapsh
     const position = snapshotPosition(name);
     return position === null ? [] : { revision: position.index, path };
   });
+}
+
+/** Gives the files that a node has now a second name under `target`, which can then be read like a data folder. */
+export async function linkFiles(dataFolder: string, target: string): Promise<void> {
+  const kinds = { snapshots: snapshotPosition, log: segmentSequence };
+  for (const [subfolder, parseName] of Object.entries(kinds)) {
+    for (const [name, path] of await listWithPast(dataFolder, subfolder)) {
+      if (parseName(name) === null) continue;
+      await mkdir(join(target, subfolder), { recursive: true });
+      const linked = join(target, subfolder, name);
+      if (!(await linkOrCopy(path, linked))) await linkOrCopy(inPast(path), linked);
+    }
+  }
+  await linkOrCopy(join(dataFolder, CLOCK_NOTES_FILE), join(target, CLOCK_NOTES_FILE));
+}
+
+/** Returns false if the file is gone. Some file systems, such as the shared folders of virtual machines, have no hard links. */
+async function linkOrCopy(from: string, to: string): Promise<boolean> {
+  try {
+    await link(from, to).catch(async (error: unknown) => {
+      if (systemErrorCode(error) === 'EEXIST') return;
+      await copyFile(from, `${to}.part`);
+      await rename(`${to}.part`, to);
+    });
+    return true;
+  } catch (error) {
+    if (systemErrorCode(error) !== 'ENOENT') throw error;
+    return false;
+  }
 }
 
 export function readClockNotes(dataFolder: string): Promise<readonly ClockNote[]> {

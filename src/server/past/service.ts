@@ -1,5 +1,6 @@
 /** Answers the questions of a tool about the past. */
 
+import { errorMessage } from '../../base/errors/user-error.js';
 import { type BinaryString, ErrorReply } from '../../base/resp/reply.js';
 import { bytesOf, ReplyWriter } from '../../base/resp/reply-writer.js';
 import { upperCase } from '../../base/resp/upper-case.js';
@@ -23,46 +24,50 @@ import type { Machine } from './machine.js';
 import { describe, type Observation, Observer } from './observer.js';
 import { Reversal } from './reversal.js';
 import { Scope } from './scope.js';
-import { RefusedError, Timeline } from './timeline.js';
+import { RefusedError, type Timeline } from './timeline.js';
+import { type Place, Timelines } from './timelines.js';
 
 const NAMED_KEYS_MAX = 5;
 const ONLY_READS = new ErrorReply('ERR the past answers only commands that read keys');
 
 export class LocalPastService implements PastService {
-  private readonly timeline: Timeline;
+  private readonly timelines: Timelines;
   private opened: Side | null = null;
   private copied: FrozenKeys | null = null;
   private comparison: KeyComparison | null = null;
   private reversal: Reversal | null = null;
 
   constructor(private readonly onProgress: (text: string) => void) {
-    this.timeline = new Timeline(onProgress);
+    this.timelines = new Timelines(onProgress);
   }
 
   async locate(source: PastSource): Promise<void> {
-    this.timeline.locate(source);
+    this.timelines.locate(source);
   }
 
   async check(point: Point): Promise<void> {
-    await this.timeline.requireReach(await this.timeline.revisionOf(point));
+    const { revision, timeline } = await this.timelines.find(point);
+    await timeline.requireReach(revision);
   }
 
   /** Searches the newest part of the past first, because the limit is often reached there. */
   async revisions(query: RevisionsQuery): Promise<Revisions> {
-    const { timeline } = this.forget();
     const { limit } = query;
-    const [first, last] = await this.span(query.since, query.until);
+    const [start, end] = await this.forget().span(query.since, query.until);
+    const [first, last] = [start.revision, end.revision];
+    // A list of changes must have no gap, so it comes from one timeline.
+    const { timeline } = last <= start.timeline.newest ? start : end;
     const middle = Math.max(first, await timeline.startFor(last));
     const [machine] = await timeline.machinesAt(middle);
     let since = momentOf(machine, middle === first ? query.since : undefined);
-    let { found, flush } = await this.observe(machine, last, query);
+    let { found, flush } = await this.observe(timeline, machine, last, query);
     const until = momentOf(machine, query.until);
     if (middle > first && found.length <= limit) {
       const [older] =
         query.since === undefined ? [await timeline.oldest()] : await timeline.machinesAt(first);
       if (older.revision < middle) {
         since = momentOf(older, query.since);
-        const earlier = await this.observe(older, middle, query);
+        const earlier = await this.observe(timeline, older, middle, query);
         found = [...earlier.found, ...found];
         flush ??= earlier.flush;
       }
@@ -73,7 +78,7 @@ export class LocalPastService implements PastService {
   }
 
   async otherWrites(sinceRevision: number, untilRevision: number, scope: KeyScope): Promise<OtherWrites> {
-    const { timeline } = this.forget();
+    const timeline = this.forget().timelines.present;
     const [machine] = await timeline.machinesAt(sinceRevision);
     const found = new Map<string, { readonly name: BinaryString; readonly keys: number }>();
     const { apply } = new Observer(machine, new Scope(scope), ({ cause, database, key, keys = 1 }) => {
@@ -88,8 +93,8 @@ export class LocalPastService implements PastService {
   }
 
   async open(point: Point): Promise<Moment & { readonly keyCount: number }> {
-    const { timeline } = this.forget();
-    const [machine] = await timeline.machinesAt(await timeline.revisionOf(point));
+    const { revision, timeline } = await this.forget().timelines.find(point);
+    const [machine] = await timeline.machinesAt(revision);
     const moment = momentOf(machine, point);
     this.opened = { ...moment, machine };
     const { databases } = new Scope({});
@@ -121,8 +126,7 @@ export class LocalPastService implements PastService {
   }
 
   async compare(query: ComparisonQuery): Promise<Comparison> {
-    const { timeline } = this.forget();
-    const [before, after] = await timeline.machinesAt(...(await this.span(query.since, query.until)));
+    const [before, after] = await machinesAt(...(await this.forget().span(query.since, query.until)));
     const since = momentOf(before, query.since);
     const until = momentOf(after, query.until);
     // Otherwise a key that has expired since the last write would seem to come back.
@@ -139,6 +143,15 @@ export class LocalPastService implements PastService {
   async differences(keysMax: number, elementsMax: number): Promise<readonly KeyDifference[]> {
     invariant(this.comparison !== null, 'nothing was compared');
     return this.comparison.differences(keysMax, elementsMax);
+  }
+
+  pin(revision: number): Promise<string | null> {
+    return this.timelines.pin(revision).then(() => null, errorMessage);
+  }
+
+  unpin(isOfAllKeys: boolean): Promise<void> {
+    // A pin that stays only takes room, and the rewind has succeeded.
+    return this.timelines.unpin(isOfAllKeys).catch(() => {});
   }
 
   async planRewind(): Promise<RewindPlan> {
@@ -164,15 +177,17 @@ export class LocalPastService implements PastService {
     return this;
   }
 
-  private async span(since: Point | undefined, until: Point | undefined): Promise<readonly [number, number]> {
-    const first = since === undefined ? 0 : await this.timeline.revisionOf(since);
-    const last = await this.timeline.revisionOf(until);
-    if (first > last) throw new RefusedError({ kind: 'reversed', since: first, until: last });
-    return [first, last];
+  private async span(since: Point | undefined, until: Point | undefined): Promise<readonly [Place, Place]> {
+    const first = since && (await this.timelines.find(since));
+    const last = await this.timelines.find(until);
+    if (first !== undefined && first.revision > last.revision)
+      throw new RefusedError({ kind: 'reversed', since: first.revision, until: last.revision });
+    return [first ?? { ...last, revision: 0 }, last];
   }
 
   /** The last observations up to `revision`. There is one more than the limit if that has left any out. */
   private async observe(
+    timeline: Timeline,
     machine: Machine,
     revision: number,
     query: RevisionsQuery,
@@ -184,9 +199,17 @@ export class LocalPastService implements PastService {
       if (observation.change.kind === 'flush') flush = observation;
       if (found.push(observation) > 2 * kept) found = found.slice(-kept);
     });
-    await this.timeline.replay(machine, revision, apply);
+    await timeline.replay(machine, revision, apply);
     return { found: found.slice(-kept), flush };
   }
+}
+
+async function machinesAt(first: Place, last: Place): Promise<readonly [Machine, Machine]> {
+  if (first.timeline === last.timeline) return first.timeline.machinesAt(first.revision, last.revision);
+  // The present comes first, because a node may drop its files at any time.
+  const [after] = await last.timeline.machinesAt(last.revision);
+  const [before] = await first.timeline.machinesAt(first.revision);
+  return [before, after];
 }
 
 function momentOf({ revision, timeMs }: Machine, point: Point | undefined): Moment {

@@ -4,6 +4,7 @@ import { VALUE_BYTES_MAX } from '../../../src/base/resp/limits.js';
 import { ErrorReply } from '../../../src/base/resp/reply.js';
 import { ClientError } from '../../../src/cluster/api/client-error.js';
 import type { Operation } from '../../../src/cluster/api/operation.js';
+import type { Point } from '../../../src/contracts/past/past.js';
 import { isBarrier } from '../../../src/server/replica/engines/raft/background-sync.js';
 import type { Commit } from '../../../src/server/store/changes/change.js';
 import { noticesOf } from '../../../src/server/store/changes/key-events.js';
@@ -16,7 +17,9 @@ import { finish } from '../../../src/server/store/long-task.js';
 import { STAGE_KEY } from '../../../src/server/store/rewind/names.js';
 import { rangeOf } from '../../../src/server/store/rewind/plan.js';
 import { Store } from '../../../src/server/store/store.js';
-import { History, NodeFiles } from './histories.js';
+import { agePins, listPins } from '../../../src/server/wal/pins.js';
+import { START_MS } from '../store/machine.js';
+import { History, NodeFiles, refusalOf } from './histories.js';
 import { RewoundCluster } from './rewound-cluster.js';
 
 const FIRST = { point: { revision: 1 } };
@@ -116,6 +119,20 @@ describe('one step', () => {
       return [finish(store.digest()), changes];
     });
     expect(one).toEqual(other);
+  });
+
+  test('keys that clients have created meanwhile are deleted in an order that does not depend on the memory of a node', async () => {
+    const cluster = usualCluster();
+    const deleted: string[] = [];
+    onFirst(cluster, 'COMMIT', () => {
+      cluster.history.write(`MSET ${pairs(50, 'k')}`).store.changes.subscribe({
+        changed: ({ changes }) =>
+          deleted.push(...changes.map(({ key }) => key).filter((key) => key[0] === 'k')),
+        missed: () => {},
+      });
+    });
+    await cluster.rewind(FIRST);
+    expect(deleted).toEqual(Array.from({ length: 50 }, (_, at) => `k${at}`).sort());
   });
 
   test('a script waits for a rewind that is not applied yet', async () => {
@@ -393,6 +410,15 @@ describe('failures', () => {
     expect(read(cluster, 'DBSIZE')).toBe(100);
   });
 
+  test('keys that fit come back in place of as many others, however long their names are', async () => {
+    const named = (prefix: string) =>
+      `MSET ${Array.from({ length: 900 }, (_, at) => `${prefix.repeat(1000)}${at} 1`).join(' ')}`;
+    const cluster = clusterOf(named('a'), 'FLUSHALL', named('b'));
+    cluster.dataBytesMax = cluster.history.store.dataBytes;
+    await cluster.rewind(FIRST);
+    expect([read(cluster, 'DBSIZE'), read(cluster, 'KEYS b*')]).toEqual([900, []]);
+  });
+
   test('the stage itself has a limit', async () => {
     const cluster = clusterOf(`MSET ${pairs(6000, 'a')}`, 'FLUSHALL');
     onFirst(cluster, 'PART', () => (cluster.dataBytesMax = 100_000));
@@ -405,6 +431,69 @@ describe('failures', () => {
     cluster.losesReply = () => cluster.requests.length === 3;
     cluster.beforeRequest = () => cluster.commit && cluster.nodes[0]!.snapshot(cluster.history);
     expect(await cluster.rewind(FIRST)).toMatchObject({ undoRevision: null, otherWrites: null });
+  });
+});
+
+describe('the point of a failed rewind', () => {
+  /** The nodes take two snapshots while the plan arrives, and then the tool loses them. */
+  async function fail(cluster: RewoundCluster, point: Point = FIRST.point) {
+    onFirst(cluster, 'COMMIT', async () => {
+      for (const node of [...cluster.nodes, ...cluster.nodes])
+        await node.snapshot(cluster.history.write('DEL nothing'));
+      throw new ClientError('NO_QUORUM', 'no majority', 'start nodes');
+    });
+    await expect(cluster.rewind({ point })).rejects.toThrow('No key was changed.');
+    return cluster;
+  }
+  const pinsOf = ({ nodes }: RewoundCluster) => listPins(nodes.map(({ folder }) => folder));
+
+  test.each([
+    ['a revision', true, FIRST.point],
+    ['a time', true, { timeMs: START_MS + 1500 }],
+    ['a revision, on a node that keeps no past', false, FIRST.point],
+  ])('works after many failures, which share one pin: %s', async (_, keepsPast, point) => {
+    const cluster = new RewoundCluster(usualCluster().history, [new NodeFiles(keepsPast)]);
+    for (let attempt = 0; attempt < 4; attempt += 1) await fail(cluster, point);
+    expect(await pinsOf(cluster)).toHaveLength(1);
+    await cluster.rewind({ point });
+    expect([strings(cluster), await pinsOf(cluster)]).toEqual([AT_POINT, []]);
+  });
+
+  test('keeps its neighbours, but nothing is answered from the gap after them', async () => {
+    const { history, nodes } = await fail(usualCluster(), { revision: 2 });
+    const past = await history.past(nodes);
+    expect(await past.open(FIRST.point)).toMatchObject({ keyCount: 3 });
+    const query = { key: 'removed', limit: 9 };
+    expect((await past.revisions({ ...query, until: { revision: 3 } })).revisions).toHaveLength(2);
+    expect(await refusalOf(past.revisions({ ...query, since: FIRST.point }))).toMatchObject({
+      kind: 'too old',
+    });
+    for (const point of [{ revision: 4 }, { timeMs: START_MS + 3500 }])
+      expect(await refusalOf(past.check(point))).toMatchObject({ kind: 'too old', pinnedUntil: 3 });
+  });
+
+  test('outlasts a rewind of some keys, and one to a later point', async () => {
+    const cluster = await fail(usualCluster());
+    const { undoRevision } = await cluster.rewind({ ...FIRST, pattern: 'changed' });
+    await cluster.rewind({ point: { revision: undoRevision! } });
+    await cluster.rewind(FIRST);
+    expect(strings(cluster)).toEqual(AT_POINT);
+  });
+
+  test('is not taken for the same revision after a recovery', async () => {
+    const { history, nodes } = await fail(usualCluster());
+    const past = await history.past(nodes, { beginning: { revision: 1, after: 'recover' } });
+    expect(await refusalOf(past.check({ revision: 2 }))).toMatchObject({ kind: 'too old' });
+  });
+
+  test('gives way to three later ones, and to two snapshots on request', async () => {
+    const cluster = usualCluster();
+    for (let attempt = 0; attempt < 4; attempt += 1)
+      await fail(cluster, { revision: cluster.history.write('INCR n').revision - 1 });
+    for (const left of [3, 0]) {
+      await agePins(cluster.nodes[0]!.folder);
+      expect(await pinsOf(cluster)).toHaveLength(left);
+    }
   });
 });
 

@@ -88,7 +88,16 @@ export class RewoundCluster {
     const refused = (error: unknown): never => {
       throw error instanceof RefusedError ? new UserError('OUT_OF_REACH', error.refusal.kind) : error;
     };
-    const methods = ['check', 'compare', 'otherWrites', 'planRewind', 'nextPart', 'addSpares'] as const;
+    const methods = [
+      'check',
+      'compare',
+      'otherWrites',
+      'pin',
+      'unpin',
+      'planRewind',
+      'nextPart',
+      'addSpares',
+    ] as const;
     const calls = methods.map((name) => [
       name,
       (...values: unknown[]) => Reflect.apply(service[name], service, values).catch(refused),

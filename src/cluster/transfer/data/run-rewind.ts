@@ -8,7 +8,7 @@ import { type Comparison, isRemoval, type Point, type Revision } from '../../../
 import type { OtherWrites } from '../../../contracts/past/service.js';
 import type { Backend } from '../../api/backend.js';
 import { type Operation, requireRestored } from '../../api/operation.js';
-import { type Past, withPast } from '../../api/past.js';
+import { type Past, type PastOptions, withPast } from '../../api/past.js';
 import { syncWrites } from '../backup/sync-writes.js';
 import type { DataOptions } from './data-files.js';
 import { StagedRewind } from './stage-rewind.js';
@@ -36,7 +36,7 @@ export interface Rewound {
 /** Enough to find a flush among the commands of a transaction. */
 const REMOVALS_MAX = 100;
 
-type Options = Omit<DataOptions, 'cluster'>;
+type Options = Omit<DataOptions, 'cluster'> & Pick<PastOptions, 'onWarning'>;
 
 export function runRewind(backend: Backend, request: RewindRequest, options: Options): Promise<Rewound> {
   // Only `up` can finish the first load.
@@ -81,9 +81,7 @@ class Rewind {
     const superseded = backend.operations.filter((one) => this.supersedes(one));
     // This fails if one of them is still writing.
     for (const one of superseded) await backend.markOperation(one, 'stopped', options);
-    const revision = hasWork(comparison)
-      ? await new StagedRewind(backend, past, comparison.since.revision, options).run()
-      : null;
+    const revision = hasWork(comparison) ? await this.rewindTo(comparison.since.revision) : null;
     // A commit is synced by itself. Without one, the keys are right only because of writes that a power failure could still take.
     if (revision === null && superseded.length > 0) await syncWrites(backend, options);
     for (const one of superseded) await backend.markOperation(one, 'ended', { timeoutMs: options.timeoutMs });
@@ -92,6 +90,20 @@ class Rewind {
     const otherWrites =
       lastBefore === null ? { count: 0, keys: [] } : await this.otherWrites(first.until.revision, lastBefore);
     return { comparison, otherWrites, undoRevision: await this.withinReach(undoRevision) };
+  }
+
+  /** Returns the revision of the rewind. If it fails, the point stays pinned for the next attempt. */
+  private async rewindTo(point: number): Promise<number> {
+    const { backend, options, past, request } = this;
+    const failure = await past.pin(point);
+    if (failure !== null)
+      options.onWarning?.(
+        `If this rewind fails, its point may be lost. Its files could not be kept: ${failure}`,
+      );
+    const revision = await new StagedRewind(backend, past, point, options).run();
+    // After a late Ctrl-C the past is closed, but the rewind must still be reported.
+    await past.unpin(request.pattern === undefined).catch(() => {});
+    return revision;
   }
 
   /** Asked first, since the comparison can then continue from that revision. */

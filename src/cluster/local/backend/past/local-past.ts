@@ -73,6 +73,8 @@ export async function openPast(
     check: child.method('check'),
     revisions: child.method('revisions'),
     otherWrites: child.method('otherWrites'),
+    pin: child.method('pin'),
+    unpin: child.method('unpin'),
     open: child.method('open'),
     copy: child.method('copy'),
     compare: child.method('compare'),
@@ -166,5 +168,9 @@ function explain(refusal: PastRefusal, { name }: ClusterRecord): UserError {
     refusal.after === undefined
       ? `"${name}" no longer has the files for that point.`
       : `That point is before "${refusal.after}" gave "${name}" its data.`;
-  return new UserError('OUT_OF_REACH', `${reason} ${oldest}`);
+  const hint =
+    refusal.pinnedUntil === undefined
+      ? undefined
+      : `A rewind that did not finish has kept some older points. To list them: conclave revisions --match '*' --until ${refusal.pinnedUntil} -c ${name}`;
+  return new UserError('OUT_OF_REACH', `${reason} ${oldest}`, hint);
 }

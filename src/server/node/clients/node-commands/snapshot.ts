@@ -1,8 +1,10 @@
 /** SNAPSHOT: writes a snapshot of this node's data, and deletes the log that it covers. */
 
+import { errorMessage } from '../../../../base/errors/user-error.js';
 import { ErrorReply } from '../../../../base/resp/reply.js';
 import { writeFields } from '../../../../contracts/report/fields.js';
 import { SNAPSHOT_FIELDS } from '../../../../contracts/report/snapshot-report.js';
+import { agePins } from '../../../wal/pins.js';
 import { afterOwnWrites } from '../context/catch-up.js';
 import type { NodeBehaviour } from '../context/node-command.js';
 
@@ -12,13 +14,23 @@ const NO_SNAPSHOTS = new ErrorReply(
 
 export const snapshot: NodeBehaviour = {
   run: (client, _commandArguments, answer) => {
-    const { engine } = client.server;
+    const { configuration, engine } = client.server;
     if (engine.takeSnapshot === null) answer(NO_SNAPSHOTS);
     else
       afterOwnWrites(client, () =>
-        engine.takeSnapshot?.((taken) =>
-          answer(taken instanceof ErrorReply ? taken : writeFields(SNAPSHOT_FIELDS, taken)),
-        ),
+        engine.takeSnapshot?.((taken) => {
+          if (taken instanceof ErrorReply) answer(taken);
+          else
+            void agePins(configuration.dataFolder)
+              .then(() => writeFields(SNAPSHOT_FIELDS, taken), pinStays)
+              .then(answer);
+        }),
       );
   },
 };
+
+function pinStays(error: unknown): ErrorReply {
+  return new ErrorReply(
+    `ERR the history that a rewind has kept could not be deleted: ${errorMessage(error)}`,
+  );
+}
