@@ -14,6 +14,7 @@ import { readAccepted } from '../../src/verify/explore/report/accepted-file.js';
 import { isProblem } from '../../src/verify/sim/scenario/frame.js';
 import { playScenario } from '../../src/verify/sim/scenario/play-scenario.js';
 import type { Conclave, Outcome } from '../commands/conclave.js';
+import { IS_CAMPAIGN } from '../seed.js';
 import { hasEtcd } from '../server/etcd/etcd-cluster.js';
 import { EXPIRY_MS, readAllKeys, SAMPLE_KEYS, withClient } from './sample-keys.js';
 import { dumpKeys } from './sample-past.js';
@@ -34,7 +35,11 @@ const storedAs = (kind: string): readonly string[] =>
 const ONE_NODE = ['--engine', 'raft', '--nodes', '1'];
 const FILES = storedAs('files');
 const PROJECTS = storedAs('project');
-const CLUSTERS = storedFolders().filter((name) => /-(raft|paxos|etcd|shards)/.test(name));
+/** These have the same formats as the clusters of 176a9502, so only the campaigns open them. */
+const REPEATED = /^(9db13796|18e7c9e3)-(paxos|etcd|shards)/;
+const CLUSTERS = storedFolders().filter(
+  (name) => /-(raft|paxos|etcd|shards)/.test(name) && (IS_CAMPAIGN || !REPEATED.test(name)),
+);
 const isLater = (name: string): boolean => !name.startsWith('2cb29b9');
 const hasStructures = (name: string): boolean => isLater(name) && !name.startsWith('7a08f8db');
 const hasCommandFaults = (name: string): boolean => hasStructures(name) && !name.startsWith('925ddaf8');
@@ -246,6 +251,21 @@ test.each(storedAs('rewind'))(
     expect(await dumpKeys(folder)).toEqual(point);
     expect(await conclave.output('status')).not.toContain('rewind');
     await run(undo);
+    expect(await dumpKeys(folder)).toEqual(later);
+  },
+);
+
+test.each(storedAs('stages'))(
+  '%s has its whole rewind, nothing of the killed one, and true times',
+  async (name) => {
+    const conclave = await storedHome(name);
+    const { folder } = conclave.home;
+    const { later, point, revisions, undo } = readJson(join(folder, 'keys.json'));
+    expect(readJson(filesLike(conclave, /clock-notes/)[0])).not.toEqual([]);
+    await conclave.output('up', '--timeout', '60s');
+    expect(await dumpKeys(folder)).toEqual(point);
+    expect(await conclave.json('revisions', 'kept')).toMatchObject({ revisions });
+    await conclave.output(...undo.split(' ').slice(1), '--yes');
     expect(await dumpKeys(folder)).toEqual(later);
   },
 );

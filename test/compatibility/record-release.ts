@@ -34,6 +34,13 @@ const hasRaces = existsSync(join(release, 'examples/scenarios/04a-figure-7.txt')
 const hasProjects = existsSync(join(release, 'commands/init.ts'));
 /** Trust, reservations, `--no-sync` and half-done calls came with it. */
 const hasPast = existsSync(join(release, 'commands/rewind.ts'));
+/** Clock notes, the adaptive heartbeat and version 2 of trust came with them. */
+const hasStages = existsSync(join(release, 'src/cluster/transfer/data/stage-rewind.ts'));
+
+/** The first step of a rewind begins its stage, and the second adds a part. */
+const KILL_AFTER_FIRST_PART = `import { subscribe } from 'node:diagnostics_channel';
+let steps = 0;
+subscribe('conclave:step', () => ++steps === 2 && process.kill(process.pid, 'SIGKILL'));`;
 
 const PROJECT_FILE = `{
   // The release allows comments, and a comma after the last item.
@@ -257,6 +264,30 @@ async function recordRewind(home: string): Promise<void> {
   pack(home, `${commit}-rewind`);
 }
 
+/** The log has a whole rewind, and the stage of a killed one. The leader's clock was ahead for the last write. */
+async function recordStages(home: string): Promise<void> {
+  await run(home, 'up --adaptive-heartbeat --election-timeout 3s');
+  await writeKeysOfPoint(home);
+  const point = await dumpKeys(home);
+  const { until } = JSON.parse(await run(home, 'revisions --json'));
+  await writeLaterKeys(home);
+  const later = await dumpKeys(home);
+  const { undo } = JSON.parse(await run(home, `rewind ${until.revision} --yes --json`));
+  const preload = `--import=data:text/javascript,${encodeURIComponent(KILL_AFTER_FIRST_PART)}`;
+  const { signal } = await execa(
+    'node',
+    [preload, join(release, 'bin/run.js'), ...undo.split(' ').slice(1), '--yes'],
+    { env: { CONCLAVE_HOME: home }, reject: false },
+  );
+  if (signal !== 'SIGKILL') throw new Error('The second rewind was not killed.');
+  for (const line of ['snapshot n1', 'fault clock leader +10s', 'put kept before', 'fault heal'])
+    await run(home, line);
+  const { revisions } = JSON.parse(await run(home, 'revisions kept --json'));
+  writeFileSync(join(home, 'keys.json'), JSON.stringify({ point, later, undo, revisions }));
+  await run(home, 'node kill all');
+  pack(home, `${commit}-stages`);
+}
+
 async function recordFiles(home: string): Promise<void> {
   await run(home, 'config set nodes 5');
   await run(home, 'config set engine paxos');
@@ -311,4 +342,6 @@ for (const engine of isFirst ? ['raft', 'paxos'] : ['raft', 'paxos', 'etcd']) {
 }
 if (hasStructures) await inHome(recordShards);
 if (hasProjects) await inHome(recordProject);
-if (hasPast) for (const record of [recordTrust, recordUnsynced, recordRewind]) await inHome(record);
+if (hasPast)
+  for (const record of [recordTrust, recordUnsynced, hasStages ? recordStages : recordRewind])
+    await inHome(record);

@@ -5,6 +5,8 @@ import { withClient } from './sample-keys.js';
 const JOBS = 5000;
 /** A rewind claims these as placeholders first, which takes long enough to kill it meanwhile. */
 const PENDING_JOBS = 4000;
+/** The key must still exist whenever a test opens the stored cluster. */
+const CENTURY_SECONDS = 100 * 365 * 86_400;
 
 export function writeKeysOfPoint(home: string): Promise<void> {
   return withClient(home, async (client) => {
@@ -17,7 +19,7 @@ export function writeKeysOfPoint(home: string): Promise<void> {
     for (const database of [0, 3]) {
       await client.select(database);
       await client.mset('changed', 'before', 'deleted', 'before', 'kept', 'before');
-      await client.set('session', 'before', 'EX', 86_400);
+      await client.set('session', 'before', 'EX', CENTURY_SECONDS);
       await client.rpush('queue', 'a', 'b');
       await client.hset('user', 'name', 'Ada');
     }

@@ -1,6 +1,6 @@
 /** A stored folder as the home of a test. */
 import { createHash } from 'node:crypto';
-import { existsSync, readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, renameSync, statSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { expect, onTestFinished } from 'vitest';
 import { findProgram } from '../../src/base/system/programs.js';
@@ -55,7 +55,10 @@ export async function storedTrust(name: string): Promise<StoredProject & { reado
     renameSync(file, join(dirname(file), `${newName}.json`));
   };
   move(reservation, cluster, { folder, port });
-  move(trust, digestOf(folder), { project: folder });
+  // Version 2 knows the folder by its inode and its time of birth.
+  const { birthtimeNs, ino } = statSync(folder, { bigint: true });
+  const identity = readJson(trust).identity && `${ino}:${birthtimeNs}`;
+  move(trust, digestOf(folder), { project: folder, identity });
   return { conclave, folder, cluster, port };
 }
 

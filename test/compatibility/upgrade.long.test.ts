@@ -24,6 +24,7 @@ const FIFTH = '176a9502';
 const SIXTH = '9db13796';
 const SEVENTH = '18e7c9e3';
 const EIGHTH = '259053bf';
+const NINTH = 'db357d01';
 /** For each release, an effect of a later one. The latest releases have them all. */
 const UNKNOWN_EFFECTS: Readonly<Record<string, string>> = {
   [SECOND]: 'lose-reply',
@@ -37,8 +38,8 @@ const FROM_MIDDLE_RELEASES = [
   [THIRD, 'raft', ['--shards', '4']] as const,
   // Only this release forwards runs of writes without their order.
   [FOURTH, 'raft', []] as const,
-  // These lack only some effects of faults, or the past.
-  ...[FIFTH, SIXTH, SEVENTH].map((commit) => [commit, 'raft', []] as const),
+  // These lack only some effects of faults, the past, or staged rewinds.
+  ...[FIFTH, SIXTH, SEVENTH, EIGHTH].map((commit) => [commit, 'raft', []] as const),
 ];
 const SEED = 1;
 const PAUSE_MS = 15;
@@ -72,7 +73,7 @@ async function expectAdvice(conclave: Conclave): Promise<void> {
     otherVersions: [{ nodes: ['n1', 'n2', 'n3'] }],
   });
   for (const command of ['status', 'doctor']) {
-    expect((await conclave.run([command])).stdout).toMatch(/run conclave 0\.[1-7]\.0.*Run: conclave upgrade/);
+    expect((await conclave.run([command])).stdout).toMatch(/run conclave 0\.[1-8]\.0.*Run: conclave upgrade/);
   }
 }
 
@@ -111,8 +112,8 @@ describe.skipIf(!hasHistory)('an upgrade (needs the Git history)', BUILDING, () 
   it.for([
     // Every kind of cluster comes from the newest release. The tests below also upgrade Paxos and etcd from the second, without clients.
     ...(IS_CAMPAIGN ? ENGINE_NAMES : (['raft'] as const)).map((engine) => [SECOND, engine, []] as const),
-    ...ENGINE_NAMES.map((engine) => [EIGHTH, engine, []] as const),
-    [EIGHTH, 'raft', ['--shards', '4']] as const,
+    ...ENGINE_NAMES.map((engine) => [NINTH, engine, []] as const),
+    [NINTH, 'raft', ['--shards', '4']] as const,
     ...(IS_CAMPAIGN ? FROM_MIDDLE_RELEASES : []),
   ])(`from %s keeps serving under %s %j (seed ${SEED})`, async ([commit, engine, flags], { skip }) => {
     skip(engine === 'etcd' && !hasEtcd, 'needs etcd');
@@ -178,6 +179,15 @@ describe.skipIf(!hasHistory)('an upgrade (needs the Git history)', BUILDING, () 
     for (const signal of signals) await interruptUpgrade(conclave, signal);
     await conclave.output('upgrade');
     await expectUpgraded(conclave);
+  });
+
+  it('does not happen when a command wakes a cluster, so the latest release still opens it', async () => {
+    const { conclave, old } = await oldCluster(NINTH, '--nodes', '1');
+    await old('down');
+    await old('dev', '--', 'true');
+    await conclave.output('snapshot');
+    await conclave.output('put', 'kept', 'later');
+    expect(await old('get', 'kept')).toMatchObject({ stdout: 'later' });
   });
 
   it('stops no node of an unhealthy cluster, and shuts out a node that goes back', async () => {

@@ -275,5 +275,6 @@ export const LONG_SCRIPTS: Readonly<Record<string, readonly string[]>> = {
     'compare raft --duration 3s --clients 1',
     'torture --nodes 3 --time 3s --seed 1 --faults kill --output @/torture',
     'torture recheck @/torture',
+    'lab --nodes 3 --seed 1 --output @/lab -- false',
   ],
 };
