@@ -5,6 +5,7 @@
  */
 import { randomBytes } from 'node:crypto';
 import { chmodSync, closeSync, openSync, renameSync, symlinkSync, unlinkSync } from 'node:fs';
+import { readdir } from 'node:fs/promises';
 import { createConnection, createServer } from 'node:net';
 import { join } from 'node:path';
 import { Worker } from 'node:worker_threads';
@@ -67,6 +68,15 @@ export function removeSocketFile(folder: string, name: string): void {
     unlinkSync(join(folder, name));
   } catch {
     // It is gone already, or the folder is read-only.
+  }
+}
+
+/** Removes the sockets of killed processes at any depth, because many programs refuse to copy a folder that has one. Never fails. */
+export async function removeDeadSocketsBelow(folder: string): Promise<void> {
+  for (const entry of await readdir(folder, { withFileTypes: true }).catch(() => [])) {
+    if (entry.isDirectory()) await removeDeadSocketsBelow(join(folder, entry.name));
+    else if (entry.isSocket() && !(await isListening(folder, entry.name)))
+      removeSocketFile(folder, entry.name);
   }
 }
 

@@ -1,6 +1,7 @@
 /** Takes a cluster down: stops all its processes, in whatever state they are. */
 
 import { UserError } from '../../../base/errors/user-error.js';
+import { removeDeadSocketsBelow } from '../../../base/system/socket-file.js';
 import type { DownResult } from '../../api/control.js';
 import { OUT_OF_SIGHT_HINT } from '../../api/status.js';
 import { outOfSightError, requireInSight } from '../processes/out-of-sight.js';
@@ -65,7 +66,7 @@ export function takeDown(
   });
 }
 
-/** Deletes nothing. The caller holds the operation lock. */
+/** Deletes no data. The caller holds the operation lock. */
 export async function stopCluster(
   home: Home,
   record: ClusterRecord,
@@ -79,5 +80,8 @@ export async function stopCluster(
     ...strays.map((found) => found.node),
   ]);
   const outcomes = await stopNodes(home, name, [...ids], graceMs ?? stopGraceMs(record));
+  await Promise.all(
+    [home.clusterFolder(name), home.ephemeralFolder(name), home.movesFolder].map(removeDeadSocketsBelow),
+  );
   return [...outcomes].filter(([id]) => id !== ENDPOINT).map(([id, outcome]) => ({ id, outcome }));
 }
