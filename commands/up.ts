@@ -67,11 +67,12 @@ Nodes that cannot start are reported, and the others keep running. Exits with co
       formatUpResult(result, this.paint, this.optionFor(request, flags), tableColumnsOf(this.context)),
     );
     this.remarkOn(request, flags, result);
-    const { failed, hasLostPower, status, unapplied = [] } = result;
+    const { failed, hasLostPower, isUpgraded, status, unapplied = [] } = result;
     return {
       ...status,
       failed,
       ...(hasLostPower && { lostPower: true }),
+      ...(isUpgraded && { upgraded: true }),
       ...(request.project && { unapplied }),
     };
   }

@@ -68,7 +68,7 @@ export interface UpRequest {
   readonly project?: { readonly summary: ProjectSummary; readonly usedKeys: readonly string[] };
   /**
    * By default the cluster runs until `down`. For `dev` and `wake`, it runs while it has users, and `dev` gives a new one an endpoint.
-   * `wake` and `recover` load no data.
+   * `wake` and `recover` load no data. `wake` does not upgrade the data of an earlier release.
    */
   readonly purpose?: 'dev' | 'wake' | 'recover';
   /** False: return as soon as the processes have started. */
@@ -111,6 +111,8 @@ export interface UpResult {
   readonly hasOtherAddress?: boolean;
   /** The machine went down while the cluster ran with `sync` off, so its last writes may be missing. */
   readonly hasLostPower?: boolean | undefined;
+  /** The data was that of an earlier release, which can no longer open it. */
+  readonly isUpgraded?: boolean | undefined;
   /** The files of `data`, if this call has loaded them. */
   readonly loaded?: readonly string[] | undefined;
   /** The files of `data` that have changed since they were loaded. */

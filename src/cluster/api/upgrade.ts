@@ -30,6 +30,10 @@ export interface UpgradeResult {
 /** Receives a sentence before each step. */
 export type OnUpgradeStep = (text: string) => void;
 
+export function describeDataUpgrade(cluster: string, version: string): string {
+  return `Upgraded the data of "${cluster}" to conclave ${version}.\nEarlier releases can no longer open it.`;
+}
+
 export function describeOtherVersion(cluster: string, other: OtherVersion): string {
   const { command, installed, nodes, version } = other;
   const text = `${nodes.join(', ')} of "${cluster}" ${nodes.length === 1 ? 'runs' : 'run'} conclave ${version}, but ${installed} is installed.`;

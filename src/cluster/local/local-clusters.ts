@@ -27,6 +27,7 @@ import { AttachedBackend } from './attached/attached-backend.js';
 import { LocalBackend } from './backend/local-backend.js';
 import {
   type ClusterRecord,
+  dependsOnUsers,
   listClusterNames,
   readClusterRecord,
   requireClusterRecord,
@@ -117,7 +118,7 @@ export class LocalClusters implements Clusters {
 
   async wake(name: string, options: UpOptions): Promise<ClusterUse | null> {
     const record = readClusterRecord(this.home, name);
-    if (!record?.dev?.stopsAfterLast && !record?.isResting) return null;
+    if (record === null || !dependsOnUsers(record)) return null;
     const { wakeCluster } = await import('./lifetime/use-cluster.js');
     return wakeCluster(this.home, name, options);
   }

@@ -20,6 +20,8 @@ export const PROGRESS_FILE = 'progress';
 
 /** Next to the configuration of a node that runs an etcd process: the settings of that, in the format of etcd. */
 export const ETCD_FILE = 'etcd.json';
+/** An empty file beside the folders of the nodes. While it exists, they do not raise the cluster version. */
+export const VERSION_HOLD_FILE = '_hold-version';
 
 /** In the data folder of a gateway to an attached etcd: the id of that cluster, in hexadecimal. */
 export const ETCD_CLUSTER_FILE = 'etcd-cluster-id';

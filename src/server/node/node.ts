@@ -10,6 +10,7 @@ import {
   FAULTS_FOLDER,
   type MemberAddress,
   type NodeConfiguration,
+  VERSION_HOLD_FILE,
 } from '../../contracts/configuration/configuration.js';
 import { JOURNALS_FOLDER } from '../../contracts/faults/journal.js';
 import { RECORDING_FOLDER } from '../../contracts/recording/recording.js';
@@ -163,6 +164,7 @@ export class ClusterNode {
     await mkdir(configuration.dataFolder, { recursive: true });
     this.lock = await lockFolder(configuration.dataFolder);
     this.clusterVersion.load();
+    this.clusterVersion.holdWhile(join(this.folder, '..', VERSION_HOLD_FILE), () => this.connectMembers());
     onProgress(this.lifeSigns.progressed);
     this.etcd = await this.startEtcd();
     const replica = await openReplica(configuration, this.host());
@@ -188,6 +190,7 @@ export class ClusterNode {
     const { configuration, lock, parts, transport } = this;
     this.stopWatching();
     clearInterval(this.idleTimer);
+    this.clusterVersion.close();
     if (parts !== null) {
       const { clients, replica } = parts;
       this.events.record({ type: 'nodeStopping', term: replica.term });

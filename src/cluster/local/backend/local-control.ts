@@ -26,7 +26,7 @@ import { normalSelector } from '../../api/selectors.js';
 import type { ClusterStatus, Leadership } from '../../api/status.js';
 import type { OnUpgradeStep, UpgradeResult } from '../../api/upgrade.js';
 import type { ClusterContext } from '../processes/launch.js';
-import { requireClusterRecord } from '../registry/cluster-record.js';
+import { dependsOnUsers, requireClusterRecord } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
 import type { LockWait } from '../registry/operation-lock.js';
 
@@ -180,8 +180,17 @@ export class LocalControl implements Control {
   }
 
   async upgrade(patience: Patience, onStep: OnUpgradeStep): Promise<UpgradeResult> {
-    const { upgradeCluster } = await import('../members/upgrade.js');
-    return upgradeCluster(this.home, this.backend.name, patience, onStep);
+    const [{ upgradeCluster }, { wakeCluster }, { hasEarlierData }] = await Promise.all([
+      import('../members/upgrade.js'),
+      import('../lifetime/use-cluster.js'),
+      import('../registry/version-hold.js'),
+    ]);
+    const { home } = this;
+    const record = requireClusterRecord(home, this.backend.name);
+    // Only running nodes can agree on a version, and the next command that wakes them would hold the old one.
+    const mustRun = dependsOnUsers(record) && hasEarlierData(home, record);
+    const use = mustRun ? await wakeCluster(home, record.name, { ...patience, isPatient: true }) : null;
+    return upgradeCluster(home, record.name, patience, onStep).finally(() => use?.leave());
   }
 
   async takeDown(wipe: boolean | 'keep files', patience: Patience): Promise<DownResult> {

@@ -13,6 +13,7 @@ import { NodesFailedError, type Patience } from '../../api/control.js';
 import type { Operation } from '../../api/operation.js';
 import { electionMsMax } from '../../api/timeouts.js';
 import {
+  describeDataUpgrade,
   describeOtherVersion,
   type OnUpgradeStep,
   type UpgradedNode,
@@ -35,6 +36,7 @@ import {
 import { knownEndpoint } from '../registry/endpoint-file.js';
 import type { Home } from '../registry/home.js';
 import { endOperation, operationOf, saveOperation } from '../registry/operations.js';
+import { hasEarlierData, releaseVersion } from '../registry/version-hold.js';
 import { NodeProgress } from '../state/node-progress.js';
 import { otherVersionsOf } from '../state/other-versions.js';
 import { membersAmong, type ObservedNode, observeLocalNodes, reportsOf } from '../state/status.js';
@@ -86,7 +88,9 @@ class Upgrade {
     const nodes = await this.observe();
     const plan = planUpgrade(home, record, nodes);
     const result = { cluster, version: packageVersion(), downtime: downtimeOf(record, plan), nodes: done };
-    if (plan.outdated.length === 0 && operationOf(record, 'upgrade') === undefined) {
+    const upgradesProcesses = plan.outdated.length > 0 || operationOf(record, 'upgrade') !== undefined;
+    const upgradesData = hasEarlierData(home, record);
+    if (!upgradesProcesses && !(upgradesData && nodes.some(isAlive))) {
       return { ...result, outcome: nodes.some(isAlive) ? 'up to date' : 'not running' };
     }
     // An upgrade that cannot begin leaves nothing unfinished.
@@ -94,10 +98,12 @@ class Upgrade {
     const operation: Operation = { kind: 'upgrade', command: upgradeCommand(record) };
     saveOperation(home, record, operation);
     if (result.downtime !== null) this.onStep(`Clients are not served for a moment: ${result.downtime}.`);
-    await this.restartEndpoint();
+    if (upgradesProcesses) await this.restartEndpoint();
     await this.restartAll(plan);
+    releaseVersion(home, record);
     await this.awaitClusterVersion();
     endOperation(home, record, operation);
+    if (upgradesData) this.onStep(describeDataUpgrade(cluster, result.version));
     return { ...result, outcome: 'upgraded' };
   }
 

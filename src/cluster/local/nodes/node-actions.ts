@@ -22,6 +22,7 @@ import {
 } from '../registry/cluster-record.js';
 import type { LockWait } from '../registry/operation-lock.js';
 import { keepStopped } from '../registry/registry.js';
+import { holdVersion } from '../registry/version-hold.js';
 import { observeFor } from '../state/after-election.js';
 import { awaitApplied } from '../state/await-applied.js';
 import { observeNodes } from '../state/status.js';
@@ -83,6 +84,7 @@ function actUnderLock(
       engine: record.engine,
       random: Math.random,
     });
+    if (record.isResting && (action === 'start' || action === 'restart')) holdVersion(home, record);
     const present = record.isResting ? keepStopped(home, record) : record;
     return carryOut(action, { ...context, record: present, processes, wait }, chosen);
   };

@@ -150,6 +150,11 @@ export function votingMembersOf({ learners = [], members }: ClusterRecord): read
   return members.map(({ id }) => id).filter((id) => !learners.includes(id));
 }
 
+/** Whether the cluster rests, or will once its last user has ended. */
+export function dependsOnUsers({ dev, isResting }: ClusterRecord): boolean {
+  return Boolean(isResting || dev?.stopsAfterLast);
+}
+
 /** Whether a majority of the voters is among `ids`. */
 export function isMajority(record: ClusterRecord, ids: readonly string[]): boolean {
   const voters = votingMembersOf(record);

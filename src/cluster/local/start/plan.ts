@@ -217,6 +217,12 @@ export function describePlan({ name }: UpRequest, observed: Observed, plan: Star
         `Create the ${shape.engine} cluster "${name}" with ${formatCount(shape.nodes, 'node')}${shards}.`,
     ],
     ['change', changedKeys.length > 0 && `Change ${listed(changedKeys)}.`],
+    [
+      'change',
+      observed.isStopped &&
+        observed.hasEarlierData === true &&
+        'Upgrade the data, after which earlier releases cannot open it.',
+    ],
     ['start', nodes.length > 0 && `Start ${nodes.join(', ')}.`],
     [
       'load',

@@ -22,6 +22,8 @@ export interface Observed {
   readonly down: readonly string[];
   /** All nodes are down. */
   readonly isStopped: boolean;
+  /** The data still has the cluster version of an earlier release. */
+  readonly hasEarlierData?: boolean;
 }
 
 export interface Shape extends Timing, StoredSettings {

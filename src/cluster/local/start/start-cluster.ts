@@ -37,6 +37,7 @@ import { changedFiles } from '../registry/loaded-files.js';
 import { type LockOwner, RESTING_OPERATION } from '../registry/operation-lock.js';
 import { endOperation, workerOn } from '../registry/operations.js';
 import { removeCluster, saveClusterRecord } from '../registry/registry.js';
+import { hasEarlierData, holdVersion, releaseVersion } from '../registry/version-hold.js';
 import { withEndpoint } from '../state/endpoint-status.js';
 import { clusterStatus, withUnfinished } from '../state/status.js';
 import { endReservation, withAddress } from './address.js';
@@ -93,6 +94,8 @@ export async function startLocked(
     const isNew = observed.record === null;
     const planned = await recordOf(home, { ...request, ...load }, observed, plan);
     const waiting = { ...options, wait: request.wait || load !== null, endpointPort: plan.endpoint.port };
+    if (purpose === 'wake') holdVersion(home, planned);
+    else releaseVersion(home, planned);
     let nodes: RunningNodes | undefined;
     try {
       nodes = isNew
@@ -119,6 +122,7 @@ export async function startLocked(
         changedData: await changedFiles(record, request.project?.summary.data ?? record.data ?? []),
         unapplied: plan.unapplied,
         hasLostPower: nodes.record.hasLostPower,
+        isUpgraded: observed.hasEarlierData && purpose !== 'wake' && !status.otherVersions?.length,
         ignored: plan.ignored,
       };
     } catch (error) {
@@ -152,7 +156,14 @@ async function observe(home: Home, name: string): Promise<Observed> {
   const down = ids.filter((id) => !isRunning(id));
   const endpoint = knownEndpoint(home, name);
   const isStopped = down.length === ids.length;
-  return { record, endpoint, isEndpointRunning: isRunning(ENDPOINT), down, isStopped };
+  return {
+    record,
+    endpoint,
+    isEndpointRunning: isRunning(ENDPOINT),
+    down,
+    isStopped,
+    hasEarlierData: record !== null && hasEarlierData(home, record),
+  };
 }
 
 function requireNoRefusal({ refused }: StartPlan): void {

@@ -132,6 +132,14 @@ export class StagedRewind {
       const reason = `The nodes of "${name}" run an earlier version of conclave, which cannot rewind in one step.`;
       return new UserError('NOT_SUPPORTED', `${reason}\n${state}`, `Run: conclave upgrade -c ${name}`);
     }
+    if (message.includes('needs cluster version')) {
+      const { name } = this.backend;
+      return new UserError(
+        code,
+        `The data of "${name}" has the format of an earlier release.\nThis rewind needs an upgrade, after which that release cannot open it.\n${state}`,
+        `Rewind with that release, or first run: conclave upgrade -c ${name}`,
+      );
+    }
     if (isUnknown) return new UserError('UNKNOWN_OUTCOME', `${message}\n${state}`, check.join());
     // Only the fate of the stage is unknown, which no client sees.
     if (code === 'UNKNOWN_OUTCOME') return new UserError('TIMEOUT', `${message}\n${state}`, 'Run it again.');

@@ -8,8 +8,10 @@
  * 4. A node that receives this announcement does step 3 before it reads the next frame.
  *
  * So every node that has a new kind of entry has the version on disk, and never passes the entry to an older node.
+ *
+ * While the version is _held_, a node is ready for no later one, so the release that wrote the data can still open it.
  */
-import { closeSync, fsyncSync, openSync } from 'node:fs';
+import { closeSync, existsSync, fsyncSync, openSync } from 'node:fs';
 import { join } from 'node:path';
 import { CLUSTER_VERSION_PREFIX, readClusterVersion } from '../../wal/newer-data.js';
 import type { NodeLog } from '../process/node-log.js';
@@ -22,9 +24,13 @@ export interface Announcement {
 /** The first version of the peer protocol with announcements. */
 export const ANNOUNCING_PROTOCOL = 3;
 
+const HOLD_CHECK_MS = 100;
+
 /** The version in force on this node. */
 export class ClusterVersion {
   inForce = 1;
+  isHeld = false;
+  private holdTimer: NodeJS.Timeout | undefined;
 
   constructor(
     private readonly dataFolder: string,
@@ -34,6 +40,22 @@ export class ClusterVersion {
   /** Throws NewerFormatError if the cluster has moved past this version of conclave. */
   load(): void {
     this.inForce = readClusterVersion(this.dataFolder);
+  }
+
+  /** Holds the loaded version for as long as `file` exists. An empty data folder has no version to hold. */
+  holdWhile(file: string, released: () => void): void {
+    this.isHeld = this.inForce > 1 && existsSync(file);
+    if (!this.isHeld) return;
+    this.holdTimer = setInterval(() => {
+      if (existsSync(file)) return;
+      this.close();
+      this.isHeld = false;
+      released();
+    }, HOLD_CHECK_MS).unref();
+  }
+
+  close(): void {
+    clearInterval(this.holdTimer);
   }
 
   /** Blocks until the version is durable, once for each upgrade. Has no effect if the disk fails or is full. */

@@ -214,7 +214,8 @@ export class PeerTransport {
   private agreeOnVersion(): void {
     const { clusterVersion, offer } = this.options;
     const peers = this.outgoing.ids.map((id) => this.incoming.get(id));
-    const ready = Math.min(offer.clusterVersion, ...peers.map((peer) => peer?.agreed.clusterVersion ?? 1));
+    const wanted = clusterVersion.isHeld ? clusterVersion.inForce : offer.clusterVersion;
+    const ready = Math.min(wanted, ...peers.map((peer) => peer?.agreed.clusterVersion ?? 1));
     if (!this.isRecovering) clusterVersion.raise(Math.min(ready, ...peers.map((peer) => peer?.ready ?? 1)));
     const { inForce } = clusterVersion;
     for (const connection of this.incoming.values()) {

@@ -17,7 +17,7 @@ export interface TransportOptions {
   /** How long each message takes on purpose, so that people can follow it; 0: as fast as it goes. */
   readonly messageDelayMs: number;
   readonly offer: Offer;
-  readonly clusterVersion: Pick<ClusterVersion, 'inForce' | 'raise'>;
+  readonly clusterVersion: Pick<ClusterVersion, 'inForce' | 'isHeld' | 'raise'>;
   readonly log: Pick<NodeLog, 'error' | 'warn'>;
   readonly loop: EventLoop;
   readonly handlers: TransportHandlers;

@@ -59,6 +59,23 @@ async function exchange(one: TestTransport, other: TestTransport): Promise<void>
   }
 }
 
+it('rises on no member while one holds it, unless that has no data', async () => {
+  const file = join(temporaryFolder(), 'hold');
+  writeFileSync(file, '');
+  const all = await members('n1', 'n2');
+  const [held, empty] = [versionIn(temporaryFolder()), versionIn(temporaryFolder())];
+  held.raise(NEWEST - 1);
+  held.holdWhile(file, () => a.transport.setMembers(all, []));
+  empty.holdWhile(file, () => undefined);
+  expect(empty.isHeld).toBe(false);
+  const [a, b] = [await node('n1', all, OWN_OFFER, held), await node('n2', all, OWN_OFFER, empty)];
+  await exchange(a, b);
+  await exchange(a, b);
+  expect([held.inForce, empty.inForce]).toEqual([NEWEST - 1, NEWEST - 1]);
+  rmSync(file);
+  await until('the new version', () => held.inForce === NEWEST && empty.inForce === NEWEST);
+});
+
 it('rises only once the last member runs the new version', async () => {
   const all = await members('n1', 'n2', 'n3');
   const [a, b] = [await node('n1', all), await node('n2', all)];

@@ -83,7 +83,7 @@ export function transportOf(
     messageDelayMs: options.messageDelayMs ?? 0,
     offer: options.offer ?? OWN_OFFER,
     // Raw connections make no offer, so they are only welcome at the first version.
-    clusterVersion: options.clusterVersion ?? { inForce: 1, raise: () => undefined },
+    clusterVersion: options.clusterVersion ?? { inForce: 1, isHeld: false, raise: () => undefined },
     log: { error: note, warn: note },
     loop: new EventLoop(),
     handlers: {

@@ -1,0 +1,45 @@
+/** Keeps the data of an earlier release readable by that release, until the user asks for an upgrade. */
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { withFileErrors } from '../../../base/errors/user-error.js';
+import { VERSION_HOLD_FILE } from '../../../contracts/configuration/configuration.js';
+import { ENGINES } from '../../../contracts/report/engines.js';
+import { FORMATS } from '../../../contracts/versions/formats.js';
+import { readClusterVersion } from '../../../server/wal/newer-data.js';
+import { type ClusterRecord, nodeDataFolder } from './cluster-record.js';
+import type { Home } from './home.js';
+import { isThere } from './presence.js';
+import { remove } from './remove.js';
+
+/** Whether nodes of the installed release would raise the cluster version, and so shut out the release that wrote the data. */
+export function hasEarlierData(home: Home, record: ClusterRecord): boolean {
+  if (!ENGINES[record.engine].hasOwnData) return false;
+  const version = Math.max(...record.members.map(({ id }) => versionIn(nodeDataFolder(home, record, id))));
+  // Version 1 has no file, so only the record tells such data from that of nodes that have not met yet.
+  return version === 1 ? record.version === 1 : version < FORMATS.clusterVersion.version;
+}
+
+function versionIn(dataFolder: string): number {
+  try {
+    return readClusterVersion(dataFolder);
+  } catch {
+    // The start of the node reports data that is lost, unreadable or too new.
+    return 1;
+  }
+}
+
+/** Applies to the nodes that start from now on. */
+export function holdVersion(home: Home, record: ClusterRecord): void {
+  if (hasEarlierData(home, record))
+    withFileErrors(home.folder, () => writeFileSync(holdFile(home, record), '', { mode: 0o600 }));
+}
+
+/** Running nodes notice it too. */
+export function releaseVersion(home: Home, record: ClusterRecord): void {
+  const file = holdFile(home, record);
+  if (isThere(file)) withFileErrors(file, () => remove(file));
+}
+
+function holdFile(home: Home, { name }: ClusterRecord): string {
+  return join(home.clusterFolder(name), VERSION_HOLD_FILE);
+}
