@@ -127,7 +127,7 @@ describe('one step', () => {
     onFirst(cluster, 'COMMIT', () => {
       cluster.history.write(`MSET ${pairs(50, 'k')}`).store.changes.subscribe({
         changed: ({ changes }) =>
-          deleted.push(...changes.map(({ key }) => key).filter((key) => key[0] === 'k')),
+          deleted.push(...changes.flatMap((one) => ('key' in one && one.key[0] === 'k' ? one.key : []))),
         missed: () => {},
       });
     });
