@@ -41,7 +41,7 @@ export const FORMATS = {
   /** Version 1 is one file. Version 2 adds further segments, which have the version in their names. A newer one needs a newer `fault`. */
   faultJournal: { version: 2, title: 'fault journal', code: 'HOME_TOO_NEW' },
   settings: { version: 1, title: 'settings', code: 'HOME_TOO_NEW' },
-  /** Version 2 has the identity of the clone. A release that ignored it would trust another clone at the same path. */
+  /** Version 2 has the inode of the clone, and is only read. Version 1 is written, so that every release can share the file. */
   trust: { version: 2, title: 'trust', code: 'HOME_TOO_NEW' },
   reservation: { version: 1, title: 'reserved address', code: 'HOME_TOO_NEW' },
   /** Version 1 has only strings. */

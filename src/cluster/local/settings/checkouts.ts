@@ -26,6 +26,8 @@ export interface PlaceInClone {
   readonly clone: string;
   /** The same for a folder and for its counterparts in all worktrees. */
   readonly path: string;
+  /** The root of the worktree. It is absent outside of git. */
+  readonly checkout?: string;
 }
 
 /** A worktree counts only if the clone lists it, so an archive that is unpacked elsewhere cannot pass for one. */
@@ -33,13 +35,22 @@ export function placeInClone(folder: string): PlaceInClone {
   const root = foldersUpFrom(folder).find((one) => existsSync(join(one, '.git')));
   if (root === undefined) return { clone: folder, path: folder };
   const git = join(root, '.git');
-  const follow = (from: string, path: string): string | undefined =>
-    attempt(() => realpathSync.native(resolve(from, path.trim())));
   const own = follow(root, readIfRegular(git).replace(/^gitdir:/, '')) ?? root;
   const isListed =
     basename(dirname(own)) === 'worktrees' && follow(own, readIfRegular(join(own, 'gitdir'))) === git;
   const clone = isListed ? dirname(dirname(own)) : git;
-  return { clone, path: join(clone, relative(root, folder)) };
+  return { clone, path: join(clone, relative(root, folder)), checkout: root };
+}
+
+/** The real path of the folder in which git keeps the clone. The `.git` of a submodule is a file that names it. */
+export function gitFolderOf({ checkout, clone }: PlaceInClone): string | undefined {
+  if (checkout === undefined) return undefined;
+  const folder = follow(checkout, readIfRegular(clone).replace(/^gitdir:/, '') || clone);
+  return folder !== undefined && existsSync(join(folder, 'HEAD')) ? folder : undefined;
+}
+
+function follow(from: string, path: string): string | undefined {
+  return attempt(() => realpathSync.native(resolve(from, path.trim())));
 }
 
 /** Empty unless it is a regular file, because reading a pipe might never end. */

@@ -3,13 +3,10 @@
  * digest of each claim. So a claim that changes is no longer trusted, and neither is another clone at the same path.
  */
 import { createHash } from 'node:crypto';
-import { type BigIntStats, lstatSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { attempt, UserError, withFileErrors } from '../../../base/errors/user-error.js';
 import { makeFolder } from '../../../base/system/make-folder.js';
 import { checkFormat } from '../../../contracts/versions/file-format.js';
-import { FORMATS } from '../../../contracts/versions/formats.js';
-import { versionOfJson } from '../../../contracts/versions/newer-format.js';
 import { readJsonFile } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
 import { withBriefLock } from '../registry/operation-lock.js';
@@ -18,13 +15,16 @@ import { removeIfEmpty } from '../registry/registry.js';
 import { remove } from '../registry/remove.js';
 import { writeJson } from '../registry/write-whole.js';
 import { type PlaceInClone, placeInClone } from './checkouts.js';
+import { ensureIdentity, identityOf, wasCloneOf } from './clone-identity.js';
 
 /** No cluster can have this name. */
 const LOCK_NAME = '.trust';
+/** Worktrees share the file and may pin different releases, so it has the version that all of them read. They ignore `clone`. */
+const WRITTEN_VERSION = 1;
 
 interface Trust {
   readonly digests: readonly unknown[];
-  /** The file has version 1, which does not say which clone was trusted. */
+  /** An earlier release has written the file, so it lacks the token of the clone. */
   readonly lacksIdentity: boolean;
 }
 
@@ -40,15 +40,14 @@ export function isTrusted(home: Home, folder: string, claim: string): boolean {
 /** Earlier claims stay, because another worktree may be on a branch that still has them. */
 export function addTrust(home: Home, folder: string, claims: readonly string[]): void {
   const place = placeInClone(folder);
-  const identity = identityOf(statusOfClone(place));
   withBriefLock(home, LOCK_NAME, 'trust', () => {
     const digests = [...new Set([...readTrust(home, place).digests, ...claims.map(digestOf)])];
     withFileErrors(home.folder, () => {
       makeFolder(home.trustFolder);
       writeJson(trustFile(home, place), {
-        version: FORMATS.trust.version,
+        version: WRITTEN_VERSION,
         project: place.path,
-        identity,
+        clone: ensureIdentity(place),
         digests,
       });
     });
@@ -74,33 +73,18 @@ function readTrust(home: Home, place: PlaceInClone): Trust {
   try {
     const parsed = readJsonFile(file);
     checkFormat('trust', file, parsed);
-    const { digests, identity } = Object(parsed);
+    const { clone, digests, identity } = Object(parsed);
     if (!Array.isArray(digests)) return NO_TRUST;
-    const clone = statusOfClone(place);
-    const lacksIdentity = versionOfJson(parsed) === 1;
-    const isSameClone = lacksIdentity ? existedWhenWritten(clone, file) : identity === identityOf(clone);
+    const lacksIdentity = clone === undefined;
+    // Where no token could be written, the path alone decides.
+    const isSameClone = lacksIdentity
+      ? wasCloneOf(file, place, identity)
+      : clone === null || clone === identityOf(place);
     return isSameClone ? { digests, lacksIdentity } : NO_TRUST;
   } catch (error) {
     if (error instanceof UserError && error.code === 'DAMAGED_FILE') return NO_TRUST;
     throw error;
   }
-}
-
-/** A symbolic link is not followed, because it could lead to the clone that was here before. */
-function statusOfClone({ clone }: PlaceInClone): BigIntStats {
-  return withFileErrors(clone, () => lstatSync(clone, { bigint: true }));
-}
-
-/**
- * The file system chooses this, so a repository cannot copy it. The inode alone is not enough, because ext4 reuses it at once, and the time
- * alone is not, because an archive can set it on macOS. The number of the device is left out, because a reboot can change it.
- */
-function identityOf({ birthtimeNs, ino }: BigIntStats): string {
-  return `${ino}:${birthtimeNs}`;
-}
-
-function existedWhenWritten({ birthtimeNs }: BigIntStats, file: string): boolean {
-  return birthtimeNs <= (attempt(() => statSync(file, { bigint: true }).mtimeNs) ?? -1n);
 }
 
 function digestOf(text: string): string {
