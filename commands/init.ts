@@ -77,7 +77,7 @@ Exits with code 1 if the file exists. It then leaves the file as it is, and prin
     if (outer !== null)
       this.warning(`In this folder, ${visible(outer.file)} and its cluster no longer apply.`);
     this.print(
-      `Wrote ${PROJECT_FILE}. Commit it, and each checkout gets a cluster of its own.\n${formatNeededTrust(additions)}\n${nextStep}`,
+      `Wrote ${PROJECT_FILE}. Commit it, and each checkout gets a cluster of its own.\n${formatNeededTrust(folder, additions)}\n${nextStep}`,
     );
     return { file, variables: survey.findings };
   }
@@ -98,7 +98,7 @@ async function adviceOnExisting(survey: Survey, place: Pick<Project, 'file' | 'f
     const missing = additionsOf(survey, await readProject({ ...place, cluster: '' }));
     return Object.keys(missing).length === 0
       ? 'Nothing is missing in it. To see its settings: conclave config list'
-      : `Add what is missing in it:\n${JSON.stringify(missing, null, 2)}\n${formatNeededTrust(missing)}`.trimEnd();
+      : `Add what is missing in it:\n${JSON.stringify(missing, null, 2)}\n${formatNeededTrust(place.folder, missing)}`.trimEnd();
   } catch (error) {
     if (!(error instanceof UserError)) throw error;
     return `Correct it, and run this again to see what is missing: ${error.message}`;

@@ -77,13 +77,17 @@ This command shows the values that need trust, and asks. The answer holds in all
 
 /** As JSON, a value cannot hide a part of itself or imitate another line. */
 function formatClaims(claims: readonly Claim[]): string {
-  const lines = claims.map(({ name, passwordFile, value }) => {
+  const lines = claims.map(({ name, namedFile, passwordFile, value }) => {
     const password =
       passwordFile === undefined
         ? 'a generated password'
         : `the password in ${toPrintableText(passwordFile)}`;
     if (name === '"bind"') return `  Let other machines connect at ${value}, with ${password}.\n`;
-    return `  Set ${name}=${formatJson(value)}${passwordFile === undefined ? '' : `, with ${password}`}\n`;
+    const risk =
+      namedFile === undefined
+        ? ''
+        : `    As a path, this could lead to ${formatJson(namedFile)} in the clone.\n`;
+    return `  Set ${name}=${formatJson(value)}${passwordFile === undefined ? '' : `, with ${password}`}\n${risk}`;
   });
   return lines.join('');
 }

@@ -10,7 +10,7 @@ import {
   type Settings,
   unnamedClusterError,
 } from '../../../cluster/api/settings.js';
-import { needsTrust } from './project-env.js';
+import { variablesNeedingTrust } from './env-trust.js';
 import type { DescribedProject, ProjectContent } from './project-keys.js';
 import { readProject } from './read-project.js';
 
@@ -23,7 +23,9 @@ export interface Claim {
   readonly value: string;
   /** The path of the project's password file, if its content is a part of what is trusted. */
   readonly passwordFile?: string;
-  /** What is remembered. It changes with everything that the user is shown, and with the password. */
+  /** The file of the clone that the value could name. */
+  readonly namedFile?: string;
+  /** What is remembered. It changes with the name, with the value, and with the password. */
   readonly text: string;
 }
 
@@ -40,9 +42,10 @@ export function claimsOf({ folder }: Project, { env, settings }: ProjectContent)
       : { name, value, text: JSON.stringify([name, value]) };
   return [
     ...(isBeyondLoopback(settings.bind) ? [claim(BIND, bind, true)] : []),
-    ...Object.entries(env)
-      .filter(([name, template]) => needsTrust(name, template))
-      .map(([name, template]) => claim(name, template, /REDIS_(PASSWORD|URL)/.test(template))),
+    ...variablesNeedingTrust(folder, { env, settings }).map(({ name, namedFile, template }) => ({
+      ...claim(name, template, /REDIS_(PASSWORD|URL)/.test(template)),
+      ...(namedFile !== undefined && { namedFile: relative(folder, namedFile) }),
+    })),
   ];
 }
 

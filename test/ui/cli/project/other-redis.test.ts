@@ -109,6 +109,12 @@ test('a map that gives two servers one database gets a warning', () => {
   expect(lineWith('redis://localhost:6380')).toBeNull();
 });
 
+test('a map that drops the name of a stream gets a warning', () => {
+  const lineWith = (A: string) => lineFor({ '.env': 'A=redis://localhost/orders' }, {}, { A });
+  expect(lineWith(OWN.REDIS_URL)).toContain('has /orders, but gets an address without it');
+  expect(lineWith(`${OWN.REDIS_URL}/orders`)).toBeNull();
+});
+
 test('the database of a host is the one in the variable beside it', () => {
   const files = { 'app.env': 'REDIS_HOST=one\nB_REDIS_HOST=two\nB_REDIS_DB=0' };
   const mapped = { B_REDIS_HOST: OWN.REDIS_HOST };

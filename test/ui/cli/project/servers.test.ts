@@ -72,6 +72,33 @@ test.each<[string, Files, object]>([
     { ...TWO_PORTS, '.env.test': 'TEST_URL=redis://localhost:6379/1' },
     { A: `${URL}/0`, B: `${URL}/1`, TEST_URL: `${URL}/2` },
   ],
+  [
+    'the services behind one alias',
+    compose({
+      one: redis(),
+      two: redis(),
+      a: { links: ['one:db'], environment: ['A=redis://db'] },
+      b: { links: ['two:db'], environment: ['B=redis://db'] },
+    }),
+    { A: URL, B: `${URL}/1` },
+  ],
+  [
+    'services, of which one has an unknown image',
+    compose({
+      one: redis(),
+      two: { image: 'store' },
+      a: { environment: ['A=redis://one', 'B=redis://two'] },
+    }),
+    { A: URL, B: `${URL}/1` },
+  ],
+  [
+    'ports, where paths have names',
+    {
+      '.env':
+        'A=redis://localhost/0/cache\nB=redis://localhost:6380/orders/shop/1\nC=redis://localhost:6381/dead?dbindex=0',
+    },
+    { A: `${URL}/1/cache`, B: `${URL}/orders/shop/1`, C: `${URL}/dead?dbindex=2` },
+  ],
 ])('two servers get different databases if they differ by %s', (_, files, env) => {
   expect(additionsOf(surveyOf(files)).env).toEqual(env);
 });
@@ -100,8 +127,40 @@ test.each<[string, Files]>([
     { '.env': 'A=redis://localhost:6380', '.env.example': 'A=redis://localhost\nB=redis://localhost' },
   ],
   ['the host that a comment shows', { '.env': 'A=redis://redis\n# B=redis://your-host' }],
+  [
+    'a name that Compose does not explain',
+    { '.env': 'A=redis://one\nB=redis://queue', ...compose({ one: redis() }) },
+  ],
+  [
+    'such a name and its port',
+    { '.env': 'A=redis://localhost:6380\nB=redis://queue', ...compose({ one: redis('6380:6379') }) },
+  ],
+  [
+    'names from an included file',
+    { '.env': 'A=redis://one\nB=redis://queue', 'compose.yml': 'include: [store.yml]' },
+  ],
 ])('one server keeps its database under %s', (_, files) => {
   expect(additionsOf(surveyOf(files)).env).toEqual({ A: URL, B: URL });
+});
+
+test.each<[string, object, object]>([
+  ['queue', {}, { links: ['two:queue'] }],
+  ['queue', { container_name: 'box' }, { external_links: ['box:queue'] }],
+  ['queue', {}, { extra_hosts: ['queue:host-gateway'] }],
+  ['queue', {}, { extra_hosts: { queue: 'host-gateway' } }],
+  ['queue.local', { networks: { default: { aliases: ['queue.local'] } } }, {}],
+  ['172.20.0.5', { networks: { default: { ipv4_address: '172.20.0.5' } } }, {}],
+  ['web', { network_mode: 'service:web' }, {}],
+  ['shop-two-1', {}, {}],
+  ['TWO', {}, {}],
+])('%s is the second of two servers, if that has %j and its client %j', (host, server, client) => {
+  const environment = ['A=redis://one', 'B=redis://two', `C=redis://${host}`];
+  const files = compose({
+    one: redis(),
+    two: { ...redis('6379:6379'), ...server },
+    web: { ...client, environment },
+  });
+  expect(additionsOf(surveyOf(files)).env).toEqual({ A: URL, B: `${URL}/1`, C: `${URL}/1` });
 });
 
 test('the table says why a number has changed', () => {

@@ -6,7 +6,11 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { FILE_BYTES_MAX } from '../../../../src/ui/cli/project/discovery/limits.js';
 import { surveyProject } from '../../../../src/ui/cli/project/discovery/survey.js';
-import { additionsOf, formatSurvey } from '../../../../src/ui/cli/project/discovery/survey-text.js';
+import {
+  additionsOf,
+  formatNeededTrust,
+  formatSurvey,
+} from '../../../../src/ui/cli/project/discovery/survey-text.js';
 import { type Files, folderWith } from './folder-with.js';
 
 const URL = '${REDIS_URL}';
@@ -22,6 +26,14 @@ test.each([
   ['export A = "rediss://user:p@s/s:w@127.0.0.1:6380/3" # note', { A: `${URL}/3` }],
   ["A='redis://[::1]:6379/0?timeout=5'", { A: `${URL}/0` }],
   ['A=redis://cache?db=4', { A: `${URL}/4` }],
+  [
+    'A=redis://localhost/orders\nB=redis://localhost/dead/shop/1',
+    { A: `${URL}/orders`, B: `${URL}/dead/shop/1` },
+  ],
+  ['A=redis://localhost/orders?auth=secret&dbindex=2', { A: `${URL}/orders?dbindex=2` }],
+  ['A=redis://localhost?stream=orders&group=shop', { A: `${URL}?stream=orders&group=shop` }],
+  ['REDIS_URL=redis://localhost/0/cache', { REDIS_URL: `${URL}/0/cache` }],
+  ['A=redis://localhost/1/', { A: `${URL}/1` }],
   ['A=redis://localhost./1', { A: `${URL}/1` }],
   ['REDIS_AUTH=word:1234', { REDIS_AUTH: PASSWORD }],
   ['A=redis://:6379/2', { A: `${URL}/2` }],
@@ -46,6 +58,7 @@ test.each([
 test.each([
   'REDIS_URL=redis://localhost:6379/0\nREDIS_HOST=redis\nREDIS_PORT=6379\nREDIS_PASSWORD=null',
   'A=redis://cache.example.com\nB=redis://10.0.0.5\nC=redis://[2001:db8::1]\nD=redis://localhost@example.com',
+  'A=redis://localhost/run/redis.sock\nB=redis://localhost/<stream>',
   'REDIS_PUBLISH_IP=127.0.0.1',
   'JOBS_REDIS_HOST=example.com\nJOBS_REDIS_PORT=6379\nJOBS_REDIS_PASSWORD=x',
   'BROKER_URL=amqp://rabbit\nCACHE_URL=memcached://cache\nDB_URL=postgres://redis\nREDIS_REST_URL=http://localhost',
@@ -335,4 +348,11 @@ test('each file that cannot be read is named, and the others still count', () =>
       /^compose.wrong.yml, line 2 is not valid YAML/,
     ].map((pattern) => expect.stringMatching(pattern)),
   );
+});
+
+test('an entry that lacks its stream is missing, and init says if the stream needs trust', () => {
+  const folder = folderWith({ '.env': 'A_DSN=redis://localhost/orders\nB_DSN=redis://localhost/shop:dead' });
+  const missing = additionsOf(surveyProject(folder), { env: { A_DSN: URL, B_DSN: URL }, settings: {} });
+  expect(missing.env).toEqual({ A_DSN: `${URL}/orders`, B_DSN: `${URL}/shop:dead` });
+  expect(formatNeededTrust(folder, missing)).toContain('sets B_DSN only with your consent');
 });

@@ -3,8 +3,11 @@ import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import {
   chownSync,
+  cpSync,
   existsSync,
   mkdirSync,
+  readdirSync,
+  readFileSync,
   renameSync,
   rmSync,
   statSync,
@@ -15,9 +18,10 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { findProgram } from '../../../../src/base/system/programs.js';
 import { LocalClusters } from '../../../../src/cluster/local/local-clusters.js';
-import { needsTrust } from '../../../../src/ui/cli/project/project-env.js';
+import { variablesNeedingTrust } from '../../../../src/ui/cli/project/env-trust.js';
 import { collectingContext, commandsInProcess } from '../commands-in-process.js';
 import { Checkout } from './checkout.js';
+import { folderWith } from './folder-with.js';
 
 const [URL, HOST, PORT, PASSWORD] = ['URL', 'HOST', 'PORT', 'PASSWORD'].map(
   (name) => `\${REDIS_${name}}`,
@@ -28,6 +32,20 @@ async function variablesOf({ folder, home }: Pick<Checkout, 'folder' | 'home'>, 
   await (await commandsInProcess()).run('env', ['--json', ...flags], context);
   return JSON.parse(outcome().stdout.toString());
 }
+
+/** Whether a variable needs trust in a clone that has these files and chooses the password. */
+function needsTrustWith(...files: string[]): (name: string, value: string) => boolean {
+  const folder = folderWith(
+    Object.fromEntries(['.git/HEAD', 'api/secret', ...files].map((file) => [file, ''])),
+  );
+  return (name, value) =>
+    variablesNeedingTrust(join(folder, 'api'), {
+      env: { [name]: value },
+      settings: { 'password-file': 'secret' },
+    }).length > 0;
+}
+
+const FILES_OF_ALL_VALUES = ['redis:/127.0.0.1:7404/1', '127.0.0.1', '7404'];
 
 /** Makes the folder a repository with one commit, and returns a function that runs git there. */
 function commitIn(folder: string): (...words: string[]) => void {
@@ -97,6 +115,11 @@ test.each([
   ['REDIS_TRANSPORT_HOST', PORT],
   ['REDIS_PORT', '6379'],
   ['REDIS_SERVER_BIN', `${URL}/1`],
+  ['REDIS_CONF', HOST],
+  ['REDIS_SERVER', PORT],
+  ['REDIS_SERVER', `${URL}/../../program`],
+  ['REDIS_SERVER', `${URL}/a:program`],
+  ['ORDERS_DSN', `${URL}/orders?group=a&host=example.com`],
 ])('%s=%j needs trust', async (name, value) => {
   const checkout = new Checkout({});
   const usual = await variablesOf(checkout);
@@ -109,7 +132,8 @@ test.each([
   expect((await variablesOf(checkout))[name]).not.toBe(usual[name]);
 });
 
-test('a name that does not ask for an address gets no value without trust, since each value is also a path', () => {
+test('a name that does not ask for an address gets no value that is a path in the clone', () => {
+  const needsTrust = needsTrustWith(...FILES_OF_ALL_VALUES);
   const names =
     `REDIS_SERVER_BIN REDIS_BINARY REDIS_EXECUTABLE REDIS_CONF REDIS_CONFIGURATION REDIS_SERVER REDIS_CLI REDIS_XYZZY
     CELERY_LOADER REDIS_PATH REDIS_URL_FILE REDIS_HOST_FILE REDIS_PORT_HOOK REDIS_PASSWORD_HELPER redisPasswordHelper REDIS_CACHE_BIN
@@ -133,7 +157,46 @@ test.each([
   [PASSWORD, 'REDISPASSWORD _APP_REDIS_PASS PEERTUBE_REDIS_AUTH REDIS_HOST_PASSWORD REDIS_PASSWORD_CACHE'],
   ['2', 'REDIS_DB REDIS_DBINDEX REDIS_CELERY_DB REDIS_DATABASE'],
 ])('the usual names for %s need no trust', (value, names) => {
+  const needsTrust = needsTrustWith(...FILES_OF_ALL_VALUES);
   expect(names.split(/\s+/).filter((name) => needsTrust(name, value))).toEqual([]);
+});
+
+test.each([
+  ['REDIS_LOCATION', `${URL}/1`, 'api/redis:/x'],
+  ['REDIS_URL_CLI', URL, 'redis:/x'],
+  ['REDIS_URL_CELERY', URL, 'tools/.a/b/c/d/REDIS:/x'],
+  ['REDIS_SERVER', `tcp://${HOST}:${PORT}`, 'tcp:/x'],
+  ['REDIS_SERVER', `${HOST}:${PORT}`, 'api/127.0.0.1:7404'],
+  ['REDIS_SERVER', HOST, 'node_modules/.bin/127.0.0.1'],
+  ['REDIS_SERVER', HOST, 'api/127.0.0.2.js'],
+  ['REDIS_HOST_CELERY', HOST, '::1'],
+  ['REDIS_PORT_CELERY', PORT, 'api/7404'],
+  ['ORDERS_DSN', `${URL}/orders/shop?consumer=a&dbindex=2`, 'redis:/x'],
+])('%s=%s needs trust only in a clone with a file such as %s', (name, value, file) => {
+  expect(needsTrustWith('redis/redis.conf', '127.0.0.1.pem')(name, value)).toBe(false);
+  expect(needsTrustWith(file)(name, value)).toBe(true);
+});
+
+test('a link into node_modules does not hide a file', () => {
+  const folder = folderWith({ 'node_modules/web/127.0.0.1': '' });
+  symlinkSync('node_modules/web', join(folder, 'web'));
+  expect(variablesNeedingTrust(folder, { env: { REDIS_SERVER: HOST }, settings: {} })).toHaveLength(1);
+});
+
+test('a name with PASSWORD in its middle gets only a password that the clone has not chosen', async () => {
+  expect(await variablesOf(new Checkout({ env: { REDIS_PASSWORD_CELERY: PASSWORD } }))).toHaveProperty(
+    'REDIS_PASSWORD_CELERY',
+  );
+  expect(needsTrustWith()('REDIS_PASSWORD_CELERY', PASSWORD)).toBe(true);
+});
+
+test('a variable is left out once a link appears that it could name, and trust shows that link', async () => {
+  const checkout = new Checkout({ env: { REDIS_SERVER: URL } });
+  expect(await variablesOf(checkout)).toHaveProperty('REDIS_SERVER');
+  symlinkSync('.', join(checkout.folder, 'redis:'));
+  expect(await variablesOf(checkout)).not.toHaveProperty('REDIS_SERVER');
+  expect((await checkout.run('trust', '--yes')).stderr).toContain('could lead to "redis:"');
+  expect(await variablesOf(checkout)).toHaveProperty('REDIS_SERVER');
 });
 
 test('trust shows the values and asks, and it ends with a change or on request', async () => {
@@ -211,12 +274,35 @@ test.each(['cloneAgain', 'moveOlderHere', 'linkToMovedClone'] as const)(
   },
 );
 
-test('outside of git, trust does not pass to another folder at the same path', async () => {
-  const checkout = new Checkout({ env: { A: 'one' } });
+test.each([
+  ['a clone', () => clonedCheckout().checkout],
+  ['a folder outside of git', () => new Checkout({ env: { A: 'one' } })],
+])('%s stays trusted when its files are created anew, as from an image', async (_, create) => {
+  const checkout = create();
   await checkout.run('trust', '--yes');
-  renameSync(checkout.folder, `${checkout.folder}-old`);
-  mkdirSync(checkout.folder);
-  checkout.edit({ env: { A: 'one' } });
+  renameSync(checkout.folder, `${checkout.folder}-image`);
+  cpSync(`${checkout.folder}-image`, checkout.folder, { recursive: true });
+  expect((await variablesOf(checkout)).A).toBe('one');
+});
+
+test('the token is not written through a link', async () => {
+  const { checkout } = clonedCheckout();
+  symlinkSync(`${checkout.folder}-target`, join(checkout.folder, '.git/conclave-id'));
+  await checkout.run('trust', '--yes');
+  expect([(await variablesOf(checkout)).A, existsSync(`${checkout.folder}-target`)]).toEqual(['one', false]);
+});
+
+test('a git folder that a file names, as in a submodule, has the token', async () => {
+  const { checkout, git } = clonedCheckout();
+  const cloneApart = (): void => {
+    for (const folder of [checkout.folder, `${checkout.folder}.git`])
+      rmSync(folder, { recursive: true, force: true });
+    git('clone', '--separate-git-dir', `${checkout.folder}.git`, '.', checkout.folder);
+  };
+  cloneApart();
+  await checkout.run('trust', '--yes');
+  expect((await variablesOf(checkout)).A).toBe('one');
+  cloneApart();
   expect((await variablesOf(checkout)).A).toBeUndefined();
 });
 
@@ -239,36 +325,54 @@ test('trust survives work with git, even if that replaces the folder of the proj
   expect((await variablesOf(inner)).A).toBe('one');
 });
 
-/** Writes what 0.7.0 stored when it trusted `A`. */
-function trustInVersion1({ folder, home }: Checkout): void {
+/** Writes what an earlier release stored when it trusted `A`, and returns the file. */
+async function trustInVersion(version: number, { folder, home }: Checkout): Promise<string> {
   const digestOf = (text: string): string => createHash('sha256').update(text).digest('hex');
   const project = join(folder, '.git');
+  const { birthtimeNs, ino } = statSync(project, { bigint: true });
+  const identity = version === 2 ? `${ino}:${birthtimeNs}` : undefined;
+  const file = join(home.trustFolder, `${digestOf(project)}.json`);
   mkdirSync(home.trustFolder, { recursive: true });
-  writeFileSync(
-    join(home.trustFolder, `${digestOf(project)}.json`),
-    JSON.stringify({ version: 1, project, digests: [digestOf('["A","one"]')] }),
-  );
+  writeFileSync(file, JSON.stringify({ version, project, identity, digests: [digestOf('["A","one"]')] }));
+  // The times of files advance only every few milliseconds.
+  await expect.poll(() => statSync(folderWith({})).mtimeMs).toBeGreaterThan(statSync(file).mtimeMs);
+  return file;
 }
 
-test('trust of version 1 holds, and is tied to the clone that first uses it', async () => {
-  const { checkout, moveOlderHere } = clonedCheckout();
-  trustInVersion1(checkout);
-  expect([(await variablesOf(checkout)).A, (await variablesOf(checkout)).A]).toEqual(['one', 'one']);
-  moveOlderHere();
-  expect((await variablesOf(checkout)).A).toBeUndefined();
-});
+test.each([1, 2])(
+  'trust of version %i holds, is tied to the clone that first uses it, and is then readable by 0.7.0',
+  async (version) => {
+    const { checkout, moveOlderHere } = clonedCheckout();
+    const file = await trustInVersion(version, checkout);
+    const { digests } = JSON.parse(readFileSync(file, 'utf8'));
+    expect([(await variablesOf(checkout)).A, (await variablesOf(checkout)).A]).toEqual(['one', 'one']);
+    expect(JSON.parse(readFileSync(file, 'utf8'))).toMatchObject({ version: 1, digests });
+    moveOlderHere();
+    expect((await variablesOf(checkout)).A).toBeUndefined();
+  },
+);
 
-test('trust of version 1 does not cover a clone that was made later', async () => {
-  const { checkout, cloneAgain } = clonedCheckout();
-  trustInVersion1(checkout);
-  // The times of files advance only every few milliseconds.
-  const timeOfNewFile = (): number => {
-    writeFileSync(checkout.file, '');
-    return statSync(checkout.file).mtimeMs;
-  };
-  const trustedAtMs = timeOfNewFile();
-  await expect.poll(timeOfNewFile).toBeGreaterThan(trustedAtMs);
-  cloneAgain();
+test.each([1, 2])(
+  'trust of version %i holds when .git is created anew around its files, as by overlayfs',
+  async (version) => {
+    const { checkout } = clonedCheckout();
+    await trustInVersion(version, checkout);
+    const [upper, lower] = [join(checkout.folder, '.git'), `${checkout.folder}.git`];
+    renameSync(upper, lower);
+    mkdirSync(upper);
+    for (const name of readdirSync(lower)) renameSync(join(lower, name), join(upper, name));
+    expect((await variablesOf(checkout)).A).toBe('one');
+  },
+);
+
+test.each([
+  [1, 'cloneAgain'],
+  [2, 'cloneAgain'],
+  [2, 'moveOlderHere'],
+] as const)('trust of version %i does not cover another clone: %s', async (version, replace) => {
+  const { checkout, ...replacements } = clonedCheckout();
+  await trustInVersion(version, checkout);
+  replacements[replace]();
   expect((await variablesOf(checkout)).A).toBeUndefined();
 });
 

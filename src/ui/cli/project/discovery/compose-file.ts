@@ -17,16 +17,24 @@ import { COMPOSE_VALUES_MAX, NAME_LENGTH_MAX, VALUE_LENGTH_MAX } from './limits.
 import type { Variable } from './variables.js';
 
 /** A later file replaces these keys of a service. */
-const REPLACED = ['image', 'container_name', 'hostname', 'entrypoint', 'command'] as const;
+const REPLACED = ['image', 'container_name', 'hostname', 'network_mode', 'entrypoint', 'command'] as const;
 /** It adds to these. */
-const APPENDED = ['ports', 'env_file', 'profiles', 'networks'] as const;
+const APPENDED = [
+  'ports',
+  'env_file',
+  'profiles',
+  'networks',
+  'links',
+  'external_links',
+  'extra_hosts',
+] as const;
 const NOT_A_SERVICE = /^(x-.*|version|name|include|volumes|networks|secrets|configs)$/;
 
 export type ServiceKey = (typeof REPLACED | typeof APPENDED)[number];
 
 /** Its texts still have their references to variables. */
 export interface Service {
-  /** Ports are in their short form, and `networks` has only the aliases. */
+  /** Ports are in their short form, and `networks` has only the aliases and addresses. */
   readonly texts: Readonly<Partial<Record<ServiceKey, readonly string[]>>>;
   /** The last file that has each key. */
   readonly files: Readonly<Partial<Record<ServiceKey, string>>>;
@@ -125,8 +133,12 @@ class ComposeFile {
   private textsOf(key: ServiceKey, node: unknown): readonly string[] {
     if (key === 'networks')
       return [...this.fields(node).values()].flatMap(({ value }) =>
-        this.items(this.fields(value).get('aliases')?.value).flatMap((alias) => this.text(alias) ?? []),
+        ['aliases', 'ipv4_address', 'ipv6_address']
+          .flatMap((field) => this.items(this.fields(value).get(field)?.value))
+          .flatMap((alias) => this.text(alias) ?? []),
       );
+    if (key === 'extra_hosts' && isMap(this.resolve(node)))
+      return [...this.fields(node)].map(([host, { value }]) => `${host}=${this.text(value) ?? ''}`);
     return this.items(node).map((item) => {
       const part = (name: string): string => this.text(this.fields(item).get(name)?.value) ?? '';
       return this.text(item) ?? (key === 'ports' ? `${part('published')}:${part('target')}` : part('path'));

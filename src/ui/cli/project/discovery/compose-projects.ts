@@ -2,7 +2,8 @@
 import { existsSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { formatNumber } from '../../../../base/text/count.js';
-import { composeServices, type Service, type ServiceKey, type Services } from './compose-file.js';
+import { composeServices, type Service, type Services } from './compose-file.js';
+import { aliasesOf, hostsOf, type Texts } from './compose-hosts.js';
 import { type DotenvFiles, givenByDev, type Reader } from './dotenv-files.js';
 import { COMPOSE_VALUES_MAX } from './limits.js';
 import { REDIS_PORT, saysRedis } from './redis-variables.js';
@@ -24,6 +25,8 @@ export interface ComposeService {
   readonly role: 'server' | 'tool' | 'application';
   /** The names by which other services reach it. */
   readonly hosts: readonly string[];
+  /** The names that it has for other hosts. */
+  readonly aliases: ReadonlyMap<string, string>;
   /** The ports on this machine that lead to a server. */
   readonly published: readonly number[];
   /** The variables that choose its ports. */
@@ -39,6 +42,8 @@ export interface ComposeService {
 export interface ComposeProject {
   readonly files: readonly string[];
   readonly services: readonly ComposeService[];
+  /** It has further services in files that are not read. */
+  readonly hasIncludes: boolean;
 }
 
 /** Compose takes the first file of each list that exists. */
@@ -76,6 +81,7 @@ export class ComposeProjects {
     const project = (files: readonly string[], services: Services): ComposeProject => ({
       files,
       services: this.resolve(files[0] ?? '', services, lookup),
+      hasIncludes: files.some((file) => this.read(file, (text) => /^include:/m.test(text))),
     });
     const others = paths.filter(
       (file) =>
@@ -109,9 +115,13 @@ export class ComposeProjects {
     const expand = (text: string): string => interpolate(text, lookup, givenByDev);
     const active = unmarked(lookup('COMPOSE_PROFILES') ?? '').split(/\s*,\s*/);
     let valuesLeft = COMPOSE_VALUES_MAX;
-    return [...services].map(([name, service]): ComposeService => {
-      const texts = (...keys: ServiceKey[]): readonly string[] =>
+    const textsOf =
+      (service: Service): Texts =>
+      (...keys) =>
         keys.flatMap((key) => service.texts[key] ?? []).map((text) => unmarked(expand(text)));
+    const hosts = hostsOf(new Map([...services].map(([name, service]) => [name, textsOf(service)])));
+    return [...services].map(([name, service]): ComposeService => {
+      const texts = textsOf(service);
       const envFiles = [...new Set(texts('env_file').map((path) => join(dirname(first), path)))].filter(
         (path) => path !== dirname(first) && existsSync(join(this.root, path)) && purposeOf(path) !== 'test',
       );
@@ -129,7 +139,8 @@ export class ComposeProjects {
         name,
         files: service.files,
         role,
-        hosts: [name, ...texts('container_name', 'hostname', 'networks')],
+        hosts: hosts.get(name.toLowerCase()) ?? [],
+        aliases: aliasesOf(texts),
         published: ports.flatMap(({ published, target }) =>
           role === 'server' && published > 0 && target !== INSIGHT_PORT ? published : [],
         ),

@@ -33,7 +33,7 @@ export interface OtherRedis {
   readonly remaining: readonly string[];
   /** `dev` sets these, but a program that prefers its `.env` would not notice. */
   readonly overridden: readonly string[];
-  /** Clauses about database numbers. */
+  /** Clauses about database numbers and streams. */
   readonly replaced: readonly string[];
   /** Clauses about servers that share a database of the cluster. */
   readonly merged: readonly string[];
@@ -63,6 +63,8 @@ export function findOtherRedis(situation: Situation): OtherRedis {
     // A number in the project's file is a choice, and that of a test does not belong there.
     if (redis.database && purposeOf(file) !== 'test' && givenAs(name, situation)?.database === undefined)
       found.replaced.push(`${place} has database ${redis.database}, but gets database 0`);
+    else if (redis.names && purposeOf(file) !== 'test' && givenAs(name, situation)?.names === undefined)
+      found.replaced.push(`${place} has ${redis.names}, but gets an address without it`);
   }
   return {
     ...found,

@@ -22,6 +22,8 @@ interface Scope {
   readonly setup: string;
   readonly variables: readonly Variable[];
   readonly isService?: boolean;
+  /** What a name of a host stands for within a service, if it is an alias. */
+  readonly hostOf?: Lookup;
   readonly inactiveProfile?: string | undefined;
 }
 
@@ -35,6 +37,7 @@ export interface ProjectSettings {
   readonly dotenv: DotenvFiles;
   /** For each name, from the one that decides. */
   readonly definitions: ReadonlyMap<string, readonly Definition[]>;
+  readonly projects: readonly ComposeProject[];
   /** The Redis services of each Compose project. */
   readonly servers: readonly (readonly ComposeService[])[];
   /** A sentence for each file that was not read, and for each limit that was reached. */
@@ -77,6 +80,7 @@ export function readProjectSettings(root: string, reach: Reach): ProjectSettings
       scopes,
       projects.flatMap(({ services }) => services),
     ),
+    projects,
     servers: projects.map(({ services }) => services.filter(({ role }) => role === 'server')),
     problems: [...problems],
   };
@@ -130,14 +134,23 @@ function dotenvScopes(dotenv: DotenvFiles, projects: readonly ComposeProject[]):
 
 function serviceScopes({ files: [first = ''], services }: ComposeProject): readonly Scope[] {
   const purpose = purposeOf(first) === 'deployment' ? 'deployment' : 'compose';
+  // Outside of Compose, an alias with a dot would be another machine.
+  const dotted = new Map(
+    services.flatMap(({ hosts, name, role }) =>
+      hosts
+        .filter((host) => role === 'server' && /[.:]/.test(host))
+        .map((host) => [host, name.toLowerCase()] as const),
+    ),
+  );
   return services
     .filter(({ role }) => role === 'application')
-    .map(({ inactiveProfile, variables }) => ({
+    .map(({ aliases, inactiveProfile, variables }) => ({
       purpose,
       setup: first,
       variables,
       inactiveProfile,
       isService: true,
+      hostOf: (host) => aliases.get(host) ?? dotted.get(host),
     }));
 }
 
@@ -158,7 +171,9 @@ function definitionsOf(
     const own = lookupIn(variables);
     for (const variable of variables) {
       const { isComment, name, value } = variable;
-      const redis = redisVariable(name, value, (other) => own(other) || anywhere(other), surroundings);
+      const written = redisVariable(name, value, (other) => own(other) || anywhere(other), surroundings);
+      const host = written && scope.hostOf?.(written.address.host);
+      const redis = host ? { ...written, address: { ...written.address, host } } : written;
       // Among comments, those of a file with a higher rank come first.
       const rank = isComment ? RANKS.indexOf('comment') + rankOf(scope) / RANKS.length : rankOf(scope);
       if (!byName.has(name)) byName.set(name, []);

@@ -1,5 +1,6 @@
 /** Decides by its name, its value and its neighbours whether a variable says where a Redis is. */
 import { isLoopback } from '../../../../base/system/loopback.js';
+import { namesIn } from './url-path.js';
 import type { Lookup } from './variables.js';
 
 export const REDIS_PORT = 6379;
@@ -11,11 +12,13 @@ export interface Address {
 
 export interface RedisVariable {
   readonly part: 'address' | 'host' | 'port' | 'password';
-  /** The value for `env` in the project's file. It contains nothing of the variable but a scheme and a database number. */
+  /** The value for `env` in the project's file. It contains nothing of the variable but a scheme, a database number and `names`. */
   readonly template: string;
   /** The Redis that it belongs to. */
   readonly address: Address;
   readonly database?: number | undefined;
+  /** The end of a URL that names a stream or a namespace, such as `/orders`. */
+  readonly names?: string | undefined;
   /** The value has options that the template lacks. */
   readonly hasOptions?: boolean;
 }
@@ -135,18 +138,22 @@ function addressVariable(
   // A list of servers is not one address.
   if (written === undefined || value.split('://').length > 2 || /^,[^=]*(,|$)/.test(options)) return null;
   if (written === '' && !port && (scheme === undefined || options !== '')) return null;
-  const host = written.replace(/^\[|\]$|(?<=^localhost)\.$/gi, '') || 'localhost';
+  const host = written.replace(/^\[|\]$|(?<=^localhost)\.$/gi, '').toLowerCase() || 'localhost';
   const words = HOST_NAME.exec(name);
   const ownPort = words === null ? undefined : neighbour(siblingOf(words, 'PORT'));
   const address = { host, port: Number(port || (scheme === undefined && ownPort)) || REDIS_PORT };
-  const number = path || /[?&,](?:db|database|defaultDatabase)=(\d{1,5})\b/i.exec(options)?.[1];
+  const number = path || /[?&,](?:db|dbindex|database|defaultDatabase)=(\d{1,5})\b/i.exec(options)?.[1];
   const database = number === undefined ? undefined : Number(number);
-  const suffix = database === undefined ? '' : `/${database}`;
+  const names = scheme === undefined ? { kept: '', isWhole: options === '' } : namesIn(options);
+  if (names === null) return null;
+  const isNumberInPath = names.kept === '' ? database !== undefined : Boolean(path);
+  const suffix = (isNumberInPath ? `/${database}` : '') + names.kept;
   const found = {
     part: 'address',
     address,
     database,
-    hasOptions: !/^(\?(db|database)=\d+)?$/.test(options),
+    names: names.kept || undefined,
+    hasOptions: !names.isWhole,
   } as const;
   if (scheme === 'redis' || scheme === 'rediss') return { ...found, template: URL + suffix };
   const isRedis =

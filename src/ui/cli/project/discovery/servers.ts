@@ -1,9 +1,11 @@
 /** Tells which variables of a project name different Redis servers. One cluster replaces them all, so each needs databases of its own. */
 import { DATABASE_COUNT } from '../../../../base/resp/limits.js';
 import { PLACEHOLDERS, type VariableTemplates } from '../../../../cluster/api/environment.js';
+import { isContainerOf } from './compose-hosts.js';
 import type { ComposeService } from './compose-projects.js';
 import { type Definition, namesLocalRedis, type ProjectSettings } from './project-settings.js';
 import { type Address, isThisMachine, namesDatabaseOf, siblingNames } from './redis-variables.js';
+import { databaseIn } from './url-path.js';
 
 /** A variable that is mapped, with the definition that has decided. */
 export interface Mapped {
@@ -59,7 +61,8 @@ export function databaseUses(mapped: readonly Mapped[], settings: ProjectSetting
       (one) => siblings.includes(one.name) && isForTests === (one.purpose === 'test'),
     );
     if (beside !== undefined) return { ...use, database: numberIn(beside), holder: beside.name };
-    return { ...use, database: 0, holder: isUrl ? name : undefined };
+    // A path that names a stream has no room for a number.
+    return { ...use, database: 0, holder: isUrl && !definition.redis?.names ? name : undefined };
   });
   const further = numbers.flatMap((number) => {
     const isUnused = number.isComment || number.purpose === 'test' || number.value === '';
@@ -128,25 +131,40 @@ export function sharedDatabases(
 export function areApart(
   one: Definition,
   other: Definition,
-  { servers }: ProjectSettings,
+  { projects, servers }: ProjectSettings,
 ): boolean | undefined {
   if (one.redis === null || other.redis === null) return undefined;
   const [first, second] = [one.redis.address, other.redis.address];
-  const pairs = servers.map((project) =>
-    [first, second].map((address) => project.find((service) => serves(service, address))),
+  const pairs = projects.map(
+    ({ services }) => [servicesAt(first, services), servicesAt(second, services)] as const,
   );
-  const known = pairs.filter((pair) => !pair.includes(undefined));
-  if (known.length > 0) return known.every(([mine, yours]) => mine !== yours);
+  const known = pairs.filter((pair) => pair.every((services) => services.length > 0));
   const here = [first, second].filter(({ host }) => isThisMachine(host)).length;
+  if (known.length > 0)
+    return known.every(([mine, yours]) => {
+      const common = mine.filter((service) => yours.includes(service));
+      const isOneServer = common.length === 1 && common[0]?.role === 'server';
+      return common.length === 0 || (!isOneServer && first.port !== second.port);
+    });
   if (here === 2) return first.port !== second.port;
   if (first.host === second.host && first.port === second.port) return false;
   // A comment may show any host as an example.
-  const areTogether = one.setup === other.setup && !one.isComment && !other.isComment;
-  return areTogether && (here === 0 || first.port !== second.port) ? true : undefined;
+  if (one.setup !== other.setup || one.isComment || other.isComment) return undefined;
+  const isPublished = ({ host, port }: Address): boolean =>
+    isThisMachine(host) && servers.flat().some(({ published }) => published.includes(port));
+  if (first.port !== second.port) return [first, second].some(isPublished) ? undefined : true;
+  // Where Compose runs the Redis, an unknown name may be an alias from a file that was not read.
+  const mayBeAlias =
+    [...servers, ...pairs.flat()].some((services) => services.length > 0) ||
+    projects.some(({ hasIncludes }) => hasIncludes);
+  return here === 0 && !mayBeAlias ? true : undefined;
 }
 
-function serves({ hosts, published }: ComposeService, { host, port }: Address): boolean {
-  return isThisMachine(host) ? published.includes(port) : hosts.includes(host);
+/** Several services can have the same alias. One that a Redis URL names counts even if its image is unknown. */
+function servicesAt({ host, port }: Address, services: readonly ComposeService[]): readonly ComposeService[] {
+  if (isThisMachine(host)) return services.filter(({ published }) => published.includes(port));
+  const named = services.filter(({ hosts }) => hosts.includes(host));
+  return named.length > 0 ? named : services.filter(({ name }) => isContainerOf(name, host));
 }
 
 function numberServers(
@@ -186,9 +204,4 @@ function numberServers(
     else groups[at]?.push(definition);
   }
   return new Map(groups.flatMap((members, server) => members.map(({ name }) => [name, server] as const)));
-}
-
-function databaseIn(address: string): number | undefined {
-  const number = /(?:[^/]\/|[?&,](?:db|database|defaultDatabase)=)(\d+)(?=$|[?&,])/i.exec(address)?.[1];
-  return number === undefined ? undefined : Number(number);
 }

@@ -3,7 +3,7 @@ import { listed } from '../../../../base/text/count.js';
 import { toPrintableText } from '../../../../base/text/printable.js';
 import { formatTable } from '../../../../base/text/table.js';
 import { PLACEHOLDERS, type VariableTemplates } from '../../../../cluster/api/environment.js';
-import { needsTrust } from '../project-env.js';
+import { variablesNeedingTrust } from '../env-trust.js';
 import type { ProjectContent } from '../project-keys.js';
 import { REDIS_PORT } from './redis-variables.js';
 import { sharedDatabases } from './servers.js';
@@ -31,8 +31,9 @@ export function additionsOf({ findings, keyspaceEvents, uses }: Survey, present?
   const isMissing = (name: string, template: string): boolean => {
     if (!Object.hasOwn(env, name)) return template !== `\${${name}}`;
     if (merges && uses.some(({ holder }) => holder === name)) return env[name] !== template;
-    // An entry that lacks only its database number still draws a note from `dev`.
-    return env[name] === /^(.*)\/[1-9]\d*$/.exec(template)?.[1];
+    // An entry that lacks only its database number or its stream still draws a note from `dev`.
+    const entry = env[name] ?? '';
+    return template.startsWith(entry) && /^(?!\/0$)[/?]/.test(template.slice(entry.length));
   };
   const entries = wanted.filter(([name, template]) => isMissing(name, template));
   return {
@@ -67,8 +68,8 @@ function describeOutcome({ name, remark, template }: Finding): string {
 }
 
 /** One line, or nothing. */
-export function formatNeededTrust({ env = {} }: Additions): string {
-  const names = Object.entries(env).flatMap(([name, template]) => (needsTrust(name, template) ? name : []));
+export function formatNeededTrust(folder: string, { env = {} }: Additions): string {
+  const names = variablesNeedingTrust(folder, { env, settings: {} }).map(({ name }) => name);
   if (names.length === 0) return '';
   return `The file comes with a clone, so it sets ${listed(names)} only with your consent. Run this once in each clone: conclave trust\n`;
 }

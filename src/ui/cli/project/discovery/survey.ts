@@ -10,6 +10,7 @@ import {
 } from './project-settings.js';
 import { isRedisUrl, namesAddress, type RedisVariable, siblingNames } from './redis-variables.js';
 import { areApart, type DatabaseUse, databaseUses, movesOf } from './servers.js';
+import { withDatabase, withoutDatabase } from './url-path.js';
 import type { Variable } from './variables.js';
 
 /** As `init --json` prints it. */
@@ -108,6 +109,7 @@ function taken(
   const { inactiveProfile, isComment, name, purpose, redis } = chosen;
   const databaseOf = (one: Definition): number => one.redis?.database ?? 0;
   const differing = others.find((one) => databaseOf(one) !== databaseOf(chosen));
+  const renamed = others.find((one) => one.redis?.names !== redis.names);
   const elsewhere = others.find(
     (one) => one.setup === chosen.setup && /address|host/.test(redis.part) && areApart(chosen, one, settings),
   );
@@ -118,17 +120,22 @@ function taken(
     inactiveProfile !== undefined && `in the profile "${inactiveProfile}"`,
     purpose === 'test' && 'for tests',
     dropsNumber && `without database ${redis.database}, since "dev" sets it too`,
-    redis.hasOptions && 'without its options',
+    redis.hasOptions && (redis.names?.includes('?') ? 'without its other options' : 'without its options'),
     ...openRemarks(chosen),
     differing &&
       (differing.purpose === 'test' && purpose !== 'test'
         ? `tests get it too, instead of database ${databaseOf(differing)} in ${placeOf(differing)}`
         : `${placeOf(differing)} has database ${databaseOf(differing)}`),
+    renamed && `${placeOf(renamed)} has another path, but gets this one`,
     elsewhere && `${placeOf(elsewhere)} has another Redis, which gets the same database`,
   ].filter((remark) => typeof remark === 'string');
   // REDIS_URL means database 0 as it is.
   const isPlain = dropsNumber || (name === 'REDIS_URL' && databaseOf(chosen) === 0);
-  return { definition: chosen, template: isPlain ? withoutNumber(redis.template) : redis.template, remarks };
+  return {
+    definition: chosen,
+    template: isPlain ? withoutDatabase(redis.template) : redis.template,
+    remarks,
+  };
 }
 
 function leftAlone(definition: Definition, remark?: string): Decision {
@@ -179,7 +186,7 @@ function apart(
       move && `another Redis than ${move.rival}, so database ${database} instead of ${use.database}`;
     const [number] = holder === name ? [] : (definitions.get(holder ?? '') ?? []);
     if (number === undefined) {
-      const template = `${withoutNumber(own.template ?? '')}/${database}`;
+      const template = withDatabase(own.template ?? '', database);
       if (remark) byName.set(name, { ...own, template, remarks: [...own.remarks, remark] });
       continue;
     }
@@ -225,10 +232,6 @@ function keyspaceEventsOf({ servers }: ProjectSettings): Survey['keyspaceEvents'
 
 function findingOf({ definition: { file, line, name }, remarks, template }: Decision): Finding {
   return { name, template, file, line, ...(remarks.length > 0 && { remark: remarks.join('; ') }) };
-}
-
-function withoutNumber(template: string): string {
-  return template.replace(/\/\d+$/, '');
 }
 
 function placeOf({ file, line }: Variable): string {
