@@ -31,14 +31,23 @@ function watch(notes: BypassNotes): void {
 }
 
 async function listen() {
-  const seen = { connections: 0 };
+  const clientPorts: (number | undefined)[] = [];
   const server = createServer((socket) => {
-    seen.connections += 1;
+    clientPorts.push(socket.remotePort);
     socket.on('error', () => {});
   }).listen(0, '127.0.0.1');
   onTestFinished(() => void server.close());
   await once(server, 'listening');
-  return { port: (server.address() as AddressInfo).port, seen, server };
+  const { port } = server.address() as AddressInfo;
+  /** A client is connected before the server accepts it. The server does that in order, so one more connection marks the end. */
+  const countConnections = async (): Promise<number> => {
+    const last = connect(port, '127.0.0.1');
+    await once(last, 'connect');
+    await eventually(() => expect(clientPorts).toContain(last.localPort));
+    last.destroy();
+    return clientPorts.length - 1;
+  };
+  return { port, countConnections, server };
 }
 
 /** Resolves once the process has run `script`, which prints a line. It stays until the end of the test. */
@@ -71,7 +80,32 @@ test('a connection of the command to a Redis of its settings gets one note, and 
       ),
     ),
   ]);
-  expect(cache.seen.connections).toBe(2);
+  expect(await cache.countConnections()).toBe(2);
+});
+
+test('a port of the cluster is no other Redis, even if the settings call it one', async () => {
+  const [next, other] = [await ClusterInProcess.start('next'), await listen()];
+  const { clientPort } = next.node('n1');
+  const env = `CACHE_URL=redis://localhost:${clientPort}\nJOBS_URL=redis://localhost:${other.port}`;
+  const { notes } = await notesFor({ '.env': env });
+  notes.target = { backend: next, variables: OWN };
+  await start(connecting(clientPort, other.port), ofCommand());
+  watch(notes);
+  await eventually(() => expect(notes.reached).toContain(other.port));
+  expect([...notes.reached]).toEqual([other.port]);
+});
+
+test('a child without the mark belongs to the command that has started it', async () => {
+  const { port } = await listen();
+  const { notes } = await notesFor({ '.env': `CACHE_URL=redis://localhost:${port}` });
+  // The child ends with its input, which closes when the parent is killed.
+  const child = JSON.stringify(`process.stdin.on('end', () => process.exit()).resume(); ${connecting(port)}`);
+  await start(
+    `require('child_process').spawn(process.execPath, ['-e', ${child}], { env: {} }).stdout.pipe(process.stdout)`,
+    ofCommand(),
+  );
+  watch(notes);
+  await eventually(() => expect([...notes.reached]).toEqual([port]));
 });
 
 test('a process that has not got the variables is a sign of its launcher', async () => {
@@ -119,8 +153,8 @@ test('a client that has come to any node and left again prevents that note', asy
 });
 
 test('a listener is found without a connection to it', async () => {
-  const { port, seen, server } = await listen();
-  expect(await isListenedOn(port)).toBe(true);
+  const { port, countConnections, server } = await listen();
+  expect([await isListenedOn(port), await countConnections()]).toEqual([true, 0]);
   await once(server.close(), 'close');
-  expect([await isListenedOn(port), seen.connections]).toEqual([false, 0]);
+  expect(await isListenedOn(port)).toBe(false);
 });
