@@ -73,13 +73,14 @@ describe.each(KINDS)('with %s %s', (flag, value) => {
     const text = '--[[\n  Counts a visit.\n]]\nreturn 1';
     const sha = String(await loader.call(['SCRIPT', 'LOAD', text]));
     const { outcome } = await monitor('--json', '--count', '5', '--commands', 'EVAL,EVALSHA,EVALSHA_RO');
+    const bySha = ['EVALSHA', sha, '1', 'k'];
     for (const words of [
       ['evalsha_ro', sha.toUpperCase(), '1', 'k'],
       ['EVAL', text, '1', 'k'],
       ['EVAL', text, 'no number'],
       ['EVALSHA', 'F'.repeat(40), '1', 'k'],
       // Paxos refuses MULTI, so there the script runs by itself.
-      ...['MULTI', ['EVALSHA', sha, '1', 'k'], 'EXEC'],
+      ...(value === 'paxos' ? [bySha] : ['MULTI', bySha, 'EXEC']),
     ])
       await client.call(words);
     const lines = (await outcome).stdout.trim().split('\n').slice(1);

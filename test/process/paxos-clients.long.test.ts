@@ -52,6 +52,7 @@ describe.each(IS_CAMPAIGN ? ['n1', 'n2', 'n3'] : ['n2'])('through %s', (id) => {
     expect(found.flat()).toHaveLength(NUMBERS.length);
     await expect(client.incr(`io:${id}`)).rejects.toThrow('ERR value is not an integer or out of range');
     await expect(client.multi().set('m', '1').exec()).rejects.toThrow();
+    expect(await client.get('m')).toBeNull();
     await expect(client.mget('a', 'b')).rejects.toThrow('NOTSUPPORTED MGET');
   });
 

@@ -138,8 +138,8 @@ export class RedisLine {
       this.disconnect();
       return error;
     }
-    // The lines after these two count on them, even if they never arrived.
-    if (name === 'MULTI' && keys.connectedTo === null) this.inTransaction = true;
+    // The lines after these two count on them, even if they never arrived, or if MULTI was refused.
+    if (name === 'MULTI') this.inTransaction = true;
     if (name === 'WATCH' && keys.connectedTo === null) this.isWatching = true;
     this.noticeLoss();
     // Until EXEC, a node only queues commands, so their outcome is known.

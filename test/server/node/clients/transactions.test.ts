@@ -275,3 +275,44 @@ it('discards a transaction for which there is no memory, in the words of Redis',
   const replies = await (await host.connect()).ask('MULTI', 'SET k 1', 'EXEC');
   expect(replies.at(-1)).toBe('-EXECABORT Transaction discarded because of: OOM full');
 });
+
+describe('after a refused MULTI', () => {
+  const NOT_RUN = expect.stringMatching(/^-ERR MULTI was refused.*DISCARD/);
+  const NOT_SUPPORTED = expect.stringMatching(/^-NOTSUPPORTED/);
+
+  it.each([
+    ['EXEC', NOT_SUPPORTED],
+    ['DISCARD', 'OK'],
+    ['RESET', 'RESET'],
+  ])('an engine without transactions runs nothing until %s', async (end, reply) => {
+    const engine = Object.assign(new LocalEngine(), { hasTransactions: false as boolean });
+    const client = await (await startHost({ engine })).connect();
+    expect(await client.ask('SET k 1', 'MULTI', 'INCR k', 'UNWATCH', 'SELECT 1', end, 'GET k')).toEqual([
+      ...['OK', NOT_SUPPORTED, NOT_RUN, NOT_SUPPORTED, NOT_RUN, reply, '1'],
+    ]);
+  });
+
+  it.each([
+    ['wrong number', ['AUTH secret', 'MULTI now', 'UNWATCH', 'DISCARD now']],
+    ['NOAUTH', ['MULTI', 'AUTH secret']],
+  ])('nothing runs, and EXEC names the cause: %s', async (cause, start) => {
+    const client = await (await startHost({ password: 'secret' })).connect();
+    await client.ask(...start);
+    const aborted = expect.stringMatching(`^-EXECABORT .*${cause}`);
+    expect(await client.ask('INCR k', 'EXEC', 'GET k')).toEqual([NOT_RUN, aborted, null]);
+  });
+
+  it('a subscriber cannot leave its mode and write', async () => {
+    const host = await startHost();
+    const client = await host.connect();
+    client.send('SUBSCRIBE a', 'MULTI', 'UNSUBSCRIBE', 'INCR k', 'EXEC', 'QUIT');
+    await until(() => client.ended);
+    expect(await (await host.connect()).call('GET k')).toBeNull();
+  });
+
+  it('a client may log in and begin again', async () => {
+    const client = await (await startHost({ password: 'secret' })).connect();
+    expect((await client.ask('MULTI', 'AUTH secret', 'MULTI', 'INCR k', 'EXEC')).at(-1)).toEqual([1]);
+    expect((await client.ask('RESET', 'MULTI', 'DISCARD', 'AUTH secret', 'INCR k')).at(-1)).toBe(2);
+  });
+});

@@ -131,3 +131,9 @@ test.each([
   const { ask } = await openTestSession();
   expect(await ask(line)).toContain(shown);
 });
+
+test('no line takes effect between a refused MULTI and its end', async () => {
+  const repl = await openTestSession();
+  for (const line of ['MULTI now', 'put a 1', 'SET b 1', 'DISCARD', 'SET c 1']) await repl.ask(line);
+  expect(await fromOutside(repl, 'KEYS', '*')).toEqual(['c']);
+});

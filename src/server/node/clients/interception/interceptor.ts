@@ -108,7 +108,7 @@ export class Interceptor implements ClientInterceptor {
     const isNoted = isRecorded && !transaction?.isAborted;
     if (client.server.commandFaults.hasCutOff(client) && name !== 'QUIT' && !isToolCommand(name)) {
       const isValid = interpreter.check(record, CUT_OFF) === CUT_OFF;
-      record.stage = 'rejected';
+      interpreter.refuse(record, CUT_OFF);
       if (isNoted && isValid && specification !== null)
         recorder.note(client, sentCommand(specification, record.arguments), [])?.(CUT_OFF);
       return answered(CUT_OFF);

@@ -166,8 +166,7 @@ function struck(fault: CommandFault, target: Target): Request {
       return { type: 'free', run: (answer) => answer(hangUp(target.client)) };
     case 'cut-off':
       fault.cutOff.add(target.client);
-      target.client.discardTransaction();
-      return target.command.specification.name === 'QUIT' ? target.proceed() : answered(CUT_OFF);
+      return cutOff(target);
     case 'failover': {
       // This also reads the strike, which is the failover.
       const refusal = target.client.interceptor?.failures.refusalOf(
@@ -191,6 +190,15 @@ function struck(fault: CommandFault, target: Target): Request {
     case 'stale-read':
       return target.proceed();
   }
+}
+
+/** The fault may end before a transaction does, and the rest of that transaction must not run then. */
+function cutOff({ client, command, proceed, refuse, transaction }: Target): Request {
+  const { name } = command.specification;
+  if (name === 'QUIT') return proceed();
+  if (transaction === null || name === 'DISCARD' || name === 'RESET') client.discardTransaction();
+  refuse(CUT_OFF);
+  return answered(CUT_OFF);
 }
 
 function withError({ client, command, refuse }: Target, error: ErrorReply): Request {

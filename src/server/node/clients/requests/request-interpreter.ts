@@ -16,7 +16,7 @@ import { checkArity, unknownCommand } from '../../../store/commands/arity.js';
 import { checkSizes, checkVersion } from '../../../store/commands/command-checks.js';
 import { EXACT_VERSION, VERSION_READ } from '../../../store/commands/internal-reads.js';
 import { NO_MESSAGES } from '../../../store/commands/publish.js';
-import { transactionCommands } from '../catalog/transaction-commands.js';
+import { CONTROL_COMMANDS, transactionCommands } from '../catalog/transaction-commands.js';
 import type { NodeCommand } from '../context/node-command.js';
 import { answered, type Request, type TransactionWrite } from '../context/request.js';
 import type { Client } from '../context/server-context.js';
@@ -34,6 +34,10 @@ const WATCHED_KEYS_MAX = 1024;
 const WATCHED_BYTES_MAX = 1024 * 1024;
 const TOO_MANY_WATCHED = new ErrorReply(
   `ERR a connection may watch at most ${WATCHED_KEYS_MAX} keys, with ${WATCHED_BYTES_MAX} bytes in total`,
+);
+
+const AFTER_REFUSED_MULTI = new ErrorReply(
+  'ERR MULTI was refused, so this command was not run; end the transaction with DISCARD',
 );
 
 /** Under Paxos each register is decided separately, so several cannot change together. */
@@ -55,6 +59,8 @@ export class RequestInterpreter {
   /** Null in a cluster without shards. */
   private readonly sharded: ShardRequests | null;
   transaction: Transaction | null = null;
+  /** Why MULTI was refused. Clients send the rest without waiting for that reply, so nothing runs until they end the transaction. */
+  private multiRefusal: ErrorReply | null = null;
   private watched: WatchedKey[] = [];
   private watchedBytes = 0;
 
@@ -98,6 +104,7 @@ export class RequestInterpreter {
   /** Leaves MULTI and forgets the watched keys. */
   discardTransaction(): void {
     this.transaction = null;
+    this.multiRefusal = null;
     this.watched = [];
     this.watchedBytes = 0;
   }
@@ -114,6 +121,7 @@ export class RequestInterpreter {
     const refusal =
       this.refusalOf(record) ??
       unfit ??
+      this.refusalAfterMulti(record.specification.name) ??
       this.sharded?.refusalOf(record.route, record.arguments, this.transaction !== null) ??
       null;
     if (refusal !== null) return refusal;
@@ -143,12 +151,24 @@ export class RequestInterpreter {
    */
   refuse(record: RequestRecord, refusal: ErrorReply): Request {
     record.stage = 'rejected';
-    if (record.specification?.name === 'EXEC' && this.hasTransactions) {
+    const name = record.specification?.name;
+    if (name === 'EXEC') {
       this.discardTransaction();
-      return answered(discarded(refusal));
+      return answered(this.hasTransactions ? discarded(refusal) : refusal);
     }
     if (this.transaction !== null) this.transaction.isAborted = true;
+    else if (name === 'MULTI') this.multiRefusal = refusal;
+    // The cause that refused MULTI may refuse DISCARD too, which still ends the transaction.
+    else if (name === 'DISCARD' && record.words.length === 1 && this.multiRefusal !== null)
+      this.discardTransaction();
     return answered(refusal);
+  }
+
+  /** A client may still log in, try MULTI again, or give up. */
+  private refusalAfterMulti(name: string): ErrorReply | null {
+    if (this.multiRefusal === null || !this.client.authenticated) return null;
+    if (name === 'EXEC') return this.multiRefusal;
+    return CONTROL_COMMANDS.has(name) && name !== 'WATCH' ? null : AFTER_REFUSED_MULTI;
   }
 
   private refusalOf({ command, specification, words }: KnownRecord): ErrorReply | null {
@@ -157,6 +177,7 @@ export class RequestInterpreter {
     const refusal = checkArity(specification, words);
     if (refusal !== null) return refusal;
     if (!authenticated && command?.beforeAuthentication !== true) return NO_AUTHENTICATION;
+    if (name === 'DISCARD' && this.multiRefusal !== null) return null;
     if (!this.hasTransactions && isAboutTransactions(name)) return noTransactions(name);
     if (specification.description.group === 'pubsub' && server.engine.messages === null) return NO_MESSAGES;
     return (
@@ -201,12 +222,14 @@ export class RequestInterpreter {
 
   private begin(): Reply {
     if (this.transaction !== null) return new ErrorReply('ERR MULTI calls can not be nested');
+    this.multiRefusal = null;
     this.transaction = new Transaction(this.client.server.configuration.limits.requestBytesMax);
     return OK;
   }
 
   private discard(): Reply {
-    if (this.transaction === null) return new ErrorReply('ERR DISCARD without MULTI');
+    if (this.transaction === null && this.multiRefusal === null)
+      return new ErrorReply('ERR DISCARD without MULTI');
     this.discardTransaction();
     return OK;
   }

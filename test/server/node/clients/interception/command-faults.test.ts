@@ -271,6 +271,20 @@ it('cut-off refuses all later commands of one connection until the fault is heal
   expect(await client.call('INCR k')).toBe(2);
 });
 
+it.each([
+  ['MULTI error BUSY', ['MULTI']],
+  ['MULTI error TRYAGAIN', ['MULTI']],
+  ['MULTI cut-off', ['MULTI']],
+  ['GET cut-off', ['GET k', 'MULTI']],
+  ['WATCH cut-off', ['MULTI', 'WATCH k']],
+])('the rest of a transaction does not run once "%s" has ended', async (fault, start) => {
+  const [host, client] = await hostWith(fault);
+  await client.ask(...start, 'INCR k');
+  host.faults.end(() => true);
+  const [, ...replies] = await client.ask('INCR k', 'EXEC', 'GET k');
+  expect(replies).toEqual([expect.stringMatching(/^-EXECABORT/), null]);
+});
+
 it('cut-off drops a transaction, and lets the client quit', async () => {
   const [host, client] = await hostWith('EXPIRE cut-off');
   const other = await host.connect();
