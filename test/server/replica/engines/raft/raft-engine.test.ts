@@ -293,11 +293,24 @@ describe('on a leader', () => {
     expect(rig.core.lastLogIndex).toBe(lastLogIndex);
   });
 
-  it('a write that exceeds the limit for uncommitted bytes is rejected and not executed', () => {
+  it('a write that exceeds the limit for uncommitted bytes waits for a commit, and is not overtaken', () => {
+    const rig = new Rig(['n1']);
+    rig.lead();
+    for (const length of [50, 190, 1]) rig.engine.write(command('APPEND', 'a', 'x'.repeat(length)), take);
+    for (let round = 0; round < 3; round += 1) {
+      rig.turn();
+      rig.sync();
+    }
+    expect(replies).toEqual([50, 240, 241]);
+  });
+
+  it('such a write is rejected and not executed if nothing is committed in time', () => {
     const rig = new Rig(['n1']);
     rig.lead();
     rig.engine.write(command('SET', 'a', 'x'.repeat(190)), take);
     rig.engine.write(command('SET', 'b', 'x'.repeat(190)), take);
+    rig.turn();
+    rig.nowMs += 1000;
     rig.turn();
     expect(replies.map(message)).toEqual([expect.stringMatching(/^TRYAGAIN .*nothing was done/)]);
     rig.sync();

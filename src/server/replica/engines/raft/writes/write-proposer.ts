@@ -66,6 +66,8 @@ export class WriteProposer {
   private proposedIndex: LogIndex = 0;
   /** Where it ended at the last tick. */
   private tickedIndex: LogIndex = 0;
+  /** The commit index at which too much was uncommitted. Only a commit makes room, so no script runs in vain until then. */
+  private fullAtIndex: LogIndex | null = null;
   private readonly memory: MemoryGate;
   private readonly scripts: ScriptedWrites;
   private readonly reordering: ReorderBuffer;
@@ -73,7 +75,7 @@ export class WriteProposer {
   /** Has only what is about to become entries: the effects of scripts, and the copies of `compacted`. */
   private readonly entryWriter = new BatchWriter();
   private bytesToCopy = 0;
-  /** Single writes that wait at the memory gate, for their scripts to run or for the end of a transfer, and those behind them. */
+  /** Single writes that wait at the memory gate, for a commit, for their scripts or for the end of a transfer, and those behind them. */
   private held: readonly WriteBatch[] = [];
   /** The followers learn of the newest commit in the next turn. */
   private isCommitDue = false;
@@ -269,6 +271,7 @@ export class WriteProposer {
     if (role !== 'leader' || (batch.waiters.onlyInTerm ?? term) !== term) return 'refused';
     // If the transfer fails, this node takes writes again, and later ones would overtake those that it had given back.
     if (isTransferring) return 'waiting';
+    if (this.core.commitIndex === this.fullAtIndex) return 'waiting';
     if (batch.count > 1) return this.proposeHere(this.compacted(batch), timeMs);
     const { payload } = batch;
     const decision = this.memory.decide(payload);
@@ -334,8 +337,11 @@ export class WriteProposer {
     for (let at = start; at < end; at += ITEM_LENGTH_BYTES + readItemLength(bytes, at))
       setCommandTime(bytes, timeMs, at + ITEM_LENGTH_BYTES);
     const proposed = this.core.proposeRun(EntryKind.Command, bytes, start, end);
-    if (!('index' in proposed))
-      return proposed.refused === 'overloaded' ? reject(batch, tooManyWaiting()) : 'refused';
+    if (!('index' in proposed)) {
+      if (proposed.refused !== 'overloaded') return 'refused';
+      this.fullAtIndex = this.core.commitIndex;
+      return 'waiting';
+    }
     invariant(
       (waiters.onlyInTerm ?? proposed.term) === proposed.term,
       'a write is proposed outside its term',
