@@ -19,6 +19,7 @@ import { Interceptor } from '../interception/interceptor.js';
 import { TrafficRecorder } from '../interception/traffic-recorder.js';
 import { ClientMemory } from '../limits/client-memory.js';
 import { ClientPause } from '../limits/client-pause.js';
+import { WriteWindow } from '../limits/write-window.js';
 import { CommandFollowers } from '../monitoring/command-followers.js';
 import { Monitors } from '../monitoring/monitors.js';
 import { RequestObservers } from '../monitoring/request-observer.js';
@@ -113,6 +114,7 @@ export class ClientServer {
       }),
       watchers: watchersOf(options),
       memory: new ClientMemory(options.configuration.limits, () => this.sessions),
+      writeWindow: new WriteWindow(options.engine),
       subscriptions,
       tracking: new Tracking(options.engine, TIMERS, options.configuration.electionTimeoutMs),
       notifications: new KeyspaceNotifications(

@@ -28,6 +28,7 @@ import type { PeerLink, PeerTraffic } from '../../peers/peer-traffic.js';
 import type { NodeLog } from '../../process/node-log.js';
 import type { ClientMemory } from '../limits/client-memory.js';
 import type { ClientPause } from '../limits/client-pause.js';
+import type { WriteWindow } from '../limits/write-window.js';
 import type { CommandFollowers } from '../monitoring/command-followers.js';
 import type { Monitors } from '../monitoring/monitors.js';
 import type { RequestObservers } from '../monitoring/request-observer.js';
@@ -108,6 +109,7 @@ export interface ServerContext extends ClientServerOptions {
   readonly watchers: NodeWatchers | null;
   /** The memory that all connections hold together. */
   readonly memory: ClientMemory;
+  readonly writeWindow: WriteWindow;
   readonly subscriptions: Subscriptions;
   readonly notifications: KeyspaceNotifications;
   readonly tracking: Tracking;

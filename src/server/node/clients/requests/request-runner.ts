@@ -8,6 +8,7 @@ import type { SingleCommand } from '../../../store/command.js';
 import type { ClientCache } from '../context/client-cache.js';
 import { isBlocking, isQuick, NO_REPLY, type Request } from '../context/request.js';
 import type { Client } from '../context/server-context.js';
+import { WindowShare } from '../limits/write-window.js';
 import { wordsToLog } from '../monitoring/slow-log.js';
 import { isPublishing, withReceivers } from '../pubsub/publishing.js';
 import type { ClientOutput, PushOrder } from '../replies/client-output.js';
@@ -29,6 +30,7 @@ export class RequestRunner {
   runningBytes = 0;
   private runningArguments = 0;
   private readonly running: RunningRequests;
+  private readonly share: WindowShare;
   /** When the last reply was timed; 0 once it has left. */
   private answeredMs = 0;
 
@@ -39,12 +41,13 @@ export class RequestRunner {
     private readonly answeredLate: () => void,
   ) {
     this.running = new RunningRequests(client.server.engine, client.cache, client.server.monitors.clients);
+    this.share = new WindowShare(client.server.writeWindow);
   }
 
   /** Nothing may start until a running request is answered. */
   get isBlocked(): boolean {
     if (this.client.interceptor?.awaitsReply) return true;
-    return this.running.isAlone || this.runningArguments >= RUNNING_ARGUMENTS_MAX;
+    return this.running.isAlone || this.runningArguments >= RUNNING_ARGUMENTS_MAX || this.share.isFull;
   }
 
   mayStart(request: Request): boolean {
@@ -73,6 +76,7 @@ export class RequestRunner {
     slot.isAboutKeys = request.type !== 'free';
     if (request.type === 'write' || 'subject' in request) this.client.hasNewWrites = true;
     this.runningBytes += record.bytes;
+    if (request.type === 'write') this.share.start(record.bytes, this.registerOf(request));
     const followsWrites = this.running.start(request);
     const least = request.type === 'write' && request.isScript ? SCRIPT_ARGUMENTS_MIN : 1;
     const argumentCount = Math.max(least, 'command' in request ? request.command.arguments.length : 1);
@@ -118,6 +122,7 @@ export class RequestRunner {
     startedMs: number,
   ): Answer {
     const { type } = request;
+    const register = this.registerOf(request);
     const sharesClock = isQuick(request, record.bytes);
     return (reply) => {
       // Quick replies that leave together are timed together.
@@ -128,6 +133,10 @@ export class RequestRunner {
       server.observers.answered(record, reply, this.answeredMs - startedMs, blockedMs);
       this.running.end(type);
       this.runningBytes -= record.bytes;
+      if (type === 'write') {
+        this.share.end(record.bytes, register);
+        server.writeWindow.noteReply(reply, startedMs, this.answeredMs);
+      }
       this.runningArguments -= argumentCount;
       if (this.client.isClosed) {
         this.answeredLate();
@@ -141,6 +150,12 @@ export class RequestRunner {
       else this.fill(slot, shown, record.name, type === 'read');
       this.output.flushSoon();
     };
+  }
+
+  /** The key of a write under Paxos, which nearly all commands name first. */
+  private registerOf(request: Request): BinaryString | null {
+    if (request.type !== 'write' || this.client.server.engine.kind !== 'paxos') return null;
+    return request.command.arguments[1] ?? null;
   }
 
   private intercepted(request: Request, slot: ReplySlot, answer: Answer): Answer {
