@@ -49,7 +49,7 @@ export default class Elect extends HoldingCommand {
       if ((args.words?.[0] ?? flags.ttl ?? flags.wait) !== undefined)
         throw this.wrongUsage('--observe takes no value, command, --ttl or --wait.');
       const access = await this.access(flags);
-      return this.follow((signal) =>
+      return this.followCluster(access.backend, (signal) =>
         withKeys(access, async ({ locks }) => {
           for await (const leader of locks.observe(name, signal)) this.show(name, leader);
         }),

@@ -3,6 +3,7 @@
 import { string } from '@oclif/core/args';
 import { boolean, string as stringFlag } from '@oclif/core/flags';
 import { formatJson } from '../src/base/text/printable.js';
+import { isStopped } from '../src/cluster/api/status.js';
 import type { ClusterEvent } from '../src/contracts/trace/events.js';
 import { EVENT_TYPES } from '../src/contracts/trace/events.js';
 import { BaseCommand } from '../src/ui/cli/base-command.js';
@@ -12,6 +13,9 @@ import { wholeFlag } from '../src/ui/cli/flags/value-flags.js';
 import { chooseEvents } from '../src/ui/cli/logs/event-choice.js';
 import { streamEvents } from '../src/ui/cli/logs/event-stream.js';
 import { formatEvent } from '../src/ui/cli/logs/event-text.js';
+
+/** Only the processes matter, so a node that hangs must not delay the first event. */
+const LOOK_MS = 100;
 
 export default class Events extends BaseCommand {
   static override summary = 'Show the events of a cluster.';
@@ -81,22 +85,28 @@ With shards, an event names its shard. Elections and commits without one are tho
       const choose = (all: readonly ClusterEvent[]): readonly ClusterEvent[] => chooseEvents(all, types);
       const onMissing = (node: string): void =>
         this.warning(`${node} does not answer, so its events are missing.`);
-      const all = await backend.observer.recentEvents({
-        nodes,
-        shard,
-        count: Number.POSITIVE_INFINITY,
-        timeoutMs,
-        choose,
-        onMissing,
-      });
+      const all = await backend.observer
+        .recentEvents({
+          nodes,
+          shard,
+          count: Number.POSITIVE_INFINITY,
+          timeoutMs,
+          choose,
+          onMissing,
+        })
+        .catch(async (error: unknown) => {
+          throw await backend.explain(error, nodes, null);
+        });
       const events = all.slice(Math.max(0, all.length - count));
       this.print(events.map(format).join(''));
       if (events.length < all.length)
         this.warning(`These are the last ${count} of ${all.length} events. Raise --count to see more.`);
       return events;
     }
+    if (!backend.isAttached && isStopped(await backend.describe(LOOK_MS)))
+      this.remark(`"${backend.name}" is stopped. Its events will appear once it starts.\n`);
     const show = (event: ClusterEvent): void => this.context.write(format(event));
-    await this.follow((signal) =>
+    await this.followCluster(backend, (signal) =>
       streamEvents(backend.observer, { nodes, shard, recentCount: count, types }, show, signal),
     );
     return undefined;

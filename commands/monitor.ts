@@ -65,7 +65,7 @@ Exits with code 0 after --count commands, and with 130 on Ctrl-C. For slow comma
       if (seen.type === 'command') left -= 1;
       if (left === 0) counted.abort();
     };
-    await this.follow(async (interrupted) => {
+    await this.followCluster(backend, async (interrupted) => {
       const signal = AbortSignal.any([interrupted, counted.signal]);
       const show = skippingWhileUnread(showCounted, signal);
       const onSeen = (seen: SeenCommand | MissedCommands): void => {

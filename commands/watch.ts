@@ -73,7 +73,7 @@ Exits with code 0 after --count changes, with 1 if the next changes are no longe
     };
     const access = await this.access({ ...flags, consistency: 'linearizable' });
     const program = command && { command, supervisor: new Supervisor() };
-    await this.follow((signal) =>
+    await this.followCluster(access.backend, (signal) =>
       withKeys(access, async (keys) => {
         for await (const change of keys.watchChanges({ ...scope, from, initial, signal, onState })) {
           if (program === null) this.show(change);

@@ -1,4 +1,6 @@
 /** `monitor` on real clusters, and MONITOR and SLOWLOG against a real Redis. */
+
+import { once } from 'node:events';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import type { ClusterStatus } from '../../src/cluster/api/status.js';
 import { freePort } from '../cluster/local/free-ports.js';
@@ -209,4 +211,22 @@ describe.each(KINDS)('with %s %s', (flag, value) => {
         reply: 'OK',
       });
   });
+});
+
+test('events names a stopped cluster, and monitor and watch end when a new one takes its name', async () => {
+  const conclave = new Conclave();
+  onTestFinished(() => conclave.remove());
+  await conclave.output('up', '--nodes', '1');
+  const followers = [['monitor'], ['watch', 'k']].map((line) => conclave.start(line));
+  for (const { child } of followers) onTestFinished(() => void child.kill('SIGKILL'));
+  await Promise.all(followers.map(({ child }) => once(child.stderr!, 'data')));
+  await conclave.output('down');
+  expect(await conclave.failure('events')).toMatchObject({
+    code: 'UNREACHABLE',
+    message: '"default" is stopped.',
+  });
+  await conclave.output('down', '--wipe', '--yes');
+  await conclave.output('up', '--nodes', '1');
+  for (const { outcome } of followers)
+    expect(await outcome).toMatchObject({ code: 1, stderr: expect.stringContaining('was replaced') });
 });

@@ -12,6 +12,7 @@ export const ERROR_CODES: Readonly<Record<string, Readonly<Record<string, string
     CLUSTER_CHANGED:
       'The cluster changed while the command waited for a confirmation or a lock, so nothing was done.',
     CLUSTER_EXISTS: 'The command creates a cluster, but one with that name exists.',
+    CLUSTER_REPLACED: 'The cluster that the command followed was deleted, and a new one has its name.',
     COMPACTED:
       'The cluster no longer has the revision from which a watch should continue, so changes may have been missed.',
     CONNECTION_BOUND: 'A setting of the REPL cannot change while `MULTI` or `WATCH` is in force.',

@@ -12,6 +12,7 @@ import type { Backend } from '../../cluster/api/backend.js';
 import { type Clusters, type ClusterUse, clusterOption } from '../../cluster/api/clusters.js';
 import { changesKeysInUse, finishingAdvice } from '../../cluster/api/operation.js';
 import { describeUnusable, type Project, unnamedClusterError } from '../../cluster/api/settings.js';
+import { whileSameCluster } from './clusters/same-cluster.js';
 import { type CommandContext, processContext } from './command-context.js';
 import { FoldedArguments } from './flags/folded-arguments.js';
 import { givenFlags } from './flags/given-flags.js';
@@ -29,7 +30,7 @@ export interface GlobalFlags {
   readonly timeout?: number | undefined;
 }
 
-type Parsed = Record<string, unknown>;
+export type Parsed = Record<string, unknown>;
 
 export abstract class BaseCommand extends Command {
   static override enableJsonFlag = true;
@@ -201,6 +202,11 @@ export abstract class BaseCommand extends Command {
     await this.context.interruptible(work);
     const { interruption } = this.context;
     if (interruption !== null) this.context.setExitCode(interruption.exitCode);
+  }
+
+  /** Like `follow`, for work that is tied to one cluster. Throws if another cluster takes its name. */
+  protected followCluster(backend: Backend, work: (signal: AbortSignal) => Promise<void>): Promise<void> {
+    return this.follow((signal) => whileSameCluster(this.clusters, backend, signal, work));
   }
 
   override async init(): Promise<void> {
