@@ -5,6 +5,7 @@ import { boolean } from '@oclif/core/flags';
 import { usageError } from '../../src/base/errors/user-error.js';
 import { requireStandardInput } from '../../src/base/input/standard-input.js';
 import { toBinary } from '../../src/base/text/binary-text.js';
+import { formatCount } from '../../src/base/text/count.js';
 import type { Ring } from '../../src/protocols/ring/index.js';
 import { givenFlags } from '../../src/ui/cli/flags/given-flags.js';
 import { clusterOf, type Invocation, ignored, without } from '../../src/ui/cli/flags/ignored-flags.js';
@@ -117,5 +118,8 @@ With -, reads keys from standard input, one per line, and prints one line for ea
     const placed = keys.map((key) => place(source, key, replicas));
     if (this.jsonEnabled()) write(placed.map(placedToJson));
     else this.print(formatPlaced(placed, this.paint));
+    if (!this.context.showsTables) return;
+    const tokens = formatCount(source.virtualNodes, 'virtual node');
+    this.remark(`The hash is ${source.hash}, with ${tokens} for a node of weight 1.\n`);
   }
 }

@@ -1,13 +1,15 @@
 /** The base of the ring commands: the flags that describe a ring, and the ring itself. */
 
 import { custom, option } from '@oclif/core/flags';
+import type { Input, ParserOutput } from '@oclif/core/interfaces';
 import { UserError } from '../../../base/errors/user-error.js';
 import type { Backend } from '../../../cluster/api/backend.js';
 import type { ClusterStatus } from '../../../cluster/api/status.js';
 import { HASH_NAMES, type HashName, Ring, type RingOptions } from '../../../protocols/ring/index.js';
-import { BaseCommand, type GlobalFlags } from '../base-command.js';
+import { BaseCommand, type GlobalFlags, type Parsed } from '../base-command.js';
 import { clusterOf, ignoredGlobals, type Rule, withAny } from '../flags/ignored-flags.js';
 import { reading, wholeFlag } from '../flags/value-flags.js';
+import { listWarnings } from './list-warnings.js';
 import { type NamedNode, parseNodesOrCount } from './node-names.js';
 import { withRingErrors } from './ring-errors.js';
 
@@ -61,6 +63,15 @@ export interface RingFlags extends GlobalFlags {
 
 export abstract class RingCommand extends BaseCommand {
   protected override isHarmless = true;
+
+  protected override async parse<F extends Parsed, B extends Parsed, A extends Parsed>(
+    command: Input<F, B, A>,
+    argv?: string[],
+  ): Promise<ParserOutput<F, B, A>> {
+    const parsed = await super.parse(command, argv);
+    for (const sentence of listWarnings(parsed.raw)) this.warning(sentence);
+    return parsed;
+  }
 
   /** Uses `--nodes`, or the nodes of the cluster, which does not have to run. Throws a `UserError`. */
   protected ring(flags: RingFlags): Ring {
