@@ -1,6 +1,7 @@
 /** `conclave dash`. */
 import { constants } from 'node:os';
 import { boolean } from '@oclif/core/flags';
+import { UserError } from '../src/base/errors/user-error.js';
 import { readSeparator, readSwitch } from '../src/cluster/api/settings.js';
 import { BaseCommand, type GlobalFlags } from '../src/ui/cli/base-command.js';
 import { commandTableOf } from '../src/ui/cli/command-table.js';
@@ -33,6 +34,7 @@ In a pipe, prints one event per line; with --json, as JSON.`;
   async run(): Promise<undefined> {
     const { flags } = await this.parse(Dash);
     this.isHarmless = flags.readonly || this.jsonEnabled() || !process.stdout.isTTY;
+    if (!this.isHarmless && !(await this.offerToStart(flags))) return undefined;
     const backend = await this.wokenBackend(flags);
     const { LiveSource } = await import('../src/ui/dashboard/live/live-source.js');
     const source = new LiveSource(backend, () => this.clusters.open(backend.name));
@@ -64,6 +66,25 @@ In a pipe, prints one event per line; with --json, as JSON.`;
       `Closed the dashboard; cluster "${backend.name}" ${this.isUserOf(backend.name) ? 'runs only while it has other users' : 'stays as you left it'}.\nCheck it with: conclave status\n`,
     );
     return undefined;
+  }
+
+  /** Asks whether to start a cluster that does not exist. False if `up` has failed, which reports its own error. */
+  private async offerToStart(flags: GlobalFlags): Promise<boolean> {
+    const name = this.clusterName(flags);
+    if (this.clusters.find(name) !== null) return true;
+    const { confirm } = await import('../src/ui/terminal/confirm.js');
+    try {
+      await confirm(`The cluster "${name}" does not exist. Start it now?`, '', false);
+    } catch (error) {
+      // Without a yes, the usual error about a missing cluster follows.
+      if (error instanceof UserError) return true;
+      throw error;
+    }
+    const timeout = flags.timeout === undefined ? [] : ['--timeout', `${flags.timeout}ms`];
+    return (
+      (await commandTableOf(this.config).run('up', ['--cluster', name, ...timeout], this.context)) !==
+      undefined
+    );
   }
 
   private async openSession(flags: GlobalFlags): Promise<CommandLine> {

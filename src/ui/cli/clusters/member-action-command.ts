@@ -2,6 +2,7 @@
 import { string } from '@oclif/core/args';
 import type { MemberAction } from '../../../cluster/api/control.js';
 import { SELECTOR_WORDS } from '../../../contracts/report/node-names.js';
+import type { GlobalFlags } from '../base-command.js';
 import { MemberCommand } from './member-command.js';
 import type { NodeActionOutput } from './node-action-command.js';
 
@@ -24,8 +25,22 @@ export abstract class MemberActionCommand extends MemberCommand {
     // The parser ignores inherited static fields, so they are passed explicitly.
     const { args, baseFlags, enableJsonFlag } = MemberActionCommand;
     const parsed = await this.parse({ args, baseFlags, enableJsonFlag, flags: {} });
+    const selector = await this.confirmed(parsed.args.selector, parsed.flags);
     return this.change(parsed.flags, (control, patience, onProgress) =>
-      control.change(this.action, parsed.args.selector, patience, onProgress),
+      control.change(this.action, selector, patience, onProgress),
     );
+  }
+
+  /** At a prompt, asks before a removal. It then returns names, so that `leader` or `random` cannot come to mean other nodes. */
+  private async confirmed(selector: string, flags: GlobalFlags): Promise<string> {
+    const { confirm } = this.context;
+    if (this.action !== 'remove' || confirm === undefined || this.jsonEnabled()) return selector;
+    const backend = this.backend(flags);
+    // A node that is still being added can be removed by its name, although it is no member yet.
+    const names = /^n\d+$/.test(selector)
+      ? [selector]
+      : await backend.resolve([selector], this.timeoutMs(flags));
+    await confirm(`Remove ${names.join(', ')} from "${backend.name}" for good?`);
+    return names.join(',');
   }
 }
