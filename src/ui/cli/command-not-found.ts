@@ -3,6 +3,7 @@
 import type { Hook } from '@oclif/core/hooks';
 import { closest } from '../../base/errors/did-you-mean.js';
 import { usageError } from '../../base/errors/user-error.js';
+import { describedCommand } from '../../base/resp/catalog/catalog.js';
 import { missingCommand, notSupported } from '../../base/resp/catalog/missing-commands.js';
 import { painterFor } from '../../base/text/paint.js';
 import { formatJson } from '../../base/text/printable.js';
@@ -24,7 +25,7 @@ const commandNotFound: Hook.CommandNotFound = async ({ id, config, context }) =>
   if (implied !== undefined && known.includes(`fault:${kind?.name}`)) {
     return config.runCommand(`fault:${kind?.name}`, [...implied, ...wordsAfter(typed.slice(0, 2))]);
   }
-  const command = commandIn(typed, known);
+  const command = commandIn(typed, known) ?? commandInCapitals(typed, known);
   if (command !== null) {
     // It rejects the other words itself.
     return config.runCommand(command.join(':'), wordsAfter(command));
@@ -57,6 +58,16 @@ export function commandIn(typed: readonly string[], known: readonly string[]): r
     if (known.includes(id)) return known.some((other) => other.startsWith(`${id}:`)) ? null : words;
   }
   return null;
+}
+
+/** The command that `typed` names in another letter case. As in the REPL, capitals mean Redis if it has the word too. */
+export function commandInCapitals(
+  typed: readonly string[],
+  known: readonly string[],
+): readonly string[] | null {
+  const words = typed.map((word) => word.toLowerCase());
+  if (describedCommand(words[0] ?? '') !== undefined || missingCommand(words) !== null) return null;
+  return known.includes(words.join(':')) ? words : commandIn(words, known);
 }
 
 /** The commands that were probably meant, such as `node kill` for `kill` or `node klil`; empty if none is close. */

@@ -3,8 +3,10 @@ import { UserError } from '../../base/errors/user-error.js';
 import { describedCommand } from '../../base/resp/catalog/catalog.js';
 import { calledIn, specify } from '../../base/resp/catalog/specification.js';
 import { shellWord } from '../../base/text/shell-word.js';
+import { clusterSettingHint } from './clusters/setting-hint.js';
 import { FAMILIAR_WORDS } from './familiar-words.js';
 import { splitGlobalFlags } from './flags/global-flags.js';
+import { withoutSurplus } from './surplus-words.js';
 
 type Words = readonly string[];
 
@@ -91,6 +93,12 @@ export function withFamiliarHint(error: Error, id: string, argv: Words): Error {
   const hinted = (hint: string): Error => new UserError(error.code, error.message, hint, error.kind);
   const surplus = /^Unexpected arguments?: (.*)\.$/s.exec(error.message)?.[1];
   const line = [...id.split(':'), ...argv];
+  const { flags, others } = splitGlobalFlags(argv);
+  const isNoSetting = error.code === 'UNKNOWN_SETTING' && error.message.startsWith('There is no');
+  const settingHint = isNoSetting ? clusterSettingHint(others[0], others[1]) : null;
+  if (settingHint !== null) return hinted(settingHint);
+  const corrected = surplus === undefined ? null : withoutSurplus(id, others, surplus);
+  if (corrected !== null) return hinted(runHint([withFlags(corrected, flags)]));
   if (fitsRedis(splitGlobalFlags(line).others)) {
     // The value is left out, since it may be a password.
     if (error.code === 'UNKNOWN_SETTING')

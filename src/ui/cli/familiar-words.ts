@@ -18,6 +18,7 @@ export const FAMILIAR_WORDS: readonly (readonly [typed: string, ...commands: str
   ['slowlog', 'exec SLOWLOG GET', 'monitor --slower-than 10ms'],
   ['ping', 'exec PING', 'status'],
   ['info', 'status', 'exec INFO'],
+  ['term|commit|commit-index|index|quorum, commit index', 'status'],
   ['ps|list', 'status', 'ls'],
   ['health|healthcheck|ready|readyz', 'status', 'wait --for healthy'],
   ['ps|describe|display|inspect|health|status NAME', 'status --cluster NAME'],

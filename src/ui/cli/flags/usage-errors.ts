@@ -103,11 +103,13 @@ function unknownFlag(error: Error, { flags }: Usage): Error | null {
   const unknown = error.flags.map(String);
   const [first = ''] = unknown;
   const name = first.replace(/^-+/, '').replace(/=.*$/s, '');
+  const isVirtual = 'virtual-nodes' in flags && /^(?:v-?nodes?|virtual|tokens|points)$/i.test(name);
+  const meant = isVirtual ? 'virtual-nodes' : name;
   return usageError(
     'UNKNOWN_FLAG',
     `Unknown ${unknown.length === 1 ? 'flag' : 'flags'}: ${unknown.join(', ')}.`,
     `${suggest(
-      name === '' ? first : `--${name}`,
+      name === '' ? first : `--${meant}`,
       Object.keys(flags).map((flag) => `--${flag}`),
     )} Put values that start with a dash after "--".`,
   );

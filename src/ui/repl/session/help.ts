@@ -29,7 +29,7 @@ async function textFor(about: readonly string[], verbs: Verbs, table: CommandTab
   if (first === undefined) return OVERVIEW;
   if (first.startsWith('.')) return settingHelp(first.slice(1));
   if (first.startsWith('@')) return groupHelp(first.slice(1).toLowerCase());
-  const page = HELP_TOPICS.get(first);
+  const page = HELP_TOPICS.get(first.toLowerCase());
   if (page !== undefined) return page(verbs);
   const found = verbs.find(about);
   const isTopic = about.length === 1 && verbs.topics.includes(first) && found?.entry.name !== first;
@@ -128,7 +128,7 @@ function redisPage(): string {
         .join(', '),
     ],
   );
-  return `A word in capitals, or one that is no conclave command, is sent to a node.\n${section('For one command, type "help SET". For a group', groups)}`;
+  return `If both conclave and Redis have a command, capitals mean that of Redis.\n${section('For one command, type "help SET". For a group', groups)}`;
 }
 
 function settingsPage(): string {

@@ -31,7 +31,7 @@ const HELP_FLAGS = ['--help', '-h'];
 const HELP_WORDS = ['help', '?', '.help', '\\?', ...HELP_FLAGS];
 
 /**
- * Conclave commands are lowercase; everything else is sent to a node unchanged. Between MULTI and EXEC, names
+ * What is no conclave command is sent to a node unchanged. Between MULTI and EXEC, names
  * that both conclave and Redis have mean the Redis command. Throws usage errors.
  */
 export function interpret(
@@ -42,10 +42,13 @@ export function interpret(
 ): Request {
   // After any other first word, what looks like a flag may be a key of a Redis command.
   const hasFlagsFirst = splitGlobalFlags(typed.slice(0, 1)).flags.length > 0;
-  const words = hasFlagsFirst || verbs.topics.includes(typed[0] ?? '') ? commandFirst(typed) : typed;
+  const [name = ''] = verbs.inLowerCase(typed.slice(0, 1));
+  const words = verbs.inLowerCase(hasFlagsFirst || verbs.topics.includes(name) ? commandFirst(typed) : typed);
   const texts = words.map(toText);
   const [first = '', ...rest] = texts.map((text) => text ?? '');
   if (words.length === 0) return { kind: 'nothing' };
+  // A node must see PUT in a transaction, so that EXEC fails instead of running the rest.
+  if (inTransaction && name !== typed[0]) return { kind: 'redis', words: typed };
   if (first.length > NAME_LENGTH_MAX) {
     throw usageError(
       'UNKNOWN_COMMAND',
@@ -55,8 +58,8 @@ export function interpret(
   }
   if (LEAVING.includes(first.toLowerCase()) && rest.length === 0) return { kind: 'leave' };
   if (first.toLowerCase() === 'clear' && rest.length === 0) return { kind: 'clear' };
-  if (HELP_WORDS.includes(first)) return { kind: 'help', about: rest };
-  if (first.startsWith('.')) return { kind: 'setting', name: first.slice(1), values: rest };
+  if (HELP_WORDS.includes(first.toLowerCase())) return { kind: 'help', about: verbs.inLowerCase(rest) };
+  if (first.startsWith('.')) return { kind: 'setting', name: first.slice(1).toLowerCase(), values: rest };
   const found = verbs.find([first, ...rest]);
   if (found === null) {
     const request = notAVerb(words, [first, ...rest], verbs, inTransaction);
@@ -127,7 +130,7 @@ function isOfOtherTool(texts: readonly string[]): boolean {
   const isRedis = redisSyntax(first) !== undefined || missingCommand(texts) !== null;
   // No node accepts what other tools put after these two, as in `endpoint status` or `cluster health`.
   const isShared = first === 'endpoint' || (first === 'cluster' && texts.length > 1);
-  return (!isRedis || isShared) && first === first.toLowerCase() && familiarCommands(texts).length > 0;
+  return (!isRedis || isShared) && familiarCommands(texts).length > 0;
 }
 
 function asksForHelp(texts: readonly string[]): boolean {

@@ -6,6 +6,7 @@ import { describedCommand } from '../../../base/resp/catalog/catalog.js';
 import { closestCommand, missingCommand, notSupported } from '../../../base/resp/catalog/missing-commands.js';
 import type { BinaryString } from '../../../base/resp/reply.js';
 import { toReadable } from '../../../base/text/printable.js';
+import { clusterSettingHint } from '../../cli/clusters/setting-hint.js';
 import type { Verbs } from './verbs.js';
 
 const LIST_ALL = 'List all commands with: help';
@@ -29,14 +30,27 @@ export function explainUnknownCommand(error: unknown, words: readonly BinaryStri
   if (!(error instanceof UserError) || error.code !== 'REFUSED') return error;
   const name = toReadable(words[0] ?? '');
   const missing = missingCommand(words);
+  const isSetting = words.slice(0, 2).join(' ').toUpperCase() === 'CONFIG SET';
+  const settingHint = isSetting ? clusterSettingHint(words[2], words[3]) : null;
+  if (settingHint !== null) return new UserError(error.code, error.message, settingHint);
   if (describedCommand(name) !== undefined) {
     const hint = 'List the supported commands with: COMMAND LIST';
     return missing === null ? error : new UserError(error.code, `${notSupported(missing)}.`, hint);
   }
   if (missing !== null)
     return new UserError('UNKNOWN_COMMAND', `${notSupported(missing)}.`, LIST_ALL, 'usage');
+  if (verbs.find(words) !== null) {
+    const message = `"${name}" cannot be part of a transaction.`;
+    return new UserError(
+      'UNKNOWN_COMMAND',
+      message,
+      'End it with DISCARD, and use Redis commands such as SET.',
+      'usage',
+    );
+  }
   const isCapital = name !== name.toLowerCase();
-  const meant = isCapital ? closestCommand(name) : closest(name, [...verbs.firstWords, 'help', 'quit']);
+  const own = closest(name.toLowerCase(), [...verbs.firstWords, 'help', 'quit']);
+  const meant = (isCapital ? closestCommand(name) : null) ?? own;
   const hint = meant === null ? LIST_ALL : `Did you mean "${meant}"?`;
   return new UserError('UNKNOWN_COMMAND', `There is no command "${name}".`, hint, 'usage');
 }

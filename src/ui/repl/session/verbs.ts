@@ -1,4 +1,6 @@
 /** Finds the conclave command that a line starts with. */
+import { describedCommand } from '../../../base/resp/catalog/catalog.js';
+import { missingCommand } from '../../../base/resp/catalog/missing-commands.js';
 import type { CommandEntry, CommandTable } from '../../cli/command-table.js';
 
 export interface FoundVerb {
@@ -28,9 +30,19 @@ export class Verbs {
     }
   }
 
-  /** Null if the line does not start with a conclave command. These are lowercase; capitals mean Redis. */
+  /** Puts the name of a conclave command in lower case, unless Redis has its first word too: then capitals mean Redis. */
+  inLowerCase(words: readonly string[]): readonly string[] {
+    const [first = '', second] = words.slice(0, 2).map((word) => word.toLowerCase());
+    if (first === words[0] && second === words[1]) return words;
+    if (describedCommand(first) !== undefined || missingCommand([first]) !== null) return words;
+    if (second !== undefined && this.byName.has(`${first} ${second}`))
+      return words.toSpliced(0, 2, first, second);
+    return this.firstWords.includes(first) || this.isStandalone(first) ? words.with(0, first) : words;
+  }
+
+  /** Null if the line does not start with a conclave command. */
   find(words: readonly string[]): FoundVerb | null {
-    const [first = '', second] = words;
+    const [first = '', second] = this.inLowerCase(words.slice(0, 2));
     const long = second === undefined ? undefined : this.byName.get(`${first} ${second}`);
     if (long !== undefined) return { entry: long, length: 2 };
     const plain = this.byName.get(first) ?? this.short.get(first);
