@@ -39,7 +39,7 @@ export type LockRequest =
   | { readonly type: 'renew' | 'release'; readonly name: BinaryString; readonly owner: BinaryString }
   | { readonly type: 'break'; readonly name: BinaryString; readonly token: number | null }
   | { readonly type: 'info'; readonly name: BinaryString }
-  | { readonly type: 'list' }
+  | { readonly type: 'list'; readonly isProbe?: boolean }
   | { readonly type: 'fence'; readonly name: BinaryString; readonly token: number }
   /** All later tokens must exceed `token`. The reply is at least that, and at least every token so far. */
   | { readonly type: 'floor'; readonly token: number };

@@ -135,14 +135,19 @@ export class Dispatcher {
 }
 
 /** Runs LOCK, or FENCE outside a transaction. If the request waits for a lock, returns the function that ends the wait. */
-export function runLockCommand(locks: Locks, words: Words, answer: Answer): (() => void) | null {
+export function runLockCommand(
+  locks: Locks,
+  words: Words,
+  answer: Answer,
+  isProbe = false,
+): (() => void) | null {
   const request = parseLockRequest(words);
   if (request instanceof ErrorReply) {
     answer(request);
     return null;
   }
   let isAnswered = false;
-  const end = locks.run(request, (reply) => {
+  const end = locks.run(request.type === 'list' ? { ...request, isProbe } : request, (reply) => {
     isAnswered = true;
     answer(reply);
   });

@@ -30,7 +30,7 @@ export class LiveKeys {
     const keys = await this.client(cluster, database, null);
     const [name, key] = command;
     if (cluster.traits.hasSharedLog || name === 'SCAN' || key === undefined) return keys.send(command);
-    // A read of Paxos is a round that writes the value to disk again, and competes with the application's writes.
+    // A read of Paxos asks a majority. While the key is being written, it takes a round, which competes with the application's writes.
     if (performance.now() - this.confirmedSinceMs > CONFIRMED_MS) {
       this.confirmed.clear();
       this.confirmedSinceMs = performance.now();
@@ -42,7 +42,7 @@ export class LiveKeys {
     return reply;
   }
 
-  /** Reads the copy of one node, since a majority would cost a write to disk for each key of Paxos. */
+  /** Reads the copy of one node, since a majority would cost messages for each key of Paxos. */
   async sizes(database: number, names: readonly BinaryString[]): Promise<readonly number[]> {
     const cluster = this.enter(database);
     const { scope } = this;

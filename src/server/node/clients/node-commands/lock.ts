@@ -5,11 +5,16 @@ import type { NodeBehaviour } from '../context/node-command.js';
 
 export const lock: NodeBehaviour = {
   run: (client, commandArguments, answer) => {
-    const end = runLockCommand(client.server.engine.locks, commandArguments, (reply) => {
-      client.blocked = null;
-      client.awaited = null;
-      answer(reply);
-    });
+    const end = runLockCommand(
+      client.server.engine.locks,
+      commandArguments,
+      (reply) => {
+        client.blocked = null;
+        client.awaited = null;
+        answer(reply);
+      },
+      client.isProbe,
+    );
     if (end === null) return;
     client.blocked = end;
     client.awaited = { command: 'LOCK', keys: commandArguments.slice(2, 3) };

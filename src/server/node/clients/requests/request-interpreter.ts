@@ -206,7 +206,10 @@ export class RequestInterpreter {
     const consistency = stale && cache.options === null ? 'stale' : 'linearizable';
     const request = this.dispatcher.requestFor(route, command, consistency);
     if (request.type === 'blocking') return this.blocking.request(request.wait);
-    return request.type === 'read' ? this.blocking.afterWaiters(request) : request;
+    if (request.type !== 'read') return request;
+    return this.blocking.afterWaiters(
+      this.client.isProbe ? { ...request, command: { ...request.command, isProbe: true } } : request,
+    );
   }
 
   private transactionRequest(name: string, commandArguments: readonly BinaryString[]): Request {

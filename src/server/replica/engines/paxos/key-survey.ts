@@ -125,6 +125,18 @@ export class KeySurvey {
     });
   }
 
+  /** Finds the acceptance of a key that a whole majority has, and that is therefore chosen. Calls `answer` only with an error. */
+  agreement(
+    { database, key }: { readonly database: number; readonly key: BinaryString },
+    answer: (error: ErrorReply) => void,
+    next: (agreed: Ballot | 'absent' | 'disputed') => void,
+  ): void {
+    this.majorityPage(database, KeyBytes.of(key).hash, 1, answer, ({ pages }) => {
+      const isListed = pages.some(({ keys }) => keys.some((one) => one.key === key));
+      next(isListed ? (agreedBallots(pages).get(key) ?? 'disputed') : 'absent');
+    });
+  }
+
   /** A peer's answer to a request for keys. */
   listed(from: NodeId, { isRecovering, keys, nextHash, request }: Omit<KeysListed, 'type'>): void {
     if (!isRecovering) this.questions.answered(from, request, { keys, nextHash });

@@ -13,6 +13,7 @@ import type { SnapshotReport } from '../../../../contracts/report/snapshot-repor
 import { UnknownEntryError } from '../../../../contracts/versions/unknown-entry.js';
 import type { MemberChange } from '../../../../protocols/consensus/member-change.js';
 import type { Configuration, NodeId } from '../../../../protocols/consensus/types.js';
+import { isSameBallot } from '../../../../protocols/paxos/ballot.js';
 import type { PaxosCore } from '../../../../protocols/paxos/core.js';
 import type { Answer as CoreAnswer, MembersAnswer, Outcome } from '../../../../protocols/paxos/effects.js';
 import type { ReadCommand, SingleCommand, WriteCommand } from '../../../store/command.js';
@@ -57,7 +58,7 @@ import type { PaxosParts } from './paxos-parts.js';
 import { RegisterCopy } from './register-copy.js';
 import type { RegisterLog } from './register-log.js';
 import type { RegisterSurveys } from './register-surveys.js';
-import { type RegisterTable, registerOf } from './register-table.js';
+import { partsOfRegister, type RegisterTable, registerOf } from './register-table.js';
 
 /** What the engine needs in addition to the shared parts. */
 export interface PaxosEngineParts extends PaxosParts {
@@ -122,6 +123,7 @@ export class PaxosEngine implements PaxosNodeEngine {
     this.batcher = new RequestBatcher(parts.host, parts.turns.wake);
     this.lockRegisters = new PaxosLocks(parts, {
       read: (register, change, answer) => this.propose(register, change, answer),
+      probe: (register, change, answer) => this.probe(register, change, answer),
       write: (register, change, answer) => {
         const refusal = this.refusalOfWrites();
         if (refusal === null) this.propose(register, change, answer);
@@ -287,7 +289,24 @@ export class PaxosEngine implements PaxosNodeEngine {
   }
 
   private decide(register: string, command: SingleCommand, answer: Answer): void {
-    this.propose(register, (state) => this.change(state, command), answer);
+    const change = (state: string | null): SingleKeyResult => this.change(state, command);
+    if (command.isProbe) this.probe(register, change, answer);
+    else this.propose(register, change, answer);
+  }
+
+  /** Reads without a round if a majority has accepted what this node has, or nothing. A round would raise the figures that the reader shows. */
+  private probe(register: string, change: (state: string | null) => SingleKeyResult, answer: Answer): void {
+    this.parts.surveys.keys.agreement(partsOfRegister(register), answer, (agreed) => {
+      const own = this.core.register(register)?.accepted ?? null;
+      const isChosen =
+        own === null ? agreed === 'absent' : typeof agreed === 'object' && isSameBallot(own.ballot, agreed);
+      const state = own?.value.state ?? null;
+      const result = isChosen ? change(state) : null;
+      // A read that finds its key expired deletes it, which needs a round.
+      if (result !== null && result.state === state) answer(result.reply);
+      else this.propose(register, change, answer);
+    });
+    this.parts.turns.wake();
   }
 
   private propose(register: string, change: (state: string | null) => SingleKeyResult, answer: Answer): void {

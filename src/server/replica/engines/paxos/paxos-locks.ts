@@ -24,6 +24,8 @@ type Decide = (register: string, change: (state: string | null) => SingleKeyResu
 
 export interface LockDecisions {
   readonly read: Decide;
+  /** A read that avoids the round if it can. */
+  readonly probe: Decide;
   /** It may refuse. */
   readonly write: Decide;
 }
@@ -48,7 +50,8 @@ export class PaxosLocks {
     this.timers = new LeaseTimers(host);
     this.locks = new ReplicatedLocks(
       {
-        read: (words, answer) => this.decide(decisions.read, words, answer),
+        read: (words, answer, isProbe) =>
+          this.decide(isProbe ? decisions.probe : decisions.read, words, answer),
         write: (words, answer) => this.decide(decisions.write, words, answer),
       },
       host,

@@ -297,6 +297,10 @@ export function registerOf(database: number, key: BinaryString): string {
   return String.fromCharCode(database) + key;
 }
 
+export function partsOfRegister(name: string): { readonly database: number; readonly key: BinaryString } {
+  return { database: name.charCodeAt(0), key: name.slice(1) };
+}
+
 /** Valid only until the next call. */
 function keyOf(name: string): KeyBytes {
   return KeyBytes.of(name, 1);

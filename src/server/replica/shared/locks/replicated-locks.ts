@@ -16,7 +16,8 @@ import { type LockWait, LockWaits, type ReadLock } from './lock-waits.js';
 /** Runs the commands of `store/locks/handlers.ts`, all of them linearizably. */
 export interface LockRecords {
   write(words: readonly BinaryString[], answer: Answer): void;
-  read(words: readonly BinaryString[], answer: Answer): void;
+  /** `isProbe`: as in `SingleCommand`. */
+  read(words: readonly BinaryString[], answer: Answer, isProbe?: boolean): void;
 }
 
 const NO_WAIT = (): void => undefined;
@@ -66,7 +67,7 @@ export class ReplicatedLocks implements Locks {
         look(request.name, (lock) => (isHeldWith(lock, request.token) ? OK : FENCED));
         return;
       case 'list':
-        this.list(answer);
+        this.list(answer, request.isProbe);
         return;
       case 'floor':
         this.floor(request.token, answer);
@@ -144,8 +145,9 @@ export class ReplicatedLocks implements Locks {
     return end;
   }
 
-  private list(answer: Answer): void {
-    const ask = (key: BinaryString, done: Answer): void => this.records.read([GroupCommand.List, key], done);
+  private list(answer: Answer, isProbe = false): void {
+    const ask = (key: BinaryString, done: Answer): void =>
+      this.records.read([GroupCommand.List, key], done, isProbe);
     askAll(GROUP_KEYS, ask, answer, (lists) => answer(firstLocks(lists, this.show)));
   }
 

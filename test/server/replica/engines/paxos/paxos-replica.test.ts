@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it, vi } from 'vitest';
-import { ErrorReply, OK } from '../../../../../src/base/resp/reply.js';
+import { ErrorReply, OK, type Reply } from '../../../../../src/base/resp/reply.js';
 import { newConfiguration } from '../../../../../src/protocols/consensus/configuration.js';
 import type { PaxosReplicaSettings } from '../../../../../src/server/replica/engines/paxos/paxos-parts.js';
 import { PaxosReplica } from '../../../../../src/server/replica/engines/paxos/paxos-replica.js';
@@ -220,5 +220,47 @@ describe('the data on disk', () => {
     await expect(PaxosReplica.open(paxos, cluster.host('n1'))).rejects.toThrow(
       /was written by the raft engine, but this node runs paxos/,
     );
+  });
+});
+
+describe('a probe', () => {
+  const engineOf = (id: string) => cluster.replicas.get(id)!.engine;
+  const get = (id: string, key: string): Promise<Reply> =>
+    new Promise((resolve) =>
+      engineOf(id).read(
+        { kind: 'single', database: 0, arguments: ['GET', key], isProbe: true },
+        'linearizable',
+        resolve,
+      ),
+    );
+
+  it('reads keys and locks without a round', async () => {
+    await running();
+    await cluster.stop('n3');
+    await cluster.ask('n1', 'SET', 'k', 'a');
+    const request = {
+      type: 'acquire',
+      name: 'l',
+      owner: 'me',
+      ttlMs: 600_000,
+      value: '',
+      waitMs: null,
+    } as const;
+    await new Promise((resolve) => engineOf('n1').locks.run(request, resolve));
+    const { chosen, rounds } = engineOf('n2').status();
+    expect([await get('n2', 'k'), await get('n2', 'missing')]).toEqual(['a', null]);
+    expect(
+      await new Promise((resolve) => engineOf('n2').locks.run({ type: 'list', isProbe: true }, resolve)),
+    ).toHaveLength(1);
+    expect(engineOf('n2').status()).toMatchObject({ chosen, rounds });
+  });
+
+  it('sees the writes that its node has missed', async () => {
+    await running();
+    await cluster.ask('n3', 'SET', 'changed', 'old');
+    await cluster.stop('n3');
+    for (const key of ['changed', 'created']) await cluster.ask('n1', 'SET', key, 'new');
+    await cluster.start('n3');
+    expect([await get('n3', 'changed'), await get('n3', 'created')]).toEqual(['new', 'new']);
   });
 });
