@@ -9,6 +9,7 @@ import { isBeyondChance, readMessagePack } from './message-pack.js';
 import { readPhp } from './php.js';
 import { readPickle } from './pickle.js';
 import { cacheEntryOfArray, readCacheEntry } from './rails.js';
+import { readRailsMessagePack } from './rails-message-pack.js';
 
 /** For a value, and for all that is unpacked from it together. */
 export const DECODED_BYTES_MAX = 1024 * 1024;
@@ -22,6 +23,7 @@ const SERIALIZATIONS = [
   { name: 'pickle', start: /^\x80[\x02-\x05]/, read: readPickle },
   { name: 'PHP serialize', start: /^(?:N;|[bidsaOCE]:)/, read: readPhp },
   { name: 'MessagePack', start: /^[\x81-\x9f\xd9-\xdf]/, read: readMessagePack },
+  { name: 'MessagePack', start: /^\xcc\x80/, read: readRailsMessagePack },
   { name: 'Ruby Marshal', start: /^\x04\x08/, read: readMarshal },
   { name: 'Rails cache', start: /^\0\x11[\x01-\x04\x81-\x84]/, read: readCacheEntry },
 ] as const;

@@ -1,9 +1,9 @@
 /** Reads MessagePack. It has no signature, and many short runs of bytes are valid by chance, so a value must also look like data. */
 import { isUtf8 } from 'node:buffer';
-import { decode, ExtData } from '@msgpack/msgpack';
+import { decodeMulti, ExtData } from '@msgpack/msgpack';
 import type { BinaryString } from '../../base/resp/reply.js';
 import { toBinary, toBytes, toText } from '../../base/text/binary-text.js';
-import { group, type Item, literal, NESTING_MAX } from './item.js';
+import { group, type Item, literal, NESTING_MAX, present } from './item.js';
 
 /** Longer values are hardly ever valid by chance. */
 const CONVINCING_BYTES = 64;
@@ -14,11 +14,26 @@ const CONVINCING = /^[\x81-\x8f][\xa1-\xbf][\w$@]|^[\x81-\x9f].*[\xa3-\xbf][ -~]
 export function readMessagePack(value: BinaryString): Item {
   if (toText(value) !== null || (value.length < CONVINCING_BYTES && !CONVINCING.test(value)))
     throw new Error('The format is not certain.');
-  const bytes = toBytes(value);
-  checkLengths(bytes);
+  return readOneValue(toBytes(value), unknownExtension);
+}
+
+/** `values` reads the data as further values of MessagePack. */
+type ReadExtension = (type: number, data: Buffer, values: () => Item[]) => Item;
+
+export function unknownExtension(type: number, data: Buffer): Item {
+  return group('()', [data.toString('latin1')], `extension ${type}`);
+}
+
+export function readOneValue(bytes: Buffer, readExtension: ReadExtension): Item {
+  if (endOfValue(bytes, 0) !== bytes.length) throw new Error('The length is wrong.');
+  return present(readValues(bytes, readExtension, 0)[0]);
+}
+
+function readValues(bytes: Buffer, readExtension: ReadExtension, outerDepth: number): Item[] {
+  for (let at = 0; at < bytes.length; ) at = endOfValue(bytes, at);
   // The library makes an object of a map. With numbers in their place, keys keep their type and order.
   const keys: unknown[] = [];
-  const decoded = decode(bytes, {
+  const decoded = decodeMulti(bytes, {
     useBigInt64: true,
     mapKeyConverter: (key) => keys.push(key) - 1,
   });
@@ -29,12 +44,16 @@ export function readMessagePack(value: BinaryString): Item {
     if (part instanceof Uint8Array) return Buffer.from(part).toString('latin1');
     if (typeof part !== 'object' || part === null) return literal(String(part));
     if (part instanceof Date) return literal(part.toISOString());
-    if (part instanceof ExtData) return group('()', [inner(part.data)], `extension ${part.type}`);
+    if (part instanceof ExtData) {
+      const data = part.data as Uint8Array;
+      const view = Buffer.from(data.buffer, data.byteOffset, data.length);
+      return readExtension(part.type, view, () => readValues(view, readExtension, depth + 1));
+    }
     if (Array.isArray(part)) return group('[]', part.map(inner));
     const entries = Object.entries(part).map(([at, one]) => [inner(keys[Number(at)]), inner(one)] as const);
     return { name: '', brackets: '{}', entries };
   };
-  return itemOf(decoded, 0);
+  return Array.from(decoded, (one) => itemOf(one, outerDepth));
 }
 
 /** A stricter test than `CONVINCING`, for Base64: random tokens are far more common than random bytes. */
@@ -54,8 +73,8 @@ const FIXED_BYTES = [1, 2, 4, 2, 3, 5, 4, 8, 1, 2, 4, 8, 1, 2, 4, 8, 2, 3, 5, 9,
  * The library allocates each array at its declared length, so that nested ones could take gigabytes, and it accepts strings that are not
  * UTF-8. This throws for both.
  */
-function checkLengths(bytes: Buffer): void {
-  let at = 0;
+function endOfValue(bytes: Buffer, start: number): number {
+  let at = start;
   for (let missing = 1; missing > 0; missing--) {
     const type = bytes.readUInt8(at++);
     const fixed = FIXED_BYTES[type - 0xc4] ?? 0;
@@ -72,5 +91,6 @@ function checkLengths(bytes: Buffer): void {
       at += length;
     }
   }
-  if (at !== bytes.length) throw new Error('The length is wrong.');
+  if (at > bytes.length) throw new Error('The length is wrong.');
+  return at;
 }

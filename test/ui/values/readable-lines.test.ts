@@ -232,3 +232,13 @@ test('the words of an element share one bound', () => {
   const spans = readableWords(Array(200).fill(gzip('a'.repeat(MIB / 4)))).flat(2);
   expect(spans.reduce((sum, span) => sum + (span?.text.length ?? 0), 0)).toBeLessThan(1.1 * MIB);
 });
+
+test("Rails's MessagePack is decoded with its symbols and dates, also when it is short or compressed", () => {
+  const entry = (type: string, value: string): string =>
+    `\0\x11${type}\0\0\0\0\0\0\xf0\xbf\xff\xff\xff\xff${value}`;
+  const value = '\xcc\x80\x81\xd5\0on\xc7\x05\x06\xce\0\x25\x3d\x8d';
+  expect(shown(entry('\x01', value))).toMatch(/MessagePack.*:on.*1970-01-02/s);
+  expect(shown(entry('\x81', binary(deflateSync(Buffer.from(value, 'latin1')))))).toContain('1970-01-02');
+  expect(shown(entry('\x01', '\xcc\x80\x2a'))).toMatch(/MessagePack.*42/s);
+  expect(shown('\xcc\x80 and text')).toBeUndefined();
+});
