@@ -10,6 +10,7 @@ import { Player } from '../replay/player.js';
 import type { Replay } from '../replay/replay.js';
 import type { DashboardStore } from '../store.js';
 import { Acting } from './acting.js';
+import { ChangeChoice } from './change-choice.js';
 import { CommandBrowser } from './commands/command-browser.js';
 import { Console } from './console.js';
 import type { KeyTerminal } from './keys/key-actions.js';
@@ -74,6 +75,7 @@ export class Controller extends Observable {
   /** Plays a replay; null for a live cluster. */
   readonly player: Player | null;
   readonly shards: ShardChoice;
+  readonly changes = new ChangeChoice(() => this.change({}));
   /** The view of keys; null if the source has none. */
   readonly keys: KeyBrowser | null;
   /** The view of the application; null if the source has none. */
@@ -182,6 +184,7 @@ export class Controller extends Observable {
 
   close(): void {
     this.stopKeepingSelection();
+    this.application?.close();
     this.player?.close();
     this.commands?.close();
   }
@@ -326,6 +329,7 @@ export class Controller extends Observable {
   /** Keeps an existing node selected when nodes are removed, or a new cluster has others. */
   private readonly keepSelection = (): void => {
     this.shards.keepSelection();
+    this.application?.setCluster(this.parts.store.current().identity);
     const { nodes } = focusOf(this.parts.store.current());
     const [first] = nodes;
     if (first === undefined || nodes.some(({ id }) => id === this.state.selected)) return;

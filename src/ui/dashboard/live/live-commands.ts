@@ -1,4 +1,4 @@
-/** Follows the commands and lists the clients of a running cluster, but only while someone looks: both cost the nodes work. */
+/** Follows the commands and lists the clients of a running cluster, but only once someone has looked: both cost the nodes work. */
 import { errorMessage } from '../../../base/errors/user-error.js';
 import type { Backend } from '../../../cluster/api/backend.js';
 import type { CommandListener } from '../source.js';

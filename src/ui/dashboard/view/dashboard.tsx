@@ -45,7 +45,11 @@ export function Dashboard({ store, controller, caption }: DashboardProps): React
   const ui = useSyncExternalStore(controller.subscribe, controller.current);
   const showsApplication = store.source.observesUsage === true && captionText.length === 0;
   const headerOf = (shown: ClusterState): readonly Line[] =>
-    headerLines(shown, theme, columns, { showsApplication, showsGroup: showsGroupOfAllNodes(shown, ui) });
+    headerLines(shown, theme, columns, {
+      showsApplication,
+      showsGroup: showsGroupOfAllNodes(shown, ui),
+      isFrozen: ui.frozen !== null && ui.playback === null,
+    });
   // React draws again only if this value has changed.
   useSyncExternalStore(store.subscribe, () => {
     const newest = store.current();
@@ -63,12 +67,7 @@ export function Dashboard({ store, controller, caption }: DashboardProps): React
   });
   const cluster = controller.shown();
   const state = focusOf(cluster);
-  const names = viewNamesLine(
-    viewTitles(controller.can),
-    VIEW_NAMES.indexOf(ui.view),
-    columns,
-    theme.glyphs.ellipsis,
-  );
+  const names = viewNamesLine(viewTitles(controller.can), VIEW_NAMES.indexOf(ui.view), columns);
   const top = [
     ...headerOf(cluster),
     ...bannerLines(state, ui.frozen?.note ?? captionText, theme, columns, noteOf(cluster, controller), names),

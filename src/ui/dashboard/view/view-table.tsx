@@ -1,6 +1,8 @@
 /** The views of the dashboard, in the order of their number keys: what each is called, which keys it has, and how it is drawn. */
 import type { ReactElement } from 'react';
+import { ENGINES } from '../../../contracts/report/engines.js';
 import type { Binding, ViewBinding } from '../control/binding.js';
+import { changeBindings, changesHelp } from '../control/change-bindings.js';
 import { APPLICATION_BINDINGS, applicationBindings } from '../control/commands/command-bindings.js';
 import type { Abilities, Controller } from '../control/controller.js';
 import { keyBindings, keysHelp } from '../control/keys/key-bindings.js';
@@ -84,7 +86,13 @@ export const VIEWS: Readonly<Record<View, ViewEntry>> = {
       ),
   },
   messages: { showsGroup: true, isAlwaysMoving: true, draw: ({ view }) => <MessagesView {...view} /> },
-  locks: { asksNodes: true, isAlwaysMoving: true, draw: ({ whole }) => <LocksView {...whole} /> },
+  locks: {
+    title: ({ engine }) => (ENGINES[engine].hasSharedLog ? 'changes' : 'locks'),
+    asksNodes: true,
+    isAlwaysMoving: true,
+    keys: { heading: 'IN THE CHANGES', all: changesHelp, active: changeBindings },
+    draw: ({ controller, whole }) => <LocksView {...whole} choice={controller.changes} />,
+  },
   keys: {
     asksNodes: true,
     keys: { heading: 'IN THE KEYS', all: ({ act }) => keysHelp(act), active: keyBindings },

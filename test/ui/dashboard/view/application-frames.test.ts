@@ -51,7 +51,7 @@ test('it indents calls, freezes, filters, and says when it sees only a sample', 
   expect(screen.text).not.toContain('FROZEN');
 });
 
-test('Enter opens the key of a call in its database, and commands are followed only while the view is open', async () => {
+test('Enter opens the key of a call in its database, and commands are still followed meanwhile', async () => {
   const data = new Data().run('SET bull:mail:7 wrong');
   await data.read(3, ['HSET', 'bull:mail:7', 'name', 'the-value']);
   const { desk, listeners, report, sees } = await open(data);
@@ -60,9 +60,13 @@ test('Enter opens the key of a call in its database, and commands are followed o
   await sees('This row has no key');
   desk.press('up', 'return');
   await sees(/name +the-value/);
-  await expect.poll(() => listeners.size).toBe(0);
+  report(seen('GET meanwhile'));
   desk.press('9');
   await sees('FROZEN 2 of 3');
+  desk.press('escape');
+  await sees('GET meanwhile');
+  desk.controller.close();
+  expect(listeners.size).toBe(0);
 });
 
 test('the busiest and the slowest commands are grouped by the pattern of their keys', async () => {
@@ -168,4 +172,20 @@ test('a replay says why it has nothing', async () => {
   const desk = new Desk();
   desk.press('9');
   expect((await Shown.open(desk)).text).toContain("A replay has no record of an application's commands");
+});
+
+test('a row marks where commands are missing', async () => {
+  const { report, sees } = await open();
+  report(seen('GET before'));
+  report({ type: 'missed', node: 'n1', count: 7 });
+  report(seen('GET after'));
+  await sees(/GET before.*\n +gap: n1 left out 7 commands.\n.*GET after/);
+});
+
+test('in the keys, / starts a new filter, and Esc never leaves the view', async () => {
+  const { desk } = await open();
+  desk.press('8', '/', 'a', 'return', '/', 'b', 'return');
+  expect(desk.controller.keys?.filter).toBe('b');
+  desk.press('escape', 'escape', 'escape');
+  expect(desk.controller.current().view).toBe('keys');
 });

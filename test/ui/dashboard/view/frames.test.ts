@@ -21,7 +21,7 @@ describe('the overview', () => {
     );
     expect((await Shown.open(desk)).lines).toEqual([
       expect.stringMatching(/^default raft {3}★ n1 leads {3}term 3 {3}quorum 3\/3 {3}commit 17 +0\/s$/),
-      '[1 overview]  2 log  3 links  4 timeline  5 ring  6 messages  7 locks  8 keys  9 app',
+      '[1 overview]  2 log  3 links  4 timeline  5 ring  6 messages  7 changes  8 keys  9 app',
       '  NODE   PROCESS       ROLE           TERM      COMMIT     APPLIED   BEHIND  TIMER      PORT      UP',
       '▸ n1     ● running     ★ leader          3          17          17        0  beats 50   7401      1m',
       '  n2     ● running       follower        3          17          17        0  ▰▰▰▰▰▰▰▰   7402      1m',

@@ -133,7 +133,7 @@ test('v finds a key whose name begins other keys, and lists the changes of a pre
   const { desk, refresh, sees } = await openWith(played, data);
   desk.press('/', ...'user:', 'return', 'v');
   await sees('REVISIONS --LIMIT 3 --MATCH="USER:*"');
-  desk.press('escape', '/', '3', 'return');
+  desk.press('escape', '/', ...'user:3', 'return');
   await sees('3 keys found');
   desk.press('home', 'v');
   await sees(/REVISIONS of user:3\n.*deleted/s);

@@ -90,3 +90,14 @@ test('revisions show their database and changed fields, in the whole width', asy
   expect(text).toMatch(/ 2 +db3 +renamed +job:1 +RENAME job:1 job:2/);
   expect((await shown(known, 'raft', 200)).text).toMatch(/^\S.* job:1 +HSET data x{30,}\S* state new/m);
 });
+
+test('Up selects a change, and Enter opens it instead of a node', async () => {
+  const changes = new RecentChanges();
+  for (const key of ['older', 'newer']) changes.add({ revision: 9, type: 'put', key, last: true }, NOON_MS);
+  const screen = await shown({ locks: [], changes: changes.newest });
+  await screen.type('\u001b[A');
+  await screen.type('\u001b[A');
+  await expect.poll(() => screen.text).toMatch(/^> .*older/m);
+  await screen.type('\r');
+  await expect.poll(() => screen.text).toContain('[8 keys]');
+});

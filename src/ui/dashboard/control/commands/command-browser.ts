@@ -1,4 +1,5 @@
 /** The state of the view of the application: what was seen of it, which list is shown, and which row is selected. */
+import { formatCount } from '../../../../base/text/count.js';
 import { toPrintable } from '../../../../base/text/printable.js';
 import type { NodeClients } from '../../../../cluster/api/observer.js';
 import type { MissedCommands, SeenCommand } from '../../../../contracts/trace/seen-commands.js';
@@ -64,6 +65,7 @@ export class CommandBrowser {
   private hasNews = false;
   private screenRows = 1;
   private identity: string | null | undefined;
+  private stopFollowing: (() => void) | null = null;
 
   constructor(
     private readonly followCommands: NonNullable<DashboardSource['followCommands']>,
@@ -107,13 +109,19 @@ export class CommandBrowser {
     return { list, rows };
   }
 
-  /** Follows the cluster until the returned function is called. `identity` changes when another cluster takes the name. */
-  follow(identity: string | null): () => void {
+  /** `identity` changes when another cluster takes the name. */
+  setCluster(identity: string | null): void {
     if (this.identity !== undefined && this.identity !== identity) this.clear();
     this.identity = identity;
-    const stop = this.followCommands({
+  }
+
+  /** Draws news until the returned function is called. The commands are followed from the first call until `close`. */
+  show(identity: string | null): () => void {
+    this.identity ??= identity;
+    this.stopFollowing ??= this.followCommands({
       onSeen: (seen) => this.add(seen),
       onNotice: (text) => {
+        this.commands.addGap(text);
         this.lastNotice = { text, timeMs: performance.now() };
         this.hasNews = true;
       },
@@ -127,11 +135,11 @@ export class CommandBrowser {
       if (this.hasNews) this.redraw();
       this.hasNews = false;
     }, FRAME_MS);
-    return () => {
-      clearInterval(frames);
-      stop();
-      this.clients = null;
-    };
+    return () => clearInterval(frames);
+  }
+
+  close(): void {
+    this.stopFollowing?.();
   }
 
   resize(screenRows: number): void {
@@ -157,7 +165,9 @@ export class CommandBrowser {
     if (selected !== null && listing.list === 'commands')
       this.selected = Math.max(
         0,
-        listing.rows.findIndex(({ command }) => command === before.rows[selected]?.command),
+        listing.rows.findIndex(
+          ({ command, gap }) => gap === undefined && command === before.rows[selected]?.command,
+        ),
       );
     this.redraw();
   }
@@ -229,6 +239,7 @@ export class CommandBrowser {
   private add(seen: SeenCommand | MissedCommands): void {
     if (!this.isFrozen) this.hasNews = true;
     if (seen.type === 'missed') {
+      this.commands.addGap(`${seen.node} left out ${formatCount(seen.count, 'command')}.`);
       this.missed += seen.count;
       this.missedAtMs = performance.now();
       return;

@@ -8,7 +8,12 @@ const BACK: ViewBinding = {
   label: 'Esc',
   hint: 'back',
   help: 'close the value, clear the filter, or close the branch',
-  run: ({ keys }) => keys?.back(),
+  run: (controller) => {
+    const { explainsRule, frozen } = controller.current();
+    if (controller.keys?.canGoBack === true) controller.keys.back();
+    // One Esc too many must not leave the view.
+    else if (explainsRule || frozen !== null) controller.back();
+  },
 };
 
 const OPEN: ViewBinding = {
@@ -98,7 +103,9 @@ const BROWSING: readonly ViewBinding[] = [
     hint: 'find',
     help: 'find a name, prefix or *glob*; in an open collection, any text',
     run: (controller) => {
-      if (controller.keys?.askSearch() !== true) controller.openLine(controller.keys);
+      if (controller.keys?.askSearch() === true) return;
+      controller.keys?.setFilter('');
+      controller.openLine(controller.keys);
     },
   },
   {
@@ -145,14 +152,12 @@ export function keysHelp(canAct: boolean): readonly ViewBinding[] {
 /** Those that have something to do at the moment. */
 export function keyBindings({ can, keys }: Controller, general: readonly Binding[]): readonly ViewBinding[] {
   if (keys === null) return general;
-  const { canOpen, filter, hasPast, opened, revisions, tree } = keys;
-  const { depth = 0, isOpen = false } = tree.row ?? {};
-  const canGoBack = opened !== undefined || filter !== '' || isOpen || depth > 0;
+  const { canGoBack, canOpen, hasPast, revisions } = keys;
   // These keys get no hint, but still say why they do nothing.
   const refused =
     revisions === undefined ? [REWIND, ...(hasPast ? [] : [REVISIONS])] : [REVISIONS, ...CHANGING];
   const own = keysHelp(can.act)
-    .filter((one) => (one !== OPEN || canOpen) && (one !== BACK || canGoBack))
-    .map((one) => (refused.includes(one) ? { ...one, hint: null } : one));
+    .filter((one) => one !== OPEN || canOpen)
+    .map((one) => (refused.includes(one) || (one === BACK && !canGoBack) ? { ...one, hint: null } : one));
   return [...own, ...besideRows(general)];
 }

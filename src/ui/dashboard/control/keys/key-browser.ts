@@ -91,6 +91,11 @@ export class KeyBrowser {
     return this.stack.at(-1);
   }
 
+  get canGoBack(): boolean {
+    const { depth = 0, isOpen = false } = this.tree.row ?? {};
+    return this.opened !== undefined || this.filter !== '' || isOpen || depth > 0;
+  }
+
   get canOpen(): boolean {
     const { opened } = this;
     return opened === undefined || opened.revisions !== undefined || opened.pager.page?.isNamed === true;

@@ -15,6 +15,8 @@ export interface CommandRow {
   readonly depth: number;
   /** Or the number of calls that the node has left out. */
   readonly call: SeenCall | number;
+  /** If set, the row only says why commands before `command` may be missing. */
+  readonly gap?: string;
 }
 
 /** As many again are kept of older commands that pass the filter, so that a rare one stays in sight under load. */
@@ -28,20 +30,31 @@ interface Entry {
 
 export class RecentCommands {
   private rowCount = 0;
+  private gap: string | null = null;
   private trimsAt = 2 * ROWS_MAX;
 
   constructor(private entries: Entry[] = []) {}
 
+  /** The gap gets a row before the next command, with the first of its reasons. */
+  addGap(reason: string): void {
+    this.gap ??= reason;
+  }
+
   add(command: SeenCommand, filter: string): void {
+    if (this.gap !== null)
+      this.entries.push({ rows: [{ command, depth: 0, call: 0, gap: this.gap }], text: '' });
+    this.gap = null;
     const rows = rowsOf(command, command, 0);
     this.entries.push({ rows, text: null });
     this.rowCount += rows.length;
     if (this.rowCount >= this.trimsAt) this.trim(filter);
   }
 
-  /** Oldest first. A command passes with all its calls. */
+  /** Oldest first. A command passes with all its calls. A gap may hide any command, so the first of each run of gaps passes too. */
   rows(filter: string): readonly CommandRow[] {
-    return this.entries.flatMap((entry) => (passes(entry, filter) ? entry.rows : []));
+    return this.entries
+      .flatMap((entry) => (entry.rows[0]?.gap !== undefined || passes(entry, filter) ? entry.rows : []))
+      .filter(({ gap }, at, rows) => gap === undefined || rows[at - 1]?.gap === undefined);
   }
 
   /** Later commands do not change the copy. */

@@ -24,7 +24,7 @@ export function ApplicationView({
   const { glyphs } = useTheme();
   const detailRows = browser?.isFrozen === true ? Math.min(DETAIL_ROWS_MAX, Math.floor(height / 4)) : 0;
   const rows = Math.max(1, height - FRAME_ROWS - detailRows);
-  useEffect(() => browser?.follow(identity), [browser, identity]);
+  useEffect(() => browser?.show(identity), [browser, identity]);
   useEffect(() => browser?.resize(rows), [browser, rows]);
   if (browser === null)
     return <Text dimColor>A replay has no record of an application's commands and clients.</Text>;
@@ -86,7 +86,7 @@ function titleLine(
 function whyEmpty({ filter, seen }: CommandBrowser, { list }: Listing): string {
   if (list === 'clients' && seen.clients === null) return 'Asking the nodes.';
   if (filter !== '') return 'Nothing passes the filter. Esc clears it.';
-  if (list !== 'clients') return 'No commands yet. They are followed only while this view is open.';
+  if (list !== 'clients') return 'No commands yet. They are followed from now on, in every view.';
   const isKnown = seen.clients?.every(({ failure }) => failure === null) === true;
   return isKnown ? 'No application is connected.' : 'No node has reported a client.';
 }

@@ -60,8 +60,8 @@ function commandFields(width: number): readonly Field<CommandRow>[] {
   const isWide = width >= WIDE_COLUMNS;
   const own =
     (cell: (command: SeenCommand) => Span | string) =>
-    ({ command, depth }: CommandRow): Span | string =>
-      depth === 0 ? cell(command) : '';
+    ({ command, depth, gap }: CommandRow): Span | string =>
+      depth === 0 && gap === undefined ? cell(command) : '';
   return [
     [
       'TIME',
@@ -89,6 +89,7 @@ function commandFields(width: number): readonly Field<CommandRow>[] {
 /** A narrow table has no column for the time spent blocked, and a bare EXEC would say nothing while its calls are hidden. */
 function commandCell(row: CommandRow, isWide: boolean): Span {
   const { command, depth } = row;
+  if (row.gap !== undefined) return { text: `gap: ${row.gap}`, colour: 'yellow' };
   if (depth > 0) return { text: '  '.repeat(depth) + rowText(row), dim: true };
   const names = new Set(command.calls?.map(({ words: [name = ''] }) => toPrintable(upperCase(name))));
   const content = rowText(row) === 'EXEC' && names.size > 0 ? ` (${[...names].join(', ')})` : '';
@@ -159,6 +160,7 @@ export function detailsOf({ list, rows }: Listing, selected: number): readonly s
 }
 
 function commandDetails(row: CommandRow): readonly string[] {
+  if (row.gap !== undefined) return ['Commands may be missing here.', row.gap];
   const { blockedMs, client, node } = row.command;
   const { database } = typeof row.call === 'number' ? row.command : row.call;
   const blocked = blockedMs > 0 ? `, blocked ${waitText(blockedMs)}` : '';

@@ -14,14 +14,15 @@ const GAP = '  ';
 
 type Change = Exclude<RecentChange, { readonly type: 'gap' }>;
 
-/** `changes` are those that pass the filter. */
+/** `changes` are those that pass the filter, and `position` is that of the selected one. */
 export function changeLines(
   watch: Coordination['watch'],
-  changes: readonly RecentChange[],
+  { changes, position }: { readonly changes: readonly RecentChange[]; readonly position: number | null },
   { height, width }: { readonly height: number; readonly width: number },
   ellipsis: string,
 ): readonly Line[] {
-  const shown = changes.slice(Math.max(0, changes.length - height + 1));
+  const top = Math.min(position ?? changes.length, Math.max(0, changes.length - height + 1));
+  const shown = changes.slice(top, top + Math.max(0, height - 1));
   const facts = shown.map(factsOf);
   const widths = (facts.find(({ length }) => length > 1) ?? facts[0] ?? []).map((_, at) =>
     Math.max(...facts.map((row) => row[at]?.text.length ?? 0)),
@@ -40,7 +41,17 @@ export function changeLines(
     const key = padded(keys[row] ?? { text: '' }, keyColumns, ellipsis);
     return [...start, key, { text: GAP + detailOf(change, rest - keyColumns - GAP.length) }];
   });
-  return [[{ text: 'CHANGES  ', dim: true }, stateOf(watch, changes.length > 0)], ...rows];
+  const title: Span = { text: 'CHANGES  ', dim: true };
+  if (position === null) return [[title, stateOf(watch, changes.length > 0)], ...rows];
+  return [
+    [title, { text: `FROZEN ${position + 1} of ${changes.length}; Esc lets the list move`, bold: true }],
+    ...rows.map(
+      (row, at): Line =>
+        top + at === position
+          ? [{ text: '> ' }, ...row].map(({ text }) => ({ text, inverse: true }))
+          : [{ text: '  ' }, ...row],
+    ),
+  ];
 }
 
 function stateOf(watch: Coordination['watch'], hasChanges: boolean): Span {

@@ -4,6 +4,7 @@ import { type ReactElement, useEffect, useState, useSyncExternalStore } from 're
 import { timeOfDay } from '../../../../base/system/date-time.js';
 import { toPrintable } from '../../../../base/text/printable.js';
 import { ENGINES } from '../../../../contracts/report/engines.js';
+import type { ChangeChoice } from '../../control/change-choice.js';
 import type { Coordination } from '../../model/coordination.js';
 import { passesFilter } from '../../model/filter.js';
 import type { CoordinationFeed } from '../../source.js';
@@ -18,19 +19,22 @@ const LOCKS_SHARE = 0.6;
 /** With fewer locks, the changes do not move up and down with every waiter. */
 const LOCKS_SHARE_MIN = 0.4;
 
-export function LocksView(view: ViewProps): ReactElement {
+type LocksProps = ViewProps & { readonly choice: ChangeChoice };
+
+export function LocksView(view: LocksProps): ReactElement {
   const { coordination } = view.source;
   if (coordination !== undefined) return <LiveLocks {...view} feed={coordination} />;
   return <Text dimColor>A replay has no record of locks and changes.</Text>;
 }
 
 function LiveLocks({
+  choice,
   feed,
   height,
   state,
   ui,
   width,
-}: ViewProps & { readonly feed: CoordinationFeed }): ReactElement {
+}: LocksProps & { readonly feed: CoordinationFeed }): ReactElement {
   const isFrozen = ui.frozen !== null;
   const { glyphs } = useTheme();
   const hasWatch = ENGINES[state.engine].hasSharedLog;
@@ -38,6 +42,10 @@ function LiveLocks({
   const passes = (name: string): boolean => ui.filter === '' || passesFilter(toPrintable(name), ui.filter);
   const locks = (known.locks ?? []).filter(({ name }) => passes(name));
   const changes = known.changes.filter((one) => one.type === 'gap' || one.key === null || passes(one.key));
+  useEffect(() => choice.list(changes));
+  // biome-ignore lint/correctness/useExhaustiveDependencies: Another filter or cluster has other rows.
+  useEffect(() => choice.release(), [choice, ui.filter, state.identity]);
+  const listed = choice.held ?? { changes, position: null };
   const notes = [
     ...(hasWatch ? [] : ['No changes to show: Paxos orders each key separately, so it has no watch.']),
     ...(isFrozen ? [`This view has no history: it stays at ${timeOfDay(known.nowMs)}.`] : []),
@@ -50,7 +58,7 @@ function LiveLocks({
     <Box flexDirection="column">
       <Box flexDirection="column" gap={1}>
         <LockTable known={known} locks={locks} width={width} height={lockRows} />
-        {hasWatch && <Lines lines={changeLines(known.watch, changes, room, glyphs.ellipsis)} {...room} />}
+        {hasWatch && <Lines lines={changeLines(known.watch, listed, room, glyphs.ellipsis)} {...room} />}
       </Box>
       {notes.map((text) => (
         <Cell key={text} text={text} dim width={width} />

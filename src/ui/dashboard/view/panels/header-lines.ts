@@ -28,6 +28,8 @@ import { UNKNOWN } from './figure-text.js';
 
 const SPARK_COLUMNS_MAX = 30;
 const GAP = '   ';
+const NARROW_GAP = '  ';
+const FROZEN: Line = [{ text: 'FROZEN', inverse: true, bold: true }, { text: ' ' }];
 /** A longer name of a cluster gives way to the facts beside it. */
 const NAME_COLUMNS_MIN = 16;
 
@@ -36,23 +38,34 @@ interface HeaderOptions {
   readonly showsApplication: boolean;
   /** The cluster has shards, but the view is about the metadata group. */
   readonly showsGroup?: boolean;
+  readonly isFrozen?: boolean;
+}
+
+interface Facts {
+  readonly all: readonly Line[];
+  /** On a narrow screen, everything else gives way to these. */
+  readonly essential: readonly Line[];
 }
 
 export function headerLines(
   cluster: ClusterState,
   { glyphs }: Theme,
   width: number,
-  { showsApplication, showsGroup = false }: HeaderOptions,
+  { showsApplication, showsGroup = false, isFrozen = false }: HeaderOptions,
 ): readonly Line[] {
   const state = focusOf(cluster);
-  const summary = clusterLine(state, glyphs, width, showsGroup);
+  const mark = isFrozen ? FROZEN : [];
+  const rest = width - widthOf(mark);
+  const summary = showsApplication
+    ? clusterLine(state, glyphs, width, showsGroup)
+    : [...mark, ...clusterLine(state, glyphs, rest, showsGroup)];
   // Decisions stand in for requests where those are unknown. They are those of the shards, not of the metadata group.
   const showsDecisions = !showsGroup && (!showsApplication || state.shard !== null || hasOlderNodes(cluster));
   const line = showsDecisions ? withDecisions(summary, state, glyphs, width) : summary;
   // The lines above are full at 80 columns.
   const mode = describeMode(cluster.mode);
   const lines = mode === '' ? [line] : [line, [{ text: mode, dim: true }]];
-  return showsApplication ? [applicationLine(cluster, glyphs, width), ...lines] : lines;
+  return showsApplication ? [[...mark, ...applicationLine(cluster, glyphs, rest)], ...lines] : lines;
 }
 
 function hasOlderNodes({ application }: ClusterState): boolean {
@@ -98,28 +111,43 @@ function clusterLine(state: ClusterState, glyphs: Glyphs, width: number, showsGr
     group === null
       ? [{ text: ` ${state.engine}`, dim: true }]
       : [{ text: ' ' }, { text: ` ${group} `, bold: true, inverse: true }];
-  const all = facts(state, glyphs, showsGroup);
+  const { all, essential } = facts(state, glyphs, showsGroup);
+  const name = (columns: number): Span => ({
+    text: cut(state.cluster, columns, glyphs.ellipsis),
+    bold: true,
+  });
   const room = Math.max(NAME_COLUMNS_MIN, width - widthOf(joined([kind, ...all], width)));
-  return joined([[{ text: cut(state.cluster, room, glyphs.ellipsis), bold: true }, ...kind], ...all], width);
+  const title = [name(room), ...kind];
+  const shortTitle = group === null ? [name(NAME_COLUMNS_MIN)] : kind.slice(1);
+  const choices = [
+    joined([title, ...all], width),
+    joined([title, ...all], width, NARROW_GAP),
+    joined([shortTitle, ...all], width, NARROW_GAP),
+    joined([shortTitle, ...essential], width, NARROW_GAP),
+    joined(essential, width, NARROW_GAP),
+  ];
+  const hasEssentials = (line: Line): boolean => essential.flat().every((span) => line.includes(span));
+  return choices.find(hasEssentials) ?? joined(essential, width, ' ');
 }
 
 function withDecisions(left: Line, { decisions, nowMs }: ClusterState, glyphs: Glyphs, width: number): Line {
   const rate: Line = [{ text: `${compact(decisionsPerSecond(decisions, nowMs)).padStart(5)}/s`, bold: true }];
+  if (widthOf(left) + widthOf(rate) >= width) return left;
   const room = width - widthOf(left) - widthOf(rate) - 4;
   const spark =
     room <= 0 ? '' : sparkline(decisionsBySecond(decisions, Math.min(SPARK_COLUMNS_MAX, room)), glyphs);
   return spread(left, [{ text: spark, colour: 'cyan' }, { text: ' ' }, ...rate], width);
 }
 
-function facts(state: ClusterState, glyphs: Glyphs, showsGroup: boolean): readonly Line[] {
+function facts(state: ClusterState, glyphs: Glyphs, showsGroup: boolean): Facts {
   if (state.nodes.every(({ process }) => process === 'unknown')) {
-    return [[{ text: `connecting ${glyphs.ellipsis}`, dim: true }]];
+    return { all: [[{ text: `connecting ${glyphs.ellipsis}`, dim: true }]], essential: [] };
   }
   if (state.shards !== null && !showsGroup) return shardFacts(state, state.shards);
   return ENGINES[state.engine].hasLeader ? leaderFacts(state, glyphs) : proposalFacts(state);
 }
 
-function leaderFacts(state: ClusterState, glyphs: Glyphs): readonly Line[] {
+function leaderFacts(state: ClusterState, glyphs: Glyphs): Facts {
   const leader = leaderOf(state);
   const who: Line =
     leader === null
@@ -128,39 +156,43 @@ function leaderFacts(state: ClusterState, glyphs: Glyphs): readonly Line[] {
           { text: `${glyphs.leader} ${leader.id}`, bold: true, colour: ROLE_COLOURS.leader },
           { text: ' leads' },
         ];
-  return [
+  const essential = [
     isUnknownToAll(state, 'role') ? figure('leader', UNKNOWN) : who,
     figure('term', isUnknownToAll(state, 'term') ? UNKNOWN : String(newestTerm(state) ?? '-')),
-    [quorumOf(state)],
     figure('commit', isUnknownToAll(state, 'commitIndex') ? UNKNOWN : formatNumber(highestCommit(state))),
   ];
+  return { all: essential.toSpliced(2, 0, [quorumOf(state)]), essential };
 }
 
-function shardFacts(state: ClusterState, shards: number): readonly Line[] {
+function shardFacts(state: ClusterState, shards: number): Facts {
   const rows = shardRows(state);
   const serving = rows.filter(isServing).length;
   const moving = rows.filter(isMoving).length;
   const text = `${serving}/${formatCount(shards, 'shard')} serving`;
-  return [
+  const essential: readonly Line[] = [
     [serving === shards ? { text, colour: 'green' } : { text, colour: 'red', bold: true }],
-    figure('nodes', `${state.nodes.filter(isPresent).length}/${state.nodes.length}`),
-    ...(moving === 0 ? [] : [figure('moving', String(moving))]),
     figure('commits', formatNumber(totalCommit(state))),
   ];
+  const others = [
+    figure('nodes', `${state.nodes.filter(isPresent).length}/${state.nodes.length}`),
+    ...(moving === 0 ? [] : [figure('moving', String(moving))]),
+  ];
+  return { all: essential.toSpliced(1, 0, ...others), essential };
 }
 
 /** For engines without a leader. */
-function proposalFacts(state: ClusterState): readonly Line[] {
+function proposalFacts(state: ClusterState): Facts {
   const figures = paxosFigures(state);
-  if (figures === null) return [[quorumOf(state)]];
+  if (figures === null) return { all: [[quorumOf(state)]], essential: [] };
   const { ballotCounter, chosen, conflicts } = figures;
-  return [
-    [quorumOf(state)],
-    figure('chosen', formatNumber(chosen)),
+  const essential = [[quorumOf(state)], figure('chosen', formatNumber(chosen))];
+  const all = [
+    ...essential,
     figure('rounds/op', roundsPerOperation(figures) ?? '-'),
     figure('conflicts', formatNumber(conflicts)),
     figure('ballot', formatNumber(ballotCounter)),
   ];
+  return { all, essential };
 }
 
 /** As in `quorum 3/3`; while the voters change, `joint quorum 4/4 + 3/3`. */
@@ -178,10 +210,10 @@ function figure(name: string, value: string): Line {
 }
 
 /** The first part always, then as many of the others as fit. */
-function joined([first = [], ...others]: readonly Line[], width: number): Line {
+function joined([first = [], ...others]: readonly Line[], width: number, gap = GAP): Line {
   const line = [...first];
   for (const part of others) {
-    const more: Line = [{ text: GAP }, ...part];
+    const more: Line = [{ text: gap }, ...part];
     if (widthOf(line) + widthOf(more) <= width) line.push(...more);
   }
   return line;

@@ -1,11 +1,15 @@
 import { expect, it } from 'vitest';
+import type { Line } from '../../../../../src/base/text/span.js';
 import type { Mode } from '../../../../../src/cluster/api/status.js';
 import type { UsageReport } from '../../../../../src/contracts/report/usage-report.js';
 import type { ClusterState } from '../../../../../src/ui/dashboard/model/cluster-state.js';
 import type { Observation } from '../../../../../src/ui/dashboard/model/observation.js';
 import { headerLines } from '../../../../../src/ui/dashboard/view/panels/header-lines.js';
+import { viewNamesLine } from '../../../../../src/ui/dashboard/view/panels/view-names.js';
 import { themeFor } from '../../../../../src/ui/dashboard/view/theme.js';
 import { HEALTHY, membership, NOON_MS, stateAfter } from '../../cluster.js';
+
+const textOf = (line: Line): string => line.map(({ text }) => text).join('');
 
 function used(
   node: number,
@@ -77,5 +81,25 @@ it('shows the rate of commits and no figures while an older node runs', () => {
   expect(header([...BUSY, used(3, 2000, 'unsupported')])).toEqual([
     expect.stringMatching(/^127.0.0.1:7401 +Restart the older nodes/),
     expect.stringMatching(/commit 17 +0\/s$/),
+  ]);
+});
+
+it('shows leader, term and commit index from 40 columns on, and whether it is frozen', () => {
+  const state = { ...stateAfter(...HEALTHY), cluster: 'the-shop-of-a-very-long-branch' };
+  for (let width = 40; width <= 100; width++)
+    for (const isFrozen of [false, true]) {
+      const [line = ''] = headerLines(state, themeFor({}), width, { showsApplication: false, isFrozen }).map(
+        textOf,
+      );
+      expect(line.slice(0, width)).toMatch(/n1 leads +term 3 .*commit 17/);
+      expect(line.startsWith('FROZEN')).toBe(isFrozen);
+    }
+});
+
+it('names the views in whole words', () => {
+  const titles = 'overview registers links timeline ring messages locks keys app'.split(' ');
+  expect([80, 40].map((width) => textOf(viewNamesLine(titles, 0, width)))).toEqual([
+    '[1 overview] 2 registers 3 links 4 timeline 5 ring 6 msgs 7 locks 8 keys 9 app',
+    '[1 overview] 2 regs 3 links 4 5 6 7 8 9',
   ]);
 });
