@@ -1,4 +1,8 @@
-/** Pastes a SET with 100 kB of JSON into the REPL and into iredis, and measures the time until OK. Goal: no slower than iredis. */
+/**
+ * Pastes a SET with 100 kB of JSON into the REPL and into iredis, and measures the time until OK. Goal: no slower than iredis.
+ *
+ * `npm run benchmark -- paste OTHER/bin/run.js` compares with another build instead: the paste into both prompts, and the REPL's start.
+ */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { spawn } from '@lydell/node-pty';
 import { alternately, BenchmarkCluster, RUN, report, requireProgram, timed } from './harness.js';
@@ -6,11 +10,15 @@ import { alternately, BenchmarkCluster, RUN, report, requireProgram, timed } fro
 const VALUE = JSON.stringify(Array.from({ length: 4000 }, (_, at) => ({ id: 1000 + at, name: 'ink' })));
 const SETTLE_MS = 500;
 
+const LINE = `SET pasted '${VALUE}'`;
+const BRACKETED = `\u001b[200~${LINE}\u001b[201~`;
+
+/** Without a text, it measures the time until the prompt shows. */
 async function pasteMs(
   cluster: BenchmarkCluster,
   file: string,
   args: string[],
-  text: string,
+  text: string | null,
 ): Promise<number> {
   const { folder } = cluster.home;
   const env = { ...process.env, HOME: folder, CONCLAVE_HOME: folder, PROMPT_TOOLKIT_NO_CPR: '1' };
@@ -24,11 +32,19 @@ async function pasteMs(
       });
       terminal.onExit(() => reject(new Error(`${file} ended before it showed ${wanted}`)));
     });
+  // A terminal marks pastes only for a program that asks for it.
+  let marksPastes = false;
+  terminal.onData((data) => {
+    marksPastes ||= data.includes('[?2004h');
+  });
   try {
-    await shown('>');
+    const isDashboard = args.includes('dash');
+    const startMs = await timed(() => shown(isDashboard ? 'quorum' : '>'));
+    if (text === null) return startMs;
+    if (isDashboard) terminal.write(':');
     await sleep(SETTLE_MS);
     const ms = await timed(() => {
-      terminal.write(`${text}\r`);
+      terminal.write(`${marksPastes ? text : LINE}\r`);
       return shown('OK');
     });
     if ((await cluster.conclave('exec', 'GETDEL', 'pasted')).trim() !== VALUE)
@@ -39,17 +55,40 @@ async function pasteMs(
   }
 }
 
-requireProgram('iredis');
-await BenchmarkCluster.run(async (cluster) => {
+async function compareWithIredis(cluster: BenchmarkCluster): Promise<void> {
   await cluster.conclave('up', '--nodes', '1');
   const address = ['-h', '127.0.0.1', '-p', String(await cluster.leaderPort())];
-  const line = `SET pasted '${VALUE}'`;
-  const bracketed = `\u001b[200~${line}\u001b[201~`;
   const inRepl = (text: string): Promise<number> => pasteMs(cluster, process.execPath, [RUN, 'repl'], text);
   const times = await alternately(
-    () => inRepl(bracketed),
-    () => pasteMs(cluster, 'iredis', address, bracketed),
+    () => inRepl(BRACKETED),
+    () => pasteMs(cluster, 'iredis', address, BRACKETED),
   );
   report('a bracketed paste of 100 kB, conclave and iredis', times, 'ms', 'at most 1');
-  console.log(`without brackets, conclave: ${Math.round(await inRepl(line))} ms`);
-});
+  console.log(`without brackets, conclave: ${Math.round(await inRepl(LINE))} ms`);
+}
+
+async function compareBuilds(own: BenchmarkCluster, other: BenchmarkCluster): Promise<void> {
+  for (const cluster of [own, other]) await cluster.conclave('up', '--nodes', '1');
+  for (const [command, text] of [
+    ['repl', null],
+    ['repl', BRACKETED],
+    ['dash', BRACKETED],
+  ] as const) {
+    const measure = (cluster: BenchmarkCluster) => () =>
+      pasteMs(cluster, process.execPath, [cluster.launcher, command], text);
+    const title = `${text === null ? 'the start of' : 'a paste of 100 kB into'} ${command}, this build and the other`;
+    report(
+      title,
+      await alternately(measure(own), measure(other), text === null ? 7 : 3),
+      'ms',
+      'at most 1.1',
+    );
+  }
+}
+
+const [otherBuild] = process.argv.slice(3);
+if (otherBuild === undefined) {
+  requireProgram('iredis');
+  await BenchmarkCluster.run(compareWithIredis);
+} else
+  await BenchmarkCluster.run((own) => BenchmarkCluster.run((other) => compareBuilds(own, other), otherBuild));

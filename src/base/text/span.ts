@@ -9,6 +9,8 @@ export interface Span {
   readonly dim?: boolean | undefined;
   readonly inverse?: boolean | undefined;
   readonly underline?: boolean | undefined;
+  /** The cursor of the terminal stands at its start. */
+  readonly hasCursor?: boolean;
 }
 
 /** One row of the screen. */
@@ -101,11 +103,17 @@ export function printedLines(lines: readonly Line[], paint: Paint): readonly str
   return lines.map((line) => line.map(painted).join('').trimEnd());
 }
 
+/** A style that nothing else uses (overline) carries the place of the cursor through the layout to the screen. */
+export const CURSOR_MARK = { start: '\u001b[53m', end: '\u001b[55m' } as const;
+
 const styled = painter(true);
 
 /** The line with terminal escape codes. Without colours, other styles such as bold remain. */
 export function paintLine(line: Line, hasColours: boolean): string {
   return line
+    .map((span) =>
+      span.hasCursor ? { ...span, text: CURSOR_MARK.start + span.text + CURSOR_MARK.end } : span,
+    )
     .map((span) => stylesOf(span, hasColours).reduce((text, style) => styled(style, text), span.text))
     .join('');
 }

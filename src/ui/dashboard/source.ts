@@ -66,8 +66,8 @@ export interface Caption {
   subscribe(listener: () => void): () => void;
   /** The text for a decisive moment at which the screen should freeze; null if there was none since the last call. */
   takeMoment?(): readonly string[] | null;
-  /** Takes a key that the dashboard has no use for. */
-  press?(key: string): void;
+  /** Takes a key that the dashboard has no use for, and returns whether it has one. */
+  press?(key: string): boolean;
 }
 
 const NO_LINES: readonly string[] = [];

@@ -1,5 +1,6 @@
 /** The session for the command line of the dashboard: plain text, without progress lines. */
 
+import { usageError } from '../../base/errors/user-error.js';
 import { readSwitch } from '../../cluster/api/settings.js';
 import { openSession, type ReplSession } from './session/session.js';
 import type { SessionOptions } from './session/session-options.js';
@@ -10,24 +11,63 @@ interface PanelOptions extends Pick<SessionOptions, 'table' | 'clusters' | 'time
   readonly timeout: number | null;
 }
 
-export function openPanelSession({ cluster, timeout, ...options }: PanelOptions): ReplSession {
-  return openSession({
+export function openPanelSession({
+  cluster,
+  timeout,
+  ...options
+}: PanelOptions): ReplSession & { readonly historyFile: string } {
+  const { clusters, table } = options;
+  const requireShown = (name: string): void => {
+    if (name !== cluster)
+      throw usageError(
+        'USAGE',
+        `This prompt works only on "${cluster}", which the dashboard shows.`,
+        `Quit, and run: conclave dash -c ${name}`,
+      );
+  };
+  const session = openSession({
     ...options,
+    table: {
+      ...table,
+      run: (name, argv, context) => {
+        for (const named of clustersNamedIn(argv)) requireShown(named);
+        if (name === 'down' && argv.includes('--all'))
+          throw usageError(
+            'USAGE',
+            '--all reaches clusters that the dashboard does not show.',
+            'Leave it out, or use a shell.',
+          );
+        return table.run(name, argv, context);
+      },
+    },
     isColoured: false,
     isShown: true,
     progressStream: null,
     settings: {
-      cluster,
+      get cluster() {
+        return cluster;
+      },
+      set cluster(name) {
+        requireShown(name);
+      },
       consistency: 'linearizable',
       at: null,
       timeout,
       mode: 'text',
       timer: 'auto',
       output: null,
-      // The panel has only a few rows.
-      pretty: 'off',
+      pretty: readSwitch(clusters.settings, 'pretty'),
       pager: 'off',
-      'confirm-flush': readSwitch(options.clusters.settings, 'confirm-flush'),
+      'confirm-flush': readSwitch(clusters.settings, 'confirm-flush'),
     },
+  });
+  return Object.assign(session, { historyFile: clusters.files.history });
+}
+
+function clustersNamedIn(argv: readonly string[]): readonly string[] {
+  const flags = argv.includes('--') ? argv.slice(0, argv.indexOf('--')) : argv;
+  return flags.flatMap((word, at) => {
+    const joined = /^(?:--cluster(?:=|$)|-c=?)(.*)/s.exec(word)?.[1];
+    return joined === undefined ? [] : joined || (flags[at + 1] ?? []);
   });
 }

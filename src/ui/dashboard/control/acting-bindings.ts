@@ -131,7 +131,7 @@ export const ACTING_BINDINGS: readonly Binding[] = [
     label: 'a',
     hint: 'add node',
     group: 'act',
-    help: 'add a new node to the cluster',
+    help: 'add a new node to the cluster; asks first',
     inferred: null,
     needsOwnData: true,
     run: ({ acting }) => acting?.addNode(),

@@ -7,10 +7,17 @@ import type { ShardId } from '../../../contracts/shards/slots.js';
 import type { DashboardActions, NodeAction } from '../actions.js';
 import type { NodeState } from '../model/cluster-state.js';
 import type { DashboardStore } from '../store.js';
+import { TYPING_PAUSE_MS } from './stray-text.js';
 import { selectsShards, type ViewState } from './view-state.js';
 
 const NO_LEADERSHIP = 'Paxos has no leader: any node can propose.';
 const REPLACED = 'Nothing was done: another cluster has taken the name meanwhile.';
+const UNDOING: Partial<Record<NodeAction, string>> = {
+  kill: 's starts it',
+  stop: 's starts it',
+  pause: 'p resumes it',
+  isolate: 'h heals it',
+};
 
 /** The state of the view, which shows questions and progress. */
 export interface ActingView {
@@ -26,12 +33,18 @@ export type WithKeys = <T>(work: (keys: Keys) => Promise<T>) => Promise<T>;
 export class Acting {
   /** What to do after a yes to the question on the screen. */
   private whenYes = (): void => undefined;
+  private lastFault = { text: '', untilMs: 0 };
 
   constructor(
     private readonly actions: DashboardActions,
     private readonly store: DashboardStore,
     private readonly view: ActingView,
   ) {}
+
+  /** The fault that a key has just begun, and how to undo it. */
+  get recentFault(): string | null {
+    return performance.now() < this.lastFault.untilMs ? this.lastFault.text : null;
+  }
 
   /** Performs an action on the selected node. */
   perform(action: NodeAction | 'pause or resume' | 'start or stop'): void {
@@ -77,7 +90,9 @@ export class Acting {
   }
 
   addNode(): void {
-    this.begin('add a node', (onProgress) => this.actions.addNode(onProgress));
+    this.ask('Add a node to the cluster?', () =>
+      this.begin('add a node', (onProgress) => this.actions.addNode(onProgress)),
+    );
   }
 
   write(): void {
@@ -123,7 +138,13 @@ export class Acting {
     const shard = this.selectedShard();
     const place = shard === undefined ? '' : ` of shard ${shard}`;
     const text = action === 'transfer' ? `transfer leadership${place} to ${node}` : `${action} ${node}`;
-    this.begin(text, () => this.actions.perform(action, node, shard));
+    const undoing = action in UNDOING ? `; ${UNDOING[action]}` : '';
+    if (undoing !== '')
+      this.lastFault = {
+        text: `A key ran "${text}"${undoing}.`,
+        untilMs: performance.now() + TYPING_PAUSE_MS,
+      };
+    this.begin(text, async () => (await this.actions.perform(action, node, shard)) + undoing);
   }
 
   /** Logged when it begins and again when it is done, so that its effects appear below the first entry. */

@@ -6,6 +6,7 @@ import { VIEW_NAMES, VIEWS, type ViewPlace, viewsOf, viewTitles } from '../view/
 import { ACTING_BINDINGS } from './acting-bindings.js';
 import type { Binding, ViewBinding } from './binding.js';
 import type { Abilities, Controller } from './controller.js';
+import { PROMPT_KEYS } from './key-names.js';
 import { PARTITION_BINDINGS } from './partition-bindings.js';
 import { PAGE } from './view-bindings.js';
 
@@ -196,7 +197,7 @@ const BINDINGS: readonly Binding[] = [
   },
   ...ACTING_BINDINGS,
   {
-    keys: [':'],
+    keys: PROMPT_KEYS,
     label: ':',
     hint: 'command',
     group: 'command',
@@ -272,7 +273,14 @@ export function press(controller: Controller, key: string, caption?: Caption): v
   const binding = available.find(({ keys }) => keys.includes(key));
   controller.remark(binding === undefined ? whyNot(key, controller.can) : null);
   if (binding !== undefined) binding.run(controller, key);
-  else if (!isChoosing) caption?.press?.(key);
+  else if (!isChoosing && caption?.press?.(key) !== true)
+    controller.remark(controller.current().remark ?? textAdvice(controller, key));
+}
+
+/** The first letter of the text may have been the key of a fault. */
+function textAdvice({ acting, commands, strayText }: Controller, key: string): string | null {
+  if (commands === null || !strayText.beginsWith(key)) return null;
+  return `To type a command, press : first. ${acting?.recentFault ?? 'Esc returns to the keys.'}`;
 }
 
 function whyNot(key: string, can: Abilities): string | null {

@@ -1,63 +1,66 @@
-/**
- * The command line of the dashboard: the line being typed, the scrollback, and the history of typed lines.
- */
+/** The panel of the dashboard that holds the prompt of the REPL, with its scrollback. */
 
-import { completedWord } from '../../repl/prompt/candidates.js';
-import { isYes } from '../../terminal/confirm.js';
+import { History } from '../../repl/prompt/history.js';
+import { runLines } from '../../repl/prompt/loop.js';
+import { PanelEditor, type PromptState } from '../../repl/prompt/panel-editor.js';
+import type { Sink } from '../../repl/session/run.js';
 import type { CommandLine } from '../command-line.js';
 import { Observable } from '../observable.js';
-import { type EditedLine, EMPTY_LINE, edit } from './line-editor.js';
+import { inputOf, pastedBy } from './key-names.js';
 
 export interface ConsoleLine {
   readonly kind: 'typed' | 'answer' | 'message';
   readonly text: string;
 }
 
-export interface ConsoleState {
+export interface ConsoleState extends PromptState {
   readonly isOpen: boolean;
-  readonly line: EditedLine;
-  /** Shown dim after the cursor; null: nothing. */
-  readonly hint: string | null;
   /** The scrollback, oldest first. */
   readonly lines: readonly ConsoleLine[];
   /** How many lines of the scrollback are below the screen. */
   readonly scroll: number;
-  readonly isRunning: boolean;
-  /** The running command has asked a question, which the line answers. */
-  readonly isAsking: boolean;
 }
 
 const LINES_MAX = 2000;
-/** A longer line leaves no room for a hint, and would be parsed again for each piece of a paste. */
-const HINTED_LENGTH_MAX = 1000;
 const PAGE = 8;
 /** Limits redrawing while a command prints a lot. */
 const OUTPUT_PAUSE_MS = 30;
 
 export class Console extends Observable {
-  private state: ConsoleState = {
-    isOpen: false,
-    line: EMPTY_LINE,
-    hint: null,
-    lines: [],
-    scroll: 0,
-    isRunning: false,
-    isAsking: false,
-  };
-  private readonly typed: string[] = [];
-  /** Position in `typed` while browsing the history. */
-  private recalled: number | null = null;
-  private running: AbortController | null = null;
-  private answer: ((isYes: boolean) => void) | null = null;
+  /** The width of the panel, for lists of candidates. */
+  columns = 80;
+  private state: ConsoleState;
+  private readonly editor: PanelEditor;
+  private onFinished = (): void => undefined;
   /** Output since the last line break. */
   private unfinished = '';
   private timer: NodeJS.Timeout | undefined;
 
-  constructor(
-    private readonly commandLine: CommandLine,
-    private readonly leave: () => void,
-  ) {
+  constructor(commandLine: CommandLine, leave: () => void) {
     super();
+    this.editor = new PanelEditor(
+      {
+        history: new History(commandLine.historyFile),
+        complete: (line, cursor) => commandLine.complete(line, cursor),
+        hint: (line, cursor) => (line === '' ? null : commandLine.hint(line, cursor)),
+        quoting: (line) => commandLine.quoting?.(line) ?? 'closed',
+        dim: (text) => text,
+      },
+      {
+        columns: () => this.columns,
+        print: (kind, text) => this.append(kind, text),
+        redraw: () => this.change({}),
+      },
+    );
+    this.state = { ...this.editor.state, isOpen: false, lines: [], scroll: 0 };
+    const decoder = new TextDecoder();
+    const sink: Sink = {
+      write: (chunk) =>
+        this.append('answer', typeof chunk === 'string' ? chunk : decoder.decode(chunk, { stream: true })),
+      writeMessage: (message) => this.append('message', message),
+      clear: () => this.press('ctrl-l'),
+    };
+    void runLines(commandLine, this.editor, sink, () => this.nextLine()).then(leave);
   }
 
   readonly current = (): ConsoleState => this.state;
@@ -67,127 +70,49 @@ export class Console extends Observable {
   }
 
   /** Opens it, and runs a line as if it had been typed. While another command runs, the line is not run. */
-  enter(text: string): Promise<void> {
-    this.open();
-    return this.run(text);
+  async enter(text: string): Promise<void> {
+    const isStarted = this.editor.submit(text);
+    this.change({ isOpen: true, scroll: 0 });
+    if (isStarted)
+      await new Promise<void>((resolve) => {
+        this.onFinished = resolve;
+      });
   }
 
+  /** A paste opens the panel, and then waits for Enter. */
   press(key: string): void {
-    if (this.answer !== null && ['return', 'escape', 'ctrl-c'].includes(key)) {
-      this.answer(key === 'return' && isYes(this.state.line.text));
-      return;
-    }
-    switch (key) {
-      case 'escape':
-        this.change({ isOpen: false });
-        return;
-      case 'ctrl-c':
-        this.interrupt();
-        return;
-      case 'ctrl-l':
-        this.change({ lines: [], scroll: 0 });
-        return;
-      case 'pageup':
-      case 'pagedown':
-        this.scroll(key === 'pageup' ? PAGE : -PAGE);
-        return;
-      case 'up':
-      case 'down':
-        this.recall(key === 'up' ? -1 : 1);
-        return;
-      case 'tab':
-        void this.complete();
-        return;
-      case 'return':
-        void this.run(this.state.line.text.trim());
-        return;
-      default:
-        // The key that opens the command line may be pressed again before the next command.
-        if (key !== ':' || this.state.line.text !== '') this.type(edit(this.state.line, key));
+    const { editor } = this;
+    const pasted = pastedBy(key);
+    if (pasted !== null) {
+      editor.paste(pasted, !this.state.isOpen);
+      this.open();
+    } else if (key === 'ctrl-l') this.change({ lines: [], scroll: 0 });
+    else if (key === 'pageup' || key === 'pagedown') this.scroll(key === 'pageup' ? PAGE : -PAGE);
+    else if (key === 'escape' && this.state.isAsking) this.press('ctrl-c');
+    else if (key === 'escape' ? !editor.isSearching : key === 'ctrl-c' && editor.isIdle) {
+      editor.dropHeld();
+      this.change({ isOpen: false });
+    } else {
+      editor.press(inputOf(key));
+      if (this.state.isRunning) this.change(key === 'return' ? { scroll: 0 } : {});
     }
   }
 
-  /** A command that waits for an answer would keep the process alive. */
   close(): void {
-    this.answer?.(false);
+    this.editor.close();
   }
 
-  /** Stops the running command; without one, clears the line; if that is empty, closes the command line. */
-  private interrupt(): void {
-    if (this.running !== null) this.running.abort();
-    else if (this.state.line.text !== '') this.type(EMPTY_LINE);
-    else this.change({ isOpen: false });
+  private nextLine(): Promise<string | null> {
+    if (this.unfinished !== '') this.append('answer', '\n');
+    this.onFinished();
+    const line = this.editor.readLine(': ');
+    this.change({});
+    return line;
   }
 
   private scroll(lines: number): void {
     const last = Math.max(0, this.state.lines.length - 1);
     this.change({ scroll: Math.min(last, Math.max(0, this.state.scroll + lines)) });
-  }
-
-  private recall(step: 1 | -1): void {
-    const position = Math.min(this.typed.length, Math.max(0, (this.recalled ?? this.typed.length) + step));
-    this.recalled = position;
-    const text = this.typed[position] ?? '';
-    this.change({ line: { text, cursor: text.length }, hint: null });
-  }
-
-  private type(line: EditedLine): void {
-    this.recalled = null;
-    const hasHint = line.text !== '' && line.text.length <= HINTED_LENGTH_MAX;
-    this.change({ line, hint: hasHint ? this.commandLine.hint(line.text, line.cursor) : null });
-  }
-
-  private async complete(): Promise<void> {
-    const { line } = this.state;
-    const completion = await this.commandLine.complete(line.text, line.cursor);
-    // The line has changed since the completion was requested.
-    if (this.state.line !== line) return;
-    const { start, candidates, notice, omitted = 0 } = completion;
-    const word = completedWord(line.text.slice(start, line.cursor), completion);
-    if (word !== null) {
-      const text = line.text.slice(0, start) + word;
-      this.type({ text: text + line.text.slice(line.cursor), cursor: text.length });
-    } else if (candidates.length > 1 || notice !== undefined) {
-      const more = omitted > 0 ? [`… and ${omitted} more`] : [];
-      this.say({ kind: 'message', text: notice ?? [...candidates, ...more].join('  ') });
-    }
-  }
-
-  /** What was typed or pasted before the question cannot answer it. */
-  private confirm(prompt: string): Promise<boolean> {
-    this.say({ kind: 'message', text: prompt.trimEnd() });
-    this.change({ line: EMPTY_LINE, hint: null, scroll: 0, isOpen: true, isAsking: true });
-    return new Promise((resolve) => {
-      this.answer = (isConfirmed): void => {
-        this.answer = null;
-        this.change({ line: EMPTY_LINE, hint: null, isAsking: false });
-        resolve(isConfirmed);
-      };
-    });
-  }
-
-  private async run(text: string): Promise<void> {
-    if (text === '' || this.running !== null) return;
-    if (this.typed.at(-1) !== text) this.typed.push(text);
-    this.recalled = null;
-    this.running = new AbortController();
-    this.say({ kind: 'typed', text });
-    this.change({ line: EMPTY_LINE, hint: null, scroll: 0, isRunning: true });
-    const decoder = new TextDecoder();
-    const sink = {
-      write: (chunk: string | Uint8Array) =>
-        this.append('answer', typeof chunk === 'string' ? chunk : decoder.decode(chunk, { stream: true })),
-      writeMessage: (message: string) => this.append('message', message),
-      clear: () => this.press('ctrl-l'),
-    };
-    const terminal = { confirm: (prompt: string): Promise<boolean> => this.confirm(prompt) };
-    const { leaves } = await this.commandLine.run(text, { sink, signal: this.running.signal, terminal });
-    // A command that was interrupted may have left its question open.
-    this.answer?.(false);
-    this.running = null;
-    this.append('answer', this.unfinished === '' ? '' : '\n');
-    this.change({ isRunning: false });
-    if (leaves) this.leave();
   }
 
   /** Shows whole lines; the rest waits for its line break. */
@@ -211,7 +136,9 @@ export class Console extends Observable {
   private change(changes: Partial<ConsoleState>): void {
     clearTimeout(this.timer);
     this.timer = undefined;
-    this.state = { ...this.state, ...changes };
+    const prompt = this.editor.state;
+    const isNewQuestion = prompt.isAsking && !this.state.isAsking;
+    this.state = { ...this.state, ...prompt, ...changes, ...(isNewQuestion && { isOpen: true, scroll: 0 }) };
     this.notifyListeners();
   }
 }

@@ -13,11 +13,13 @@ import { Acting } from './acting.js';
 import { ChangeChoice } from './change-choice.js';
 import { CommandBrowser } from './commands/command-browser.js';
 import { Console } from './console.js';
+import { pastedBy } from './key-names.js';
 import type { KeyTerminal } from './keys/key-actions.js';
 import { KeyBrowser } from './keys/key-browser.js';
 import { EMPTY_LINE, edit } from './line-editor.js';
 import { Partitioning } from './partitioning.js';
 import { ShardChoice, type ShardPlace } from './shard-choice.js';
+import { StrayText } from './stray-text.js';
 import { subjectOf, type View, type ViewState } from './view-state.js';
 
 export interface ControllerParts {
@@ -75,6 +77,7 @@ export class Controller extends Observable {
   /** Plays a replay; null for a live cluster. */
   readonly player: Player | null;
   readonly shards: ShardChoice;
+  readonly strayText = new StrayText();
   readonly changes = new ChangeChoice(() => this.change({}));
   /** The view of keys; null if the source has none. */
   readonly keys: KeyBrowser | null;
@@ -161,7 +164,8 @@ export class Controller extends Observable {
     else if (this.commands?.current().isOpen === true) this.commands.press(key);
     else if (key === 'ctrl-c') this.leave();
     else if (this.state.typedLine !== null) this.type(key);
-    else return false;
+    else if (pastedBy(key) !== null) this.commands?.press(key);
+    else return this.strayText.takes(key);
     return true;
   }
 

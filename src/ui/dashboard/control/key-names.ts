@@ -1,46 +1,41 @@
-/** Names the keys that a terminal sends. A character is its own name. */
-import type { Key } from 'ink';
-
-const NAMED = [
-  'upArrow',
-  'downArrow',
-  'leftArrow',
-  'rightArrow',
-  'pageUp',
-  'pageDown',
-  'home',
-  'end',
-  'return',
-  'escape',
-  'backspace',
-  'delete',
-] as const satisfies readonly (keyof Key)[];
-
-/** One input may contain many keys, for example after a paste. */
-export function keyNames(input: string, key: Key): readonly string[] {
-  if (key.tab) return [key.shift ? 'shift-tab' : 'tab'];
-  const named = NAMED.find((name) => key[name]);
-  // Terminals send DEL for Backspace, and Ink calls that `delete`.
-  if (named === 'delete') return ['backspace'];
-  if (named !== undefined) return [named.replace('Arrow', '').toLowerCase()];
-  if (key.ctrl) return [`ctrl-${input}`];
-  // Escape quickly followed by another key arrives as one input.
-  if (key.meta) return ['escape', ...input];
-  return [...input].map(nameOf);
-}
+/** The names of keys, such as `left` and `ctrl-a`. A character is its own name, and a paste is one key. */
+import { stripVTControlCharacters } from 'node:util';
+import { BURST_BYTES_MIN, type Input } from '../../repl/prompt/key-queue.js';
 
 /** The beginning of the name of a key that stands for several characters. */
-const TEXT = 'text:';
+export const TEXT = 'text:';
+const PASTE = 'paste:';
+/** Input methods for Chinese and Japanese type the wide colon. */
+export const PROMPT_KEYS = [':', '：'];
+
+/** Drops all control characters but tabs and line breaks. */
+export function pasteKey(text: string): string {
+  return (
+    PASTE +
+    stripVTControlCharacters(text)
+      .replace(/\r\n?/g, '\n')
+      .replace(/[^\P{Cc}\t\n]/gu, '')
+  );
+}
+
+export function pastedBy(key: string): string | null {
+  return key.startsWith(PASTE) ? key.slice(PASTE.length) : null;
+}
 
 /**
- * Joins the characters that go into a line to one key, so that a paste changes the line once and not for each of them. Any key may
- * open or close a line, so handle each before taking the next.
+ * Joins the characters that go into a line to one key, so that they change the line once. Text that arrives at once while no line is
+ * open becomes a paste, since not every terminal marks one. Any key may open or close a line, so handle each before taking the next.
  */
 export function* withTextJoined(names: readonly string[], isTyping: () => boolean): Generator<string, void> {
   let text = '';
-  for (const name of names) {
-    // The command line ignores a colon at its beginning, and so must get it alone.
-    if (isPrintable(name) && (text !== '' || (name !== ':' && isTyping()))) text += name;
+  let mayBePaste = true;
+  for (const [at, name] of names.entries()) {
+    if (mayBePaste && !isTyping() && isText(names.slice(at))) {
+      yield pasteKey(names.slice(at).map(charactersOf).join(''));
+      return;
+    }
+    mayBePaste = isTyping();
+    if (isPrintable(name) && isTyping()) text += name;
     else {
       if (text !== '') yield TEXT + text;
       text = '';
@@ -50,30 +45,37 @@ export function* withTextJoined(names: readonly string[], isTyping: () => boolea
   if (text !== '') yield TEXT + text;
 }
 
-/** What a key adds to a line; null for keys such as `left`. */
+/** A slow connection also delivers several keys at once, but those are few, or repeat, or open a line first. */
+function isText(names: readonly string[]): boolean {
+  const opening = names.findIndex((name) => name === '/' || PROMPT_KEYS.includes(name));
+  const keys = (opening < 0 ? names : names.slice(0, opening)).filter(isPrintable);
+  if (keys.length > 1 && names.length >= BURST_BYTES_MIN) return true;
+  return new Set(keys.filter((key) => /[\p{L} "]/u.test(key))).size > 2;
+}
+
+function charactersOf(key: string): string {
+  if (key === 'return') return '\n';
+  return key === 'tab' ? '\t' : (pastedBy(key) ?? typedBy(key) ?? '');
+}
+
+/** What a key adds to a field of one line; null for keys such as `left`. */
 export function typedBy(key: string): string | null {
   if (key.startsWith(TEXT)) return key.slice(TEXT.length);
-  return isPrintable(key) ? key : null;
+  return isPrintable(key) ? key : (pastedBy(key)?.replace(/\n$/, '').replaceAll('\n', ' ') ?? null);
+}
+
+/** The key as the editor of the prompt takes it. */
+export function inputOf(key: string): Input {
+  return (
+    typedBy(key) ?? {
+      name: key.replace(/^\w+-/, ''),
+      ctrl: key.startsWith('ctrl-'),
+      meta: key.startsWith('meta-'),
+    }
+  );
 }
 
 /** Whether the key is a single code point and not a control character. */
 function isPrintable(key: string): boolean {
   return /^\P{Cc}$/u.test(key);
 }
-
-/** Names one character of an input with several. */
-function nameOf(character: string): string {
-  const named = CHARACTERS[character];
-  if (named !== undefined) return named;
-  const code = character.charCodeAt(0);
-  return code >= CTRL_A && code <= CTRL_Z ? `ctrl-${String.fromCharCode(code + A - CTRL_A)}` : character;
-}
-
-const CHARACTERS: Readonly<Record<string, string>> = {
-  '\r': 'return',
-  '\n': 'return',
-  '\t': 'tab',
-  '\b': 'backspace',
-  '\u007f': 'backspace',
-};
-const [CTRL_A, CTRL_Z, A] = [1, 26, 'a'.charCodeAt(0)];

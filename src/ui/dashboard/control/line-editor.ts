@@ -1,4 +1,4 @@
-/** Edits a line of text, as plain data. */
+/** Edits a field such as a filter, as plain data. */
 
 import { CHARACTER_LENGTH_MAX, charactersOf } from '../../../base/text/text-width.js';
 import { typedBy } from './key-names.js';
@@ -33,6 +33,7 @@ export function edit(line: EditedLine, key: string): EditedLine {
       return cut(line, 0, cursor);
     case 'ctrl-k':
       return cut(line, cursor, text.length);
+    case 'meta-backspace':
     case 'ctrl-w':
       return cut(line, text.slice(0, cursor).search(/(?<!\S)\S+\s*$/), cursor);
     default: {

@@ -51,7 +51,7 @@ export class LiveActions implements DashboardActions {
       }
       case 'isolate':
         await beginFault(backend, ['isolate', node], timeoutMs);
-        return `${node} isolated: its messages to and from other nodes are dropped`;
+        return `${node} isolated: its messages are dropped`;
       case 'heal':
         return healedText(await control.faults.heal({ ids: null, nodes: [node] }), `${node} has`);
       case 'remove':

@@ -5,10 +5,10 @@
 import { writeSync } from 'node:fs';
 
 const ESCAPE = '\u001b[';
-/** Disables line wrapping, so that a character wider than expected cannot push text into the next line. */
-const ENTER = `${ESCAPE}?1049h${ESCAPE}2J${ESCAPE}H${ESCAPE}?25l${ESCAPE}?7l`;
-/** Ends an unfinished update, resets colours and wrapping, shows the cursor, and leaves the screen. */
-const LEAVE = `${ESCAPE}?2026l${ESCAPE}0m${ESCAPE}?7h${ESCAPE}?25h${ESCAPE}?1049l`;
+/** Disables line wrapping, so that a character wider than expected cannot push text into the next line. Has pastes marked. */
+const ENTER = `${ESCAPE}?1049h${ESCAPE}2J${ESCAPE}H${ESCAPE}?25l${ESCAPE}?7l${ESCAPE}?2004h`;
+/** Ends an unfinished update, resets pastes, colours and wrapping, shows the cursor, and leaves the screen. */
+const LEAVE = `${ESCAPE}?2004l${ESCAPE}?2026l${ESCAPE}0m${ESCAPE}?7h${ESCAPE}?25h${ESCAPE}?1049l`;
 
 /** Restores the terminal before the process is suspended. */
 export function suspendScreen(input: NodeJS.ReadStream, output: NodeJS.WriteStream): void {

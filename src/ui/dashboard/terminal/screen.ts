@@ -4,6 +4,9 @@
  * Ink 6.8, the newest version for Node.js 20, cannot do that itself. Its `incrementalRendering` puts lines one row too low (fixed
  * in Ink 7), whole frames flicker without synchronized output, and it clears the scrollback when the window shrinks.
  */
+import { visibleWidth } from '../../../base/text/paint.js';
+import { CURSOR_MARK } from '../../../base/text/span.js';
+
 const ESCAPE = '\u001b[';
 /** Terminals with support for synchronized updates show everything between these two at once. */
 const BEGIN_UPDATE = `${ESCAPE}?2026h`;
@@ -16,6 +19,7 @@ export class Screen {
   /** By row. */
   private painted: readonly string[] = [];
   private newest = '';
+  private showsCursor = false;
   /** Whether another process has the terminal. */
   private isAway = false;
 
@@ -63,6 +67,18 @@ export class Screen {
       .map((line, row) => (line === this.painted[row] ? '' : `${ESCAPE}${row + 1};1H${ERASE_LINE}${line}`))
       .join('');
     this.painted = rows;
-    if (changes !== '') this.terminal.write(`${BEGIN_UPDATE}${changes}${END_UPDATE}`);
+    if (changes === '') return;
+    const text = changes.replace(CURSOR_MARK.start, '').replace(CURSOR_MARK.end, '');
+    this.terminal.write(`${BEGIN_UPDATE}${text}${this.placeCursor(rows)}${END_UPDATE}`);
+  }
+
+  /** Input methods draw their unfinished text at the real cursor. */
+  private placeCursor(rows: readonly string[]): string {
+    const row = rows.findIndex((line) => line.includes(CURSOR_MARK.start));
+    const wasShown = this.showsCursor;
+    this.showsCursor = row >= 0;
+    const before = rows[row]?.split(CURSOR_MARK.start)[0];
+    if (before === undefined) return wasShown ? `${ESCAPE}?25l` : '';
+    return `${ESCAPE}${row + 1};${visibleWidth(before) + 1}H${ESCAPE}?25h`;
   }
 }

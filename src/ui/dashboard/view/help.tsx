@@ -1,13 +1,12 @@
 /** The help page, in place of the view. It scrolls if it does not fit. */
-import { useInput } from 'ink';
 import { type ReactElement, useState } from 'react';
 import { bindings } from '../control/bindings.js';
 import type { Abilities } from '../control/controller.js';
-import { keyNames } from '../control/key-names.js';
 import type { View } from '../control/view-state.js';
 import { Lines } from './lines.js';
 import { helpLines } from './panels/help-lines.js';
 import { useTheme } from './theme.js';
+import { useKeys } from './use-keys.js';
 
 interface HelpProps {
   readonly can: Abilities;
@@ -22,9 +21,8 @@ export function Help({ can, view, width, height }: HelpProps): ReactElement {
   const topMax = lines.length <= height ? 0 : lines.length - room;
   const [wanted, setTop] = useState(0);
   const top = Math.min(wanted, topMax);
-  useInput((input, key) => {
-    const [name = ''] = keyNames(input, key);
-    const step = stepOf(name, room);
+  useKeys((names) => {
+    const step = names.reduce((sum, name) => sum + stepOf(name, room), 0);
     if (step !== 0) setTop(Math.min(topMax, Math.max(0, top + step)));
   });
   const note = [{ text: top < topMax ? 'Down for more' : 'Up for more', bold: true }];

@@ -1,26 +1,21 @@
-/** Passes on the names of the keys that are pressed. A long paste arrives in many pieces, which are batched so that few frames are drawn. */
-import { useInput } from 'ink';
+/** Passes on the names of the keys that are pressed. */
+import { useStdin } from 'ink';
 import { useEffect, useRef } from 'react';
-import { keyNames } from '../control/key-names.js';
-
-/** No one types so many characters at once. */
-const PASTE_LENGTH_MIN = 256;
-const BATCH_MS = 100;
+import { KeyReader } from '../terminal/key-reader.js';
 
 export function useKeys(handle: (names: readonly string[]) => void): void {
-  const batch = useRef<{ readonly pieces: (readonly string[])[]; readonly timer: NodeJS.Timeout }>(null);
-  useEffect(() => () => clearTimeout(batch.current?.timer), []);
-  useInput((input, key) => {
-    const names = keyNames(input, key);
-    if (batch.current !== null) batch.current.pieces.push(names);
-    else if (names.length < PASTE_LENGTH_MIN) handle(names);
-    else {
-      const pieces = [names];
-      const timer = setTimeout(() => {
-        batch.current = null;
-        handle(pieces.flat());
-      }, BATCH_MS);
-      batch.current = { pieces, timer };
-    }
-  });
+  const { setRawMode, stdin } = useStdin();
+  const newest = useRef(handle);
+  newest.current = handle;
+  useEffect(() => {
+    const reader = new KeyReader((names) => newest.current(names));
+    // In raw mode Ink reads the stream as text, which reports each piece as data.
+    setRawMode(true);
+    stdin.on('data', reader.read);
+    return () => {
+      stdin.off('data', reader.read);
+      reader.close();
+      setRawMode(false);
+    };
+  }, [setRawMode, stdin]);
 }

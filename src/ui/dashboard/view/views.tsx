@@ -1,6 +1,6 @@
 /** All views but the overview, the details of a node, and the command line. `panels` builds their lines. */
 import { Box } from 'ink';
-import { type ReactElement, useMemo, useSyncExternalStore } from 'react';
+import { type ReactElement, useEffect, useMemo, useSyncExternalStore } from 'react';
 import { BLANK, type Line } from '../../../base/text/span.js';
 import { hintsOf, sceneLines, WHAT_IF_HINTS } from '../../ring/scene-lines.js';
 import { sceneOf, UNCHANGED } from '../../ring/what-if.js';
@@ -109,6 +109,9 @@ interface CommandPanelProps {
 /** The command line at the bottom, with its scrollback. */
 export function CommandPanel({ commands, width, height }: CommandPanelProps): ReactElement {
   const state = useSyncExternalStore(commands.subscribe, commands.current);
+  useEffect(() => {
+    commands.columns = width;
+  }, [commands, width]);
   return <Lines lines={consoleLines(state, useTheme(), width, height)} width={width} height={height} />;
 }
 

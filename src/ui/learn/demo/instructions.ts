@@ -18,7 +18,7 @@ export function keysFor(arrows: 'Up/Down' | 'Left/Right'): Instructions {
   return {
     write: 'Press w to write a key.',
     heal: 'Press H to heal it.',
-    add: 'Press a to add a node.',
+    add: 'Press a, then y, to add a node.',
     writeToShardOf: () => 'Press W to keep writing to every shard.',
     resume: (node) => `Select ${node}, then press p to resume it.`,
     kill: (node) => `Select ${node} with ${arrows}, then press K to kill it.`,

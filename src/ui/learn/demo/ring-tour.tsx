@@ -3,7 +3,7 @@
 import { type ReactElement, useReducer } from 'react';
 import { BLANK, type Line, spread } from '../../../base/text/span.js';
 import { wrapWords } from '../../../base/text/text-width.js';
-import { withTextJoined } from '../../dashboard/control/key-names.js';
+import { pastedBy, withTextJoined } from '../../dashboard/control/key-names.js';
 import { type EditedLine, EMPTY_LINE, edit } from '../../dashboard/control/line-editor.js';
 import { FullScreen } from '../../dashboard/terminal/full-screen.js';
 import { Lines } from '../../dashboard/view/lines.js';
@@ -50,6 +50,7 @@ function afterKey(state: TourState, key: string): TourState {
     if (key === 'escape') return { ...state, line: EMPTY_LINE, isTyping: false };
     return key === 'return' ? { ...state, isTyping: false } : { ...state, line: edit(state.line, key) };
   }
+  if (pastedBy(key) !== null) return { ...state, line: edit(EMPTY_LINE, key), isTyping: true };
   if (key === '/') return { ...state, line: EMPTY_LINE, isTyping: true };
   if (WHAT_IF_KEYS.includes(key))
     return { ...state, whatIf: whatIfAfter(state.whatIf, key, LESSON_MEMBERS, '') };
@@ -67,8 +68,7 @@ export function RingTour({ leave, suspend }: Pick<FullScreen, 'leave' | 'suspend
   useKeys((names) => {
     // A paste can open the line and type into it at once.
     const isText = isTyping || names.includes('/');
-    const staysInLine = isTyping && !names.includes('return') && !names.includes('escape');
-    for (const name of withTextJoined(names, () => staysInLine)) {
+    for (const name of withTextJoined(names, () => isTyping)) {
       if (name === 'ctrl-z') suspend();
       else if (name === 'ctrl-c' || (name === 'q' && !isText)) leave();
       else press(name);

@@ -79,8 +79,10 @@ export class Tour implements Caption {
     };
   };
 
-  press(key: string): void {
-    this.story.steps[this.progress.step]?.press?.(key);
+  press(key: string): boolean {
+    const step = this.story.steps[this.progress.step];
+    step?.press?.(key);
+    return step?.press !== undefined;
   }
 
   takeMoment(): readonly string[] | null {

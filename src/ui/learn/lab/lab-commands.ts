@@ -18,9 +18,10 @@ export class LabCommands implements CommandLine {
   constructor(private readonly lab: LabRun) {}
 
   async run(line: string, { signal, sink }: Parameters<CommandLine['run']>[1]): Promise<{ leaves: boolean }> {
-    const [word = '', ...words] = line.split(/\s+|(?<=--at)=/);
+    const [word = '', ...words] = line.trim().split(/\s+|(?<=--at)=/);
+    if (word === '') return { leaves: false };
     try {
-      const command = parseChoice(word, COMMANDS, 'UNKNOWN_COMMAND');
+      const command = parseChoice(word.toLowerCase(), COMMANDS, 'UNKNOWN_COMMAND');
       if (command === 'quit') return { leaves: true };
       const answer = command === 'help' ? HELP : this.ask(command, words);
       sink.write(`${await Promise.race([answer, once(signal, 'abort').then(() => 'Interrupted.')])}\n`);

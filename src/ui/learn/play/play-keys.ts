@@ -1,6 +1,7 @@
 /** The keys of `conclave play`, and the state of the screen that they change. */
 import { errorMessage, UserError } from '../../../base/errors/user-error.js';
 import type { Frame } from '../../../verify/sim/scenario/frame.js';
+import { PROMPT_KEYS, pastedBy, typedBy } from '../../dashboard/control/key-names.js';
 import { type EditedLine, edit } from '../../dashboard/control/line-editor.js';
 import type { Playing, PlaySession } from './play-session.js';
 
@@ -126,7 +127,8 @@ export class PlayKeys {
       this.prompt = { asks, line: { text: before + after, cursor: before.length } };
     };
     if (key in REQUEST_VERBS) ask(':', `${REQUEST_VERBS[key]} `, ` --at ${this.node}`);
-    else if (key === ':') ask(':', '');
+    else if (PROMPT_KEYS.includes(key)) ask(':', '');
+    else if (pastedBy(key) !== null) ask(':', typedBy(key) ?? '');
     else if (key === 'w') ask('Save as:', '');
     else if (key === '?') this.view = 'help';
     else if (key === 'tab') this.view = this.view === 'picture' ? 'transcript' : 'picture';

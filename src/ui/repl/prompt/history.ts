@@ -18,11 +18,12 @@ export class History {
   /** Oldest first. */
   private readonly known: string[];
 
-  /** If the file cannot be read or written, only the history is lost. */
-  constructor(private readonly file: string) {
-    const lines = readLines(file);
+  /** If the file cannot be read or written, only the history is lost. Without a file, it lasts for one session. */
+  constructor(private readonly file?: string) {
+    const lines = file === undefined ? [] : readLines(file);
     this.known = lines.slice(-LINES_MAX);
-    if (lines.length > 2 * LINES_MAX) this.attempt(() => writeFileSync(file, this.text(), { mode: 0o600 }));
+    if (lines.length > 2 * LINES_MAX)
+      this.attempt((path) => writeFileSync(path, this.text(), { mode: 0o600 }));
   }
 
   /** Newest first. */
@@ -35,9 +36,9 @@ export class History {
     const line = onOneLine(command);
     if (line.trim() === '' || isSecret(command) || line === this.known.at(-1)) return;
     this.known.push(line);
-    this.attempt(() => {
-      mkdirSync(dirname(this.file), { recursive: true });
-      appendFileSync(this.file, `${line}\n`, { mode: 0o600 });
+    this.attempt((path) => {
+      mkdirSync(dirname(path), { recursive: true });
+      appendFileSync(path, `${line}\n`, { mode: 0o600 });
     });
   }
 
@@ -45,9 +46,9 @@ export class History {
     return this.known.map((line) => `${line}\n`).join('');
   }
 
-  private attempt(write: () => void): void {
+  private attempt(write: (path: string) => void): void {
     try {
-      write();
+      if (this.file !== undefined) write(this.file);
     } catch {
       // The session continues without it.
     }

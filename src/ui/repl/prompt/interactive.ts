@@ -11,6 +11,7 @@ import type { ReplSession } from '../session/session.js';
 import { CONTINUATION_PROMPT, ContinuedLine } from './continued-line.js';
 import type { History } from './history.js';
 import { LineEditor } from './line-editor.js';
+import { runLines } from './loop.js';
 import { formatPrompt } from './prompt.js';
 
 /** How long to wait for the leader before showing the prompt. Later changes update the prompt in place. */
@@ -49,20 +50,12 @@ export async function runInteractive(
     process.stdout.write(`${paint('dim', WELCOME)}\n`);
     session.watchPrompt(updatePrompt);
     let accepted = isMissing ? await offerToStart(session, editor) : null;
-    for (;;) {
+    await runLines(session, editor, SCREEN, async () => {
       await Promise.race([session.refresh().then(updatePrompt), sleep(REFRESH_MS_MAX)]);
       const line = accepted ?? (await editor.readLine(promptText()));
       accepted = null;
-      if (line === null) return;
-      const interrupt = new AbortController();
-      editor.onInterrupt = () => interrupt.abort();
-      const { leaves } = await session.run(line, {
-        sink: SCREEN,
-        signal: interrupt.signal,
-        terminal: editor,
-      });
-      if (leaves) return;
-    }
+      return line;
+    });
   } finally {
     editor.close();
   }

@@ -15,9 +15,9 @@ interface Listener {
 }
 
 /** Nobody types so much at once, so it is a paste even if the terminal does not mark it. */
-const BURST_BYTES_MIN = 200;
+export const BURST_BYTES_MIN = 200;
 /** How long to wait for the next part of a paste before drawing it. */
-const PASTE_PAUSE_MS = 100;
+export const PASTE_PAUSE_MS = 100;
 const CTRL_C = 3;
 const CONTROL = /\p{Cc}/u;
 
@@ -30,15 +30,32 @@ export class KeyQueue {
   /** Runs while more of a paste is expected. */
   private pause: NodeJS.Timeout | undefined;
 
-  constructor(
-    private readonly input: ReadStream,
-    private readonly listener: Listener,
-  ) {
+  private input: ReadStream | undefined;
+
+  constructor(private readonly listener: Listener) {}
+
+  /** Takes all keys of a terminal. */
+  listen(input: ReadStream): void {
+    this.input = input;
     // Listeners run in order, so these two surround the keys of each chunk.
     input.on('data', this.beginChunk);
     emitKeypressEvents(input);
     input.on('keypress', this.receive);
     input.on('data', this.endChunk);
+  }
+
+  /** Takes keys from a screen that reads the terminal itself. */
+  add(inputs: readonly Input[]): void {
+    for (const input of inputs) {
+      if (typeof input === 'string') this.waiting.push(input);
+      else this.receiveControl(input);
+    }
+    this.listener.onInput();
+  }
+
+  /** The text at the end of the queue. */
+  get lastText(): string {
+    return this.waiting.slice(this.waiting.findLastIndex((input) => typeof input !== 'string') + 1).join('');
   }
 
   get next(): Input | undefined {
@@ -65,7 +82,7 @@ export class KeyQueue {
 
   close(): void {
     clearTimeout(this.pause);
-    this.input.off('data', this.beginChunk).off('keypress', this.receive).off('data', this.endChunk);
+    this.input?.off('data', this.beginChunk).off('keypress', this.receive).off('data', this.endChunk);
   }
 
   private readonly beginChunk = (chunk: Buffer): void => {

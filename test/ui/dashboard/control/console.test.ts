@@ -52,7 +52,8 @@ it('Ctrl-C stops the command, then clears the line, then closes the command line
   type('more');
   desk.press('ctrl-c');
   await expect.poll(() => commands!.current().isRunning).toBe(false);
-  expect([said(), line()]).toEqual([['typed wait', 'message ended'], 'more|']);
+  expect([said(), line()]).toEqual([['typed wait', 'message ended'], '|']);
+  type('more');
   desk.press('ctrl-c');
   expect(line()).toBe('|');
   desk.press('ctrl-c');
@@ -76,8 +77,8 @@ it('Up and Down browse the history', async () => {
 it('Tab completes as far as possible, then lists the candidates', async () => {
   const { desk, type, said, line } = open();
   type('p');
-  desk.press('tab');
-  await expect.poll(said).toEqual(['message put  pttl']);
+  desk.press('tab', 'tab');
+  await expect.poll(said).toEqual(['message put   pttl']);
   type('u');
   desk.press('tab');
   await expect.poll(line).toBe('put |');
@@ -85,9 +86,9 @@ it('Tab completes as far as possible, then lists the candidates', async () => {
   expect(desk.controller.commands!.current().hint).toBe(' KEY VALUE');
 });
 
-it('the quit command closes the dashboard', async () => {
+it.each(['quit', 'q', '：q'])('%s closes the dashboard', async (line) => {
   const { desk, type } = open();
-  type('quit\n');
+  type(`${line}\n`);
   await expect.poll(() => desk.hasLeft).toBe(true);
 });
 
@@ -113,6 +114,7 @@ it.each([
 ])('a question is answered by %j with %s', async (keys, isYes) => {
   const { desk, type, said } = open();
   type('ask\n');
+  await expect.poll(said).toContain('message Sure?');
   desk.press(...keys);
   await expect.poll(said).toEqual(['typed ask', 'message Sure?', `answer ${isYes}`]);
   expect(desk.controller.commands!.current()).toMatchObject({

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import type { EngineName } from '../../../../src/contracts/report/engines.js';
 import { bindings, press } from '../../../../src/ui/dashboard/control/bindings.js';
-import { keyNames } from '../../../../src/ui/dashboard/control/key-names.js';
 import { EMPTY_LINE, edit } from '../../../../src/ui/dashboard/control/line-editor.js';
 import type { Observation } from '../../../../src/ui/dashboard/model/observation.js';
 import { sentenceOf } from '../../../../src/ui/dashboard/model/timeline/timeline.js';
+import { KeyReader } from '../../../../src/ui/dashboard/terminal/key-reader.js';
 import { event, HEALTHY, NOON_MS, raftAt, reported } from '../cluster.js';
 import { Desk } from '../hand-fed-source.js';
 
@@ -137,7 +137,10 @@ describe('actions', () => {
     desk.press('K');
     expect(desk.controller.current().busy).toBe('kill n1');
     await desk.feed();
-    expect(desk.store.current().timeline.entries.map(sentenceOf)).toEqual(['kill n1', 'kill of n1 done']);
+    expect(desk.store.current().timeline.entries.map(sentenceOf)).toEqual([
+      'kill n1',
+      'kill of n1 done; s starts it',
+    ]);
     desk.actions.failure = new Error('The cluster is busy.');
     desk.press('s');
     await desk.feed();
@@ -170,7 +173,7 @@ describe('actions', () => {
     desk.actions.catchingUp = new Promise((resolve) => {
       arrive = resolve;
     });
-    desk.press('a');
+    desk.press('a', 'y');
     expect(desk.controller.current().busy).toBe('add n4, 45 %');
     arrive();
     await desk.feed();
@@ -246,11 +249,9 @@ describe('the line editor', () => {
 });
 
 it('splits one input into several keys', () => {
-  const none = { ctrl: false, meta: false, tab: false } as never;
-  expect(keyNames(':put a 1\r', none)).toEqual([':', 'p', 'u', 't', ' ', 'a', ' ', '1', 'return']);
-  expect(keyNames(':a\u001a\u007f', none)).toEqual([':', 'a', 'ctrl-z', 'backspace']);
-  expect(keyNames('q', { meta: true } as never)).toEqual(['escape', 'q']);
-  expect(keyNames('', { tab: true, shift: true } as never)).toEqual(['shift-tab']);
-  expect(keyNames('c', { ctrl: true } as never)).toEqual(['ctrl-c']);
-  expect(keyNames('', { delete: true } as never)).toEqual(['backspace']);
+  const names: string[] = [];
+  new KeyReader((read) => names.push(...read)).read(
+    ':a\r\n\u001a\u007f\u001bq\u001b[Z\u0003\u001b[3~\u001bb',
+  );
+  expect(names.join(' ')).toBe(': a return ctrl-z backspace escape q shift-tab ctrl-c delete meta-b');
 });

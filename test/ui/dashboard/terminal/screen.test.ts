@@ -1,6 +1,7 @@
 /** The output to the terminal for each frame, and how the terminal is restored. */
 import { EventEmitter } from 'node:events';
 import { expect, it, vi } from 'vitest';
+import { paintLine } from '../../../../src/base/text/span.js';
 import { enterAlternateScreen } from '../../../../src/ui/dashboard/terminal/alternate-screen.js';
 import { Screen } from '../../../../src/ui/dashboard/terminal/screen.js';
 import { SignalWatch } from '../../../../src/ui/dashboard/terminal/signal-watch.js';
@@ -38,6 +39,21 @@ it('writes nothing for an unchanged frame', () => {
   frames.write('one');
   frames.write('one');
   expect(output.written).toHaveLength(1);
+});
+
+it('shows the real cursor where one types, and hides it afterwards', () => {
+  const { output, frames } = open();
+  frames.write(
+    paintLine(
+      [
+        { text: ': 城市', bold: true },
+        { text: ' ', hasCursor: true },
+      ],
+      true,
+    ),
+  );
+  frames.write('one');
+  expect(output.written).toEqual([expect.stringContaining('^1;7H^?25h'), expect.stringContaining('^?25l')]);
 });
 
 it('never writes below the last row', () => {
@@ -101,10 +117,10 @@ it('restores the terminal only once', () => {
     output as unknown as NodeJS.WriteStream,
     close,
   );
-  expect(output.written).toEqual(['^?1049h^2J^H^?25l^?7l']);
+  expect(output.written).toEqual(['^?1049h^2J^H^?25l^?7l^?2004h']);
   restore();
   restore();
-  expect(output.written.slice(1)).toEqual(['closed', '^?2026l^0m^?7h^?25h^?1049l']);
+  expect(output.written.slice(1)).toEqual(['closed', '^?2004l^?2026l^0m^?7h^?25h^?1049l']);
   expect(input.setRawMode.mock.calls).toEqual([[false]]);
   expect(process.listenerCount('exit')).toBe(before);
   expect(process.listenerCount('uncaughtExceptionMonitor')).toBe(0);

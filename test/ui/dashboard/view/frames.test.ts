@@ -293,7 +293,7 @@ describe('other views', () => {
   it('a what-if on the ring is marked as one until Esc', async () => {
     const desk = await healthy();
     const shown = await Shown.open(desk, { columns: 80 });
-    await shown.type('v5');
+    await shown.type('v\r5');
     expect(shown.text).not.toContain('WHAT IF');
     await shown.type('v');
     expect(shown.text).toMatch(/WHAT IF.*1 virtual node each.*spread 1 % to 75 %/s);

@@ -1,10 +1,11 @@
 /** A dashboard drawn without a terminal, for tests that read its screen and press keys. */
-import { setImmediate as nextTurn } from 'node:timers/promises';
+import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises';
 import { Box } from 'ink';
 import { render } from 'ink-testing-library';
 import { createElement } from 'react';
 import { expect, onTestFinished } from 'vitest';
 import type { Caption } from '../../../../src/ui/dashboard/source.js';
+import { ESCAPE_MS } from '../../../../src/ui/dashboard/terminal/key-reader.js';
 import { Dashboard } from '../../../../src/ui/dashboard/view/dashboard.js';
 import { ThemeContext, themeFor } from '../../../../src/ui/dashboard/view/theme.js';
 import type { Desk } from '../hand-fed-source.js';
@@ -62,6 +63,8 @@ export class Shown {
   /** Resolves once the effect of the keys is drawn, which React does in a microtask. */
   async type(keys: string): Promise<void> {
     this.rendered.stdin.write(keys);
+    // Timers of one length fire in order, so this one follows that of the reader.
+    if (keys === '\u001b') await sleep(ESCAPE_MS);
     await nextTurn();
   }
 }

@@ -48,29 +48,28 @@ function colourOf(kind: ConsoleLine['kind']): Span['colour'] {
   return kind === 'message' ? 'yellow' : undefined;
 }
 
-function promptLine(
-  { line, hint, isAsking, isRunning }: ConsoleState,
-  { glyphs }: Theme,
-  width: number,
-): Line {
-  if (isAsking) return editedLine('Type y and Enter to confirm:', line.text, line.cursor, width);
-  if (isRunning) return [{ text: `${glyphs.ellipsis} running; Ctrl-C stops it`, dim: true }];
+function promptLine({ line, hint, prompt, isRunning }: ConsoleState, { glyphs }: Theme, width: number): Line {
+  if (isRunning)
+    return [
+      ...editedLine(glyphs.ellipsis, line.text, line.cursor, width),
+      { text: 'running; Ctrl-C stops it', dim: true },
+    ];
   return [
-    ...editedLine(':', line.text, line.cursor, width),
+    ...editedLine(prompt, line.text, line.cursor, width),
     ...(hint === null ? [] : [{ text: hint, dim: true }]),
   ];
 }
 
-/** The character at the cursor is inverted. Of a long line, only the part around the cursor is shown. */
+/** Of a long line, only the part around the cursor is shown. */
 export function editedLine(prompt: string, text: string, cursor: number, width: number): Line {
-  const room = Math.max(1, width - prompt.length - 3);
+  const room = Math.max(1, width - textWidth(prompt) - 3);
   const inSight = room * CHARACTER_LENGTH_MAX;
   const before = endOf(charactersOf(plainText(text.slice(0, cursor).slice(-inSight))), room);
   const [at = ' ', ...after] = charactersOf(plainText(text.slice(cursor, cursor + inSight)));
   return [
     { text: `${prompt} `, bold: true, colour: 'cyan' },
     { text: before },
-    { text: at, inverse: true },
+    { text: at, hasCursor: true },
     { text: fittingStart(after.join(''), Math.max(0, room - textWidth(before) - 1)) },
   ];
 }

@@ -1,0 +1,128 @@
+/** The prompt in a panel of a full screen, which hands it keys and draws its state. */
+import { formatCount } from '../../../base/text/count.js';
+import { Editor, type EditorAids } from './editor.js';
+import type { Input } from './key-queue.js';
+
+export interface PromptState {
+  readonly prompt: string;
+  readonly line: { readonly text: string; readonly cursor: number };
+  /** Shown dim after the cursor; null: nothing. */
+  readonly hint: string | null;
+  /** A command runs, and the line shows what is typed ahead. */
+  readonly isRunning: boolean;
+  /** The running command has asked a question, which the line answers. */
+  readonly isAsking: boolean;
+}
+
+interface Panel {
+  readonly columns: () => number;
+  readonly print: (kind: 'typed' | 'message', text: string) => void;
+  readonly redraw: () => void;
+}
+
+const ENTER: Input = { name: 'return' };
+
+export class PanelEditor extends Editor {
+  /** A paste that waits for Enter, from its first line break on; null if none waits. */
+  private held: string | null = null;
+
+  constructor(
+    aids: EditorAids,
+    private readonly panel: Panel,
+  ) {
+    super(aids);
+  }
+
+  get state(): PromptState {
+    const { editor, held, isReading } = this;
+    const text = isReading ? editor.line : this.keys.lastText;
+    const more = (held ?? '').trimEnd().split('\n').length - 1;
+    return {
+      prompt: editor.getPrompt().trimEnd(),
+      line: { text, cursor: isReading ? editor.cursor : text.length },
+      hint: more > 0 ? `Enter runs this and ${formatCount(more, 'more line')}, Ctrl-C cancels` : this.hint,
+      isRunning: !isReading,
+      isAsking: this.question !== null,
+    };
+  }
+
+  get isSearching(): boolean {
+    return this.search !== null;
+  }
+
+  /** Whether Ctrl-C has nothing to end. */
+  get isIdle(): boolean {
+    const isEmpty = this.editor.line === '' && !this.continued.isOpen && !this.held;
+    return this.isReading && isEmpty && (this.search ?? this.question) === null;
+  }
+
+  press(input: Input): void {
+    const { ctrl, name } = typeof input === 'string' ? { ctrl: false, name: '' } : input;
+    const rest = name === 'return' ? inputsOf((this.held ?? '').replace(/\n$/, '')) : [];
+    if (name === 'return' || (ctrl && (name === 'c' || name === 'u'))) this.dropHeld();
+    this.keys.add([...rest, input]);
+  }
+
+  /** With `waits`, nothing of this paste or a later one runs before Enter. */
+  paste(text: string, waits: boolean): void {
+    if (!waits && this.held === null) this.keys.add(inputsOf(text));
+    else {
+      const [first = ''] = this.held ? [] : text.split(/[\n\u2028\u2029]/, 1);
+      this.held = (this.held ?? '') + text.slice(first.length);
+      this.keys.add(inputsOf(first));
+    }
+  }
+
+  dropHeld(): void {
+    this.held = null;
+  }
+
+  /** Runs a line and keeps what is being typed. Returns false while another command runs. */
+  submit(line: string): boolean {
+    if (!this.isReading || this.question !== null) return false;
+    this.panel.print('typed', `${line}\n`);
+    this.finish(line);
+    return true;
+  }
+
+  /** The question goes above the line, where it has room. What stood in the line cannot answer it. */
+  override confirm(prompt: string): Promise<boolean> {
+    this.print(`${prompt.trimEnd()}\n`);
+    this.dropHeld();
+    this.setLine('');
+    const answer = super.confirm('Type y and Enter to confirm: ');
+    this.draw();
+    return answer;
+  }
+
+  /** A command that runs or waits for an answer would keep the process alive. */
+  override close(): void {
+    this.endOfInput();
+    this.keys.close();
+  }
+
+  protected get columns(): number {
+    return this.panel.columns();
+  }
+
+  protected print(text: string): void {
+    this.panel.print('message', text);
+  }
+
+  protected printBelow(_mark: string, text: string): void {
+    this.print(text);
+  }
+
+  protected draw(): void {
+    this.panel.redraw();
+  }
+
+  protected override endLine(line: string): void {
+    if (this.question === null && line !== '') this.panel.print('typed', `${line}\n`);
+    super.endLine(line);
+  }
+}
+
+function inputsOf(text: string): readonly Input[] {
+  return text.split(/(\n)/).flatMap((part) => (part === '\n' ? ENTER : part || []));
+}

@@ -1,0 +1,134 @@
+/** The dashboard has the prompt of the REPL, and never takes text for keys. */
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { expect, it, onTestFinished, vi } from 'vitest';
+import { Random } from '../../../../src/base/random/random.js';
+import type { CommandLine } from '../../../../src/ui/dashboard/command-line.js';
+import { Console } from '../../../../src/ui/dashboard/control/console.js';
+import { withTextJoined } from '../../../../src/ui/dashboard/control/key-names.js';
+import { KeyReader } from '../../../../src/ui/dashboard/terminal/key-reader.js';
+import { VIEW_NAMES } from '../../../../src/ui/dashboard/view/view-table.js';
+import { History } from '../../../../src/ui/repl/prompt/history.js';
+import { LineEditor } from '../../../../src/ui/repl/prompt/line-editor.js';
+import { runLines } from '../../../../src/ui/repl/prompt/loop.js';
+import { Capture } from '../../../../src/ui/repl/session/capture.js';
+import { quotingOf } from '../../../../src/ui/repl/session/parse-line.js';
+import { TEST_SEED } from '../../../seed.js';
+import { verbs } from '../../repl/table.js';
+import { TerminalInProcess } from '../../terminal/terminal-in-process.js';
+import { HEALTHY } from '../cluster.js';
+import { Desk } from '../hand-fed-source.js';
+import { Shown } from './shown.js';
+
+const pasted = (text: string): string => `\u001b[200~${text}\u001b[201~`;
+const MOVES = ['[A', '[B', '[C', '[D', '[H', '[3~', '[1;5D', 'b', 'f', 'd'].map((end) => `\u001b${end}`);
+const KEYS = [...'ab 城:\r\u007f\u0001\u0005\u000b\u0012\u0015\u0017\u0019', ...MOVES, pasted('x\ty\r\nz')];
+const TEXT = [...'KpsaDydqWx:/ 18\r\n\t城👍\u001a\u202e', '\u001b[A', '\u001b'];
+
+function piecesOf(text: string, random: Random): string[] {
+  const [characters, pieces] = [[...text], [] as string[]];
+  while (characters.length > 0) pieces.push(characters.splice(0, random.integer(1, 20)).join(''));
+  return pieces;
+}
+
+function slowCommands(ran: string[], random: Random): Required<Omit<CommandLine, 'historyFile'>> {
+  return {
+    run: async (line) => {
+      ran.push(line);
+      while (random.chance(0.7)) await nextTurn();
+      return { leaves: line === 'quit' };
+    },
+    complete: async () => ({ start: 0, candidates: [] }),
+    hint: () => null,
+    quoting: (line) => quotingOf(line, verbs),
+    close: () => undefined,
+  };
+}
+
+it('both prompts run the same lines for random keys and pastes, once each and in order', async () => {
+  // A busy machine must not make a piece that ends in Esc look like that key.
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
+  onTestFinished(() => void vi.useRealTimers());
+  const random = new Random(TEST_SEED, 'prompts');
+  const numbered = Array.from({ length: 60 }, (_, at) => `put ${at} "one\ntwo"`);
+  const noise = (): string => Array.from({ length: 15 }, () => random.pick(KEYS)).join('');
+  // The noise comes first, since it would recall the quotes and break them.
+  const keys = `${numbered.map(noise).join('')}\r${numbered.map((line) => pasted(`${line}\n`)).join('')}quit\r`;
+  const send = async (write: (piece: string) => void): Promise<void> => {
+    for (const piece of piecesOf(keys, random)) {
+      write(piece);
+      if (!piece.endsWith('\u001b')) await nextTurn();
+    }
+  };
+  const [inRepl, inPanel]: [string[], string[]] = [[], []];
+  const terminal = new TerminalInProcess();
+  const session = slowCommands(inRepl, random);
+  const { input, output } = terminal;
+  const editor = new LineEditor({ ...session, input, output, history: new History(), dim: String });
+  onTestFinished(() => editor.close());
+  await Promise.all([
+    runLines(session, editor, new Capture(), () => editor.readLine('> ')),
+    send((piece) => terminal.type(piece)),
+  ]);
+  await new Promise<void>((leave) => {
+    const panel = new Console(slowCommands(inPanel, random), leave);
+    panel.open();
+    const reader = new KeyReader((names) => {
+      for (const name of withTextJoined(names, () => true)) panel.press(name);
+    });
+    void send(reader.read);
+  });
+  expect(inPanel).toEqual(inRepl);
+  expect(inPanel.filter((line) => line.startsWith('put'))).toEqual(numbered);
+});
+
+async function open(size = {}) {
+  const desk = new Desk();
+  await desk.feed(...HEALTHY);
+  return { desk, run: vi.spyOn(desk.commandLine, 'run'), shown: await Shown.open(desk, size) };
+}
+
+it.for(VIEW_NAMES)('no random paste acts or crashes in the view %s, at random sizes', async (view) => {
+  const random = new Random(TEST_SEED, view);
+  for (const before of ['', '/', '?', 'D']) {
+    const { desk, run, shown } = await open({
+      columns: random.integer(10, 160),
+      rows: random.integer(4, 50),
+    });
+    desk.controller.show(view);
+    await shown.type(before);
+    const paste = (): string =>
+      pasted(Array.from({ length: random.integer(1, 80) }, () => random.pick(TEXT)).join(''));
+    await Promise.all(piecesOf(paste() + paste(), random).map((piece) => shown.type(piece)));
+    expect([desk.actions.asked, run.mock.calls, desk.hasLeft, desk.controller.current().view]).toEqual([
+      [],
+      [],
+      false,
+      view,
+    ]);
+    expect(desk.controller.isTyping).toBe(true);
+    expect(shown.text).not.toContain('ERROR');
+  }
+});
+
+it.for([pasted('put name Kim\nget name\n'), 'put name Kim\rget name\r'])(
+  'the paste %j waits for Enter',
+  async (text) => {
+    const { desk, run, shown } = await open();
+    await shown.type(text);
+    expect(shown.text).toContain(': put name Kim Enter runs this and 1 more line');
+    expect([desk.actions.asked, run.mock.calls]).toEqual([[], []]);
+    await shown.type('\r');
+    await expect.poll(() => run.mock.calls.map(([line]) => line)).toEqual(['put name Kim', 'get name']);
+  },
+);
+
+it.for([
+  ['put day Kim', ['pause n1'], 'p resumes it'],
+  ['status', ['stop n1'], 's starts it'],
+  ['add Dy', [], 'Esc'],
+] as const)('"%s" without the colon keeps the members, and gets advice', async ([text, asked, advice]) => {
+  const { desk } = await open();
+  desk.press(...text, 'return');
+  expect(desk.actions.asked).toEqual(asked);
+  expect(desk.controller.current().remark).toMatch(new RegExp(`press : first.*${advice}`));
+});
