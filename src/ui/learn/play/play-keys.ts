@@ -1,8 +1,10 @@
 /** The keys of `conclave play`, and the state of the screen that they change. */
 import { errorMessage, UserError } from '../../../base/errors/user-error.js';
 import type { Frame } from '../../../verify/sim/scenario/frame.js';
-import { PROMPT_KEYS, pastedBy, typedBy } from '../../dashboard/control/key-names.js';
-import { type EditedLine, edit } from '../../dashboard/control/line-editor.js';
+import { PROMPT_KEYS, pastedBy } from '../../dashboard/control/key-names.js';
+import { QUIT } from '../../repl/prompt/loop.js';
+import type { PromptState } from '../../repl/prompt/panel-editor.js';
+import { PlayPrompt } from './play-prompt.js';
 import type { Playing, PlaySession } from './play-session.js';
 
 export const KEY_HELP: readonly (readonly [keys: string, effect: string])[] = [
@@ -44,7 +46,7 @@ export class PlayKeys {
   node = 'n1';
   /** The selected one of the messages in flight. */
   message = 0;
-  prompt: { readonly asks: ':' | 'Save as:'; readonly line: EditedLine } | null = null;
+  private readonly input = new PlayPrompt();
   /** The result of the last key, if the screen does not show it otherwise. */
   remark: { readonly text: string; readonly isError: boolean } | null = null;
   /** The key that drops unsaved steps if it is pressed again. */
@@ -62,8 +64,10 @@ export class PlayKeys {
     this.remark = null;
     this.warnedKey = null;
     try {
+      if (playing !== null && this.prompt === null && pastedBy(key) !== null)
+        this.input.open(':', this.runLine);
       if (playing === null) await this.inList(key);
-      else if (this.prompt !== null) await this.inPrompt(key, this.prompt);
+      else if (this.prompt !== null) await this.input.press(key);
       else if (this.view === 'help') this.view = 'picture';
       else if (['q', 'l', 'r'].includes(key)) this.leave(key, playing.isSaved || isConfirmed);
       else if (key === '!') await this.session.switchBug();
@@ -86,17 +90,14 @@ export class PlayKeys {
       this.choice = (this.choice + (key === 'up' ? choices.length - 1 : 1)) % choices.length;
   }
 
-  /** A line that fails stays, so that it can be corrected. */
-  private async inPrompt(key: string, { asks, line }: NonNullable<PlayKeys['prompt']>): Promise<void> {
-    const text = line.text.trim();
-    if (key !== 'return' && key !== 'escape') {
-      this.prompt = { asks, line: edit(line, key) };
-      return;
-    }
-    if (key === 'return' && asks === 'Save as:') this.say(`Saved. Play it with: ${this.session.save(text)}`);
-    else if (key === 'return' && text !== '') await this.session.add(text);
-    this.prompt = null;
+  get prompt(): PromptState | null {
+    return this.input.state;
   }
+
+  private readonly runLine = async (line: string): Promise<void> => {
+    if (QUIT.test(line)) this.leave('q', this.session.playing?.isSaved === true);
+    else if (line !== '') await this.session.add(line);
+  };
 
   private leave(key: string, isSure: boolean): void {
     if (!isSure) {
@@ -123,13 +124,11 @@ export class PlayKeys {
   }
 
   private changeScreen(key: string): void {
-    const ask = (asks: ':' | 'Save as:', before: string, after = ''): void => {
-      this.prompt = { asks, line: { text: before + after, cursor: before.length } };
-    };
-    if (key in REQUEST_VERBS) ask(':', `${REQUEST_VERBS[key]} `, ` --at ${this.node}`);
-    else if (PROMPT_KEYS.includes(key)) ask(':', '');
-    else if (pastedBy(key) !== null) ask(':', typedBy(key) ?? '');
-    else if (key === 'w') ask('Save as:', '');
+    const { input, runLine } = this;
+    if (key in REQUEST_VERBS) input.open(':', runLine, `${REQUEST_VERBS[key]} `, ` --at ${this.node}`);
+    else if (PROMPT_KEYS.includes(key)) input.open(':', runLine);
+    else if (key === 'w')
+      input.open('Save as:', (name) => this.say(`Saved. Play it with: ${this.session.save(name)}`));
     else if (key === '?') this.view = 'help';
     else if (key === 'tab') this.view = this.view === 'picture' ? 'transcript' : 'picture';
     else if (key !== 'escape')

@@ -46,7 +46,14 @@ function footerLines({ prompt, remark, session }: PlayKeys, width: number): read
   const said = wrapped(remark?.text ?? '', width).map(
     (text): Line => [{ text, colour: remark?.isError ? 'red' : 'yellow' }],
   );
-  if (prompt !== null) return [...said, editedLine(prompt.asks, prompt.line.text, prompt.line.cursor, width)];
+  if (prompt !== null)
+    return [
+      ...said,
+      [
+        ...editedLine(prompt.prompt, prompt.line.text, prompt.line.cursor, width),
+        { text: prompt.hint ?? '', dim: true },
+      ],
+    ];
   if (said.length > 0) return said;
   const { playing } = session;
   if (playing === null)

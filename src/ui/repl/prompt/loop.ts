@@ -11,7 +11,7 @@ export interface RunsLines {
 }
 
 /** As in vi. The editor has dropped the colon. */
-const QUIT = /^q!?$/i;
+export const QUIT = /^q!?$/i;
 
 /** `nextLine` reads from the editor with the prompt of its screen. */
 export async function runLines(
