@@ -244,7 +244,11 @@ terminalTest(
 terminalTest.each(Object.keys(SIGNALS) as (keyof typeof SIGNALS)[])('%s restores the terminal', (signal) =>
   withDashboard(async (terminal) => {
     await leader(terminal);
-    expect(terminal.leftovers).toEqual(['the cursor is hidden', 'the alternate screen is shown']);
+    expect(terminal.leftovers).toEqual([
+      'the cursor is hidden',
+      'the alternate screen is shown',
+      'pastes are bracketed',
+    ]);
     process.kill(terminal.pid, signal);
     expect(await terminal.exited).toBe(SIGNALS[signal]);
     expect(terminal.leftovers).toEqual([]);
@@ -273,7 +277,11 @@ terminalTest.each(Object.keys(STOPS) as (keyof typeof STOPS)[])(
         await conclave.output('node', 'pause', 'n1');
         terminal.press('enter');
         await terminal.waitFor(/n1 +‖ paused/);
-        expect(terminal.leftovers).toEqual(['the cursor is hidden', 'the alternate screen is shown']);
+        expect(terminal.leftovers).toEqual([
+          ...(stop.endsWith('command') ? [] : ['the cursor is hidden']),
+          'the alternate screen is shown',
+          'pastes are bracketed',
+        ]);
         await conclave.output('node', 'resume', 'n1');
         await terminal.waitFor(/n1 +● running/);
         terminal.press('escape');
@@ -292,7 +300,11 @@ terminalTest('Ctrl-Z does nothing without a shell', () =>
     terminal.send(ctrl('Z'));
     terminal.send('4');
     await terminal.waitFor(/^TIMELINE/m);
-    expect(terminal.leftovers).toEqual(['the cursor is hidden', 'the alternate screen is shown']);
+    expect(terminal.leftovers).toEqual([
+      'the cursor is hidden',
+      'the alternate screen is shown',
+      'pastes are bracketed',
+    ]);
     terminal.send('q');
     expect(await terminal.exited).toBe(0);
   }),
