@@ -4,7 +4,7 @@ import type { RunsLines } from '../repl/prompt/loop.js';
 import type { Quoting } from '../repl/session/parse-line.js';
 
 export interface CommandLine extends RunsLines {
-  /** Where typed lines are saved; omitted if the REPL could not run them. */
+  /** Where typed lines are saved; omitted if they last only as long as the screen. */
   readonly historyFile?: string;
   /** Whether the line ends within a quote; omitted if the commands have no quotes. */
   quoting?(line: string): Quoting;

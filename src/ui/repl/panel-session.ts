@@ -9,13 +9,16 @@ interface PanelOptions extends Pick<SessionOptions, 'table' | 'clusters' | 'time
   readonly cluster: string;
   /** In milliseconds; null: the `timeout` setting. */
   readonly timeout: number | null;
+  /** The typed lines are not saved, since nothing may be left behind. */
+  readonly isTemporary?: boolean;
 }
 
 export function openPanelSession({
   cluster,
   timeout,
+  isTemporary = false,
   ...options
-}: PanelOptions): ReplSession & { readonly historyFile: string } {
+}: PanelOptions): ReplSession & { readonly historyFile?: string } {
   const { clusters, table } = options;
   const requireShown = (name: string): void => {
     if (name !== cluster)
@@ -61,7 +64,7 @@ export function openPanelSession({
       'confirm-flush': readSwitch(clusters.settings, 'confirm-flush'),
     },
   });
-  return Object.assign(session, { historyFile: clusters.files.history });
+  return Object.assign(session, isTemporary ? {} : { historyFile: clusters.files.history });
 }
 
 function clustersNamedIn(argv: readonly string[]): readonly string[] {
