@@ -49,6 +49,7 @@ export function requirePast(cluster: Described): void {
   throw new UserError(
     'NOT_SUPPORTED',
     `Only Raft without shards keeps the past, but "${cluster.name}" ${reason}.`,
+    'To see commands from now on, run "conclave monitor", or open view 9 of the dashboard.',
   );
 }
 

@@ -13,6 +13,8 @@ import { momentToJson } from './point.js';
 import { type UndoPlace, undoCommand } from './undo-advice.js';
 
 const COMMAND_COLUMNS_MIN = 12;
+/** On a narrower screen, the time would leave no room for the command. */
+const WIDTH_WITH_TIME_MIN = 50;
 
 /** `key`: the one that was asked for, if any. Keys and commands are cut so that each row fits into `width`. */
 export function revisionsText(
@@ -26,7 +28,7 @@ export function revisionsText(
     return `Nothing happened${key === undefined ? '' : ` to ${toPrintable(key)}`} ${span}.\n`;
   const all: readonly (readonly [title: string, cell: (one: Revision) => string, isShown?: boolean])[] = [
     ['REVISION', ({ revision }) => String(revision)],
-    ['TIME', ({ timeMs }) => dateTime(timeMs)],
+    ['TIME', ({ timeMs }) => dateTime(timeMs), width >= WIDTH_WITH_TIME_MIN],
     ['DB', ({ database }) => String(database), revisions.some(({ database }) => database !== 0)],
     [
       'KEY',

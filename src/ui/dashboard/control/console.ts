@@ -5,13 +5,9 @@ import { runLines } from '../../repl/prompt/loop.js';
 import { PanelEditor, type PromptState } from '../../repl/prompt/panel-editor.js';
 import type { Sink } from '../../repl/session/run.js';
 import type { CommandLine } from '../command-line.js';
+import { type ConsoleLine, rowsOf } from '../model/console-line.js';
 import { Observable } from '../observable.js';
 import { inputOf, pastedBy } from './key-names.js';
-
-export interface ConsoleLine {
-  readonly kind: 'typed' | 'answer' | 'message';
-  readonly text: string;
-}
 
 export interface ConsoleState extends PromptState {
   readonly isOpen: boolean;
@@ -22,13 +18,14 @@ export interface ConsoleState extends PromptState {
 }
 
 const LINES_MAX = 2000;
-const PAGE = 8;
 /** Limits redrawing while a command prints a lot. */
 const OUTPUT_PAUSE_MS = 30;
 
 export class Console extends Observable {
-  /** The width of the panel, for lists of candidates. */
+  /** The width of the panel. */
   columns = 80;
+  /** The rows that the panel has for the scrollback. */
+  rows = 8;
   private state: ConsoleState;
   private readonly editor: PanelEditor;
   private onFinished = (): void => undefined;
@@ -87,7 +84,7 @@ export class Console extends Observable {
       editor.paste(pasted, !this.state.isOpen);
       this.open();
     } else if (key === 'ctrl-l') this.change({ lines: [], scroll: 0 });
-    else if (key === 'pageup' || key === 'pagedown') this.scroll(key === 'pageup' ? PAGE : -PAGE);
+    else if (key === 'pageup' || key === 'pagedown') this.turnPage(key === 'pageup');
     else if (key === 'escape' && this.state.isAsking) this.press('ctrl-c');
     else if (key === 'escape' ? !editor.isSearching : key === 'ctrl-c' && editor.isIdle) {
       editor.dropHeld();
@@ -110,9 +107,18 @@ export class Console extends Observable {
     return line;
   }
 
-  private scroll(lines: number): void {
-    const last = Math.max(0, this.state.lines.length - 1);
-    this.change({ scroll: Math.min(last, Math.max(0, this.state.scroll + lines)) });
+  /** Moves by the lines that fit the panel once they are wrapped, so that none is skipped. */
+  private turnPage(isUp: boolean): void {
+    const { lines, scroll } = this.state;
+    const end = lines.length - scroll;
+    const passed = isUp ? lines.slice(1, end).reverse() : lines.slice(end);
+    let [count, room] = [0, this.rows];
+    for (const line of passed) {
+      room -= rowsOf(line, this.columns, this.rows).length;
+      if (room < 0 && count > 0) break;
+      count += 1;
+    }
+    this.change({ scroll: scroll + (isUp ? count : -count) });
   }
 
   /** Shows whole lines; the rest waits for its line break. */

@@ -8,7 +8,7 @@ import type { Console } from '../control/console.js';
 import { ringMembersOf } from '../model/cluster-state.js';
 import { Lines } from './lines.js';
 import { LogEntries } from './log-entries.js';
-import { consoleLines } from './panels/console-lines.js';
+import { CONSOLE_FRAME_ROWS, consoleLines } from './panels/console-lines.js';
 import { detailsLines } from './panels/details-lines.js';
 import { laneLines } from './panels/lane-lines.js';
 import { linkLines } from './panels/link-lines.js';
@@ -111,7 +111,8 @@ export function CommandPanel({ commands, width, height }: CommandPanelProps): Re
   const state = useSyncExternalStore(commands.subscribe, commands.current);
   useEffect(() => {
     commands.columns = width;
-  }, [commands, width]);
+    commands.rows = Math.max(1, height - CONSOLE_FRAME_ROWS);
+  }, [commands, width, height]);
   return <Lines lines={consoleLines(state, useTheme(), width, height)} width={width} height={height} />;
 }
 

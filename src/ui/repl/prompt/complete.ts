@@ -83,15 +83,18 @@ async function completeName(
 }
 
 function offer(before: readonly string[], prefix: string, verbs: Verbs, lookups: Lookups): Offer {
-  const [first] = before;
+  const [first] = verbs.inLowerCase(before);
   if (first === undefined) return firstWords(prefix, verbs);
   if (first.startsWith('.')) return before.length === 1 ? settingValues(first.slice(1), lookups) : [];
   if (first === 'help' || first === '?') return helpWords(before.slice(1), verbs);
   const [selector] = SHARD_SELECTOR.exec(prefix) ?? [];
   if (selector !== undefined) return { ...KEY, lead: selector };
   const found = verbs.find(before);
-  const seconds =
+  const names =
     before.length === 1 ? verbs.commandsOf(first).map((entry) => entry.name.split(' ')[1] ?? '') : [];
+  const seconds = isInCapitals(prefix)
+    ? names.map((name) => name.toUpperCase()).filter((name) => verbs.find([first, name])?.length === 2)
+    : names;
   if (found === null) {
     if (seconds.length > 0) return seconds;
     if (takesField(first, before.length)) return { hash: toBinary(before[1] ?? ''), lead: '' };
@@ -101,9 +104,15 @@ function offer(before: readonly string[], prefix: string, verbs: Verbs, lookups:
   return 'lead' in after ? after : [...seconds, ...after];
 }
 
+function isInCapitals(word: string): boolean {
+  return word === word.toUpperCase() && word !== word.toLowerCase();
+}
+
 function firstWords(prefix: string, verbs: Verbs): readonly string[] {
-  const isCapital = prefix !== '' && prefix === prefix.toUpperCase() && prefix !== prefix.toLowerCase();
-  if (isCapital) return COMMAND_NAMES;
+  if (isInCapitals(prefix)) {
+    const own = verbs.firstWords.filter((word) => verbs.inLowerCase([word.toUpperCase()])[0] === word);
+    return [...COMMAND_NAMES, ...own.map((word) => word.toUpperCase())];
+  }
   if (prefix.startsWith('.')) return Object.keys(DEFINITIONS).map((name) => `.${name}`);
   const redis = prefix === '' ? [] : COMMAND_NAMES.map((name) => name.toLowerCase());
   return [...verbs.firstWords, 'help', 'quit', ...redis];

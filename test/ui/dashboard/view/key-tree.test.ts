@@ -258,3 +258,8 @@ test('a read-only dashboard only copies, and its help begins with the keys of th
   expect(screen.text).not.toMatch(/edit|time to live|delete/i);
   expect([desk.actions.asked, desk.copied]).toEqual([[], ['a']]);
 });
+
+test('at 40 columns, details give way to the names', async () => {
+  const { sees } = await open(new Data().run('SET greeting hello'), {}, 40);
+  await sees(/greeting +5 bytes/);
+});

@@ -132,3 +132,19 @@ it.for([
   expect(desk.actions.asked).toEqual(asked);
   expect(desk.controller.current().remark).toMatch(new RegExp(`press : first.*${advice}`));
 });
+
+it('a narrow panel wraps answers between words, and paging skips none of them', async () => {
+  const desk = new Desk();
+  const shown = await Shown.open(desk, { columns: 40 });
+  const words = [...'ABCDEFGHIJ'].map((letter) => letter.repeat(10));
+  for (const word of words) await desk.controller.commands!.enter(`${'x'.repeat(35)} ${word.toLowerCase()}`);
+  await nextTurn();
+  for (const key of ['\u001b[5~', '\u001b[6~']) {
+    let seen = shown.text;
+    for (const _ of words) {
+      await shown.type(key);
+      seen += shown.text;
+    }
+    expect(words.filter((word) => !seen.includes(word))).toEqual([]);
+  }
+});

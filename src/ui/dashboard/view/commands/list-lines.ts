@@ -16,6 +16,8 @@ import { type CommandRow, rowText } from '../../model/commands/command-rows.js';
 import { type Column, MARK_COLUMNS, tableLines } from '../keys/table.js';
 
 const WIDE_COLUMNS = 120;
+/** Below this width, the time and the client give way to the command. */
+const NARROW_COLUMNS = 56;
 const NAME_COLUMNS = 18;
 /** A shorter wait, such as that of a subscription for its start, is not worth the room. */
 const NOTED_BLOCKING_MS = 100;
@@ -57,6 +59,7 @@ function table<Row>(
 }
 
 function commandFields(width: number): readonly Field<CommandRow>[] {
+  const isNarrow = width < NARROW_COLUMNS;
   const isWide = width >= WIDE_COLUMNS;
   const own =
     (cell: (command: SeenCommand) => Span | string) =>
@@ -65,13 +68,13 @@ function commandFields(width: number): readonly Field<CommandRow>[] {
   return [
     [
       'TIME',
-      isWide ? 13 : 9,
+      isWide ? 13 : isNarrow ? 0 : 9,
       own(({ timeMs }) => ({ text: timeOfDay(timeMs).slice(0, isWide ? 12 : 8), dim: true })),
     ],
     ['NODE', isWide ? 5 : 0, own(({ node }) => node)],
     [
       'CLIENT',
-      isWide ? 18 : 8,
+      isWide ? 18 : isNarrow ? 0 : 8,
       own(({ client }) => (client.name === '' ? portText(client.address) : toPrintable(client.name))),
     ],
     ['DB', isWide ? 3 : 0, ({ call }) => (typeof call === 'number' ? '' : String(call.database))],

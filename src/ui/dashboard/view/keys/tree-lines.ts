@@ -24,6 +24,9 @@ const DETAILS: readonly Column[] = [
 ];
 /** In the order by size, it takes the place of the time to live. */
 const MEMORY: Column = { title: 'MEMORY', width: 11 };
+/** These columns give way, in this order, until the names have their room. */
+const DISPENSABLE = ['NODES', 'TTL', 'TYPE', 'SHARD', 'SIZE'];
+const KEY_COLUMNS_MIN = 16;
 const WIDE_COLUMNS = 110;
 /** Deeper rows are indented no further, so that their names keep some room. */
 const DEPTH_MAX = 5;
@@ -41,7 +44,9 @@ export function treeLines(
   const { isBySize } = tree;
   const own = isBySize ? DETAILS.with(-1, MEMORY) : DETAILS;
   const others = state.shards === null ? own : [...own, ...place];
-  const room = others.reduce((left, column) => left - column.width, width - MARK_COLUMNS);
+  const kept = fittingColumns(others, width);
+  const room = roomBeside(kept, width);
+  const isKept = [true, ...others.map((column) => kept.includes(column))];
   const screen = tree.screen(rows);
   const leads = screen.rows.map(leadOf);
   const names = namesOf(screen.rows, room - 1 - Math.max(0, ...leads.map(({ length }) => length)), glyphs);
@@ -58,7 +63,24 @@ export function treeLines(
     const texts = isBySize ? figures : [figures.join(', ')];
     return [{ text, colour: 'cyan' }, { text: '' }, ...texts.map((figure) => ({ text: figure }))];
   });
-  return tableLines([{ title: '  KEY', width: room }, ...others], cells, screen.selected, glyphs);
+  return tableLines(
+    [{ title: '  KEY', width: room }, ...kept],
+    cells.map((row) => row.filter((_, at) => isKept[at])),
+    screen.selected,
+    glyphs,
+  );
+}
+
+function roomBeside(columns: readonly Column[], width: number): number {
+  return columns.reduce((left, column) => left - column.width, width - MARK_COLUMNS);
+}
+
+function fittingColumns(columns: readonly Column[], width: number): readonly Column[] {
+  let kept = columns;
+  for (const title of DISPENSABLE) {
+    if (roomBeside(kept, width) < KEY_COLUMNS_MIN) kept = kept.filter((column) => column.title !== title);
+  }
+  return kept;
 }
 
 /** Where a name is too long, it and its siblings lose the prefix of their branch, which does not tell them apart. */

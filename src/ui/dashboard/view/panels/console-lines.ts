@@ -5,14 +5,13 @@ import {
   charactersOf,
   fittingStart,
   textWidth,
-  wrapText,
-  wrapWords,
 } from '../../../../base/text/text-width.js';
-import type { ConsoleLine, ConsoleState } from '../../control/console.js';
+import type { ConsoleState } from '../../control/console.js';
+import { type ConsoleLine, rowsOf } from '../../model/console-line.js';
 import type { Theme } from '../theme.js';
 
-/** Even text with accents and emoji has fewer code units on average. */
-const UNITS_PER_COLUMN = 4;
+/** The title and the prompt. */
+export const CONSOLE_FRAME_ROWS = 2;
 
 /** Exactly `rows` lines: title, scrollback and prompt. */
 export function consoleLines(
@@ -21,7 +20,7 @@ export function consoleLines(
   width: number,
   rows: number,
 ): readonly Line[] {
-  const room = Math.max(0, rows - 2);
+  const room = Math.max(0, rows - CONSOLE_FRAME_ROWS);
   const end = state.lines.length - state.scroll;
   const wrapped: Line[] = [];
   for (const line of state.lines.slice(Math.max(0, end - room), end).reverse()) {
@@ -33,14 +32,10 @@ export function consoleLines(
   return [[{ text: title, dim: true }], ...empty, ...shown, promptLine(state, theme, width)];
 }
 
-/** Of a line that is far longer than `rows`, only the end is wrapped. */
 function wrap({ kind, text }: ConsoleLine, width: number, rows: number): readonly Line[] {
-  const typed = kind === 'typed' ? `: ${text}` : text;
-  const whole = plainText(typed.slice(-rows * width * UNITS_PER_COLUMN).replaceAll('\t', '    '));
-  const pieces = kind === 'message' && textWidth(whole) > width ? wrapWords(whole, width) : [whole];
-  return pieces
-    .flatMap((piece) => wrapText(piece, width))
-    .map((piece) => [{ text: piece === '' ? ' ' : piece, bold: kind === 'typed', colour: colourOf(kind) }]);
+  return rowsOf({ kind, text }, width, rows).map((piece) => [
+    { text: piece === '' ? ' ' : piece, bold: kind === 'typed', colour: colourOf(kind) },
+  ]);
 }
 
 function colourOf(kind: ConsoleLine['kind']): Span['colour'] {
