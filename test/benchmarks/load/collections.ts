@@ -8,7 +8,7 @@ const ELEMENTS_PER_COMMAND = 100;
 const WRITE_BYTES = 1 << 20;
 /** redis-benchmark replaces its placeholder with a random number of 12 digits. */
 const RANDOM = 'element:__rand_int__';
-const element = (number: number): string => `element:${String(number).padStart(12, '0')}`;
+export const element = (number: number): string => `element:${String(number).padStart(12, '0')}`;
 
 export interface CollectionType {
   readonly name: string;

@@ -28,8 +28,17 @@ export function hasBullMq(): boolean {
   return isInstalled;
 }
 
-export async function jobsPerSecond(port: number, jobs: number): Promise<number> {
-  const words = [join(PROGRAMS, 'bullmq-speed.js'), String(jobs), String(CLIENTS)];
+export function jobsPerSecond(port: number, jobs: number): Promise<number> {
+  return reportedRate(port, 'bullmq-speed.js', [jobs, CLIENTS]);
+}
+
+/** With only one producer, in a queue that keeps its completed jobs. */
+export function keptJobsPerSecond(port: number, queue: string, jobs: number): Promise<number> {
+  return reportedRate(port, 'bullmq-aged.js', [queue, jobs]);
+}
+
+async function reportedRate(port: number, file: string, args: readonly (string | number)[]): Promise<number> {
+  const words = [join(PROGRAMS, file), ...args.map(String)];
   return Number(
     await program(process.execPath, words, { ...process.env, REDIS_URL: `redis://127.0.0.1:${port}` }),
   );
