@@ -1,5 +1,6 @@
 /** Long tests that repeat one trial many times, or in many set-ups. They run only in the campaigns. */
 export const CAMPAIGNS_ONLY = [
+  'test/applications/etcd-backlog.long.test.ts',
   'test/commands/move.long.test.ts',
   'test/commands/torture-shards.long.test.ts',
   'test/process/operations/every-step.long.test.ts',

@@ -196,7 +196,7 @@ export function startRounds(
 }
 
 /** The program has its own process group, so that its workers end with the test too. */
-function start(
+export function start(
   program: string,
   words: readonly string[],
   variables: NodeJS.ProcessEnv,
