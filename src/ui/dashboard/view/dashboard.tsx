@@ -2,7 +2,7 @@
 
 import { Box } from 'ink';
 import { type ReactElement, useSyncExternalStore } from 'react';
-import { type Line, paintLine } from '../../../base/text/span.js';
+import type { Line } from '../../../base/text/span.js';
 import { activeBindings, press } from '../control/bindings.js';
 import type { Console } from '../control/console.js';
 import type { Controller } from '../control/controller.js';
@@ -54,7 +54,7 @@ export function Dashboard({ store, controller, caption }: DashboardProps): React
   useSyncExternalStore(store.subscribe, () => {
     const newest = store.current();
     if (isAlwaysMoving(ui)) return newest;
-    return [...headerOf(newest).map((line) => paintLine(line, false)), appearanceOf(newest)].join();
+    return JSON.stringify(headerOf(newest)) + appearanceOf(newest);
   });
   useKeys((names) => {
     for (const name of withTextJoined(names, () => controller.isTyping)) {

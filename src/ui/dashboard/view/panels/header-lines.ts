@@ -116,6 +116,9 @@ function clusterLine(state: ClusterState, glyphs: Glyphs, width: number, showsGr
     text: cut(state.cluster, columns, glyphs.ellipsis),
     bold: true,
   });
+  // The header is built for every report, so the usual case must not pay for the narrow layouts.
+  const whole = [name(width), ...kind, ...all.flatMap((fact) => [{ text: GAP }, ...fact])];
+  if (widthOf(whole) <= width) return whole;
   const room = Math.max(NAME_COLUMNS_MIN, width - widthOf(joined([kind, ...all], width)));
   const title = [name(room), ...kind];
   const shortTitle = group === null ? [name(NAME_COLUMNS_MIN)] : kind.slice(1);
@@ -212,9 +215,12 @@ function figure(name: string, value: string): Line {
 /** The first part always, then as many of the others as fit. */
 function joined([first = [], ...others]: readonly Line[], width: number, gap = GAP): Line {
   const line = [...first];
+  let room = width - widthOf(first);
   for (const part of others) {
-    const more: Line = [{ text: gap }, ...part];
-    if (widthOf(line) + widthOf(more) <= width) line.push(...more);
+    const needed = gap.length + widthOf(part);
+    if (needed > room) continue;
+    line.push({ text: gap }, ...part);
+    room -= needed;
   }
   return line;
 }
