@@ -81,6 +81,8 @@ export class Console extends Observable {
     const { editor } = this;
     const pasted = pastedBy(key);
     if (pasted !== null) {
+      // The paste must not be joined to text that is out of sight.
+      if (!this.state.isOpen) editor.dropUnfinished();
       editor.paste(pasted, !this.state.isOpen);
       this.open();
     } else if (key === 'ctrl-l') this.change({ lines: [], scroll: 0 });

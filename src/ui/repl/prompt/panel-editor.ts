@@ -73,6 +73,16 @@ export class PanelEditor extends Editor {
     }
   }
 
+  /** Drops what no Enter has ended yet. A running command and the lines that wait for it are kept. */
+  dropUnfinished(): void {
+    const ahead = this.keys.takeAll();
+    const end = ahead.findLastIndex((input) => typeof input !== 'string' && input.name === 'return');
+    this.keys.putBack(ahead.slice(0, end + 1));
+    if (end >= 0) return;
+    if (this.isReading) this.press({ ctrl: true, name: 'c' });
+    else this.setLine('');
+  }
+
   dropHeld(): void {
     this.held = null;
   }

@@ -4,7 +4,7 @@ import { expect, it, onTestFinished, vi } from 'vitest';
 import { Random } from '../../../../src/base/random/random.js';
 import type { CommandLine } from '../../../../src/ui/dashboard/command-line.js';
 import { Console } from '../../../../src/ui/dashboard/control/console.js';
-import { withTextJoined } from '../../../../src/ui/dashboard/control/key-names.js';
+import { pasteKey, withTextJoined } from '../../../../src/ui/dashboard/control/key-names.js';
 import { KeyReader } from '../../../../src/ui/dashboard/terminal/key-reader.js';
 import { VIEW_NAMES } from '../../../../src/ui/dashboard/view/view-table.js';
 import { History } from '../../../../src/ui/repl/prompt/history.js';
@@ -147,4 +147,26 @@ it('a narrow panel wraps answers between words, and paging skips none of them', 
     }
     expect(words.filter((word) => !seen.includes(word))).toEqual([]);
   }
+});
+
+it.for([
+  ['a line', [...'get greeting', 'left']],
+  ['an open quote', [pasteKey('put b "one\ntwo')]],
+] as const)('a paste that opens the prompt replaces %s that Esc has hidden', async ([, keys]) => {
+  const ran: string[] = [];
+  const panel = new Console(slowCommands(ran, new Random(TEST_SEED, 'hidden')), () => undefined);
+  onTestFinished(() => panel.close());
+  panel.open();
+  for (const key of [...keys, 'escape', pasteKey('put a'), pasteKey(' 1'), 'return']) panel.press(key);
+  await expect.poll(() => ran).toEqual(['put a 1']);
+});
+
+it('a paste that opens the prompt replaces only the unfinished line of what was typed ahead', async () => {
+  const ran: string[] = [];
+  const panel = new Console(slowCommands(ran, new Random(TEST_SEED, 'ahead')), () => undefined);
+  onTestFinished(() => panel.close());
+  panel.open();
+  for (const key of [pasteKey('get a\nget b\nget c'), 'escape', pasteKey('put a 1'), 'return'])
+    panel.press(key);
+  await expect.poll(() => ran).toEqual(['get a', 'get b', 'put a 1']);
 });
