@@ -44,6 +44,11 @@ export class Collection {
     return collection;
   }
 
+  /** For finding what two collections share: see `splices.ts`. */
+  get tree(): TreeNode {
+    return this.root;
+  }
+
   get size(): number {
     return this.root.size;
   }
