@@ -36,6 +36,9 @@ export const NO_SPACE = 1;
 /** How many keys etcd compares and changes in one transaction, unless it is started with another --max-txn-ops. */
 export const OPERATIONS_MAX = 128;
 
+/** A --max-txn-ops for queue libraries. One script of BullMQ removes 1,000 jobs with about six keys each. */
+export const OPERATIONS_ADVISED = 16_384;
+
 /** A method of etcd, as a client uses it. */
 export interface Method<Request, Answer> {
   readonly path: string;

@@ -63,6 +63,8 @@ export const ETCD_FIELDS = {
   recovering: textOrNull,
   /** Keys of the gateway start with it. */
   prefix: inInfo(text),
+  /** How large collections are stored under the prefix. `ETCD UPGRADE` changes `whole` to `parts`. */
+  collections: orElse(oneOf(['parts', 'whole', 'unknown'] as const), 'whole'),
   /** The URL of the member that the gateway currently calls; null if none answers. */
   endpoint: inInfo(textOrNull),
   /** Whether etcd rejected the user of the gateway, or its password. */

@@ -46,10 +46,11 @@ export const FORMATS = {
   reservation: { version: 1, title: 'reserved address', code: 'HOME_TOO_NEW' },
   /** Version 1 has only strings. */
   backup: { version: 2, title: 'backup', code: 'BACKUP_TOO_NEW' },
-  // Version 2 adds names outside the databases, for scripts, messages, locks and watchers. Older gateways ignore them.
-  etcdKeys: { version: 2, title: 'key names in etcd', code: 'DATA_TOO_NEW' },
+  // Version 2 adds names outside the databases, for scripts, messages, locks and watchers. Version 3 adds parts. Older gateways ignore them.
+  etcdKeys: { version: 3, title: 'key names in etcd', code: 'DATA_TOO_NEW' },
   // Version 1 has only strings. Its gateways see the bytes of a collection: see `server/etcd/keys/stored-value.ts`.
-  etcdValues: { version: 2, title: 'values in etcd', code: 'DATA_TOO_NEW' },
+  // Version 3 adds the heads of large collections, but only where `server/etcd/parts/prefix-layout.ts` allows them.
+  etcdValues: { version: 3, title: 'values in etcd', code: 'DATA_TOO_NEW' },
   // A lease of a later format counts as that of another program: see `server/etcd/keys/lease-ids.ts`.
   etcdLease: { version: 2, title: 'lease id in etcd', code: 'DATA_TOO_NEW' },
   /** Version 3 adds `sentFrom` and `undecided`. A release that ignored them would accept too much. Only a file with the harm `half done` has version 4. */

@@ -135,7 +135,7 @@ export class ChangeWatch implements ChangeFeed {
     // It does not ask for fragments: etcd measures a fragment again after each event that it adds (`sendFragments`), which takes
     // quadratic time if one revision deletes many keys.
     const create = {
-      ...this.names.all,
+      ...this.names.watched,
       startRevision: revision + 1,
       previous: this.reportsExpiry && !this.omitsPrevious,
       progressNotify: true,

@@ -13,7 +13,7 @@ export function describeGateway(
   client: Pick<EtcdClient, 'endpoint' | 'endpoints' | 'isRejected'>,
   statistics: WriteStatistics,
   skewMs: number,
-): EtcdStatus {
+): Omit<EtcdStatus, 'collections'> {
   const leader = leaderAmong(reports);
   const isLeader = preferred?.reachable === true && preferred.name === leader;
   return {

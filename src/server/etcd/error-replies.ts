@@ -1,6 +1,7 @@
 /** Errors of a gateway. Those that etcd itself reports are in `client/call-failure.ts`. */
 import { ErrorReply } from '../../base/resp/reply.js';
-import { OPERATIONS_MAX } from '../../contracts/etcd/messages.js';
+import { toPrintable } from '../../base/text/printable.js';
+import { OPERATIONS_ADVISED } from '../../contracts/etcd/messages.js';
 import type { CallFailure } from './client/call-failure.js';
 
 export function noMajority(waitedMs: number): ErrorReply {
@@ -41,9 +42,31 @@ export function notSupported(reason: string): ErrorReply {
   return new ErrorReply(`NOTSUPPORTED ${reason}`);
 }
 
-export function tooManyKeys(count: number): ErrorReply {
+export function tooManyKeys(keyCount: number, operations: number): ErrorReply {
+  const advised = Math.max(OPERATIONS_ADVISED, 2 ** Math.ceil(Math.log2(operations + 1)));
   return notSupported(
-    `etcd changes at most ${OPERATIONS_MAX} keys at once, and this needs ${count}; nothing was done. Use fewer keys at a time`,
+    `etcd is configured to use fewer keys at once, and this needs ${keyCount}; nothing was done. Use fewer keys at a time, or start every member with --max-txn-ops ${advised}`,
+  );
+}
+
+export const NEEDS_PARTS = new ErrorReply(
+  'ERR the value is too large for etcd; nothing was done. Under this prefix, a collection is one value, which --max-request-bytes of etcd limits. To store large collections in parts, run "conclave upgrade"',
+);
+
+export function collectionTooLarge(bytesMax: number): ErrorReply {
+  return new ErrorReply(
+    `ERR on etcd, a collection can hold at most ${bytesMax / 2 ** 20} MiB; nothing was done. Remove elements, or spread them over several keys`,
+  );
+}
+
+export const DRAFT_LOST = new ErrorReply(
+  'TRYAGAIN this gateway paused for too long, or etcd was restored, while a large collection was being stored; nothing was done',
+);
+
+/** `name` is that of the key in etcd. */
+export function partsMissing(name: string): ErrorReply {
+  return new ErrorReply(
+    `ERR parts of the collection ${toPrintable(name)} are missing from etcd, or another program has changed them; nothing was done. Restore the key from a backup`,
   );
 }
 

@@ -9,9 +9,13 @@ import type { ErrorReply } from '../../base/resp/reply.js';
 import type { ArchivedPiece } from '../../contracts/archive/record.js';
 import type { KeyCopy } from '../replica/contract/engine.js';
 import { KeyArchiver } from '../store/codec/key-archiver.js';
+import { SingleRecord } from '../store/keyspace/single-record.js';
+import { partsMissing } from './error-replies.js';
 import type { ExpiryClock } from './keys/expiry-clock.js';
 import { heldKeyOf, type States } from './keys/held-key.js';
 import type { KeyNames, NameRange } from './keys/key-names.js';
+import { PartedRecord } from './keys/parted-record.js';
+import type { PartLoader } from './parts/part-loader.js';
 import type { ForeignLeases } from './reads/foreign-leases.js';
 import { piecesOf, type RangePages, resultOf } from './reads/range-pages.js';
 
@@ -22,6 +26,7 @@ export interface CopyParts {
   readonly names: KeyNames;
   readonly foreign: ForeignLeases;
   readonly clock: ExpiryClock;
+  readonly loader: PartLoader;
 }
 
 /** Keys that are still to be copied. */
@@ -34,6 +39,8 @@ interface Part {
 
 export class EtcdCopy implements KeyCopy {
   private readonly archiver = new KeyArchiver();
+  /** The large collections of the last range. They are loaded one at a time. */
+  private readonly unloaded: (readonly [database: number, record: PartedRecord])[] = [];
 
   private constructor(
     private readonly parts: CopyParts,
@@ -72,6 +79,8 @@ export class EtcdCopy implements KeyCopy {
 
   private async nextPiece(): Promise<ArchivedPiece | ErrorReply | null> {
     if (!this.archiver.isIdle) return this.archiver.take();
+    const [large] = this.unloaded;
+    if (large !== undefined) return this.beginLarge(...large);
     const { foreign, pages } = this.parts;
     const [part] = this.left;
     if (part === undefined) return null;
@@ -93,11 +102,26 @@ export class EtcdCopy implements KeyCopy {
     return this.pieceOf(database, states);
   }
 
+  private async beginLarge(database: number, record: PartedRecord): Promise<ArchivedPiece | ErrorReply> {
+    const { loader, names } = this.parts;
+    const { encoding, expiresAtMs, name } = record;
+    await loader.load(record, { consistency, revision: this.revision });
+    if (!record.isLoaded) return partsMissing(name);
+    this.unloaded.shift();
+    this.archiver.add(
+      database,
+      names.keyIn(database, name),
+      new SingleRecord(record.copy(), encoding, expiresAtMs),
+    );
+    return this.archiver.take();
+  }
+
   private pieceOf(database: number, states: States): ArchivedPiece | ErrorReply {
     const { clock, names } = this.parts;
     for (const [name, held] of states) {
       if (held.record === null || clock.hasExpired(name, held, this.nowMs)) continue;
-      this.archiver.add(database, names.keyIn(database, name), held.record);
+      if (held.record instanceof PartedRecord) this.unloaded.push([database, held.record]);
+      else this.archiver.add(database, names.keyIn(database, name), held.record);
     }
     return this.archiver.take();
   }

@@ -24,7 +24,7 @@ import { ChangeWatch } from './change-watch.js';
 import { EtcdClient } from './client/etcd-client.js';
 import { ClockSkew } from './clock-skew.js';
 import { describeGateway } from './describe-gateway.js';
-import { noMajority, notSupported, transferFailed } from './error-replies.js';
+import { notSupported, transferFailed } from './error-replies.js';
 import { type CopyParts, EtcdCopy } from './etcd-copy.js';
 import { EtcdHistory } from './etcd-history.js';
 import { ExpiryClock } from './keys/expiry-clock.js';
@@ -37,16 +37,20 @@ import { LeaderWatch } from './leader-watch.js';
 import { EtcdLocks } from './locks/etcd-locks.js';
 import { ANSWER_MS_MAX } from './member-status.js';
 import { Members } from './members.js';
+import { LargeCollections } from './parts/large-collections.js';
 import { ForeignLeases } from './reads/foreign-leases.js';
 import { KeyListing } from './reads/key-listing.js';
 import { KeyReader } from './reads/key-reader.js';
 import { RangePages } from './reads/range-pages.js';
+import { TrialReader } from './reads/trial-reader.js';
 import type { EtcdSettings } from './settings.js';
 import { WatchedMessages } from './watched-messages.js';
 import { LeaseCollector } from './writes/lease-collector.js';
+import type { Write } from './writes/write.js';
 import { WriteQueue } from './writes/write-queue.js';
 
 const NO_KEYS: States = new Map();
+const NO_DRAFTS: Write['drafts'] = new Map();
 /** Just long enough to find out that a member nearby hangs. */
 const PROBE_MS_MAX = ANSWER_MS_MAX + 50;
 
@@ -74,6 +78,8 @@ export class EtcdEngine implements EtcdNodeEngine {
   private readonly machine: LocalScripts;
   private readonly scripts: SharedScripts;
   private readonly readers: Readonly<Record<Consistency, KeyReader>>;
+  private readonly trialReaders: Readonly<Record<Consistency, TrialReader>>;
+  private readonly large: LargeCollections;
   private readonly copyParts: CopyParts;
   private readonly listing: KeyListing;
   private readonly writes: WriteQueue;
@@ -113,34 +119,29 @@ export class EtcdEngine implements EtcdNodeEngine {
       linearizable: new KeyReader(client, foreign, cache, host, { timeoutMs, wake, mayBeStale: false }),
       stale: new KeyReader(client, foreign, cache, host, { timeoutMs, wake, mayBeStale: true }),
     };
-    this.collector = new LeaseCollector(client, this.readers.linearizable, host, (lease) =>
-      leases.retire(lease),
-    );
-    this.messages = new WatchedMessages({
-      changes: this.changes,
-      reader: this.readers.linearizable,
-      names,
-      host,
-      timeoutMs,
-    });
+    const reader = this.readers.linearizable;
+    this.collector = new LeaseCollector(client, reader, host, (lease) => leases.retire(lease));
+    this.messages = new WatchedMessages({ changes: this.changes, reader, names, host, timeoutMs });
     const pages = new RangePages(client, host, timeoutMs);
-    this.copyParts = { pages, names, foreign, clock };
+    const common = { cache, client, host, names, timeoutMs, wake };
+    this.large = new LargeCollections({ ...common, pages }, settings.parts);
+    const { loader } = this.large;
+    const trialReader = (consistency: Consistency): TrialReader =>
+      new TrialReader(this.readers[consistency], loader, cache, host, { consistency, timeoutMs });
+    this.trialReaders = { linearizable: trialReader('linearizable'), stale: trialReader('stale') };
+    this.copyParts = { pages, names, foreign, clock, loader };
     this.history = new EtcdHistory(client, this.copyParts, host, timeoutMs);
     this.listing = new KeyListing(pages, names, clock, host);
     this.members = new Members(client, access, () => host.nowMs());
     this.writes = new WriteQueue({
-      client,
-      host,
+      ...common,
       machine,
-      names,
-      timeoutMs,
-      wake,
-      cache,
+      large: this.large,
       leader: new LeaderWatch(this.members, client, host, wake),
       leases,
       clock,
       collector: this.collector,
-      reader: this.readers.linearizable,
+      reader: this.trialReaders.linearizable,
     });
   }
 
@@ -182,8 +183,8 @@ export class EtcdEngine implements EtcdNodeEngine {
     const nowMs = this.clock.nowMs();
     const { machine, names } = this;
     const reply = this.counted(answer);
-    const readWith = (known: States): void => {
-      const trial = new Trial(
+    const run = (known: States): Trial =>
+      new Trial(
         command,
         nowMs,
         machine,
@@ -191,14 +192,16 @@ export class EtcdEngine implements EtcdNodeEngine {
         (name) => this.clock.view(name, known.get(name), nowMs),
         this.host.log,
       );
-      if (trial.missing.size === 0) reply(trial.reply);
-      else {
-        this.readers[consistency].read(trial.used, readWith, (refusal, waitedMs) =>
-          reply(refusal ?? noMajority(waitedMs)),
-        );
-      }
-    };
-    this.start(() => readWith(NO_KEYS));
+    this.start(() => {
+      const first = run(NO_KEYS);
+      if (first.missing.size === 0) reply(first.reply);
+      else
+        this.trialReaders[consistency].read(first.used, {
+          run,
+          done: (trial) => reply(trial.reply),
+          failed: reply,
+        });
+    });
   }
 
   get expiredKeys(): number {
@@ -206,13 +209,18 @@ export class EtcdEngine implements EtcdNodeEngine {
   }
 
   status(): EtcdStatus {
-    return describeGateway(
+    const status = describeGateway(
       this.settings,
       this.members,
       this.client,
       this.writes.statistics,
       this.skew.aheadMs,
     );
+    return { ...status, collections: this.large.layout.collections };
+  }
+
+  enableParts(): Promise<Reply> {
+    return this.large.layout.enableParts();
   }
 
   countKeys(): Promise<number | ErrorReply> {
@@ -223,7 +231,11 @@ export class EtcdEngine implements EtcdNodeEngine {
   probe(answer: (status: EtcdStatus) => void): void {
     void new Promise<void>((resolve) => {
       this.host.after(PROBE_MS_MAX, resolve);
-      this.members.ask(resolve);
+      this.members.ask(() => {
+        // The tools ask a gateway that has just started how it stores collections.
+        if (this.large.layout.isSettled || this.status().leader === null) resolve();
+        else void this.large.layout.refresh().then(resolve);
+      });
     }).then(() => answer(this.status()));
   }
 
@@ -263,7 +275,11 @@ export class EtcdEngine implements EtcdNodeEngine {
   tick(): void {
     const { endpoint } = this.client;
     // etcd may come back from a snapshot, with other keys at the same revisions.
-    if (endpoint === null) this.listing.scan.forget();
+    if (endpoint === null) {
+      this.listing.scan.forget();
+      this.large.layout.checkSoon();
+    }
+    this.large.tick();
     void this.skew.measureIfDue(endpoint);
     this.clock.tick();
     this.messages.tick();
@@ -303,8 +319,17 @@ export class EtcdEngine implements EtcdNodeEngine {
       known: NO_KEYS,
       conflicts: 0,
       isAlone: false,
+      keepsTails: false,
+      trial: null,
+      drafts: NO_DRAFTS,
+      draftings: 0,
+      attemptMs: 0,
+      nowMs: 0,
     };
-    this.start(() => this.writes.add({ ...write, nowMs: this.clock.nowMs() }));
+    this.start(() => {
+      write.nowMs = this.clock.nowMs();
+      this.writes.add(write);
+    });
   }
 
   /** Starts a request together with others. */

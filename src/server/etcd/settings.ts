@@ -1,6 +1,8 @@
 /** What a gateway is started with. */
+
 import type { SecureContextOptions } from 'node:tls';
 import type { Configuration, NodeId } from '../../protocols/consensus/types.js';
+import type { PartSettings } from './parts/part-layout.js';
 
 export interface EtcdSettings {
   readonly id: NodeId;
@@ -9,6 +11,8 @@ export interface EtcdSettings {
   readonly requestTimeoutMs: number;
   readonly access: EtcdAccess;
   readonly pin: ClusterPin;
+  /** Left out: `PART_SETTINGS`. */
+  readonly parts?: PartSettings | undefined;
 }
 
 /** The only etcd cluster that a gateway may use. Ids are hexadecimal, as in the log of etcd. */

@@ -21,7 +21,7 @@ const base64 = (text: string): string => Buffer.from(text).toString('base64');
 
 interface JsonAnswer {
   readonly header: { readonly revision: string };
-  readonly kvs?: readonly { readonly value: string; readonly lease?: string }[];
+  readonly kvs?: readonly { readonly key: string; readonly value: string; readonly lease?: string }[];
   readonly leases?: readonly unknown[];
   readonly member?: { readonly ID: string };
 }

@@ -316,7 +316,9 @@ describe.skipIf(!hasEtcd)('gateways of one etcd cluster (needs etcd)', () => {
     const many = Array.from({ length: 129 }, (_, number) => [`many:${number}`, 'x']).flat();
     const tooMany = await first.call(['MSET', ...many], ANSWER_MS_MAX);
     expect(tooMany).toBeInstanceOf(ErrorReply);
-    expect(plain(tooMany)).toMatch(/^NOTSUPPORTED etcd changes at most 128 keys at once, and this needs 129/);
+    expect(plain(tooMany)).toMatch(
+      /^NOTSUPPORTED etcd is configured to use fewer keys at once, and this needs 129/,
+    );
     expect(await ask(first, 'EXISTS many:0')).toBe(0);
     expect(plain(await first.call(['MSET', ...many.slice(2)], ANSWER_MS_MAX))).toBe('OK');
     const tooLong = await first.call(['SET', 'long', 'x'.repeat(2_000_000)], ANSWER_MS_MAX);

@@ -40,6 +40,7 @@ function add(batch: WriteBatch, text: string, known: Readonly<Record<string, Hel
   const write: Write = {
     ...{ command, deletes: null, answer: () => undefined, nowMs: NOW_MS, startedMs: 0 },
     ...{ names: trial.used, known: new Map(), conflicts: 0, isAlone: false },
+    ...{ trial, keepsTails: false, drafts: new Map(), draftings: 0, attemptMs: 0 },
   };
   return batch.add(write, trial, (name) => preparation.leaseFor(trial, name)) && trial.reply;
 }

@@ -52,6 +52,16 @@ const RETRIED: readonly (readonly [text: string, reason: NotDone['reason']])[] =
   ['lease already exists', 'leaseExists'],
 ];
 
+export const FULL = new ErrorReply(
+  'MISCONF the database of etcd has reached its quota; nothing was done. Delete keys, compact and defragment etcd, then run "etcdctl alarm disarm"',
+);
+export const DENIED = new ErrorReply(
+  'NOPERM the etcd user of this node may not do this; nothing was done. Grant it the keys under its prefix: "etcdctl role grant-permission"',
+);
+export const TOO_LARGE = new ErrorReply(
+  'ERR the value is too large for etcd; nothing was done. The limit is --max-request-bytes of etcd, by default 1.5 MiB',
+);
+
 const REFUSED: readonly (readonly [text: string, refusal: Omit<Refused, 'type'>])[] = [
   [
     'too many requests',
@@ -60,9 +70,7 @@ const REFUSED: readonly (readonly [text: string, refusal: Omit<Refused, 'type'>]
   [
     'database space exceeded',
     {
-      ...refusal(
-        'MISCONF the database of etcd has reached its quota; nothing was done. Delete keys, compact and defragment etcd, then run "etcdctl alarm disarm"',
-      ),
+      ...refusal(FULL),
       isFull: true,
     },
   ],
@@ -84,27 +92,9 @@ const REFUSED: readonly (readonly [text: string, refusal: Omit<Refused, 'type'>]
       'NOPERM etcd rejected the user or the password of this node; nothing was done. Detach the cluster, then attach it with the right ones',
     ),
   ],
-  [
-    'permission denied',
-    refusal(
-      'NOPERM the etcd user of this node may not do this; nothing was done. Grant it the keys under its prefix: "etcdctl role grant-permission"',
-      true,
-    ),
-  ],
-  [
-    'request is too large',
-    refusal(
-      'ERR the value is too large for etcd; nothing was done. The limit is --max-request-bytes of etcd, by default 1.5 MiB',
-      true,
-    ),
-  ],
-  [
-    'received message larger than max',
-    refusal(
-      'ERR the value is too large for etcd; nothing was done. The limit is --max-request-bytes of etcd, by default 1.5 MiB',
-      true,
-    ),
-  ],
+  ['permission denied', refusal(DENIED, true)],
+  ['request is too large', refusal(TOO_LARGE, true)],
+  ['received message larger than max', refusal(TOO_LARGE, true)],
   [
     'too many operations in txn',
     refusal(
@@ -143,6 +133,6 @@ export function misattached(problem: string, advice: string): CallFailure {
   return { type: 'refused', ...refusal(`MISCONF ${problem}; nothing was done. ${advice}`) };
 }
 
-function refusal(text: ErrorText, isAboutOne = false): Omit<Refused, 'type'> {
-  return { reply: new ErrorReply(text), isAboutOne, isFull: false };
+function refusal(error: ErrorText | ErrorReply, isAboutOne = false): Omit<Refused, 'type'> {
+  return { reply: error instanceof ErrorReply ? error : new ErrorReply(error), isAboutOne, isFull: false };
 }

@@ -41,7 +41,7 @@ export interface OpenStream {
 
 export class EtcdClient {
   readonly endpoints: Endpoints;
-  /** How long a transaction may be. etcd does not report its --max-txn-ops, so this falls when it refuses one. */
+  /** How long a transaction of several requests may be; a single write may be longer. It falls when etcd refuses one. */
   operationsMax = OPERATIONS_MAX;
   /** That of the last answer. */
   revision = 0;

@@ -4,6 +4,7 @@ import type { KeyValue } from '../../../contracts/etcd/messages.js';
 import { typeName } from '../../store/keyspace/key-record.js';
 import { SingleRecord } from '../../store/keyspace/single-record.js';
 import { expiryOf } from './lease-ids.js';
+import { contentOrHead, PartedRecord } from './parted-record.js';
 import { decodeValue } from './stored-value.js';
 
 export interface HeldKey {
@@ -23,6 +24,11 @@ export const ABSENT: HeldKey = { record: null, modRevision: 0, lease: 0n };
 /** The same key with another expiry time. */
 export function expiringAt(held: HeldKey, expiresAtMs: number): HeldKey {
   const { record } = held;
+  if (record instanceof PartedRecord)
+    return {
+      ...held,
+      record: new PartedRecord(record.name, record.stored, record.head, expiresAtMs).continueFrom(record),
+    };
   return { ...held, record: record && new SingleRecord(record.value, record.encoding, expiresAtMs) };
 }
 
@@ -32,12 +38,18 @@ export function isSame(one: HeldKey, other: HeldKey | undefined): boolean {
     one.modRevision === other?.modRevision &&
     one.lease === other.lease &&
     typeOf(one) === typeOf(other) &&
-    one.record?.value === other.record?.value
+    (one.record && contentOrHead(one.record)) === (other.record && contentOrHead(other.record))
   );
 }
 
-export function heldKeyOf({ key, lease, modRevision, value }: KeyValue): HeldKey {
-  return { record: decodeValue(key, value, expiryOf(lease)), modRevision, lease };
+/** A large collection continues from what the gateway has `seen` of the key. */
+export function heldKeyOf(
+  { key, lease, modRevision, value }: KeyValue,
+  ...seen: readonly (HeldKey | null | undefined)[]
+): HeldKey {
+  const record = decodeValue(key, value, expiryOf(lease));
+  if (record instanceof PartedRecord) for (const one of seen) record.continueFrom(one?.record);
+  return { record, modRevision, lease };
 }
 
 function typeOf({ record }: HeldKey): string | null {

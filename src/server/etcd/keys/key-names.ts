@@ -5,6 +5,9 @@ import { DATABASE_COUNT, INTERNAL_DATABASE } from '../../store/keyspace/keyspace
 import { MESSAGES_NAME } from './message-list.js';
 import { OVERWRITTEN_NAME } from './overwritten.js';
 
+/** The content of large collections comes after all other names, so that watch streams can leave it out. */
+export const CONTENT_NAME = '~parts/';
+
 /** All names from `key` up to but not including `rangeEnd`. */
 export interface NameRange {
   readonly key: string;
@@ -16,6 +19,7 @@ export class KeyNames {
   readonly databases: readonly NameRange[];
   /** Everything under the prefix. */
   readonly all: NameRange;
+  readonly watched: NameRange;
   /** The key that carries the messages of publish/subscribe. */
   readonly messages: string;
   /** The beginning of the keys that list overwritten changes. */
@@ -39,6 +43,7 @@ export class KeyNames {
       beginning === ''
         ? { key: '\0', rangeEnd: '\0' }
         : { key: beginning, rangeEnd: beginning.slice(0, -1) + next };
+    this.watched = { ...this.all, rangeEnd: beginning + CONTENT_NAME };
   }
 
   nameOf(database: number, key: BinaryString): string {

@@ -1,34 +1,53 @@
 /**
  * The bytes of a value in etcd. A string is stored as it is. A collection is sealed: a mark, a byte for its type, its packed
- * form, and the SHA-256 of the name of its key and all that.
+ * form, and the SHA-256 of the name of its key and all that. The head of a large collection is sealed in the same way.
  *
  * Whatever is not sealed for its own key is a string, even a copy of a collection under another name. A string that a client
  * has made to look sealed is sealed once more, as a string. Never change this layout.
  */
+
 import { createHash } from 'node:crypto';
 import { MalformedBytesError } from '../../../base/bytes/payload-reader.js';
 import type { BinaryString } from '../../../base/resp/reply.js';
 import { Encoding, isCollection } from '../../store/keyspace/key-record.js';
 import { SingleRecord } from '../../store/keyspace/single-record.js';
+import { decodeHead, encodeHead, HEAD_MARK, type Head } from './head.js';
+import { PartedRecord } from './parted-record.js';
 
 /** No text in UTF-8 begins like this. */
 const MARK = '\xffconclave2';
 const SEAL_BYTES = 32;
 
 /** `name` is that of the key in etcd. */
-export function encodeValue(name: string, { encoding, value }: SingleRecord): BinaryString {
+export function encodeValue(name: string, record: SingleRecord): BinaryString {
+  if (record instanceof PartedRecord) return record.stored;
+  const { encoding, value } = record;
   if (isCollection(encoding)) return seal(name, encoding, value);
   return isSealed(name, value) ? seal(name, Encoding.Automatic, value) : value;
 }
 
 export function decodeValue(name: string, stored: BinaryString, expiresAtMs: number | null): SingleRecord {
-  const record = isSealed(name, stored) ? unseal(name, stored, expiresAtMs) : null;
-  return record ?? new SingleRecord(stored, Encoding.Automatic, expiresAtMs);
+  try {
+    const record = isSealed(name, stored) ? unseal(name, stored, expiresAtMs) : null;
+    if (record !== null) return record;
+  } catch (error) {
+    if (!(error instanceof MalformedBytesError)) throw error;
+  }
+  return new SingleRecord(stored, Encoding.Automatic, expiresAtMs);
 }
 
 /** Whether `encodeValue` certainly returns the bytes that the record was decoded from. */
-export function hasOneForm({ encoding, value }: SingleRecord): boolean {
-  return isCollection(encoding) || !value.startsWith(MARK);
+export function hasOneForm(record: SingleRecord): boolean {
+  return isCollection(record.encoding) || !isMarked(record.value);
+}
+
+export function sealHead(name: string, head: Head): BinaryString {
+  const body = encodeHead(head);
+  return body + sealOf(name, body);
+}
+
+function isMarked(value: BinaryString): boolean {
+  return value.startsWith(MARK) || value.startsWith(HEAD_MARK);
 }
 
 function seal(name: string, encoding: Encoding, content: BinaryString): BinaryString {
@@ -37,12 +56,14 @@ function seal(name: string, encoding: Encoding, content: BinaryString): BinarySt
 }
 
 function isSealed(name: string, stored: BinaryString): boolean {
-  if (stored.length <= MARK.length + SEAL_BYTES || !stored.startsWith(MARK)) return false;
+  if (stored.length <= MARK.length + SEAL_BYTES || !isMarked(stored)) return false;
   return stored.endsWith(sealOf(name, stored.slice(0, -SEAL_BYTES)));
 }
 
-/** Null if no gateway can have written it. */
+/** If no gateway can have written it, this returns null or throws `MalformedBytesError`. */
 function unseal(name: string, stored: BinaryString, expiresAtMs: number | null): SingleRecord | null {
+  if (stored.startsWith(HEAD_MARK))
+    return new PartedRecord(name, stored, decodeHead(stored.slice(0, -SEAL_BYTES)), expiresAtMs);
   const encoding = stored.charCodeAt(MARK.length);
   const content = stored.slice(MARK.length + 1, -SEAL_BYTES);
   if (encoding === Encoding.Automatic) {
@@ -50,12 +71,7 @@ function unseal(name: string, stored: BinaryString, expiresAtMs: number | null):
   }
   if (!isCollection(encoding) || encoding > Encoding.Stream) return null;
   const record = new SingleRecord(content, encoding, expiresAtMs);
-  try {
-    return record.read().size > 0 ? record : null;
-  } catch (error) {
-    if (error instanceof MalformedBytesError) return null;
-    throw error;
-  }
+  return record.read().size > 0 ? record : null;
 }
 
 function sealOf(name: string, body: BinaryString): BinaryString {

@@ -5,7 +5,6 @@
 
 import { createHash } from 'node:crypto';
 import { NULL_ARRAY, OK, type Reply } from '../../../base/resp/reply.js';
-import { OPERATIONS_MAX } from '../../../contracts/etcd/messages.js';
 import type { SingleCommand, TransactionCommand } from '../../store/command.js';
 import { ScriptAborted } from '../../store/commands/scripts/interpreter.js';
 import type { LocalScripts } from '../../store/commands/scripts/local-scripts.js';
@@ -17,12 +16,12 @@ import { FENCE_CHECK } from '../../store/locks/handlers.js';
 import { FENCED } from '../../store/locks/rules.js';
 import type { Publication } from '../../store/publication.js';
 import { type BugLog, requestFailed } from '../../store/request-bugs.js';
-import { tooManyKeys } from '../error-replies.js';
 import { encodeToken } from '../locks/claim.js';
 import { LockNames } from '../locks/lock-names.js';
 import { ABSENT, type HeldKey } from './held-key.js';
 import type { KeyNames } from './key-names.js';
 import { encodeMessage } from './message-list.js';
+import { contentOrHead } from './parted-record.js';
 
 export type KeyCommand = SingleCommand | TransactionCommand;
 
@@ -37,6 +36,8 @@ export class Trial implements Keys {
   /** Keys that are needed but not known. If there are any, everything else is void. */
   readonly missing = new Set<string>();
   readonly reply: Reply;
+  /** Whether it has seen what other writes of the same call do, which may never happen. */
+  followsOthers = false;
   private readonly hasScripts: boolean;
 
   /** `find` returns undefined for a key that is not known. */
@@ -45,7 +46,7 @@ export class Trial implements Keys {
     private readonly nowMs: number,
     machine: Pick<LocalScripts, 'run' | 'runAll'>,
     private readonly names: KeyNames,
-    private readonly findHeld: (name: string) => HeldKey | undefined,
+    private readonly findKnown: (name: string) => HeldKey | undefined,
     log: BugLog,
   ) {
     this.hasScripts = hasScripts(command);
@@ -56,11 +57,10 @@ export class Trial implements Keys {
     } catch (error) {
       // Nothing has gone to etcd yet, so a command that throws can end without any effect.
       for (const keys of [this.changes, this.looked, this.missing]) keys.clear();
-      this.reply = requestFailed(
-        log,
-        command.kind === 'single' ? (command.arguments[0] ?? '') : 'EXEC',
-        error,
-      );
+      this.reply =
+        error instanceof ScriptAborted
+          ? error.reply
+          : requestFailed(log, command.kind === 'single' ? (command.arguments[0] ?? '') : 'EXEC', error);
     }
   }
 
@@ -83,9 +83,6 @@ export class Trial implements Keys {
   find(database: number, key: string): SingleRecord | null {
     const name = this.names.nameOf(database, key);
     const changed = this.changes.get(name);
-    // Otherwise a script could ask for names without end.
-    const count = this.looked.size + this.missing.size;
-    if (this.hasScripts && count > OPERATIONS_MAX) throw new ScriptAborted(tooManyKeys(count));
     return changed === undefined ? (this.look(name)?.record ?? null) : changed;
   }
 
@@ -117,7 +114,7 @@ export class Trial implements Keys {
     if (record === null || isDue(record.expiresAtMs, this.nowMs)) return 0;
     return createHash('sha256')
       .update(`${modRevision} ${lease} ${typeName(record.encoding)} `)
-      .update(record.value, 'latin1')
+      .update(contentOrHead(record), 'latin1')
       .digest()
       .readUIntBE(0, 6);
   }
@@ -140,6 +137,12 @@ export class Trial implements Keys {
   private isWatchBroken({ watched }: TransactionCommand): boolean {
     // All of them are looked at, so that they are fetched together.
     return watched.filter(({ database, key, version }) => this.version(database, key) !== version).length > 0;
+  }
+
+  private findHeld(name: string): HeldKey | undefined {
+    const held = this.findKnown(name);
+    this.followsOthers ||= held?.modRevision === TO_BE_DECIDED;
+    return held;
   }
 
   private look(name: string): HeldKey | null {

@@ -16,6 +16,7 @@ import type { EtcdClient } from '../client/etcd-client.js';
 import { replyTo } from '../error-replies.js';
 import { ABSENT, type HeldKey, heldKeyOf, isSame, type States } from '../keys/held-key.js';
 import type { KeyCache } from '../keys/key-cache.js';
+import { PartedRecord } from '../keys/parted-record.js';
 
 import type { ForeignLeases } from './foreign-leases.js';
 
@@ -52,7 +53,7 @@ export class KeyReader {
   constructor(
     private readonly client: EtcdClient,
     private readonly foreign: ForeignLeases,
-    private readonly cache: Pick<KeyCache, 'find'>,
+    private readonly cache: KeyCache,
     private readonly host: Pick<Host, 'after' | 'nowMs'>,
     private readonly options: ReaderOptions,
   ) {}
@@ -87,9 +88,10 @@ export class KeyReader {
   }
 
   private start({ names, requests }: ReturnType<KeyReader['takeBatch']>): void {
+    const cached = names.map((name) => this.cache.find(name));
     this.call(names, 0, requests, (answer) => {
       this.foreign.resolve(
-        this.statesIn(names, answer.answers),
+        this.statesIn(names, answer.answers, cached),
         (states) => {
           for (const { done } of requests) done(states);
         },
@@ -101,6 +103,7 @@ export class KeyReader {
   /** The first part is linearizable, and the others are read at the same revision. */
   private readInParts(request: ReadRequest): void {
     const states = new Map<string, HeldKey>();
+    const cached = request.names.map((name) => this.cache.find(name));
     const readFrom = (start: number, revision: number): void => {
       const names = request.names.slice(start, start + (request.isAlone ? 1 : this.client.operationsMax));
       if (names.length === 0) {
@@ -108,7 +111,12 @@ export class KeyReader {
         return;
       }
       this.call(names, revision, [request], (answer) => {
-        for (const [name, held] of this.statesIn(names, answer.answers)) states.set(name, held);
+        for (const [name, held] of this.statesIn(
+          names,
+          answer.answers,
+          cached.slice(start, start + names.length),
+        ))
+          states.set(name, held);
         readFrom(start + names.length, revision || (answer.header?.revision ?? 0));
       });
     };
@@ -166,16 +174,26 @@ export class KeyReader {
     });
   }
 
-  /** `answers` are in the order of `names`. */
-  private statesIn(names: readonly string[], answers: readonly OperationAnswer[]): States {
+  /**
+   * All three lists have the same order. `cached` is from before the call: a write may have moved the cache past what the call has
+   * read, and a large collection can only continue from an earlier version.
+   */
+  private statesIn(
+    names: readonly string[],
+    answers: readonly OperationAnswer[],
+    cached: readonly (HeldKey | undefined)[],
+  ): States {
     return new Map(
       names.map((name, position) => {
         const found = answers[position]?.range?.keyValues[0];
-        if (found === undefined) return [name, ABSENT];
-        // What this gateway wrote itself has an encoding, for OBJECT ENCODING. etcd does not store that.
         const written = this.cache.find(name);
-        const held = heldKeyOf(found);
-        return [name, written !== undefined && isSame(held, written) ? written : held];
+        const read = found === undefined ? ABSENT : heldKeyOf(found, written, cached[position]);
+        // What this gateway wrote itself has an encoding, for OBJECT ENCODING. etcd does not store that.
+        const held = written !== undefined && isSame(read, written) ? written : read;
+        // A large collection that is only read stays in the cache too, and one that is gone frees its memory.
+        if (written?.record instanceof PartedRecord && written === cached[position])
+          this.cache.put(name, held);
+        return [name, held];
       }),
     );
   }

@@ -1,7 +1,13 @@
 /** Reads ranges of keys page by page. A read that fails is rejected with the `ErrorReply` for the client. */
 
 import { ErrorReply } from '../../../base/resp/reply.js';
-import { type KeyValue, LEASE, METHODS, type RangeAnswer } from '../../../contracts/etcd/messages.js';
+import {
+  type KeyValue,
+  LEASE,
+  METHODS,
+  type Method,
+  type RangeAnswer,
+} from '../../../contracts/etcd/messages.js';
 import type { Consistency } from '../../../contracts/report/engines.js';
 import type { Host } from '../../replica/contract/host.js';
 import type { CallFailure } from '../client/call-failure.js';
@@ -74,6 +80,13 @@ export class RangePages {
       key = spanOf(page.keyValues).rangeEnd;
       revision = page.revision;
     }
+  }
+
+  /** Makes a call that may be repeated. */
+  call<Request, Answer>(method: Method<Request, Answer>, request: Request): Promise<Answer> {
+    return this.retry((done, failed) =>
+      this.client.call(method, request, { timeoutMs: this.timeoutMs }, done, failed),
+    );
   }
 
   /** Repeats a harmless call until a member answers it. */

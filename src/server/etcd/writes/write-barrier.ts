@@ -5,7 +5,13 @@
  * Every call has the condition that one key, the barrier, has not changed since the call was made. After an unknown outcome, the
  * gateway writes that key before anything else. The calls that other gateways have under way then do nothing, and are sent again.
  */
-import { LESS, METHODS, MOD_REVISION, type SentTransaction } from '../../../contracts/etcd/messages.js';
+import {
+  LESS,
+  METHODS,
+  MOD_REVISION,
+  OPERATIONS_MAX,
+  type SentTransaction,
+} from '../../../contracts/etcd/messages.js';
 import { isPermissionDenied } from '../client/call-failure.js';
 import type { EtcdClient } from '../client/etcd-client.js';
 
@@ -27,7 +33,9 @@ export class WriteBarrier {
   guard(transaction: SentTransaction): SentTransaction {
     const { client, key } = this;
     const { compare = [] } = transaction;
-    if (this.access === 'denied' || compare.length >= client.operationsMax) return transaction;
+    // A longer one needs an etcd with a raised limit, which then has room.
+    const isAtLimit = compare.length >= client.operationsMax && compare.length <= OPERATIONS_MAX;
+    if (this.access === 'denied' || isAtLimit) return transaction;
     const unchanged = { result: LESS, target: MOD_REVISION, key, modRevision: client.revision + 1 };
     return { ...transaction, compare: [...compare, unchanged] };
   }

@@ -19,8 +19,10 @@ import type { SingleRecord } from '../../store/keyspace/single-record.js';
 import { ABSENT, type HeldKey, heldKeyOf, isSame } from '../keys/held-key.js';
 import type { KeyNames } from '../keys/key-names.js';
 import { encodeOverwritten } from '../keys/overwritten.js';
+import { PartedRecord } from '../keys/parted-record.js';
 import { encodeValue, hasOneForm } from '../keys/stored-value.js';
 import { TO_BE_DECIDED, type Trial } from '../keys/trial.js';
+import { PlannedRecord } from '../parts/planned-record.js';
 import type { Write } from './write.js';
 
 /** etcd accepts 1.5 MiB in one request by default. A single write may be longer, if etcd is configured to accept it. */
@@ -126,9 +128,14 @@ export class WriteBatch {
    * Whether etcd can check what the trial assumed. A restored etcd uses revisions again, so a revision is enough only for a key
    * that was read for this write. One from the cache needs its content compared.
    */
-  canCheck({ known, names }: Write, { looked }: Trial): boolean {
+  canCheck({ drafts, known, names }: Write, { looked }: Trial): boolean {
     for (const [name, held] of looked) {
-      if (held.record === null || this.unitOf.has(name) || this.comparesContent(held, names.length)) continue;
+      if (
+        held.record === null ||
+        this.unitOf.has(name) ||
+        this.comparesContent(held, names.length + drafts.size)
+      )
+        continue;
       if (!isSame(held, known.get(name))) return false;
     }
     return true;
@@ -142,11 +149,19 @@ export class WriteBatch {
     const [unit = newUnit()] = units;
     const added = names
       .filter((name) => !unit.keys.has(name))
-      .map((name) => [name, this.newKey(name, trial.looked.get(name) ?? null, names.length)] as const);
+      .map(
+        (name) =>
+          [
+            name,
+            this.newKey(name, trial.looked.get(name) ?? null, names.length + write.drafts.size),
+          ] as const,
+      );
     const overwritten = this.overwrittenBy(trial, unit);
     const operations = added.reduce(
       (sum, [, { compare }]) => sum + Math.max(1, compare.length),
-      unit.operations + Number(overwritten !== '' && unit.overwritten === null),
+      unit.operations +
+        furtherOperations(trial, unit) +
+        Number(overwritten !== '' && unit.overwritten === null),
     );
     const longest = Math.max(this.longest, operations);
     const isTooMuch = operationsOf(this.units.length + 1 - units.size, longest) > this.operationsMax;
@@ -176,6 +191,12 @@ export class WriteBatch {
     return true;
   }
 
+  /** Whether any of its writes depends on a key. */
+  get isConditional(): boolean {
+    return this.units.some(({ keys }) => [...keys.values()].some(({ expected }) => expected !== null));
+  }
+
+  /** Call it once, after the last write was added. */
   toTransaction(): SentTransaction {
     const [first] = this.units;
     if (first !== undefined && this.units.length === 1) return transactionOf(first);
@@ -195,6 +216,13 @@ export class WriteBatch {
       const inner = answer.answers[position]?.transaction ?? null;
       return outcomeOf(unit, inner?.succeeded ?? true, inner?.answers ?? [], revision);
     });
+  }
+
+  /** Whether it has put parts into its transaction that could as well have stayed in their heads. */
+  get hasOptionalParts(): boolean {
+    return this.writes.some(
+      ({ keepsTails, trial }) => !keepsTails && [...(trial?.changes.values() ?? [])].some(furtherOf),
+    );
   }
 
   private overwrittenBy({ changes }: Trial, { keys }: Unit): string {
@@ -220,7 +248,7 @@ export class WriteBatch {
   private comparesContent({ record }: HeldKey, keyCount: number): boolean {
     return (
       record !== null &&
-      record.valueLength <= COMPARED_BYTES_MAX &&
+      sentBytes(record) <= COMPARED_BYTES_MAX &&
       hasOneForm(record) &&
       COMPARES_PER_KEY * keyCount <= this.operationsMax
     );
@@ -249,15 +277,30 @@ function newUnit(): Unit {
   return { keys: new Map(), writes: [], operations: 0, overwritten: null };
 }
 
+/** The operations that a write adds for the parts of its collections, at most. */
+function furtherOperations({ changes }: Trial, { keys }: Unit): number {
+  let count = 0;
+  for (const [name, record] of changes) count += furtherOf(record) - furtherOf(keys.get(name)?.after);
+  return count;
+}
+
+function furtherOf(record: SingleRecord | null | undefined): number {
+  return record instanceof PlannedRecord ? record.furtherOperations : 0;
+}
+
+function sentBytes(record: SingleRecord | null | undefined): number {
+  if (record instanceof PlannedRecord) return record.tail.length;
+  return record instanceof PartedRecord ? record.stored.length : (record?.valueLength ?? 0);
+}
+
 /** What a write adds to the call. Only the last value of a key is counted here. */
 function bytesOf(names: readonly string[], { changes, looked }: Trial, { keys }: Unit): number {
   let bytes = 0;
   for (const name of names) {
     const key = keys.get(name);
-    if (changes.has(name)) bytes += (changes.get(name)?.valueLength ?? 0) - (key?.after?.valueLength ?? 0);
+    if (changes.has(name)) bytes += sentBytes(changes.get(name)) - sentBytes(key?.after);
     if (key !== undefined) continue;
-    bytes +=
-      KEY_BYTES + name.length + Math.min(COMPARED_BYTES_MAX, looked.get(name)?.record?.valueLength ?? 0);
+    bytes += KEY_BYTES + name.length + Math.min(COMPARED_BYTES_MAX, sentBytes(looked.get(name)?.record));
   }
   return bytes;
 }
@@ -271,7 +314,7 @@ function operationOf(unit: Unit): SentOperation {
 }
 
 /** If a condition fails, the answer has the current state of all keys that are compared. */
-function transactionOf({ keys, overwritten }: Unit): SentTransaction {
+function transactionOf({ keys, overwritten, writes }: Unit): SentTransaction {
   const compare: SentCompare[] = [];
   const success: SentOperation[] = overwritten === null ? [] : [{ put: overwritten }];
   const failure: SentOperation[] = [];
@@ -279,6 +322,12 @@ function transactionOf({ keys, overwritten }: Unit): SentTransaction {
     if (key.expected !== null) {
       compare.push(...key.compare);
       failure.push({ range: { key: name } });
+    }
+    if (key.after instanceof PlannedRecord) {
+      const publication = key.after.publish(name, !writes.some(({ write }) => write.keepsTails));
+      compare.push(...publication.compare);
+      success.push(...publication.success);
+      key.after = publication.record;
     }
     if (key.after === null) success.push({ deleteRange: { key: name } });
     else if (key.after !== undefined) {
@@ -304,9 +353,9 @@ function outcomeOf(
     }
   } else {
     const compared = [...keys].filter(([, { expected }]) => expected !== null);
-    for (const [position, [name]] of compared.entries()) {
+    for (const [position, [name, { expected }]] of compared.entries()) {
       const found = answers[position]?.range?.keyValues[0];
-      states.push([name, found === undefined ? ABSENT : heldKeyOf(found)]);
+      states.push([name, found === undefined ? ABSENT : heldKeyOf(found, expected)]);
     }
   }
   return { writes, isDone, states };

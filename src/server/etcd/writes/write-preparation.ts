@@ -1,18 +1,25 @@
-/** What a write may need before it can be sent: the keys that it depends on, and leases for those that expire. */
+/** What a write may need before it can be sent: the keys that it depends on, leases for those that expire, and drafts of large changes. */
 
-import type { ErrorReply } from '../../../base/resp/reply.js';
+import { ErrorReply } from '../../../base/resp/reply.js';
 import type { Host } from '../../replica/contract/host.js';
 import type { LocalScripts } from '../../store/commands/scripts/local-scripts.js';
-import { noMajority, writtenByOthers } from '../error-replies.js';
+import { writtenByOthers } from '../error-replies.js';
 import type { ExpiryClock } from '../keys/expiry-clock.js';
 import type { ExpiryLeases } from '../keys/expiry-leases.js';
-import { ABSENT, type HeldKey } from '../keys/held-key.js';
+import { ABSENT, type HeldKey, isSame } from '../keys/held-key.js';
 import type { KeyCache } from '../keys/key-cache.js';
 import type { KeyNames } from '../keys/key-names.js';
-import { Trial } from '../keys/trial.js';
-import type { KeyReader } from '../reads/key-reader.js';
+import { ContentNeeded } from '../keys/parted-record.js';
+import { TO_BE_DECIDED, Trial } from '../keys/trial.js';
+import type { WantedDraft } from '../parts/drafts.js';
+import type { LargeCollections } from '../parts/large-collections.js';
+import { resultOf } from '../reads/range-pages.js';
+import type { TrialReader } from '../reads/trial-reader.js';
 import type { Write } from './write.js';
 import type { WriteBatch } from './write-batch.js';
+
+/** Each attempt may leave as much garbage as the write is large. */
+const DRAFTINGS_MAX = 6;
 
 export interface PreparationParts {
   readonly machine: LocalScripts;
@@ -20,7 +27,8 @@ export interface PreparationParts {
   readonly cache: KeyCache;
   readonly clock: ExpiryClock;
   readonly leases: ExpiryLeases;
-  readonly reader: KeyReader;
+  readonly reader: TrialReader;
+  readonly large: LargeCollections;
   readonly host: Pick<Host, 'log' | 'nowMs'>;
   readonly timeoutMs: number;
 }
@@ -42,18 +50,24 @@ export class WritePreparation {
   ) {}
 
   /** Runs a write on keys as `find` knows them, after the writes that `earlier` has. */
-  try({ command, nowMs }: Write, find: (name: string) => HeldKey | undefined, earlier?: WriteBatch): Trial {
+  try(write: Write, find: (name: string) => HeldKey | undefined, earlier?: WriteBatch): Trial {
     const { clock, host, machine, names } = this.parts;
-    const trial = new Trial(
-      command,
-      nowMs,
-      machine,
-      names,
-      (name) => earlier?.find(name) ?? clock.view(name, find(name), nowMs),
-      host.log,
-    );
+    const { command, nowMs } = write;
+    const findHeld = (name: string): HeldKey | undefined =>
+      earlier?.find(name) ?? clock.view(name, find(name), nowMs);
+    if (write.trial !== null && stillHolds(write.trial, findHeld)) return write.trial;
+    write.attemptMs = host.nowMs();
+    const trial = new Trial(command, nowMs, machine, names, findHeld, host.log);
     trial.assumeMissing();
+    write.trial = trial;
     return trial;
+  }
+
+  /** The keys of a write. A trial that lacks a collection ends early, so the keys after that show only in a run that knows no key. */
+  namesOf(write: Write, trial: Trial): readonly string[] {
+    if (!(trial.reply instanceof ContentNeeded)) return trial.used;
+    const others = write.names.length > 0 ? write.names : this.try(write, () => undefined).used;
+    return [...new Set([trial.reply.record.name, ...trial.used, ...others])];
   }
 
   /**
@@ -96,33 +110,54 @@ export class WritePreparation {
     for (const timeMs of needed) leases.grant(timeMs, write.nowMs, created);
   }
 
+  /** Then the write returns to the queue. */
+  async writeDrafts(write: Write, wanted: ReadonlyMap<string, WantedDraft>): Promise<void> {
+    const release = this.queue.hold(write);
+    const drafts = new Map(write.drafts);
+    write.draftings += 1;
+    const failure = await resultOf(async () => {
+      if (write.draftings > DRAFTINGS_MAX) throw writtenByOthers();
+      for (const [name, one] of wanted) drafts.set(name, await this.parts.large.drafts.write(one));
+    });
+    write.drafts = drafts;
+    release();
+    if (failure instanceof ErrorReply) write.answer(failure);
+    else this.queue.resume([write]);
+  }
+
   /** Then answers the write if it changes nothing, or returns it to the queue with what was read. */
   readKeys(write: Write): void {
     const release = this.queue.hold(write);
-    const read = (names: readonly string[]): void => {
-      this.parts.reader.read(
-        names,
-        (states) => {
-          const trial = this.try(write, (name) => states.get(name));
-          // A script may ask for other names each time.
-          const isOverdue = this.parts.host.nowMs() - write.startedMs > this.parts.timeoutMs;
-          if (trial.missing.size > 0 && !isOverdue) {
-            read([...new Set([...names, ...trial.missing])]);
-            return;
-          }
-          release();
-          write.known = states;
-          for (const name of names) this.parts.cache.put(name, states.get(name) ?? ABSENT);
-          if (trial.missing.size > 0) write.answer(writtenByOthers());
-          else if (trial.changes.size === 0) write.answer(trial.reply);
-          else this.queue.resume([write]);
-        },
-        (reply, waitedMs) => {
-          release();
-          write.answer(reply ?? noMajority(waitedMs));
-        },
-      );
-    };
-    read(write.names);
+    this.parts.reader.read(write.names, {
+      run: (states) => this.try(write, (name) => states.get(name)),
+      done: (trial, states) => {
+        release();
+        write.known = states;
+        for (const name of new Set([...write.names, ...trial.used])) {
+          const held = states.get(name);
+          if (held !== undefined) this.parts.cache.put(name, held);
+        }
+        if (trial.changes.size === 0) write.answer(trial.reply);
+        else this.queue.resume([write]);
+      },
+      failed: (reply) => {
+        release();
+        write.answer(reply);
+      },
+    });
   }
+}
+
+/** Whether running the command again would be in vain. That saves time, and a draft fits only the result that it was made from. */
+function stillHolds(trial: Trial, find: (name: string) => HeldKey | undefined): boolean {
+  if (trial.missing.size > 0 || trial.followsOthers || trial.reply instanceof ErrorReply) return false;
+  for (const name of trial.changes.keys()) if (find(name)?.modRevision === TO_BE_DECIDED) return false;
+  // etcd compares the keys of a write, so they may be guessed. An answer without a change needs all of them read.
+  const unknown = trial.changes.size > 0 ? ABSENT : undefined;
+  for (const [name, held] of trial.looked) {
+    const now = find(name) ?? unknown;
+    if (now !== held && !(isSame(held, now) && held.record?.expiresAtMs === now?.record?.expiresAtMs))
+      return false;
+  }
+  return true;
 }

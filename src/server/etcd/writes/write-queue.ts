@@ -6,17 +6,28 @@
  * answer must not rest on a guess.
  */
 
-import { type ErrorReply, OK } from '../../../base/resp/reply.js';
-import { METHODS, OPERATIONS_MAX } from '../../../contracts/etcd/messages.js';
+import { ErrorReply, OK } from '../../../base/resp/reply.js';
+import { METHODS } from '../../../contracts/etcd/messages.js';
 import { tooManyWaiting, WITHDRAWN } from '../../replica/contract/error-replies.js';
 import type { Host } from '../../replica/contract/host.js';
-import { type CallFailure, isPermissionDenied, isTooLong } from '../client/call-failure.js';
+import { isCollection } from '../../store/keyspace/key-record.js';
+import { type CallFailure, isPermissionDenied, isTooLong, TOO_LARGE } from '../client/call-failure.js';
 import type { EtcdClient } from '../client/etcd-client.js';
-import { noMajority, outcomeUnknown, tooBusy, tooManyKeys, writtenByOthers } from '../error-replies.js';
+import {
+  NEEDS_PARTS,
+  noMajority,
+  outcomeUnknown,
+  tooBusy,
+  tooManyKeys,
+  writtenByOthers,
+} from '../error-replies.js';
+import { isSame, type States } from '../keys/held-key.js';
 import { isForeign } from '../keys/lease-ids.js';
+import { ContentNeeded } from '../keys/parted-record.js';
 import type { LeaderWatch } from '../leader-watch.js';
 import { deleteRanges } from './delete-ranges.js';
 import type { LeaseCollector } from './lease-collector.js';
+import { Priority } from './priority.js';
 import { QuotaAlarm } from './quota-alarm.js';
 import type { Write } from './write.js';
 import { WriteBarrier } from './write-barrier.js';
@@ -29,8 +40,14 @@ const CALLS_MAX = 8;
 const CALL_MS_MIN = 1000;
 const WAITING_MAX = 100_000;
 const RETRY_MS = 20;
-/** After this many lost races, a write waits a moment so that others can finish. */
-const CONFLICTS_WITHOUT_WAIT = 2;
+/** Each time a write has lost this many more races, it asks other gateways to wait, or else waits a moment itself. */
+const CONFLICTS_IN_A_ROW = 3;
+/** A write whose attempt has taken this long asks at once, since it has time for only a few. */
+const SLOW_ATTEMPT_MS = 100;
+/** A claim leaves time to learn the keys, and to try again. */
+const CLAIMED_ATTEMPTS = 3;
+/** Progress with large collections extends the timeout of a write by at most this. */
+const EXTENSION_MS_MAX = 60_000;
 const CONFLICTS_MAX = 1000;
 const BACKOFF_MS_MAX = 50;
 
@@ -67,10 +84,12 @@ export class WriteQueue {
   private readonly preparation: WritePreparation;
   private readonly alarm: QuotaAlarm;
   private readonly barrier: WriteBarrier;
+  private readonly priority: Priority;
 
   constructor(private readonly parts: WriteParts) {
     this.alarm = new QuotaAlarm(parts.client);
     this.barrier = new WriteBarrier(parts.client, parts.names.withPrefix('write-barrier'), parts.timeoutMs);
+    this.priority = new Priority(parts.client, parts.large.names.priority, parts.host, parts.wake);
     this.preparation = new WritePreparation(parts, {
       hold: (write) => this.hold(write),
       resume: (writes) => this.resume(writes),
@@ -111,14 +130,15 @@ export class WriteQueue {
   private compose(): WriteBatch {
     const batch = new WriteBatch(this.parts.client.operationsMax, this.parts.names);
     const blocked = new Set<string>();
-    const isBlocked = (name: string): boolean => this.busy.has(name) || blocked.has(name);
+    const isBlocked = (name: string): boolean =>
+      this.busy.has(name) || blocked.has(name) || this.priority.isYielded(name);
     const { waiting } = this;
     const left: Write[] = [];
     this.waiting = left;
     for (const [position, write] of waiting.entries()) {
       if (batch.isFull || write.deletes !== null) {
         this.waiting = [...left, ...waiting.slice(position)];
-        if (position === 0) this.deleteRange(write);
+        if (position === 0 && this.parts.large.layout.isSettled) this.deleteRange(write);
         break;
       }
       if (!write.names.some(isBlocked) && this.place(write, batch, isBlocked)) continue;
@@ -134,9 +154,13 @@ export class WriteQueue {
       write.answer(WITHDRAWN);
       return true;
     }
-    const { cache } = this.parts;
+    const { cache, large } = this.parts;
+    if (!large.layout.isSettled) {
+      this.pause();
+      return false;
+    }
     const trial = this.preparation.try(write, (name) => cache.find(name) ?? write.known.get(name), batch);
-    write.names = trial.used;
+    write.names = this.preparation.namesOf(write, trial);
     if (write.names.length === 0) {
       write.answer(trial.reply);
       return true;
@@ -154,12 +178,15 @@ export class WriteQueue {
       if (!batch.isEmpty) return false;
       batch.isFull = true;
     }
-    const isKnown = trial.missing.size === 0 && batch.canCheck(write, trial);
+    const isKnown =
+      trial.missing.size === 0 && !(trial.reply instanceof ContentNeeded) && batch.canCheck(write, trial);
     if (isKnown && (trial.changes.size > 0 || batch.decides(write.names))) {
-      if (write.names.length <= OPERATIONS_MAX) {
+      const wanted = large.planner.plan(trial, write.drafts);
+      if (wanted instanceof ErrorReply) write.answer(wanted);
+      else if (wanted.size === 0)
         return batch.add(write, trial, (name) => this.preparation.leaseFor(trial, name));
-      }
-      write.answer(tooManyKeys(write.names.length));
+      else if (isNext()) void this.preparation.writeDrafts(write, wanted);
+      else return false;
       return true;
     }
     if (!isNext()) return false;
@@ -175,7 +202,7 @@ export class WriteQueue {
     this.waiting.shift();
     this.isDeleting = true;
     const end = (): void => {
-      cache.clear();
+      cache.removeAll(deletes);
       this.isDeleting = false;
       this.parts.wake();
     };
@@ -187,6 +214,7 @@ export class WriteQueue {
       () => {
         end();
         collector.noteDeleted(deletes);
+        this.parts.large.collector.sweepSoon();
         write.answer(OK);
       },
       (failure) => {
@@ -225,7 +253,7 @@ export class WriteQueue {
 
   private send(batch: WriteBatch): void {
     const { client, host, timeoutMs } = this.parts;
-    const waitedMs = host.nowMs() - batch.startedMs;
+    const waitedMs = host.nowMs() - this.countedFrom(batch);
     this.calls += 1;
     this.statistics.calls += 1;
     for (const name of batch.names) this.busy.add(name);
@@ -236,26 +264,48 @@ export class WriteQueue {
     };
     const before = this.beforeCall();
     const settled = this.parts.collector.sending(batch.leased());
+    const transaction = this.barrier.guard(batch.toTransaction());
+    // Only a batch that fills a transaction of the usual length may lack room for one more operation.
+    const hasRoom =
+      batch.operations < batch.operationsMax ||
+      (transaction.compare?.length ?? 0) > (transaction.success?.length ?? 0) + 1;
+    const looks = this.parts.large.areEnabled && hasRoom && batch.isConditional;
     client.call(
       METHODS.transaction,
-      this.barrier.guard(batch.toTransaction()),
+      looks ? this.priority.withLook(transaction) : transaction,
       { timeoutMs: Math.max(CALL_MS_MIN, timeoutMs - waitedMs) },
       (answer) => {
         end();
+        if (looks) this.priority.notice(answer);
         for (const outcome of batch.outcomes(answer)) this.finish(outcome);
         settled();
       },
       (failure) => {
         end();
-        for (const name of batch.names) this.parts.cache.remove(name);
+        for (const name of batch.names) this.parts.cache.doubt(name);
         if (failure.type !== 'unknown') settled();
         // A batch above its own limit is a single write that cannot be shortened.
         if (isTooLong(failure) && batch.operations > 1 && batch.operations <= batch.operationsMax) {
           client.shortenBelow(batch.operations);
           this.resume(batch.writes);
-        } else this.handle(batch.writes, failure, before);
+        } else if (isTooLong(failure) && batch.hasOptionalParts) {
+          for (const write of batch.writes) write.keepsTails = true;
+          this.resume(batch.writes);
+        } else this.handle(batch.writes, this.explained(failure, batch), before);
       },
     );
+  }
+
+  /** Adds what helps, if etcd has refused the size of a write. */
+  private explained(failure: CallFailure, { operations, writes: [write] }: WriteBatch): CallFailure {
+    if (failure.type !== 'refused' || write === undefined) return failure;
+    if (isTooLong(failure)) return { ...failure, reply: tooManyKeys(write.names.length, operations) };
+    const hasCollection = [...(write.trial?.changes.values() ?? [])].some((record) =>
+      isCollection(record?.encoding ?? 0),
+    );
+    return failure.reply === TOO_LARGE && hasCollection && !this.parts.large.areEnabled
+      ? { ...failure, reply: NEEDS_PARTS }
+      : failure;
   }
 
   private finish({ isDone, states, writes }: Outcome): void {
@@ -271,11 +321,14 @@ export class WriteQueue {
     // The end of another program's lease is not in the answer, so such a key is read again.
     const known = new Map(states.filter(([, { lease }]) => !isForeign(lease)));
     for (const { write } of writes) write.known = known;
-    this.runAgain(writes.map(({ write }) => write));
+    this.runAgain(
+      writes.map(({ write }) => write),
+      known,
+    );
   }
 
   /** Another client was faster. What it wrote is already known. */
-  private runAgain(writes: readonly Write[]): void {
+  private runAgain(writes: readonly Write[], known: States): void {
     this.statistics.conflicts += writes.length;
     for (const write of writes) write.conflicts += 1;
     const most = writes.reduce((highest, { conflicts }) => Math.max(highest, conflicts), 0);
@@ -285,7 +338,15 @@ export class WriteQueue {
       return false;
     });
     if (left.length === 0) return;
-    if (most <= CONFLICTS_WITHOUT_WAIT) this.resume(left);
+    const nowMs = this.parts.host.nowMs();
+    const attemptMs = nowMs - Math.min(...left.map((write) => write.attemptMs));
+    const isStarving = most % CONFLICTS_IN_A_ROW === 0;
+    const contested = isStarving || attemptMs > SLOW_ATTEMPT_MS ? changedUnder(left, known) : [];
+    const mayClaim = contested.length > 0 && this.parts.large.areEnabled;
+    if (mayClaim) this.priority.claim(contested, CLAIMED_ATTEMPTS * attemptMs);
+    // If no key has changed, the condition that keeps failing is that on a draft, which must have been collected.
+    if (isStarving && contested.length === 0) for (const write of left) write.drafts = new Map();
+    if (mayClaim || !isStarving) this.resume(left);
     else {
       const names = left.flatMap((write) => write.names);
       const release = this.hold({ names });
@@ -335,13 +396,18 @@ export class WriteQueue {
     } else for (const { answer } of writes) answer(reply);
   }
 
+  /** When its timeout began. */
+  private countedFrom({ startedMs }: Pick<Write, 'startedMs'>): number {
+    return Math.min(Math.max(startedMs, this.parts.large.progressMs), startedMs + EXTENSION_MS_MAX);
+  }
+
   /** Nothing was done for a write that still waits. */
   private endOverdue(): void {
     const { client, host, timeoutMs } = this.parts;
     const nowMs = host.nowMs();
     const oldest = this.waiting[0];
-    if (this.isDeleting || oldest === undefined || nowMs - oldest.startedMs < timeoutMs) return;
-    const isOverdue = ({ startedMs }: Write): boolean => nowMs - startedMs >= timeoutMs;
+    if (this.isDeleting || oldest === undefined || nowMs - this.countedFrom(oldest) < timeoutMs) return;
+    const isOverdue = (write: Write): boolean => nowMs - this.countedFrom(write) >= timeoutMs;
     const overdue = this.waiting.filter(isOverdue);
     this.waiting = this.waiting.filter((write) => !isOverdue(write));
     for (const { answer, startedMs } of overdue) {
@@ -349,4 +415,10 @@ export class WriteQueue {
       answer(refusal(nowMs - startedMs));
     }
   }
+}
+
+/** The keys that others have changed under these writes. */
+function changedUnder(writes: readonly Write[], known: States): readonly string[] {
+  const looked = writes.flatMap(({ trial }) => [...(trial?.looked ?? [])]);
+  return [...new Set(looked.filter(([name, held]) => !isSame(held, known.get(name))).map(([name]) => name))];
 }

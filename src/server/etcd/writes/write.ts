@@ -1,8 +1,10 @@
 /** A write of a client on its way to etcd. */
+
 import type { Answer } from '../../replica/contract/engine.js';
 import type { HeldKey } from '../keys/held-key.js';
 import type { NameRange } from '../keys/key-names.js';
-import type { KeyCommand } from '../keys/trial.js';
+import type { KeyCommand, Trial } from '../keys/trial.js';
+import type { Draft } from '../parts/drafts.js';
 
 export interface Write {
   readonly command: KeyCommand;
@@ -23,4 +25,13 @@ export interface Write {
   conflicts: number;
   /** Whether it is sent by itself, because etcd refused the call that it was in. */
   isAlone: boolean;
+  /** Whether etcd has refused it with the operations for parts, so that its changes stay in the heads. */
+  keepsTails: boolean;
+  /** Its last run, which holds as long as its keys do. */
+  trial: Trial | null;
+  /** What it has stored beforehand, by key, and how often it has done so. */
+  drafts: ReadonlyMap<string, Draft>;
+  draftings: number;
+  /** When its last run began. */
+  attemptMs: number;
 }

@@ -204,6 +204,8 @@ export interface EtcdNodeEngine extends ReplicatedMachine {
   probe(answer: (status: EtcdStatus) => void): void;
   /** The keys of all databases, as one member has them. */
   countKeys(): Promise<number | ErrorReply>;
+  /** Lets all gateways of the prefix store large collections in parts. */
+  enableParts(): Promise<Reply>;
   transferLeadership(target: NodeId, answer: Answer): void;
 }
 

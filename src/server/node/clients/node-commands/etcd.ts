@@ -1,4 +1,4 @@
-/** ETCD STATUS | LEADER | TRANSFER node | MEMBERS | HELP. */
+/** ETCD STATUS | LEADER | TRANSFER node | UPGRADE | MEMBERS | HELP. */
 
 import { ErrorReply, SimpleString } from '../../../../base/resp/reply.js';
 import { upperCase } from '../../../../base/resp/upper-case.js';
@@ -12,6 +12,7 @@ const HELP: readonly string[] = [
   'ETCD STATUS: the state of this gateway, and of every member of etcd.',
   'ETCD LEADER: the leader of etcd and its term.',
   'ETCD TRANSFER member: hand the leadership of etcd to another member.',
+  'ETCD UPGRADE: store large collections in parts, which gateways before 0.9.0 cannot read.',
   ...MEMBER_HELP.etcd,
 ];
 
@@ -36,6 +37,9 @@ export const etcd: NodeBehaviour = {
         return;
       case 'TRANSFER':
         engine.transferLeadership(rest[0] ?? '', answer);
+        return;
+      case 'UPGRADE':
+        void engine.enableParts().then(answer);
         return;
       default:
         answer(HELP.map((line) => new SimpleString(line)));

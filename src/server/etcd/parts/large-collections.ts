@@ -1,0 +1,57 @@
+/** Creates what a gateway needs to store large collections in parts. `keys/head.ts` and `part-layout.ts` describe the format. */
+import type { Host } from '../../replica/contract/host.js';
+import type { EtcdClient } from '../client/etcd-client.js';
+import type { KeyCache } from '../keys/key-cache.js';
+import type { KeyNames } from '../keys/key-names.js';
+import type { RangePages } from '../reads/range-pages.js';
+import { DraftWriter } from './drafts.js';
+import { PartCollector } from './part-collector.js';
+import { PART_SETTINGS, PartNames, type PartSettings } from './part-layout.js';
+import { PartLoader } from './part-loader.js';
+import { PartPlanner } from './part-planner.js';
+import { PrefixLayout } from './prefix-layout.js';
+
+interface Dependencies {
+  readonly client: EtcdClient;
+  readonly pages: RangePages;
+  readonly names: KeyNames;
+  readonly cache: KeyCache;
+  readonly host: Pick<Host, 'log' | 'nowMs'>;
+  readonly timeoutMs: number;
+  readonly wake: () => void;
+}
+
+export class LargeCollections {
+  readonly names: PartNames;
+  readonly layout: PrefixLayout;
+  readonly loader: PartLoader;
+  readonly planner: PartPlanner;
+  readonly drafts: DraftWriter;
+  readonly collector: PartCollector;
+  /** When parts were last fetched or stored. Writes that wait for that are not overdue. */
+  progressMs: number = Number.NEGATIVE_INFINITY;
+
+  constructor(
+    { cache, client, host, names, pages, timeoutMs, wake }: Dependencies,
+    settings: PartSettings = PART_SETTINGS,
+  ) {
+    const onProgress = (): void => {
+      this.progressMs = host.nowMs();
+    };
+    this.names = new PartNames(names);
+    this.layout = new PrefixLayout(pages, names.all, this.names.enabled, host, wake);
+    this.loader = new PartLoader(pages, this.names, cache, onProgress);
+    this.planner = new PartPlanner(names, this.names, settings, () => this.areEnabled);
+    this.drafts = new DraftWriter(client, pages, this.names, { ...settings, timeoutMs, onProgress });
+    this.collector = new PartCollector(pages, this.names, host, settings.sweepMs);
+  }
+
+  get areEnabled(): boolean {
+    return this.layout.collections === 'parts';
+  }
+
+  tick(): void {
+    void this.layout.refresh();
+    if (this.areEnabled) this.collector.tick();
+  }
+}

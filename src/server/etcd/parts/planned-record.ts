@@ -1,0 +1,90 @@
+/** A large collection as a write leaves it, with what its log gains. It turns that into the operations of a transaction. */
+import type { BinaryString } from '../../../base/resp/reply.js';
+import type { SentCompare, SentOperation } from '../../../contracts/etcd/messages.js';
+import type { CollectionEncoding } from '../../store/keyspace/key-record.js';
+import { SingleRecord } from '../../store/keyspace/single-record.js';
+import { digestWith, FIRST_DIGEST, type Head, newId } from '../keys/head.js';
+import { PartedRecord } from '../keys/parted-record.js';
+import { sealHead } from '../keys/stored-value.js';
+import { type Draft, isIntact } from './drafts.js';
+import { CHUNKS, LOG, type PartNames, SPLICES } from './part-layout.js';
+
+export interface Plan {
+  /** The record whose log continues; null for a new log. The same transaction compares its key, and changes or deletes it. */
+  readonly origin: PartedRecord | null;
+  readonly draft: Draft | null;
+  /** They follow the draft. */
+  readonly splices: BinaryString;
+}
+
+/** What a transaction needs besides the head, which is the value of `record`. */
+export interface Publication {
+  readonly record: PartedRecord;
+  readonly compare: readonly SentCompare[];
+  readonly success: readonly SentOperation[];
+}
+
+export function logBytesOf({ draft, origin, splices }: Plan): number {
+  return (origin?.head.logBytes ?? 0) + (draft?.addedBytes ?? 0) + splices.length;
+}
+
+export class PlannedRecord extends SingleRecord {
+  constructor(
+    record: SingleRecord,
+    readonly plan: Plan,
+    private readonly names: PartNames,
+    private readonly tailBytesMax: number,
+  ) {
+    super(record.edit(), record.encoding, record.expiresAtMs);
+  }
+
+  /** At most so many are added to that of the head: a part and the owner, and for a draft another part and its count. */
+  get furtherOperations(): number {
+    return this.plan.draft === null ? 2 : 4;
+  }
+
+  /** The splices that travel in the transaction. */
+  get tail(): BinaryString {
+    const { draft, origin, splices } = this.plan;
+    return draft === null && origin !== null ? origin.head.tail + splices : splices;
+  }
+
+  /** Unless the transaction `hasRoom` for further operations, a long tail stays in the head until a later write. */
+  publish(name: string, hasRoom: boolean): Publication {
+    const { names, plan, tail } = this;
+    const { draft, origin } = plan;
+    const logBytes = logBytesOf(plan);
+    const {
+      baseBytes = logBytes,
+      digest = FIRST_DIGEST,
+      id = draft?.id ?? newId(),
+      partCount = 0,
+    } = origin?.head ?? {};
+    const movesTail = hasRoom && tail.length > this.tailBytesMax;
+    const parts = draft === null ? [] : [`${CHUNKS}${draft.folder}/${draft.chunkCount}`];
+    if (movesTail) parts.push(SPLICES + tail);
+    const collection = this.edit();
+    const head: Head = {
+      id,
+      digest: parts.reduce(digestWith, digest),
+      encoding: this.encoding as CollectionEncoding,
+      layout: collection.layout,
+      packedBytes: collection.packedBytes,
+      partCount: partCount + parts.length,
+      logBytes,
+      baseBytes,
+      tail: movesTail ? '' : tail,
+    };
+    const success: SentOperation[] = parts.map((value, at) => ({
+      put: { key: names.numbered(id, LOG, partCount + at), value },
+    }));
+    if (head.partCount > 0 && (partCount === 0 || origin?.name !== name))
+      success.push({ put: { key: names.ownerOf(id), value: name } });
+    if (draft !== null) success.push({ deleteRange: { key: names.draftOf(id, draft.folder) } });
+    return {
+      record: new PartedRecord(name, sealHead(name, head), head, this.expiresAtMs).load(collection),
+      compare: draft === null ? [] : [isIntact(names, draft)],
+      success,
+    };
+  }
+}
