@@ -74,7 +74,7 @@ export interface Following {
   close(): void;
 }
 
-/** Every engine can change so many keys with one command. etcd accepts at most 128 changes at once. */
+/** Every engine can change so many keys with one command. By default, etcd accepts 128 changes at once. */
 export const KEYS_TOGETHER_MAX = 100;
 
 /**

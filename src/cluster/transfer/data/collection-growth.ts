@@ -1,18 +1,18 @@
 /**
- * Paxos and etcd store a collection as one value. So it has a greatest size, and each command on it takes longer than the one before.
+ * Paxos stores a collection as one value. So it has a greatest size, and each command on it takes longer than the one before.
  * This follows the commands of a load to tell both beforehand. It never overestimates a size, so nothing that fits is refused.
  */
 
 import { UserError } from '../../../base/errors/user-error.js';
 import { describedWrite } from '../../../base/resp/catalog/catalog.js';
 import { keysOf } from '../../../base/resp/catalog/command-keys.js';
-import { ETCD_REQUEST_BYTES_MAX, PAXOS_COLLECTION_BYTES_MAX } from '../../../base/resp/limits.js';
+import { PAXOS_COLLECTION_BYTES_MAX } from '../../../base/resp/limits.js';
 import type { BinaryString } from '../../../base/resp/reply.js';
 import { upperCase } from '../../../base/resp/upper-case.js';
 import { sizeText } from '../../../base/text/figures.js';
 import { toPrintable } from '../../../base/text/printable.js';
 import type { ArchivedKey } from '../../../contracts/archive/record.js';
-import { ENGINES, type EngineName, hasOwnLog } from '../../../contracts/report/engines.js';
+import type { EngineName } from '../../../contracts/report/engines.js';
 import { partCommands } from '../backup/collection-commands.js';
 import { Flaw } from './bad-lines.js';
 
@@ -42,24 +42,16 @@ export class CollectionGrowth {
   private readonly followed = new Map<string, Growth>();
   private database = '0';
   private slowKey: BinaryString | null = null;
-  private readonly title: string;
-  private readonly bytesMax: number;
 
-  private constructor(engine: EngineName) {
-    [this.title, this.bytesMax] = ENGINES[engine].hasOwnData
-      ? ['Paxos', PAXOS_COLLECTION_BYTES_MAX]
-      : ['etcd', ETCD_REQUEST_BYTES_MAX];
-  }
-
-  /** Null if the engine stores each element by itself. */
+  /** Null if the engine stores only what a command changes. */
   static under(engine: EngineName): CollectionGrowth | null {
-    return hasOwnLog(ENGINES[engine]) ? null : new CollectionGrowth(engine);
+    return engine === 'paxos' ? new CollectionGrowth() : null;
   }
 
   /** Whole sentences; null if the load will not be slow. */
   get warning(): string | null {
     if (this.slowKey === null) return null;
-    return `Loading ${shown(this.slowKey)} will be slow: ${this.title} rewrites a whole collection for each command on it, so twice as many commands take four times as long. The engine raft does not.`;
+    return `Loading ${shown(this.slowKey)} will be slow: Paxos rewrites a whole collection for each command on it, so twice as many commands take four times as long. The engine raft does not.`;
   }
 
   /** Call it with the commands in their order. Returns a flaw for the one that makes a collection too large. */
@@ -90,8 +82,8 @@ export class CollectionGrowth {
   }
 
   private grow(key: BinaryString, added: readonly Added[]): Flaw | null {
-    const { bytesMax, followed } = this;
-    const growth = followed.get(`${this.database} ${key}`) ?? this.follow(key);
+    const bytesMax = PAXOS_COLLECTION_BYTES_MAX;
+    const growth = this.followed.get(`${this.database} ${key}`) ?? this.follow(key);
     const hasFitted = growth.bytes <= bytesMax;
     for (const [name, bytes] of hasFitted ? added : []) {
       growth.bytes += bytes - (name === null ? 0 : (growth.named.get(name) ?? 0));
@@ -102,7 +94,7 @@ export class CollectionGrowth {
     if (growth.commands >= SLOW_COMMANDS && growth.rewrittenBytes >= SLOW_BYTES) this.slowKey ??= key;
     if (!hasFitted || growth.bytes <= bytesMax) return null;
     return new Flaw(
-      `the key ${shown(key)} grows beyond ${sizeText(bytesMax)}, the most that ${this.title} allows for a collection`,
+      `the key ${shown(key)} grows beyond ${sizeText(bytesMax)}, the most that Paxos allows for a collection`,
       'Split it across several keys, or use a cluster with the engine raft.',
       { refusal: 'NOT_SUPPORTED', isFatal: true },
     );

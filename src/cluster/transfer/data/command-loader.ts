@@ -16,7 +16,7 @@ import type { Keys, Outcome } from '../../api/keys.js';
 import { requestBytes } from './command-checker.js';
 import type { FileCommand } from './read-commands.js';
 
-/** Paxos and etcd rewrite a whole collection for each command, so a long queue of them would time out. */
+/** Paxos, and etcd without parts, rewrite a whole collection for each command, so a long queue of them would time out. */
 const BATCH_COMMANDS = { withOwnLog: 500, without: 50 };
 const BATCH_BYTES = 256 * 1024;
 const BATCHES_AT_ONCE = 4;

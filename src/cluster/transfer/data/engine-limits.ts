@@ -6,7 +6,6 @@ import type { CommandDescription } from '../../../base/resp/catalog/description.
 import { sortOptionsIn } from '../../../base/resp/catalog/sort.js';
 import { hasHashTag, keySlot } from '../../../base/resp/key-slot.js';
 import type { BinaryString } from '../../../base/resp/reply.js';
-import { OPERATIONS_MAX } from '../../../contracts/etcd/messages.js';
 import { ENGINES, type EngineName } from '../../../contracts/report/engines.js';
 import { Flaw } from './bad-lines.js';
 
@@ -28,9 +27,9 @@ export function refusalOfCommand(target: DataTarget, command: CommandDescription
   const { hasOwnData, hasTransactions } = ENGINES[target.engine];
   if (!hasTransactions) return refusalOfPaxos(command, words);
   if (hasOwnData) return target.sharding?.shards === undefined ? null : refusalOfShards(command, words);
-  if (command.name === 'SWAPDB')
-    return unsupported('etcd cannot exchange two databases', `Remove it, ${USE_RAFT}`);
-  return words.length > OPERATIONS_MAX ? refusalOfEtcd([words]) : null;
+  return command.name === 'SWAPDB'
+    ? unsupported('etcd cannot exchange two databases', `Remove it, ${USE_RAFT}`)
+    : null;
 }
 
 /** For the commands between MULTI and EXEC, each of which the cluster would take by itself. */
@@ -46,7 +45,8 @@ export function refusalOfTransaction(
       `${isEtcd ? 'on etcd' : 'with shards'}, a transaction cannot contain ${whole.name}`,
       'Put it before MULTI.',
     );
-  return isEtcd ? refusalOfEtcd(queued) : refusalOfSlots('the transaction', queued.flatMap(keysIn));
+  // Only etcd knows how many keys it allows in a transaction.
+  return isEtcd ? null : refusalOfSlots('the transaction', queued.flatMap(keysIn));
 }
 
 function refusalOfPaxos(command: CommandDescription, words: Words): Flaw | null {
@@ -98,17 +98,6 @@ function refusalOfSlots(subject: string, keys: Words): Flaw | null {
   return new Flaw(`the keys of ${subject} are in different slots, and the cluster has shards`, HASH_TAG, {
     refusal: 'CROSSSLOT',
   });
-}
-
-function refusalOfEtcd(commands: readonly Words[]): Flaw | null {
-  // Deleting keys that do not exist changes nothing, so it has no limit.
-  const changes = commands.map(descriptionOf).some((one) => one.kind === 'write' && one.effect !== 'deletes');
-  const { size } = new Set(commands.flatMap(keysIn));
-  if (!changes || size <= OPERATIONS_MAX) return null;
-  return unsupported(
-    `it uses ${size} keys at once, but etcd allows only ${OPERATIONS_MAX}`,
-    `Split it up, ${USE_RAFT}`,
-  );
 }
 
 /** Those that name other keys. */

@@ -8,7 +8,7 @@ import type { ArchivedKey } from '../../../contracts/archive/record.js';
 import { contentCommands } from '../backup/collection-commands.js';
 import { COMMAND_BYTES } from '../backup/load-commands.js';
 
-/** A line for each element compares best, but Paxos and etcd rewrite the whole collection for each line. */
+/** A line for each element compares best, but Paxos rewrites the whole collection for each line. */
 const SINGLE_ELEMENTS_MAX = 1000;
 const PLAIN_WORD = /^[\w%*+,./:=@{|}-]+$/;
 /** The word by which the elements of a type are sorted. Lists and streams keep their order. */

@@ -223,8 +223,6 @@ test.each([
   [`EVAL "redis.call('set', 'a', 1)" 1 b`, PAXOS, 'NOT_SUPPORTED'],
   ['SWAPDB 0 1', ETCD, 'NOT_SUPPORTED'],
   ['MULTI\nFLUSHDB\nEXEC', ETCD, 'NOT_SUPPORTED'],
-  [`MSET${MANY_KEYS.replaceAll(/\d+/g, '$& v')}`, ETCD, 'NOT_SUPPORTED'],
-  [`MULTI\n${repeated(129, (number) => `SET k${number} v\n`)}EXEC`, ETCD, 'NOT_SUPPORTED'],
   ['MSET a 1 b 2', SHARDS, 'CROSSSLOT'],
   ['MULTI\nSET a 1\nSET b 2\nEXEC', SHARDS, 'CROSSSLOT'],
   ['MULTI\nFLUSHDB\nEXEC', SHARDS, 'NOT_SUPPORTED'],
@@ -242,6 +240,8 @@ test.each([
   ['MSET a 1\nSELECT 3\nDBSIZE\nFUNCTION FLUSH\nSCRIPT FLUSH\nSORT a BY nosort', PAXOS],
   [`EVAL "redis.call('set', KEYS[1], redis.call('get', 'a' .. ARGV[1])) redis.call('time')" 1 ab b`, PAXOS],
   [`FLUSHALL\nDEL${MANY_KEYS}\nMGET${MANY_KEYS}\nMULTI\n${'INCR a\n'.repeat(200)}EXEC`, ETCD],
+  [`MSET${MANY_KEYS.replaceAll(/\d+/g, '$& v')}`, ETCD],
+  [`MULTI\n${repeated(129, (number) => `SET k${number} v\n`)}EXEC`, ETCD],
   ['FLUSHALL\nMULTI\nMSET {u}a 1 {u}b 2\nSORT {u}c BY {u}:*\nEXEC', SHARDS],
 ])('what a cluster can do passes the check (%#)', async (content, target) => {
   expect(await check(content, target)).toBe('passed');
@@ -272,7 +272,5 @@ test('a long stream is announced as slow only where it is', async () => {
     await check('XADD log * level info\n'.repeat(count), target, {
       onWarning: (text) => warnings.push(text),
     });
-  expect(warnings).toEqual(
-    ['Paxos', 'etcd'].map((name) => expect.stringContaining(`log will be slow: ${name} rewrites`)),
-  );
+  expect(warnings).toEqual([expect.stringContaining('log will be slow: Paxos rewrites')]);
 });
