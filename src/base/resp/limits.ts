@@ -41,6 +41,8 @@ export const PAXOS_COLLECTION_BYTES_MAX = MEBIBYTE;
 
 /** For an etcd that conclave starts, so that values may be as long as in other clusters. The rest is for the key, and for others in the same request. */
 export const ETCD_REQUEST_BYTES_MAX = VALUE_BYTES_MAX + 2 * MEBIBYTE;
+/** For an etcd that conclave starts. It is the most that etcd recommends. */
+export const ETCD_QUOTA_BYTES = 8192 * MEBIBYTE;
 
 /** One whole reply, including that of a transaction. */
 export const REPLY_BYTES_MAX = 64 * MEBIBYTE;

@@ -51,6 +51,7 @@ export const METHODS = {
   put: method('KV/Put', 'PutRequest', 'PutResponse'),
   deleteRange: method('KV/DeleteRange', 'DeleteRangeRequest', 'DeleteRangeResponse'),
   transaction: method('KV/Txn', 'TxnRequest', 'TxnResponse'),
+  compact: method('KV/Compact', 'CompactionRequest', 'Empty'),
   /** A stream of answers. */
   watch: method('Watch/Watch', 'WatchRequest', 'WatchResponse'),
   leaseGrant: method('Lease/LeaseGrant', 'LeaseGrantRequest', 'LeaseGrantResponse'),

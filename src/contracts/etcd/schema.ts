@@ -41,6 +41,8 @@ export const SCHEMA = {
   PutResponse: { header },
   DeleteRangeRequest: { key: [1, 'bytes'], rangeEnd: [2, 'bytes'] },
   DeleteRangeResponse: { header },
+  /** Discards the history before `revision`. */
+  CompactionRequest: { revision: [1, 'number'] },
 
   /** Holds if the field that `target` names is equal in every key of the range. A key that does not exist has the revision 0. */
   Compare: {

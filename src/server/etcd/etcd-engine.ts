@@ -27,6 +27,7 @@ import { describeGateway } from './describe-gateway.js';
 import { notSupported, transferFailed } from './error-replies.js';
 import { type CopyParts, EtcdCopy } from './etcd-copy.js';
 import { EtcdHistory } from './etcd-history.js';
+import { GrowthCompactor } from './growth-compactor.js';
 import { ExpiryClock } from './keys/expiry-clock.js';
 import { ExpiryLeases } from './keys/expiry-leases.js';
 import type { States } from './keys/held-key.js';
@@ -42,6 +43,7 @@ import { ForeignLeases } from './reads/foreign-leases.js';
 import { KeyListing } from './reads/key-listing.js';
 import { KeyReader } from './reads/key-reader.js';
 import { RangePages } from './reads/range-pages.js';
+import { probeTransactions } from './reads/transaction-probe.js';
 import { TrialReader } from './reads/trial-reader.js';
 import type { EtcdSettings } from './settings.js';
 import { WatchedMessages } from './watched-messages.js';
@@ -132,7 +134,9 @@ export class EtcdEngine implements EtcdNodeEngine {
     this.copyParts = { pages, names, foreign, clock, loader };
     this.history = new EtcdHistory(client, this.copyParts, host, timeoutMs);
     this.listing = new KeyListing(pages, names, clock, host);
-    this.members = new Members(client, access, () => host.nowMs());
+    const { quotaBytes } = settings;
+    const compactor = quotaBytes === undefined ? null : new GrowthCompactor(client, quotaBytes);
+    this.members = new Members(client, access, () => host.nowMs(), compactor);
     this.writes = new WriteQueue({
       ...common,
       machine,
@@ -221,6 +225,10 @@ export class EtcdEngine implements EtcdNodeEngine {
 
   enableParts(): Promise<Reply> {
     return this.large.layout.enableParts();
+  }
+
+  probeTransactions(): Promise<Reply> {
+    return probeTransactions(this.copyParts.pages, this.names.rangeOf(0).key);
   }
 
   countKeys(): Promise<number | ErrorReply> {

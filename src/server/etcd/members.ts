@@ -3,6 +3,7 @@
 import { METHODS, type Member, type MemberStatus } from '../../contracts/etcd/messages.js';
 import type { EtcdMemberReport } from '../../contracts/report/etcd-report.js';
 import type { EtcdClient } from './client/etcd-client.js';
+import type { GrowthCompactor } from './growth-compactor.js';
 import { ANSWER_MS_MAX, MemberStatuses } from './member-status.js';
 import type { EtcdAccess } from './settings.js';
 
@@ -36,6 +37,7 @@ export class Members {
     private readonly client: EtcdClient,
     { certificates, endpoints }: Pick<EtcdAccess, 'certificates' | 'endpoints'>,
     nowMs: () => number,
+    private readonly compactor: GrowthCompactor | null = null,
   ) {
     this.endpoints = endpoints;
     this.statuses = new MemberStatuses(client, certificates, nowMs);
@@ -78,6 +80,8 @@ export class Members {
     for (const endpoint of this.endpoints) {
       this.statuses.ask(endpoint, (status) => {
         statuses.set(endpoint, status);
+        if (status?.header && endpoint === this.endpoints[0])
+          this.compactor?.note(status.header.revision, status.usedBytes);
         end();
       });
     }

@@ -11,6 +11,8 @@ export interface EtcdSettings {
   readonly requestTimeoutMs: number;
   readonly access: EtcdAccess;
   readonly pin: ClusterPin;
+  /** Only for an etcd that conclave has started. The history of any other belongs to its operator. */
+  readonly quotaBytes?: number | undefined;
   /** Left out: `PART_SETTINGS`. */
   readonly parts?: PartSettings | undefined;
 }

@@ -60,6 +60,5 @@ results.counts = await queue.getJobCounts('completed', 'failed', 'active', 'wait
 await until(async () => (await queue.getWorkersCount()) === workers.length);
 
 await Promise.all(workers.map((worker) => worker.close()));
-// etcd limits the keys of one script.
-await queue.obliterate({ count: 10 });
+await queue.obliterate();
 report({ ...results, left: await queue.getJobCountByTypes('completed', 'failed'), errors });

@@ -151,6 +151,10 @@ describe.skipIf(!hasEtcd)('a cluster with etcd', () => {
     expect(Math.max(...terms)).toBeLessThanOrEqual(Number(after.term));
   });
 
+  test('allows the transactions that queue libraries need', async () => {
+    expect(await conclave.json('exec', 'ETCD', 'PROBE')).toMatchObject({ reply: 1 });
+  });
+
   test('doctor reports an alarm of etcd, which refuses writes', async () => {
     const [member] = requireClusterRecord(conclave.home, 'default').members;
     const call = async (path: string, body: object): Promise<Record<string, { ID: string }[]>> => {

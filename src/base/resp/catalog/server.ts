@@ -90,10 +90,10 @@ export const serverCommands = onNode('server', [
     name: 'ETCD',
     arity: -2,
     flags: ['admin'],
-    subcommands: { STATUS: 2, LEADER: 2, TRANSFER: 3, UPGRADE: 2, ...MEMBER_SUBCOMMANDS, HELP: 2 },
-    changesNothing: ['STATUS', 'LEADER', 'MEMBERS'],
+    subcommands: { STATUS: 2, LEADER: 2, TRANSFER: 3, UPGRADE: 2, PROBE: 2, ...MEMBER_SUBCOMMANDS, HELP: 2 },
+    changesNothing: ['STATUS', 'LEADER', 'PROBE', 'MEMBERS'],
     // The others only answer why they are not supported.
-    syntax: 'STATUS|LEADER|TRANSFER|UPGRADE|MEMBERS [argument …]',
+    syntax: 'STATUS|LEADER|TRANSFER|UPGRADE|PROBE|MEMBERS [argument …]',
     since: '0.1.0',
     summary: 'Shows the members of etcd behind this node, or transfers their leadership',
   },

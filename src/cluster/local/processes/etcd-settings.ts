@@ -3,7 +3,7 @@
 import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { UserError } from '../../../base/errors/user-error.js';
-import { ETCD_REQUEST_BYTES_MAX } from '../../../base/resp/limits.js';
+import { ETCD_QUOTA_BYTES, ETCD_REQUEST_BYTES_MAX } from '../../../base/resp/limits.js';
 import { findProgram, isExecutable } from '../../../base/system/programs.js';
 import { type NodeConfiguration, SURVIVOR_FILE } from '../../../contracts/configuration/configuration.js';
 import type { ClusterRecord, MemberAddress } from '../registry/cluster-record.js';
@@ -12,9 +12,9 @@ import type { ClusterRecord, MemberAddress } from '../registry/cluster-record.js
 export const PREFIX = 'conclave/';
 /** etcd starts only if a follower can miss this many heartbeats. */
 const HEARTBEATS_MIN = 5;
-/** The most that etcd recommends. */
-const QUOTA_BYTES = 8 * 1024 ** 3;
-/** How long etcd keeps former values. It would keep all of them otherwise, and refuse writes once its quota is used up. */
+/** With its defaults, `clean` of BullMQ uses about 70,000 keys in one script. */
+const TRANSACTION_OPERATIONS_MAX = 131_072;
+/** How long etcd keeps former values. Under heavy load, the gateways compact sooner (see server/etcd/growth-compactor.ts). */
 const HISTORY_KEPT = '5m';
 
 /** Long enough for someone who types commands one after the other. */
@@ -71,7 +71,8 @@ export function etcdSettings(
     'pre-vote': true,
     'heartbeat-interval': Math.min(heartbeatMs, Math.floor(electionTimeoutMs / HEARTBEATS_MIN)),
     'election-timeout': electionTimeoutMs,
-    'quota-backend-bytes': QUOTA_BYTES,
+    'quota-backend-bytes': ETCD_QUOTA_BYTES,
+    'max-txn-ops': TRANSACTION_OPERATIONS_MAX,
     'max-request-bytes': ETCD_REQUEST_BYTES_MAX,
     // conclave changes the members by it (see members/etcd-members.ts).
     'enable-grpc-gateway': true,

@@ -6,6 +6,7 @@ import { createSecureContext } from 'node:tls';
 import { errorMessage } from '../../../base/errors/user-error.js';
 import { readBounded } from '../../../base/input/read-failure.js';
 import { decodeText } from '../../../base/input/text-encoding.js';
+import { ETCD_QUOTA_BYTES } from '../../../base/resp/limits.js';
 import {
   ETCD_CLUSTER_FILE,
   type EtcdAccess,
@@ -34,6 +35,7 @@ export async function etcdSettings(configuration: NodeConfiguration): Promise<Et
     ),
     requestTimeoutMs: limits.requestTimeoutMs,
     pin: await readPin(configuration),
+    quotaBytes: configuration.etcdProgram ? ETCD_QUOTA_BYTES : undefined,
     access: {
       endpoints,
       prefix,

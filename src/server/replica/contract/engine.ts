@@ -206,6 +206,8 @@ export interface EtcdNodeEngine extends ReplicatedMachine {
   countKeys(): Promise<number | ErrorReply>;
   /** Lets all gateways of the prefix store large collections in parts. */
   enableParts(): Promise<Reply>;
+  /** 1 if etcd allows `OPERATIONS_ADVISED` operations in a transaction, else 0. */
+  probeTransactions(): Promise<Reply>;
   transferLeadership(target: NodeId, answer: Answer): void;
 }
 

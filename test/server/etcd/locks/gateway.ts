@@ -14,6 +14,7 @@ import { REAL_TIME } from '../real-time.js';
 
 interface GatewayOptions {
   readonly prefix?: string;
+  readonly quotaBytes?: number;
   readonly host?: Partial<Host>;
   readonly requestTimeoutMs?: number;
 }
@@ -49,7 +50,10 @@ export class Gateway {
   }
 
   /** It ends with the test. */
-  static async start(nodes: readonly EtcdNode[], options: GatewayOptions = {}): Promise<Gateway> {
+  static async start(
+    nodes: readonly Pick<EtcdNode, 'endpoint'>[],
+    options: GatewayOptions = {},
+  ): Promise<Gateway> {
     const { host, prefix = 'p/', requestTimeoutMs = 20_000 } = options;
     const endpoints = nodes.map(({ endpoint }) => endpoint);
     const settings = {
@@ -57,6 +61,7 @@ export class Gateway {
       configuration: newConfiguration(['n1']),
       requestTimeoutMs,
       access: { endpoints, prefix, user: null, password: null, certificates: {} },
+      quotaBytes: options.quotaBytes,
       pin: { id: null, save: () => undefined },
     };
     const engine = new EtcdEngine(settings, { ...REAL_TIME, ...host });

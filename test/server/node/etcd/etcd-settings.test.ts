@@ -36,3 +36,12 @@ it('reads the password from a file that Windows saved', async () => {
   } as unknown as NodeConfiguration;
   expect((await etcdSettings(configuration)).access.password).toBe('sésame');
 });
+
+it('lets a gateway compact only an etcd that conclave has started', async () => {
+  const etcd = { passwordFile: null, caFile: null, certificateFile: null, keyFile: null };
+  const common = { dataFolder: temporaryFolder(), members: [{ id: 'n1' }], limits: {}, etcd };
+  const quotaWith = async (etcdProgram: string | null) =>
+    (await etcdSettings({ ...common, etcdProgram } as unknown as NodeConfiguration)).quotaBytes;
+  expect(await quotaWith('etcd')).toBeGreaterThan(0);
+  expect(await quotaWith(null)).toBeUndefined();
+});

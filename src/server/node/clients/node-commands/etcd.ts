@@ -1,4 +1,4 @@
-/** ETCD STATUS | LEADER | TRANSFER node | UPGRADE | MEMBERS | HELP. */
+/** ETCD STATUS | LEADER | TRANSFER node | UPGRADE | PROBE | MEMBERS | HELP. */
 
 import { ErrorReply, SimpleString } from '../../../../base/resp/reply.js';
 import { upperCase } from '../../../../base/resp/upper-case.js';
@@ -13,6 +13,7 @@ const HELP: readonly string[] = [
   'ETCD LEADER: the leader of etcd and its term.',
   'ETCD TRANSFER member: hand the leadership of etcd to another member.',
   'ETCD UPGRADE: store large collections in parts, which gateways before 0.9.0 cannot read.',
+  'ETCD PROBE: 1 if the --max-txn-ops of etcd is high enough for queue libraries, else 0.',
   ...MEMBER_HELP.etcd,
 ];
 
@@ -40,6 +41,9 @@ export const etcd: NodeBehaviour = {
         return;
       case 'UPGRADE':
         void engine.enableParts().then(answer);
+        return;
+      case 'PROBE':
+        void engine.probeTransactions().then(answer);
         return;
       default:
         answer(HELP.map((line) => new SimpleString(line)));
