@@ -15,7 +15,7 @@ const WITHOUT_TLS: Rule = [
 export default class Attach extends BaseCommand {
   static override summary = 'Use an etcd cluster that is already running.';
   static override description =
-    `Gives a running etcd cluster a name, so that all commands work with it: data, status, the dashboard, the transfer of its leadership. Nothing in it is changed, and conclave sees only the keys under the prefix. Nodes that others operate cannot be killed, paused or wiped.
+    `Gives a running etcd cluster a name, so that all commands work with it: data, status, the dashboard, the transfer of its leadership. Its keys and settings stay as they are, and conclave uses only the keys under the prefix. Nodes that others operate cannot be killed, paused or wiped.
 
 Commands go through a gateway on this machine, which starts when it is needed and stops after a minute without use. With --gateway it keeps running, so that your applications can use etcd as if it were Redis.
 

@@ -13,6 +13,7 @@ import { FORMATS } from '../../src/contracts/versions/formats.js';
 import { Conclave } from '../commands/conclave.js';
 import { HistoryClients } from '../process/history-clients.js';
 import { IS_CAMPAIGN } from '../seed.js';
+import { attach, Etcd, newHome, numbered } from '../server/etcd/attached-etcd.js';
 import { hasEtcd } from '../server/etcd/etcd-cluster.js';
 import { buildRelease } from './build-release.js';
 
@@ -83,7 +84,9 @@ async function expectUpgraded(conclave: Conclave): Promise<void> {
     expect(versions).toEqual({ conclave: packageVersion(), cluster: FORMATS.clusterVersion.version });
   }
   expect(await conclave.output('get', 'kept')).toBe('value');
-  expect(await conclave.json('doctor')).toMatchObject({ healthy: true });
+  const examined = await conclave.json('doctor');
+  expect(examined).toMatchObject({ healthy: true });
+  expect(examined).not.toHaveProperty('advice');
   expect(await conclave.json('upgrade')).toMatchObject({ outcome: 'up to date', nodes: [] });
 }
 
@@ -211,13 +214,43 @@ describe.skipIf(!hasHistory)('an upgrade (needs the Git history)', BUILDING, () 
     await expectUpgraded(conclave);
   });
 
+  it.skipIf(!hasEtcd)(
+    'alone gives parts to a prefix, of which an old gateway shows none (needs etcd)',
+    async () => {
+      const etcd = await Etcd.start();
+      const old = await attach(etcd, [], newHome(join(await buildRelease(NINTH), 'bin', 'run.js')));
+      const elements = numbered(5000);
+      await old.ask(`RPUSH list ${elements.join(' ')}`);
+      const { ask, conclave, result } = await attach(etcd);
+      const whole = { message: expect.stringMatching(/other machines.*conclave upgrade/s) };
+      const short = { message: expect.stringContaining('--max-txn-ops 16384') };
+      expect(result.advice).toMatchObject([whole, short]);
+      await conclave.output('upgrade', '--keep-layout');
+      expect(await conclave.json('doctor')).toMatchObject({ healthy: true, advice: [whole, short] });
+      await ask('RPUSH list new');
+      await old.ask('RPUSH list old');
+      expect(await old.ask('LRANGE list 0 -1')).toEqual([...elements, 'new', 'old']);
+
+      expect(await conclave.output('upgrade')).toContain('also on other machines, must run conclave 0.9.0');
+      await ask('RPUSH list parts');
+      for (const command of ['LRANGE list 0 -1', 'LLEN list', 'LPOP list', 'RPUSH list lost'])
+        expect(await old.ask(command), command).toMatch(/^WRONGTYPE/);
+      expect(await ask('LRANGE list 0 -1')).toEqual([...elements, 'new', 'old', 'parts']);
+      expect(await conclave.json('doctor')).toMatchObject({ healthy: true, advice: [short] });
+      expect(await conclave.json('upgrade')).toMatchObject({ outcome: 'up to date', collections: 'parts' });
+
+      await etcd.process.kill();
+      expect(await conclave.json('upgrade', '--timeout', '1s')).toMatchObject({ collections: 'unknown' });
+    },
+  );
+
   it.skipIf(!hasEtcd)('restarts only the gateway of an attached cluster (needs etcd)', async () => {
     const { conclave, old } = await oldCluster(SECOND, '--engine', 'etcd', '--nodes', '1');
     const [member] = requireClusterRecord(conclave.home, 'default').members;
     await old('attach', '-c', 'far', '--etcd', `http://127.0.0.1:${member?.etcdPort}`);
     await conclave.output('put', 'a', '1', '-c', 'far');
     expect(await conclave.output('status', '-c', 'far')).toMatch(
-      /gateway of "far" runs .* conclave upgrade .*far/,
+      /gateway of "far" runs .* conclave upgrade --keep-layout .*far/,
     );
     const { nodes }: UpgradeResult = await conclave.json('upgrade', '-c', 'far');
     expect(nodes).toMatchObject([{ id: 'gateway', outcome: 'upgraded' }]);

@@ -152,6 +152,15 @@ export interface AttachResult {
   readonly problems: readonly { readonly endpoint: string; readonly reason: string }[];
   /** Where the gateway listens for clients, on the loopback interface. */
   readonly port: number;
+  /** Left out if there is none. */
+  readonly advice?: readonly Advice[];
+}
+
+/** What limits some uses of an etcd cluster. That is no fault, and so no finding. */
+export interface Advice {
+  readonly kind: 'short transactions' | 'whole collections';
+  readonly cluster: string;
+  readonly message: string;
 }
 
 /** Each write of this cluster waits for a slow disk. That is no fault, and so no finding. */
@@ -281,6 +290,8 @@ export interface Clusters {
   withTemporary<T>(purpose: string, work: (start: StartCluster) => Promise<T>): Promise<T>;
   /** Times a few syncs on the disk of the cluster, or of each one, unless background syncs would not help it. */
   findSlowSyncs(name?: string): Promise<readonly SlowSyncs[]>;
+  /** Asks the running gateways of all etcd clusters. It changes nothing in etcd. */
+  findAdvice(): Promise<readonly Advice[]>;
   /** Finds what crashes and other programs left behind. With `fix`, repairs what can be repaired safely. */
   examine(fix: boolean, onProgress: (text: string) => void): Promise<readonly Finding[]>;
 }

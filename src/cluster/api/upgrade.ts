@@ -25,6 +25,13 @@ export interface UpgradeResult {
   readonly downtime: string | null;
   /** In the order in which they were started. */
   readonly nodes: readonly UpgradedNode[];
+  /** How etcd now stores large collections. Left out for other engines, and if the layout was to be kept. */
+  readonly collections?: 'parts' | 'unknown';
+}
+
+export interface UpgradeOptions {
+  /** On etcd, upgrades only the gateways, because those of other machines may still be older. */
+  readonly keepsLayout?: boolean | undefined;
 }
 
 /** Receives a sentence before each step. */

@@ -6,6 +6,7 @@
 import { usageError } from '../../base/errors/user-error.js';
 import type { Backend, NamedCluster } from '../api/backend.js';
 import type {
+  Advice,
   AttachRequest,
   AttachResult,
   Clusters,
@@ -136,6 +137,11 @@ export class LocalClusters implements Clusters {
   async detach(name: string, patience: Patience): Promise<void> {
     const { detach } = await import('./attached/attach.js');
     await detach(this.home, name, patience);
+  }
+
+  async findAdvice(): Promise<readonly Advice[]> {
+    const { findEtcdAdvice } = await import('./state/etcd-advice.js');
+    return findEtcdAdvice(this.home);
   }
 
   async findSlowSyncs(name?: string): Promise<readonly SlowSyncs[]> {

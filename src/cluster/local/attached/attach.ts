@@ -32,6 +32,7 @@ import { removeCluster, saveClusterRecord } from '../registry/registry.js';
 import { writeWhole } from '../registry/write-whole.js';
 import { findBasePort } from '../settings/settings-sources.js';
 import { chooseTiming } from '../start/election-timing.js';
+import { findEtcdAdvice } from '../state/etcd-advice.js';
 import { observeLocalNodes } from '../state/status.js';
 import { AttachedBackend } from './attached-backend.js';
 import { checkEndpoint } from './check-endpoint.js';
@@ -68,10 +69,12 @@ export async function attach(home: Home, request: AttachRequest, patience: Patie
     if (await addOtherMembers(home, name, status, patience)) status = await describe();
     const unrelated = await removeUnrelated(home, name, patience);
     if (unrelated.length > 0) status = await describe();
+    const advice = await findEtcdAdvice(home, name);
     return {
       status: withPrefixWarning(status, request.etcd.prefix ?? PREFIX),
       problems: [...problems, ...unrelated],
       port: openAttached(home, name).nodes[0]?.clientPort ?? 0,
+      ...(advice.length > 0 && { advice }),
     };
   } catch (error) {
     await detach(home, name, patience);

@@ -24,7 +24,7 @@ import type { KeysOptions } from '../../api/keys.js';
 import type { Recorder } from '../../api/recorder.js';
 import { normalSelector } from '../../api/selectors.js';
 import type { ClusterStatus, Leadership } from '../../api/status.js';
-import type { OnUpgradeStep, UpgradeResult } from '../../api/upgrade.js';
+import type { OnUpgradeStep, UpgradeOptions, UpgradeResult } from '../../api/upgrade.js';
 import type { ClusterContext } from '../processes/launch.js';
 import { dependsOnUsers, requireClusterRecord } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
@@ -179,7 +179,7 @@ export class LocalControl implements Control {
     await acceptNodeLoss(this.home, this.backend.name, loss, this.confirmed(patience));
   }
 
-  async upgrade(patience: Patience, onStep: OnUpgradeStep): Promise<UpgradeResult> {
+  async upgrade(patience: Patience & UpgradeOptions, onStep: OnUpgradeStep): Promise<UpgradeResult> {
     const [{ upgradeCluster }, { wakeCluster }, { hasEarlierData }] = await Promise.all([
       import('../members/upgrade.js'),
       import('../lifetime/use-cluster.js'),
@@ -188,7 +188,8 @@ export class LocalControl implements Control {
     const { home } = this;
     const record = requireClusterRecord(home, this.backend.name);
     // Only running nodes can agree on a version, and the next command that wakes them would hold the old one.
-    const mustRun = dependsOnUsers(record) && hasEarlierData(home, record);
+    // The layout of etcd is known only while it runs.
+    const mustRun = dependsOnUsers(record) && (hasEarlierData(home, record) || record.engine === 'etcd');
     const use = mustRun ? await wakeCluster(home, record.name, { ...patience, isPatient: true }) : null;
     return upgradeCluster(home, record.name, patience, onStep).finally(() => use?.leave());
   }

@@ -17,6 +17,7 @@ import {
   describeOtherVersion,
   type OnUpgradeStep,
   type UpgradedNode,
+  type UpgradeOptions,
   type UpgradeResult,
 } from '../../api/upgrade.js';
 import { startEndpoint, stopEndpoint } from '../endpoint/endpoint-process.js';
@@ -42,6 +43,7 @@ import { otherVersionsOf } from '../state/other-versions.js';
 import { membersAmong, type ObservedNode, observeLocalNodes, reportsOf } from '../state/status.js';
 import { describeProblem, groupTroubles } from '../state/trouble.js';
 import { requirementOf, waitFor } from '../state/wait-for.js';
+import { upgradeLayout } from './upgrade-layout.js';
 
 /** With fewer, no majority is left while one restarts. */
 const SERVING_VOTERS_MIN = 3;
@@ -55,16 +57,17 @@ interface UpgradePlan {
 }
 
 /** `options` applies to each step. */
-export function upgradeCluster(
+export async function upgradeCluster(
   home: Home,
   cluster: string,
-  options: Patience,
+  options: Patience & UpgradeOptions,
   onStep: OnUpgradeStep,
 ): Promise<UpgradeResult> {
-  requireClusterRecord(home, cluster);
-  return withNodesInSight(home, cluster, 'upgrade', options, () =>
+  const { engine } = requireClusterRecord(home, cluster);
+  const result = await withNodesInSight(home, cluster, 'upgrade', options, () =>
     new Upgrade(home, cluster, options, onStep).run(),
   );
+  return engine === 'etcd' && !options.keepsLayout ? upgradeLayout(home, result, options, onStep) : result;
 }
 
 class Upgrade {

@@ -344,5 +344,6 @@ export function nodeDataFolder(home: Home, record: ClusterRecord, node: string):
 }
 
 export function upgradeCommand(record: ClusterRecord): string {
-  return `conclave upgrade${clusterOption(record)}`;
+  // Advice to restart one gateway must not shut out those of other machines.
+  return `conclave upgrade${record.attached === undefined ? '' : ' --keep-layout'}${clusterOption(record)}`;
 }

@@ -6,6 +6,7 @@ import { splitList } from '../../../base/text/list.js';
 import type { Paint } from '../../../base/text/paint.js';
 import { type AttachRequest, type AttachResult, clusterOption } from '../../../cluster/api/clusters.js';
 import type { CommandContext } from '../command-context.js';
+import { formatAdvice } from './findings-text.js';
 import { readGivenPassword } from './given-password.js';
 import { formatStatus } from './status-text.js';
 
@@ -62,7 +63,7 @@ export async function attachRequest(
 
 export function formatAttachResult(
   { isGatewayKept, name }: AttachRequest,
-  { port, problems, status }: AttachResult,
+  { advice = [], port, problems, status }: AttachResult,
   paint: Paint,
   option: string = clusterOption({ name }),
 ): string {
@@ -71,5 +72,5 @@ export function formatAttachResult(
   );
   const commands = [`conclave status${option}`, `conclave dash${option}`, `conclave detach${option}`];
   const use = isGatewayKept ? `Applications can connect to redis://127.0.0.1:${port}\n` : '';
-  return `Attached "${name}".\n${warnings.join('')}${use}\n${formatStatus(status, paint)}\nTry: ${commands.map((one) => paint('cyan', one)).join('\n     ')}\n`;
+  return `Attached "${name}".\n${warnings.join('')}${use}\n${formatStatus(status, paint)}${formatAdvice(advice)}\nTry: ${commands.map((one) => paint('cyan', one)).join('\n     ')}\n`;
 }

@@ -1,8 +1,8 @@
-/** The output of `doctor`, and the note on slow syncs that `dev` prints too. */
+/** The output of `doctor`, and its notes, which `dev` and `attach` print too. */
 
 import { listed } from '../../../base/text/count.js';
 import type { Paint } from '../../../base/text/paint.js';
-import type { Finding, SlowSyncs } from '../../../cluster/api/clusters.js';
+import type { Advice, Finding, SlowSyncs } from '../../../cluster/api/clusters.js';
 import { PROJECT_FILE } from '../../../cluster/api/settings.js';
 
 export function formatFindings(findings: readonly Finding[], paint: Paint): string {
@@ -21,6 +21,10 @@ export function formatSlowSyncs(slow: readonly SlowSyncs[]): string {
   const clusters = listed(slow.map(({ cluster }) => `"${cluster}"`));
   const syncMs = Math.min(...slow.map((one) => one.syncMs));
   return `Note: each write to ${clusters} waits about ${syncMs} ms for the disk to sync. To sync in the background, set "sync": false in ${PROJECT_FILE}, or add --no-sync at the next start. A power failure can then lose about the last second.\n`;
+}
+
+export function formatAdvice(advice: readonly Advice[]): string {
+  return advice.map(({ message }) => `\nNote: ${message}\n`).join('');
 }
 
 function formatRemedy({ command, remedy, fixed }: Finding): string {

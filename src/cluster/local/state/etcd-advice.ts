@@ -1,0 +1,40 @@
+/** Finds what would keep large collections and queues from working on a healthy etcd. */
+
+import { attempt } from '../../../base/errors/user-error.js';
+import { OPERATIONS_ADVISED } from '../../../contracts/etcd/messages.js';
+import { type Advice, clusterOption } from '../../api/clusters.js';
+import { type ClusterRecord, readableRecords } from '../registry/cluster-record.js';
+import type { Home } from '../registry/home.js';
+import { askGateway, connectedGateways, PARTS_REQUIREMENT } from './etcd-gateways.js';
+import { otherVersionsOf } from './other-versions.js';
+
+const PROBE_MS_MAX = 3000;
+
+/** For the named cluster, or for all. One that cannot be examined gets no advice, because `doctor` has a finding for it. */
+export async function findEtcdAdvice(home: Home, name?: string): Promise<readonly Advice[]> {
+  const records = (attempt(() => readableRecords(home)) ?? []).filter(
+    (record) => record.engine === 'etcd' && (name === undefined || record.name === name),
+  );
+  return (await Promise.all(records.map((record) => adviceFor(home, record).catch(() => [])))).flat();
+}
+
+async function adviceFor(home: Home, record: ClusterRecord): Promise<readonly Advice[]> {
+  const { attached, name: cluster } = record;
+  const [gateway] = await connectedGateways(home, record);
+  // A gateway of an earlier release knows neither answer.
+  if (gateway === undefined || otherVersionsOf(record, [gateway.report]).length > 0) return [];
+  const advice: Advice[] = [];
+  if (gateway.report.collections === 'whole') {
+    const requirement = attached === undefined ? '' : `\n${PARTS_REQUIREMENT}`;
+    const message = `"${cluster}" stores each collection as one value, which limits its size and speed. An upgrade stores large ones in parts.${requirement}\n${requirement ? 'Once they do, run' : 'Run'}: conclave upgrade${clusterOption(record)}`;
+    advice.push({ kind: 'whole collections', cluster, message });
+  }
+  if (
+    attached !== undefined &&
+    (await askGateway(record, gateway, 'PROBE', PROBE_MS_MAX).catch(() => null)) === 0
+  ) {
+    const message = `the etcd of "${cluster}" allows too few keys in one transaction for queue libraries such as BullMQ.\nIf you use one, start every member with --max-txn-ops ${OPERATIONS_ADVISED}.`;
+    advice.push({ kind: 'short transactions', cluster, message });
+  }
+  return advice;
+}

@@ -1,0 +1,34 @@
+/** Asks the gateways of a cluster on this machine about the etcd behind them. */
+
+import type { Reply } from '../../../base/resp/reply.js';
+import type { EtcdReport } from '../../../contracts/report/etcd-report.js';
+import { connectToNode } from '../../client/connect-to-node.js';
+import type { ClusterRecord, MemberAddress } from '../registry/cluster-record.js';
+import type { Home } from '../registry/home.js';
+import { clientPassword } from '../registry/password.js';
+import { observeLocalNodes } from './status.js';
+
+interface Gateway {
+  readonly member: MemberAddress;
+  readonly report: EtcdReport;
+}
+
+export const PARTS_REQUIREMENT =
+  'Every gateway that uses this prefix, also on other machines, must run conclave 0.9.0 or later.';
+
+/** Those that answer, and are connected to etcd. */
+export async function connectedGateways(home: Home, record: ClusterRecord): Promise<readonly Gateway[]> {
+  return (await observeLocalNodes(home, record)).flatMap(({ member, report }) =>
+    report?.engine === 'etcd' && report.endpoint !== null ? { member, report } : [],
+  );
+}
+
+export async function askGateway(
+  record: ClusterRecord,
+  { member }: Gateway,
+  subcommand: 'PROBE' | 'UPGRADE',
+  timeoutMs: number,
+): Promise<Reply> {
+  const connection = await connectToNode(member, { password: clientPassword(record), timeoutMs });
+  return connection.call(['ETCD', subcommand], timeoutMs).finally(() => connection.close());
+}
