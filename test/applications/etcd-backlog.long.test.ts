@@ -1,7 +1,9 @@
 /** Large queues on etcd account for every job, with producer and worker on different gateways. TEST_JOBS sets another size. */
+
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { OPERATIONS_ADVISED } from '../../src/contracts/etcd/messages.js';
 import { EtcdCluster, hasEtcd } from '../server/etcd/etcd-cluster.js';
 import { connectTo, portsFor, ready } from '../server/etcd/ready-gateways.js';
 import { PROGRAMS, start } from './programs.js';
@@ -25,7 +27,9 @@ describe.skipIf(!hasEtcd)('a backlog on etcd (needs etcd)', { timeout: RUN_MS_MA
   let cluster: EtcdCluster;
 
   beforeEach(async () => {
-    cluster = EtcdCluster.start(await portsFor(3), { options: ['--max-txn-ops', '16384'] });
+    cluster = EtcdCluster.start(await portsFor(3), {
+      options: ['--max-txn-ops', String(OPERATIONS_ADVISED)],
+    });
     cluster.startGateways();
     await ready(cluster);
   });

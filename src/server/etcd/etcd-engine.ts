@@ -48,6 +48,7 @@ import { TrialReader } from './reads/trial-reader.js';
 import type { EtcdSettings } from './settings.js';
 import { WatchedMessages } from './watched-messages.js';
 import { LeaseCollector } from './writes/lease-collector.js';
+import { type Place, ScriptPipeline } from './writes/script-pipeline.js';
 import type { Write } from './writes/write.js';
 import { WriteQueue } from './writes/write-queue.js';
 
@@ -166,6 +167,21 @@ export class EtcdEngine implements EtcdNodeEngine {
       else if (hasScripts(command)) this.scripts.write(command, answer);
       else this.enqueue(command, deletes, answer, isWanted);
     }
+  }
+
+  scriptPipeline(): (command: SingleCommand, answer: Answer) => void {
+    const pipeline = new ScriptPipeline();
+    return (command, answer) => {
+      const place = pipeline.enter();
+      const leave: Answer = (reply) => {
+        pipeline.leave(place, reply, this.host.nowMs());
+        this.turns.wake();
+        answer(reply);
+      };
+      if (this.isStopping) leave(stopping());
+      else
+        this.scripts.write(command, leave, (script) => this.enqueue(script, null, leave, undefined, place));
+    };
   }
 
   refusalOf(command: KeyCommand): ErrorReply | null {
@@ -316,11 +332,13 @@ export class EtcdEngine implements EtcdNodeEngine {
     deletes: readonly NameRange[] | null,
     answer: Answer,
     isWanted?: () => boolean,
+    place?: Place,
   ): void {
     const write = {
       command,
       deletes,
       isWanted,
+      place,
       answer: this.counted(answer),
       startedMs: this.host.nowMs(),
       names: [],

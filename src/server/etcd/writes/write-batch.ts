@@ -23,6 +23,7 @@ import { PartedRecord } from '../keys/parted-record.js';
 import { encodeValue, hasOneForm } from '../keys/stored-value.js';
 import { TO_BE_DECIDED, type Trial } from '../keys/trial.js';
 import { PlannedRecord } from '../parts/planned-record.js';
+import type { Place } from './script-pipeline.js';
 import type { Write } from './write.js';
 
 /** etcd accepts 1.5 MiB in one request by default. A single write may be longer, if etcd is configured to accept it. */
@@ -71,15 +72,13 @@ export interface Outcome {
 export class WriteBatch {
   private readonly units: Unit[] = [];
   private readonly unitOf = new Map<string, Unit>();
+  private readonly unitAt = new Map<Place, Unit>();
   /** No write that uses other keys can be added. */
   isFull = false;
   private longest = 0;
   private bytes = 0;
   private writeCount = 0;
   private listCount = 0;
-
-  /** When its oldest write arrived. */
-  startedMs = Number.POSITIVE_INFINITY;
 
   constructor(
     readonly operationsMax: number,
@@ -117,6 +116,10 @@ export class WriteBatch {
     return { record: key.after, modRevision: TO_BE_DECIDED, lease: key.lease };
   }
 
+  has(place: Place): boolean {
+    return this.unitAt.has(place);
+  }
+
   /** Whether the batch already decides what all these keys hold. */
   decides(names: readonly string[]): boolean {
     const [first = ''] = names;
@@ -145,6 +148,9 @@ export class WriteBatch {
   add(write: Write, trial: Trial, leaseFor: (name: string) => bigint | undefined): boolean {
     const names = trial.used;
     const units = new Set(names.flatMap((name) => this.unitOf.get(name) ?? []));
+    const previous = write.place?.pipeline.before(write.place);
+    const followed = previous && this.unitAt.get(previous);
+    if (followed !== undefined) units.add(followed);
     if (units.size > 1) return false;
     const [unit = newUnit()] = units;
     const added = names
@@ -176,7 +182,7 @@ export class WriteBatch {
     this.longest = longest;
     this.bytes = bytes;
     this.writeCount += 1;
-    this.startedMs = Math.min(this.startedMs, write.startedMs);
+    if (write.place !== undefined) this.unitAt.set(write.place, unit);
     for (const [name, key] of added) {
       unit.keys.set(name, key);
       this.unitOf.set(name, unit);

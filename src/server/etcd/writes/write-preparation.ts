@@ -52,6 +52,8 @@ export class WritePreparation {
   /** Runs a write on keys as `find` knows them, after the writes that `earlier` has. */
   try(write: Write, find: (name: string) => HeldKey | undefined, earlier?: WriteBatch): Trial {
     const { clock, host, machine, names } = this.parts;
+    if (write.place !== undefined && write.trial === null)
+      write.nowMs = write.place.pipeline.timeOf(write.place, write.nowMs, clock.nowMs());
     const { command, nowMs } = write;
     const findHeld = (name: string): HeldKey | undefined =>
       earlier?.find(name) ?? clock.view(name, find(name), nowMs);

@@ -138,11 +138,16 @@ export class WriteQueue {
     for (const [position, write] of waiting.entries()) {
       if (batch.isFull || write.deletes !== null) {
         this.waiting = [...left, ...waiting.slice(position)];
-        if (position === 0 && this.parts.large.layout.isSettled) this.deleteRange(write);
+        // The scripts of other connections need not come first, and one may be waiting for a script behind this write.
+        const isNext = batch.isEmpty && left.every(({ place }) => place !== undefined);
+        if (isNext && this.parts.large.layout.isSettled) this.deleteRange(write);
         break;
       }
-      if (!write.names.some(isBlocked) && this.place(write, batch, isBlocked)) continue;
-      for (const name of write.names) blocked.add(name);
+      const previous = write.place?.pipeline.before(write.place);
+      if (previous === undefined || batch.has(previous)) {
+        if (!write.names.some(isBlocked) && this.place(write, batch, isBlocked)) continue;
+        for (const name of write.names) blocked.add(name);
+      }
       left.push(write);
     }
     return batch;
@@ -166,9 +171,13 @@ export class WriteQueue {
       return true;
     }
     const leases = this.preparation.missingLeases(trial);
+    // etcd can create the leases while the write waits for its turn.
+    for (const timeMs of leases) this.parts.leases.grant(timeMs, write.nowMs, () => undefined);
     if (write.names.some(isBlocked)) return false;
     // A write that follows others in this batch keeps its place.
-    const isNext = (): boolean => write.names.every((name) => batch.find(name) === undefined);
+    const isNext = (): boolean =>
+      write.place?.pipeline.before(write.place) === undefined &&
+      write.names.every((name) => batch.find(name) === undefined);
     if (leases.length > 0) {
       if (!isNext()) return false;
       this.preparation.createLeases(write, leases);
@@ -199,7 +208,7 @@ export class WriteQueue {
     const { cache, client, collector } = this.parts;
     const { deletes } = write;
     if (deletes === null || this.calls > 0 || this.preparing > 0) return;
-    this.waiting.shift();
+    this.waiting.splice(this.waiting.indexOf(write), 1);
     this.isDeleting = true;
     const end = (): void => {
       cache.removeAll(deletes);
@@ -253,7 +262,7 @@ export class WriteQueue {
 
   private send(batch: WriteBatch): void {
     const { client, host, timeoutMs } = this.parts;
-    const waitedMs = host.nowMs() - this.countedFrom(batch);
+    const waitedMs = host.nowMs() - Math.min(...batch.writes.map((write) => this.countedFrom(write)));
     this.calls += 1;
     this.statistics.calls += 1;
     for (const name of batch.names) this.busy.add(name);
@@ -397,7 +406,8 @@ export class WriteQueue {
   }
 
   /** When its timeout began. */
-  private countedFrom({ startedMs }: Pick<Write, 'startedMs'>): number {
+  private countedFrom({ place, startedMs: arrivedMs }: Write): number {
+    const startedMs = Math.max(arrivedMs, place?.pipeline.progressMs ?? arrivedMs);
     return Math.min(Math.max(startedMs, this.parts.large.progressMs), startedMs + EXTENSION_MS_MAX);
   }
 

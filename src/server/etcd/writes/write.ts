@@ -5,16 +5,19 @@ import type { HeldKey } from '../keys/held-key.js';
 import type { NameRange } from '../keys/key-names.js';
 import type { KeyCommand, Trial } from '../keys/trial.js';
 import type { Draft } from '../parts/drafts.js';
+import type { Place } from './script-pipeline.js';
 
 export interface Write {
   readonly command: KeyCommand;
   /** Not null for a command that deletes every key in these ranges, whatever it is. */
   readonly deletes: readonly NameRange[] | null;
   readonly answer: Answer;
+  /** Only for a script that must follow the earlier ones of its connection. */
+  readonly place?: Place | undefined;
   /** See `Engine.write`. */
   readonly isWanted?: (() => boolean) | undefined;
   /** In milliseconds since the epoch. The command runs at this time, however often it is repeated. */
-  readonly nowMs: number;
+  nowMs: number;
   /** When it arrived, on the monotonic clock. */
   readonly startedMs: number;
   /** The keys that it used when it ran last. */

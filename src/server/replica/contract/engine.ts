@@ -55,6 +55,8 @@ interface ReplicatedMachine {
    * `UNKNOWNOUTCOME` or `NOTSUPPORTED`. A write that has had to wait, as for a leader, is dropped if `isWanted` returns false.
    */
   write(command: WriteCommand, answer: Answer, isWanted?: () => boolean): void;
+  /** For an engine that orders writes only by their keys: a `write` for scripts, which take effect in the order of its calls. */
+  scriptPipeline?(): (command: SingleCommand, answer: Answer) => void;
   read(command: ReadCommand, consistency: Consistency, answer: Answer): void;
   /**
    * While this term lasts, writes take effect in the order in which they were submitted. Null if there is no such order, as when

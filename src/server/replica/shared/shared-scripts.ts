@@ -39,7 +39,7 @@ export interface ScriptPorts {
   /** Runs an internal command on one key of the internal database. */
   share(key: BinaryString, command: SingleCommand, answer: Answer): void;
   /** Runs a request whose scripts have their texts. */
-  run(request: Request, answer: Answer): void;
+  readonly run: (request: Request, answer: Answer) => void;
 }
 
 /** A script that is in the cache, or that the cache is being asked for. */
@@ -59,7 +59,7 @@ export class SharedScripts {
   ) {}
 
   /** Handles a request with scripts. It may reach the engine after later requests. */
-  write(request: Request, answer: Answer): void {
+  write(request: Request, answer: Answer, run: ScriptPorts['run'] = this.ports.run): void {
     if (request.kind === 'single' && request.arguments[0] === 'SCRIPT') {
       this.manage(request, answer);
       return;
@@ -73,10 +73,10 @@ export class SharedScripts {
       });
     askAll([...commands.keys()], resolveAt, answer, () => {
       const [first] = commands;
-      if (request.kind === 'transaction') this.ports.run({ ...request, commands }, answer);
+      if (request.kind === 'transaction') run({ ...request, commands }, answer);
       else if (first === undefined || scriptTraits(first.arguments[0] ?? '')?.source === 'sha')
         answer(NO_SCRIPT);
-      else this.ports.run(first, answer);
+      else run(first, answer);
     });
   }
 

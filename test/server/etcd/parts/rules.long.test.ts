@@ -2,6 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { describe, expect, test } from 'vitest';
 import { PART_SETTINGS } from '../../../../src/server/etcd/parts/part-layout.js';
+import { singleCommand } from '../../../../src/server/store/command.js';
 import { Etcd } from '../attached-etcd.js';
 import { hasEtcd } from '../etcd-cluster.js';
 import { items, SmallGateway, storedParts } from './small-parts.js';
@@ -175,6 +176,25 @@ describe.skipIf(!hasEtcd)('large collections (needs etcd)', () => {
       expect(await new SmallGateway(etcd).ask('LLEN 128')).toBe(2);
     },
   );
+
+  test('the scripts of a connection keep their order, through lost races, loads and fetched texts', async () => {
+    const { etcd, gateway: other } = await withList();
+    const sha = await other.ask([
+      'SCRIPT',
+      'LOAD',
+      "return redis.call('RPUSH', redis.call('GET', 'target'), ARGV[1])",
+    ]);
+    const gateway = new SmallGateway(etcd);
+    await gateway.ask('SET target wrong');
+    await other.ask('SET target l');
+    const write = gateway.engine.scriptPipeline();
+    const run = (...words: string[]) => new Promise((answer) => write(singleCommand(words), answer));
+    const direct = (word: string) => run('EVAL', "return redis.call('RPUSH', 'l', ARGV[1])", '0', word);
+    const indirect = (word: string) => run('EVALSHA', String(sha), '0', word);
+    await direct('first');
+    const replies = [indirect('a'), direct('b'), run('EVAL', 'return 0', '0'), direct('c'), indirect('d')];
+    expect(await Promise.all(replies)).toEqual([62, 63, 0, 64, 65]);
+  });
 
   test('a slow write gets its turn beside a gateway that writes without a pause', async () => {
     const { etcd, gateway } = await withList();

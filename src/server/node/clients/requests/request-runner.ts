@@ -1,5 +1,6 @@
 /** Runs the requests of one client, and puts their replies into its output in the order of the requests. */
 
+import { scriptTraits } from '../../../../base/resp/catalog/scripts.js';
 import { type BinaryString, ErrorReply, type Reply } from '../../../../base/resp/reply.js';
 import type { Term } from '../../../../protocols/consensus/types.js';
 import type { Answer, Engine } from '../../../replica/contract/engine.js';
@@ -31,6 +32,7 @@ export class RequestRunner {
   private runningArguments = 0;
   private readonly running: RunningRequests;
   private readonly share: WindowShare;
+  private readonly writeScript: ((command: SingleCommand, answer: Answer) => void) | undefined;
   /** When the last reply was timed; 0 once it has left. */
   private answeredMs = 0;
 
@@ -41,6 +43,7 @@ export class RequestRunner {
     private readonly answeredLate: () => void,
   ) {
     this.running = new RunningRequests(client.server.engine, client.cache, client.server.monitors.clients);
+    this.writeScript = client.server.engine.scriptPipeline?.();
     this.share = new WindowShare(client.server.writeWindow);
   }
 
@@ -198,7 +201,7 @@ export class RequestRunner {
   ): void {
     const { engine } = this.client.server;
     if (request.type === 'write' && request.isScript && record.isFollowed)
-      engine.write(askingForCalls(this.client, request.command), (reply) =>
+      this.write(askingForCalls(this.client, request.command), (reply) =>
         answer(withoutCalls(record, reply)),
       );
     else if (request.type === 'write') this.write(request.command, answer);
@@ -210,7 +213,9 @@ export class RequestRunner {
 
   private write(command: SingleCommand, answer: Answer): void {
     const isMessage = isPublishing(command.arguments[0] ?? '');
-    this.client.server.engine.write(command, isMessage ? this.countingReceivers(command, answer) : answer);
+    if (this.writeScript !== undefined && runsScript(command)) this.writeScript(command, answer);
+    else
+      this.client.server.engine.write(command, isMessage ? this.countingReceivers(command, answer) : answer);
   }
 
   private countingReceivers(command: SingleCommand, answer: Answer): Answer {
@@ -229,7 +234,11 @@ export function nameIn(name: BinaryString): BinaryString {
  */
 const FOLLOWED_MAX = 1000;
 
-type RunningType = Request['type'] | 'message';
+type RunningType = Request['type'] | 'message' | 'script';
+
+function runsScript({ arguments: [name = ''] }: SingleCommand): boolean {
+  return scriptTraits(name) !== undefined;
+}
 
 /**
  * Tracks the running requests of a connection, and decides what may start next to them. Reads run in parallel with
@@ -242,7 +251,7 @@ class RunningRequests {
   private count = 0;
   /**
    * The type of the running requests: reads, writes (including reads that follow them), messages that no log
-   * orders with writes, or one that runs alone.
+   * orders with writes, scripts that are ordered only among themselves, or one that runs alone.
    */
   private type: RunningType = 'read';
   /** The term in which the log keeps the order of all running writes; null if there is no such term. */
@@ -297,7 +306,9 @@ class RunningRequests {
     // The reply to a script waits for its invalidations, so those to later writes must wait, too.
     // MONITOR likewise shows the calls of a script before the next command.
     const isAwaited = request.isScript && (this.cache.options !== null || this.monitors.size > 0);
-    return !this.engine.hasOwnLog || isAwaited ? 'alone' : 'write';
+    if (isAwaited) return 'alone';
+    if (this.engine.hasOwnLog) return 'write';
+    return this.engine.scriptPipeline !== undefined && runsScript(request.command) ? 'script' : 'alone';
   }
 
   private mayFollowWrites(request: ReadRequest): boolean {
