@@ -11,6 +11,7 @@ import { fileFlag } from '../src/ui/cli/flags/value-flags.js';
 import { literalRemark } from '../src/ui/cli/keys/literal-pattern.js';
 import { moveSides, sideFlag } from '../src/ui/cli/move/move-sides.js';
 import { formatMoved, hasCarriedAll, movedToJson } from '../src/ui/cli/move/move-text.js';
+import { refusedError } from '../src/ui/cli/move/refused-error.js';
 import { confirm } from '../src/ui/terminal/confirm.js';
 
 /** How often a log gets a line of progress. */
@@ -98,6 +99,8 @@ Either side may be a URL of Redis 7 or later, or of any node of a Redis Cluster:
     );
     if (!hasCarriedAll(moved)) this.context.setExitCode(EXIT_REFUSED);
     this.print(formatMoved(request, moved));
+    const refusal = refusedError(moved.refused);
+    if (refusal !== null) throw refusal;
     return movedToJson(request, moved);
   }
 }

@@ -166,16 +166,21 @@ describe.skipIf(!hasRedis)('a server as the source (needs redis-server)', () => 
     }
   });
 
-  test('is refused only for a hash of the move whose fields really expire', async () => {
+  test('leaves out and names only the hashes of the move whose fields really expire', async () => {
     const [source, target] = [await start([]), await start([])];
-    for (const key of ['a:persisted', 'b:expiring']) await source.send(['HSET', key, 'field', 'value']);
+    for (const key of ['a:persisted', 'b:expiring', 'b:too'])
+      await source.send(['HSET', key, 'field', 'value']);
     const likeRedis8 = await startProxy(source.port, async (command, send) => {
-      if (command[0] === 'HPEXPIRETIME') return [command[1] === 'b:expiring' ? 4_000_000_000_000 : -1];
+      if (command[0] === 'HPEXPIRETIME') return [command[1]!.startsWith('b:') ? 4_000_000_000_000 : -1];
       if (command.at(-1) === 'NOVALUES') return ['0', await send(['HKEYS', command[1]!])];
       const reply = await send(command);
       return command[0] === 'INFO' ? String(reply).replace(/^db0:.*/m, '$&,subexpiry=2') : reply;
     });
-    expect((await refusal(likeRedis8)).message).toContain('fields that expire in the hash b:expiring');
+    const other = await start(['b:too']);
+    const { code, hint, message } = await conclave.failure(...wipeArguments(likeRedis8, other.port));
+    expect([code, hint]).toEqual(['NOT_SUPPORTED', expect.stringContaining('HPERSIST')]);
+    expect(message.match(/(?<=^ {2}).*/gm)?.sort()).toEqual(['b:expiring', 'b:too']);
+    expect(await keysOf(other)).toEqual(['a:persisted', 'b:too']);
     expect((await wipe(likeRedis8, target.port, '--prefix', 'a:')).code).toBe(0);
     expect(await keysOf(target)).toEqual(['a:persisted']);
   });
@@ -213,6 +218,21 @@ describe.skipIf(!hasRedis)('a Redis Cluster (needs redis-server)', () => {
       expect(await keysOf(last)).toEqual(['a', 'b', 'c']);
     },
   );
+
+  test('with several databases, as in Valkey, is target and source, and needs hash tags', async () => {
+    const [first, node, last] = [await start([]), await start([]), await start([])];
+    const port: number = await startProxy(node.port, async (command, send) => {
+      if (command[0] === 'INFO')
+        return String(await send(command)).replace('mode:standalone', 'mode:cluster');
+      if (command[0] !== 'CLUSTER') return send(command);
+      if (command[1] === 'INFO') return 'cluster_state:ok cluster_slots_ok:16384';
+      return command[1] === 'NODES' ? `id ${HOST}:${port}@1 myself,master - 0 0 1 connected 0-16383` : [];
+    });
+    await senderTo(first.port, { db: 1 })(['SET', 'k', 'one']);
+    expect((await wipe(first.port, port)).stdout.match(/hash tags/g)).toHaveLength(1);
+    expect((await wipe(port, last.port)).stdout).not.toContain('hash tags');
+    expect(await senderTo(last.port, { db: 1 })(['GET', 'k'])).toBe('one');
+  });
 
   test('of one node, which does not know its own address, is a source', async () => {
     const node = await start([], '--cluster-enabled', 'yes', '--cluster-port', String(await freePort()));
@@ -287,6 +307,20 @@ describe.skipIf(!hasRedis)('a move finishes, or says why not (needs redis-server
     expect(await senderTo(target.port, { stringNumbers: true })(['PEXPIRETIME', times[0]!])).toBe(times[0]);
   });
 
+  test('if the target is full, and leaves no part of a collection there', async () => {
+    const [source, target] = [await start([]), await start([], '--maxmemory', '3mb')];
+    await source.send(['RPUSH', 'list', ...Array.from({ length: 5000 }, () => 'x'.repeat(1000))]);
+    expect((await conclave.failure(...wipeArguments(source.port, target.port))).hint).toContain('maxmemory');
+    expect(await keysOf(target)).toEqual([]);
+  });
+
+  test('if a value is too long for Redis, and leaves no outdated one there', async () => {
+    const [source, target] = [await start(['k']), await start(['film'], '--proto-max-bulk-len', '1mb')];
+    await source.send(['SETRANGE', 'film', '2000000', 'x']);
+    expect((await wipe(source.port, target.port)).stderr).toContain('\n  film\n');
+    expect(await keysOf(target)).toEqual(['k']);
+  });
+
   test('if the target evicts keys', async () => {
     const source = await start([], '--enable-debug-command', 'yes');
     await source.send(['DEBUG', 'POPULATE', '5000', 'key', '1000']);
@@ -307,19 +341,21 @@ describe.skipIf(!hasRedis)('a move finishes, or says why not (needs redis-server
 });
 
 test.skipIf(!hasRedis)(
-  'a key or value that is too long is named, and the move continues without it (needs redis-server)',
+  'all keys that are too large are named in one run and left out whole, and the move continues later (needs redis-server)',
   async () => {
     const { port, send } = await start(['short']);
-    await conclave.output('up', '--nodes', '1');
+    const { nodes }: ClusterStatus = await conclave.json('up', '--nodes', '1', '--engine', 'paxos');
     const move = ['move', '--from', urlOf(port), '--to', 'default'];
-    for (const [command, name] of [
-      [['SETRANGE', 'film', '70000000', 'x'], 'its key is film'],
-      [['SADD', 'query:'.padEnd(70_000, 'x'), 'member'], 'begins with query:x'],
-    ] as const) {
-      await send(command);
-      expect((await conclave.failure(...move)).message).toContain(name);
-      await send(['DEL', command[1]]);
-    }
+    const longKey = 'query:'.padEnd(70_000, 'x');
+    await send(['SETRANGE', 'film', '70000000', 'x']);
+    await send(['SADD', longKey, 'member']);
+    await send(['RPUSH', 'list', ...Array.from({ length: 40 }, () => 'x'.repeat(100_000))]);
+    const { hint, message } = await conclave.failure(...move);
+    expect(message.match(/(?<=^ {2})\w+/gm)?.sort()).toEqual(['film', 'list', 'query']);
+    expect(hint).toContain('Split');
+    expect(await keysOf(serverAt(nodes[0]!.port))).toEqual(['short']);
+    await send(['DEL', 'film', longKey]);
+    await send(['LTRIM', 'list', '0', '0']);
     expect(await conclave.json(...move)).toMatchObject({ complete: true });
   },
 );

@@ -8,14 +8,18 @@ import { fieldsOf } from '../../../contracts/archive/collection-parts.js';
 import type { ArchivedKey, CollectionPart } from '../../../contracts/archive/record.js';
 import { ClientError } from '../../api/client-error.js';
 import type { Keys } from '../../api/keys.js';
+import { allEnded } from './all-ended.js';
 import { partCommands } from './collection-commands.js';
 import { nameRejectedKey } from './name-rejected-key.js';
 import type { PartialKeys } from './partial-keys.js';
+import { isKeyRefusal, type RefusedKeys } from './refused-keys.js';
 
 export interface LoadOptions {
   /** Leaves keys that exist as they are. */
   readonly keepsExisting?: boolean;
   readonly partial?: PartialKeys;
+  /** Gathers the keys that the target cannot take. Without it, the first of them fails the load. */
+  readonly refused?: RefusedKeys;
 }
 
 const BOUND = { isBound: true };
@@ -45,10 +49,10 @@ export class CollectionLoader {
       const { part } = record;
       if (part === undefined) return [];
       const ready = part.isFirst ? begun.then((wanted) => wanted.has(record)) : this.latest;
-      this.latest = ready.then((isWanted) => isWanted && this.write(record, part));
+      this.latest = ready.then((isWanted) => isWanted && this.writeOrDiscard(record, part));
       return [this.latest];
     });
-    await Promise.all([begun, ...written]);
+    await allEnded([begun, ...written]);
     await partial?.end(records);
   }
 
@@ -58,20 +62,32 @@ export class CollectionLoader {
     return new Set(firsts.filter((_, place) => counts[place] === 0));
   }
 
-  private async write(record: ArchivedKey, part: CollectionPart): Promise<true> {
+  /** Resolves with whether the further parts are wanted. */
+  private async writeOrDiscard(record: ArchivedKey, part: CollectionPart): Promise<boolean> {
+    const { refused } = this.options;
+    try {
+      await this.write(record, part);
+      return true;
+    } catch (error) {
+      if (refused === undefined || !isKeyRefusal(error)) throw nameRejectedKey(error, [record]);
+      await refused.discard(record, error, this.keys);
+      return false;
+    }
+  }
+
+  private async write(record: ArchivedKey, part: CollectionPart): Promise<void> {
     let commands = partCommands(record, part, true);
     if (commands.some(([name]) => name === 'EVAL') && !(await this.mayRunScripts(record.key)))
       commands = partCommands(record, part, false);
     try {
       for (let start = 0; start < commands.length; start += this.commandsAtOnce) {
         const some = commands.slice(start, start + this.commandsAtOnce);
-        await Promise.all(some.map((command) => this.keys.send(command, BOUND)));
+        await allEnded(some.map((command) => this.keys.send(command, BOUND)));
       }
     } catch (error) {
-      throw explainLoweredId(error, record.key, commands) ?? nameRejectedKey(error, [record]);
+      throw explainLoweredId(error, record.key, commands) ?? error;
     }
     if (part.type === 'stream') await this.checkEntriesRead(record.key, commands);
-    return true;
   }
 
   /** A user of Redis may lack that right. The question names a key, so that it reaches a server that will be written to. */

@@ -9,11 +9,13 @@ import type { EngineTraits } from '../../../contracts/report/engines.js';
 import type { Backend } from '../../api/backend.js';
 import { ClientError } from '../../api/client-error.js';
 import type { Keys } from '../../api/keys.js';
+import { allEnded } from './all-ended.js';
 import { type MeasureClocks, toServerClock } from './clocks.js';
 import { CollectionLoader, type LoadOptions } from './collection-loader.js';
 import { deleteCommands, fillCommands, loadCommands } from './load-commands.js';
 import { nameRejectedKey } from './name-rejected-key.js';
 import type { PartialKey } from './partial-keys.js';
+import { isKeyRefusal } from './refused-keys.js';
 
 /** More would save little time, and make the turns of the nodes longer. */
 const GROUP_KEYS = 500;
@@ -62,8 +64,9 @@ export class KeyLoader {
     this.collections = new CollectionLoader(keys, atOnce, options);
   }
 
-  /** Deletes the collections that an interrupted loader may have left incomplete. Call it first. */
+  /** Deletes the collections that an interrupted loader may have left incomplete. Call it first, or after a failure. */
   async discardPartial(): Promise<void> {
+    await Promise.allSettled(this.sent.splice(0));
     const partial = (await this.options.partial?.read()) ?? [];
     for (const database of new Set(partial.map((key) => key.database))) {
       const some = partial.filter((key) => key.database === database);
@@ -77,7 +80,7 @@ export class KeyLoader {
         });
         if (replyText(found) === type) await this.keys.send(['DEL', key], { isBound: true });
       };
-      await Promise.all(some.map(discard));
+      await allEnded(some.map(discard));
     }
     await this.options.partial?.clear();
   }
@@ -96,13 +99,13 @@ export class KeyLoader {
 
   /** Resolves once everything is acknowledged. Call it only after the last part of a collection. */
   async finish(): Promise<void> {
-    await Promise.all(this.sent.splice(0));
+    await allEnded(this.sent.splice(0));
     await this.options.partial?.clear();
   }
 
   /** All commands depend on this connection, since another one would use database 0. */
   private async select(database: number, [first]: readonly Pick<ArchivedKey, 'key'>[]): Promise<void> {
-    await Promise.all(this.sent.splice(0));
+    await allEnded(this.sent.splice(0));
     // A read moves on to another node if the first one has lost its majority; writes on this connection could not.
     // It names a key that will be written, since the user may have no right to others.
     if (this.database === null) await this.keys.send(['EXISTS', first?.key.slice(0, KEY_BYTES_MAX) ?? '']);
@@ -128,13 +131,17 @@ export class KeyLoader {
     if (effect === 'deleted') await this.sendCommands(records, deleteCommands);
     else {
       const strings = records.filter(({ part }) => part === undefined);
-      await Promise.all([
+      await allEnded([
         this.sendCommands(strings, this.options.keepsExisting ? fillCommands : loadCommands),
         strings.length < records.length && this.collections.load(records),
       ]);
     }
-    this.counts[effect] += records.filter(endsKey).length;
+    this.counts[effect] += records.filter((one) => endsKey(one) && !this.options.refused?.has(one)).length;
     markStep();
+  }
+
+  private sendAll(commands: ReturnType<typeof loadCommands>): Promise<void> {
+    return allEnded(commands.map((command) => this.keys.send(command, { isBound: true })));
   }
 
   private async sendCommands(
@@ -142,15 +149,22 @@ export class KeyLoader {
     commandsFor: typeof loadCommands,
     traits = { hasTransactions: this.traits.hasTransactions && !this.traits.hasSlots },
   ): Promise<void> {
-    const commands = commandsFor(keys, traits);
     try {
-      await Promise.all(commands.map((command) => this.keys.send(command, { isBound: true })));
+      await this.sendAll(commandsFor(keys, traits));
     } catch (error) {
       // An etcd may be configured to change fewer keys at once.
       if (traits.hasTransactions && error instanceof ClientError && error.code === 'NOT_SUPPORTED') {
         return this.sendCommands(keys, commandsFor, { hasTransactions: false });
       }
-      throw commandsFor === deleteCommands ? error : nameRejectedKey(error, keys);
+      if (commandsFor === deleteCommands) throw error;
+      const { refused } = this.options;
+      if (refused === undefined || !isKeyRefusal(error)) throw nameRejectedKey(error, keys);
+      // The error does not say which key it means, so each is sent again alone.
+      const sendAlone = (key: ArchivedKey): Promise<void> =>
+        this.sendAll(commandsFor([key], { hasTransactions: false })).catch((failure: unknown) =>
+          refused.discard(key, failure, this.keys),
+        );
+      await allEnded(keys.map(sendAlone));
     }
   }
 }

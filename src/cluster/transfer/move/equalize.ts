@@ -7,6 +7,7 @@ import { crc32 } from 'node:zlib';
 import type { BinaryString } from '../../../base/resp/reply.js';
 import { beginsKey } from '../../../contracts/archive/record.js';
 import type { KeyLoader } from '../backup/key-loader.js';
+import type { RefusedKeys } from '../backup/refused-keys.js';
 import { type Fingerprint, fingerprintOf, KeyDigest } from './fingerprint.js';
 import { FingerprintTable } from './fingerprint-table.js';
 import {
@@ -42,6 +43,8 @@ export interface PassOptions {
   readonly slices: number;
   /** The error for keys that others have written to the target. Left out if the move may discard them. */
   readonly refusal?: ((count: number) => Error) | undefined;
+  /** Gathers the keys that the source marks with a refusal. */
+  readonly refused?: RefusedKeys;
   readonly onRead: (side: 'source' | 'target', read: number, about: number) => void;
 }
 
@@ -156,10 +159,11 @@ class SliceOfKeys {
   }
 
   private leaveOutUnsupported(record: SourceRecord): boolean {
-    const { key, unknownType } = record;
+    const { key, refusal, unknownType } = record;
     if (unknownType === undefined) return false;
     this.leftOut.add(fingerprintOfName(record), null);
-    addKey(this.compared.unsupported, unknownType, key);
+    if (refusal === undefined) addKey(this.compared.unsupported, unknownType, key);
+    else this.options.refused?.add(record, refusal);
     return true;
   }
 

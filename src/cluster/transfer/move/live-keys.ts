@@ -8,6 +8,7 @@ import {
 } from '../../../contracts/archive/record.js';
 import { fromServerClock, type MeasureClocks } from '../backup/clocks.js';
 import type { KeyCopies } from '../backup/copied-keys.js';
+import type { Refusal } from '../backup/refused-keys.js';
 import { type Fingerprint, Fingerprinter } from './fingerprint.js';
 
 /** `read`: keys so far, and roughly how many there are. */
@@ -20,6 +21,8 @@ export type Loss = 'XNACK' | 'IDMP' | 'XCFGSET';
 export interface SourceRecord extends ArchivedKey {
   /** The name of a type that conclave lacks. Its value cannot be read. */
   readonly unknownType?: string;
+  /** With `unknownType`, if a change in the source would let the key be copied. */
+  readonly refusal?: Refusal;
   /** Only in the last part of a key. */
   readonly losses?: readonly Loss[];
 }

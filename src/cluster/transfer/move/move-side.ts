@@ -39,6 +39,8 @@ export interface SideConnection extends Pick<Keys, 'send'> {
   readonly source: KeySource;
   readonly traits: LoadTraits;
   readonly clocks: MeasureClocks;
+  /** The length of the longest argument that the side accepts. */
+  valueBytesMax(): Promise<number>;
 }
 
 /** Whether a URL names a database. Only database 0 of the other side then takes part. */

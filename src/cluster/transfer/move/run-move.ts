@@ -7,17 +7,20 @@ import { UserError } from '../../../base/errors/user-error.js';
 import { InterruptedError, isAbort } from '../../../base/system/interruption.js';
 import type { Progress } from '../../../base/system/progress.js';
 import { formatCount, formatNumber } from '../../../base/text/count.js';
+import { toPrintable } from '../../../base/text/printable.js';
 import { ClientError, explainClientError } from '../../api/client-error.js';
 import type { Operation } from '../../api/operation.js';
 import { moveCommand } from '../../api/operation-commands.js';
 import { KeyLoader, LoadCounts } from '../backup/key-loader.js';
 import { PartialKeys } from '../backup/partial-keys.js';
 import { raiseTokens } from '../backup/raise-tokens.js';
+import { type RefusedKey, RefusedKeys } from '../backup/refused-keys.js';
 import { syncWrites } from '../backup/sync-writes.js';
 import { claimTarget, targetNotEmpty } from './claim-target.js';
 import { type Compared, equalize, type Sides } from './equalize.js';
 import { type MoveRequest, scopeOf } from './move-side.js';
 import { ServerHistory } from './server-history.js';
+import { withValueLimit } from './value-limit.js';
 import { withSide } from './with-side.js';
 
 /** Enough for a source that is written to, unless it changes faster than it can be copied. */
@@ -38,10 +41,14 @@ const TEMPORARY: readonly string[] = [
 const CONTINUE = 'To continue, run the same command again.';
 
 export interface Moved extends LoadCounts, Compared {
-  /** Whether the last pass found the same keys on both sides. */
+  /** Whether the last pass found the same keys on both sides, apart from those that cannot be copied. */
   readonly isComplete: boolean;
   /** Why not: the source changes, the target does not keep what was written, or the target evicts keys. Null if it is complete. */
   readonly obstacle: 'source' | 'target' | 'eviction' | null;
+  /** While there are any, the move stays unfinished, so that the same request can copy them later. */
+  readonly refused: readonly RefusedKey[];
+  /** Whether a command on the target may name only keys of one slot. */
+  readonly hasSlots: boolean;
 }
 
 /** If this fails or is interrupted, the same request continues. */
@@ -57,6 +64,9 @@ export async function runMove(request: MoveRequest, signal: AbortSignal, progres
 class Move {
   private readonly counts = new LoadCounts();
   private readonly servers = new ServerHistory();
+  private readonly refused = new RefusedKeys();
+  private readonly partial: PartialKeys;
+  private hasSlots = false;
   /** Null until both clusters have answered: a move that fails before that leaves nothing unfinished. */
   private operation: Operation | null = null;
 
@@ -64,7 +74,9 @@ class Move {
     private readonly request: MoveRequest,
     private readonly signal: AbortSignal,
     private readonly progress: Progress,
-  ) {}
+  ) {
+    this.partial = new PartialKeys(request.to.moveJournalFile, request.prefix, () => this.syncTarget());
+  }
 
   async run(): Promise<Moved> {
     let isComplete = false;
@@ -77,15 +89,23 @@ class Move {
         const obstacle = isComplete ? null : this.obstacleOf(compared, earlier);
         // Further passes would only evict more keys.
         if (isComplete || obstacle === 'eviction' || pass === PASSES_MAX)
-          return { ...this.counts, ...compared, isComplete, obstacle };
+          return {
+            ...this.counts,
+            ...compared,
+            isComplete,
+            obstacle,
+            refused: this.refused.all,
+            hasSlots: this.hasSlots,
+          };
         earlier = compared;
       }
     } catch (error) {
-      throw this.explained(error);
+      throw await this.explained(error);
     } finally {
       const { operation, request } = this;
+      const hasEnded = isComplete && this.refused.all.length === 0;
       if (operation !== null)
-        await request.to.markOperation(operation, isComplete ? 'ended' : 'stopped', request);
+        await request.to.markOperation(operation, hasEnded ? 'ended' : 'stopped', request);
     }
   }
 
@@ -127,11 +147,19 @@ class Move {
           hasBegun = true;
           this.operation ??= await this.begin();
           const refusal = this.request.wipe ? undefined : (count: number): Error => this.foreignKeys(count);
+          // The scope must not change within a pass, which may be in the middle of a collection.
+          const [isInScope, leftOut] = [scopeOf(this.request), this.refused.copy()];
           return equalize(sides, {
-            scope: scopeOf(this.request),
+            scope: (name) => isInScope(name) && !leftOut.has(name),
+            refused: this.refused,
             slices,
             refusal,
             onRead: (...read) => this.report(...read),
+          }).catch(async (error: unknown) => {
+            // If this fails too, `explained` names the keys that stay incomplete.
+            if (isKnown(error) && !isTemporary(error))
+              await sides.loader.discardPartial().catch(() => undefined);
+            throw error;
           });
         });
       } catch (error) {
@@ -150,14 +178,16 @@ class Move {
 
   private withSides<T>(work: (sides: Sides) => Promise<T>): Promise<T> {
     const { request } = this;
-    const { from, prefix, to } = request;
+    const { from, to } = request;
     const journal = to.moveJournalFile;
     return withSide(from, request, this.signal, ({ source }) =>
       withSide(to, request, this.signal, ({ source: target }) =>
         withSide(to, request, this.signal, async (writer) => {
-          const loader = new KeyLoader(writer, writer.traits, this.counts, {
+          this.hasSlots = writer.traits.hasSlots === true;
+          const loader = new KeyLoader(await withValueLimit(writer), writer.traits, this.counts, {
             clocks: writer.clocks,
-            partial: new PartialKeys(journal, prefix, () => this.syncTarget()),
+            partial: this.partial,
+            refused: this.refused,
           });
           const result = await work({ source, target, journal, loader });
           if (to.engine !== 'redis') await raiseTokens(writer, source.highestToken?.() ?? null);
@@ -175,14 +205,16 @@ class Move {
   }
 
   /** Says how far the move got, and how to continue. */
-  private explained(error: unknown): unknown {
+  private async explained(error: unknown): Promise<unknown> {
     const copied = formatCount(this.counts.written, 'key');
     if (isAbort(error)) return new InterruptedError(`Interrupted after copying ${copied}. ${CONTINUE}`);
-    if (!(error instanceof UserError || error instanceof ClientError)) return error;
+    if (!isKnown(error)) return error;
     if (error.code === 'TARGET_NOT_EMPTY') return error;
     const { code, hint, message } = explainClientError(error);
     const next = hint === null ? CONTINUE : `${hint}\n${CONTINUE}`;
-    return new UserError(code, `The move stopped after copying ${copied}: ${message}`, next);
+    const names = (await this.partial.read()).map(({ key }) => toPrintable(key)).join(', ');
+    const partial = names === '' ? '' : `\nUntil the move continues, these keys may be incomplete: ${names}`;
+    return new UserError(code, `The move stopped after copying ${copied}: ${message}${partial}`, next);
   }
 }
 
@@ -191,6 +223,10 @@ async function sliceCount({ source, target }: Sides): Promise<number> {
   return Math.max(1, Math.ceil(Math.max(...counts) / SLICE_KEYS_MAX));
 }
 
+function isKnown(error: unknown): error is ClientError | UserError {
+  return error instanceof ClientError || error instanceof UserError;
+}
+
 function isTemporary(error: unknown): boolean {
-  return (error instanceof ClientError || error instanceof UserError) && TEMPORARY.includes(error.code);
+  return isKnown(error) && TEMPORARY.includes(error.code);
 }

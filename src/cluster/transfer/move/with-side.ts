@@ -1,10 +1,11 @@
 /** Gives a move a connection to one of its sides, which ends with its work. */
+import { VALUE_BYTES_MAX } from '../../../base/resp/limits.js';
 import { type ClockMemory, clusterClocks } from '../backup/clocks.js';
 import { loadTraitsOf } from '../backup/key-loader.js';
 import { withOwnKeys } from '../backup/own-keys.js';
 import { copiesOf } from '../backup/shard-copies.js';
 import { clusterSource } from './live-keys.js';
-import { type MoveRequest, type MoveSide, type SideConnection, scopeOf } from './move-side.js';
+import type { MoveRequest, MoveSide, SideConnection } from './move-side.js';
 
 /** All connections to a side must convert times alike, or a key would differ from its copy. */
 const clockMemories = new WeakMap<MoveSide, ClockMemory>();
@@ -21,7 +22,7 @@ export async function withSide<T>(
   clockMemories.set(side, memory);
   if (side.engine === 'redis') {
     const { withRedis } = await import('../redis/with-redis.js');
-    return withRedis(side, side === request.from ? scopeOf(request) : null, memory, timeoutMs, signal, work);
+    return withRedis(side, memory, timeoutMs, signal, work);
   }
   return withOwnKeys(side, { nodes: null, timeoutMs }, signal, (keys) => {
     const clocks = clusterClocks(side, keys, timeoutMs, memory);
@@ -30,6 +31,7 @@ export async function withSide<T>(
       source: clusterSource(copiesOf(side, keys, { nodes: null, timeoutMs, signal }), clocks),
       traits: loadTraitsOf(side),
       clocks,
+      valueBytesMax: async () => VALUE_BYTES_MAX,
     });
   });
 }

@@ -77,7 +77,6 @@ export class RedisConnection {
   /** `number` is that in the move, where the database of a URL stands in for database 0. False if there is no such database. */
   async select(server: RedisServer, number: number): Promise<boolean> {
     const database = this.address.database ?? number;
-    if (this.isCluster) return database === 0;
     try {
       await server.select(database);
       return true;

@@ -4,7 +4,10 @@ import { ErrorReply } from '../../../base/resp/reply.js';
 import { ClientError } from '../../api/client-error.js';
 import type { RedisAddress } from './redis-address.js';
 
-const NO_PERMISSION = 'Give the user that right, or name the keys that it may use with --prefix.';
+const HINTS: Readonly<Record<string, string>> = {
+  NOPERM: 'Give the user that right, or name the keys that it may use with --prefix.',
+  OOM: 'Give it more room, for example with a higher maxmemory, or move fewer keys with --prefix.',
+};
 
 /** The server has answered a command with an error. */
 export class RedisRefusal extends UserError {
@@ -12,11 +15,7 @@ export class RedisRefusal extends UserError {
     name: string,
     readonly reply: ErrorReply,
   ) {
-    super(
-      'REFUSED',
-      `"${name}" rejected a command: ${reply.message}`,
-      reply.code === 'NOPERM' ? NO_PERMISSION : null,
-    );
+    super('REFUSED', `"${name}" rejected a command: ${reply.message}`, HINTS[reply.code ?? ''] ?? null);
   }
 }
 

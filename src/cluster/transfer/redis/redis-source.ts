@@ -7,7 +7,7 @@ import { isCollectionType } from '../../../contracts/archive/elements.js';
 import { endsKey, type KeyHead } from '../../../contracts/archive/record.js';
 import { fromServerClock, type MeasureClocks } from '../backup/clocks.js';
 import type { KeyChoice, KeySource, Loss, OnRead, ServerState, SourceRecord } from '../move/live-keys.js';
-import { findExpiringFields, hasExpiringField, mayHaveExpiringFields } from './expiring-fields.js';
+import { EXPIRING_FIELDS, hasExpiringField, mayHaveExpiringFields } from './expiring-fields.js';
 import { CHECK_CLUSTER } from './redis-cluster.js';
 import type { RedisConnection } from './redis-connection.js';
 import { unlessChanged } from './redis-errors.js';
@@ -31,24 +31,18 @@ interface Begun {
 }
 
 export class RedisSource implements KeySource {
-  /** `copied`: the keys that the move copies from here; null for the target. */
   constructor(
     private readonly connection: RedisConnection,
-    private readonly copied: KeyChoice | null,
     private readonly clocks: MeasureClocks,
   ) {}
 
-  /** Throws if the keys hold something that a move would lose. */
   async count(): Promise<number> {
     const { isConclave, hasShards, servers } = this.connection;
     // INFO answers even without a majority.
     if (isConclave) await this.connection.send(hasShards ? ['DBSIZE'] : ['SCAN', '0', 'COUNT', '1']);
     let count = 0;
     for (const server of servers) {
-      for (const database of await this.databasesOf(server)) {
-        await this.refuseUnsupported(server, database);
-        count += database.keyCount;
-      }
+      for (const database of await this.databasesOf(server)) count += database.keyCount;
     }
     return count;
   }
@@ -59,7 +53,7 @@ export class RedisSource implements KeySource {
     let read = 0;
     for (const server of connection.servers) {
       for (const { line, number } of await this.databasesOf(server)) {
-        const checksFields = this.copied === null && mayHaveExpiringFields(line);
+        const checksFields = mayHaveExpiringFields(line);
         await server.select(number);
         const database = this.numberInMove(number);
         for await (const keys of scan(server)) {
@@ -125,19 +119,6 @@ export class RedisSource implements KeySource {
     return this.connection.address.database === null ? number : 0;
   }
 
-  private async refuseUnsupported(server: RedisServer, { line, number }: Database): Promise<void> {
-    const { address, isCluster } = this.connection;
-    const refusal = (lacking: string): UserError =>
-      new UserError('NOT_SUPPORTED', `"${address.name}" has ${lacking}, which a move cannot copy.`);
-    if (isCluster && number !== 0) throw refusal(`keys in database ${number} of a cluster`);
-    const { copied } = this;
-    if (copied === null || !mayHaveExpiringFields(line)) return;
-    await server.select(number);
-    const database = this.numberInMove(number);
-    const hash = await findExpiringFields(server, (key) => copied({ database, key }));
-    if (hash !== undefined) throw refusal(`fields that expire in the hash ${toPrintable(hash)}`);
-  }
-
   /** A resharding that was given up leaves keys on a node that does not serve them. */
   private refuseStray(server: RedisServer, keys: readonly BinaryString[]): void {
     const stray = keys.find((key) => this.connection.ownerOf(key) !== server);
@@ -179,7 +160,14 @@ export class RedisSource implements KeySource {
     if (!isCollectionType(type)) return { first: { ...head, value: `(${type})`, unknownType: type } };
     // Such a hash of the target equals no key of the source, even one with the same fields, so it is replaced or deleted.
     if (type === 'hash' && checksFields && (await unlessChanged(hasExpiringField(send, key))))
-      return { first: { ...head, value: '(hash with fields that expire)', unknownType: type } };
+      return {
+        first: {
+          ...head,
+          value: '(hash with fields that expire)',
+          unknownType: type,
+          refusal: EXPIRING_FIELDS,
+        },
+      };
     const losses = new Set<Loss>();
     const offsetMs = type === 'stream' ? ((await this.clocks())?.(key) ?? 0) : 0;
     const reading = readParts(head, type, () => Date.now() + offsetMs);

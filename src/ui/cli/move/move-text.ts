@@ -31,7 +31,10 @@ export function formatMoved(request: MoveRequest, moved: Moved): string {
     ([loss, keys]) =>
       `Not copied: the state of ${loss} in ${formatCount(keys.count, 'stream')}: ${listOf(keys)}\n  ${CONSEQUENCES[loss]}\n`,
   );
-  return formatOutcome(request, moved) + scope + [...left, ...lost].join('');
+  const tags = moved.hasSlots
+    ? `"${request.to.name}" spreads its keys over slots, so commands on several keys will need hash tags, as in {user:1}:name and {user:1}:mail.\n`
+    : '';
+  return formatOutcome(request, moved) + scope + tags + [...left, ...lost].join('');
 }
 
 function listOf({ count, names }: NamedKeys): string {
@@ -43,6 +46,8 @@ function formatOutcome({ from, to }: MoveRequest, moved: Moved): string {
   if (isComplete) {
     const removal =
       deleted === 0 ? '' : ` Deleted ${formatCount(deleted, 'key')} that "${from.name}" does not have.`;
+    if (moved.refused.length > 0)
+      return `"${to.name}" has the ${formatCount(source.keys, 'key')} of "${from.name}" that can be copied.${removal}\n`;
     return `"${to.name}" has the same ${formatCount(source.keys, 'key')} as "${from.name}": both have the digest ${source.text}.${removal}
 To copy later changes, run the same command with --wipe.
 `;
