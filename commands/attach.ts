@@ -2,10 +2,11 @@
 import { boolean, custom, string } from '@oclif/core/flags';
 import type { AttachResult } from '../src/cluster/api/clusters.js';
 import { clusterOption } from '../src/cluster/api/clusters.js';
+import { PORT_MAX, PORT_MIN } from '../src/contracts/settings/cluster-settings.js';
 import { BaseCommand } from '../src/ui/cli/base-command.js';
 import { attachRequest, formatAttachResult, parseEndpoints } from '../src/ui/cli/clusters/attach-text.js';
 import { ignored, type Rule } from '../src/ui/cli/flags/ignored-flags.js';
-import { fileFlag, reading } from '../src/ui/cli/flags/value-flags.js';
+import { fileFlag, reading, wholeFlag } from '../src/ui/cli/flags/value-flags.js';
 
 const WITHOUT_TLS: Rule = [
   'no URL in --etcd starts with https://, so nothing is encrypted.',
@@ -19,11 +20,14 @@ export default class Attach extends BaseCommand {
 
 Commands go through a gateway on this machine, which starts when it is needed and stops after a minute without use. With --gateway it keeps running, so that your applications can use etcd as if it were Redis.
 
-Exits with code 1 if no member of etcd can be used.`;
+For a supervisor or a container, use --foreground. The same line works at every start. It logs to standard error, waits for etcd, and finishes running commands on SIGTERM. Other commands use this gateway, and never start it.
+
+Exits with code 1 if no member of etcd can be used. With --foreground, it does so if etcd rejects the user at the start, or if the gateway dies.`;
   static override examples = [
     '<%= config.bin %> attach --etcd http://10.0.0.1:2379 --cluster staging',
     '<%= config.bin %> attach --etcd https://a:2379,https://b:2379 --cacert ca.pem --cert me.pem --key me.key -c prod',
     '<%= config.bin %> attach --etcd https://a:2379 --user app --password-file secret.txt --gateway',
+    '<%= config.bin %> attach --etcd https://a:2379 -c prod --foreground --port 6379',
   ];
 
   static override flags = {
@@ -64,11 +68,26 @@ Exits with code 1 if no member of etcd can be used.`;
       helpValue: 'TEXT',
     }),
     gateway: boolean({ default: false, description: 'Keep the gateway running for applications.' }),
+    foreground: boolean({ description: 'Run the gateway until this command is stopped.' }),
+    port: wholeFlag(
+      PORT_MIN,
+      PORT_MAX,
+    )({
+      description: 'Port of the gateway on 127.0.0.1 (default: a free one). Implies --gateway.',
+      helpValue: 'PORT',
+    }),
   };
 
-  async run(): Promise<AttachResult> {
+  async run(): Promise<AttachResult | undefined> {
     const { flags } = await this.parse(Attach);
     const request = await attachRequest(this.clusterName(flags), flags, this.context);
+    if (flags.foreground) {
+      const onLog = (text: string): void => this.context.writeMessage(text);
+      await this.context.interruptible((signal) =>
+        this.clusters.runGateway(request, { timeoutMs: this.timeoutMs(flags), signal, onLog }),
+      );
+      return undefined;
+    }
     const result = await this.context.interruptible((signal) =>
       this.clusters.attach(request, { timeoutMs: this.timeoutMs(flags), signal }),
     );

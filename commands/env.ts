@@ -108,6 +108,8 @@ export default class Env extends BaseCommand {
   private async warnOfState(backend: Backend, host: string | undefined): Promise<void> {
     this.warnOfMissingKeys(backend);
     if (backend.stopsWhenIdle) this.remark(idleWarning(backend));
+    const dead = backend.stopsWhenIdle ? null : await backend.findDeadGateway?.();
+    if (dead) this.warning(`${dead.message}\n${dead.hint}`);
     if (backend.endpointPort === null) return;
     const status = await backend.describe();
     this.remark(stoppedWarning(status, clusterOption(backend)));

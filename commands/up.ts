@@ -13,7 +13,7 @@ import { ignored, withAny } from '../src/ui/cli/flags/ignored-flags.js';
 export default class Up extends StartCommand {
   static override summary = 'Start a cluster.';
   static override description =
-    `Creates a cluster, restarts a stopped one with its data, or starts the missing nodes of a running one. The nodes are processes that keep running after this command. Returns when the cluster is ready: it has a leader, with shards one for each, or, under Paxos, every node reaches a majority.
+    `Creates a cluster, restarts a stopped one with its data, or starts the missing nodes of a running one. The nodes are processes that keep running after this command. Returns when the cluster is ready: it has a leader, with shards one for each, or, under Paxos, every node reaches a majority. Of a cluster that was attached with --gateway, it starts the gateway.
 
 For an application that is written for a single Redis, use --standalone: one port for the whole cluster, which answers as an ordinary Redis. In a project, conclave.config.json sets these flags: see "conclave init".
 

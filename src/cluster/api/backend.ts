@@ -79,6 +79,8 @@ export interface Backend extends NamedCluster {
   readonly removalCommand: string;
   /** Its members run elsewhere, and conclave has only a gateway to them. */
   readonly isAttached?: true;
+  /** Says how to start the gateway; null if it runs. It neither starts it nor waits. */
+  findDeadGateway?(): Promise<{ readonly message: string; readonly hint: string | null } | null>;
   /** Its addresses answer only while conclave or another client uses the cluster. */
   readonly stopsWhenIdle: boolean;
   /** `sync` is off, so a power failure may lose the writes that were acknowledged last. */

@@ -107,6 +107,8 @@ export interface UpResult {
   readonly outcome: 'created' | 'restarted' | 'completed' | 'already running';
   /** What was done to the endpoint, if anything. `outcome` is only about the nodes. */
   readonly endpointChange?: 'started' | 'resumed' | 'restarted' | 'removed' | undefined;
+  /** Only for an attached cluster, of which nothing but the gateway is started. */
+  readonly gatewayPort?: number | undefined;
   /** The new cluster did not get the port that `reserve` had promised. */
   readonly hasOtherAddress?: boolean;
   /** The machine went down while the cluster ran with `sync` off, so its last writes may be missing. */
@@ -144,6 +146,14 @@ export interface AttachRequest {
   readonly password?: string | undefined;
   /** Keep the gateway running for applications. */
   readonly isGatewayKept: boolean;
+  /** Where the gateway listens for clients. Undefined: the port that it had, or a free one. */
+  readonly port?: number | undefined;
+}
+
+export interface ForegroundOptions extends Patience {
+  /** Stops the gateway. */
+  readonly signal: AbortSignal;
+  readonly onLog: (text: string) => void;
 }
 
 export interface AttachResult {
@@ -280,6 +290,8 @@ export interface Clusters {
   wake(name: string, options: UpOptions): Promise<ClusterUse | null>;
   /** Registers a running etcd cluster under a new name. */
   attach(request: AttachRequest, patience: Patience): Promise<AttachResult>;
+  /** Attaches the cluster if needed, and runs its gateway until the signal. Throws if the gateway ends before that. */
+  runGateway(request: AttachRequest, options: ForegroundOptions): Promise<void>;
   /** For a server that is not one of these clusters. `id` identifies it, and contains no password. */
   outsideMoves(id: string): Promise<MoveNotes>;
   /** Forgets an attached cluster, and changes nothing about it. */

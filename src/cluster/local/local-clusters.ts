@@ -12,6 +12,7 @@ import type {
   Clusters,
   ClusterUse,
   Finding,
+  ForegroundOptions,
   ListedCluster,
   MoveNotes,
   SlowSyncs,
@@ -25,6 +26,7 @@ import type { Patience } from '../api/control.js';
 import type { ClusterAddress } from '../api/environment.js';
 import type { Settings } from '../api/settings.js';
 import { AttachedBackend } from './attached/attached-backend.js';
+import { gatewayWantedBy, planGatewayStart, startKeptGateway } from './attached/kept-gateway.js';
 import { LocalBackend } from './backend/local-backend.js';
 import {
   type ClusterRecord,
@@ -94,6 +96,8 @@ export class LocalClusters implements Clusters {
   }
 
   async up(request: UpRequest, options: UpOptions): Promise<UpResult> {
+    const attached = gatewayWantedBy(this.home, request);
+    if (attached !== null) return startKeptGateway(this.home, attached);
     const [{ bringUp }, context] = await Promise.all([
       import('./start/start-cluster.js'),
       this.startContext(),
@@ -108,6 +112,8 @@ export class LocalClusters implements Clusters {
   }
 
   async plan(request: UpRequest): Promise<UpPlan> {
+    const attached = gatewayWantedBy(this.home, request);
+    if (attached !== null) return planGatewayStart(this.home, attached);
     const { previewStart } = await import('./start/start-cluster.js');
     return previewStart(this.home, request);
   }
@@ -127,6 +133,11 @@ export class LocalClusters implements Clusters {
   async attach(request: AttachRequest, patience: Patience): Promise<AttachResult> {
     const { attach } = await import('./attached/attach.js');
     return attach(this.home, request, patience);
+  }
+
+  async runGateway(request: AttachRequest, options: ForegroundOptions): Promise<void> {
+    const { runGateway } = await import('./attached/foreground.js');
+    await runGateway(this.home, request, options);
   }
 
   async outsideMoves(id: string): Promise<MoveNotes> {

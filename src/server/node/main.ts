@@ -67,6 +67,10 @@ async function run(): Promise<void> {
   process.on('SIGTERM', stop);
   process.on('SIGINT', stop);
   await node.start();
+  // Only a node in the foreground has a channel to the command that started it.
+  const stopAsOrphan = (): void => stop('the command that started it has ended');
+  process.on('disconnect', stopAsOrphan);
+  if (process.connected === false) stopAsOrphan();
   setInterval(rotateLog, LOG_CHECK_MS, join(dirname(process.argv[2] ?? ''), LOG_FILE)).unref();
 }
 

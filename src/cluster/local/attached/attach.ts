@@ -18,7 +18,7 @@ import type { ClusterStatus } from '../../api/status.js';
 import { quorumRead } from '../../client/quorum-read.js';
 import { PREFIX } from '../processes/etcd-settings.js';
 import { withNodesInSight } from '../processes/out-of-sight.js';
-import { portsOfOthers } from '../processes/port-users.js';
+import { describeReservation, portsOfOthers } from '../processes/port-users.js';
 import { stopGraceMs, stopNodes } from '../processes/stop-nodes.js';
 import {
   type ClusterRecord,
@@ -27,7 +27,7 @@ import {
   requireClusterRecord,
 } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
-import { chooseFreePorts, LOOPBACK } from '../registry/ports.js';
+import { chooseFreePorts, isPortFree, LOOPBACK } from '../registry/ports.js';
 import { removeCluster, saveClusterRecord } from '../registry/registry.js';
 import { writeWhole } from '../registry/write-whole.js';
 import { findBasePort } from '../settings/settings-sources.js';
@@ -51,15 +51,8 @@ export async function attach(home: Home, request: AttachRequest, patience: Patie
   await withNodesInSight(home, name, 'attach', patience, async () => {
     const existing = readClusterRecord(home, name);
     if (existing !== null) throw clusterExists(name, removalCommand(existing));
-    // The gateway pins the cluster that answers at the first endpoint.
-    const failing = problems.map(({ endpoint }) => endpoint);
-    const endpoints = [...request.etcd.endpoints.filter((url) => !failing.includes(url)), ...failing];
-    const record = await recordOf(home, { ...request, etcd: { ...request.etcd, endpoints } });
-    saveClusterRecord(home, record);
-    if (request.password !== undefined) {
-      makeFolder(home.nodeFolder(name, GATEWAY));
-      writeWhole(passwordFile(home, name), request.password);
-    }
+    if (request.port !== undefined) await requirePort(home, name, request.port);
+    saveAttachment(home, await recordOf(home, usableFirst(request, problems)), request);
   });
   try {
     await checkUser(home, request, patience);
@@ -82,11 +75,33 @@ export async function attach(home: Home, request: AttachRequest, patience: Patie
   }
 }
 
+/** The gateway pins the cluster that answers at the first endpoint. */
+export function usableFirst(request: AttachRequest, problems: AttachResult['problems']): AttachRequest {
+  const failing = problems.map(({ endpoint }) => endpoint);
+  const endpoints = [...request.etcd.endpoints.filter((url) => !failing.includes(url)), ...failing];
+  return { ...request, etcd: { ...request.etcd, endpoints } };
+}
+
+export function saveAttachment(home: Home, record: ClusterRecord, { name, password }: AttachRequest): void {
+  saveClusterRecord(home, record);
+  if (password === undefined) return;
+  makeFolder(home.nodeFolder(name, GATEWAY));
+  writeWhole(passwordFile(home, name), password);
+}
+
+/** Throws `PORT_TAKEN`. */
+export async function requirePort(home: Home, name: string, port: number): Promise<void> {
+  const isReserved = portsOfOthers(home, name).has(port);
+  if (!isReserved && (await isPortFree(port))) return;
+  const reason = isReserved ? describeReservation(home, port) : 'another program is listening there';
+  throw new UserError('PORT_TAKEN', `Port ${port} is taken: ${reason}.`, 'Choose another --port.');
+}
+
 function openAttached(home: Home, name: string): AttachedBackend {
   return new AttachedBackend(home, requireClusterRecord(home, name));
 }
 
-function refuseOverlap(home: Home, name: string): void {
+export function refuseOverlap(home: Home, name: string): void {
   const [overlap] = describeOverlaps(home, requireClusterRecord(home, name));
   if (overlap === undefined) return;
   throw new UserError(
@@ -97,14 +112,22 @@ function refuseOverlap(home: Home, name: string): void {
 }
 
 /** Attachments on other machines cannot be checked. A shorter prefix that ends within a word of this one is too unlikely. */
-function withPrefixWarning(status: ClusterStatus, prefix: string): ClusterStatus {
+export function prefixWarning(prefix: string): string | null {
   const other = enclosingPrefixes(prefix).find((one) => one.endsWith('/') || !prefix.endsWith('/'));
-  if (other === undefined) return status;
-  const warning = `The prefix "${prefix}" overlaps the prefix "${other}". Make sure that no one attaches this etcd with that one.`;
-  return { ...status, warnings: [...(status.warnings ?? []), warning] };
+  if (other === undefined) return null;
+  return `The prefix "${prefix}" overlaps the prefix "${other}". Make sure that no one attaches this etcd with that one.`;
 }
 
-async function checkUser(home: Home, { etcd, name }: AttachRequest, { timeoutMs }: Patience): Promise<void> {
+function withPrefixWarning(status: ClusterStatus, prefix: string): ClusterStatus {
+  const warning = prefixWarning(prefix);
+  return warning === null ? status : { ...status, warnings: [...(status.warnings ?? []), warning] };
+}
+
+export async function checkUser(
+  home: Home,
+  { etcd, name }: AttachRequest,
+  { timeoutMs }: Patience,
+): Promise<void> {
   const keys = await openAttached(home, name).keys({ nodes: null, consistency: 'linearizable', timeoutMs });
   try {
     await keys.send(quorumRead('etcd'));
@@ -211,7 +234,7 @@ export async function detach(home: Home, name: string, patience: Patience): Prom
 }
 
 /** The endpoints that cannot be used, with the reason. Throws if that is all of them. */
-async function checkEndpoints(request: AttachRequest): Promise<AttachResult['problems']> {
+export async function checkEndpoints(request: AttachRequest): Promise<AttachResult['problems']> {
   const access = accessOf(request, null);
   const reasons = await Promise.all(
     access.endpoints.map(async (endpoint) => ({
@@ -255,9 +278,11 @@ function passwordFile(home: Home, name: string): string {
   return join(home.nodeFolder(name, GATEWAY), PASSWORD_FILE);
 }
 
-async function recordOf(home: Home, request: AttachRequest): Promise<ClusterRecord> {
+export async function recordOf(home: Home, request: AttachRequest): Promise<ClusterRecord> {
   const { isGatewayKept, name, password } = request;
-  const [ports] = await chooseFreePorts(1, findBasePort(home, process.env), portsOfOthers(home, name), {
+  const reserved = portsOfOthers(home, name);
+  if (request.port !== undefined) reserved.add(request.port);
+  const [ports] = await chooseFreePorts(1, findBasePort(home, process.env), reserved, {
     forEtcd: false,
   });
   const { electionTimeoutMs, heartbeatMs } = chooseTiming('normal');
@@ -267,7 +292,10 @@ async function recordOf(home: Home, request: AttachRequest): Promise<ClusterReco
     clusterId: randomUUID(),
     clusterSecret: randomBytes(32).toString('hex'),
     engine: 'etcd',
-    members: ports === undefined ? [] : [{ id: GATEWAY, host: LOOPBACK, ...ports }],
+    members:
+      ports === undefined
+        ? []
+        : [{ id: GATEWAY, host: LOOPBACK, ...ports, clientPort: request.port ?? ports.clientPort }],
     attached: {
       access: accessOf(request, password === undefined ? null : passwordFile(home, name)),
       isGatewayKept,

@@ -2,6 +2,7 @@
  * An etcd cluster that others operate. Its nodes are the members of etcd; commands go through a gateway on this machine, which
  * starts when it is needed.
  */
+import type { UserError } from '../../../base/errors/user-error.js';
 import { isForEveryNode } from '../../../contracts/faults/node-fault.js';
 import type { Backend } from '../../api/backend.js';
 import { resolveOne } from '../../api/backend.js';
@@ -14,10 +15,10 @@ import type { Observer } from '../../api/observer.js';
 import type { ClusterStatus, Leadership } from '../../api/status.js';
 import { LocalBackend } from '../backend/local-backend.js';
 import type { ClusterRecord } from '../registry/cluster-record.js';
-import { requireClusterRecord } from '../registry/cluster-record.js';
+import { gatewayDownError, requireClusterRecord } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
 import { AttachedObserver } from './attached-observer.js';
-import { ensureGateway } from './gateway.js';
+import { ensureGateway, isGatewayDown } from './gateway.js';
 
 export class AttachedBackend extends LocalBackend {
   readonly isAttached = true;
@@ -58,6 +59,11 @@ export class AttachedBackend extends LocalBackend {
   override async keys(options: KeysOptions): Promise<Keys> {
     await this.startGateway();
     return super.keys({ ...options, nodes: null });
+  }
+
+  async findDeadGateway(): Promise<UserError | null> {
+    const record = requireClusterRecord(this.place, this.name);
+    return (await isGatewayDown(this.place, record)) ? gatewayDownError(record) : null;
   }
 
   private startGateway(): Promise<void> {

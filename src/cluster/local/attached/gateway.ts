@@ -1,11 +1,18 @@
 /** Starts the gateway to an attached cluster when it is needed, since it stops when no one uses it. */
 
+import { connect } from 'node:net';
 import { UserError } from '../../../base/errors/user-error.js';
 import { stateOf } from '../../../base/process/process-identity.js';
 import { pollUntil } from '../../../base/system/poll.js';
 import type { EtcdReport } from '../../../contracts/report/etcd-report.js';
 import { readNodeProcess } from '../processes/node-files.js';
-import { type MemberAddress, requireClusterRecord } from '../registry/cluster-record.js';
+import {
+  type ClusterRecord,
+  gatewayDownError,
+  isSupervised,
+  type MemberAddress,
+  requireClusterRecord,
+} from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
 import { clientPassword } from '../registry/password.js';
 import { portsOf } from '../registry/ports.js';
@@ -15,6 +22,8 @@ import { saveClusterRecord } from '../registry/registry.js';
 export const GATEWAY = 'gateway';
 
 const START_MS_MAX = 10_000;
+/** How long a command waits for a supervisor to restart the gateway. */
+const RESTART_MS_MAX = 5000;
 /** How long a new gateway may take to reach etcd. */
 const CONNECT_MS_MAX = 3000;
 /** A gateway that is too busy to answer does not stop, either. */
@@ -22,14 +31,41 @@ const GREETING_MS_MAX = 500;
 
 /** Resolves once the gateway answers clients. A new one gets a moment to reach etcd, too. */
 export async function ensureGateway(home: Home, cluster: string): Promise<void> {
-  if (isRunning(home, cluster) && (await remainsRunning(home, cluster))) return;
-  // One in another container cannot be replaced, but its port may be in reach.
+  const record = requireClusterRecord(home, cluster);
+  const isUp = isSupervised(record)
+    ? await isListening(home, record)
+    : isRunning(home, cluster) && (await remainsRunning(home, cluster));
+  if (isUp || (await isOutOfSight(home, cluster))) return;
+  if (!isSupervised(record)) await startGateway(home, cluster);
+  else if (!(await pollUntil({ timeoutMs: RESTART_MS_MAX }, () => isListening(home, record))))
+    throw gatewayDownError(record);
+  await awaitMembers(home, cluster);
+}
+
+export async function isGatewayDown(home: Home, record: ClusterRecord): Promise<boolean> {
+  return !(await isListening(home, record)) && !(await isOutOfSight(home, record.name));
+}
+
+/** It needs no answer, since a gateway that is busy or paused still has its port. */
+export async function isListening(home: Home, { members: [member], name }: ClusterRecord): Promise<boolean> {
+  const process = readNodeProcess(home, name, GATEWAY);
+  if (member === undefined || process === null || stateOf(process) === 'ended') return false;
+  const socket = connect({ host: member.host, port: member.clientPort, timeout: GREETING_MS_MAX });
+  return new Promise<boolean>((resolve) => {
+    for (const event of ['connect', 'timeout', 'error']) socket.on(event, () => resolve(event !== 'error'));
+  }).finally(() => socket.destroy());
+}
+
+/** One in another container cannot be replaced, but its port may be in reach. */
+async function isOutOfSight(home: Home, cluster: string): Promise<boolean> {
   const { findOutOfSight } = await import('../processes/out-of-sight.js');
-  if ((await findOutOfSight(home, cluster)).size > 0) return;
-  const [{ actOnNodes }, { nodeEntryFile }, { queryNode }] = await Promise.all([
+  return (await findOutOfSight(home, cluster)).size > 0;
+}
+
+async function startGateway(home: Home, cluster: string): Promise<void> {
+  const [{ actOnNodes }, { nodeEntryFile }] = await Promise.all([
     import('../nodes/node-actions.js'),
     import('../processes/launch.js'),
-    import('../state/node-probe.js'),
   ]);
   const context = { home, entryFile: nodeEntryFile() };
   const start = async (): Promise<void> => {
@@ -42,6 +78,10 @@ export async function ensureGateway(home: Home, cluster: string): Promise<void> 
     await moveGateway(home, cluster, error);
     await start();
   }
+}
+
+async function awaitMembers(home: Home, cluster: string): Promise<void> {
+  const { queryNode } = await import('../state/node-probe.js');
   const record = requireClusterRecord(home, cluster);
   await pollUntil({ timeoutMs: CONNECT_MS_MAX }, async () => {
     const reports = await Promise.all(record.members.map((member) => queryNode(record, member)));

@@ -39,7 +39,8 @@ export function describeOverlaps(home: Home, record: ClusterRecord): readonly st
   });
 }
 
-function pinnedId(home: Home, record: ClusterRecord): string | null {
+/** Null until the gateway has reached etcd for the first time. */
+export function pinnedId(home: Home, record: ClusterRecord): string | null {
   const file = join(nodeDataFolder(home, record, GATEWAY), ETCD_CLUSTER_FILE);
   return existsSync(file) ? readFileSync(file, 'utf8') : null;
 }

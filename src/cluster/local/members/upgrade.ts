@@ -29,6 +29,7 @@ import { withNodesInSight } from '../processes/out-of-sight.js';
 import { processesBeforeStart, processesOf } from '../processes/stop-nodes.js';
 import {
   type ClusterRecord,
+  isSupervised,
   neededMembersOf,
   requireClusterRecord,
   upgradeCommand,
@@ -217,6 +218,13 @@ function planUpgrade(home: Home, record: ClusterRecord, nodes: readonly Observed
       FORMATS.peerProtocol.code,
       describeOtherVersion(record.name, newer),
       'A cluster cannot go back to an earlier version.',
+    );
+  }
+  if (isSupervised(record) && others.length > 0) {
+    throw new UserError(
+      'NOT_SUPPORTED',
+      `The gateway to "${record.name}" runs an earlier version, and only its supervisor can restart it.`,
+      'Restart the service that runs "conclave attach --foreground".',
     );
   }
   const alive = nodes.filter(isAlive);

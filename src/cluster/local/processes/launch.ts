@@ -1,12 +1,13 @@
-/** Starts node processes that outlive the command that started them. */
-import { createWriteStream, fstatSync, openSync, statSync } from 'node:fs';
+/** Starts node processes that outlive the command that started them, unless it keeps them in the foreground. */
+import { appendFileSync, createWriteStream, fstatSync, openSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';
+import type { Readable } from 'node:stream';
 import { execa } from 'execa';
 import { UserError, withFileErrors } from '../../../base/errors/user-error.js';
 import { ownEnvironment } from '../../../base/process/own-environment.js';
 import { identityOf, type ProcessIdentity } from '../../../base/process/process-identity.js';
 import { builtFile } from '../../../base/system/built-file.js';
-import type { ClusterRecord } from '../registry/cluster-record.js';
+import { type ClusterRecord, gatewayDownError, isSupervised } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
 import { type FailedNode, failedNode } from './node-failure.js';
 import { writeNodeConfiguration, writeNodeProcess } from './node-files.js';
@@ -39,6 +40,11 @@ export interface ClusterContext {
   readonly entryFile: string;
 }
 
+export interface LaunchContext extends ClusterContext {
+  /** Keeps the node in the foreground: this gets a copy of its log, and the node stops when this process ends. */
+  readonly onLog?: (text: string) => void;
+}
+
 export const nodeEntryFile = (): string => builtFile('node', 'main.js');
 
 export interface LaunchedNode {
@@ -55,7 +61,7 @@ export interface LaunchedNode {
 
 /** Returns before the nodes have opened their ports. */
 export function launchNodes(
-  context: ClusterContext,
+  context: LaunchContext,
   record: ClusterRecord,
   ids: readonly string[],
 ): { readonly launched: readonly LaunchedNode[]; readonly failed: readonly FailedNode[] } {
@@ -72,8 +78,9 @@ export function launchNodes(
 }
 
 /** Writes the node's configuration and starts its process. */
-function launchNode(context: ClusterContext, record: ClusterRecord, id: string): LaunchedNode {
-  const { home } = context;
+function launchNode(context: LaunchContext, record: ClusterRecord, id: string): LaunchedNode {
+  const { home, onLog } = context;
+  if (isSupervised(record) && onLog === undefined) throw gatewayDownError(record);
   writeNodeConfiguration(home, record, id);
   const logFile = home.nodeLogFile(record.name, id);
   // The child inherits it, so that its output does not pass through this process.
@@ -94,7 +101,9 @@ function launchNode(context: ClusterContext, record: ClusterRecord, id: string):
         cleanup: false,
         reject: false,
         buffer: false,
-        stdio: ['ignore', log, log],
+        stdio: ['ignore', onLog ? 'pipe' : log, onLog ? 'pipe' : log],
+        // The node sees this channel close, even if this process is killed.
+        ipc: onLog !== undefined,
         // Not the user's working directory, which must stay removable.
         cwd: dirname(logFile),
         env: {
@@ -105,7 +114,8 @@ function launchNode(context: ClusterContext, record: ClusterRecord, id: string):
         },
       },
     );
-    child.unref();
+    if (onLog === undefined) child.unref();
+    else for (const output of [child.stdout, child.stderr]) copyLog(output, logFile, onLog);
     let end: string | null = null;
     void child.then(({ exitCode, shortMessage, signal }) => {
       end = signal ?? (exitCode === undefined ? (shortMessage ?? 'not started') : `exit code ${exitCode}`);
@@ -117,6 +127,17 @@ function launchNode(context: ClusterContext, record: ClusterRecord, id: string):
   } finally {
     log.destroy();
   }
+}
+
+function copyLog(output: Readable | null, file: string, onLog: (text: string) => void): void {
+  output?.setEncoding('utf8').on('data', (text: string) => {
+    onLog(text);
+    try {
+      appendFileSync(file, text, { mode: 0o600 });
+    } catch {
+      // A full disk is no reason to stop serving.
+    }
+  });
 }
 
 /**

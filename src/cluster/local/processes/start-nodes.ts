@@ -7,7 +7,7 @@ import type { Home } from '../registry/home.js';
 import { completeRecovery } from '../registry/recovered-cluster.js';
 import { saveClusterRecord } from '../registry/registry.js';
 import { requireCompatiblePeers } from './first-release.js';
-import { type ClusterContext, type LaunchedNode, launchNodes } from './launch.js';
+import { type LaunchContext, type LaunchedNode, launchNodes } from './launch.js';
 import { type FailedNode, failedNode } from './node-failure.js';
 
 export interface StartedNodes {
@@ -19,7 +19,7 @@ export interface StartedNodes {
 
 /** Returns before the nodes have opened their ports. The caller holds the operation lock. */
 export function startEachNode(
-  context: ClusterContext,
+  context: LaunchContext,
   planned: ClusterRecord,
   ids: readonly string[],
 ): StartedNodes {

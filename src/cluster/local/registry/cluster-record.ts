@@ -38,6 +38,8 @@ interface AttachedEtcd {
   readonly access: EtcdAccess;
   /** The gateway also serves applications, so it does not stop when no one is connected. */
   readonly isGatewayKept: boolean;
+  /** The last `attach --foreground`, which may have ended. Only such a command starts this gateway. */
+  readonly foreground?: ProcessIdentity;
 }
 
 /** `worker`: the process of an operation that does not hold the operation lock all the time. */
@@ -112,6 +114,21 @@ export interface ClusterRecord extends NamedCluster, StoredSettings {
 /** The etcd cluster behind an attached one stays as it is. */
 export function removalCommand(record: ClusterRecord): string {
   return `conclave ${record.attached === undefined ? 'down --wipe' : 'detach'}${clusterOption(record)}`;
+}
+
+/** Whether a supervisor starts the gateway. It would find the port taken if another command did. */
+export function isSupervised({ attached }: ClusterRecord): boolean {
+  return attached?.foreground !== undefined;
+}
+
+export function gatewayDownError(record: ClusterRecord): UserError {
+  return new UserError(
+    'UNREACHABLE',
+    `The gateway to "${record.name}" is not running.`,
+    isSupervised(record)
+      ? `Start the service that runs "conclave attach --foreground".\nIf you no longer use it: ${removalCommand(record)}`
+      : `To start it: conclave up${clusterOption(record)}`,
+  );
 }
 
 /** Nodes that are being added. */
@@ -321,7 +338,9 @@ const RECORD = v.object({
   loaded: v.optional(v.array(v.object({ file: v.string(), changedMs: v.number(), sha256: v.string() }))),
   unfinishedMove: v.optional(move),
   // The gateway checks the rest when it starts.
-  attached: v.optional(v.object({ access: v.object({ endpoints: texts }) })),
+  attached: v.optional(
+    v.object({ access: v.object({ endpoints: texts }), foreground: v.optional(v.custom(isProcessIdentity)) }),
+  ),
 });
 
 /** Whether all required fields exist and have the right type. */

@@ -19,6 +19,8 @@ interface AttachFlags {
   readonly 'password-file'?: string | undefined;
   readonly prefix?: string | undefined;
   readonly gateway: boolean;
+  readonly foreground?: boolean | undefined;
+  readonly port?: number | undefined;
 }
 
 /** Splits and checks the URLs. Throws a usage error. */
@@ -57,7 +59,8 @@ export async function attachRequest(
     name,
     etcd: { endpoints, prefix, caFile, certificateFile, keyFile, user },
     password: passwordFile === undefined ? undefined : await readGivenPassword(passwordFile, context),
-    isGatewayKept: gateway,
+    isGatewayKept: gateway || flags.foreground === true || flags.port !== undefined,
+    port: flags.port,
   };
 }
 

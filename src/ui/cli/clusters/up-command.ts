@@ -108,12 +108,16 @@ export function formatPlan({ cluster, refused, steps, unapplied }: UpPlan): stri
 
 /** The outcome, the status and commands to try next. `option` selects the cluster in those. */
 export function formatUpResult(
-  { outcome, endpointChange, started, ephemeral, loaded = [], status }: UpResult,
+  { outcome, endpointChange, started, ephemeral, gatewayPort, loaded = [], status }: UpResult,
   paint: Paint,
   option: string = clusterOption({ name: status.cluster }),
   width?: number,
 ): string {
   const { cluster, engine } = status;
+  if (gatewayPort !== undefined) {
+    const state = outcome === 'already running' ? outcome : 'up again';
+    return `The gateway to "${cluster}" is ${state} at redis://127.0.0.1:${gatewayPort}\n\n${formatStatus(status, paint, option, width)}`;
+  }
   const { hasLeader } = ENGINES[engine];
   const nodes = settledNodesOf(status);
   // Without --wait, no node may answer yet.

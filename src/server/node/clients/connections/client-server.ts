@@ -55,11 +55,14 @@ const TIMERS = {
   },
 };
 
+function isAttached({ engine, etcdProgram }: ClientServerOptions['configuration']): boolean {
+  return engine === 'etcd' && !etcdProgram;
+}
+
 /** The gateways of an attached etcd have different cluster ids, and the same revisions. */
 function watchersOf({ configuration, engine }: ClientServerOptions): ServerContext['watchers'] {
   const { clusterId, limits } = configuration;
-  const isAttached = configuration.engine === 'etcd' && !configuration.etcdProgram;
-  return openWatchers(engine, TIMERS, isAttached ? '' : clusterId, limits.requestTimeoutMs);
+  return openWatchers(engine, TIMERS, isAttached(configuration) ? '' : clusterId, limits.requestTimeoutMs);
 }
 
 type ObserverName =
@@ -162,9 +165,12 @@ export class ClientServer {
   async close(): Promise<void> {
     this.stopListening();
     this.context.pause.end();
+    const { configuration } = this.context;
+    // An attached etcd keeps running, so its answers are worth the time that any request may take.
+    const answerMs = isAttached(configuration) ? configuration.limits.requestTimeoutMs : 0;
     const patience = setTimeout(() => {
       for (const session of this.sessions) session.destroy();
-    }, CLOSE_MS);
+    }, answerMs + CLOSE_MS);
     for (const session of this.sessions) session.closeWhenAnswered();
     while (this.sessions.size > 0) await new Promise((resolve) => setTimeout(resolve, POLL_MS));
     clearTimeout(patience);

@@ -1,0 +1,182 @@
+/** Runs the gateway for as long as `attach --foreground` runs, so that a supervisor can start, watch and stop it. */
+import assert from 'node:assert/strict';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { UserError } from '../../../base/errors/user-error.js';
+import { identityOf, stateOf } from '../../../base/process/process-identity.js';
+import { isAbort } from '../../../base/system/interruption.js';
+import { pollUntil } from '../../../base/system/poll.js';
+import {
+  type AttachRequest,
+  type AttachResult,
+  checkClusterName,
+  clusterExists,
+  type ForegroundOptions,
+} from '../../api/clusters.js';
+import { PREFIX } from '../processes/etcd-settings.js';
+import { type LaunchedNode, nodeEntryFile } from '../processes/launch.js';
+import { withNodesInSight } from '../processes/out-of-sight.js';
+import { startEachNode } from '../processes/start-nodes.js';
+import { endProcess, stopGraceMs, stopNodes } from '../processes/stop-nodes.js';
+import { type ClusterRecord, readClusterRecord, removalCommand } from '../registry/cluster-record.js';
+import type { Home } from '../registry/home.js';
+import { LOOPBACK } from '../registry/ports.js';
+import { findEtcdAdvice } from '../state/etcd-advice.js';
+import {
+  checkEndpoints,
+  checkUser,
+  detach,
+  prefixWarning,
+  recordOf,
+  refuseOverlap,
+  requirePort,
+  saveAttachment,
+  usableFirst,
+} from './attach.js';
+import { GATEWAY, isListening } from './gateway.js';
+import { pinnedId } from './shared-keys.js';
+
+const RETRY_MS = 500;
+/** Waiting does not help against these. */
+const REFUSALS: readonly string[] = [
+  'NOPERM',
+  'WRONG_PASSWORD',
+  'PREFIX_OVERLAP',
+  'BAD_CERTIFICATE',
+  'BAD_PATH',
+];
+
+/** See `Clusters.runGateway`. */
+export async function runGateway(
+  home: Home,
+  request: AttachRequest,
+  options: ForegroundOptions,
+): Promise<void> {
+  checkClusterName(request.name);
+  try {
+    await new ForegroundGateway(home, request, options).run();
+  } catch (error) {
+    if (!isAbort(error)) throw error;
+  }
+}
+
+class ForegroundGateway {
+  private lastObstacle = '';
+
+  constructor(
+    private readonly home: Home,
+    private readonly request: AttachRequest,
+    private readonly options: ForegroundOptions,
+  ) {}
+
+  async run(): Promise<void> {
+    const { home, options, request } = this;
+    const known = this.readAttachment();
+    // A gateway that has been in etcd may know members that the command does not name.
+    const isPinned = known !== null && pinnedId(home, known) !== null;
+    const problems = isPinned ? [] : await this.awaitEtcd(() => checkEndpoints(request));
+    const { node, record } = await withNodesInSight(home, request.name, 'attach', options, () =>
+      this.launch(problems),
+    );
+    try {
+      await this.watch(record, node);
+    } catch (error) {
+      if (known === null && isRefusal(error)) await detach(home, request.name, options);
+      throw error;
+    } finally {
+      if (node.identity !== null) await endProcess(node.identity, stopGraceMs(record));
+    }
+  }
+
+  /** Throws if the name stands for other keys, or if another command runs its gateway. */
+  private readAttachment(): ClusterRecord | null {
+    const { etcd, name } = this.request;
+    const record = readClusterRecord(this.home, name);
+    if (record === null) return null;
+    if (record.attached?.access.prefix !== (etcd.prefix ?? PREFIX))
+      throw clusterExists(name, removalCommand(record));
+    const other = record.attached?.foreground;
+    if (other === undefined || stateOf(other) === 'ended') return record;
+    throw new UserError(
+      'CLUSTER_EXISTS',
+      `Process ${other.pid} already runs the gateway to "${name}".`,
+      'Stop that one first, or choose another name with --cluster.',
+    );
+  }
+
+  /** Replaces a gateway in the background, or one that a killed command has left. The caller holds the operation lock. */
+  private async launch(
+    problems: AttachResult['problems'],
+  ): Promise<{ node: LaunchedNode; record: ClusterRecord }> {
+    const { home, options, request } = this;
+    const known = this.readAttachment();
+    const formerPort = known?.members[0]?.clientPort;
+    const { name, port = formerPort } = request;
+    // A working gateway must not be stopped for a port that cannot be had.
+    if (port !== undefined && port !== formerPort) await requirePort(home, name, port);
+    if (known !== null) await stopNodes(home, name, [GATEWAY], stopGraceMs(known));
+    if (port !== undefined && port === formerPort) await requirePort(home, name, port);
+    const fresh = await recordOf(home, { ...usableFirst(request, problems), port });
+    const foreground = identityOf(process.pid);
+    assert(fresh.attached !== undefined && foreground !== null);
+    const record = {
+      ...(known ?? fresh),
+      members: fresh.members,
+      attached: { ...fresh.attached, foreground },
+    };
+    saveAttachment(home, record, request);
+    const context = { home, entryFile: nodeEntryFile(), onLog: options.onLog };
+    const { failed, launched } = startEachNode(context, record, [GATEWAY]);
+    if (launched[0] === undefined) throw failed[0]?.error;
+    return { node: launched[0], record };
+  }
+
+  /** Ends only by the signal or an error. The end of the gateway counts at once, even while etcd keeps it waiting. */
+  private async watch(record: ClusterRecord, node: LaunchedNode): Promise<void> {
+    const over = new AbortController();
+    const signal = AbortSignal.any([this.options.signal, over.signal]);
+    const failOnEnd = async (): Promise<never> => {
+      await pollUntil({ timeoutMs: Infinity, signal }, () => node.ended() !== null);
+      throw new UserError(
+        'UNREACHABLE',
+        `The gateway to "${record.name}" has ended (${node.ended()}).`,
+        'Its log is above. The same command starts it again.',
+      );
+    };
+    await Promise.all([failOnEnd(), this.announce(record, signal)]).finally(() => over.abort());
+  }
+
+  private async announce(record: ClusterRecord, signal: AbortSignal): Promise<void> {
+    const { home, options, request } = this;
+    await pollUntil({ timeoutMs: Infinity, signal }, () => isListening(home, record));
+    await this.awaitEtcd(() => checkUser(home, request, options), signal);
+    refuseOverlap(home, record.name);
+    const warning = prefixWarning(request.etcd.prefix ?? PREFIX);
+    if (warning !== null) this.log('warn', warning);
+    for (const { message } of await findEtcdAdvice(home, record.name)) this.log('warn', message);
+    signal.throwIfAborted();
+    this.log('info', `Applications can connect to redis://${LOOPBACK}:${record.members[0]?.clientPort}`);
+  }
+
+  private async awaitEtcd<T>(check: () => Promise<T>, signal = this.options.signal): Promise<T> {
+    for (;;) {
+      try {
+        return await check();
+      } catch (error) {
+        signal.throwIfAborted();
+        if (!(error instanceof UserError) || isRefusal(error)) throw error;
+        if (error.message !== this.lastObstacle) this.log('warn', `Waiting for etcd. ${error.message}`);
+        this.lastObstacle = error.message;
+      }
+      await sleep(RETRY_MS, undefined, { signal });
+    }
+  }
+
+  /** The lines have the form of the gateway's own, so that a collector of logs reads both. */
+  private log(level: 'info' | 'warn', msg: string): void {
+    this.options.onLog(`${JSON.stringify({ level, time: Date.now(), node: GATEWAY, msg })}\n`);
+  }
+}
+
+function isRefusal(error: unknown): boolean {
+  return error instanceof UserError && REFUSALS.includes(error.code);
+}
