@@ -141,6 +141,8 @@ export interface AttachRequest {
     readonly certificateFile?: string | undefined;
     readonly keyFile?: string | undefined;
     readonly user?: string | undefined;
+    /** The file in which the gateway looks for a renewed password. */
+    readonly passwordSource?: string | undefined;
   };
   /** That of `user`. */
   readonly password?: string | undefined;
@@ -168,7 +170,7 @@ export interface AttachResult {
 
 /** What limits some uses of an etcd cluster. That is no fault, and so no finding. */
 export interface Advice {
-  readonly kind: 'short transactions' | 'whole collections';
+  readonly kind: 'short transactions' | 'unknown storage' | 'whole collections';
   readonly cluster: string;
   readonly message: string;
 }

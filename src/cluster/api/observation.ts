@@ -37,6 +37,8 @@ export type Observation =
       readonly savedFaults?: readonly string[];
       /** It is a member of etcd that the gateway has no address for. */
       readonly isHidden?: boolean;
+      /** Why the gateway cannot connect to any member of etcd, as in its report. */
+      readonly obstacle?: string | undefined;
     }
   | ({ readonly type: 'usage' } & ObservedUsage)
   /** The state of the endpoint has changed. It is null if the endpoint was removed. */

@@ -131,6 +131,10 @@ export interface ClusterStatus extends Mode {
   readonly outOfSight?: true;
   /** Present if the gateway to an attached etcd has found something to fix, such as a wrong clock. */
   readonly warnings?: readonly string[];
+  /** Present if certificates keep that gateway from etcd, which may have a quorum all the same. `warnings` has the cause. */
+  readonly quorumUnknown?: true;
+  /** Present if that gateway cannot read the alarms or the quota: a sentence for each. */
+  readonly unknown?: readonly string[];
   /** The shortest time without a leader after which a node starts an election. */
   readonly electionTimeoutMs: number;
   /** Present if clients need a password. */

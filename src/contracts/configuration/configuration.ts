@@ -112,6 +112,8 @@ export interface EtcdAccess {
   readonly user: string | null;
   /** Contains the password of `user`. Only its owner may read it (mode 600). */
   readonly passwordFile: string | null;
+  /** The user's own file, of which `passwordFile` is a copy. It is read again when etcd rejects the password. */
+  readonly passwordSource?: string | undefined;
 }
 
 /** Limits on what clients may request from a node. */

@@ -39,6 +39,10 @@ const ETCD_MEMBER_FIELDS = {
   version: text,
   /** `NOSPACE` or `CORRUPT`. */
   alarms: listOf(text),
+  /** False if etcd does not tell the gateway its alarms. */
+  alarmsKnown: orElse(flag, true),
+  /** 0 if it is unknown. */
+  quotaBytes: orElse(number, 0),
 };
 
 export type EtcdMemberReport = Described<typeof ETCD_MEMBER_FIELDS>;
@@ -73,6 +77,10 @@ export const ETCD_FIELDS = {
   connecting: orElse(flag, false),
   /** Endpoints at which a different etcd cluster answers. They are not used. */
   unrelated: optionalList(text),
+  /** The URLs of members that the gateway has found by itself. */
+  learned: optionalList(text),
+  /** Why certificates keep it from every member, so that the state of etcd is unknown. It continues "The gateway". */
+  obstacle: orElse(textOrNull, null),
   /** Whole sentences on what the operator should fix. */
   warnings: inInfo(optionalList(text)),
   dbSizeBytes: inInfo(number),

@@ -14,7 +14,7 @@ export class ClockSkew {
   private dueMs = 0;
 
   constructor(
-    private readonly certificates: Certificates,
+    private readonly certificates: () => Certificates,
     private readonly host: Pick<Host, 'nowMs' | 'wallMs'>,
   ) {}
 
@@ -27,7 +27,7 @@ export class ClockSkew {
     if (endpoint === null || this.host.nowMs() < this.dueMs) return;
     const sentMs = this.host.nowMs();
     this.dueMs = sentMs + INTERVAL_MS;
-    const theirsMs = await readTimeMs(endpoint, this.certificates);
+    const theirsMs = await readTimeMs(endpoint, this.certificates());
     const errorMs = (this.host.nowMs() - sentMs + RESOLUTION_MS) / 2;
     const aheadMs = theirsMs === null ? 0 : this.host.wallMs() - theirsMs - errorMs;
     this.aheadMs = Math.abs(aheadMs) > errorMs + TOLERATED_MS ? aheadMs : 0;

@@ -1,5 +1,7 @@
 /** What a gateway reports about itself and about etcd. */
+
 import type { EtcdStatus } from '../../contracts/report/etcd-report.js';
+import { quotaWarnings } from '../../contracts/report/etcd-storage.js';
 import type { EtcdClient } from './client/etcd-client.js';
 import type { Members } from './members.js';
 import type { EtcdSettings } from './settings.js';
@@ -10,7 +12,7 @@ type WriteStatistics = Pick<EtcdStatus, 'calls' | 'commands' | 'conflicts'>;
 export function describeGateway(
   { access, configuration, id }: EtcdSettings,
   { isConnecting, preferred, reports }: Members,
-  client: Pick<EtcdClient, 'endpoint' | 'endpoints' | 'isRejected'>,
+  client: Pick<EtcdClient, 'certificates' | 'endpoint' | 'endpoints' | 'isRejected'>,
   statistics: WriteStatistics,
   skewMs: number,
 ): Omit<EtcdStatus, 'collections'> {
@@ -35,7 +37,9 @@ export function describeGateway(
     rejected: client.isRejected,
     connecting: isConnecting,
     unrelated: client.endpoints.unrelated,
-    warnings: warningsOf(client, skewMs),
+    learned: client.endpoints.learned,
+    obstacle: client.certificates.obstacle,
+    warnings: [...client.certificates.warnings, ...warningsOf(client, skewMs), ...quotaWarnings(reports)],
     dbSizeBytes: preferred?.dbSizeBytes ?? 0,
     version: preferred?.version ?? '',
     alarms: preferred?.alarms ?? [],

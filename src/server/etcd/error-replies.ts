@@ -10,6 +10,13 @@ export function noMajority(waitedMs: number): ErrorReply {
   );
 }
 
+/** Names the real cause if a gateway that cannot connect has found no majority. The code stays, so that clients try again. */
+export function withObstacle(error: ErrorReply, obstacle: string | null): ErrorReply {
+  return error.code === 'CLUSTERDOWN' && obstacle !== null
+    ? new ErrorReply(`CLUSTERDOWN the gateway ${obstacle}. Nothing was done`)
+    : error;
+}
+
 export const REVISION_GONE = new ErrorReply(
   'TRYAGAIN etcd compacted its history, or was restored, while the keys were being read. Run the command again; if this repeats, raise --auto-compaction-retention of etcd',
 );

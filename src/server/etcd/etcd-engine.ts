@@ -24,7 +24,7 @@ import { ChangeWatch } from './change-watch.js';
 import { EtcdClient } from './client/etcd-client.js';
 import { ClockSkew } from './clock-skew.js';
 import { describeGateway } from './describe-gateway.js';
-import { notSupported, transferFailed } from './error-replies.js';
+import { notSupported, transferFailed, withObstacle } from './error-replies.js';
 import { type CopyParts, EtcdCopy } from './etcd-copy.js';
 import { EtcdHistory } from './etcd-history.js';
 import { GrowthCompactor } from './growth-compactor.js';
@@ -104,7 +104,7 @@ export class EtcdEngine implements EtcdNodeEngine {
     this.client = new EtcdClient(access, settings.pin, host);
     this.changes = new ChangeWatch(this.client, this.names, host);
     this.locks = new EtcdLocks({ client: this.client, host, timeoutMs }, this.names, this.changes);
-    this.skew = new ClockSkew(access.certificates, host);
+    this.skew = new ClockSkew(() => access.certificates, host);
     const leases = new ExpiryLeases(this.client, host, timeoutMs, (lease) =>
       this.collector.add(lease, timeoutMs),
     );
@@ -252,15 +252,22 @@ export class EtcdEngine implements EtcdNodeEngine {
   }
 
   /** The tools do not wait long, so members that are far away are reported by their last answers. */
-  probe(answer: (status: EtcdStatus) => void): void {
+  probe(answer: (status: EtcdStatus) => void, isRoutine = false): void {
     void new Promise<void>((resolve) => {
       this.host.after(PROBE_MS_MAX, resolve);
       this.members.ask(() => {
+        const { layout } = this.large;
         // The tools ask a gateway that has just started how it stores collections.
-        if (this.large.layout.isSettled || this.status().leader === null) resolve();
-        else void this.large.layout.refresh().then(resolve);
+        const isSettled = layout.isSettled || this.status().leader === null;
+        void Promise.all([isSettled || layout.refresh(), this.members.askStorage(isRoutine)]).then(() =>
+          resolve(),
+        );
       });
     }).then(() => answer(this.status()));
+  }
+
+  checkCertificates(): void {
+    this.client.certificates.run(this.host.wallMs());
   }
 
   /** Only the leader can move the leadership. */
@@ -369,7 +376,7 @@ export class EtcdEngine implements EtcdNodeEngine {
     return (reply) => {
       this.unanswered -= 1;
       this.batcher.answered();
-      answer(reply);
+      answer(reply instanceof ErrorReply ? withObstacle(reply, this.client.certificates.obstacle) : reply);
     };
   }
 

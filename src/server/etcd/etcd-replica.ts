@@ -71,6 +71,7 @@ export class EtcdReplica implements NodeReplica {
   }
 
   private askMembers(): void {
+    this.engine.checkCertificates();
     this.engine.probe(({ leader, term, warnings }) => {
       for (const warning of warnings) if (!this.warnings.includes(warning)) this.host.log.warn({}, warning);
       this.warnings = warnings;
@@ -78,6 +79,6 @@ export class EtcdReplica implements NodeReplica {
       this.leader = leader;
       // The member beside this gateway may be behind, or not answer yet.
       this.host.record({ type: 'leaderChanged', term, leader });
-    });
+    }, true);
   }
 }

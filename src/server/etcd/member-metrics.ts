@@ -21,6 +21,7 @@ export interface MemberMetrics {
   readonly committed: number;
   readonly applied: number;
   readonly dbSizeBytes: number;
+  readonly quotaBytes: number;
   readonly version: string;
 }
 
@@ -61,6 +62,7 @@ function parseMetrics(text: string): MemberMetrics | null {
     committed: gauge('etcd_server_proposals_committed_total'),
     applied: gauge('etcd_server_proposals_applied_total'),
     dbSizeBytes: gauge('etcd_mvcc_db_total_size_in_bytes'),
+    quotaBytes: gauge('etcd_server_quota_backend_bytes'),
     version,
   };
 }

@@ -22,6 +22,8 @@ interface KnownMetrics {
 }
 
 export class MemberStatuses {
+  /** Whether the last member that answered has refused its status, which holds the alarms. */
+  isDenied = false;
   /** By endpoint. */
   private readonly known = new Map<string, KnownMetrics>();
   /** A term has at most one leader, and only the leader itself says so in its metrics. */
@@ -29,23 +31,28 @@ export class MemberStatuses {
 
   constructor(
     private readonly client: Pick<EtcdClient, 'callAt' | 'roundTripMsTo'>,
-    private readonly certificates: Certificates,
+    private readonly certificates: () => Certificates,
     private readonly nowMs: () => number,
   ) {}
 
   /** `done` gets null if the member does not answer. */
   ask(endpoint: string, done: (status: MemberStatus | null) => void): void {
+    const answered = (status: MemberStatus): void => {
+      this.isDenied = false;
+      done(status);
+    };
     const failed = (failure: CallFailure): void => {
       if (failure.type === 'refused' && failure.reply.code === 'NOPERM')
         void this.compose(endpoint).then(done);
       else done(null);
     };
-    this.client.callAt(endpoint, METHODS.status, {}, ANSWER_MS_MAX, done, failed);
+    this.client.callAt(endpoint, METHODS.status, {}, ANSWER_MS_MAX, answered, failed);
   }
 
   private async compose(endpoint: string): Promise<MemberStatus | null> {
     const header = await this.headerOf(endpoint);
     if (header === null) return null;
+    this.isDenied = true;
     const { raftTerm: term } = header;
     const metrics = await this.metricsOf(endpoint, term);
     if (metrics?.isLeader) this.leader = { term, id: header.memberId };
@@ -67,7 +74,7 @@ export class MemberStatuses {
     const known = this.known.get(endpoint);
     const nowMs = this.nowMs();
     if (known?.term === term && nowMs - known.readMs < METRICS_AGE_MS_MAX) return known.metrics;
-    const metrics = await readMetrics(endpoint, this.certificates, this.client.roundTripMsTo(endpoint));
+    const metrics = await readMetrics(endpoint, this.certificates(), this.client.roundTripMsTo(endpoint));
     // The leader of another term may not have led in this one.
     const isSameTerm = (await this.headerOf(endpoint))?.raftTerm === term;
     const found = isSameTerm ? metrics : null;

@@ -4,8 +4,17 @@ import { METHODS, type Member, type MemberStatus } from '../../contracts/etcd/me
 import type { EtcdMemberReport } from '../../contracts/report/etcd-report.js';
 import type { EtcdClient } from './client/etcd-client.js';
 import type { GrowthCompactor } from './growth-compactor.js';
+import { type Alarm, alarmsIn, listAlarms } from './member-alarms.js';
+import { readMetrics } from './member-metrics.js';
 import { ANSWER_MS_MAX, MemberStatuses } from './member-status.js';
+import { SeldomRead } from './seldom-read.js';
 import type { EtcdAccess } from './settings.js';
+
+/** How old quotas and alarms may be. A tool that asks gets newer alarms. */
+const ROUTINE_AGE_MS_MAX = 30_000;
+const ASKED_AGE_MS_MAX = 1000;
+/** No status waits long for the quota, so a member gets as much time as if it were far away. */
+const QUOTA_ROUND_TRIP_MS = 1000;
 
 const UNKNOWN_MEMBER = {
   leader: null,
@@ -30,22 +39,26 @@ export class Members {
   private known: Answers = { members: [], statuses: new Map() };
   private isAsking = false;
   private readonly waiting: (() => void)[] = [];
-  private readonly endpoints: readonly string[];
+  private readonly alarms: SeldomRead<readonly Alarm[]>;
+  /** By endpoint. */
+  private readonly quotas = new Map<string, SeldomRead<number>>();
   private readonly statuses: MemberStatuses;
 
   constructor(
     private readonly client: EtcdClient,
-    { certificates, endpoints }: Pick<EtcdAccess, 'certificates' | 'endpoints'>,
-    nowMs: () => number,
+    private readonly access: Pick<EtcdAccess, 'certificates' | 'endpoints'>,
+    private readonly nowMs: () => number,
     private readonly compactor: GrowthCompactor | null = null,
   ) {
-    this.endpoints = endpoints;
-    this.statuses = new MemberStatuses(client, certificates, nowMs);
+    this.alarms = new SeldomRead(() => listAlarms(client), nowMs);
+    this.statuses = new MemberStatuses(client, () => access.certificates, nowMs);
   }
 
-  /** The member at the first endpoint, which this gateway prefers. */
+  /** The member at the first endpoint, which this gateway prefers. If that has been replaced, the one that it calls. */
   get preferred(): EtcdMemberReport | null {
-    return this.reports.find(({ endpoint }) => endpoint === this.endpoints[0]) ?? null;
+    const at = (url: string | null | undefined): EtcdMemberReport | undefined =>
+      this.reports.find(({ endpoint }) => endpoint === url);
+    return at(this.access.endpoints[0]) ?? at(this.client.endpoint) ?? null;
   }
 
   /** Asks every member, then calls `done`. */
@@ -56,12 +69,16 @@ export class Members {
     const statuses = new Map<string, MemberStatus | null>();
     const { isConnecting } = this.client.endpoints;
     let { members } = this.known;
-    let left = this.endpoints.length + 1;
+    const endpoints = this.client.endpoints.all.map(({ connection }) => connection.endpoint);
+    let left = endpoints.length + 1;
     const end = (): void => {
       left -= 1;
       if (left > 0) return;
       this.known = { members, statuses };
-      this.reports = reportsOf(this.known, this.reports);
+      // A member may come back with another quota.
+      for (const endpoint of this.quotas.keys())
+        if (!this.client.endpoints.find(endpoint)?.connection.isReady) this.quotas.delete(endpoint);
+      this.report();
       this.isConnecting = isConnecting;
       this.isAsking = false;
       for (const waiting of this.waiting.splice(0)) waiting();
@@ -73,23 +90,50 @@ export class Members {
       options,
       (answer) => {
         members = answer.members;
+        // etcd's gRPC proxy lists itself, without a header.
+        if (answer.header) this.client.endpoints.follow(members);
         end();
       },
       end,
     );
-    for (const endpoint of this.endpoints) {
+    for (const endpoint of endpoints) {
       this.statuses.ask(endpoint, (status) => {
         statuses.set(endpoint, status);
-        if (status?.header && endpoint === this.endpoints[0])
+        if (status?.header && endpoint === endpoints[0])
           this.compactor?.note(status.header.revision, status.usedBytes);
         end();
       });
     }
   }
 
+  /** Adds what the statuses lack to the reports: the quotas and, for some users, the alarms. */
+  async askStorage(isRoutine: boolean): Promise<void> {
+    const reads = this.reports
+      .filter(({ reachable }) => reachable)
+      .map(({ endpoint }) => this.quotaAt(endpoint).refresh(ROUTINE_AGE_MS_MAX));
+    if (this.statuses.isDenied)
+      reads.push(this.alarms.refresh(isRoutine ? ROUTINE_AGE_MS_MAX : ASKED_AGE_MS_MAX));
+    await Promise.all(reads.map((read) => read.then(() => this.report())));
+  }
+
   /** Null if etcd has no member of this name. */
   idOf(name: string): bigint | null {
     return this.known.members.find((member) => member.name === name)?.id ?? null;
+  }
+
+  private quotaAt(endpoint: string): SeldomRead<number> {
+    const read = async (): Promise<number | null> =>
+      (await readMetrics(endpoint, this.access.certificates, QUOTA_ROUND_TRIP_MS))?.quotaBytes ?? null;
+    const quota = this.quotas.get(endpoint) ?? new SeldomRead(read, this.nowMs);
+    this.quotas.set(endpoint, quota);
+    return quota;
+  }
+
+  private report(): void {
+    const alarms = this.statuses.isDenied
+      ? this.alarms.value
+      : [...this.known.statuses.values()].flatMap((status) => (status === null ? [] : alarmsIn(status)));
+    this.reports = reportsOf(this.known, this.reports, alarms, this.quotas);
   }
 }
 
@@ -97,6 +141,8 @@ export class Members {
 function reportsOf(
   { members, statuses }: Answers,
   before: readonly EtcdMemberReport[],
+  alarms: readonly Alarm[] | null,
+  quotas: ReadonlyMap<string, SeldomRead<number>>,
 ): readonly EtcdMemberReport[] {
   const nameOf = (id: bigint): string | null => members.find((member) => member.id === id)?.name || null;
   const ordered = members.toSorted((one, other) => (one.name < other.name ? -1 : 1));
@@ -120,23 +166,18 @@ function reportsOf(
       ...figures,
       id,
       name: member.name,
-      endpoint: found?.[0] ?? earlier?.endpoint ?? member.clientUrls[0] ?? '',
+      endpoint: found?.[0] ?? (earlier?.endpoint || member.clientUrls[0]) ?? '',
       reachable: status !== null,
       isLearner: member.isLearner,
-      alarms: alarmsOf(member.id, statuses),
+      alarms: alarmsOf(member.id, members, alarms ?? []),
+      alarmsKnown: alarms !== null,
+      quotaBytes: Math.max(0, quotas.get(found?.[0] ?? '')?.value ?? 0),
     };
   });
 }
 
-/**
- * Every status lists the alarms of all members, as in `memberID:123 alarm:NOSPACE`. etcd would answer a request for the alarms
- * only after it has written an entry to its log.
- */
-function alarmsOf(id: bigint, statuses: Answers['statuses']): readonly string[] {
-  const errors = [...statuses.values()].flatMap((status) => status?.errors ?? []);
-  const names = errors.flatMap((error) => {
-    const [, member, name] = /^memberID:(\d+)\s+alarm:(\w+)/.exec(error) ?? [];
-    return member === String(id) && name !== undefined ? [name] : [];
-  });
-  return [...new Set(names)];
+/** An alarm outlasts the member that raised it, and still stops all writes. It then counts for every member. */
+function alarmsOf(id: bigint, members: readonly Member[], alarms: readonly Alarm[]): readonly string[] {
+  const own = alarms.filter(({ memberId }) => memberId === id || !members.some((one) => one.id === memberId));
+  return [...new Set(own.map(({ name }) => name))];
 }

@@ -110,7 +110,7 @@ describe.skipIf(!hasEtcd)('an etcd with TLS and a password', () => {
     expect(conclave.pids()).toEqual([]);
   });
 
-  test('if the password is changed in etcd, the status says so, with the commands to attach it again', async () => {
+  test('if the password is changed in etcd, the status says so until the file has the new one', async () => {
     const password = etcd.file('password', PASSWORD);
     const cluster = ['--cluster', 'outdated'];
     await conclave.output(...attach('--user', USER, '--password-file', password, ...cluster));
@@ -125,6 +125,8 @@ describe.skipIf(!hasEtcd)('an etcd with TLS and a password', () => {
     expect(doctor).toContain(
       `conclave detach -c outdated ; conclave attach --etcd ${etcd.url} --cacert ${etcd.authority} --user ${USER} --password-file FILE -c outdated`,
     );
+    etcd.file('password', 'another');
+    await conclave.output('put', 'a', '1', ...cluster);
     await conclave.output('detach', ...cluster);
   });
 

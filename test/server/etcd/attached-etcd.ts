@@ -20,7 +20,7 @@ export const freeUrl = async (): Promise<string> => `http://127.0.0.1:${await fr
 const base64 = (text: string): string => Buffer.from(text).toString('base64');
 
 interface JsonAnswer {
-  readonly header: { readonly revision: string };
+  readonly header: { readonly revision: string; readonly member_id: string };
   readonly kvs?: readonly { readonly key: string; readonly value: string; readonly lease?: string }[];
   readonly leases?: readonly unknown[];
   readonly member?: { readonly ID: string };
@@ -56,6 +56,12 @@ export class Etcd {
 
   static async start(...options: string[]): Promise<Etcd> {
     return new Etcd(await freeUrl(), await freeUrl(), options).run();
+  }
+
+  /** The test itself keeps using a URL without TLS. */
+  static async startAlsoAt(further: string, ...options: string[]): Promise<Etcd> {
+    const url = await freeUrl();
+    return new Etcd(url, await freeUrl(), [`--listen-client-urls=${url},${further}`, ...options]).run();
   }
 
   async addMember(role: 'learner' | 'voter', ...options: string[]): Promise<Etcd> {
@@ -117,6 +123,8 @@ export class Etcd {
 export interface EtcdProxy {
   readonly url: string;
   target: Etcd;
+  /** The paths of the methods that it refuses, as etcd does to a limited user. */
+  denied: readonly string[];
   /** Gets each call, and returns the answer. */
   intercept: (path: string, request: Buffer, forward: () => Promise<Buffer>) => Promise<Buffer>;
   cut(): void;
@@ -127,6 +135,13 @@ export async function startProxy(target: Etcd): Promise<EtcdProxy> {
   const pass = async ({ headers, message, stream }: ReceivedCall): Promise<void> => {
     const path = String(headers[':path']);
     const status: Record<string, string> = {};
+    if (proxy.denied.includes(path)) {
+      respond(stream, Buffer.alloc(0), {
+        'grpc-status': '7',
+        'grpc-message': 'etcdserver: permission denied',
+      });
+      return;
+    }
     const answer = await proxy.intercept(path, message, () => forward(proxy.target, path, message, status));
     respond(stream, answer, status);
   };
@@ -134,6 +149,7 @@ export async function startProxy(target: Etcd): Promise<EtcdProxy> {
   const proxy: EtcdProxy = {
     url: `http://127.0.0.1:${port}`,
     target,
+    denied: [],
     intercept: (_path, _request, pass) => pass(),
     cut: () => {
       for (const session of sessions) session.destroy();

@@ -73,7 +73,11 @@ const ask = (statuses: MemberStatuses, endpoint: string): Promise<MemberStatus |
 it('comes from their metrics, and the leader from its own', async () => {
   const [leader, follower] = [await serve(metricsOf(true)), await serve(metricsOf(false))];
   const client = clientOf({ [leader]: 1n, [follower]: 2n }, () => 3);
-  const statuses = new MemberStatuses(client, {}, () => 0);
+  const statuses = new MemberStatuses(
+    client,
+    () => ({}),
+    () => 0,
+  );
   expect(await ask(statuses, leader)).toMatchObject({
     ...{ leader: 1n, raftTerm: 3, raftIndex: 42, raftAppliedIndex: 41 },
     ...{ dbSizeBytes: 2 ** 31, version: '3.5.30', isLearner: false },
@@ -86,7 +90,7 @@ it('does not name the leader of another term', async () => {
   let term = 3;
   const statuses = new MemberStatuses(
     clientOf({ [leader]: 1n, [follower]: 2n }, () => term),
-    {},
+    () => ({}),
     () => 0,
   );
   await ask(statuses, leader);
@@ -95,7 +99,7 @@ it('does not name the leader of another term', async () => {
   // The term changes while the metrics are read.
   const changing = new MemberStatuses(
     clientOf({ [leader]: 1n }, () => (term += 1)),
-    {},
+    () => ({}),
     () => 0,
   );
   expect(await ask(changing, leader)).toMatchObject({ raftTerm: 5, leader: 0n });
@@ -107,7 +111,7 @@ it('shows that they answer, even without metrics', async () => {
     await ask(
       new MemberStatuses(
         clientOf({ [other]: 1n }, () => 3),
-        {},
+        () => ({}),
         () => 0,
       ),
       other,
@@ -117,7 +121,7 @@ it('shows that they answer, even without metrics', async () => {
   });
   const silent = new MemberStatuses(
     clientOf({}, () => null),
-    {},
+    () => ({}),
     () => 0,
   );
   expect(await ask(silent, other)).toBeNull();
@@ -131,7 +135,7 @@ it('reads the metrics again when they are old', async () => {
   let nowMs = 0;
   const statuses = new MemberStatuses(
     clientOf({ [endpoint]: 1n }, () => 3),
-    {},
+    () => ({}),
     () => nowMs,
   );
   for (nowMs of [0, 100, 200, 5000]) await ask(statuses, endpoint);

@@ -268,10 +268,20 @@ function accessOf({ etcd }: AttachRequest, passwordFile: string | null): EtcdAcc
     certificateFile = null,
     endpoints,
     keyFile = null,
+    passwordSource,
     prefix = PREFIX,
     user = null,
   } = etcd;
-  return { endpoints, prefix, caFile, certificateFile, keyFile, user, passwordFile };
+  return {
+    endpoints,
+    prefix,
+    caFile,
+    certificateFile,
+    keyFile,
+    user,
+    passwordFile,
+    ...(passwordSource && { passwordSource }),
+  };
 }
 
 function passwordFile(home: Home, name: string): string {

@@ -93,7 +93,16 @@ function observingMembers(
     for (const { id: node, isHidden = false, report: own } of members) {
       // The process of the gateway says nothing about the members.
       const elsewhere = own && { ...own, uptimeMs: null, rssBytes: null, longestPauseMs: null };
-      observe({ type: 'report', node, timeMs, process: 'running', pid: null, report: elsewhere, isHidden });
+      observe({
+        type: 'report',
+        node,
+        timeMs,
+        process: 'running',
+        pid: null,
+        report: elsewhere,
+        isHidden,
+        obstacle: gateway?.obstacle ?? undefined,
+      });
     }
   };
   return (observation) => {

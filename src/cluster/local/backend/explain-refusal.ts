@@ -49,6 +49,14 @@ export async function explainRefusal(
       : 'UNREACHABLE';
     return new UserError(code, describeOutOfSight(record.name), OUT_OF_SIGHT_HINT);
   }
+  const obstacle = nodes[0]?.obstacle;
+  // Scripts know an etcd that cannot be reached as a lack of quorum.
+  if (obstacle)
+    return new UserError(
+      'NO_QUORUM',
+      `The gateway of "${record.name}" ${obstacle}.`,
+      'It reads renewed certificates by itself.',
+    );
   const diagnosis = diagnoseFor(error, home, record, nodes);
   if (diagnosis !== null) {
     const isDown = nodes.every(({ process }) => process === 'stopped' || process === 'crashed');

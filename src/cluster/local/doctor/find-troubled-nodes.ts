@@ -12,7 +12,14 @@ import { type ClusterRecord, isBeingChanged, readableRecords } from '../registry
 import type { Home } from '../registry/home.js';
 import { readLock } from '../registry/operation-lock.js';
 import { otherVersionsOf } from '../state/other-versions.js';
-import { membersAmong, type ObservedNode, observeNodes, reportsOf, settledAmong } from '../state/status.js';
+import {
+  membersAmong,
+  type ObservedNode,
+  observeNodes,
+  reportsOf,
+  settledAmong,
+  warningsAmong,
+} from '../state/status.js';
 import {
   canServe,
   describeTroubles,
@@ -52,9 +59,9 @@ export async function findTroubledNodes(home: Home, { earlier }: Examination): P
       return [
         ...nodes.flatMap((node) => describeNode(record, node, nodes, failed)),
         ...nodes.flatMap((node) => describeFaults(record, node, nodes)),
-        ...nodes.flatMap((node) => describePause(record, node)),
+        ...describePauses(record, nodes),
         ...nodes.flatMap((node) => describeAlarms(record, node)),
-        ...[...(nodes[0]?.warnings ?? []), ...describeOverlaps(home, record)].map((warning) =>
+        ...[...warningsAmong(nodes), ...describeOverlaps(home, record)].map((warning) =>
           problem(record, 'gateway warning', `"${record.name}": ${warning}`, undefined),
         ),
         ...describeStrays(home, record, nodes, failed),
@@ -81,6 +88,8 @@ function describeNode(
   nodes: readonly ObservedNode[],
   failed: readonly string[],
 ): readonly Problem[] {
+  // A warning of the gateway names the cause, which says nothing about the member.
+  if (node.obstacle) return [];
   const [group] = groupTroubles(nodes, [node]);
   // What is wrong with a node that is not a member does not matter.
   if (group === undefined || group.trouble === 'stopped' || node.membership !== undefined) return [];
@@ -110,11 +119,23 @@ function describeFaults(
   return [problem(record, 'faulty link', message, healCommand(record, id))];
 }
 
+/** The reports of an attached cluster all come from one process, its gateway. */
+function describePauses(record: ClusterRecord, nodes: readonly ObservedNode[]): readonly Problem[] {
+  if (record.attached === undefined)
+    return nodes.flatMap(({ member: { id }, report }) => describePause(record, report, id, ` --at ${id}`));
+  return describePause(record, reportsOf(nodes)[0] ?? null, 'The gateway', '');
+}
+
 /** A node that paused answers again, but the next pause may cost the cluster its leader. */
-function describePause(record: ClusterRecord, { member, report }: ObservedNode): readonly Problem[] {
+function describePause(
+  record: ClusterRecord,
+  report: ObservedNode['report'],
+  subject: string,
+  option: string,
+): readonly Problem[] {
   const pauseMs = report?.longestPauseMs ?? null;
   if (!isLongPause(pauseMs, record.electionTimeoutMs)) return [];
-  const message = `${member.id} of "${record.name}" did not respond for ${durationText(pauseMs)} within the last minute. It was paused or busy, or this machine is overloaded. To see whether a command was the cause, run: conclave exec --cluster ${record.name} --at ${member.id} SLOWLOG GET`;
+  const message = `${subject} of "${record.name}" did not respond for ${durationText(pauseMs)} within the last minute. It was paused or busy, or this machine is overloaded. To see whether a command was the cause, run: conclave exec --cluster ${record.name}${option} SLOWLOG GET`;
   const { finding, repair } = problem(record, 'slow node', message, undefined);
   return [{ finding: { ...finding, isOver: true }, repair }];
 }
@@ -165,7 +186,7 @@ function describeQuorum(
   failed: readonly string[],
 ): readonly Problem[] {
   const isUp = nodes.some(({ process }) => process === 'running' || process === 'paused');
-  if (!isUp || canServe(nodes)) return [];
+  if (!isUp || canServe(nodes) || nodes[0]?.obstacle) return [];
   const group = record.sharding === undefined ? '' : 'The metadata group of ';
   const message = `${group}"${record.name}" has no quorum: ${describeTroubles(groupTroubles(nodes))}.`;
   const startable = settledAmong(nodes).filter((node) => !failed.includes(node.member.id));

@@ -1,7 +1,8 @@
-/** Finds what would keep large collections and queues from working on a healthy etcd. */
+/** Finds what would keep large collections and queues from working on a healthy etcd, and what cannot be checked. */
 
 import { attempt } from '../../../base/errors/user-error.js';
 import { OPERATIONS_ADVISED } from '../../../contracts/etcd/messages.js';
+import { describeUnknownStorage } from '../../../contracts/report/etcd-storage.js';
 import { type Advice, clusterOption } from '../../api/clusters.js';
 import { type ClusterRecord, readableRecords } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
@@ -35,6 +36,13 @@ async function adviceFor(home: Home, record: ClusterRecord): Promise<readonly Ad
   ) {
     const message = `the etcd of "${cluster}" allows too few keys in one transaction for queue libraries such as BullMQ.\nIf you use one, start every member with --max-txn-ops ${OPERATIONS_ADVISED}.`;
     advice.push({ kind: 'short transactions', cluster, message });
+  }
+  const unknown = attached === undefined ? [] : describeUnknownStorage(gateway.report.etcdMembers);
+  if (unknown.length > 0) {
+    const message = [`conclave cannot tell whether the etcd of "${cluster}" has room.`, ...unknown].join(
+      '\n',
+    );
+    advice.push({ kind: 'unknown storage', cluster, message });
   }
   return advice;
 }

@@ -25,7 +25,9 @@ export function membersBehind<Report extends ObservedEtcd>(
   return members.map((member) => ({
     ...placeOf(member.endpoint),
     id: nameOf(member),
-    isHidden: !endpoints.includes(member.endpoint) || gateway.unrelated.includes(member.endpoint),
+    isHidden:
+      ![...endpoints, ...gateway.learned].includes(member.endpoint) ||
+      gateway.unrelated.includes(member.endpoint),
     report: member.reachable ? reportOf(member, gateway) : null,
   }));
 }

@@ -26,6 +26,8 @@ export interface ObservedNode extends Omit<SeenNode, 'id'> {
   readonly place?: { readonly host: string; readonly port: number };
   /** Those of the gateway to it. */
   readonly warnings?: readonly string[];
+  /** Why that gateway cannot connect to any member, as in its report. */
+  readonly obstacle?: string | undefined;
 }
 
 export function asSeen(node: ObservedNode): SeenNode {

@@ -3,6 +3,7 @@
 import { type ProcessIdentity, refreshStates, stateOf } from '../../../base/process/process-identity.js';
 import { type EngineName, isLedReport } from '../../../contracts/report/engines.js';
 import type { EtcdReport } from '../../../contracts/report/etcd-report.js';
+import { describeUnknownStorage, quotaWarnings } from '../../../contracts/report/etcd-storage.js';
 import { countVotes, leadershipOf, shortfallOf } from '../../../contracts/report/leadership.js';
 import { isCutOff } from '../../../contracts/report/links.js';
 import {
@@ -89,6 +90,7 @@ function nodesBehind({ attached }: ClusterRecord): (gateway: ObservedNode) => re
         isHidden,
         ...(outOfSight && { outOfSight }),
         warnings: gateway?.warnings ?? [],
+        obstacle: gateway?.obstacle ?? undefined,
       }),
     );
   };
@@ -186,12 +188,22 @@ export function membersAmong(nodes: readonly ObservedNode[]): readonly string[] 
   return report === null ? null : membersOf(report);
 }
 
+/** Those of the gateway to an attached etcd. A local etcd can only run out of room. */
+export function warningsAmong(nodes: readonly ObservedNode[]): readonly string[] {
+  return nodes[0]?.warnings ?? quotaWarnings(etcdMembersAmong(nodes));
+}
+
+function etcdMembersAmong(nodes: readonly ObservedNode[]): EtcdReport['etcdMembers'] {
+  return reportsOf(nodes).find((report) => report.engine === 'etcd')?.etcdMembers ?? [];
+}
+
 export function summarize(record: ClusterRecord, nodes: readonly ObservedNode[]): ClusterStatus {
   const commits = nodes.flatMap(({ report }) => ledReportOf(report)?.commitIndex ?? []);
   const commitIndex = commits.length === 0 ? null : Math.max(...commits);
   const described = nodes.map((node) => describeNode(record.engine, node, commitIndex));
   const otherVersions = otherVersionsOf(record, reportsOf(nodes));
-  const warnings = nodes[0]?.warnings ?? [];
+  const warnings = warningsAmong(nodes);
+  const unknown = record.attached === undefined ? [] : describeUnknownStorage(etcdMembersAmong(nodes));
   const figures = described.flatMap(({ paxos }) => paxos ?? []);
   const ring = record.sharding && newestSharding(reportsOf(nodes));
   const status = {
@@ -203,6 +215,8 @@ export function summarize(record: ClusterRecord, nodes: readonly ObservedNode[])
     quorum: hasQuorum(nodes, nodes),
     ...(nodes.some(({ outOfSight }) => outOfSight) && { outOfSight: true as const }),
     ...(warnings.length === 0 ? {} : { warnings }),
+    ...(unknown.length === 0 ? {} : { unknown }),
+    ...(nodes[0]?.obstacle ? { quorumUnknown: true as const } : {}),
     electionTimeoutMs: record.electionTimeoutMs,
     ...(record.password === undefined ? {} : { password: true as const }),
     ...(record.skipsSync ? { skipsSync: true as const } : {}),

@@ -48,6 +48,8 @@ const RETRIED: readonly (readonly [text: string, reason: NotDone['reason']])[] =
   ['required revision is a future revision', 'revision'],
   ['invalid auth token', 'token'],
   ['revision of auth store is old', 'token'],
+  // etcd 3.4.16 words it so.
+  ['revision in header is old', 'token'],
   ['requested lease not found', 'lease'],
   ['lease already exists', 'leaseExists'],
 ];
@@ -89,7 +91,7 @@ const REFUSED: readonly (readonly [text: string, refusal: Omit<Refused, 'type'>]
   [
     'authentication failed',
     refusal(
-      'NOPERM etcd rejected the user or the password of this node; nothing was done. Detach the cluster, then attach it with the right ones',
+      'NOPERM etcd rejected the user or the password of this node; nothing was done. Put the right password into the file given with --password-file, or detach the cluster and attach it again',
     ),
   ],
   ['permission denied', refusal(DENIED, true)],

@@ -2,8 +2,11 @@
  * Which endpoints may be used. An address proves nothing: behind a tunnel or a port mapping, it may lead to an unrelated etcd. So
  * each new connection has to show the pinned cluster id first.
  */
+import { errorMessage } from '../../../base/errors/user-error.js';
+import type { Member } from '../../../contracts/etcd/messages.js';
 import type { Host } from '../../replica/contract/host.js';
 import type { ClusterPin, EtcdAccess } from '../settings.js';
+import { mayTry } from './advertised-urls.js';
 import { type CallFailure, isAboutUser, misattached } from './call-failure.js';
 import type { Identity } from './identify.js';
 import { MemberConnection } from './member-connection.js';
@@ -15,6 +18,9 @@ const RETRY_MS_MAX = 3000;
 
 export interface Endpoint {
   readonly connection: MemberConnection;
+  /** An advertised URL counts as learned once the pinned cluster has answered there. Until then, its failures mean nothing. */
+  origin: 'given' | 'advertised' | 'learned';
+  memberId: bigint | null;
   /** Who answered, and on which generation of the connection. */
   identified: { readonly clusterId: bigint; readonly generation: number } | null;
   /** Why it could not be identified. */
@@ -27,41 +33,44 @@ export interface Endpoint {
 }
 
 export class Endpoints {
-  readonly all: readonly Endpoint[];
+  /** Those that the user gave come first, and are never dropped. */
+  all: readonly Endpoint[];
+  private isClosed = false;
   private clusterId: bigint | null;
   private readonly startedMs: number;
 
   constructor(
-    { certificates, endpoints }: EtcdAccess,
+    private readonly access: EtcdAccess,
     private readonly pin: ClusterPin,
-    private readonly host: Pick<Host, 'after' | 'nowMs'>,
+    private readonly host: Pick<Host, 'after' | 'log' | 'nowMs'>,
     private readonly identify: (connection: MemberConnection) => Promise<Identity | CallFailure>,
   ) {
     this.clusterId = pin.id === null ? null : BigInt(`0x${pin.id}`);
     this.startedMs = host.nowMs();
-    this.all = endpoints.map((url) => {
-      const connection: MemberConnection = new MemberConnection(
-        url,
-        certificates,
-        () => void this.check(endpoint, connection.generation),
-      );
-      const endpoint: Endpoint = {
-        connection,
-        identified: null,
-        failure: null,
-        isLearner: false,
-        avoidedUntilMs: 0,
-        refusesToken: false,
-      };
-      return endpoint;
-    });
+    const given = access.endpoints;
+    const learned = (pin.learned?.urls ?? []).filter((url) => !given.includes(url) && mayTry(url, given));
+    this.all = [
+      ...given.map((url) => this.open(url, 'given')),
+      ...learned.map((url) => this.open(url, 'learned')),
+    ];
   }
 
-  /** The URLs at which another cluster has answered last. */
+  get learned(): readonly string[] {
+    return this.all.filter(({ origin }) => origin === 'learned').map(({ connection }) => connection.endpoint);
+  }
+
+  get hasUsable(): boolean {
+    return this.all.some((one) => this.isUsable(one));
+  }
+
+  /** The given URLs at which another cluster has answered last. */
   get unrelated(): readonly string[] {
     if (this.clusterId === null) return [];
     return this.all
-      .filter(({ identified }) => identified !== null && identified.clusterId !== this.clusterId)
+      .filter(
+        ({ identified, origin }) =>
+          origin === 'given' && identified !== null && identified.clusterId !== this.clusterId,
+      )
       .map(({ connection }) => connection.endpoint);
   }
 
@@ -69,14 +78,17 @@ export class Endpoints {
   get isConnecting(): boolean {
     return (
       this.isStarting &&
-      this.all.some(({ connection, failure, identified }) => !(identified || failure || connection.hasFailed))
+      this.all.some(
+        ({ connection, failure, identified, origin }) =>
+          origin !== 'advertised' && !(identified || failure || connection.hasFailed),
+      )
     );
   }
 
   /** Why waiting for a usable endpoint is pointless; null if it is not. */
   get refusal(): CallFailure | null {
-    const urls = this.all.map(({ connection }) => connection.endpoint);
-    if (this.unrelated.length === urls.length) {
+    const urls = this.access.endpoints;
+    if (this.unrelated.length === urls.length && !this.hasUsable && !this.isConnecting) {
       return misattached(
         `a different etcd cluster now answers at ${urls.join(', ')}`,
         'If it replaces the attached one, detach the cluster and attach it again',
@@ -94,8 +106,12 @@ export class Endpoints {
         'Start that member, or detach the cluster and attach one that runs',
       );
     }
-    if (this.isConnecting || this.all.some((one) => this.isUsable(one))) return null;
-    return this.all.find(({ failure }) => failure !== null && isAboutUser(failure))?.failure ?? null;
+    if (this.isConnecting || this.hasUsable) return null;
+    return (
+      this.all.find(
+        ({ failure, origin }) => origin !== 'advertised' && failure !== null && isAboutUser(failure),
+      )?.failure ?? null
+    );
   }
 
   find(url: string): Endpoint | undefined {
@@ -119,6 +135,63 @@ export class Endpoints {
     return false;
   }
 
+  /** Call it with the members that the pinned cluster has just listed. */
+  follow(members: readonly Member[]): void {
+    if (this.pin.learned === undefined || this.isConnecting || this.isClosed) return;
+    const usable = this.all.filter((one) => this.isUsable(one));
+    const listed = members.flatMap(({ clientUrls }) => clientUrls);
+    // The list may come from a member that is behind, so an endpoint stays while it answers.
+    const gone = this.all.filter(
+      (one) => one.origin !== 'given' && !usable.includes(one) && !listed.includes(one.connection.endpoint),
+    );
+    // A member that answers through a proxy or a tunnel needs no second address.
+    const added = members
+      .filter(({ id }) => !usable.some(({ memberId }) => memberId === id))
+      .flatMap(({ clientUrls }) => clientUrls)
+      .filter((url) => this.find(url) === undefined && mayTry(url, this.access.endpoints));
+    this.all = [
+      ...this.all.filter((one) => !gone.includes(one)),
+      ...[...new Set(added)].map((url) => this.open(url, 'advertised')),
+    ];
+    for (const { connection } of gone) connection.close();
+    if (gone.length > 0) this.saveLearned();
+  }
+
+  close(): void {
+    this.isClosed = true;
+    for (const { connection } of this.all) connection.close();
+  }
+
+  private open(url: string, origin: Endpoint['origin']): Endpoint {
+    const connection: MemberConnection = new MemberConnection(
+      url,
+      () => this.access.certificates,
+      () => void this.check(endpoint, connection.generation),
+    );
+    const endpoint: Endpoint = {
+      connection,
+      origin,
+      memberId: null,
+      identified: null,
+      failure: null,
+      isLearner: false,
+      avoidedUntilMs: 0,
+      refusesToken: false,
+    };
+    return endpoint;
+  }
+
+  /** A full disk must not end a gateway, which needs the file only at its next start. */
+  private saveLearned(): void {
+    const { learned } = this;
+    this.host.log.info({ learned }, 'the known members of etcd have changed');
+    try {
+      this.pin.learned?.save(learned);
+    } catch (error) {
+      this.host.log.warn({ reason: errorMessage(error) }, 'could not save the members of etcd');
+    }
+  }
+
   private get isStarting(): boolean {
     return this.host.nowMs() - this.startedMs < START_MS_MAX;
   }
@@ -139,7 +212,13 @@ export class Endpoints {
       endpoint.failure = null;
       endpoint.isLearner = found.isLearner;
       endpoint.identified = { clusterId: found.clusterId, generation };
-      if (found.clusterId === this.clusterId) return;
+      endpoint.memberId = found.memberId;
+      if (found.clusterId === this.clusterId) {
+        if (endpoint.origin !== 'advertised') return;
+        endpoint.origin = 'learned';
+        this.saveLearned();
+        return;
+      }
     }
     this.host.after(
       retryMs,

@@ -13,6 +13,7 @@ import {
 import type { Host } from '../../replica/contract/host.js';
 import type { ClusterPin, EtcdAccess } from '../settings.js';
 import { type CallError, type CallFailure, failureOf, isAboutUser } from './call-failure.js';
+import { CertificateCheck } from './certificate-check.js';
 import { DatabaseGrowth } from './database-growth.js';
 import { type Endpoint, Endpoints } from './endpoints.js';
 import { identify, type Login } from './identify.js';
@@ -41,11 +42,11 @@ export interface OpenStream {
 
 export class EtcdClient {
   readonly endpoints: Endpoints;
+  readonly certificates: CertificateCheck;
   /** How long a transaction of several requests may be; a single write may be longer. It falls when etcd refuses one. */
   operationsMax = OPERATIONS_MAX;
   /** That of the last answer. */
   revision = 0;
-  private readonly login: Login | null;
   private readonly growths = new WeakMap<Endpoint, DatabaseGrowth>();
   private token: string | null = null;
   private isAuthenticating = false;
@@ -60,11 +61,14 @@ export class EtcdClient {
     pin: ClusterPin,
     private readonly host: Pick<Host, 'after' | 'defer' | 'log' | 'nowMs'>,
   ) {
-    const { password, user } = access;
-    this.login = user === null ? null : { name: user, password: password ?? '' };
-    this.endpoints = new Endpoints(access, pin, host, (connection) =>
-      identify(connection, this.token, this.login),
-    );
+    this.endpoints = new Endpoints(access, pin, host, async (connection) => {
+      const { login } = this;
+      const found = await identify(connection, this.token, login);
+      // An unidentified server may belong to another cluster, so its rejection counts only if no member answers.
+      const isRenewed = 'type' in found && !this.endpoints.hasUsable && this.renewAfter(found, login);
+      return isRenewed ? identify(connection, null, this.login) : found;
+    });
+    this.certificates = new CertificateCheck(access, this.endpoints);
   }
 
   /** The member that the next call goes to; null if none is connected. */
@@ -163,12 +167,24 @@ export class EtcdClient {
   /** True for an endpoint that this client does not use, because nothing speaks against it. */
   isConnectedTo(endpoint: string): boolean {
     const member = this.endpoints.find(endpoint);
-    return member === undefined || this.endpoints.isUsable(member);
+    return member === undefined || member.origin === 'advertised' || this.endpoints.isUsable(member);
   }
 
   close(): void {
     this.isClosed = true;
-    for (const { connection } of this.endpoints.all) connection.close();
+    this.endpoints.close();
+  }
+
+  private get login(): Login | null {
+    const { password, user } = this.access;
+    return user === null ? null : { name: user, password: password ?? '' };
+  }
+
+  /** Returns whether there is another password to try. One that works is kept, because the file may change before etcd does. */
+  private renewAfter(failure: CallFailure, tried: Login | null): boolean {
+    if (!isAboutUser(failure)) return false;
+    this.access.renewPassword?.();
+    return this.login?.password !== tried?.password;
   }
 
   private growthOf(member: Endpoint): DatabaseGrowth {
@@ -197,6 +213,7 @@ export class EtcdClient {
   ): void {
     const { token } = this;
     if (this.access.user !== null && (token === null || member.refusesToken)) {
+      if (this.rejection !== null && this.renewAfter(this.rejection, this.login)) this.rejection = null;
       this.authenticate(member.isLearner ? (this.choose() ?? member) : member);
       const failure = this.rejection ?? this.endpoints.refusal ?? { type: 'notDone', reason: 'token' };
       this.host.defer(() => failed(failure));
@@ -242,12 +259,13 @@ export class EtcdClient {
   /** Calls fail until it is done. */
   private authenticate({ connection }: Endpoint): void {
     const { user } = this.access;
-    if (this.isAuthenticating || this.login === null) return;
+    const { login } = this;
+    if (this.isAuthenticating || login === null) return;
     this.isAuthenticating = true;
     const options = { timeoutMs: AUTHENTICATION_MS_MAX, token: null, needsLeader: true };
     connection.call(
       METHODS.authenticate,
-      this.login,
+      login,
       options,
       ({ token }) => this.authenticated(token),
       (error) => {
@@ -258,7 +276,7 @@ export class EtcdClient {
         this.isAuthenticating = false;
         this.host.log.warn({ user, reason: error.text }, 'could not log in to etcd');
         const failure = failureOf(error);
-        this.rejection = isAboutUser(failure) ? failure : null;
+        this.rejection = isAboutUser(failure) && !this.renewAfter(failure, login) ? failure : null;
       },
     );
   }

@@ -10,6 +10,7 @@ const ANSWER_MS_MAX = 3000;
 
 export interface Identity {
   readonly clusterId: bigint;
+  readonly memberId: bigint;
   readonly isLearner: boolean;
   /** The client URLs of all members; empty if the server does not list them. */
   readonly advertised: readonly string[];
@@ -63,6 +64,7 @@ export async function identify(
   const { header, isLearner = false, members = [] } = answer;
   return {
     clusterId: header?.clusterId ?? 0n,
+    memberId: header?.memberId ?? 0n,
     isLearner,
     advertised: members.flatMap(({ clientUrls }) => clientUrls),
   };

@@ -37,6 +37,8 @@ export class MemberConnection {
   /** Changes whenever another server may be at the other end. */
   generation = 0;
   private channel: Channel;
+  /** Those with which `channel` was opened. */
+  private presented: Certificates;
   /** Opened by the first stream, and closed with `channel`. */
   private streamChannel: Channel | null = null;
   /** Those in progress. Closing a channel does not end them. */
@@ -49,11 +51,12 @@ export class MemberConnection {
 
   constructor(
     readonly endpoint: string,
-    private readonly certificates: Certificates,
+    private readonly certificates: () => Certificates,
     /** Called once for each new connection. */
     private readonly connected: () => void = () => undefined,
   ) {
-    this.channel = openChannel(endpoint, certificates);
+    this.presented = certificates();
+    this.channel = openChannel(endpoint, this.presented);
     this.keepConnected(this.channel);
   }
 
@@ -104,7 +107,12 @@ export class MemberConnection {
     received: (answer: Answer) => void,
     ended: (error: CallError) => void,
   ): () => void {
-    this.streamChannel ??= openChannel(this.endpoint, this.certificates, FOR_STREAMS);
+    // Left alone, it would try again with certificates that may have been renewed since.
+    if (this.streamChannel?.getConnectivityState(false) === connectivityState.TRANSIENT_FAILURE) {
+      this.streamChannel.close();
+      this.streamChannel = null;
+    }
+    this.streamChannel ??= openChannel(this.endpoint, this.certificates(), FOR_STREAMS);
     const call = this.streamChannel.createCall(path, Number.POSITIVE_INFINITY, null, null, null);
     const cancel = (): void => {
       if (this.calls.delete(call)) call.cancelWithStatus(status.CANCELLED, 'the stream is no longer needed');
@@ -133,6 +141,11 @@ export class MemberConnection {
     call.startRead();
     call.sendMessageWithContext({}, request.encode(sent));
     return cancel;
+  }
+
+  /** A connection that works is kept, because certificates count only in the handshake. */
+  retryIfRenewed(): void {
+    if (!this.isConnected && this.presented !== this.certificates()) this.replace(this.channel);
   }
 
   close(): void {
@@ -220,7 +233,8 @@ export class MemberConnection {
   private replace(channel: Channel): void {
     if (this.isClosed || channel !== this.channel) return;
     this.generation += 1;
-    this.channel = openChannel(this.endpoint, this.certificates);
+    this.presented = this.certificates();
+    this.channel = openChannel(this.endpoint, this.presented);
     channel.close();
     this.streamChannel?.close();
     this.streamChannel = null;

@@ -9,7 +9,7 @@ import type { Host } from '../../replica/contract/host.js';
 import { Refusal, refuse } from '../../store/refusal.js';
 import type { CallFailure } from '../client/call-failure.js';
 import type { EtcdClient } from '../client/etcd-client.js';
-import { noMajority, outcomeUnknown, writtenByOthers } from '../error-replies.js';
+import { noMajority, outcomeUnknown, withObstacle, writtenByOthers } from '../error-replies.js';
 import { lockLease } from '../keys/lease-ids.js';
 
 /** A member that takes longer is given up, and the next one is asked. */
@@ -18,7 +18,7 @@ const RETRY_MS = 20;
 const MS_PER_SECOND = 1000;
 
 export interface CallParts {
-  readonly client: Pick<EtcdClient, 'call'>;
+  readonly client: Pick<EtcdClient, 'call' | 'certificates'>;
   readonly host: Pick<Host, 'after' | 'nowMs' | 'random' | 'wallMs'>;
   readonly timeoutMs: number;
 }
@@ -93,7 +93,8 @@ export class LockCalls {
   }
 
   private async pause(): Promise<void> {
-    if (this.waitedMs >= this.parts.timeoutMs) refuse(noMajority(this.waitedMs));
+    if (this.waitedMs >= this.parts.timeoutMs)
+      refuse(withObstacle(noMajority(this.waitedMs), this.parts.client.certificates.obstacle));
     await new Promise<void>((resolve) => this.parts.host.after(RETRY_MS, resolve));
   }
 

@@ -65,6 +65,7 @@ const GATEWAY = v.object({
     endpoints: v.pipe(v.array(endpoint), v.nonEmpty('a list of URLs')),
     prefix: text,
     ...v.entriesFromList(['caFile', 'certificateFile', 'keyFile', 'user', 'passwordFile'], v.nullable(text)),
+    passwordSource: v.optional(text),
   }),
   etcdProgram: v.nullish(text, null),
   idleMsMax: v.nullish(whole(1), null),

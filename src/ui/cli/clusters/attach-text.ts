@@ -57,7 +57,15 @@ export async function attachRequest(
   const passwordFile = flags['password-file'];
   return {
     name,
-    etcd: { endpoints, prefix, caFile, certificateFile, keyFile, user },
+    etcd: {
+      endpoints,
+      prefix,
+      caFile,
+      certificateFile,
+      keyFile,
+      user,
+      passwordSource: lastingPath(passwordFile),
+    },
     password: passwordFile === undefined ? undefined : await readGivenPassword(passwordFile, context),
     isGatewayKept: gateway || flags.foreground === true || flags.port !== undefined,
     port: flags.port,
@@ -76,4 +84,9 @@ export function formatAttachResult(
   const commands = [`conclave status${option}`, `conclave dash${option}`, `conclave detach${option}`];
   const use = isGatewayKept ? `Applications can connect to redis://127.0.0.1:${port}\n` : '';
   return `Attached "${name}".\n${warnings.join('')}${use}\n${formatStatus(status, paint)}${formatAdvice(advice)}\nTry: ${commands.map((one) => paint('cyan', one)).join('\n     ')}\n`;
+}
+
+/** Undefined for standard input and other descriptors, which mean something else in the gateway's process. */
+function lastingPath(file: string | undefined): string | undefined {
+  return file === undefined || /^(-$|\/dev\/(stdin|fd\/)|\/proc\/)/.test(file) ? undefined : resolve(file);
 }

@@ -52,7 +52,9 @@ const LED_COLUMNS: readonly EngineColumn[] = [
 
 const ETCD_COLUMNS: readonly EngineColumn[] = [
   ...LED_COLUMNS,
-  number('DATA', ({ etcd }) => (etcd === undefined ? null : megabytes(etcd.dbSizeBytes))),
+  number('DATA', ({ etcd }) =>
+    etcd === undefined ? null : etcd.dbSizeBytes === 0 ? 'unknown' : megabytes(etcd.dbSizeBytes),
+  ),
   number('VERSION', ({ etcd }) => etcd?.version || null),
 ];
 
@@ -140,7 +142,7 @@ export function formatStatus(
     notes.push(
       `Applications are not served: ${describeEndpoint(status.endpoint)}. Run: conclave up${option}`,
     );
-  notes.push(...(status.warnings ?? []));
+  notes.push(...(status.warnings ?? []), ...(status.unknown ?? []));
   const paragraph =
     notes.length === 0 ? '' : `\n${notes.map((text) => `${paint('yellow', text)}\n`).join('')}`;
   const mode = describeMode(status);
@@ -196,6 +198,8 @@ function formatHeadline(status: ClusterStatus, paint: Paint, option: string): st
   ];
   if (status.outOfSight && status.nodes.every(({ reachable }) => !reachable))
     return [...cluster, paint('yellow', 'out of sight')].join(FACT_GAP);
+  if (status.quorumUnknown)
+    return [...cluster, paint('red', 'no connection'), 'quorum unknown'].join(FACT_GAP);
   if (isStopped(status))
     return [
       ...cluster,

@@ -71,6 +71,8 @@ export interface NodeState {
   readonly savedFaults: readonly string[];
   /** It is a member of etcd that the gateway has no address for. */
   readonly isHidden?: boolean;
+  /** Why the gateway cannot connect to any member of etcd, as in its report. */
+  readonly obstacle?: string | undefined;
   readonly discarded: DiscardedEntries | null;
   /** The process run that sent the last report; null before the first one. */
   readonly run: NodeRun | null;

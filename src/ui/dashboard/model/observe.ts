@@ -157,9 +157,10 @@ function reportTaken(
     report,
     savedFaults = [],
     isHidden = false,
+    obstacle,
   }: Extract<Observation, { type: 'report' }>,
 ): NodeState {
-  const seen = { ...before, process, pid, isReachable: report !== null, savedFaults, isHidden };
+  const seen = { ...before, process, pid, isReachable: report !== null, savedFaults, isHidden, obstacle };
   if (report === null) return seen;
   const run = { pid, uptimeMs: report.uptimeMs };
   const isAnother = isAnotherRun(before.run, run);

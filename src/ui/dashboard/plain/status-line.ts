@@ -74,6 +74,7 @@ function proposalFacts(state: ClusterState): readonly string[] {
 }
 
 function quorumText(state: ClusterState): string {
+  if (state.nodes[0]?.obstacle) return 'quorum unknown';
   const counts = votesIn(state).map(({ all, present }) => `${present} of ${all}`);
   return `${votesMissing(state) === 0 ? 'quorum' : 'no quorum'} ${counts.join(' and ')}`;
 }

@@ -1,7 +1,7 @@
 /** How a client logs in to members that do not all know the same tokens. */
 import { expect, it, onTestFinished } from 'vitest';
 import { METHODS } from '../../../../src/contracts/etcd/messages.js';
-import type { CallFailure } from '../../../../src/server/etcd/client/call-failure.js';
+import { type CallFailure, failureOf } from '../../../../src/server/etcd/client/call-failure.js';
 import { EtcdClient } from '../../../../src/server/etcd/client/etcd-client.js';
 import { eventually } from '../../../eventually.js';
 import { type ReceivedCall, respond, startServer } from './grpc-server.js';
@@ -59,3 +59,10 @@ it('a member that has forgotten the token, as after a restart, does not keep the
   await eventually(async () => expect(await callAt(client, first)).toBe('done'));
   expect(client.endpoint).toBe(first);
 });
+
+it.each(['auth: revision in header is old', 'etcdserver: revision of auth store is old'])(
+  '"%s" asks for a new token',
+  (text) => {
+    expect(failureOf({ status: 2, text, isUnsent: false })).toEqual({ type: 'notDone', reason: 'token' });
+  },
+);

@@ -59,7 +59,7 @@ async function connectThrough(relay: Relay): Promise<MemberConnection> {
 }
 
 function memberAt(endpoint: string): MemberConnection {
-  const member = new MemberConnection(endpoint, {});
+  const member = new MemberConnection(endpoint, () => ({}));
   onTestFinished(() => member.close());
   return member;
 }

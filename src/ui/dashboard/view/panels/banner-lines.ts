@@ -14,6 +14,7 @@ import {
 import { shardTrouble } from '../shards/shard-sentences.js';
 import type { Theme } from '../theme.js';
 import { faultSentences } from './fault-sentences.js';
+import { storageSentences } from './member-lines.js';
 
 /** Always at least one line, so that the panels below stay in place when a warning appears. While there is none, that line has `note`, or else `names`. */
 export function bannerLines(
@@ -44,6 +45,7 @@ function troubleOf(state: ClusterState): string | null {
   if (absent !== null)
     return `${absent} This is its last known state. Waiting for a new cluster of this name.`;
   if (nodes.every(({ process }) => process === 'unknown')) return null;
+  if (nodes[0]?.obstacle) return `The gateway ${nodes[0].obstacle}.`;
   if (!nodes.some(isPresent)) {
     return nodes.every(({ report }) => report === null)
       ? 'No node has answered yet.'
@@ -51,7 +53,11 @@ function troubleOf(state: ClusterState): string | null {
   }
   // A narrow screen may cut off the lost quorum, but the header shows it as well.
   const missing = state.shards === null ? missingText(state) : shardTrouble(state);
-  const troubles = [...faultSentences(state), ...(missing === null ? [] : [missing])];
+  const troubles = [
+    ...faultSentences(state),
+    ...(missing === null ? [] : [missing]),
+    ...storageSentences(state),
+  ];
   if (state.endpoint?.reachable === false)
     troubles.unshift(`Applications are not served: ${describeEndpoint(state.endpoint)}.`);
   return troubles.length === 0 ? null : troubles.join(' ');

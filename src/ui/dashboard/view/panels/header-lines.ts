@@ -200,6 +200,7 @@ function proposalFacts(state: ClusterState): Facts {
 
 /** As in `quorum 3/3`; while the voters change, `joint quorum 4/4 + 3/3`. */
 function quorumOf(state: ClusterState): Span {
+  if (state.nodes[0]?.obstacle) return { text: 'quorum unknown', colour: 'yellow' };
   const votes = votesIn(state);
   const counts = votes.map(({ all, present }) => `${present}/${all}`).join(' + ');
   const text = `${votes.length > 1 ? 'joint ' : ''}quorum ${counts}`;

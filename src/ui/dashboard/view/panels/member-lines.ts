@@ -1,7 +1,9 @@
 /** The members of an etcd cluster, one line each, as a gateway sees them. */
+
 import { formatNumber, megabytes } from '../../../../base/text/count.js';
 import type { Line, Span } from '../../../../base/text/span.js';
 import { type FixedColumn, rowLine, tableWidth, titleLine } from '../../../../base/text/table.js';
+import { quotaPercent, quotaWarnings } from '../../../../contracts/report/etcd-storage.js';
 import { type ClusterState, isPresent } from '../../model/cluster-state.js';
 import type { EtcdReport } from '../../model/observation.js';
 import type { Theme } from '../theme.js';
@@ -14,12 +16,13 @@ const COLUMNS: readonly FixedColumn<Member>[] = [
   { title: 'STATE', width: 9, cell: stateCell },
   numberColumn('INDEX', 10, ({ raftIndex }) => formatNumber(raftIndex)),
   { title: 'ALARMS', width: 8, cell: alarmsCell },
-  numberColumn('DATA', 8, ({ dbSizeBytes }) => megabytes(dbSizeBytes)),
+  numberColumn('DATA', 8, ({ dbSizeBytes }) => (dbSizeBytes === 0 ? 'unknown' : megabytes(dbSizeBytes))),
   {
     title: 'VERSION',
     width: 8,
     cell: ({ reachable, version }) => ({ text: version || '-', dim: !reachable }),
   },
+  numberColumn('QUOTA', 7, quotaText),
   numberColumn('APPLIED', 10, ({ raftAppliedIndex }) => formatNumber(raftAppliedIndex)),
   { title: 'ENDPOINT', width: 24, cell: ({ endpoint }) => ({ text: endpoint, dim: true }) },
 ];
@@ -31,6 +34,15 @@ export function memberLines(state: ClusterState, theme: Theme, width: number): r
     titleLine(columns),
     ...membersIn(state).map((member) => rowLine(columns, member, theme.glyphs.ellipsis)),
   ];
+}
+
+/** Why etcd accepts no writes, or soon will not. */
+export function storageSentences(state: ClusterState): readonly string[] {
+  const members = membersIn(state);
+  const alarms = [...new Set(members.flatMap((member) => member.alarms))];
+  return alarms.length === 0
+    ? quotaWarnings(members)
+    : [`etcd accepts no writes: alarm ${alarms.join(', ')}. Run: conclave doctor`];
 }
 
 /** From the gateway that knows most: a member that only some of them reach is up. */
@@ -52,6 +64,12 @@ function stateCell({ isLearner, leader, name, reachable }: Member): Span {
   return { text: isLearner ? 'learner' : name === leader ? 'leader' : 'follower' };
 }
 
-function alarmsCell({ alarms }: Member): Span {
+function alarmsCell({ alarms, alarmsKnown }: Member): Span {
+  if (!alarmsKnown) return { text: 'unknown', dim: true };
   return alarms.length === 0 ? { text: '-', dim: true } : { text: alarms.join(), colour: 'red', bold: true };
+}
+
+function quotaText(member: Member): string {
+  const percent = quotaPercent(member);
+  return percent === null ? 'unknown' : `${percent}%`;
 }
