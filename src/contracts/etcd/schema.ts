@@ -40,7 +40,7 @@ export const SCHEMA = {
   PutRequest: { key: [1, 'bytes'], value: [2, 'bytes'], lease: [3, 'id'] },
   PutResponse: { header },
   DeleteRangeRequest: { key: [1, 'bytes'], rangeEnd: [2, 'bytes'] },
-  DeleteRangeResponse: { header },
+  DeleteRangeResponse: { header, deleted: [2, 'number'] },
   /** Discards the history before `revision`. */
   CompactionRequest: { revision: [1, 'number'] },
 

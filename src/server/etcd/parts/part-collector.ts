@@ -9,7 +9,6 @@ import {
   LESS,
   METHODS,
   MOD_REVISION,
-  type SentOperation,
   VALUE,
 } from '../../../contracts/etcd/messages.js';
 import type { Host } from '../../replica/contract/host.js';
@@ -23,6 +22,10 @@ const consistency = 'linearizable';
 const KEYS_AT_ONCE = 64;
 /** With very many large collections, sweeps take at most a fifth of the time. */
 const PAUSE_PER_SWEEP = 4;
+
+interface Deletion {
+  readonly deleteRange: Partial<NameRange>;
+}
 
 export class PartCollector {
   private dueMs = 0;
@@ -72,12 +75,22 @@ export class PartCollector {
       const seen = earlier.get(key);
       const sinceMs = seen?.revision === modRevision ? seen.sinceMs : nowMs;
       this.drafts.set(key, { revision: modRevision, sinceMs });
-      if (nowMs - sinceMs < this.sweepMs) continue;
-      const success = this.deletionOf(key, this.names.drafts);
+      if (nowMs - sinceMs >= this.sweepMs) await this.deleteDraft(key, modRevision);
+    }
+  }
+
+  private async deleteDraft(key: string, modRevision: number): Promise<void> {
+    const success = this.deletionOf(key, this.names.drafts);
+    try {
       await this.pages.call(METHODS.transaction, {
         compare: [{ target: MOD_REVISION, key, modRevision }],
         success,
       });
+    } catch (error) {
+      if (error !== FULL) throw error;
+      // The draft may be what has filled etcd. If its count still existed, it was not published, and now it cannot be.
+      const { deleted } = await this.pages.call(METHODS.deleteRange, { key });
+      if (deleted > 0) await this.pages.call(METHODS.deleteRange, success[0].deleteRange);
     }
   }
 
@@ -126,7 +139,7 @@ export class PartCollector {
     } catch (error) {
       if (error !== FULL) throw error;
       // A full etcd takes only plain deletions. The owner and its key were read at one revision, and an id never comes back.
-      for (const { deleteRange } of deletion) await this.pages.call(METHODS.deleteRange, deleteRange ?? {});
+      for (const { deleteRange } of deletion) await this.pages.call(METHODS.deleteRange, deleteRange);
     }
   }
 
@@ -135,7 +148,7 @@ export class PartCollector {
   }
 
   /** The content goes first, since only the key in `folder` leads to it. */
-  private deletionOf(key: string, folder: NameRange): readonly SentOperation[] {
+  private deletionOf(key: string, folder: NameRange): readonly [Deletion, Deletion] {
     return [{ deleteRange: this.names.contentOf(key.slice(folder.key.length)) }, { deleteRange: { key } }];
   }
 }

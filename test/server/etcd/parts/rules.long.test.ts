@@ -1,4 +1,5 @@
 /** The rules of large collections on a real etcd, one by one. */
+import { createHash } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { describe, expect, test } from 'vitest';
 import { PART_SETTINGS } from '../../../../src/server/etcd/parts/part-layout.js';
@@ -148,6 +149,37 @@ describe.skipIf(!hasEtcd)('large collections (needs etcd)', () => {
       'b',
     ]);
     expect([await cold(), await cold('LRANGE renamed 0 -1')]).toEqual([LIST, LIST]);
+  });
+
+  test('a full etcd loses its garbage too', async () => {
+    const etcd = await Etcd.start('--quota-backend-bytes=1000000');
+    const writer = new SmallGateway(etcd, { chunkBytes: 100_000 });
+    await writer.ask(['RPUSH', 'l', ...LIST]);
+    await expect.poll(() => writer.ask(['RPUSH', 'l', 'x'.repeat(2_000_000)])).toMatch(/^MISCONF/);
+    expect(await new SmallGateway(etcd, { sweepMs: 50 }).ask('FLUSHALL')).toBe('OK');
+    await expect.poll(() => storedParts(etcd)).toEqual([]);
+  });
+
+  test('the stored layout stays readable', async () => {
+    const etcd = await Etcd.start();
+    const sha = (text: string) => createHash('sha256').update(text, 'latin1').digest('binary');
+    const id = 'a'.repeat(24);
+    const parts = ['ddraft/2', 's\x01\x01\x02\x02c'];
+    const digest = parts.reduce((last, part) => sha(last + part).slice(0, 16), '\0'.repeat(16));
+    const head = `\xffconclave3${id}${digest}\x04\x00\x07\x02\x11\x07\x02\x00\x02\x02d`;
+    const stored = {
+      'p/0/l': head + sha(`5 p/0/l${head}`),
+      [`p/~parts/${id}/draft/00000000`]: '\x00\x00\x04\x02',
+      [`p/~parts/${id}/draft/00000001`]: 'a\x02b',
+      [`p/~parts/${id}/log/00000000`]: parts[0]!,
+      [`p/~parts/${id}/log/00000001`]: parts[1]!,
+    };
+    for (const [key, value] of Object.entries(stored))
+      await etcd.call('kv/put', { key: btoa(key), value: btoa(value) });
+    const gateway = new SmallGateway(etcd);
+    expect(await gateway.ask('LRANGE l 0 -1')).toEqual(['a', 'c', 'd']);
+    await gateway.ask(['SET', 'l', stored['p/0/l']]);
+    expect(await new SmallGateway(etcd).ask('GET l')).toBe(stored['p/0/l']);
   });
 
   test('a prefix that has keys gets parts only on request', async () => {
