@@ -2,6 +2,7 @@
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { METHODS } from '../../../src/contracts/etcd/messages.js';
 import { newConfiguration } from '../../../src/protocols/consensus/configuration.js';
+import { failureOf } from '../../../src/server/etcd/client/call-failure.js';
 import { EtcdClient } from '../../../src/server/etcd/client/etcd-client.js';
 import { EtcdEngine } from '../../../src/server/etcd/etcd-engine.js';
 import { single } from '../replica/virtual-cluster.js';
@@ -13,6 +14,7 @@ import { REAL_TIME } from './real-time.js';
 /** Keeps the next transaction that writes on its way, as a paused member would. */
 function delayNextWrite(): Promise<{
   giveUp(): void;
+  refuse(): void;
   deliver(): void;
   deliverUnanswered(): Promise<unknown>;
 }> {
@@ -26,6 +28,8 @@ function delayNextWrite(): Promise<{
       spy.mockRestore();
       caught({
         deliver,
+        refuse: () =>
+          failed(failureOf({ status: 8, text: 'etcdserver: too many requests', isUnsent: false })),
         giveUp: () => failed({ type: 'unknown', text: 'no answer' }),
         deliverUnanswered: () =>
           new Promise((end, fail) => call.call(this, method, request, options, end, fail)),
@@ -73,6 +77,19 @@ describe.skipIf(!hasEtcd)('the write barrier on etcd', () => {
     expect(await first).toContain('UNKNOWNOUTCOME');
     await write('SET a new');
     await (await delayed).deliverUnanswered();
+    expect(await read('GET a')).toBe('new');
+  });
+
+  it('stays due if etcd is too busy for it', async () => {
+    const { read, write } = await openGateway();
+    const [late, first] = [delayNextWrite(), write('SET a late')];
+    (await late).giveUp();
+    await first;
+    const [barrier, second] = [delayNextWrite(), write('SET a refused')];
+    (await barrier).refuse();
+    expect(await second).toMatch(/^TRYAGAIN/);
+    await write('SET a new');
+    await (await late).deliverUnanswered();
     expect(await read('GET a')).toBe('new');
   });
 

@@ -5,6 +5,7 @@
  * Every call has the condition that one key, the barrier, has not changed since the call was made. After an unknown outcome, the
  * gateway writes that key before anything else. The calls that other gateways have under way then do nothing, and are sent again.
  */
+import type { ErrorReply } from '../../../base/resp/reply.js';
 import {
   LESS,
   METHODS,
@@ -40,14 +41,14 @@ export class WriteBarrier {
     return { ...transaction, compare: [...compare, unchanged] };
   }
 
-  /** `ended` is called after a failure, too. The barrier is then still due. */
-  write(ended: () => void): void {
+  /** `ended` is called after a failure, too. The barrier is then still due, and a refusal is one that writes would get as well. */
+  write(ended: (refusal?: ErrorReply) => void): void {
     this.isDue = false;
     this.isWriting = true;
-    const end = (mustRepeat: boolean): void => {
+    const end = (mustRepeat: boolean, refusal?: ErrorReply): void => {
       this.isDue ||= mustRepeat;
       this.isWriting = false;
-      ended();
+      ended(refusal);
     };
     this.client.call(
       METHODS.transaction,
@@ -58,9 +59,11 @@ export class WriteBarrier {
         end(false);
       },
       (failure) => {
-        if (failure.type === 'refused') this.access = isPermissionDenied(failure) ? 'denied' : 'allowed';
+        if (failure.type !== 'refused') return end(true);
+        this.access = isPermissionDenied(failure) ? 'denied' : 'allowed';
         // An etcd that is full refuses the barrier, but must still get the deletions that make room.
-        end(failure.type !== 'refused');
+        if (failure.isFull || this.access === 'denied') end(false);
+        else end(true, failure.reply);
       },
     );
   }

@@ -112,7 +112,11 @@ export class WriteQueue {
     this.endOverdue();
     while (this.waiting.length > 0 && this.mayStart) {
       if (this.barrier.isDue) {
-        this.barrier.write(() => (this.barrier.isDue ? this.pause() : this.parts.wake()));
+        this.barrier.write((refusal) => {
+          if (refusal !== undefined) this.refuse(this.waiting.splice(0), refusal, false);
+          if (this.barrier.isDue) this.pause();
+          else this.parts.wake();
+        });
         return;
       }
       const batch = this.compose();
@@ -161,6 +165,7 @@ export class WriteQueue {
     }
     const { cache, large } = this.parts;
     if (!large.layout.isSettled) {
+      void large.layout.refresh();
       this.pause();
       return false;
     }
