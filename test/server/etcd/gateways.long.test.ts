@@ -99,15 +99,16 @@ describe.skipIf(!hasEtcd)('gateways of one etcd cluster (needs etcd)', () => {
     expect(replies).toEqual(['OK', 2]);
   });
 
-  it.each(["redis.pcall('dbsize')", "for i = 1, 1e9 do redis.call('get', i) end"])(
-    'store nothing of a script that etcd cannot run: %s',
-    async (text) => {
-      expect(await evaluate(first, `redis.call('set', 'dropped', 1); ${text}`, '0')).toMatch(/^NOTSUPPORTED/);
-      expect(await ask(second, 'EXISTS dropped')).toBe(0);
-    },
-  );
+  it.each([
+    ["redis.pcall('dbsize')", /^NOTSUPPORTED/],
+    ["for i = 1, 200 do redis.call('get', i) end", /^NOTSUPPORTED/],
+    ["for i = 1, 1e9 do redis.call('get', i) end", /^ERR the script ran for more/],
+  ])('store nothing of a script that etcd cannot run: %s', async (text, error) => {
+    expect(await evaluate(first, `redis.call('set', 'dropped', 1); ${text}`, '0')).toMatch(error);
+    expect(await ask(second, 'EXISTS dropped')).toBe(0);
+  });
 
-  it('share collections, with their types, expiry times and limit', async () => {
+  it('share collections, with their types and expiry times, also beyond the size of a request', async () => {
     const pushes = Array.from({ length: 40 }, (_, number) =>
       ask(number % 2 ? first : second, 'RPUSH jobs job'),
     );
@@ -116,11 +117,9 @@ describe.skipIf(!hasEtcd)('gateways of one etcd cluster (needs etcd)', () => {
     await ask(first, 'WATCH jobs');
     expect(await ask(second, 'LPOP jobs')).toBe('job');
     for (const text of ['MULTI', 'DEL jobs', 'EXEC']) await ask(first, text);
-    expect(await ask(first, `RPUSH jobs ${'x'.repeat(2_000_000)}`)).toMatch(
-      /^ERR the value is too large for etcd/,
-    );
-    const asked = ['TYPE', 'LLEN', 'PEXPIRETIME'].map((name) => ask(first, `${name} jobs`));
-    expect(await Promise.all(asked)).toEqual(['list', 39, 4102444800123]);
+    expect(await ask(first, `RPUSH jobs ${'x'.repeat(2_000_000)}`)).toBe(40);
+    const asked = ['TYPE', 'LLEN', 'PEXPIRETIME'].map((name) => ask(second, `${name} jobs`));
+    expect(await Promise.all(asked)).toEqual(['list', 40, 4102444800123]);
     await ask(second, 'SET jobs text');
     expect(await ask(first, 'RPUSH jobs job')).toMatch(/^WRONGTYPE/);
     await ask(first, 'DEL jobs');

@@ -4,7 +4,7 @@
  */
 
 import { createHash } from 'node:crypto';
-import { NULL_ARRAY, OK, type Reply } from '../../../base/resp/reply.js';
+import { type ErrorReply, NULL_ARRAY, OK, type Reply } from '../../../base/resp/reply.js';
 import type { SingleCommand, TransactionCommand } from '../../store/command.js';
 import { ScriptAborted } from '../../store/commands/scripts/interpreter.js';
 import type { LocalScripts } from '../../store/commands/scripts/local-scripts.js';
@@ -44,7 +44,7 @@ export class Trial implements Keys {
   constructor(
     command: KeyCommand,
     private readonly nowMs: number,
-    machine: Pick<LocalScripts, 'run' | 'runAll'>,
+    machine: Pick<LocalScripts, 'run' | 'runAll'> & Partial<Pick<LocalScripts, 'isRunaway'>>,
     private readonly names: KeyNames,
     private readonly findKnown: (name: string) => HeldKey | undefined,
     log: BugLog,
@@ -54,6 +54,8 @@ export class Trial implements Keys {
       if (command.kind === 'single') this.reply = machine.run(command, this, nowMs);
       else if (this.isWatchBroken(command)) this.reply = NULL_ARRAY;
       else this.reply = this.runFenced(command.commands, machine);
+      // An endless script may have asked for a million names, which need not be read.
+      if (machine.isRunaway?.(this.reply)) throw new ScriptAborted(this.reply as ErrorReply);
     } catch (error) {
       // Nothing has gone to etcd yet, so a command that throws can end without any effect.
       for (const keys of [this.changes, this.looked, this.missing]) keys.clear();

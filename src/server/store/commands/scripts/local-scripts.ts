@@ -57,6 +57,11 @@ export class LocalScripts {
     return this.attempt(script, keys, (machine, overlay) => machine.runAll(commands, overlay, nowMs));
   }
 
+  /** Whether a script got this reply for exceeding its time. It would get it again, whatever its keys hold. */
+  isRunaway(reply: Reply): boolean {
+    return reply === this.runaway?.reply;
+  }
+
   private attempt(
     script: SingleCommand,
     keys: Keys,
