@@ -36,7 +36,7 @@ export interface PreparationParts {
 /** The queue that a write leaves meanwhile. */
 export interface LeftQueue {
   /** Holds back other writes of the same keys until the returned function is called. */
-  readonly hold: (write: Write) => () => void;
+  readonly hold: (write: Pick<Write, 'names'>) => () => void;
   /** Takes writes back. */
   readonly resume: (writes: readonly Write[]) => void;
   /** Sends nothing for a moment. */

@@ -13,15 +13,7 @@ import type { Host } from '../../replica/contract/host.js';
 import { isCollection } from '../../store/keyspace/key-record.js';
 import { type CallFailure, isPermissionDenied, isTooLong, TOO_LARGE } from '../client/call-failure.js';
 import type { EtcdClient } from '../client/etcd-client.js';
-import {
-  NEEDS_PARTS,
-  noMajority,
-  outcomeUnknown,
-  tooBusy,
-  tooManyKeys,
-  writtenByOthers,
-} from '../error-replies.js';
-import { isSame, type States } from '../keys/held-key.js';
+import { NEEDS_PARTS, noMajority, outcomeUnknown, tooBusy, tooManyKeys } from '../error-replies.js';
 import { isForeign } from '../keys/lease-ids.js';
 import { ContentNeeded } from '../keys/parted-record.js';
 import type { LeaderWatch } from '../leader-watch.js';
@@ -32,7 +24,8 @@ import { QuotaAlarm } from './quota-alarm.js';
 import type { Write } from './write.js';
 import { WriteBarrier } from './write-barrier.js';
 import { type Outcome, WriteBatch } from './write-batch.js';
-import { type PreparationParts, WritePreparation } from './write-preparation.js';
+import { WriteConflicts } from './write-conflicts.js';
+import { type LeftQueue, type PreparationParts, WritePreparation } from './write-preparation.js';
 
 /** Further writes wait, and share the next call. */
 const CALLS_MAX = 8;
@@ -40,16 +33,8 @@ const CALLS_MAX = 8;
 const CALL_MS_MIN = 1000;
 const WAITING_MAX = 100_000;
 const RETRY_MS = 20;
-/** Each time a write has lost this many more races, it asks other gateways to wait, or else waits a moment itself. */
-const CONFLICTS_IN_A_ROW = 3;
-/** A write whose attempt has taken this long asks at once, since it has time for only a few. */
-const SLOW_ATTEMPT_MS = 100;
-/** A claim leaves time to learn the keys, and to try again. */
-const CLAIMED_ATTEMPTS = 3;
 /** Progress with large collections extends the timeout of a write by at most this. */
 const EXTENSION_MS_MAX = 60_000;
-const CONFLICTS_MAX = 1000;
-const BACKOFF_MS_MAX = 50;
 
 export interface WriteParts extends PreparationParts {
   readonly client: EtcdClient;
@@ -85,16 +70,19 @@ export class WriteQueue {
   private readonly alarm: QuotaAlarm;
   private readonly barrier: WriteBarrier;
   private readonly priority: Priority;
+  private readonly conflicts: WriteConflicts;
 
   constructor(private readonly parts: WriteParts) {
     this.alarm = new QuotaAlarm(parts.client);
     this.barrier = new WriteBarrier(parts.client, parts.names.withPrefix('write-barrier'), parts.timeoutMs);
     this.priority = new Priority(parts.client, parts.large.names.priority, parts.host, parts.wake);
-    this.preparation = new WritePreparation(parts, {
+    const queue: LeftQueue = {
       hold: (write) => this.hold(write),
       resume: (writes) => this.resume(writes),
       pause: () => this.pause(),
-    });
+    };
+    this.preparation = new WritePreparation(parts, queue);
+    this.conflicts = new WriteConflicts(parts, queue, this.priority);
   }
 
   add(write: Write): void {
@@ -335,41 +323,11 @@ export class WriteQueue {
     // The end of another program's lease is not in the answer, so such a key is read again.
     const known = new Map(states.filter(([, { lease }]) => !isForeign(lease)));
     for (const { write } of writes) write.known = known;
-    this.runAgain(
+    this.statistics.conflicts += writes.length;
+    this.conflicts.runAgain(
       writes.map(({ write }) => write),
       known,
     );
-  }
-
-  /** Another client was faster. What it wrote is already known. */
-  private runAgain(writes: readonly Write[], known: States): void {
-    this.statistics.conflicts += writes.length;
-    for (const write of writes) write.conflicts += 1;
-    const most = writes.reduce((highest, { conflicts }) => Math.max(highest, conflicts), 0);
-    const left = writes.filter((write) => {
-      if (write.conflicts < CONFLICTS_MAX) return true;
-      write.answer(writtenByOthers());
-      return false;
-    });
-    if (left.length === 0) return;
-    const nowMs = this.parts.host.nowMs();
-    const attemptMs = nowMs - Math.min(...left.map((write) => write.attemptMs));
-    const isStarving = most % CONFLICTS_IN_A_ROW === 0;
-    const contested = isStarving || attemptMs > SLOW_ATTEMPT_MS ? changedUnder(left, known) : [];
-    const mayClaim = contested.length > 0 && this.parts.large.areEnabled;
-    if (mayClaim) this.priority.claim(contested, CLAIMED_ATTEMPTS * attemptMs);
-    // If no key has changed, the condition that keeps failing is that on a draft, which must have been collected.
-    if (isStarving && contested.length === 0) for (const write of left) write.drafts = new Map();
-    if (mayClaim || !isStarving) this.resume(left);
-    else {
-      const names = left.flatMap((write) => write.names);
-      const release = this.hold({ names });
-      const delayMs = this.parts.host.random() * Math.min(BACKOFF_MS_MAX, 2 ** most);
-      this.parts.host.after(delayMs, () => {
-        release();
-        this.resume(left);
-      });
-    }
   }
 
   private beforeCall(): BeforeCall {
@@ -430,10 +388,4 @@ export class WriteQueue {
       answer(refusal(nowMs - startedMs));
     }
   }
-}
-
-/** The keys that others have changed under these writes. */
-function changedUnder(writes: readonly Write[], known: States): readonly string[] {
-  const looked = writes.flatMap(({ trial }) => [...(trial?.looked ?? [])]);
-  return [...new Set(looked.filter(([name, held]) => !isSame(held, known.get(name))).map(([name]) => name))];
 }
