@@ -12,7 +12,7 @@ import type { BinaryString } from '../../../base/resp/reply.js';
 import { type CollectionEncoding, Encoding, isCollection } from '../../store/keyspace/key-record.js';
 
 export const HEAD_MARK = '\xffconclave3';
-export const ID_LENGTH = 24;
+const ID_LENGTH = 24;
 const DIGEST_BYTES = 16;
 export const FIRST_DIGEST: BinaryString = '\0'.repeat(DIGEST_BYTES);
 const COUNTS = ['encoding', 'layout', 'packedBytes', 'partCount', 'logBytes', 'baseBytes'] as const;

@@ -14,7 +14,7 @@ import { plain } from '../../store/machine.js';
 import type { Etcd } from '../attached-etcd.js';
 import { REAL_TIME } from '../real-time.js';
 
-export const HOUR_MS = 3_600_000;
+const HOUR_MS = 3_600_000;
 const SMALL = {
   wholeBytesMax: 12,
   tailBytesMax: 16,
