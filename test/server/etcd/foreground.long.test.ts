@@ -38,7 +38,11 @@ describe.skipIf(!hasEtcd)('a gateway', () => {
     await expect(actOnNodes(context, 'default', 'start', 'gateway', { timeoutMs: 20_000 })).rejects.toThrow(
       'is not running',
     );
-    expect(await conclave.failure('up')).toMatchObject({ code: 'UNREACHABLE' });
+    const [up, doctor] = await Promise.all([conclave.failure('up'), conclave.run(['doctor', '--json'])]);
+    expect(up).toMatchObject({ code: 'UNREACHABLE' });
+    expect(JSON.parse(doctor.stdout).findings).toMatchObject([
+      { kind: 'failed node', message: expect.stringContaining('is not running. Start the service') },
+    ]);
     expect(
       await conclave.failure('attach', '--etcd', etcd.url, '--foreground', '--prefix', 'other/'),
     ).toMatchObject({ code: 'CLUSTER_EXISTS' });

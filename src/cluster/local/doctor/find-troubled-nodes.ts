@@ -1,12 +1,13 @@
 /** Finds nodes that should take part in their cluster but do not, and clusters that have lost quorum. */
 
+import { errorMessage, UserError } from '../../../base/errors/user-error.js';
 import { identityOf } from '../../../base/process/process-identity.js';
 import { durationText } from '../../../base/text/duration.js';
 import { isLongPause } from '../../../contracts/report/process-report.js';
 import { clusterOption } from '../../api/clusters.js';
 import { answerTimeoutMs } from '../../api/timeouts.js';
 import { describeOtherVersion } from '../../api/upgrade.js';
-import { ensureGateway } from '../attached/gateway.js';
+import { ensureGateway, GATEWAY } from '../attached/gateway.js';
 import { describeOverlaps } from '../attached/shared-keys.js';
 import { type ClusterRecord, isBeingChanged, readableRecords } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
@@ -49,13 +50,17 @@ const KINDS = {
 export async function findTroubledNodes(home: Home, { earlier }: Examination): Promise<readonly Problem[]> {
   const problems = await Promise.all(
     readableRecords(home).map(async (record) => {
-      // If the gateway cannot start, its members count as silent, and another finding says why.
-      if (record.attached !== undefined) await ensureGateway(home, record.name).catch(() => undefined);
-      const nodes = await observeNodes(home, record);
       // Earlier findings say why these cannot start.
       const failed = earlier.flatMap(({ failedNodes = [], finding }) =>
         finding.cluster === record.name ? failedNodes : [],
       );
+      try {
+        if (record.attached !== undefined) await ensureGateway(home, record.name);
+      } catch (error) {
+        // Without the gateway, nothing is known about the members of etcd.
+        return failed.includes(GATEWAY) ? [] : [describeGatewayFailure(record, error)];
+      }
+      const nodes = await observeNodes(home, record);
       return [
         ...nodes.flatMap((node) => describeNode(record, node, nodes, failed)),
         ...nodes.flatMap((node) => describeFaults(record, node, nodes)),
@@ -80,6 +85,11 @@ export async function findTroubledNodes(home: Home, { earlier }: Examination): P
     }),
   );
   return problems.flat();
+}
+
+function describeGatewayFailure(record: ClusterRecord, error: unknown): Problem {
+  const hint = error instanceof UserError && error.hint !== null ? ` ${error.hint}` : '';
+  return problem(record, 'failed node', `${errorMessage(error)}${hint}`.replaceAll('\n', ' '), undefined);
 }
 
 function describeNode(
