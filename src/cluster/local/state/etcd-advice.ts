@@ -1,6 +1,7 @@
 /** Finds what would keep large collections and queues from working on a healthy etcd, and what cannot be checked. */
 
 import { attempt } from '../../../base/errors/user-error.js';
+import { poll } from '../../../base/system/poll.js';
 import { OPERATIONS_ADVISED } from '../../../contracts/etcd/messages.js';
 import { describeUnknownStorage } from '../../../contracts/report/etcd-storage.js';
 import { type Advice, clusterOption } from '../../api/clusters.js';
@@ -10,6 +11,7 @@ import { askGateway, connectedGateways, PARTS_REQUIREMENT } from './etcd-gateway
 import { otherVersionsOf } from './other-versions.js';
 
 const PROBE_MS_MAX = 3000;
+const STORAGE_MS_MAX = 1000;
 
 /** For the named cluster, or for all. One that cannot be examined gets no advice, because `doctor` has a finding for it. */
 export async function findEtcdAdvice(home: Home, name?: string): Promise<readonly Advice[]> {
@@ -37,7 +39,7 @@ async function adviceFor(home: Home, record: ClusterRecord): Promise<readonly Ad
     const message = `the etcd of "${cluster}" allows too few keys in one transaction for queue libraries such as BullMQ.\nIf you use one, start every member with --max-txn-ops ${OPERATIONS_ADVISED}.`;
     advice.push({ kind: 'short transactions', cluster, message });
   }
-  const unknown = attached === undefined ? [] : describeUnknownStorage(gateway.report.etcdMembers);
+  const unknown = attached === undefined ? [] : await findUnknownStorage(home, record);
   if (unknown.length > 0) {
     const message = [`conclave cannot tell whether the etcd of "${cluster}" has room.`, ...unknown].join(
       '\n',
@@ -45,4 +47,13 @@ async function adviceFor(home: Home, record: ClusterRecord): Promise<readonly Ad
     advice.push({ kind: 'unknown storage', cluster, message });
   }
   return advice;
+}
+
+/** A gateway that has just started may still be reading the quotas. */
+function findUnknownStorage(home: Home, record: ClusterRecord): Promise<readonly string[]> {
+  return poll({ timeoutMs: STORAGE_MS_MAX }, async (deadline) => {
+    const [gateway] = await connectedGateways(home, record);
+    const unknown = describeUnknownStorage(gateway?.report.etcdMembers ?? []);
+    return unknown.length === 0 || deadline.isOver ? unknown : undefined;
+  });
 }
