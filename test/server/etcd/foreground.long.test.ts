@@ -48,7 +48,10 @@ describe.skipIf(!hasEtcd)('a gateway', () => {
     ).toMatchObject({ code: 'CLUSTER_EXISTS' });
     expect(conclave.pids()).toEqual([]);
 
+    await etcd.process.kill();
     const second = serve(conclave, etcd.url, '--port', port);
+    await second.logs('Waiting for etcd');
+    etcd.process.start();
     await second.logs(READY);
     expect(await conclave.output('get', 'a')).toBe('1');
     conclave.kill();

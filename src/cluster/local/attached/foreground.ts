@@ -5,6 +5,7 @@ import { UserError } from '../../../base/errors/user-error.js';
 import { identityOf, stateOf } from '../../../base/process/process-identity.js';
 import { isAbort } from '../../../base/system/interruption.js';
 import { pollUntil } from '../../../base/system/poll.js';
+import { ClientError } from '../../api/client-error.js';
 import {
   type AttachRequest,
   type AttachResult,
@@ -163,9 +164,11 @@ class ForegroundGateway {
         return await check();
       } catch (error) {
         signal.throwIfAborted();
-        if (!(error instanceof UserError) || isRefusal(error)) throw error;
-        if (error.message !== this.lastObstacle) this.log('warn', `Waiting for etcd. ${error.message}`);
-        this.lastObstacle = error.message;
+        if (!(error instanceof UserError || error instanceof ClientError) || isRefusal(error)) throw error;
+        // The time that an attempt has taken does not make it another obstacle.
+        const obstacle = error.message.replace(/\d+ ms/g, '');
+        if (obstacle !== this.lastObstacle) this.log('warn', `Waiting for etcd. ${error.message}`);
+        this.lastObstacle = obstacle;
       }
       await sleep(RETRY_MS, undefined, { signal });
     }
