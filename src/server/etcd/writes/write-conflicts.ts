@@ -27,7 +27,7 @@ export class WriteConflicts {
   ) {}
 
   /** Another client was faster. What it wrote is already known. */
-  runAgain(writes: readonly Write[], known: States): void {
+  runAgain(writes: readonly Write[], known: States, callMs: number): void {
     for (const write of writes) write.conflicts += 1;
     const most = writes.reduce((highest, { conflicts }) => Math.max(highest, conflicts), 0);
     const left = writes.filter((write) => {
@@ -36,8 +36,8 @@ export class WriteConflicts {
       return false;
     });
     if (left.length === 0) return;
-    const nowMs = this.parts.host.nowMs();
-    const attemptMs = nowMs - Math.min(...left.map((write) => write.attemptMs));
+    const attemptMs = left.reduce((sum, write) => sum + write.attemptMs, callMs);
+    for (const write of left) write.attemptMs = 0;
     const isStarving = most % CONFLICTS_IN_A_ROW === 0;
     const contested = isStarving || attemptMs > SLOW_ATTEMPT_MS ? changedUnder(left, known) : [];
     const mayClaim = contested.length > 0 && this.parts.large.areEnabled;

@@ -58,10 +58,11 @@ export class WritePreparation {
     const findHeld = (name: string): HeldKey | undefined =>
       earlier?.find(name) ?? clock.view(name, find(name), nowMs);
     if (write.trial !== null && stillHolds(write.trial, findHeld)) return write.trial;
-    write.attemptMs = host.nowMs();
+    const startedMs = host.nowMs();
     const trial = new Trial(command, nowMs, machine, names, findHeld, host.log);
     trial.assumeMissing();
     write.trial = trial;
+    write.attemptMs += host.nowMs() - startedMs;
     return trial;
   }
 
@@ -116,12 +117,14 @@ export class WritePreparation {
   async writeDrafts(write: Write, wanted: ReadonlyMap<string, WantedDraft>): Promise<void> {
     const release = this.queue.hold(write);
     const drafts = new Map(write.drafts);
+    const startedMs = this.parts.host.nowMs();
     write.draftings += 1;
     const failure = await resultOf(async () => {
       if (write.draftings > DRAFTINGS_MAX) throw writtenByOthers();
       for (const [name, one] of wanted) drafts.set(name, await this.parts.large.drafts.write(one));
     });
     write.drafts = drafts;
+    write.attemptMs += this.parts.host.nowMs() - startedMs;
     release();
     if (failure instanceof ErrorReply) write.answer(failure);
     else this.queue.resume([write]);

@@ -255,7 +255,8 @@ export class WriteQueue {
 
   private send(batch: WriteBatch): void {
     const { client, host, timeoutMs } = this.parts;
-    const waitedMs = host.nowMs() - Math.min(...batch.writes.map((write) => this.countedFrom(write)));
+    const sentMs = host.nowMs();
+    const waitedMs = sentMs - Math.min(...batch.writes.map((write) => this.countedFrom(write)));
     this.calls += 1;
     this.statistics.calls += 1;
     for (const name of batch.names) this.busy.add(name);
@@ -279,7 +280,7 @@ export class WriteQueue {
       (answer) => {
         end();
         if (looks) this.priority.notice(answer);
-        for (const outcome of batch.outcomes(answer)) this.finish(outcome);
+        for (const outcome of batch.outcomes(answer)) this.finish(outcome, host.nowMs() - sentMs);
         settled();
       },
       (failure) => {
@@ -310,7 +311,7 @@ export class WriteQueue {
       : failure;
   }
 
-  private finish({ isDone, states, writes }: Outcome): void {
+  private finish({ isDone, states, writes }: Outcome, callMs: number): void {
     for (const [name, held] of states) {
       this.parts.cache.put(name, held);
       this.parts.collector.note(name, held.lease);
@@ -327,6 +328,7 @@ export class WriteQueue {
     this.conflicts.runAgain(
       writes.map(({ write }) => write),
       known,
+      callMs,
     );
   }
 

@@ -35,6 +35,6 @@ export interface Write {
   /** What it has stored beforehand, by key, and how often it has done so. */
   drafts: ReadonlyMap<string, Draft>;
   draftings: number;
-  /** When its last run began. */
+  /** The work of its present attempt. Waiting for other gateways does not count, or each of their claims would cause a longer one. */
   attemptMs: number;
 }

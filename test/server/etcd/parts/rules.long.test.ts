@@ -228,6 +228,23 @@ describe.skipIf(!hasEtcd)('large collections (needs etcd)', () => {
     expect(await Promise.all(replies)).toEqual([62, 63, 0, 64, 65]);
   });
 
+  test('the time for which a write has waited does not make it claim a long turn', async () => {
+    const { etcd, gateway } = await withList();
+    const [held, reply] = [gateway.hold(/ttlSeconds/), gateway.ask('EXPIRE l 9000')];
+    const send = await held;
+    await new SmallGateway(etcd).ask('LPOP l');
+    gateway.aheadMs = 10_000;
+    const claimedMs = [0];
+    gateway.intercept = (request, pass) => {
+      const { key, value } = JSON.parse(request);
+      if (key === 'p/parts/priority') claimedMs.push(JSON.parse(value)[1]);
+      pass();
+    };
+    send();
+    expect(await reply).toBe(1);
+    expect(Math.max(...claimedMs)).toBeLessThan(30_000);
+  });
+
   test('a slow write gets its turn beside a gateway that writes without a pause', async () => {
     const { etcd, gateway } = await withList();
     const slow = new SmallGateway(etcd);

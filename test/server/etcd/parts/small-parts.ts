@@ -32,6 +32,8 @@ export class SmallGateway {
   readonly engine: EtcdEngine;
   intercept: Interception = (_, send) => send();
   isKilled = false;
+  /** Added to its monotonic clock. */
+  aheadMs = 0;
   private readonly pending = new Set<(reply: Reply) => void>();
   private readonly timer: NodeJS.Timeout;
 
@@ -45,7 +47,12 @@ export class SmallGateway {
       parts: { ...SMALL, ...parts },
     };
     const clusterVersion = () => FORMATS.clusterVersion.version;
-    this.engine = new EtcdEngine(settings, { ...REAL_TIME, interpreter: UNTIMED, clusterVersion });
+    this.engine = new EtcdEngine(settings, {
+      ...REAL_TIME,
+      nowMs: () => performance.now() + this.aheadMs,
+      interpreter: UNTIMED,
+      clusterVersion,
+    });
     const { client } = this.engine as unknown as { client: EtcdClient };
     const call = client.call.bind(client);
     client.call = (method, request, options, done, failed) => {
