@@ -14,6 +14,7 @@ import { HOST, senderTo, startServer } from '../cluster/transfer/redis/redis-ser
 import { fillSample, type Send, viewSample } from '../cluster/transfer/sample-keys.js';
 import { Site } from '../process/operations/site.js';
 import { IS_CAMPAIGN, TEST_SEED } from '../seed.js';
+import { attach, Etcd, numbered } from '../server/etcd/attached-etcd.js';
 import { hasEtcd } from '../server/etcd/etcd-cluster.js';
 import { temporaryFolder } from '../temporary-folder.js';
 import { Conclave } from './conclave.js';
@@ -109,7 +110,8 @@ for (const shape of [
 
     test('reset deletes nothing if the engine would refuse a line, and --skip-invalid loads the others', async () => {
       const many = Array.from({ length: 130 }, (_, number) => ` many:${number} v`).join('');
-      const file = fileWith(`SET first 1\n${shape.includes('raft') ? 'PUBLISH a b' : `MSET${many}`}\nPING`);
+      const refused = shape.includes('etcd') ? 'SWAPDB 0 1' : `MSET${many}`;
+      const file = fileWith(`SET first 1\n${shape.includes('raft') ? 'PUBLISH a b' : refused}\nPING`);
       await conclave.output('put', 'kept', '1');
       const { hint, message } = await conclave.failure('reset', '--yes', '--data', file);
       expect(`${message} ${hint}`).toMatch(/^Line 2 .* Nothing was changed.* --skip-invalid/s);
@@ -301,3 +303,14 @@ test('after SIGKILL during a load, an import or a reset, the next command explai
   expect(await site.killAt(Number.POSITIVE_INFINITY, 'reset --yes')).toBe(false);
   expect(await site.run('get n')).toBe('20000');
 });
+
+test.skipIf(!hasEtcd)(
+  'reset deletes nothing if a line has more keys than an attached etcd allows',
+  async () => {
+    const { ask, conclave } = await attach(await Etcd.start('--max-txn-ops=200'));
+    const fileOf = (count: number) => fileWith(`MSET ${numbered(count).join(' v ')} v`);
+    await conclave.output('import', fileOf(200));
+    const { message } = await conclave.failure('reset', '--yes', '--data', fileOf(201));
+    expect([message, await ask('DBSIZE')]).toEqual([expect.stringContaining('etcd allows only 200'), 200]);
+  },
+);

@@ -152,7 +152,7 @@ describe.skipIf(!hasEtcd)('a cluster with etcd', () => {
   });
 
   test('allows the transactions that queue libraries need', async () => {
-    expect(await conclave.json('exec', 'ETCD', 'PROBE')).toMatchObject({ reply: 1 });
+    expect(await conclave.json('exec', 'ETCD', 'PROBE')).toMatchObject({ reply: 16_384 });
   });
 
   test('doctor reports an alarm of etcd, which refuses writes', async () => {

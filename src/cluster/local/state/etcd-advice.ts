@@ -10,7 +10,7 @@ import type { Home } from '../registry/home.js';
 import { askGateway, connectedGateways, PARTS_REQUIREMENT } from './etcd-gateways.js';
 import { otherVersionsOf } from './other-versions.js';
 
-const PROBE_MS_MAX = 3000;
+const PROBE_MS_MAX = 5000;
 const STORAGE_MS_MAX = 1000;
 
 /** For the named cluster, or for all. One that cannot be examined gets no advice, because `doctor` has a finding for it. */
@@ -34,7 +34,8 @@ async function adviceFor(home: Home, record: ClusterRecord): Promise<readonly Ad
   }
   if (
     attached !== undefined &&
-    (await askGateway(record, gateway, 'PROBE', PROBE_MS_MAX).catch(() => null)) === 0
+    Number(await askGateway(record, gateway, 'PROBE', PROBE_MS_MAX).catch(() => OPERATIONS_ADVISED)) <
+      OPERATIONS_ADVISED
   ) {
     const message = `the etcd of "${cluster}" allows too few keys in one transaction for queue libraries such as BullMQ.\nIf you use one, start every member with --max-txn-ops ${OPERATIONS_ADVISED}.`;
     advice.push({ kind: 'short transactions', cluster, message });

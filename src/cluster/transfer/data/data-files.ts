@@ -6,6 +6,7 @@ import { formatNumber } from '../../../base/text/count.js';
 import { sizeText } from '../../../base/text/figures.js';
 import { shellWord } from '../../../base/text/shell-word.js';
 import { BEGINNING_BYTES, isBeginning } from '../../../contracts/archive/format.js';
+import { OPERATIONS_ADVISED, OPERATIONS_MAX } from '../../../contracts/etcd/messages.js';
 import type { Backend } from '../../api/backend.js';
 import { deleteAllKeys } from '../../api/key-deletion.js';
 import type { Keys } from '../../api/keys.js';
@@ -82,6 +83,21 @@ export async function withCheckedData<T>(
   } finally {
     for (const file of opened) await file.close();
   }
+}
+
+/** Asks an etcd for its limit, so that a command beyond it is found before anything is deleted or loaded. */
+export async function dataTargetOf(
+  backend: Backend,
+  { signal, timeoutMs }: DataOptions,
+): Promise<DataTarget> {
+  const { engine, sharding, traits } = backend;
+  if (traits.hasOwnData) return backend;
+  const limit = await withOwnKeys(backend, { nodes: null, timeoutMs }, signal, async (keys) => {
+    await findMajority(keys);
+    // A gateway of an earlier release does not know the question, and has etcd's default as its own limit.
+    return keys.send(['ETCD', 'PROBE']).then(Number, () => OPERATIONS_MAX);
+  });
+  return { engine, sharding, keysMax: limit < OPERATIONS_ADVISED ? limit : undefined };
 }
 
 /** Deletes the keys of all databases. Locks, cached scripts and connections stay. */

@@ -15,6 +15,8 @@ type Words = readonly BinaryString[];
 export interface DataTarget {
   readonly engine: EngineName;
   readonly sharding?: { readonly shards?: number | undefined } | null | undefined;
+  /** Only for an etcd whose transactions are known to be short. */
+  readonly keysMax?: number | undefined;
 }
 
 /** A call in a script whose command is written out, and whose next argument may be. */
@@ -27,14 +29,14 @@ export function refusalOfCommand(target: DataTarget, command: CommandDescription
   const { hasOwnData, hasTransactions } = ENGINES[target.engine];
   if (!hasTransactions) return refusalOfPaxos(command, words);
   if (hasOwnData) return target.sharding?.shards === undefined ? null : refusalOfShards(command, words);
-  return command.name === 'SWAPDB'
-    ? unsupported('etcd cannot exchange two databases', `Remove it, ${USE_RAFT}`)
-    : null;
+  if (command.name === 'SWAPDB')
+    return unsupported('etcd cannot exchange two databases', `Remove it, ${USE_RAFT}`);
+  return words.length > (target.keysMax ?? words.length) ? refusalOfEtcd([words], target.keysMax) : null;
 }
 
 /** For the commands between MULTI and EXEC, each of which the cluster would take by itself. */
 export function refusalOfTransaction(
-  { engine, sharding }: DataTarget,
+  { engine, keysMax, sharding }: DataTarget,
   queued: readonly Words[],
 ): Flaw | null {
   const isEtcd = !ENGINES[engine].hasOwnData;
@@ -45,8 +47,7 @@ export function refusalOfTransaction(
       `${isEtcd ? 'on etcd' : 'with shards'}, a transaction cannot contain ${whole.name}`,
       'Put it before MULTI.',
     );
-  // Only etcd knows how many keys it allows in a transaction.
-  return isEtcd ? null : refusalOfSlots('the transaction', queued.flatMap(keysIn));
+  return isEtcd ? refusalOfEtcd(queued, keysMax) : refusalOfSlots('the transaction', queued.flatMap(keysIn));
 }
 
 function refusalOfPaxos(command: CommandDescription, words: Words): Flaw | null {
@@ -98,6 +99,17 @@ function refusalOfSlots(subject: string, keys: Words): Flaw | null {
   return new Flaw(`the keys of ${subject} are in different slots, and the cluster has shards`, HASH_TAG, {
     refusal: 'CROSSSLOT',
   });
+}
+
+function refusalOfEtcd(commands: readonly Words[], keysMax = Number.POSITIVE_INFINITY): Flaw | null {
+  // Deleting keys that do not exist changes nothing, so it has no limit.
+  const changes = commands.map(descriptionOf).some((one) => one.kind === 'write' && one.effect !== 'deletes');
+  const { size } = new Set(commands.flatMap(keysIn));
+  if (!changes || size <= keysMax) return null;
+  return unsupported(
+    `it uses ${size} keys at once, but etcd allows only ${keysMax}`,
+    'Split it up, or start every member of etcd with a higher --max-txn-ops.',
+  );
 }
 
 /** Those that name other keys. */

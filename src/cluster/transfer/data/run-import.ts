@@ -16,6 +16,7 @@ import {
 import { asOperation } from './as-operation.js';
 import { FailedCommandError } from './command-loader.js';
 import {
+  dataTargetOf,
   emptyCluster,
   type LoadedFile,
   type LoadingOptions,
@@ -24,7 +25,7 @@ import {
 } from './data-files.js';
 
 /** `file` may be `-` for standard input. */
-export function runImport(
+export async function runImport(
   backend: Backend,
   file: string,
   options: LoadingOptions,
@@ -35,7 +36,7 @@ export function runImport(
     kind: 'import',
     command: `conclave import ${path}${skipFlag(options)} -c ${backend.name}`,
   };
-  return withCheckedData([file], backend, options, async (load) => {
+  return withCheckedData([file], await dataTargetOf(backend, options), options, async (load) => {
     await requireServing(backend, options);
     const isRepeat = backend.operations.some((one) => isSameOperation(one, operation));
     // That error says exactly what was loaded, so later commands have nothing to add.
@@ -51,7 +52,7 @@ interface ResetRequest {
   readonly confirm: () => Promise<void>;
 }
 
-export function runReset(
+export async function runReset(
   backend: Backend,
   { confirm, files }: ResetRequest,
   options: LoadingOptions,
@@ -66,7 +67,7 @@ export function runReset(
     kind: 'reset',
     command: `conclave reset${flags}${skipFlag(options)} -c ${backend.name}`,
   };
-  return withCheckedData(files, backend, options, async (load) => {
+  return withCheckedData(files, await dataTargetOf(backend, options), options, async (load) => {
     await requireServing(backend, options);
     await confirm();
     const superseded = backend.operations.filter((one) => copiesKeys(one) && one.kind !== 'reset');

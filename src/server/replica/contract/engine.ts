@@ -208,7 +208,7 @@ export interface EtcdNodeEngine extends ReplicatedMachine {
   countKeys(): Promise<number | ErrorReply>;
   /** Lets all gateways of the prefix store large collections in parts. */
   enableParts(): Promise<Reply>;
-  /** 1 if etcd allows `OPERATIONS_ADVISED` operations in a transaction, else 0. */
+  /** How many operations etcd allows in a transaction, up to `OPERATIONS_ADVISED`. */
   probeTransactions(): Promise<Reply>;
   transferLeadership(target: NodeId, answer: Answer): void;
 }

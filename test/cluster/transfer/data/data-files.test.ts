@@ -223,6 +223,12 @@ test.each([
   [`EVAL "redis.call('set', 'a', 1)" 1 b`, PAXOS, 'NOT_SUPPORTED'],
   ['SWAPDB 0 1', ETCD, 'NOT_SUPPORTED'],
   ['MULTI\nFLUSHDB\nEXEC', ETCD, 'NOT_SUPPORTED'],
+  [`MSET${MANY_KEYS.replaceAll(/\d+/g, '$& v')}`, { ...ETCD, keysMax: 128 }, 'NOT_SUPPORTED'],
+  [
+    `MULTI\n${repeated(129, (number) => `SET k${number} v\n`)}EXEC`,
+    { ...ETCD, keysMax: 128 },
+    'NOT_SUPPORTED',
+  ],
   ['MSET a 1 b 2', SHARDS, 'CROSSSLOT'],
   ['MULTI\nSET a 1\nSET b 2\nEXEC', SHARDS, 'CROSSSLOT'],
   ['MULTI\nFLUSHDB\nEXEC', SHARDS, 'NOT_SUPPORTED'],

@@ -13,7 +13,7 @@ const HELP: readonly string[] = [
   'ETCD LEADER: the leader of etcd and its term.',
   'ETCD TRANSFER member: hand the leadership of etcd to another member.',
   'ETCD UPGRADE: store large collections in parts, which gateways before 0.9.0 cannot read.',
-  'ETCD PROBE: 1 if the --max-txn-ops of etcd is high enough for queue libraries, else 0.',
+  'ETCD PROBE: the --max-txn-ops of etcd, up to the value that queue libraries need.',
   ...MEMBER_HELP.etcd,
 ];
 
