@@ -22,6 +22,7 @@ const base64 = (text: string): string => Buffer.from(text).toString('base64');
 interface JsonAnswer {
   readonly header: { readonly revision: string; readonly member_id: string };
   readonly kvs?: readonly { readonly key: string; readonly value: string; readonly lease?: string }[];
+  readonly dbSize?: string;
   readonly leases?: readonly unknown[];
   readonly member?: { readonly ID: string };
 }

@@ -72,8 +72,9 @@ describe.skipIf(!hasEtcd)('a gateway (needs etcd)', () => {
 
   test('warns before etcd is full, and takes the blame for its own pause', async () => {
     const etcd = await Etcd.start('--quota-backend-bytes=4000000');
-    for (let key = 0; key < 33; key += 1)
-      await etcd.put(`other${key}`, 'x'.repeat(97_000)).then(() => etcd.call('maintenance/hash'));
+    // Each version of etcd needs another amount of room for the same keys. Hashing makes it save them.
+    for (let key = 0; Number((await etcd.call('maintenance/status')).dbSize) < 3_300_000; key += 1)
+      await etcd.put(`other${key}`, 'x'.repeat(40_000)).then(() => etcd.call('maintenance/hash'));
     const gateway = await attach(etcd);
     await untilShown(gateway, 'status', /e1 takes \d+% of its quota/);
     const pids = gateway.conclave.pids();
