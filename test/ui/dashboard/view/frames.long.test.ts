@@ -31,7 +31,8 @@ describe('sizes', () => {
         const { lines } = shown;
         expect(lines).toHaveLength(rows - 1);
         expect(Math.max(...lines.map((line) => line.length))).toBeLessThanOrEqual(columns);
-        expect(lines[0]).toContain('default');
+        // On a narrow screen, the name gives way to the leader.
+        expect(lines[0]).toMatch(columns > 40 ? /default/ : /default|n1 leads/);
       }
     },
   );
