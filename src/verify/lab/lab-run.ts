@@ -23,7 +23,10 @@ import { Reader } from './reader/reader.js';
 import type { Body } from './reader/reading.js';
 import type { Finding } from './rules/finding.js';
 import { Judge } from './rules/judge.js';
+import { Timeline } from './timeline.js';
 
+/** Enough for the time of a stall. */
+const EVENTS_KEPT = 20_000;
 export const EVENTS_FILE = 'events.ndjson';
 /** How long a node that has not answered `init` gets to empty its buffer, once its input has ended. */
 const BUFFER_MS = 3000;
@@ -35,6 +38,9 @@ export class LabRun {
   readonly network: Network;
   readonly processes: Processes;
   readonly recording: BoundedFile;
+  /** The last events up to the finding. */
+  readonly recent: LabEvent[] = [];
+  private readonly timeline: Timeline;
   /** The first one. The judge sees no events after it. */
   finding: (Finding & { readonly atMs: number }) | null = null;
   private readonly ending = new AbortController();
@@ -64,11 +70,13 @@ export class LabRun {
     for (const node of this.nodes) this.states.set(node, 'down');
     this.judge = new Judge(this.nodes);
     this.recording = new BoundedFile(join(folder, EVENTS_FILE), RECORDING_BYTES_MAX);
+    this.timeline = new Timeline(folder);
     this.processes = new Processes(setup.command, this.nodes, folder, {
       nowMs: () => this.nowMs,
       onLine: (node, line) => {
         for (const one of messagesIn(line)) this.onLine(node, one);
       },
+      onLogLine: (node, line) => this.timeline.addLogLine(this.nowMs, node, line),
       onLongLine: (node) => this.stopFor({ kind: 'long-line', node, evidence: [] }),
       onExit: (node, code, signal) => {
         if (!this.overdue.has(node)) this.stopFor({ kind: 'crash', node, code, signal, evidence: [] });
@@ -185,6 +193,9 @@ export class LabRun {
     const recorded = { atMs: this.nowMs, ...happening };
     this.recording.write(`${JSON.stringify(recorded)}\n`);
     const event = this.reader.read(recorded);
+    this.timeline.addEvent(event);
+    if (this.finding === null) this.recent.push(event);
+    if (this.recent.length > 2 * EVENTS_KEPT) this.recent.splice(0, EVENTS_KEPT);
     this.pace.observe(event);
     if (this.finding === null) this.report(this.judge.observe(event));
     for (const listener of this.listeners) listener(event);
@@ -197,7 +208,7 @@ export class LabRun {
     this.ending.abort();
     this.network.close();
     this.clients.close();
-    await Promise.all([this.processes.close(), this.recording.close()]);
+    await Promise.all([this.processes.close().finally(() => this.timeline.close()), this.recording.close()]);
   }
 
   private change(node: string, state: NodeState): void {

@@ -1,6 +1,6 @@
 /** Takes a line of a node's stdout apart, as a message of Maelstrom's protocol. */
 import { attempt } from '../../base/errors/user-error.js';
-import { type Body, isObject } from './reader/reading.js';
+import { type Body, isObject, NODE_NAME } from './reader/reading.js';
 
 /** Deeper values could not be written to the recording. */
 const isWritable = (value: unknown): boolean => attempt(() => JSON.stringify(value)) !== undefined;
@@ -27,5 +27,8 @@ export function parseLine(
   if (!isObject(body)) return 'body';
   if (typeof src !== 'string') return 'src';
   if (typeof dest !== 'string') return 'dest';
-  return typeof body.type === 'string' ? { to: dest, body, hasId: 'id' in parsed } : 'type';
+  // Only clients need a type. What nodes tell each other is their own matter.
+  return typeof body.type === 'string' || NODE_NAME.test(dest)
+    ? { to: dest, body, hasId: 'id' in parsed }
+    : 'type';
 }

@@ -17,6 +17,8 @@ const LAST_OUTPUT_MS = 200;
 export interface ProcessListener {
   readonly nowMs: () => number;
   readonly onLine: (node: string, line: string) => void;
+  /** A whole line of stderr, or what there is of it when the process ends. */
+  readonly onLogLine: (node: string, line: string) => void;
   readonly onLongLine: (node: string) => void;
   /** Only for a process that has ended by itself. */
   readonly onExit: (node: string, code: number | null, signal: string | null) => void;
@@ -138,8 +140,15 @@ export class Processes {
       else for (const line of lines) if (node.child === child) this.listener.onLine(name, line);
     });
     let isLineOpen = false;
+    let openLine = '';
+    child.stderr?.on('close', () => {
+      if (openLine !== '') this.listener.onLogLine(name, openLine);
+    });
     child.stderr?.setEncoding('utf8').on('data', (text: string) => {
       node.log.write(text);
+      const whole = text.split('\n').map((line, at) => (at === 0 ? openLine + line : line));
+      openLine = (whole.pop() ?? '').slice(0, LINE_LENGTH_MAX);
+      if (!node.log.isCut) for (const line of whole) this.listener.onLogLine(name, line);
       const lines = text.split('\n');
       if (isLineOpen) lines[0] = `${node.logLines.pop()?.text ?? ''}${lines[0]}`;
       isLineOpen = !text.endsWith('\n');

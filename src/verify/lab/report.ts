@@ -1,4 +1,5 @@
 /** The result of a run, as data. */
+import { type Diagnosis, diagnoseStall, isAnsweredAlone } from './diagnosis.js';
 import type { LabRun } from './lab-run.js';
 import type { FaultName, FaultTally, Nemesis } from './nemesis/nemesis.js';
 import type { LabPlan } from './plan.js';
@@ -18,6 +19,11 @@ const UNREAD_TYPES_MAX = 10;
 export type ReportedFinding = Finding & {
   readonly atMs: number;
   readonly fault: FaultName | null;
+  /** Only for a finding on progress. */
+  readonly diagnosis: Diagnosis | null;
+  /** The evidence ends with an answer to a client that no follower had confirmed. */
+  readonly isAnsweredAlone: boolean;
+  readonly missingFields: readonly string[];
   /** The restarts between the first message of the evidence and the finding. */
   readonly restarts: readonly {
     readonly node: string;
@@ -79,7 +85,7 @@ export function reportOf(outcome: Outcome): LabReport {
 function withCircumstances({
   nemesis,
   restarts,
-  run: { finding, nodes, pace, processes },
+  run: { finding, judge, nodes, pace, processes, recent },
 }: Outcome): ReportedFinding | null {
   if (finding === null) return null;
   const { kind, node } = finding;
@@ -88,9 +94,14 @@ function withCircumstances({
   const witness = node ?? pace.leader?.node ?? nodes[0] ?? '';
   // Any node's loss of its state can lead to these.
   const isOfCluster = kind === 'linearizable' || kind === 'keep-committed';
+  const diagnosis = 'seen' in finding ? diagnoseStall(recent, nodes, finding) : null;
+  const request = evidence.findLast(({ message }) => message.from === last?.message.to);
   return {
     ...finding,
-    evidence,
+    evidence: evidence.length === 0 && diagnosis !== null ? diagnosis.exchange : evidence,
+    diagnosis,
+    isAnsweredAlone: request !== undefined && last !== undefined && isAnsweredAlone(recent, request, last),
+    missingFields: judge.missingFields,
     fault: nemesis.current,
     restarts: restarts.flatMap((event) => {
       if (

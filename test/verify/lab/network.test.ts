@@ -31,6 +31,7 @@ function setUp() {
       reading,
       answers: [],
       firstDelivery: null,
+      quote: '',
     };
     network.send(message, reading.kind);
     vi.runAllTimers();

@@ -535,6 +535,14 @@ const HARMLESS: readonly (readonly [title: string, tell: Tell, nodes?: number])[
     },
   ],
   [
+    'a snapshot has replaced the entries that a follower had acknowledged',
+    (s) => {
+      s.replicate();
+      s.tell('n0', 'n1', { type: 'install_snapshot', term: 1, lastIncludedIndex: 9, data: {} });
+      s.call('n0', 'n1', append(1, [3, 1], [], 3), ack(1, false));
+    },
+  ],
+  [
     'a follower refuses an index that has gone into its snapshot',
     (s) => {
       s.replicate();

@@ -2,6 +2,7 @@
 import { visible } from '../../../base/text/printable.js';
 import { type DiagramStyle, SequenceDiagram, type SequenceRow } from '../../../base/text/sequence-diagram.js';
 import { cut } from '../../../base/text/span.js';
+import { wrapText } from '../../../base/text/text-width.js';
 import type { MessageEvent } from '../../../verify/lab/reader/events.js';
 import { type Append, isReply, type Reading } from '../../../verify/lab/reader/reading.js';
 import type { ReportedFinding } from '../../../verify/lab/report.js';
@@ -23,7 +24,10 @@ const NAMES = {
 const timeText = (ms: number): string => `${(ms / 1000).toFixed(3)}s`;
 const laneOf = (name: string): string => (name.startsWith('c') ? CLIENTS : name);
 
-export function drawEvidence({ evidence, restarts }: ReportedFinding, style: DiagramStyle): string[] {
+export function drawEvidence(
+  { diagnosis, evidence, restarts }: ReportedFinding,
+  style: DiagramStyle,
+): string[] {
   if (evidence.length === 0) return [];
   const names = [
     ...evidence.flatMap(({ message }) => [message.from, message.to]),
@@ -41,7 +45,21 @@ export function drawEvidence({ evidence, restarts }: ReportedFinding, style: Dia
         diagram.draw(at === 0 ? time : '', row),
       );
     });
-  return [diagram.header(''), ...rows];
+  return [
+    ...(diagnosis?.exchange === evidence ? ['This exchange keeps repeating:'] : []),
+    diagram.header(''),
+    ...rows,
+  ];
+}
+
+/** The same messages in the program's own words, so that a misreading shows. */
+export function quoteEvidence({ evidence }: ReportedFinding, width: number): string[] {
+  const lines = [...new Set(evidence.map(({ message }) => message))].flatMap(({ from, quote, to }) =>
+    wrapText(visible(`${from}>${to}:${quote}`), width - 4).map(
+      (line, at) => `${at === 0 ? '  ' : '    '}${line}`,
+    ),
+  );
+  return lines.length === 0 ? [] : ['These messages, as they were written:', ...lines];
 }
 
 function rowsOf({ atMs, message, type }: MessageEvent, isLast: boolean): SequenceRow[] {

@@ -5,6 +5,7 @@ import { cut } from '../../../base/text/span.js';
 import { FLOOD_MESSAGES_MAX, FOLDER_VARIABLE, LINE_LENGTH_MAX } from '../../../verify/lab/plan.js';
 import type { ReportedFinding } from '../../../verify/lab/report.js';
 import type { Breach, Mistake, Position, Stall } from '../../../verify/lab/rules/finding.js';
+import { answerAdvice, lackAdvice, STALL_ADVICE, standingLines } from './advice.js';
 import { RULE_TEXTS } from './rule-texts.js';
 
 const LINE_WIDTH_MAX = 200;
@@ -16,13 +17,14 @@ export interface Explanation {
   readonly what: string;
   /** Lines that belong after `what`, such as the output that it speaks of. */
   readonly lines?: readonly string[];
+  /** Empty if the evidence supports none. */
   readonly advice: string;
   readonly section?: string;
   readonly lesson?: string;
 }
 
 export function explain(finding: ReportedFinding, nodes: number): Explanation {
-  if ('seen' in finding) return explainStall(finding);
+  if ('seen' in finding) return withDiagnosis(explainStall(finding), finding);
   const node = finding.node ?? 'A node';
   if (!isBreach(finding)) {
     const [what, advice] = mistakeText(finding);
@@ -30,7 +32,25 @@ export function explain(finding: ReportedFinding, nodes: number): Explanation {
     return { title: MISTAKE_TITLES[finding.kind], what: `${node} ${what}`, lines, advice };
   }
   const { advice, ...rule } = RULE_TEXTS[finding.kind];
-  return { ...rule, what: breachText(finding, node, nodes), advice: restartAdvice(finding) ?? advice };
+  const own =
+    finding.kind === 'linearizable' ? answerAdvice(finding) : majorityAdvice(finding, nodes, advice);
+  const all = `${restartAdvice(finding) ?? own ?? advice} ${lackAdvice(finding)}`.trim();
+  return { ...rule, what: breachText(finding, node, nodes), advice: all };
+}
+
+function majorityAdvice(breach: Breach, nodes: number, usual: string): string | null {
+  const counted = 'voters' in breach ? breach.voters : 'holders' in breach ? breach.holders : [];
+  return counted.length * 2 === nodes
+    ? `Half is no majority: of ${nodes} nodes, it takes ${counted.length + 1}. ${usual}`
+    : null;
+}
+
+function withDiagnosis(stall: Explanation, finding: ReportedFinding): Explanation {
+  const { diagnosis } = finding;
+  if (diagnosis === null) return stall;
+  const told = { ...stall, ...(diagnosis.cause !== null && STALL_ADVICE[diagnosis.cause]) };
+  const lines = [...(stall.lines ?? []), ...standingLines(diagnosis)];
+  return { ...told, lines, advice: `${told.advice} ${lackAdvice(finding)}`.trim() };
 }
 
 function isBreach(finding: Breach | Mistake): finding is Breach {
@@ -177,10 +197,7 @@ function explainStall({ kind, request, seen, waitedMs }: Stall): Explanation {
     title,
     what: `${what} ${sent}`,
     lines,
-    advice:
-      seen.length === 0 || kind === 'no-service'
-        ? advice
-        : `${advice} On a busy machine, an election timeout that is too short can also cause this.`,
+    advice,
     lesson,
   });
   switch (kind) {
@@ -202,14 +219,14 @@ function explainStall({ kind, request, seen, waitedMs }: Stall): Explanation {
       return told(
         'A lost leader is not replaced',
         `The leader was cut off, and the others elected no new one within ${time}.`,
-        'Start the election timer again each time that it fires, with a new random time. Clear votedFor when the term rises (section 5.2).',
+        '',
         'split-vote',
       );
     case 'no-recovery':
       return told(
         'The cluster does not recover',
         `All faults had ended, but no ${request} succeeded within ${time}.`,
-        'A leader that steps down needs its election timer again. After a refusal, a leader lowers nextIndex and tries again. It also repeats what was lost (sections 5.2 and 5.3).',
+        '',
         'log-repair',
       );
   }

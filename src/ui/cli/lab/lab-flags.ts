@@ -27,7 +27,7 @@ export const labFlags = {
   )({
     char: 'n',
     default: NODES_MIN,
-    description: `Number of nodes, ${NODES_MIN} to ${NODES_MAX}. Some bugs need five.`,
+    description: `Number of nodes, ${NODES_MIN} to ${NODES_MAX}. Some bugs need four or five.`,
     helpValue: 'COUNT',
   }),
   time: custom<number>({ parse: reading(parseTime) })({
@@ -113,12 +113,14 @@ function parseFaults(text: string): readonly FaultKind[] {
 function parseFields(text: string): FieldNames {
   const pairs = splitList(text).map((pair) => {
     const [, field, name] = /^(.+?)\s*=\s*(.*[a-z\d].*)$/i.exec(pair) ?? [];
-    if (field !== undefined) return [parseChoice(field, FIELDS), name];
+    if (field !== undefined) return [parseChoice(field, FIELDS), name] as const;
     throw usageError(
       'USAGE',
       `${quoted(pair)} does not name a field.`,
       'Example: --fields term=epoch,entries=batch',
     );
   });
-  return Object.fromEntries(pairs);
+  return Object.fromEntries(
+    pairs.map(([field]) => [field, pairs.filter(([other]) => other === field).map(([, name]) => name)]),
+  );
 }

@@ -17,13 +17,14 @@ function findingToJson(finding: ReportedFinding, nodes: number): unknown {
     ...explain(finding, nodes),
     restarted: restarts.map((restart) => restart.node),
     // The id leads to the whole message in the recording.
-    evidence: evidence.map(({ atMs: eventMs, message: { from, id, to, type }, type: event }) => ({
+    evidence: evidence.map(({ atMs: eventMs, message: { from, id, quote, to, type }, type: event }) => ({
       atMs: eventMs,
       event,
       id,
       from,
       to,
       type,
+      quote,
     })),
     stderr,
   };

@@ -10,7 +10,8 @@ import { wrapText, wrapWords } from '../../../base/text/text-width.js';
 import type { Tone } from '../../../base/text/tones.js';
 import { EVENTS_FILE } from '../../../verify/lab/lab-run.js';
 import type { LabReport, ReportedFinding, Stage, StageResult } from '../../../verify/lab/report.js';
-import { drawEvidence } from './evidence-diagram.js';
+import { TIMELINE_FILE } from '../../../verify/lab/timeline.js';
+import { drawEvidence, quoteEvidence } from './evidence-diagram.js';
 import { explain } from './explanations.js';
 import { FAULT_TEXTS, RULE_TEXTS } from './rule-texts.js';
 
@@ -42,6 +43,7 @@ export function formatReport(report: LabReport, style: DiagramStyle): string {
     ),
     ...(finding === null ? summaryOf(report, style) : findingParagraphs(finding, report, style)),
     [
+      ...(finding === null ? [] : [`To follow the whole run, read ${TIMELINE_FILE} in this folder.`]),
       `Messages and logs: ${visible(folder)}`,
       ...(isRecordingCut
         ? [`${EVENTS_FILE} lacks the end of the run: it was too large, or the disk is full.`]
@@ -67,6 +69,7 @@ function findingParagraphs(finding: ReportedFinding, report: LabReport, style: D
       ...lines.flatMap((line) => wrapText(quoted(line), width - 2)).map((line) => `  ${line}`),
     ],
     drawEvidence(finding, style),
+    quoteEvidence(finding, width),
     wrap(during, width),
     stderr.lines.length === 0
       ? []
@@ -154,7 +157,9 @@ function limitsText({ plan, verdict }: LabReport): string {
   const noKills = 'No node was killed, so storage was not tested: for that, add --faults all.';
   return [
     ...(plan.faults.includes('kill') ? [] : [noKills]),
-    ...(plan.nodes < 5 ? ['Some bugs show only with --nodes 5.'] : []),
+    ...(plan.nodes < 5
+      ? ['Some bugs show only with --nodes 5, and a wrong majority only with --nodes 4.']
+      : []),
   ].join(' ');
 }
 

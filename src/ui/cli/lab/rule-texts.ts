@@ -99,7 +99,7 @@ export const RULE_TEXTS: Readonly<Record<Rule | 'linearizable', RuleText>> = {
     section: '8',
     lesson: 'stale-read',
     advice:
-      'Answer only when the entry of a request is committed, and apply each entry once, in order. Put reads into the log too: a leader may have been replaced without knowing it.',
+      'Answer only when the entry of a request is committed, and apply each entry once, in order. Another leader may put another entry at the same index, so compare its term before you answer. A follower commits only up to leaderCommit and the last entry of that request. A new leader serves reads only after it has committed an entry of its own term.',
   },
 };
 

@@ -32,6 +32,8 @@ export interface Message {
   readonly to: string;
   /** As the program spells it. */
   readonly type: string;
+  /** Its body as JSON, shortened if it is long. */
+  readonly quote: string;
   readonly sentMs: number;
   readonly reading: Reading;
   /** For a reply, the deliveries of all requests that it may answer, oldest first. Empty if none is known. */

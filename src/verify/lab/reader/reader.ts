@@ -1,16 +1,26 @@
 /** Turns recorded events into those that the rules understand: it reads each message, and finds the request that a reply answers. */
+
+import { unwrap } from './envelope.js';
 import type { LabEvent, Message, MessageEvent, RecordedEvent } from './events.js';
+import { Forwarding, OmittedFields } from './habits.js';
 import { OpenRequests } from './open-requests.js';
+import { quoteOf } from './quote.js';
 import { type Body, type FieldNames, isReply, isRequest, REPLY_KINDS } from './reading.js';
-import { readBody } from './spellings.js';
+import { readBody, typeOf } from './spellings.js';
 
 const idOf = (value: unknown): string | null =>
   value === undefined || value === null ? null : String(value);
+
+type Understood = Pick<Message, 'reading' | 'answers'>;
+
+const ofClient = (body: Body): Understood => ({ reading: { kind: 'client', body }, answers: [] });
 
 export class Reader {
   private nodes: readonly string[] = [];
   private fields: FieldNames = {};
   private order = 0;
+  private readonly omitted = new OmittedFields();
+  private readonly forwarding = new Forwarding();
   private readonly inFlight = new Map<number, { readonly message: Message; readonly msgId: string | null }>();
   /** By receiver, then by sender. */
   private readonly requests = new Map<string, Map<string, OpenRequests>>();
@@ -23,13 +33,16 @@ export class Reader {
     const { atMs } = recorded;
     switch (recorded.type) {
       case 'sent': {
-        const { body, from, id, to } = recorded;
-        const understood = this.understand(from, to, body);
+        const { from, id, to } = recorded;
+        const isBetweenNodes = this.nodes.includes(from) && this.nodes.includes(to);
+        const body = isBetweenNodes ? unwrap(recorded.body) : recorded.body;
+        const understood = isBetweenNodes ? this.understand(from, to, body) : ofClient(body);
         const message = {
           id,
           from,
           to,
-          type: String(body.type),
+          type: typeOf(body),
+          quote: quoteOf(recorded.body),
           sentMs: atMs,
           firstDelivery: null,
           ...understood,
@@ -58,14 +71,16 @@ export class Reader {
   private noteDelivery(delivery: MessageEvent, msgId: string | null): void {
     const { message } = delivery;
     message.firstDelivery ??= delivery.order;
+    this.forwarding.onDelivery(message);
     if (isRequest(message.reading))
       this.openAt(message.to, message.from).add(delivery, message.reading, msgId);
   }
 
-  private understand(from: string, to: string, body: Body): Pick<Message, 'reading' | 'answers'> {
-    if (!this.nodes.includes(from) || !this.nodes.includes(to))
-      return { reading: { kind: 'client', body }, answers: [] };
+  private understand(from: string, to: string, written: Body): Understood {
+    const body = this.omitted.restore(written);
     const reading = readBody(body, from, this.fields);
+    if (['client', 'unread', 'reply'].includes(reading.kind) && this.forwarding.recognizes(from, to, body))
+      return ofClient(body);
     if (reading.kind !== 'reply' && !isReply(reading)) return { reading, answers: [] };
     this.marksPreVotes ||= reading.kind === 'preVoteReply';
     const mayBePreVote = reading.kind === 'vote' && !this.marksPreVotes;
@@ -78,7 +93,12 @@ export class Reader {
     const [kind = reading.kind] = answered;
     if (kind === 'reply' || answered.size > 1)
       return { reading: { kind: 'unread', isBulky: false }, answers: [] };
-    return { reading: { ...reading, kind }, answers };
+    const asked = answers[0]?.message.reading;
+    const exact =
+      reading.kind === 'reply' && asked && isRequest(asked)
+        ? readBody(body, from, this.fields, asked.kind)
+        : reading;
+    return { reading: { ...('isYes' in exact ? exact : reading), kind }, answers };
   }
 
   private openAt(receiver: string, sender: string): OpenRequests {

@@ -2,6 +2,8 @@
 
 export type Body = Readonly<Record<string, unknown>>;
 
+export const NODE_NAME = /^n\d+$/;
+
 /** The fields that `--fields` can name. */
 export const FIELDS = [
   'term',
@@ -20,8 +22,8 @@ export const FIELDS = [
 ] as const;
 export type Field = (typeof FIELDS)[number];
 
-/** The program's own names for fields. */
-export type FieldNames = Readonly<Partial<Record<Field, string>>>;
+/** The program's own names for fields. The usual names count as well. */
+export type FieldNames = Readonly<Partial<Record<Field, string | readonly string[]>>>;
 
 export interface VoteRequest {
   readonly kind: 'requestVote' | 'preVote';

@@ -10,7 +10,7 @@ import type { Finding } from './finding.js';
 
 export const KEY_MISSING = 20;
 /** After these errors, nothing has happened. All others leave that open. */
-const DEFINITE_ERRORS: readonly unknown[] = [1, 10, 11, 12, 14, KEY_MISSING, 21, 22, 30];
+export const DEFINITE_ERRORS: readonly unknown[] = [1, 10, 11, 12, 14, KEY_MISSING, 21, 22, 30];
 /** For one key. The nodes wait meanwhile, so it must not take more than about a second. */
 const STEPS_MAX = 1_000_000;
 
