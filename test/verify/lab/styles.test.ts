@@ -100,3 +100,12 @@ test('only a message to a client needs a type', () => {
   expect(parseLine('{"src":"n0","dest":"n1","body":{}}')).toMatchObject({ to: 'n1' });
   expect(parseLine('{"src":"n0","dest":"c1","body":{}}')).toBe('type');
 });
+
+test('an acknowledgement that repeats its entries still counts towards a commit', () => {
+  const story = new Story();
+  story.elect('n0', 'n1', 1);
+  story.call('n0', 'n1', append(1, [0, 0]), { type: 'stored', items: [] });
+  story.call('n0', 'n1', append(1, [0, 0], [1]), { type: 'stored', items: [{ key: 1 }] });
+  story.send('n0', 'n1', append(1, [1, 1], [], 1));
+  expect(judgeRecording(story.events).finding).toBeNull();
+});

@@ -26,6 +26,8 @@ const CLIENT_REQUEST = /"(read|write|cas|key|c\d+)\\?"/i;
 export class Forwarding {
   private readonly leaders = new Map<string, string>();
   private readonly types = new Set<string>();
+  /** Those that have also come without a request. An acknowledgement may repeat its entries, and is no forwarding. */
+  private readonly otherTypes = new Set<string>();
   private readonly unanswered = new Set<string>();
 
   onDelivery({ from, reading, to }: Message): void {
@@ -40,7 +42,8 @@ export class Forwarding {
     if (this.unanswered.delete(`${to} ${from} ${body.in_reply_to}`)) return true;
     if ([...this.types].some((known) => type !== known && type.startsWith(known))) return true;
     if (this.leaders.get(from) !== to && !this.types.has(type)) return false;
-    if (body.in_reply_to || !CLIENT_REQUEST.test(JSON.stringify(body))) return false;
+    if (body.in_reply_to || !CLIENT_REQUEST.test(JSON.stringify(body))) this.otherTypes.add(type);
+    if (this.otherTypes.has(type)) return false;
     this.types.add(type);
     if (body.msg_id) this.unanswered.add(`${from} ${to} ${body.msg_id}`);
     return true;
