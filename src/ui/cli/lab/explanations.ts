@@ -34,7 +34,9 @@ export function explain(finding: ReportedFinding, nodes: number): Explanation {
   const { advice, ...rule } = RULE_TEXTS[finding.kind];
   const own =
     finding.kind === 'linearizable' ? answerAdvice(finding) : majorityAdvice(finding, nodes, advice);
-  const all = `${restartAdvice(finding) ?? own ?? advice} ${lackAdvice(finding)}`.trim();
+  const lack = lackAdvice(finding);
+  const usual = finding.kind === 'linearizable' && lack !== '' ? '' : advice;
+  const all = `${restartAdvice(finding) ?? own ?? usual} ${lack}`.trim();
   return { ...rule, what: breachText(finding, node, nodes), advice: all };
 }
 
