@@ -45,7 +45,7 @@ describe.runIf(hasProgram('python3'))('nodes in Python (needs python3)', () => {
     expect(code).toBe(1);
     const read = (name: string): string => readFileSync(join(output, 'latest', name), 'utf8');
     expect(JSON.parse(read('report.json'))).toEqual(report);
-    expect(read('timeline.txt')).toMatch(/n\d stderr: .*--- fault: /s);
+    expect(read('timeline.txt')).toMatch(/n\d stderr: .* sends #/s);
     expect(read('timeline.txt')).toContain(report.finding.evidence[0].quote);
     const events = read('events.ndjson')
       .trimEnd()

@@ -1,5 +1,5 @@
 /** Runs of real processes: a beginner's mistakes, and a run that is driven by hand. */
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, test, vi } from 'vitest';
@@ -228,6 +228,9 @@ ${INIT_OK}`);
     await expect.poll(() => run.read('n2', 7, 1000)).toMatchObject({ type: 'read_ok', value: 42 });
     run.checkHistory();
     expect(run.finding).toBeNull();
+    await expect
+      .poll(() => readFileSync(join(run.folder, 'timeline.txt'), 'utf8'))
+      .toMatch(/stderr: .*--- cut off: n0.*--- n1 is paused/s);
     const seen = events.map((event) =>
       'message' in event ? `${event.type} ${event.message.reading.kind}` : event.type,
     );
