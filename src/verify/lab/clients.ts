@@ -1,4 +1,5 @@
 /** The clients of a run. As in Maelstrom, each has one request at a time. A client that has given up on one is not used again. */
+import type { Clock } from './clock.js';
 import type { Body } from './reader/reading.js';
 
 export class Clients {
@@ -8,7 +9,10 @@ export class Clients {
   /** By `msg_id`, which is unique in the run. */
   private readonly waiting = new Map<string, (reply: Body | null) => void>();
 
-  constructor(private readonly send: (client: string, node: string, body: Body) => void) {}
+  constructor(
+    private readonly clock: Clock,
+    private readonly send: (client: string, node: string, body: Body) => void,
+  ) {}
 
   get requestCount(): number {
     return this.lastId;
@@ -21,12 +25,12 @@ export class Clients {
     const id = this.lastId;
     return new Promise((resolve) => {
       const end = (reply: Body | null): void => {
-        clearTimeout(timer);
+        cancel();
         this.waiting.delete(String(id));
         if (reply !== null) this.idle.push(client);
         resolve(reply);
       };
-      const timer = setTimeout(end, timeoutMs, null);
+      const cancel = this.clock.after(timeoutMs, () => end(null));
       this.waiting.set(String(id), end);
       this.send(client, node, { ...body, msg_id: id });
     });

@@ -7,6 +7,7 @@ import { performance } from 'node:perf_hooks';
 import { pollUntil } from '../../base/system/poll.js';
 import { BoundedFile } from './bounded-file.js';
 import { Clients } from './clients.js';
+import { Clock } from './clock.js';
 import { Network, type NodeState } from './network.js';
 import { Pace } from './pace.js';
 import { messagesIn, parseLine } from './parse-line.js';
@@ -46,9 +47,9 @@ export class LabRun {
   private readonly ending = new AbortController();
   /** Aborted at the finding, and when the run is closed. */
   readonly ended = this.ending.signal;
-  private readonly startedMs = performance.now();
+  readonly clock = new Clock();
   private readonly reader = new Reader();
-  private readonly clients = new Clients((src, dest, body) =>
+  private readonly clients = new Clients(this.clock, (src, dest, body) =>
     this.send(src, dest, body, JSON.stringify({ src, dest, body }), false),
   );
   private readonly listeners = new Set<(event: LabEvent) => void>();
@@ -91,7 +92,7 @@ export class LabRun {
   }
 
   get nowMs(): number {
-    return Math.round(performance.now() - this.startedMs);
+    return this.clock.nowMs;
   }
 
   /** Calls `listener` with every later event, until the returned function is called. It must not act on the run before it returns. */
@@ -166,16 +167,20 @@ export class LabRun {
   }
 
   /** The requests of a client resolve with the body of the reply, or with null if there is none in time. */
+  request(node: string, body: Body, timeoutMs: number): Promise<Body | null> {
+    return this.clients.request(node, body, timeoutMs);
+  }
+
   read(node: string, key: number, timeoutMs: number): Promise<Body | null> {
-    return this.clients.request(node, { type: 'read', key }, timeoutMs);
+    return this.request(node, { type: 'read', key }, timeoutMs);
   }
 
   write(node: string, key: number, value: number, timeoutMs: number): Promise<Body | null> {
-    return this.clients.request(node, { type: 'write', key, value }, timeoutMs);
+    return this.request(node, { type: 'write', key, value }, timeoutMs);
   }
 
   cas(node: string, key: number, from: number, to: number, timeoutMs: number): Promise<Body | null> {
-    return this.clients.request(node, { type: 'cas', key, from, to }, timeoutMs);
+    return this.request(node, { type: 'cas', key, from, to }, timeoutMs);
   }
 
   /** The rules on messages apply by themselves. The history is checked only here. */
@@ -197,6 +202,8 @@ export class LabRun {
     if (this.finding === null) this.recent.push(event);
     if (this.recent.length > 2 * EVENTS_KEPT) this.recent.splice(0, EVENTS_KEPT);
     this.pace.observe(event);
+    const asked = event.type === 'sent' ? event.message.answers.at(-1) : undefined;
+    if (asked !== undefined) this.clock.noteDelay(event.atMs - asked.atMs);
     if (this.finding === null) this.report(this.judge.observe(event));
     for (const listener of this.listeners) listener(event);
     return event;
@@ -208,6 +215,7 @@ export class LabRun {
     this.ending.abort();
     this.network.close();
     this.clients.close();
+    this.clock.close();
     await Promise.all([this.processes.close().finally(() => this.timeline.close()), this.recording.close()]);
   }
 

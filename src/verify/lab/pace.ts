@@ -10,6 +10,8 @@ const HEARTBEAT_MS_MIN = 10;
 export class Pace {
   /** The sender of the AppendEntries with the highest term. It may have died since. */
   leader: { readonly node: string; readonly term: number } | null = null;
+  /** Some node has asked for votes. */
+  hasCandidates = false;
   private readonly silences: number[] = [];
   private readonly beats: number[] = [];
   /** When each node last had a reason to reset its election timer. */
@@ -35,6 +37,7 @@ export class Pace {
     if (event.type === 'delivered') {
       if (reading.kind === 'append') this.resets.set(to, atMs);
     } else if (reading.kind === 'requestVote' || reading.kind === 'preVote') {
+      this.hasCandidates ||= reading.kind === 'requestVote';
       keep(this.silences, atMs - (this.resets.get(from) ?? atMs), ELECTION_MS_MIN);
       this.resets.set(from, atMs);
     } else if (reading.kind === 'append') {

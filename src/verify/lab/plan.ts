@@ -1,9 +1,10 @@
 /** What a run is asked to do, and its bounds. */
+import { FAULT_KINDS, type FaultKind, type TestName } from './catalog.js';
 import type { FieldNames } from './reader/reading.js';
 
-/** The names are those of `torture`. */
-export const FAULT_KINDS = ['partition', 'drop', 'delay', 'duplicate', 'pause', 'kill'] as const;
-export type FaultKind = (typeof FAULT_KINDS)[number];
+export const NODES_MIN = 3;
+/** Few learners store anything, and without that no node survives a restart. */
+export const USUAL_FAULTS: readonly FaultKind[] = FAULT_KINDS.filter((kind) => kind !== 'kill');
 
 /** Tells each node its own folder, which survives its restarts. */
 export const FOLDER_VARIABLE = 'CONCLAVE_LAB_FOLDER';
@@ -21,8 +22,10 @@ export interface LabSetup {
 export interface LabPlan extends LabSetup {
   readonly seed: number;
   readonly faults: readonly FaultKind[];
-  /** How long faults strike. */
-  readonly durationMs: number;
+  /** Without it, all tests run that the faults allow. */
+  readonly only?: readonly TestName[] | undefined;
+  /** How long faults strike. With null, the usual time is extended until every test has had its tries. */
+  readonly durationMs: number | null;
   /** How long a cluster may be without a leader or without answers. Slow elections extend it. */
   readonly stallMs: number;
 }
@@ -30,6 +33,8 @@ export interface LabPlan extends LabSetup {
 /** As in Maelstrom. */
 export const INIT_MS = 10_000;
 export const STALL_MS = 20_000;
+export const USUAL_DURATION_MS = 60_000;
+export const EXTENDED_MS_MAX = 600_000;
 
 export const LINE_LENGTH_MAX = 4 * 2 ** 20;
 /**

@@ -1,14 +1,15 @@
 /** The result of a run, as data. */
+
+import { type FaultName, isOfSort, STAGES, type Stage } from './catalog.js';
 import { type Diagnosis, diagnoseStall, isAnsweredAlone } from './diagnosis.js';
+import { type Doubt, doubtOf } from './doubt.js';
 import type { LabRun } from './lab-run.js';
-import type { FaultName, FaultTally, Nemesis } from './nemesis/nemesis.js';
 import type { LabPlan } from './plan.js';
 import type { LabEvent } from './reader/events.js';
 import type { Finding, Rule } from './rules/finding.js';
+import type { FaultTally, Scores, TestResult } from './scores.js';
 
-export const STAGES = ['starts', 'elects', 'serves', 'survives'] as const;
-export type Stage = (typeof STAGES)[number];
-/** `elects` is skipped for a program that serves clients, but whose leader cannot be seen. */
+/** `elects` is skipped for a program that serves clients, but whose leader cannot be seen. So are the stages that `--only` leaves out. */
 export type StageResult = 'passed' | 'failed' | 'skipped' | 'interrupted' | 'not reached';
 
 const LOG_LINES_SHOWN = 8;
@@ -37,8 +38,11 @@ export type ReportedFinding = Finding & {
 
 export interface LabReport {
   readonly verdict: 'Ok' | 'Illegal' | 'Unknown';
+  /** Why the verdict is `Unknown`. */
+  readonly doubt: Doubt | null;
   readonly plan: LabPlan;
   readonly stages: readonly { readonly name: Stage; readonly result: StageResult }[];
+  readonly tests: readonly TestResult[];
   readonly finding: ReportedFinding | null;
   readonly rules: readonly { readonly name: Rule; readonly checks: number }[];
   readonly history: { readonly answered: number; readonly isUndecided: boolean };
@@ -57,24 +61,38 @@ interface Outcome {
   readonly run: LabRun;
   readonly plan: LabPlan;
   readonly results: ReadonlyMap<Stage, StageResult>;
-  readonly nemesis: Pick<Nemesis, 'current' | 'tallies'>;
+  readonly scores: Scores;
   readonly restarts: readonly LabEvent[];
 }
 
 export function reportOf(outcome: Outcome): LabReport {
-  const { nemesis, plan, results, run } = outcome;
-  const { checks, history, unread } = run.judge;
-  const isComplete = results.get('survives') === 'passed' && !history.isUndecided;
+  const { plan, results, run, scores } = outcome;
+  const { checks, history, looksLikeRaft, missingFields, unread } = run.judge;
+  const hasFinding = run.finding !== null;
+  const isFinished = !hasFinding && (results.get('survives') ?? 'interrupted') !== 'interrupted';
+  const tests = scores.results(hasFinding, isFinished ? 'time' : 'ended');
+  const doubt = isFinished
+    ? doubtOf({
+        tests,
+        only: plan.only,
+        looksLikeRaft,
+        unchecked: [...checks.keys()].filter((rule) => checks.get(rule) === 0),
+        hasUnread: unread.size + missingFields.length > 0,
+        isHistoryUndecided: history.isUndecided,
+      })
+    : 'interrupted';
   return {
-    verdict: run.finding !== null ? 'Illegal' : isComplete ? 'Ok' : 'Unknown',
+    verdict: hasFinding ? 'Illegal' : doubt === null ? 'Ok' : 'Unknown',
+    doubt: hasFinding ? null : doubt,
     plan,
     stages: STAGES.map((name) => ({ name, result: results.get(name) ?? 'not reached' })),
+    tests,
     finding: withCircumstances(outcome),
     rules: [...checks].map(([name, count]) => ({ name, checks: count })),
     history: { answered: history.answered, isUndecided: history.isUndecided },
-    faults: nemesis.tallies,
+    faults: scores.faults,
     unread: [...unread.keys()].slice(0, UNREAD_TYPES_MAX),
-    missingFields: run.judge.missingFields,
+    missingFields,
     electionMs: run.pace.electionMs,
     heartbeatMs: run.pace.heartbeatMs,
     folder: run.folder,
@@ -83,7 +101,7 @@ export function reportOf(outcome: Outcome): LabReport {
 }
 
 function withCircumstances({
-  nemesis,
+  scores: { current },
   restarts,
   run: { finding, judge, nodes, pace, processes, recent },
 }: Outcome): ReportedFinding | null {
@@ -102,7 +120,7 @@ function withCircumstances({
     diagnosis,
     isAnsweredAlone: request !== undefined && last !== undefined && isAnsweredAlone(recent, request, last),
     missingFields: judge.missingFields,
-    fault: nemesis.current,
+    fault: current === null || isOfSort(current, 'step') ? null : current,
     restarts: restarts.flatMap((event) => {
       if (
         event.type !== 'started' ||

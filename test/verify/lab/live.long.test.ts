@@ -6,11 +6,10 @@ import { afterAll, describe, test, vi } from 'vitest';
 import { Progress } from '../../../src/base/system/progress.js';
 import { formatReport } from '../../../src/ui/cli/lab/report-text.js';
 import { openRun, runLab } from '../../../src/ui/cli/lab/run-lab.js';
-import { Driver } from '../../../src/verify/lab/nemesis/driver.js';
-import { Nemesis } from '../../../src/verify/lab/nemesis/nemesis.js';
 import { INIT_MS, type LabPlan, STALL_MS } from '../../../src/verify/lab/plan.js';
 import type { LabEvent } from '../../../src/verify/lab/reader/events.js';
 import { reportOf as reportOfRun } from '../../../src/verify/lab/report.js';
+import { Scores } from '../../../src/verify/lab/scores.js';
 import { hasProgram } from '../../process/cluster.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'conclave-test-'));
@@ -40,7 +39,7 @@ sys.stdin.read()`,
 ];
 const INIT_OK = 'reply(init, {"type": "init_ok"})';
 
-/** The report at 80 columns, and the same on one line. */
+/** The report at 80 columns without the path and the command at its end, and all of it on one line. */
 async function reportOf(
   command: readonly string[],
   plan: Partial<LabPlan> = {},
@@ -53,7 +52,7 @@ async function reportOf(
   );
   const text = formatReport(report, { width: 80, isUnicode: false, paint: (_, plain) => plain });
   return {
-    lines: text.split('\n').filter((line) => !line.includes(folder)),
+    lines: text.slice(0, text.indexOf('Messages and logs:')).split('\n'),
     text: text.replace(/\s+/g, ' '),
   };
 }
@@ -97,7 +96,7 @@ describe.runIf(hasProgram('python3'))('nodes in Python (needs python3)', () => {
     [
       'the skeleton',
       ['python3', 'examples/lab/skeleton.py'],
-      /starts passed 2. elects a leader failed.*The nodes sent nothing/,
+      /starts passed passed: init 2. elects a leader failed.*The nodes sent nothing/,
       { stallMs: 1000 },
     ],
     [
@@ -204,8 +203,7 @@ ${INIT_OK}`);
     run.subscribe((event) => restarts.push(event));
     run.kill('n0');
     await run.start('n0');
-    const nemesis = new Nemesis(new Driver(run, plan, run.ended));
-    const report = reportOfRun({ run, plan, nemesis, restarts, results: new Map() });
+    const report = reportOfRun({ run, plan, scores: new Scores(plan), restarts, results: new Map() });
     const text = formatReport(report, { width: 80, isUnicode: false, paint: (_, plain) => plain });
     expect(text.replace(/\s+/g, ' ')).toMatch(/Broken rule:.*is restarted.*had stored nothing in the folder/);
   });

@@ -4,8 +4,9 @@ import { durationText } from '../../../base/text/duration.js';
 import { cut } from '../../../base/text/span.js';
 import { FLOOD_MESSAGES_MAX, FOLDER_VARIABLE, LINE_LENGTH_MAX } from '../../../verify/lab/plan.js';
 import type { ReportedFinding } from '../../../verify/lab/report.js';
-import type { Breach, Mistake, Position, Stall } from '../../../verify/lab/rules/finding.js';
+import type { Breach, Lapse, Mistake, Position, Stall } from '../../../verify/lab/rules/finding.js';
 import { answerAdvice, lackAdvice, STALL_ADVICE, standingLines } from './advice.js';
+import { explainLapse } from './lapse-texts.js';
 import { RULE_TEXTS } from './rule-texts.js';
 
 const LINE_WIDTH_MAX = 200;
@@ -26,10 +27,14 @@ export interface Explanation {
 export function explain(finding: ReportedFinding, nodes: number): Explanation {
   if ('seen' in finding) return withDiagnosis(explainStall(finding), finding);
   const node = finding.node ?? 'A node';
-  if (!isBreach(finding)) {
+  if (isMistake(finding)) {
     const [what, advice] = mistakeText(finding);
     const lines = 'line' in finding ? [cut(finding.line, LINE_WIDTH_MAX, '…')] : [];
     return { title: MISTAKE_TITLES[finding.kind], what: `${node} ${what}`, lines, advice };
+  }
+  if (!isBreach(finding)) {
+    const lapse = explainLapse(finding, node);
+    return { ...lapse, advice: `${lapse.advice} ${lackAdvice(finding)}`.trim() };
   }
   const { advice, ...rule } = RULE_TEXTS[finding.kind];
   const own =
@@ -55,7 +60,11 @@ function withDiagnosis(stall: Explanation, finding: ReportedFinding): Explanatio
   return { ...told, lines, advice: `${told.advice} ${lackAdvice(finding)}`.trim() };
 }
 
-function isBreach(finding: Breach | Mistake): finding is Breach {
+function isMistake(finding: Breach | Mistake | Lapse): finding is Mistake {
+  return finding.kind in MISTAKE_TITLES;
+}
+
+function isBreach(finding: Breach | Lapse): finding is Breach {
   return finding.kind in RULE_TEXTS;
 }
 
@@ -189,7 +198,7 @@ function mistakeText(mistake: Mistake): readonly [what: string, advice: string] 
   }
 }
 
-function explainStall({ kind, request, seen, waitedMs }: Stall): Explanation {
+function explainStall({ away = [], kind, request, seen, waitedMs }: Stall): Explanation {
   const time = durationText(waitedMs);
   const sent = seen.length === 0 ? 'The nodes sent nothing in that time.' : 'In that time, the nodes sent:';
   const lines = seen
@@ -220,9 +229,16 @@ function explainStall({ kind, request, seen, waitedMs }: Stall): Explanation {
     case 'no-failover':
       return told(
         'A lost leader is not replaced',
-        `The leader was cut off, and the others elected no new one within ${time}.`,
+        `The leader was away, and the others elected no new one within ${time}.`,
         '',
         'split-vote',
+      );
+    case 'no-progress':
+      return told(
+        'A majority does not serve',
+        `Only ${listed(away.toSorted())} ${away.length === 1 ? 'was' : 'were'} away, but no ${request} succeeded within ${time}.`,
+        'Any majority of the nodes must have the data, and serve without the others (section 2).',
+        'election',
       );
     case 'no-recovery':
       return told(

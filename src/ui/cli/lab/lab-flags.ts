@@ -7,17 +7,29 @@ import { quoted } from '../../../base/errors/wrong-value.js';
 import { parseDuration } from '../../../base/text/duration.js';
 import { splitList } from '../../../base/text/list.js';
 import { NODES_MAX } from '../../../contracts/settings/cluster-settings.js';
-import { FAULT_KINDS, type FaultKind, INIT_MS, type LabPlan, STALL_MS } from '../../../verify/lab/plan.js';
+import {
+  FAULT_KINDS,
+  type FaultKind,
+  lackingKinds,
+  TEST_NAMES,
+  type TestName,
+} from '../../../verify/lab/catalog.js';
+import {
+  EXTENDED_MS_MAX,
+  INIT_MS,
+  type LabPlan,
+  NODES_MIN,
+  STALL_MS,
+  USUAL_DURATION_MS,
+  USUAL_FAULTS,
+} from '../../../verify/lab/plan.js';
 import { FIELDS, type FieldNames } from '../../../verify/lab/reader/reading.js';
 import { ignored, withAny } from '../flags/ignored-flags.js';
 import { fileFlag, reading, wholeFlag } from '../flags/value-flags.js';
 
-const NODES_MIN = 3;
 /** The whole history stays in memory. */
 const TIME_MS = { least: 1000, most: 3_600_000 };
 const DRAWN_SEEDS_END = 1_000_000;
-/** Few learners store anything, and without that no node survives a restart. */
-const USUAL_FAULTS = FAULT_KINDS.filter((kind) => kind !== 'kill');
 const BY_HAND = ignored(['with --dash, you send the requests and inject the faults.', withAny('dash')]);
 
 export const labFlags = {
@@ -32,9 +44,7 @@ export const labFlags = {
   }),
   time: custom<number>({ parse: reading(parseTime) })({
     char: 't',
-    default: 60_000,
-    defaultHelp: async () => '60s',
-    description: 'How long to inject faults, up to an hour.',
+    description: `How long to inject faults, up to an hour (default: ${USUAL_DURATION_MS / 1000}s). Without it, a node with slow timers gets up to ${EXTENDED_MS_MAX / 60_000} minutes.`,
     helpValue: 'TIME',
     ...ignored(['with --dash, the run lasts until you quit.', withAny('dash')]),
   }),
@@ -44,6 +54,11 @@ export const labFlags = {
     defaultHelp: async () => 'all but kill',
     description: `Kinds of faults, separated by commas, or all, or none. Kinds: ${FAULT_KINDS.join(', ')}.`,
     helpValue: 'LIST',
+    ...BY_HAND,
+  }),
+  only: custom<readonly TestName[]>({ parse: reading(parseTests) })({
+    description: `Run only these tests, separated by commas. Tests: ${TEST_NAMES.join(', ')}.`,
+    helpValue: 'NAMES',
     ...BY_HAND,
   }),
   seed: wholeFlag(0)({
@@ -69,7 +84,8 @@ export const labFlags = {
 interface LabFlags {
   readonly nodes: number;
   /** In milliseconds. */
-  readonly time: number;
+  readonly time?: number | undefined;
+  readonly only?: readonly TestName[] | undefined;
   readonly faults: readonly FaultKind[];
   readonly dash?: boolean;
   readonly seed?: number | undefined;
@@ -78,15 +94,21 @@ interface LabFlags {
 
 export function planOf(
   command: readonly string[],
-  { dash = false, faults, fields = {}, nodes, seed, time }: LabFlags,
+  { dash = false, faults, fields = {}, nodes, only, seed, time }: LabFlags,
 ): LabPlan {
+  for (const name of dash ? [] : (only ?? [])) {
+    const [kind] = lackingKinds(name, faults);
+    if (kind !== undefined)
+      throw usageError('USAGE', `The test ${name} needs the fault ${kind}.`, 'Allow it with: --faults all');
+  }
   return {
     command,
     nodes,
     fields,
     faults,
     seed: seed ?? randomInt(DRAWN_SEEDS_END),
-    durationMs: time,
+    only: dash ? undefined : only,
+    durationMs: time ?? null,
     initMs: INIT_MS,
     stallMs: STALL_MS,
     isInteractive: dash,
@@ -101,6 +123,12 @@ function parseTime(text: string): number {
     `${quoted(text)} is not between a second and an hour.`,
     'Example: --time 5m',
   );
+}
+
+function parseTests(text: string): readonly TestName[] {
+  const names = splitList(text).map((name) => parseChoice(name, TEST_NAMES));
+  if (names.length > 0) return names;
+  throw usageError('USAGE', `${quoted(text)} names no test.`, 'Example: --only re-election,figure-8');
 }
 
 function parseFaults(text: string): readonly FaultKind[] {

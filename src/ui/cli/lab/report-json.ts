@@ -1,13 +1,22 @@
 /** The report of a run, as JSON. */
 import type { LabReport, ReportedFinding } from '../../../verify/lab/report.js';
 import { explain } from './explanations.js';
+import { reasonOf, retryCommand } from './test-texts.js';
 
-export function reportToJson({ finding, plan, verdict, ...rest }: LabReport): unknown {
+export function reportToJson(report: LabReport): unknown {
+  const { finding, plan, tests, verdict, ...rest } = report;
   const { nodes, seed } = plan;
-  return { verdict, seed, nodes, finding: finding && findingToJson(finding, nodes), ...rest };
+  return {
+    verdict,
+    seed,
+    nodes,
+    finding: finding && { ...findingToJson(finding, nodes), retry: retryCommand(report) },
+    ...rest,
+    tests: tests.map((test) => ({ ...test, reason: reasonOf(test, plan) })),
+  };
 }
 
-function findingToJson(finding: ReportedFinding, nodes: number): unknown {
+function findingToJson(finding: ReportedFinding, nodes: number): object {
   const { atMs, evidence, fault, kind, node, restarts, stderr } = finding;
   return {
     kind,

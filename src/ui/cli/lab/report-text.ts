@@ -8,14 +8,16 @@ import { cut } from '../../../base/text/span.js';
 import { formatTable } from '../../../base/text/table.js';
 import { wrapText, wrapWords } from '../../../base/text/text-width.js';
 import type { Tone } from '../../../base/text/tones.js';
+import type { Stage } from '../../../verify/lab/catalog.js';
 import { EVENTS_FILE } from '../../../verify/lab/lab-run.js';
-import type { LabReport, ReportedFinding, Stage, StageResult } from '../../../verify/lab/report.js';
+import type { LabReport, ReportedFinding, StageResult } from '../../../verify/lab/report.js';
 import { TIMELINE_FILE } from '../../../verify/lab/timeline.js';
 import { drawEvidence, quoteEvidence } from './evidence-diagram.js';
 import { explain } from './explanations.js';
 import { FAULT_TEXTS, RULE_TEXTS } from './rule-texts.js';
+import { DOUBTS, reasonOf, retryCommand, timeAdvice } from './test-texts.js';
 
-export const STAGE_TITLES: Readonly<Record<Stage, string>> = {
+const STAGE_TITLES: Readonly<Record<Stage, string>> = {
   starts: 'starts',
   elects: 'elects a leader',
   serves: 'serves clients',
@@ -36,11 +38,12 @@ type Paragraph = readonly string[];
 /** Ends with a line break. */
 export function formatReport(report: LabReport, style: DiagramStyle): string {
   const { finding, folder, isRecordingCut, stages } = report;
+  const retry = retryCommand(report);
   const paragraphs = [
-    stages.map(
-      ({ name, result }, at) =>
-        `${at + 1}. ${STAGE_TITLES[name].padEnd(17)}${style.paint(RESULT_TONES[result], result)}`,
-    ),
+    stages.flatMap(({ name, result }, at) => [
+      `${at + 1}. ${STAGE_TITLES[name].padEnd(17)}${style.paint(RESULT_TONES[result], result)}`,
+      ...testLines(name, report, style),
+    ]),
     ...(finding === null ? summaryOf(report, style) : findingParagraphs(finding, report, style)),
     [
       ...(finding === null ? [] : [`To follow the whole run, read ${TIMELINE_FILE} in this folder.`]),
@@ -49,8 +52,28 @@ export function formatReport(report: LabReport, style: DiagramStyle): string {
         ? [`${EVENTS_FILE} lacks the end of the run: it was too large, or the disk is full.`]
         : []),
     ],
+    retry === null ? [] : ['To try this test again:', `  ${visible(retry)}`],
   ];
   return paragraphs.flatMap((lines) => (lines.length === 0 ? [] : `${lines.join('\n')}\n`)).join('\n');
+}
+
+/** The tests of a stage, grouped by their results. */
+function testLines(stage: Stage, { plan, tests }: LabReport, { paint, width }: DiagramStyle): Paragraph {
+  const shown = tests.filter((test) => test.stage === stage && test.obstacle !== 'not-chosen');
+  return (['passed', 'failed', 'not reached'] as const).flatMap((result) => {
+    const alike = shown.filter((test) => test.result === result);
+    return [...new Set(alike.map((test) => reasonOf(test, plan)))].flatMap((reason) => {
+      const names = alike.filter((test) => reasonOf(test, plan) === reason).map(({ name }) => name);
+      const [first = '', ...rest] = wrap(
+        `${result}${reason === null ? '' : ` (${reason})`}: ${names.join(', ')}`,
+        width - 5,
+      );
+      return [
+        `   ${first.replace(result, paint(RESULT_TONES[result], result))}`,
+        ...rest.map((line) => `     ${line}`),
+      ];
+    });
+  });
 }
 
 function findingParagraphs(finding: ReportedFinding, report: LabReport, style: DiagramStyle): Paragraph[] {
@@ -99,18 +122,41 @@ function summaryOf(report: LabReport, { paint, width }: DiagramStyle): Paragraph
   );
   const answers = history.isUndecided
     ? 'The history was too hard to check.'
-    : `The answers to ${formatCount(history.answered, 'request')} are linearizable.`;
+    : history.answered === 0
+      ? ''
+      : `The answers to ${formatCount(history.answered, 'request')} are linearizable.`;
   const unchecked = rules.filter(({ checks }) => checks === 0).length;
   const found = isRead
     ? `No rule was broken${unchecked === 0 ? '' : `, but ${unchecked} of ${rules.length} could not be checked`}.`
     : "No rule of Raft was checked, since no message was read as one of Raft's.";
   const outcome = `${paint(verdict === 'Ok' ? 'good' : 'change', verdict)}:`;
-  const [first = '', ...rest] = wrap(`${verdict}: ${found} ${answers}`, width);
+  const [first = '', ...rest] = wrap(
+    [`${verdict}:`, found, answers, ...reservationsOf(report)].filter(Boolean).join(' '),
+    width,
+  );
   return [
     isRead ? table.trimEnd().split('\n') : [],
     wrap([faultsText(report), limitsText(report)].filter(Boolean).join(' '), width),
-    wrap(unreadText(report), width),
+    // Elections need none of the fields of a log.
+    verdict === 'Ok' && history.answered === 0 && !report.plan.isInteractive
+      ? []
+      : wrap(unreadText(report), width),
     [first.replace(`${verdict}:`, outcome), ...rest],
+  ];
+}
+
+function reservationsOf(report: LabReport): string[] {
+  const { doubt, plan, tests } = report;
+  const open = tests.filter(
+    ({ obstacle }) => obstacle === 'time' || obstacle === 'missed' || obstacle === 'refused',
+  );
+  return [
+    doubt === null ? '' : DOUBTS[doubt],
+    plan.only === undefined ? '' : 'Only the tests of --only were tried.',
+    open.length === 0
+      ? ''
+      : `${formatCount(open.length, 'test')} ${open.length === 1 ? 'was' : 'were'} not reached.`,
+    timeAdvice(report),
   ];
 }
 
@@ -124,16 +170,9 @@ function faultsText({ electionMs, faults, heartbeatMs, plan }: LabReport): strin
     ...(heartbeatMs === null ? [] : [`a heartbeat every ${durationText(heartbeatMs)}`]),
   ];
   const scale = timers.length === 0 ? '' : `, for ${listed(timers)}`;
-  const missing = faults
-    .filter(({ completed, isAimed }) => isAimed && completed === 0)
-    .map(({ name }) => FAULT_TEXTS[name]);
-  const rest =
-    heartbeatMs === null || missing.length === 0
-      ? ''
-      : ` It did not get to ${formatCount(missing.length, 'kind')} of aimed fault, such as ${missing[0]}. A longer --time may help.`;
   return faults.length === 0
-    ? 'No faults were injected.'
-    : `lab injected ${sum(true)} aimed and ${sum(false)} random faults${scale}.${rest}`;
+    ? 'No faults were injected, so nothing shows that it survives any.'
+    : `lab injected ${sum(true)} aimed and ${sum(false)} random faults${scale}.`;
 }
 
 function unreadText({ missingFields, unread }: LabReport): string {
@@ -153,7 +192,7 @@ function unreadText({ missingFields, unread }: LabReport): string {
 }
 
 function limitsText({ plan, verdict }: LabReport): string {
-  if (verdict !== 'Ok' || plan.isInteractive) return '';
+  if (verdict !== 'Ok' || plan.isInteractive || plan.only !== undefined) return '';
   const noKills = 'No node was killed, so storage was not tested: for that, add --faults all.';
   return [
     ...(plan.faults.includes('kill') ? [] : [noKills]),

@@ -1,5 +1,5 @@
 /** The rules and the faults, in words for someone who has the Raft paper at hand. */
-import type { FaultName } from '../../../verify/lab/nemesis/nemesis.js';
+import type { FaultName } from '../../../verify/lab/catalog.js';
 import type { Rule } from '../../../verify/lab/rules/finding.js';
 
 interface RuleText {
@@ -105,6 +105,14 @@ export const RULE_TEXTS: Readonly<Record<Rule | 'linearizable', RuleText>> = {
 
 /** Each continues "lab was …". */
 export const FAULT_TEXTS: Readonly<Record<FaultName, string>> = {
+  're-election': 'cutting the leader off, so that the others had to elect a new one',
+  'deposed-leader': 'telling a replaced leader of the new term, and then cutting it off',
+  'lost-election': "dropping a candidate's requests for votes",
+  'split-vote': 'cutting the leader off, and delaying requests for votes a little',
+  'follower-away': 'taking a minority of the nodes away',
+  'leader-away': 'taking away a minority with the leader',
+  rejoin: 'bringing back an old leader with uncommitted entries, in place of the new one',
+  'hopeless-candidate': 'repeating the request of a candidate that cannot win, while the leader was away',
   'late-append': 'delivering an old AppendEntries after newer ones',
   'late-acks': 'delaying acknowledgements until the leader had further entries',
   'stale-candidate': 'keeping entries from a follower until it stood for election',

@@ -5,11 +5,11 @@ import type { Progress } from '../../../base/system/progress.js';
 import { formatJson } from '../../../base/text/printable.js';
 import { LabRun } from '../../../verify/lab/lab-run.js';
 import type { LabPlan, LabSetup } from '../../../verify/lab/plan.js';
-import type { LabReport, Stage } from '../../../verify/lab/report.js';
+import type { LabReport } from '../../../verify/lab/report.js';
+import { Scores } from '../../../verify/lab/scores.js';
 import { runStages } from '../../../verify/lab/stages.js';
 import { createRunFolder, withReason } from '../../../verify/torture/folder/run-folder.js';
 import { reportToJson } from './report-json.js';
-import { STAGE_TITLES } from './report-text.js';
 
 const PROGRESS_MS = 250;
 
@@ -29,18 +29,17 @@ export async function runLab(
   signal: AbortSignal,
 ): Promise<LabReport> {
   const run = await openRun(plan, parent);
-  let now: { readonly stage: Stage; readonly sinceMs: number } = { stage: 'starts', sinceMs: 0 };
+  const scores = new Scores(plan);
   const timer = setInterval(() => {
-    const limit = now.stage === 'survives' ? ` of ${Math.round(plan.durationMs / 1000)}` : '';
+    const test = scores.current ?? 'init';
+    const passed = scores.planned.filter((name) => scores.of(name).completed > 0).length;
     progress.update(
-      `Checking that it ${STAGE_TITLES[now.stage]}: ${Math.floor((run.nowMs - now.sinceMs) / 1000)}${limit} s …`,
+      `Testing ${test}: ${passed} of ${scores.planned.length} passed, ${Math.floor(run.nowMs / 1000)} s …`,
     );
   }, PROGRESS_MS);
   let report: LabReport;
   try {
-    report = await runStages(run, plan, signal, (stage) => {
-      now = { stage, sinceMs: run.nowMs };
-    });
+    report = await runStages(run, plan, signal, scores);
   } finally {
     clearInterval(timer);
     progress.clear();

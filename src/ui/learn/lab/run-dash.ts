@@ -5,6 +5,7 @@ import type { LabRun } from '../../../verify/lab/lab-run.js';
 import type { LabPlan } from '../../../verify/lab/plan.js';
 import type { LabEvent } from '../../../verify/lab/reader/events.js';
 import { type LabReport, reportOf } from '../../../verify/lab/report.js';
+import { Scores } from '../../../verify/lab/scores.js';
 import { LAST_WORDS_MS } from '../../../verify/lab/stages.js';
 import { explain } from '../../cli/lab/explanations.js';
 import { openRun, saveReport } from '../../cli/lab/run-lab.js';
@@ -51,9 +52,15 @@ async function reportAtEnd(run: LabRun, plan: LabPlan): Promise<LabReport> {
   });
   await once(run.ended, 'abort');
   await sleep(LAST_WORDS_MS);
-  const nemesis = { current: null, tallies: [] };
-  const report = reportOf({ run, plan, results: new Map(), nemesis, restarts: starts.slice(plan.nodes) });
+  const scores = new Scores({ faults: [] });
+  const report = reportOf({ run, plan, results: new Map(), scores, restarts: starts.slice(plan.nodes) });
   const { finding, history, rules } = report;
   const isChecked = !history.isUndecided && (history.answered > 0 || rules.some(({ checks }) => checks > 0));
-  return { ...report, stages: [], verdict: finding === null && isChecked ? 'Ok' : report.verdict };
+  return {
+    ...report,
+    stages: [],
+    tests: [],
+    doubt: null,
+    verdict: finding === null && isChecked ? 'Ok' : report.verdict,
+  };
 }

@@ -1,8 +1,10 @@
 /** The words and steps that aimed faults share. */
-import type { Message } from '../reader/events.js';
+import type { Message, MessageEvent } from '../reader/events.js';
+import type { Idleness } from '../rules/finding.js';
+import { Missed } from '../scores.js';
 import type { Driver } from './driver.js';
 
-/** The cluster as an aimed fault finds it: whole, idle, and with a write of the leader's term on every node. */
+/** The cluster as an aimed fault finds it: whole and idle. Once it has served, every node has its last write. */
 export interface Scene {
   readonly leader: string;
   readonly term: number;
@@ -23,6 +25,9 @@ export const isAck = ({ reading }: Message): boolean =>
 /** A request for a vote, or for a pre-vote. */
 export const isCampaign = (message: Message): boolean =>
   isVoteRequest(message) || message.reading.kind === 'preVote';
+
+export const touches = ({ from, to }: Message, nodes: readonly string[]): boolean =>
+  nodes.includes(from) || nodes.includes(to);
 
 export const hasEntries = ({ reading }: Message): boolean =>
   reading.kind === 'append' && reading.entryTerms?.length !== 0;
@@ -55,4 +60,36 @@ export function ask(
 export async function restart(driver: Driver, nodes: readonly string[]): Promise<void> {
   for (const node of nodes) driver.run.kill(node);
   await driver.finish(Promise.all(nodes.map((node) => driver.run.start(node))));
+}
+
+/** Throws `Missed` unless the program has elections that can be read. Other protocols need not elect when Raft must. */
+export function needElections({ run: { pace } }: Driver): void {
+  if (pace.leader === null || !pace.hasCandidates) throw new Missed('not-raft');
+}
+
+/** Reports a finding and throws unless one of the nodes stands in a term after `term`, or sends something that may mean that. */
+export async function demandCampaign(
+  driver: Driver,
+  nodes: readonly string[],
+  cause: Idleness,
+  evidence: readonly MessageEvent[],
+  term = 0,
+): Promise<void> {
+  const sinceMs = driver.run.nowMs;
+  const isSign = ({ message, type }: MessageEvent): boolean => {
+    if (type !== 'sent' || !nodes.includes(message.from)) return false;
+    const { kind } = message.reading;
+    // A node that has won in the meantime has no reason to stand.
+    return kind === 'requestVote'
+      ? termOf(message) > term
+      : kind === 'preVote' || kind === 'unread' || isFromLeader(message);
+  };
+  if (await driver.watching((events) => driver.endure(() => events.some(isSign)))) return;
+  driver.fail({
+    kind: 'no-candidate',
+    node: nodes[0] ?? null,
+    cause,
+    waitedMs: driver.run.nowMs - sinceMs,
+    evidence,
+  });
 }

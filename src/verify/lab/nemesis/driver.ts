@@ -3,27 +3,37 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { Random } from '../../../base/random/random.js';
 import type { LabRun } from '../lab-run.js';
 import type { LabPlan } from '../plan.js';
-import type { Message } from '../reader/events.js';
+import type { Message, MessageEvent } from '../reader/events.js';
 import { type Body, isReply } from '../reader/reading.js';
-import type { Stall } from '../rules/finding.js';
+import type { Finding, Stall } from '../rules/finding.js';
 import { answerText, KEY_MISSING } from '../rules/history.js';
+import { Missed } from '../scores.js';
 
 const POLL_MS = 5;
-/** A longer gap between two polls means that conclave itself was held up, which must not count against the nodes. */
-const POLL_GAP_MS_MAX = 250;
+/** Where most nodes of a majority cannot win, a correct cluster may need many elections. */
+const STALL_ELECTIONS = 30;
+/** A leader that repairs a log by one entry with each heartbeat gets this many more heartbeats at most. */
+const REPAIR_BEATS_MAX = 200;
+/** A wait proves nothing if long delays have taken this part of it. */
+const BUSY_SHARE = 0.25;
+/** The keys of the rounds stay below it. */
+const SCRATCH_KEY = 100_000;
 /** Until the program has shown its own. */
 const USUAL_ELECTION_MS = 2000;
 const USUAL_HEARTBEAT_MS = 200;
 const ANSWER_MS_MIN = 300;
 const ERROR_TEXT_LENGTH_MAX = 40;
 
-/** A fault did not get the messages that it waited for. That is no finding. */
-export class Missed extends Error {}
-
 export class Driver {
   readonly random: Random;
   /** Each round has a key of its own, and each write a value of its own. So an answer shows which write it has seen. */
   key = 0;
+  /** After this time, every wait throws `Missed`, unless it is for something that the nodes must do. */
+  deadlineMs = Number.POSITIVE_INFINITY;
+  /** Until then the tests of elections send no requests, which a program without a log may not survive. */
+  hasServed = false;
+  private away: readonly string[] = [];
+  private lastSpareKey = SCRATCH_KEY;
   private lastValue = 0;
   /** The node that has answered last. */
   private serving: string | null = null;
@@ -32,7 +42,7 @@ export class Driver {
   constructor(
     readonly run: LabRun,
     readonly plan: LabPlan,
-    public signal: AbortSignal,
+    readonly signal: AbortSignal,
   ) {
     this.random = new Random(plan.seed, 'lab');
   }
@@ -50,20 +60,63 @@ export class Driver {
     return 5 * Math.max(this.electionMs, this.heartbeatMs) + 1000;
   }
 
+  private get stallMs(): number {
+    return Math.max(this.plan.stallMs, STALL_ELECTIONS * (this.run.pace.electionMs ?? 0));
+  }
+
   get answerMs(): number {
     return Math.max(ANSWER_MS_MIN, 3 * this.heartbeatMs);
   }
 
+  /** A key that no request has named. */
+  spareKey(): number {
+    return ++this.lastSpareKey;
+  }
+
   /** Resolves with whether the condition came true in time. */
-  async until(holds: () => unknown, limitMs: number | (() => number) = this.patienceMs): Promise<boolean> {
-    for (let waitedMs = 0; ; ) {
+  async until(
+    holds: () => unknown,
+    limitMs: number | (() => number) = this.patienceMs,
+    deadlineMs = this.deadlineMs,
+  ): Promise<boolean> {
+    for (const startMs = this.run.nowMs; ; await sleep(POLL_MS)) {
       this.signal.throwIfAborted();
       if (holds()) return true;
-      if (waitedMs >= (typeof limitMs === 'number' ? limitMs : limitMs())) return false;
-      const before = performance.now();
-      await sleep(POLL_MS);
-      waitedMs += Math.min(performance.now() - before, POLL_GAP_MS_MAX);
+      const { nowMs } = this.run;
+      if (nowMs - startMs >= (typeof limitMs === 'number' ? limitMs : limitMs())) return false;
+      if (nowMs >= deadlineMs) throw new Missed('time');
     }
+  }
+
+  /** Like `until`, but for as long as a working cluster could need. Throws `Missed` if a busy machine may be why that was not enough. */
+  async endure(holds: () => unknown, limitMs = () => this.stallMs): Promise<boolean> {
+    const { clock, nowMs: sinceMs } = this.run;
+    if (await this.until(holds, limitMs, Number.POSITIVE_INFINITY)) return true;
+    if (clock.delayedMs(sinceMs, this.electionMs / 3) > BUSY_SHARE * limitMs()) throw new Missed('busy');
+    return false;
+  }
+
+  /** While `work` runs, its list gets the messages that are sent or delivered. */
+  watching<Result>(work: (events: readonly MessageEvent[]) => Promise<Result>): Promise<Result> {
+    const events: MessageEvent[] = [];
+    const unsubscribe = this.run.subscribe((event) => {
+      if (event.type === 'sent' || event.type === 'delivered') events.push(event);
+    });
+    return work(events).finally(unsubscribe);
+  }
+
+  /** While `work` runs, nothing is demanded of these nodes. */
+  async without(away: readonly string[], work: () => Promise<void>): Promise<void> {
+    this.away = away;
+    await work().finally(() => {
+      this.away = [];
+    });
+  }
+
+  /** Reports the finding, and throws. */
+  fail(finding: Finding): void {
+    this.run.report(finding);
+    this.signal.throwIfAborted();
   }
 
   async sleep(ms: number): Promise<void> {
@@ -100,23 +153,28 @@ export class Driver {
     }
   }
 
-  /** Like `until`, but for as long as a working cluster could need. Then it reports what the nodes have sent, and throws. */
-  private async demand(kind: Stall['kind'], request: string | null, holds: () => unknown): Promise<void> {
+  /** Like `endure`, but then it reports what the nodes have sent, and throws. */
+  async demand(kind: Stall['kind'], request: string | null, holds: () => unknown): Promise<void> {
     const counts = new Map<string, number>();
+    const refusedIndexes = new Set<number | null>();
     const unsubscribe = this.run.subscribe((event) => {
       if (event.type !== 'sent' || !this.run.nodes.includes(event.message.from)) return;
+      const { answers, reading } = event.message;
+      const asked = answers.at(-1)?.message.reading;
+      if (asked?.kind === 'append' && isReply(reading) && reading.isYes === false)
+        refusedIndexes.add(asked.prevLogIndex);
       const what = summaryOf(event.message);
       counts.set(what, (counts.get(what) ?? 0) + 1);
     });
-    const limitMs = (): number => Math.max(this.plan.stallMs, 10 * (this.run.pace.electionMs ?? 0));
-    if (await this.until(holds, limitMs).finally(unsubscribe)) return;
+    const limitMs = (): number =>
+      this.stallMs + Math.min(refusedIndexes.size, REPAIR_BEATS_MAX) * this.heartbeatMs;
+    if (await this.endure(holds, limitMs).finally(unsubscribe)) return;
     const seen = [...counts]
       .map(([what, count]) => ({ what, count }))
       .sort((one, other) => other.count - one.count);
     // A wrong answer says more than a missing one.
     this.run.checkHistory();
-    this.run.report({ kind, node: null, waitedMs: limitMs(), request, seen, evidence: [] });
-    this.signal.throwIfAborted();
+    this.fail({ kind, node: null, away: this.away, waitedMs: limitMs(), request, seen, evidence: [] });
   }
 
   /**
@@ -128,11 +186,13 @@ export class Driver {
     readonly stop: () => void;
   } {
     let [isDone, isStopped] = [false, false];
-    const { nodes, pace } = this.run;
+    const { pace } = this.run;
+    const nodes = this.run.nodes.filter((node) => !this.away.includes(node));
     void (async () => {
       for (let count = 0; !isDone && !isStopped; count += 1) {
         const other = nodes[(count >> 1) % nodes.length] ?? '';
-        const node = count % 2 === 0 ? (pace.leader?.node ?? this.serving ?? other) : other;
+        const likely = pace.leader?.node ?? this.serving ?? other;
+        const node = count % 2 === 0 && nodes.includes(likely) ? likely : other;
         const startedMs = performance.now();
         isDone = await attempt(node, this.answerMs * Math.min(1 + count / 4, 10));
         if (isDone) this.serving = node;
@@ -147,14 +207,17 @@ export class Driver {
     };
   }
 
-  /** Demands a leader of a term after `term`. Some leaders cannot be seen, so after `quietMs` a write through any node but `absent` will do. */
-  async demandLeader(kind: Stall['kind'], term: number, quietMs: number, absent?: string): Promise<void> {
+  /** Demands a leader of a term after `term`. Some leaders cannot be seen, so after `quietMs` a write will do. */
+  async demandLeader(
+    kind: Stall['kind'],
+    term: number,
+    quietMs = this.lastValue > 0 ? this.patienceMs : Number.POSITIVE_INFINITY,
+  ): Promise<void> {
     const { run } = this;
     const probeMs = run.nowMs + quietMs;
     let probe: ReturnType<Driver['keepTrying']> | undefined;
     await this.demand(kind, null, () => {
-      if (run.nowMs > probeMs)
-        probe ??= this.keepTrying(async (node, timeoutMs) => node !== absent && this.write(node, timeoutMs));
+      if (run.nowMs > probeMs) probe ??= this.keepTrying(this.write);
       return (run.pace.leader?.term ?? term) > term || probe?.isDone();
     }).finally(() => probe?.stop());
   }
@@ -165,7 +228,12 @@ export class Driver {
     request: string,
     attempt: (node: string, timeoutMs: number) => Promise<boolean>,
   ): Promise<void> {
-    const { isDone, stop } = this.keepTrying(attempt);
+    const { isDone, stop } = this.keepTrying(async (node, timeoutMs) => {
+      if (await attempt(node, timeoutMs)) return true;
+      // Some leaders serve reads only after a write of their own term.
+      if (request !== 'write' && !this.signal.aborted) void this.write(node, timeoutMs, SCRATCH_KEY);
+      return false;
+    });
     await this.demand(kind, request, isDone).finally(stop);
   }
 
@@ -188,7 +256,7 @@ export class Driver {
 
   /** Sends writes without waiting for their answers. */
   sendWrites(node: string, count: number): void {
-    for (let sent = 0; sent < count; sent += 1) void this.write(node);
+    for (let sent = 0; this.hasServed && sent < count; sent += 1) void this.write(node);
   }
 
   /** Throws `Missed` unless all succeed in time. */

@@ -81,7 +81,7 @@ export async function isolatedLeader(driver: Driver, { leader: old, term }: Scen
   // The new leader does not write the previous key, so a lost write of that key still shows at the end.
   for (let count = 0; count < 8; count += 1)
     void driver.write(old, driver.answerMs, Math.max(0, driver.key - (count % 2)));
-  await driver.demandLeader('no-failover', term, driver.patienceMs, old);
+  await driver.without([old], () => driver.demandLeader('no-failover', term));
   const second = await leaderAfter(driver, term);
   await driver.finish(driver.read(second.node));
   await driver.needWrites(second.node, 1);

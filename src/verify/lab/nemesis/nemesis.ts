@@ -1,9 +1,10 @@
-/** Strikes in rounds. Each injects one fault, ends it, writes a new key for the next round, and reads what has become of the old keys. */
-import { isAbort } from '../../../base/system/interruption.js';
-import type { FaultKind } from '../plan.js';
+/** Runs the tests that inject faults, in rounds. Each round injects one fault, ends it, and demands that the cluster recovers. */
+import { type FaultName, isOfSort, type NameOf, TESTS } from '../catalog.js';
+import { EXTENDED_MS_MAX, USUAL_DURATION_MS } from '../plan.js';
 import { majorityOf } from '../reader/events.js';
-import type { Scene } from './aiming.js';
-import { type Driver, Missed } from './driver.js';
+import { Missed, type Scores } from '../scores.js';
+import { isFromLeader, type Scene } from './aiming.js';
+import type { Driver } from './driver.js';
 import {
   lateVotes,
   repeatedVotes,
@@ -11,6 +12,7 @@ import {
   staleCandidate,
   twoCandidates,
 } from './election-faults.js';
+import { deposedLeader, lostElection, reElection, splitVote } from './election-progress.js';
 import {
   figure8,
   isolatedLeader,
@@ -20,121 +22,127 @@ import {
   repeatedAcks,
   restarts,
 } from './log-faults.js';
+import { followerAway, hopelessCandidate, leaderAway, rejoin } from './majority-progress.js';
 import { randomFault } from './random-faults.js';
+import { demandRecovery, endFaults, settle } from './recovery.js';
 
-interface AimedFault {
-  /** It is used only if the run allows all of these. */
-  readonly kinds: readonly FaultKind[];
-  /** It need not clean up. Throws `Missed` if the nodes do not do what it needs. */
-  readonly play: (driver: Driver, scene: Scene) => Promise<void>;
-}
+/** They need not clean up. They throw `Missed` if the nodes do not do what they need. */
+const AIMED: Readonly<Record<NameOf<'aimed'>, (driver: Driver, scene: Scene) => Promise<void>>> = {
+  're-election': reElection,
+  'deposed-leader': deposedLeader,
+  'two-candidates': twoCandidates,
+  'late-votes': lateVotes,
+  'lost-election': lostElection,
+  'split-vote': splitVote,
+  'repeated-votes': repeatedVotes,
+  'restarted-voter': restartedVoter,
+  'late-append': lateAppend,
+  'late-acks': lateAcks,
+  'repeated-acks': repeatedAcks,
+  'stale-candidate': staleCandidate,
+  'isolated-leader': isolatedLeader,
+  'figure-8': figure8,
+  rejoin,
+  'hopeless-candidate': hopelessCandidate,
+  restarts,
+  'old-acks': oldAcks,
+};
+const ABSENCES = { 'follower-away': followerAway, 'leader-away': leaderAway };
 
-/** A run begins in this order, since a program with slow timers gets only a few rounds. Later the seed shuffles them. */
-const AIMED = {
-  'late-append': { kinds: ['delay', 'drop'], play: lateAppend },
-  'late-acks': { kinds: ['delay', 'drop'], play: lateAcks },
-  'repeated-acks': { kinds: ['duplicate', 'drop'], play: repeatedAcks },
-  'stale-candidate': { kinds: ['drop'], play: staleCandidate },
-  'two-candidates': { kinds: ['delay', 'drop'], play: twoCandidates },
-  'isolated-leader': { kinds: ['partition', 'delay', 'drop'], play: isolatedLeader },
-  'late-votes': { kinds: ['delay', 'drop'], play: lateVotes },
-  'figure-8': { kinds: ['partition', 'drop'], play: figure8 },
-  'repeated-votes': { kinds: ['duplicate', 'drop'], play: repeatedVotes },
-  restarts: { kinds: ['kill'], play: restarts },
-  'restarted-voter': { kinds: ['kill', 'delay', 'drop'], play: restartedVoter },
-
-  'old-acks': { kinds: ['delay', 'drop'], play: oldAcks },
-} as const satisfies Record<string, AimedFault>;
-
-type AimedName = keyof typeof AIMED;
-export type FaultName = AimedName | FaultKind;
-
-/** That a random fault follows an aimed one. */
-const RANDOM_CHANCE = 0.3;
-
-export interface FaultTally {
-  readonly name: FaultName;
-  readonly isAimed: boolean;
-  tried: number;
-  /** An aimed fault is given up if the nodes do not send what it waits for. */
-  completed: number;
-}
-
-const isAimed = (name: FaultName): name is AimedName => name in AIMED;
+/** The part of the time that elections may take before the first request. The last stage makes up for the rest. */
+const ELECTIONS_SHARE = 1 / 3;
+/** How often a test is tried if it does not get to its end, or if `--only` names it. */
+const TRIES = 3;
 
 export class Nemesis {
-  /** Every fault that the run allows. */
-  readonly tallies: readonly FaultTally[];
-  /** The fault of this round, also while the cluster recovers from it. */
-  current: FaultName | null = null;
-  private deck: FaultTally[];
+  private spentMs = 0;
 
-  constructor(private readonly driver: Driver) {
-    const { faults } = driver.plan;
-    const aimed = (Object.keys(AIMED) as AimedName[]).filter((name) =>
-      AIMED[name].kinds.every((kind) => faults.includes(kind)),
-    );
-    this.tallies = [...aimed, ...faults].map((name) => ({
-      name,
-      isAimed: isAimed(name),
-      tried: 0,
-      completed: 0,
-    }));
-    this.deck = this.tallies.filter((tally) => tally.isAimed);
+  constructor(
+    private readonly driver: Driver,
+    private readonly scores: Scores,
+  ) {}
+
+  /** Sends no requests. Like `strike`, it returns once the cluster has recovered, and throws if the driver's signal is aborted. */
+  async strikeElections(): Promise<void> {
+    const { plan, run } = this.driver;
+    if (run.pace.leader !== null)
+      await this.driver.until(() => run.pace.heartbeatMs !== null, this.driver.electionMs);
+    const names = this.playable().filter((name) => TESTS[name].stage === 'elects');
+    const isLast = plan.only?.every((name) => TESTS[name].stage !== 'survives');
+    if (isLast) return this.repeat(names);
+    const limitMs = ELECTIONS_SHARE * this.mostMs;
+    for (const name of names) if (this.spentMs < limitMs) await this.round(name, limitMs);
+    this.spentMs = Math.min(this.spentMs, limitMs);
   }
 
-  /** Returns when the time is over and the cluster has recovered. Throws if the driver's signal is aborted. */
   async strike(): Promise<void> {
-    const { driver } = this;
-    const { run, signal } = driver;
-    const over = new AbortController();
-    const timer = setTimeout(() => over.abort(), driver.plan.durationMs);
-    const limited = AbortSignal.any([signal, over.signal]);
-    try {
-      while (!over.signal.aborted) {
-        driver.signal = limited;
-        await this.inject().catch((error: unknown) => {
-          if (!(error instanceof Missed || isAbort(error))) throw error;
-        });
-        driver.signal = signal;
-        signal.throwIfAborted();
-        await this.recover();
-        run.checkHistory();
-        signal.throwIfAborted();
+    const { driver, spentMs } = this;
+    const names = this.playable();
+    for (const name of names) if (isOfSort(name, 'absence')) await this.round(name, Number.POSITIVE_INFINITY);
+    if (driver.plan.durationMs !== null) this.spentMs = spentMs;
+    const isLater = (name: FaultName): boolean => TESTS[name].stage === 'elects' || isOfSort(name, 'random');
+    await this.repeat([...names.filter((name) => !isLater(name)), ...names.filter(isLater)]);
+    // Without faults, the clients work undisturbed.
+    while (driver.plan.only === undefined && this.spentMs < this.leastMs)
+      await this.round(null, this.leastMs);
+  }
+
+  private get leastMs(): number {
+    const { durationMs, only } = this.driver.plan;
+    return durationMs ?? (only === undefined ? USUAL_DURATION_MS : 0);
+  }
+
+  private get mostMs(): number {
+    return this.driver.plan.durationMs ?? EXTENDED_MS_MAX;
+  }
+
+  private playable(): FaultName[] {
+    const names = this.scores.faults.map(({ name }) => name);
+    if (this.driver.run.pace.leader !== null) return names;
+    for (const name of names) if (isOfSort(name, 'aimed')) this.scores.of(name).obstacle = 'not-raft';
+    return names.filter((name) => !isOfSort(name, 'aimed'));
+  }
+
+  /** Gives each test its tries, in order. In the time that is left, the seed shuffles them. */
+  private async repeat(names: readonly FaultName[]): Promise<void> {
+    const { plan, random } = this.driver;
+    for (let tries = 1; tries <= TRIES; tries += 1) {
+      for (const name of names) {
+        const { completed, obstacle, tried } = this.scores.of(name);
+        const isDue =
+          tried < tries && obstacle !== 'not-raft' && (completed === 0 || plan.only !== undefined);
+        if (isDue && this.spentMs < this.mostMs) await this.round(name, this.mostMs);
       }
-    } finally {
-      clearTimeout(timer);
+    }
+    while (names.length > 0 && this.spentMs < this.leastMs) {
+      for (const name of random.sample(names, names.length))
+        if (this.spentMs < this.leastMs) await this.round(name, this.leastMs);
     }
   }
 
-  private async inject(): Promise<void> {
+  /** The fault is given up once all rounds together have taken `limitMs`. */
+  private async round(name: FaultName | null, limitMs: number): Promise<void> {
     const { driver } = this;
-    const tally = this.draw();
-    if (tally === undefined) return randomFault(driver, null);
-    const { name } = tally;
-    // The last write must reach every follower.
-    if (isAimed(name)) await driver.beats(1);
-    this.current = name;
-    tally.tried += 1;
-    driver.run.record({ type: 'fault', name });
-    await (isAimed(name) ? AIMED[name].play(driver, this.scene()) : randomFault(driver, name));
-    tally.completed += 1;
+    const { run } = driver;
+    const startMs = run.nowMs;
+    await this.scores.attempt(name ?? 'first-requests', async () => {
+      driver.deadlineMs = startMs + limitMs - this.spentMs;
+      try {
+        await this.inject(name);
+      } finally {
+        driver.deadlineMs = Number.POSITIVE_INFINITY;
+        await this.recover();
+      }
+    });
+    this.spentMs += run.nowMs - startMs;
   }
 
-  private draw(): FaultTally | undefined {
-    const { random, run } = this.driver;
-    const aimed = this.tallies.filter((tally) => tally.isAimed);
-    const unaimed = this.tallies.filter((tally) => !tally.isAimed);
-    if (unaimed.length === 0) return undefined;
-    if (this.deck.length === 0) this.deck = [...random.sample(aimed, aimed.length)];
-    const isRandom =
-      run.pace.leader === null ||
-      (this.current !== null && isAimed(this.current) && random.chance(RANDOM_CHANCE));
-    const fewest = Math.min(...unaimed.map(({ tried }) => tried));
-    return (
-      (isRandom ? undefined : this.deck.shift()) ??
-      random.pick(unaimed.filter(({ tried }) => tried === fewest))
-    );
+  private async inject(name: FaultName | null): Promise<void> {
+    const { driver } = this;
+    if (name === null) return randomFault(driver, null);
+    driver.run.record({ type: 'fault', name });
+    if (isOfSort(name, 'aimed')) return AIMED[name](driver, this.scene());
+    return isOfSort(name, 'absence') ? ABSENCES[name](driver) : randomFault(driver, name);
   }
 
   private scene(): Scene {
@@ -154,20 +162,17 @@ export class Nemesis {
 
   private async recover(): Promise<void> {
     const { driver } = this;
-    const { key, random, run } = driver;
-    run.heal();
-    for (const node of run.nodes) run.resume(node);
-    await driver.finish(Promise.all(run.nodes.map((node) => run.start(node))));
-    await driver.until(
-      () => run.nodes.every((node) => run.stateOf(node) === 'running'),
-      Number.POSITIVE_INFINITY,
-    );
+    const { run, signal } = driver;
+    signal.throwIfAborted();
+    await endFaults(driver);
     run.record({ type: 'fault', name: null });
-    // Some leaders serve reads only after a write of their own term.
-    driver.key += 1;
-    await driver.insist('no-recovery', 'write', driver.write);
-    // A leader that has lost entries or applied them twice shows it in older keys too.
-    for (const one of new Set([key, Math.max(0, key - 1), random.integer(0, key)]))
-      await driver.insist('no-recovery', 'read', (node, timeoutMs) => driver.read(node, timeoutMs, one));
+    if (driver.hasServed) await demandRecovery(driver);
+    const isLed = run.pace.leader === null || (await settle(driver));
+    if (!isLed && !driver.hasServed)
+      await driver.watching((events) =>
+        driver.demand('no-leader', null, () => events.some(({ message }) => isFromLeader(message))),
+      );
+    run.checkHistory();
+    signal.throwIfAborted();
   }
 }

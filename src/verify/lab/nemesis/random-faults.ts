@@ -1,6 +1,6 @@
 /** Faults that need no reading of the messages. Clients keep sending requests while they last. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { FaultKind } from '../plan.js';
+import type { FaultKind } from '../catalog.js';
 import { majorityOf } from '../reader/events.js';
 import type { Driver } from './driver.js';
 

@@ -73,7 +73,9 @@ export type Mistake =
   | { readonly kind: 'wrong-reply'; readonly request: string; readonly line: string };
 
 export interface Stall {
-  readonly kind: 'no-leader' | 'no-service' | 'no-failover' | 'no-recovery';
+  readonly kind: 'no-leader' | 'no-service' | 'no-failover' | 'no-progress' | 'no-recovery';
+  /** The minority that lab had taken away. */
+  readonly away?: readonly string[];
   readonly waitedMs: number;
   /** The request that did not succeed, if it was about one. */
   readonly request: string | null;
@@ -81,7 +83,36 @@ export interface Stall {
   readonly seen: readonly { readonly what: string; readonly count: number }[];
 }
 
-export type Finding = (Breach | Mistake | Stall) & {
+/** What had happened to a node that then did not stand for election. */
+export type Idleness = 'deposed' | 'unanswered' | 'refused';
+/** A part of what clients are promised. */
+export type Clause = 'missing' | 'zero' | 'mismatch';
+
+/** A test has set up a situation with one right reaction, and has seen another. */
+export type Lapse =
+  | {
+      readonly kind: 'unstable-leader';
+      readonly cause: 'leader' | 'ignored' | 'silence';
+      readonly count: number;
+      readonly silenceMs: number;
+    }
+  | {
+      readonly kind: 'keeps-leading';
+      readonly term: number;
+      readonly laterTerm: number;
+      readonly count: number;
+    }
+  | { readonly kind: 'no-candidate'; readonly cause: Idleness; readonly waitedMs: number }
+  | { readonly kind: 'same-timeouts'; readonly count: number; readonly timeoutMs: number }
+  | {
+      readonly kind: 'wrong-answer';
+      readonly clause: Clause;
+      readonly request: string;
+      readonly answer: string;
+      readonly expected: string;
+    };
+
+export type Finding = (Breach | Mistake | Stall | Lapse) & {
   /** Null if no single node is to blame. */
   readonly node: string | null;
   /** The few messages that prove it. */

@@ -9,8 +9,9 @@ import type { Body } from '../reader/reading.js';
 import type { Finding } from './finding.js';
 
 export const KEY_MISSING = 20;
+export const OTHER_VALUE = 22;
 /** After these errors, nothing has happened. All others leave that open. */
-export const DEFINITE_ERRORS: readonly unknown[] = [1, 10, 11, 12, 14, KEY_MISSING, 21, 22, 30];
+export const DEFINITE_ERRORS: readonly unknown[] = [1, 10, 11, 12, 14, KEY_MISSING, 21, OTHER_VALUE, 30];
 /** For one key. The nodes wait meanwhile, so it must not take more than about a second. */
 const STEPS_MAX = 1_000_000;
 
@@ -59,6 +60,13 @@ export class History {
     return null;
   }
 
+  /** The requests for a key that got a value, a success or a failed condition, each with its answer. */
+  answersFor(key: number): MessageEvent[] {
+    return (this.byKey.get(key) ?? []).flatMap(({ reply, request }) =>
+      reply !== undefined && isConclusive(reply.body) ? [request, reply.event] : [],
+    );
+  }
+
   /** Checks the keys that have had answers since the last call. */
   check(): Finding | null {
     for (const key of this.uncheckedKeys) {
@@ -70,6 +78,11 @@ export class History {
     }
     return null;
   }
+}
+
+/** Whether an answer says something about the key, and is no refusal or failure of the node. */
+export function isConclusive({ code, type }: Body): boolean {
+  return type !== 'error' || code === KEY_MISSING || code === OTHER_VALUE;
 }
 
 /** Such as `write 3 = 17`. */

@@ -9,6 +9,10 @@ import { Logs } from './logs.js';
 import { ReplicationRules } from './replication.js';
 import { TermRules } from './terms.js';
 
+/** These count where messages cannot be read. Paxos may have terms as well, but also has words of its own. */
+const RAFT_WORDS = /term"|raft|append.?entr|request.?vote|vote.?req/i;
+const PAXOS_WORDS = /prepare|promise|ballot/i;
+
 export class Judge {
   readonly history = new History();
   /** How often each rule was applied. */
@@ -20,6 +24,8 @@ export class Judge {
   private readonly logs = new Logs();
   private readonly rules: readonly { observe(event: LabEvent): Finding | null }[];
   private hasTraffic = false;
+  private hasRaftWords = false;
+  private hasPaxosWords = false;
 
   constructor(private readonly nodes: readonly string[]) {
     const count = (rule: Rule): void => void this.checks.set(rule, (this.checks.get(rule) ?? 0) + 1);
@@ -34,6 +40,12 @@ export class Judge {
   /** Those that no message had, perhaps because the program calls them differently. */
   get missingFields(): readonly Field[] {
     return FIELDS.filter((field) => this.fields.get(field) === false);
+  }
+
+  /** Such a program passes only if the rules could be checked. */
+  get looksLikeRaft(): boolean {
+    const isRead = this.fields.has('lastLogTerm') || this.fields.get('prevLogIndex') === true;
+    return isRead || (this.hasRaftWords && !this.hasPaxosWords);
   }
 
   /** Only the first finding can be trusted: the rules assume that none was broken before. The history has a `check` of its own. */
@@ -57,6 +69,8 @@ export class Judge {
       return this.nodes.includes(to) ? null : this.history.onReply(event, reading.body);
     }
     if (reading.kind === 'unread') this.unread.set(type, (this.unread.get(type) ?? 0) + 1);
+    this.hasRaftWords ||= RAFT_WORDS.test(event.message.quote);
+    this.hasPaxosWords ||= PAXOS_WORDS.test(event.message.quote);
     for (const [field, isFound] of neededFields(reading))
       this.fields.set(field, isFound || this.fields.get(field) === true);
     const isFirst = !this.hasTraffic;

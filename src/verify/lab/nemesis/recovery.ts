@@ -1,0 +1,55 @@
+/** Brings the cluster back to work after a test, and looks at what has become of its data. */
+import { isAck, isFromLeader, termOf } from './aiming.js';
+import type { Driver } from './driver.js';
+
+export async function endFaults(driver: Driver): Promise<void> {
+  const { run } = driver;
+  run.heal();
+  for (const node of run.nodes) run.resume(node);
+  await driver.finish(Promise.all(run.nodes.map((node) => run.start(node))));
+  await driver.until(
+    () => run.nodes.every((node) => run.stateOf(node) === 'running'),
+    Number.POSITIVE_INFINITY,
+  );
+}
+
+/**
+ * Waits a while for a leader that every node follows, so that the next test finds the cluster at rest. Resolves with whether a
+ * node leads.
+ */
+export function settle(driver: Driver): Promise<boolean> {
+  const { nodes, pace } = driver.run;
+  return driver.watching(async (events) => {
+    const follows = (node: string): boolean => {
+      const beats = events.filter(
+        ({ message, type }) =>
+          type === 'delivered' &&
+          message.to === node &&
+          isFromLeader(message) &&
+          termOf(message) === pace.leader?.term,
+      );
+      const last = events.findLast(
+        ({ message, type }) => type === 'sent' && message.from === node && 'term' in message.reading,
+      );
+      // Some programs do not answer heartbeats.
+      if (last?.message.reading.kind !== 'appendReply')
+        return beats.filter(({ order }) => order > (last?.order ?? 0)).length > 2;
+      return beats.length > 0 && isAck(last.message) && termOf(last.message) <= (pace.leader?.term ?? 0);
+    };
+    const isSettled = await driver.until(() =>
+      nodes.every((node) => node === pace.leader?.node || follows(node)),
+    );
+    const recentMs = driver.run.nowMs - driver.answerMs;
+    return isSettled || events.some(({ atMs, message }) => atMs > recentMs && isFromLeader(message));
+  });
+}
+
+/** Writes a new key for the next test, and reads the old keys. */
+export async function demandRecovery(driver: Driver): Promise<void> {
+  const { key, random } = driver;
+  driver.key += 1;
+  await driver.insist('no-recovery', 'write', driver.write);
+  // A leader that has lost entries or applied them twice shows it in older keys too.
+  for (const one of new Set([key, Math.max(0, key - 1), random.integer(0, key)]))
+    await driver.insist('no-recovery', 'read', (node, timeoutMs) => driver.read(node, timeoutMs, one));
+}
