@@ -16,7 +16,7 @@ describe.runIf(hasProgram('python3'))('nodes in Python (needs python3)', () => {
     ['3', 'python3', 'examples/lab/raft.py'],
     ['5', process.execPath, 'test/verify/lab/fixtures/library-node.js'],
   ])('%s nodes of %s %s pass', async ([nodes = '', ...command], { expect }) => {
-    const { code, stdout } = await conclave.run(['lab', '--nodes', nodes, '--time', '3s', '--', ...command]);
+    const { code, stdout } = await conclave.run(['lab', '--nodes', nodes, '--time', '8s', '--', ...command]);
     expect(stdout).toMatch(/^A node votes once in a term +5\.2 +\d+$/m);
     expect(stdout.replace(/\s+/g, ' ')).toMatch(
       /survives faults passed.*No node was killed.*Ok: No rule was broken/,
@@ -84,6 +84,8 @@ test.each([
   [['--faults', 'kil', '--', 'true'], 2, 'UNKNOWN_FAULT'],
   [['--fields', 'epoch', '--', 'true'], 2, 'USAGE'],
   [['--fields', 'trem=epoch', '--', 'true'], 2, 'BAD_CHOICE'],
+  [['--only', 'figure8', '--', 'true'], 2, 'BAD_CHOICE'],
+  [['--only', 'restarts', '--', 'true'], 2, 'USAGE'],
   [['--time', '2h', '--', 'true'], 2, 'BAD_DURATION'],
   [['--dash', '--', 'true'], 2, 'USAGE'],
   [['--', 'no-such-program'], 127, 'COMMAND_NOT_FOUND'],

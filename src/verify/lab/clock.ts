@@ -1,5 +1,4 @@
 /** The time of a run. It stands still while conclave itself does, as under Ctrl-Z, and remembers the delays that a busy machine causes. */
-import { performance } from 'node:perf_hooks';
 
 const TICK_MS = 10;
 /** No more than this counts of the time between two ticks. */
@@ -41,6 +40,10 @@ export class Clock {
     };
     let timer = setTimeout(check, ms);
     return () => clearTimeout(timer);
+  }
+
+  sleep(ms: number): Promise<void> {
+    return new Promise((resolve) => this.after(ms, resolve));
   }
 
   close(): void {

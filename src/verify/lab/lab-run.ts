@@ -32,12 +32,15 @@ export const EVENTS_FILE = 'events.ndjson';
 /** How long a node that has not answered `init` gets to empty its buffer, once its input has ended. */
 const BUFFER_MS = 3000;
 
+/** What a run needs of its processes. Tests run nodes in their own process instead. */
+export type Programs = Pick<Processes, keyof Processes>;
+
 export class LabRun {
   readonly nodes: readonly string[];
   readonly judge: Judge;
   readonly pace = new Pace();
   readonly network: Network;
-  readonly processes: Processes;
+  readonly processes: Programs;
   readonly recording: BoundedFile;
   /** The last events up to the finding. */
   readonly recent: LabEvent[] = [];
@@ -66,13 +69,14 @@ export class LabRun {
   constructor(
     private readonly setup: LabSetup,
     readonly folder: string,
+    open = (...given: ConstructorParameters<typeof Processes>): Programs => new Processes(...given),
   ) {
     this.nodes = Array.from({ length: setup.nodes }, (_, at) => `n${at}`);
     for (const node of this.nodes) this.states.set(node, 'down');
     this.judge = new Judge(this.nodes);
     this.recording = new BoundedFile(join(folder, EVENTS_FILE), RECORDING_BYTES_MAX);
     this.timeline = new Timeline(folder);
-    this.processes = new Processes(setup.command, this.nodes, folder, {
+    this.processes = open(setup.command, this.nodes, folder, {
       nowMs: () => this.nowMs,
       onLine: (node, line) => {
         for (const one of messagesIn(line)) this.onLine(node, one);

@@ -10,6 +10,8 @@ const HEARTBEAT_MS_MIN = 10;
 export class Pace {
   /** The sender of the AppendEntries with the highest term. It may have died since. */
   leader: { readonly node: string; readonly term: number } | null = null;
+  /** When any leader has last sent an AppendEntries. */
+  ledMs = 0;
   /** Some node has asked for votes. */
   hasCandidates = false;
   private readonly silences: number[] = [];
@@ -41,6 +43,7 @@ export class Pace {
       keep(this.silences, atMs - (this.resets.get(from) ?? atMs), ELECTION_MS_MIN);
       this.resets.set(from, atMs);
     } else if (reading.kind === 'append') {
+      this.ledMs = atMs;
       const known = this.leader?.term ?? -1;
       if (reading.term > known || (reading.term === known && !reading.isBare))
         this.leader = { node: from, term: reading.term };

@@ -1,5 +1,4 @@
 /** Takes a program through the stages that a beginner can pass one by one. It stops at the first finding. */
-import { setTimeout as sleep } from 'node:timers/promises';
 import { isAbort } from '../../base/system/interruption.js';
 import { isChosen, isOfSort, type NameOf, STAGES, type Stage, TESTS } from './catalog.js';
 import { failingCas, firstRequests, missingKey, zeroValue } from './contract.js';
@@ -65,7 +64,7 @@ export async function runStages(
       break;
     }
   }
-  if (run.finding !== null) await sleep(LAST_WORDS_MS);
+  if (run.finding !== null) await run.clock.sleep(LAST_WORDS_MS);
   return reportOf({ run, plan, results, scores, restarts: restarts.slice(run.nodes.length) });
 }
 

@@ -74,7 +74,7 @@ export function standingLines({ standings }: Diagnosis): string[] {
 }
 
 /** For a history that is not linearizable. Null if the answers point to nothing in particular. */
-export function answerAdvice({ evidence, isAnsweredAlone }: ReportedFinding): string | null {
+export function answerAdvice({ evidence, fault, isAnsweredAlone }: ReportedFinding): string | null {
   const bodies = evidence.flatMap(({ message: { reading } }) =>
     reading.kind === 'client' ? [reading.body] : [],
   );
@@ -89,9 +89,16 @@ export function answerAdvice({ evidence, isAnsweredAlone }: ReportedFinding): st
     return 'The key had the value 0. Test whether a key exists, not whether its value counts as true.';
   if (asked?.type === 'cas')
     return 'A cas succeeds only if the key has the value "from" when its entry is applied. Otherwise it changes nothing, and gets error 22, or 20 if the key does not exist.';
-  return asked?.type === 'read' && isAnsweredAlone
-    ? 'The read was answered without a reply from any follower. Put reads into the log too: a leader may have been replaced without knowing it.'
-    : null;
+  if (asked?.type !== 'read') return null;
+  if (isAnsweredAlone)
+    return 'The read was answered without a reply from any follower. Put reads into the log too: a leader may have been replaced without knowing it.';
+  if (fault === 'leader-away')
+    return 'The new leader did not know a write that the old one had acknowledged. Acknowledge only what is committed. Before a new leader answers a read, it must commit an entry of its own term, and apply all entries before that one.';
+  if (fault !== 'rejoin' && fault !== 'isolated-leader') return null;
+  const isUnanswered = writes.some(({ msg_id: id }) => !bodies.some((body) => body.in_reply_to === id));
+  return isUnanswered
+    ? 'A read shows a write that was never acknowledged, and that other answers do not show. Apply an entry only once commitIndex has reached it, also as a follower.'
+    : 'A write was acknowledged, and then lost. Answer only once its entry is committed, and check that the entry at that index is still the same: a later leader may have replaced it.';
 }
 
 /** A program that leaves out zeros lacks some fields at first, so only a log that is never compared counts. */

@@ -19,6 +19,8 @@ export const isFromLeader = ({ reading: { kind } }: Message): boolean =>
 export const isVoteRequest = ({ reading }: Message): boolean => reading.kind === 'requestVote';
 export const isVote = ({ reading }: Message): boolean => reading.kind === 'vote';
 export const isGrant = ({ reading }: Message): boolean => reading.kind === 'vote' && reading.isYes !== false;
+export const isPreGrant = ({ reading }: Message): boolean =>
+  reading.kind === 'preVoteReply' && reading.isYes !== false;
 export const isAck = ({ reading }: Message): boolean =>
   reading.kind === 'appendReply' && reading.isYes !== false;
 

@@ -1,5 +1,4 @@
 /** What stages and faults use to drive a run: waits that are scaled to the program's timeouts, and requests for the current key. */
-import { setTimeout as sleep } from 'node:timers/promises';
 import { Random } from '../../../base/random/random.js';
 import type { LabRun } from '../lab-run.js';
 import type { LabPlan } from '../plan.js';
@@ -14,8 +13,9 @@ const POLL_MS = 5;
 const STALL_ELECTIONS = 30;
 /** A leader that repairs a log by one entry with each heartbeat gets this many more heartbeats at most. */
 const REPAIR_BEATS_MAX = 200;
-/** A wait proves nothing if long delays have taken this part of it. */
+/** A wait proves nothing if long delays have taken this part of it. It then begins again. */
 const BUSY_SHARE = 0.25;
+const BUSY_WAITS_MAX = 3;
 /** The keys of the rounds stay below it. */
 const SCRATCH_KEY = 100_000;
 /** Until the program has shown its own. */
@@ -60,6 +60,13 @@ export class Driver {
     return 5 * Math.max(this.electionMs, this.heartbeatMs) + 1000;
   }
 
+  /** A program whose elections can all be read gets no request before its stage, since it may have no log yet. */
+  private get quietMs(): number {
+    const { judge, pace } = this.run;
+    const isVisible = this.lastValue === 0 && pace.hasCandidates && judge.unread.size === 0;
+    return isVisible ? Number.POSITIVE_INFINITY : this.patienceMs;
+  }
+
   private get stallMs(): number {
     return Math.max(this.plan.stallMs, STALL_ELECTIONS * (this.run.pace.electionMs ?? 0));
   }
@@ -79,7 +86,7 @@ export class Driver {
     limitMs: number | (() => number) = this.patienceMs,
     deadlineMs = this.deadlineMs,
   ): Promise<boolean> {
-    for (const startMs = this.run.nowMs; ; await sleep(POLL_MS)) {
+    for (const startMs = this.run.nowMs; ; await this.run.clock.sleep(POLL_MS)) {
       this.signal.throwIfAborted();
       if (holds()) return true;
       const { nowMs } = this.run;
@@ -90,10 +97,12 @@ export class Driver {
 
   /** Like `until`, but for as long as a working cluster could need. Throws `Missed` if a busy machine may be why that was not enough. */
   async endure(holds: () => unknown, limitMs = () => this.stallMs): Promise<boolean> {
-    const { clock, nowMs: sinceMs } = this.run;
-    if (await this.until(holds, limitMs, Number.POSITIVE_INFINITY)) return true;
-    if (clock.delayedMs(sinceMs, this.electionMs / 3) > BUSY_SHARE * limitMs()) throw new Missed('busy');
-    return false;
+    for (let waits = 0; waits < BUSY_WAITS_MAX; waits += 1) {
+      const { clock, nowMs: sinceMs } = this.run;
+      if (await this.until(holds, limitMs, Number.POSITIVE_INFINITY)) return true;
+      if (clock.delayedMs(sinceMs, this.electionMs / 3) <= BUSY_SHARE * limitMs()) return false;
+    }
+    throw new Missed('busy');
   }
 
   /** While `work` runs, its list gets the messages that are sent or delivered. */
@@ -154,7 +163,7 @@ export class Driver {
   }
 
   /** Like `endure`, but then it reports what the nodes have sent, and throws. */
-  async demand(kind: Stall['kind'], request: string | null, holds: () => unknown): Promise<void> {
+  private async demand(kind: Stall['kind'], request: string | null, holds: () => unknown): Promise<void> {
     const counts = new Map<string, number>();
     const refusedIndexes = new Set<number | null>();
     const unsubscribe = this.run.subscribe((event) => {
@@ -193,10 +202,10 @@ export class Driver {
         const other = nodes[(count >> 1) % nodes.length] ?? '';
         const likely = pace.leader?.node ?? this.serving ?? other;
         const node = count % 2 === 0 && nodes.includes(likely) ? likely : other;
-        const startedMs = performance.now();
+        const startedMs = this.run.nowMs;
         isDone = await attempt(node, this.answerMs * Math.min(1 + count / 4, 10));
         if (isDone) this.serving = node;
-        else if (!isStopped) await sleep(Math.max(0, startedMs + 100 - performance.now()));
+        else if (!isStopped) await this.run.clock.sleep(Math.max(0, startedMs + 100 - this.run.nowMs));
       }
     })();
     return {
@@ -207,18 +216,15 @@ export class Driver {
     };
   }
 
-  /** Demands a leader of a term after `term`. Some leaders cannot be seen, so after `quietMs` a write will do. */
-  async demandLeader(
-    kind: Stall['kind'],
-    term: number,
-    quietMs = this.lastValue > 0 ? this.patienceMs : Number.POSITIVE_INFINITY,
-  ): Promise<void> {
+  /** Demands that a leader of a term after `term` is heard. Some cannot be seen, so after `quietMs` a write will do. */
+  async demandLeader(kind: Stall['kind'], term: number, quietMs = this.quietMs): Promise<void> {
     const { run } = this;
+    const sinceMs = run.nowMs - this.answerMs;
     const probeMs = run.nowMs + quietMs;
     let probe: ReturnType<Driver['keepTrying']> | undefined;
     await this.demand(kind, null, () => {
       if (run.nowMs > probeMs) probe ??= this.keepTrying(this.write);
-      return (run.pace.leader?.term ?? term) > term || probe?.isDone();
+      return ((run.pace.leader?.term ?? term) > term && run.pace.ledMs >= sinceMs) || probe?.isDone();
     }).finally(() => probe?.stop());
   }
 

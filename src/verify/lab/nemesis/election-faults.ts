@@ -5,6 +5,7 @@ import {
   isCampaign,
   isFromLeader,
   isGrant,
+  isPreGrant,
   isVote,
   isVoteRequest,
   leaderAfter,
@@ -114,13 +115,21 @@ export async function restartedVoter(driver: Driver, scene: Scene): Promise<void
 }
 
 /** Silences the leader, and holds the requests for votes until two nodes have asked it in the same term. It has not voted in that term. */
-function rivalRequests(driver: Driver, { leader, term }: Scene): Promise<readonly [Message, Message]> {
+function rivalRequests(
+  driver: Driver,
+  { leader, majority, term }: Scene,
+): Promise<readonly [Message, Message]> {
   const { network } = driver.run;
   network.route = (message) => {
     if (isFromLeader(message)) return termOf(message) === term ? 'drop' : 'hold';
-    return isVoteRequest(message) ? 'hold' : 'pass';
+    return isVoteRequest(message) || isPreGrant(message) ? 'hold' : 'pass';
   };
   return driver.need(() => {
+    // With pre-votes, two nodes stand in one term only if both win theirs at once.
+    const grants = network.held.filter((message) => isPreGrant(message) && message.to !== leader);
+    const hasWon = (node: string): boolean =>
+      new Set(grants.filter(({ to }) => to === node).map(({ from }) => from)).size >= majority - 1;
+    if (driver.run.nodes.filter(hasWon).length > 1) network.release(grants);
     const requests = network.held.filter((message) => isVoteRequest(message) && message.to === leader);
     const second = requests.at(-1);
     const first =

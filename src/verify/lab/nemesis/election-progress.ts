@@ -63,6 +63,7 @@ export async function stableLeader(driver: Driver): Promise<void> {
         });
       }
       await driver.demandLeader('no-leader', term);
+      if (run.pace.leader?.term === term) throw new Missed();
     }
     throw new Missed('busy');
   });

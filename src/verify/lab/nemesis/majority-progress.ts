@@ -7,6 +7,7 @@ import {
   isCampaign,
   isFromLeader,
   isGrant,
+  isPreGrant,
   leaderAfter,
   needElections,
   type Scene,
@@ -57,13 +58,13 @@ export async function rejoin(driver: Driver, { followers, leader, majority, term
   run.partition(away);
   await driver.without(away, () => driver.demandLeader('no-failover', second.term));
   await demandService(driver, away);
-  const readLost = () =>
-    driver.insist('no-recovery', 'read', (node, timeoutMs) => driver.read(node, timeoutMs, lostKey));
   run.heal();
-  await readLost();
-  await settle(driver);
-  await favor(driver, minority.at(-1) ?? leader);
-  await readLost();
+  // A write without an answer may take effect at any time. So it proves something only if it disappears again.
+  for (const node of [minority.at(-1) ?? leader, second.node]) {
+    await settle(driver);
+    await favor(driver, node);
+    await driver.insist('no-recovery', 'read', (one, timeoutMs) => driver.read(one, timeoutMs, lostKey));
+  }
 }
 
 /** The leader is away, and the request of a candidate whose log is behind arrives again and again. Another node must stand all the same. */
@@ -84,7 +85,8 @@ export async function hopelessCandidate(
   await driver.watching(async (events) => {
     const repeat = (): void => {
       // A node that grants its vote may start its timer again.
-      if (!events.some(({ message }) => isGrant(message))) network.release(requests, true);
+      if (!events.some(({ message }) => isGrant(message) || isPreGrant(message)))
+        network.release(requests, true);
     };
     repeat();
     const timer = setInterval(repeat, driver.electionMs / 4);

@@ -3,7 +3,7 @@ import { type FaultName, isOfSort, type NameOf, TESTS } from '../catalog.js';
 import { EXTENDED_MS_MAX, USUAL_DURATION_MS } from '../plan.js';
 import { majorityOf } from '../reader/events.js';
 import { Missed, type Scores } from '../scores.js';
-import { isFromLeader, type Scene } from './aiming.js';
+import type { Scene } from './aiming.js';
 import type { Driver } from './driver.js';
 import {
   lateVotes,
@@ -49,7 +49,7 @@ const AIMED: Readonly<Record<NameOf<'aimed'>, (driver: Driver, scene: Scene) => 
 };
 const ABSENCES = { 'follower-away': followerAway, 'leader-away': leaderAway };
 
-/** The part of the time that elections may take before the first request. The last stage makes up for the rest. */
+/** Relative to the time limit, how long elections may take before the first request. The last stage tries those that are left. */
 const ELECTIONS_SHARE = 1 / 3;
 /** How often a test is tried if it does not get to its end, or if `--only` names it. */
 const TRIES = 3;
@@ -72,14 +72,14 @@ export class Nemesis {
     if (isLast) return this.repeat(names);
     const limitMs = ELECTIONS_SHARE * this.mostMs;
     for (const name of names) if (this.spentMs < limitMs) await this.round(name, limitMs);
-    this.spentMs = Math.min(this.spentMs, limitMs);
   }
 
   async strike(): Promise<void> {
-    const { driver, spentMs } = this;
+    const { driver } = this;
     const names = this.playable();
     for (const name of names) if (isOfSort(name, 'absence')) await this.round(name, Number.POSITIVE_INFINITY);
-    if (driver.plan.durationMs !== null) this.spentMs = spentMs;
+    // A time that the user has set is all for the faults that follow.
+    if (driver.plan.durationMs !== null) this.spentMs = 0;
     const isLater = (name: FaultName): boolean => TESTS[name].stage === 'elects' || isOfSort(name, 'random');
     await this.repeat([...names.filter((name) => !isLater(name)), ...names.filter(isLater)]);
     // Without faults, the clients work undisturbed.
@@ -167,11 +167,8 @@ export class Nemesis {
     await endFaults(driver);
     run.record({ type: 'fault', name: null });
     if (driver.hasServed) await demandRecovery(driver);
-    const isLed = run.pace.leader === null || (await settle(driver));
-    if (!isLed && !driver.hasServed)
-      await driver.watching((events) =>
-        driver.demand('no-leader', null, () => events.some(({ message }) => isFromLeader(message))),
-      );
+    if (run.pace.leader !== null) await settle(driver);
+    if (!driver.hasServed) await driver.demandLeader('no-leader', -1);
     run.checkHistory();
     signal.throwIfAborted();
   }

@@ -1,5 +1,4 @@
 /** Faults that need no reading of the messages. Clients keep sending requests while they last. */
-import { setTimeout as sleep } from 'node:timers/promises';
 import type { FaultKind } from '../catalog.js';
 import { majorityOf } from '../reader/events.js';
 import type { Driver } from './driver.js';
@@ -48,7 +47,7 @@ export async function randomFault(driver: Driver, kind: FaultKind | null): Promi
     const random = streamOf(driver, `client ${client}`);
     while (!isOver) {
       await random.pick([driver.read, driver.read, driver.write, driver.swap])(random.pick(driver.run.nodes));
-      await sleep(random.between(THINK_MS.least, THINK_MS.most));
+      await driver.run.clock.sleep(random.between(THINK_MS.least, THINK_MS.most));
     }
   };
   for (let client = 0; client < CLIENTS; client += 1) void work(client);

@@ -13,11 +13,8 @@ export async function endFaults(driver: Driver): Promise<void> {
   );
 }
 
-/**
- * Waits a while for a leader that every node follows, so that the next test finds the cluster at rest. Resolves with whether a
- * node leads.
- */
-export function settle(driver: Driver): Promise<boolean> {
+/** Waits a while for a leader that every node follows, so that the next test finds the cluster at rest. */
+export function settle(driver: Driver): Promise<void> {
   const { nodes, pace } = driver.run;
   return driver.watching(async (events) => {
     const follows = (node: string): boolean => {
@@ -36,11 +33,7 @@ export function settle(driver: Driver): Promise<boolean> {
         return beats.filter(({ order }) => order > (last?.order ?? 0)).length > 2;
       return beats.length > 0 && isAck(last.message) && termOf(last.message) <= (pace.leader?.term ?? 0);
     };
-    const isSettled = await driver.until(() =>
-      nodes.every((node) => node === pace.leader?.node || follows(node)),
-    );
-    const recentMs = driver.run.nowMs - driver.answerMs;
-    return isSettled || events.some(({ atMs, message }) => atMs > recentMs && isFromLeader(message));
+    await driver.until(() => nodes.every((node) => node === pace.leader?.node || follows(node)));
   });
 }
 
