@@ -49,6 +49,7 @@ export const TESTS = {
   'late-acks': aimed('survives', 'delay', 'drop'),
   'repeated-acks': aimed('survives', 'duplicate', 'drop'),
   'stale-candidate': aimed('survives', 'drop'),
+  'log-repair': aimed('survives', 'drop'),
   'isolated-leader': aimed('survives', 'partition', 'delay', 'drop'),
   'figure-8': aimed('survives', 'partition', 'drop'),
   rejoin: aimed('survives', 'partition', 'drop'),

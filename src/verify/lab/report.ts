@@ -1,6 +1,6 @@
 /** The result of a run, as data. */
 
-import { type FaultName, isOfSort, STAGES, type Stage } from './catalog.js';
+import { type FaultName, isOfSort, STAGES, type Stage, type TestName } from './catalog.js';
 import { type Diagnosis, diagnoseStall, isAnsweredAlone } from './diagnosis.js';
 import { type Doubt, doubtOf } from './doubt.js';
 import type { LabRun } from './lab-run.js';
@@ -20,6 +20,7 @@ const UNREAD_TYPES_MAX = 10;
 export type ReportedFinding = Finding & {
   readonly atMs: number;
   readonly fault: FaultName | null;
+  readonly test?: TestName | null;
   /** Only for a finding on progress. */
   readonly diagnosis: Diagnosis | null;
   /** The evidence ends with an answer to a client that no follower had confirmed. */
@@ -120,6 +121,7 @@ function withCircumstances({
     diagnosis,
     isAnsweredAlone: request !== undefined && last !== undefined && isAnsweredAlone(recent, request, last),
     missingFields: judge.missingFields,
+    test: current,
     fault: current === null || isOfSort(current, 'step') ? null : current,
     restarts: restarts.flatMap((event) => {
       if (

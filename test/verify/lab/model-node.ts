@@ -14,9 +14,11 @@ export type Trait =
   | 'timer-stays-off'
   | 'refusal-resets'
   | 'needs-all'
+  | 'never-goes-back'
   | 'wants-longer-log'
   | 'answers-by-index'
   | 'applies-at-once'
+  | 'commits-at-once'
   | 'zero-is-missing'
   | 'cas-creates'
   | 'blind-cas'
@@ -156,11 +158,12 @@ export class ModelNode {
     for (const entry of entries)
       if (this.log[++matchIndex]?.term !== entry.term) this.log.splice(matchIndex, this.log.length, entry);
     if (this.trait === 'applies-at-once') for (const { request } of entries) this.apply(request!);
-    this.commit(Math.min(leaderCommit, matchIndex));
+    this.commit(this.trait === 'commits-at-once' ? matchIndex : Math.min(leaderCommit, matchIndex));
     return { success: true, matchIndex };
   }
 
   private onAck(peer: string, { matchIndex, success }: Body): void {
+    if (!success && this.trait === 'never-goes-back') return;
     const progress = this.progress.get(peer)!;
     if (success) progress.match = Math.max(progress.match, matchIndex);
     progress.next = Math.max(progress.match + 1, success ? 0 : progress.next - 1);

@@ -101,6 +101,8 @@ test.each<[TestName, Trait, string, string, number?]>([
   ['rejoin', 'wants-longer-log', 'no-failover', 'Compare the last terms first'],
   ['rejoin', 'answers-by-index', 'linearizable', 'at that index is still the same'],
   ['rejoin', 'applies-at-once', 'linearizable', 'also as a follower', 5],
+  ['figure-8', 'commits-at-once', 'commit-by-majority', 'A follower raises commitIndex only'],
+  ['log-repair', 'never-goes-back', 'no-progress', 'lowers nextIndex'],
   ['missing-key', 'cas-creates', 'wrong-answer', 'Only a write creates a key'],
   ['zero-value', 'zero-is-missing', 'wrong-answer', '0 is a value'],
   ['failing-cas', 'blind-cas', 'wrong-answer', 'The right answer is "error 22"'],

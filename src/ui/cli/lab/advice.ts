@@ -101,6 +101,18 @@ export function answerAdvice({ evidence, fault, isAnsweredAlone }: ReportedFindi
     : 'A write was acknowledged, and then lost. Answer only once its entry is committed, and check that the entry at that index is still the same: a later leader may have replaced it.';
 }
 
+/** For a new leader that announces an older term's entry before any reply has shown it. */
+export function inheritedCommitAdvice(finding: ReportedFinding): string | null {
+  const append = finding.evidence.at(-1)?.message.reading;
+  if (finding.kind !== 'commit-by-majority' || finding.holders.length > 1 || append?.kind !== 'append')
+    return null;
+  const isInherited =
+    finding.index <= (append.prevLogIndex ?? -1) && (append.prevLogTerm ?? append.term) < append.term;
+  return isInherited
+    ? 'This entry is from an earlier term, and no leader had committed it. A follower raises commitIndex only to the lower of leaderCommit and its last new entry. A new leader keeps its commitIndex, and begins with a matchIndex of 0.'
+    : null;
+}
+
 /** A program that leaves out zeros lacks some fields at first, so only a log that is never compared counts. */
 export function lackAdvice({ missingFields }: ReportedFinding): string {
   return missingFields.includes('prevLogIndex') && missingFields.includes('prevLogTerm')

@@ -5,8 +5,8 @@ import { cut } from '../../../base/text/span.js';
 import { FLOOD_MESSAGES_MAX, FOLDER_VARIABLE, LINE_LENGTH_MAX } from '../../../verify/lab/plan.js';
 import type { ReportedFinding } from '../../../verify/lab/report.js';
 import type { Breach, Lapse, Mistake, Position, Stall } from '../../../verify/lab/rules/finding.js';
-import { answerAdvice, lackAdvice, STALL_ADVICE, standingLines } from './advice.js';
-import { explainLapse } from './lapse-texts.js';
+import { answerAdvice, inheritedCommitAdvice, lackAdvice, STALL_ADVICE, standingLines } from './advice.js';
+import { CLAUSES, explainLapse } from './lapse-texts.js';
 import { RULE_TEXTS } from './rule-texts.js';
 
 const LINE_WIDTH_MAX = 200;
@@ -25,6 +25,16 @@ export interface Explanation {
 }
 
 export function explain(finding: ReportedFinding, nodes: number): Explanation {
+  const explanation = explainKind(finding, nodes);
+  // An exception ends the process, or only the thread that would have answered.
+  const isUnanswered =
+    finding.kind === 'crash' || (finding.kind === 'no-service' && !finding.diagnosis?.cause);
+  return isUnanswered && finding.test === 'missing-key'
+    ? { ...explanation, advice: `lab was asking for a key that does not exist. ${CLAUSES.missing}` }
+    : explanation;
+}
+
+function explainKind(finding: ReportedFinding, nodes: number): Explanation {
   if ('seen' in finding) return withDiagnosis(explainStall(finding), finding);
   const node = finding.node ?? 'A node';
   if (isMistake(finding)) {
@@ -38,7 +48,9 @@ export function explain(finding: ReportedFinding, nodes: number): Explanation {
   }
   const { advice, ...rule } = RULE_TEXTS[finding.kind];
   const own =
-    finding.kind === 'linearizable' ? answerAdvice(finding) : majorityAdvice(finding, nodes, advice);
+    finding.kind === 'linearizable'
+      ? answerAdvice(finding)
+      : (inheritedCommitAdvice(finding) ?? majorityAdvice(finding, nodes, advice));
   const lack = lackAdvice(finding);
   const usual = finding.kind === 'linearizable' && lack !== '' ? '' : advice;
   const all = `${restartAdvice(finding) ?? own ?? usual} ${lack}`.trim();

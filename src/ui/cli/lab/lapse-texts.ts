@@ -32,7 +32,7 @@ const IDLENESS: Readonly<Record<Idleness, readonly [what: string, advice: string
   ],
 };
 
-const CLAUSES: Readonly<Record<Clause, string>> = {
+export const CLAUSES: Readonly<Record<Clause, string>> = {
   missing: 'Only a write creates a key. Until then, read and cas answer with error 20, and change nothing.',
   zero: '0 is a value like any other. Test whether the key or the field exists, not whether its value counts as true, and do not leave a 0 out of a message.',
   mismatch:

@@ -111,6 +111,7 @@ export const FAULT_TEXTS: Readonly<Record<FaultName, string>> = {
   'split-vote': 'cutting the leader off, and delaying requests for votes a little',
   'follower-away': 'taking a minority of the nodes away',
   'leader-away': 'taking away a minority with the leader',
+  'log-repair': 'taking the leader away just when followers came back that had missed entries',
   rejoin: 'bringing back an old leader with uncommitted entries, in place of the new one',
   'hopeless-candidate': 'repeating the request of a candidate that cannot win, while the leader was away',
   'late-append': 'delivering an old AppendEntries after newer ones',

@@ -41,6 +41,17 @@ export async function leaderAway(driver: Driver): Promise<void> {
   await demandService(driver, away);
 }
 
+/** Followers miss some entries, and return when the leader leaves. Its successor needs them, and must find where their logs end. */
+export async function logRepair(driver: Driver, { followers, leader, term }: Scene): Promise<void> {
+  const behind = followers.slice(-spareOf(driver));
+  takeAway(driver, behind);
+  await demandService(driver, behind);
+  const away = [leader, ...followers].slice(0, behind.length);
+  takeAway(driver, away);
+  await driver.without(away, () => driver.demandLeader('no-failover', term));
+  await demandService(driver, away);
+}
+
 /**
  * A minority with the leader takes writes that it cannot commit. It returns when the next leader leaves, so the third needs the votes of
  * longer logs, and must repair them. At last a repaired node leads, and shows whether it has applied a lost write.

@@ -22,7 +22,7 @@ import {
   repeatedAcks,
   restarts,
 } from './log-faults.js';
-import { followerAway, hopelessCandidate, leaderAway, rejoin } from './majority-progress.js';
+import { followerAway, hopelessCandidate, leaderAway, logRepair, rejoin } from './majority-progress.js';
 import { randomFault } from './random-faults.js';
 import { demandRecovery, endFaults, settle } from './recovery.js';
 
@@ -40,6 +40,7 @@ const AIMED: Readonly<Record<NameOf<'aimed'>, (driver: Driver, scene: Scene) => 
   'late-acks': lateAcks,
   'repeated-acks': repeatedAcks,
   'stale-candidate': staleCandidate,
+  'log-repair': logRepair,
   'isolated-leader': isolatedLeader,
   'figure-8': figure8,
   rejoin,
