@@ -55,6 +55,7 @@ const BAD_VALUES: Readonly<Record<string, readonly string[]>> = {
   BYTES: [...NO_NUMBERS, '0', '1gb'],
   NODES: ['', ' ', ',', 'n1,', 'n 1'],
   KINDS: ['', ' ', ',', 'kill,', 'all,kill'],
+  NAMES: ['', ' ', ',', 'luck', 're-election,'],
   RATE: [...NO_NUMBERS, '0', '11'],
   FOLDER: ['', ' '],
   'PUT:GET': ['', ' ', '80', '0:0', '80:', '1:2:3', '-1:2', '50/50'],
