@@ -16,7 +16,7 @@ import { settingFlags } from '../src/ui/cli/clusters/setting-flags.js';
 import { formatLoaded, StartCommand } from '../src/ui/cli/clusters/up-command.js';
 import { streamEvents } from '../src/ui/cli/logs/event-stream.js';
 import { formatEvent } from '../src/ui/cli/logs/event-text.js';
-import { DevNotes } from '../src/ui/cli/project/discovery/dev-notes.js';
+import { DevNotes } from '../src/ui/cli/notes/dev-notes.js';
 
 /** After a signal, npm can end before the worker that it started has finished its job. */
 const CHILDREN_GRACE_MS = 10_000;

@@ -13,7 +13,7 @@ import { matchFlag } from '../src/ui/cli/keys/match-flag.js';
 import { comparisonToJson, differenceToJson } from '../src/ui/cli/past/diff-json.js';
 import { DifferencePrinter, headline, prefixTable } from '../src/ui/cli/past/diff-text.js';
 import { PastCommand, spanFlags } from '../src/ui/cli/past/past-command.js';
-import { POINT_FORMS } from '../src/ui/cli/past/point.js';
+import { POINT_FORMS } from '../src/ui/cli/points/point.js';
 import { valueFormat } from '../src/ui/cli/value-format.js';
 import { outputDrained } from '../src/ui/terminal/standard-streams.js';
 

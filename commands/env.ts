@@ -7,6 +7,7 @@ import type { Backend } from '../src/cluster/api/backend.js';
 import { clusterOption, type UpRequest } from '../src/cluster/api/clusters.js';
 import { environmentOf, withHost } from '../src/cluster/api/environment.js';
 import { BaseCommand, type GlobalFlags } from '../src/ui/cli/base-command.js';
+import { wantedCluster } from '../src/ui/cli/clusters/wanted-cluster.js';
 import {
   dotenvWarning,
   exportText,
@@ -17,7 +18,6 @@ import {
 import { ignored, ignoredGlobals, UNDER_JSON } from '../src/ui/cli/flags/ignored-flags.js';
 import { reading } from '../src/ui/cli/flags/value-flags.js';
 import type { DescribedProject } from '../src/ui/cli/project/project-keys.js';
-import { wantedCluster } from '../src/ui/cli/project/wanted-cluster.js';
 
 export default class Env extends BaseCommand {
   static override summary = 'Print environment variables with the addresses of a cluster.';

@@ -13,7 +13,7 @@ import { incompleteOutput, StandardOutput } from '../src/ui/cli/backup/standard-
 import { fileArgument } from '../src/ui/cli/flags/value-flags.js';
 import { literalRemark } from '../src/ui/cli/keys/literal-pattern.js';
 import { matchFlag } from '../src/ui/cli/keys/match-flag.js';
-import { momentToJson, pointFlag } from '../src/ui/cli/past/point.js';
+import { momentToJson, pointFlag } from '../src/ui/cli/points/point.js';
 import { momentText } from '../src/ui/terminal/revision-text.js';
 import { outputEnded } from '../src/ui/terminal/standard-streams.js';
 

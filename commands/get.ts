@@ -14,7 +14,7 @@ import { KeyCommand, type KeyFlags, readingFlags } from '../src/ui/cli/keys/key-
 import { getAnyKey } from '../src/ui/cli/keys/key-operations.js';
 import { clusterWords } from '../src/ui/cli/keys/literal-pattern.js';
 import { collectionToJson, type ShownCollection } from '../src/ui/cli/keys/shown-collection.js';
-import { momentToJson } from '../src/ui/cli/past/point.js';
+import { momentToJson } from '../src/ui/cli/points/point.js';
 import { valueFormat } from '../src/ui/cli/value-format.js';
 
 export default class Get extends KeyCommand {

@@ -5,10 +5,10 @@ import { systemErrorCode, UserError } from '../src/base/errors/user-error.js';
 import { writeFailure } from '../src/base/input/user-file.js';
 import { visible } from '../src/base/text/printable.js';
 import { PROJECT_FILE, type Project } from '../src/cluster/api/settings.js';
+import { FILE_BYTES_MAX, INIT_REACH } from '../src/cluster/discovery/limits.js';
+import type { Finding, Survey } from '../src/cluster/discovery/survey.js';
 import { BaseCommand } from '../src/ui/cli/base-command.js';
 import { WITHOUT_CLUSTER } from '../src/ui/cli/flags/ignored-flags.js';
-import { FILE_BYTES_MAX, INIT_REACH } from '../src/ui/cli/project/discovery/limits.js';
-import type { Finding, Survey } from '../src/ui/cli/project/discovery/survey.js';
 import { SCHEMA_FILE } from '../src/ui/cli/project/project-keys.js';
 
 /** The path of a global installation would be wrong for the rest of the team. */
@@ -43,10 +43,10 @@ Exits with code 1 if the file exists. It then leaves the file as it is, and prin
     const file = resolve(PROJECT_FILE);
     const folder = realpathSync.native('.');
     // The parsers are large, and help needs none of them.
-    const { surveyProject } = await import('../src/ui/cli/project/discovery/survey.js');
-    const { formatNextStep } = await import('../src/ui/cli/project/discovery/next-step.js');
+    const { surveyProject } = await import('../src/cluster/discovery/survey.js');
+    const { formatNextStep } = await import('../src/ui/cli/init/next-step.js');
     const { additionsOf, formatNeededTrust, formatSurvey } = await import(
-      '../src/ui/cli/project/discovery/survey-text.js'
+      '../src/ui/cli/init/survey-text.js'
     );
     const survey = surveyProject(folder);
     for (const problem of survey.problems) this.warning(visible(problem));
@@ -93,7 +93,7 @@ function withComments(json: string): string {
 
 async function adviceOnExisting(survey: Survey, place: Pick<Project, 'file' | 'folder'>): Promise<string> {
   const { readProject } = await import('../src/ui/cli/project/read-project.js');
-  const { additionsOf, formatNeededTrust } = await import('../src/ui/cli/project/discovery/survey-text.js');
+  const { additionsOf, formatNeededTrust } = await import('../src/ui/cli/init/survey-text.js');
   try {
     const missing = additionsOf(survey, await readProject({ ...place, cluster: '' }));
     return Object.keys(missing).length === 0

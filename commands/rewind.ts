@@ -10,8 +10,8 @@ import type { Comparison, Point, Revision } from '../src/contracts/past/past.js'
 import { DataCommand } from '../src/ui/cli/backup/data-command.js';
 import { yesFlag } from '../src/ui/cli/flags/ignored-flags.js';
 import { matchFlag } from '../src/ui/cli/keys/match-flag.js';
-import { momentToJson, POINT_FORMS, parsePoint } from '../src/ui/cli/past/point.js';
 import { rewindCommand, typedCommand, undoAdvice } from '../src/ui/cli/past/undo-advice.js';
+import { momentToJson, POINT_FORMS, parsePoint } from '../src/ui/cli/points/point.js';
 import { confirm } from '../src/ui/terminal/confirm.js';
 import { momentText } from '../src/ui/terminal/revision-text.js';
 

@@ -18,7 +18,7 @@ import {
   readCollection,
   type ShownCollection,
 } from '../src/ui/cli/keys/shown-collection.js';
-import { momentToJson } from '../src/ui/cli/past/point.js';
+import { momentToJson } from '../src/ui/cli/points/point.js';
 import { outputDrained } from '../src/ui/terminal/standard-streams.js';
 
 /** Of each collection. */

@@ -49,6 +49,7 @@ const LAYERS = {
   cluster: {
     api: PURE,
     settings: NODE,
+    discovery: nodeWith('dotenv', 'jsonc-parser', 'yaml'),
     client: NODE,
     local: nodeWith('execa', 'conf', 'valibot'),
     endpoint: NODE,
@@ -75,7 +76,7 @@ const LAYERS = {
     terminal: NODE,
     values: nodeWith('@msgpack/msgpack'),
     ring: NODE,
-    cli: nodeWith('@oclif/core', 'diff', 'dotenv', 'jsonc-parser', 'valibot', 'xmlbuilder', 'yaml'),
+    cli: nodeWith('@oclif/core', 'diff', 'jsonc-parser', 'valibot', 'xmlbuilder'),
     repl: NODE,
     dashboard: nodeWith('ink', 'react'),
     learn: nodeWith('ink', 'react'),
@@ -146,6 +147,11 @@ export const BARRIERS = [
     to: ['cluster/local'],
     reason: 'only the context of a command chooses the implementation of cluster/api',
   },
+  {
+    from: ['cluster/discovery'],
+    to: ['cluster/client', 'cluster/local', 'cluster/transfer'],
+    reason: 'discovery never connects to a server',
+  },
   { from: ['commands'], to: ['verify/sim'], reason: 'a command only parses flags and prints' },
 ];
 
@@ -157,6 +163,24 @@ export const FACES = { 'cluster/local': ['local-clusters.ts', 'for-endpoint.ts']
  * before it. A file may take a place too. If a folder has an order of its own, both orders hold.
  */
 export const FOUNDATIONS = {
+  'ui/cli': [
+    'flags',
+    'points',
+    'project',
+    'command-context.ts',
+    'cluster-access.ts',
+    'same-cluster.ts',
+    'user-defaults.ts',
+    'error-report.ts',
+    'familiar-words.ts',
+    'surplus-words.ts',
+    'familiar-command.ts',
+    'base-command.ts',
+    'keys',
+    'backup',
+    'past',
+    'clusters',
+  ],
   'server/replica': [
     'contract',
     'shared',

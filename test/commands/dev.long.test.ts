@@ -13,10 +13,10 @@ import { findNodeProcesses } from '../../src/cluster/local/processes/process-tab
 import { readableRecords, readClusterRecord } from '../../src/cluster/local/registry/cluster-record.js';
 import { ownIdentity, takeFreeLock } from '../../src/cluster/local/registry/operation-lock.js';
 import { saveClusterRecord } from '../../src/cluster/local/registry/registry.js';
+import { folderWith } from '../cluster/discovery/folder-with.js';
 import { eventually } from '../eventually.js';
 import { ROOT } from '../examples/pages.js';
 import { Checkout } from '../ui/cli/project/checkout.js';
-import { folderWith } from '../ui/cli/project/folder-with.js';
 import { Conclave } from './conclave.js';
 
 const SELF = [process.execPath, join(ROOT, 'bin/run.js')];

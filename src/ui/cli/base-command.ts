@@ -12,7 +12,6 @@ import type { Backend } from '../../cluster/api/backend.js';
 import { type Clusters, type ClusterUse, clusterOption } from '../../cluster/api/clusters.js';
 import { changesKeysInUse, finishingAdvice } from '../../cluster/api/operation.js';
 import { describeUnusable, type Project, unnamedClusterError } from '../../cluster/api/settings.js';
-import { whileSameCluster } from './clusters/same-cluster.js';
 import { type CommandContext, processContext } from './command-context.js';
 import { FoldedArguments } from './flags/folded-arguments.js';
 import { givenFlags } from './flags/given-flags.js';
@@ -21,6 +20,7 @@ import { ignoredFlagWarnings } from './flags/ignored-flags.js';
 import type { Usage } from './flags/usage-errors.js';
 import { withLenientOptions } from './flags/value-flags.js';
 import type { DescribedProject } from './project/project-keys.js';
+import { whileSameCluster } from './same-cluster.js';
 import { userDefaults } from './user-defaults.js';
 
 /** Values of the global flags; undefined if neither the command line nor the environment sets them. */

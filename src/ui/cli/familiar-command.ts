@@ -3,9 +3,9 @@ import { UserError } from '../../base/errors/user-error.js';
 import { describedCommand } from '../../base/resp/catalog/catalog.js';
 import { calledIn, specify } from '../../base/resp/catalog/specification.js';
 import { shellWord } from '../../base/text/shell-word.js';
-import { clusterSettingHint } from './clusters/setting-hint.js';
 import { FAMILIAR_WORDS } from './familiar-words.js';
 import { splitGlobalFlags } from './flags/global-flags.js';
+import { clusterSettingHint } from './flags/setting-hint.js';
 import { withoutSurplus } from './surplus-words.js';
 
 type Words = readonly string[];

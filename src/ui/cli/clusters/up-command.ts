@@ -14,11 +14,11 @@ import { ENGINES } from '../../../contracts/report/engines.js';
 import type { ClusterSettings } from '../../../contracts/settings/cluster-settings.js';
 import { BaseCommand, type GlobalFlags } from '../base-command.js';
 import { givenFlags, type Tokens } from '../flags/given-flags.js';
-import { describeUnapplied, wantedCluster } from '../project/wanted-cluster.js';
 import { formatFailures } from './failures-text.js';
 import { warnOfReaders } from './given-password.js';
 import { START_PROGRESS_LINE_MS, showStart } from './start-progress.js';
 import { formatStatus } from './status-text.js';
+import { describeUnapplied, wantedCluster } from './wanted-cluster.js';
 
 export abstract class StartCommand extends BaseCommand {
   /** `tokens`: the command line as oclif has parsed it. */

@@ -9,7 +9,7 @@ import { BaseCommand, type GlobalFlags } from '../base-command.js';
 import { type Access, withKeys } from '../cluster-access.js';
 import { ignored, withAny } from '../flags/ignored-flags.js';
 import { nodeFlag, wholeFlag } from '../flags/value-flags.js';
-import { pointFlag } from '../past/point.js';
+import { pointFlag } from '../points/point.js';
 
 /** Chooses the node that receives the command. */
 export const atFlag = {

@@ -3,7 +3,7 @@ import { toJsonField } from '../../../base/text/binary-text.js';
 import type { Element } from '../../../contracts/archive/elements.js';
 import type { Comparison, KeyDifference, KeyState } from '../../../contracts/past/past.js';
 import { elementToJson } from '../keys/shown-collection.js';
-import { momentToJson } from './point.js';
+import { momentToJson } from '../points/point.js';
 
 /** The words of the elements of a stream that are no entries. */
 const STREAM_FIELDS: Readonly<Record<string, readonly string[]>> = {

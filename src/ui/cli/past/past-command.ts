@@ -4,7 +4,7 @@ import { type Past, withPast } from '../../../cluster/api/past.js';
 import { DataCommand } from '../backup/data-command.js';
 import type { GlobalFlags } from '../base-command.js';
 import { databaseFlag } from '../keys/key-flags.js';
-import { pointFlag } from './point.js';
+import { pointFlag } from '../points/point.js';
 
 export const spanFlags = {
   since: pointFlag('Begin after this point'),

@@ -9,7 +9,7 @@ import { cut } from '../../../base/text/span.js';
 import { fitsWidth, formatTable } from '../../../base/text/table.js';
 import { isRemoval, type Revision, type Revisions } from '../../../contracts/past/past.js';
 import { causeText, eventColour, momentText } from '../../terminal/revision-text.js';
-import { momentToJson } from './point.js';
+import { momentToJson } from '../points/point.js';
 import { type UndoPlace, undoCommand } from './undo-advice.js';
 
 const COMMAND_COLUMNS_MIN = 12;

@@ -1,6 +1,7 @@
 /** Decides which variables of `env` a clone may set without trust. */
+
+import { PLACE_OPTIONS } from '../../../cluster/discovery/url-path.js';
 import { namesInClone } from './clone-files.js';
-import { PLACE_OPTIONS } from './discovery/url-path.js';
 import type { ProjectContent } from './project-keys.js';
 
 const SAYS_REDIS = /REDIS|VALKEY|CELERY|BROKER|_(URL|URI|DSN)$/i;

@@ -18,8 +18,8 @@ import type { TrialNotes, TrialSetup } from '../../../verify/chaos/trial.js';
 import { BaseCommand } from '../base-command.js';
 import { readGivenPassword, warnOfReaders } from '../clusters/given-password.js';
 import { settingFlags } from '../clusters/setting-flags.js';
+import { notOverridden } from '../clusters/wanted-cluster.js';
 import { reading } from '../flags/value-flags.js';
-import { notOverridden } from '../project/wanted-cluster.js';
 
 /** Checked before the cluster starts, as far as possible without one. */
 const faultFlag = custom<readonly string[]>({
@@ -110,7 +110,7 @@ export abstract class TemporaryCommand extends BaseCommand {
     if (!flags.project || readSwitch(clusters.settings, 'dev-notes') === 'off') return work(undefined);
     const project = requireProject(clusters.settings);
     const { leftOut, settings } = await this.describe(project);
-    const { TestNotes } = await import('../project/discovery/test-notes.js');
+    const { TestNotes } = await import('../notes/test-notes.js');
     // The files of that cluster may be damaged, which must not keep the tests from running.
     const checkout = attempt(() => clusters.find(project.cluster)) ?? undefined;
     const notes = new TestNotes(

@@ -6,7 +6,7 @@ import { describedCommand } from '../../../base/resp/catalog/catalog.js';
 import { closestCommand, missingCommand, notSupported } from '../../../base/resp/catalog/missing-commands.js';
 import type { BinaryString } from '../../../base/resp/reply.js';
 import { toReadable } from '../../../base/text/printable.js';
-import { clusterSettingHint } from '../../cli/clusters/setting-hint.js';
+import { clusterSettingHint } from '../../cli/flags/setting-hint.js';
 import type { Verbs } from './verbs.js';
 
 const LIST_ALL = 'List all commands with: help';

@@ -19,9 +19,9 @@ import { expect, test } from 'vitest';
 import { findProgram } from '../../../../src/base/system/programs.js';
 import { LocalClusters } from '../../../../src/cluster/local/local-clusters.js';
 import { variablesNeedingTrust } from '../../../../src/ui/cli/project/env-trust.js';
+import { folderWith } from '../../../cluster/discovery/folder-with.js';
 import { collectingContext, commandsInProcess } from '../commands-in-process.js';
 import { Checkout } from './checkout.js';
-import { folderWith } from './folder-with.js';
 
 const [URL, HOST, PORT, PASSWORD] = ['URL', 'HOST', 'PORT', 'PASSWORD'].map(
   (name) => `\${REDIS_${name}}`,

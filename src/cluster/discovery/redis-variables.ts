@@ -1,0 +1,188 @@
+/** Decides by its name, its value and its neighbours whether a variable says where a Redis is. */
+import { isLoopback } from '../../base/system/loopback.js';
+import { namesIn } from './url-path.js';
+import type { Lookup } from './variables.js';
+
+export const REDIS_PORT = 6379;
+
+export interface Address {
+  readonly host: string;
+  readonly port: number;
+}
+
+export interface RedisVariable {
+  readonly part: 'address' | 'host' | 'port' | 'password';
+  /** The value for `env` in the project's file. It contains nothing of the variable but a scheme, a database number and `names`. */
+  readonly template: string;
+  /** The Redis that it belongs to. */
+  readonly address: Address;
+  readonly database?: number | undefined;
+  /** The end of a URL that names a stream or a namespace, such as `/orders`. */
+  readonly names?: string | undefined;
+  /** The value has options that the template lacks. */
+  readonly hasOptions?: boolean;
+}
+
+/** What Compose files say about their Redis services. */
+export interface Surroundings {
+  readonly hosts: ReadonlySet<string>;
+  /** Variables that choose the port on which a container is published. */
+  readonly publishing: ReadonlySet<string>;
+}
+
+const [URL, HOST, PORT, PASSWORD] = ['URL', 'HOST', 'PORT', 'PASSWORD'].map(
+  (part) => `\${REDIS_${part}}`,
+) as [string, string, string, string];
+
+const SAYS_REDIS = /redis(?!tr)|valkey|keydb|dragonfly/i;
+/** These are about a server, a tool beside it, or a protocol that one address cannot serve. */
+const NOT_FOR_CLIENTS =
+  /sentinel|commander|insight|exporter|rediscli|^conclave_|(^|_)(clusters?|nodes|rest|http|ui|gui|bind|listen|announce|wait|forward|exposed?|publish(ed)?_(ip|port)|published|image|container|version)(_|$)/i;
+const WORDS = {
+  host: ['HOST', 'HOSTNAME', 'HOSTS', 'SERVER', 'ADDR', 'ADDRESS', 'ENDPOINT', 'IP', 'URL', 'URI'],
+  port: ['PORT', 'PORT_NUMBER'],
+  password: ['PASSWORD', 'PASSWD', 'PASS', 'PWD', 'AUTH'],
+  database: ['DB', 'DATABASE', 'DBINDEX', 'DB_INDEX', 'DB_NUMBER', 'DB_NUM'],
+} as const;
+/** The word may also stand before the end, as in `REDIS_HOST_CACHE`. */
+const wordIn = (words: readonly string[]): RegExp =>
+  new RegExp(
+    `^(.+_|.*redis)(${words.join('|')})(\\d*|_+(?:\\d+|cache|queue|sessions?|dev|local|test))$`,
+    'i',
+  );
+const HOST_NAME = wordIn(WORDS.host);
+const PORT_NAME = wordIn(WORDS.port);
+const PASSWORD_NAME = wordIn(WORDS.password);
+const DATABASE_NAME = wordIn(WORDS.database);
+
+const SCHEME = /^((?:async\+)?(?:rediss?|valkeys?|rediscache)|tcp):\/\//i;
+const PLACE = /^(\[[\da-f:]+\]|[\w.-]*)(?::(\d{0,5}))?(?:\/(\d{0,5})(?=$|[/?]))?([/?,].*)?$/i;
+
+/** Loopback, or a name without a dot, such as that of a Compose service. */
+export function isLocal({ host }: Address): boolean {
+  return isThisMachine(host) || /^[a-z_][\w-]*$/i.test(host);
+}
+
+export function isThisMachine(host: string): boolean {
+  // Containers know the machine on which they run by these names.
+  return isLoopback(host) || /^(0\.0\.0\.0|host\.(docker|containers)\.internal)$/i.test(host);
+}
+
+/** Whether the name alone promises the address of a Redis. */
+export function namesAddress(name: string): boolean {
+  return SAYS_REDIS.test(name) && HOST_NAME.test(name) && !NOT_FOR_CLIENTS.test(name);
+}
+
+/** Also true for a socket, a list of servers or a pattern such as `redis://<host>`, which `redisVariable` does not take. */
+export function isRedisUrl(value: string): boolean {
+  return /^(redis|valkey)[\w+-]*:\/\//i.test(value);
+}
+
+/** The names that another part of this host's or port's address has by custom, the most usual one first. */
+export function siblingNames(name: string, part: keyof typeof WORDS): readonly string[] {
+  const words = HOST_NAME.exec(name) ?? PORT_NAME.exec(name);
+  return words === null ? [] : WORDS[part].map((word) => siblingOf(words, word));
+}
+
+/** Whether a variable such as `REDIS_CACHE_DB` chooses a database on the server of one such as `REDIS_HOST`. */
+export function namesDatabaseOf(name: string, hostName: string): boolean {
+  const stem = HOST_NAME.exec(hostName)?.[1] ?? '';
+  return SAYS_REDIS.test(stem) && name.startsWith(stem) && DATABASE_NAME.test(name);
+}
+
+export function saysRedis(text: string): boolean {
+  return SAYS_REDIS.test(text);
+}
+
+/** Null if the variable is about something else. `neighbour` has the other variables of the same program. */
+export function redisVariable(
+  name: string,
+  value: string,
+  neighbour: Lookup,
+  surroundings: Surroundings,
+): RedisVariable | null {
+  if (NOT_FOR_CLIENTS.test(name)) return null;
+  // A password may look like `host:port`, and so does the port on which a container is published.
+  const isOtherPart = PASSWORD_NAME.test(name) || PORT_NAME.test(name);
+  const whole =
+    isOtherPart && !isRedisUrl(value) ? null : addressVariable(name, value, neighbour, surroundings);
+  if (whole !== null) return whole;
+  const port = /^\d{0,5}$/.test(value) ? PORT_NAME.exec(name) : null;
+  const words = port ?? (/^(true|false|yes|no|on|off|0|1)$/i.test(value) ? null : PASSWORD_NAME.exec(name));
+  if (words === null) return null;
+  const hostOf = (hostName: string): RedisVariable | null =>
+    addressVariable(hostName, neighbour(hostName) ?? '', neighbour, surroundings);
+  const own = WORDS.host.map((word) => hostOf(siblingOf(words, word))).find((host) => host !== null);
+  if (own?.part !== 'host' && !saysRedis(name)) return null;
+  const address = (own ?? hostOf('REDIS_HOST') ?? hostOf('REDIS_URL'))?.address ?? {
+    host: 'localhost',
+    port: REDIS_PORT,
+  };
+  if (port === null) return { part: 'password', template: PASSWORD, address };
+  // Without a host beside it, the name may be that of any port that has to do with Redis.
+  if (own === undefined && (surroundings.publishing.has(name) || !/^63\d\d$/.test(value))) return null;
+  return { part: 'port', template: PORT, address: { ...address, port: Number(value) || REDIS_PORT } };
+}
+
+/** A URL, `host:port`, or a host. */
+function addressVariable(
+  name: string,
+  value: string,
+  neighbour: Lookup,
+  { hosts }: Surroundings,
+): RedisVariable | null {
+  const scheme = SCHEME.exec(value)?.[1]?.toLowerCase();
+  // A password may contain anything, so it ends at the last @.
+  const place = scheme === undefined ? value : value.replace(SCHEME, '').replace(/^.*@/s, '');
+  const [, written, port, path, options = ''] = (value === '::1' ? [value, value] : PLACE.exec(place)) ?? [];
+  // A list of servers is not one address.
+  if (written === undefined || value.split('://').length > 2 || /^,[^=]*(,|$)/.test(options)) return null;
+  if (written === '' && !port && (scheme === undefined || options !== '')) return null;
+  const host = written.replace(/^\[|\]$|(?<=^localhost)\.$/gi, '').toLowerCase() || 'localhost';
+  const words = HOST_NAME.exec(name);
+  const ownPort = words === null ? undefined : neighbour(siblingOf(words, 'PORT'));
+  const address = { host, port: Number(port || (scheme === undefined && ownPort)) || REDIS_PORT };
+  const number = path || /[?&,](?:db|dbindex|database|defaultDatabase)=(\d{1,5})\b/i.exec(options)?.[1];
+  const database = number === undefined ? undefined : Number(number);
+  const names = scheme === undefined ? { kept: '', isWhole: options === '' } : namesIn(options);
+  if (names === null) return null;
+  const isNumberInPath = names.kept === '' ? database !== undefined : Boolean(path);
+  const suffix = (isNumberInPath ? `/${database}` : '') + names.kept;
+  const found = {
+    part: 'address',
+    address,
+    database,
+    names: names.kept || undefined,
+    hasOptions: !names.isWhole,
+  } as const;
+  if (scheme === 'redis' || scheme === 'rediss') return { ...found, template: URL + suffix };
+  const isRedis =
+    SAYS_REDIS.test(name) ||
+    hosts.has(host) ||
+    /^(redis|valkey)\d*$/i.test(host) ||
+    (port || ownPort) === String(REDIS_PORT);
+  if (scheme !== undefined)
+    return scheme === 'tcp' && !isRedis
+      ? null
+      : { ...found, template: `${scheme.replace(/s$(?<=(valkey|redis)s)/, '')}://${HOST}:${PORT}${suffix}` };
+  if (!isRedis || /^(\d+|true|false|null|none|nil)$/i.test(host) || /^[/?]/.test(options)) return null;
+  // .NET names its connection strings after the server, and they need no port.
+  const isConnection = /connection_?strings?_|redis_+(connection_?string|configuration)$/i.test(name);
+  // With a low number, it is more likely an image or a prefix, such as `redis:7`.
+  if (port ? Number(port) >= 1024 && (written !== '' || words !== null) : isConnection)
+    return {
+      ...found,
+      template: `${HOST}:${PORT}${path ? suffix : ''}`,
+      database: path ? database : undefined,
+    };
+  return words === null || port ? null : { part: 'host', template: HOST, address };
+}
+
+/** The name with another word in the place of the one that `wordIn` has found, in the same case. */
+function siblingOf(
+  [, before = '', word = '', after = '']: readonly (string | undefined)[],
+  other: string,
+): string {
+  const rest = word.slice(1) === word.slice(1).toUpperCase() ? other.slice(1) : other.slice(1).toLowerCase();
+  return `${before}${/^[a-z]/.test(word) ? other.charAt(0).toLowerCase() : other.charAt(0)}${rest}${after}`;
+}

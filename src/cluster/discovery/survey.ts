@@ -1,0 +1,239 @@
+/** Makes the `env` of a project's file from the settings that the project has. */
+import { listed } from '../../base/text/count.js';
+import { PLACEHOLDERS } from '../api/environment.js';
+import { ENTRIES_MAX, INIT_REACH, type Reach } from './limits.js';
+import {
+  type Definition,
+  namesLocalRedis,
+  type ProjectSettings,
+  readProjectSettings,
+} from './project-settings.js';
+import { isRedisUrl, namesAddress, type RedisVariable, siblingNames } from './redis-variables.js';
+import { areApart, type DatabaseUse, databaseUses, movesOf } from './servers.js';
+import { withDatabase, withoutDatabase } from './url-path.js';
+import type { Variable } from './variables.js';
+
+/** As `init --json` prints it. */
+export interface Finding {
+  readonly name: string;
+  /** Null if the variable is left alone. */
+  readonly template: string | null;
+  readonly file: string;
+  readonly line: number;
+  /** Why it is left alone, or what the user should check. */
+  readonly remark?: string;
+}
+
+export interface Survey {
+  readonly findings: readonly Finding[];
+  /** With the numbers that the project's own settings have. */
+  readonly uses: readonly DatabaseUse[];
+  /** What a Redis service has on its command line. */
+  readonly keyspaceEvents: { readonly value: string; readonly file: string } | null;
+  /** A sentence for each file that was not read, and for each limit that was reached. */
+  readonly problems: readonly string[];
+}
+
+/** A finding with the definition that has led to it. */
+interface Decision {
+  readonly definition: Definition;
+  readonly template: string | null;
+  readonly remarks: readonly string[];
+}
+
+/** `root` is a real path. */
+export function surveyProject(root: string, reach: Reach = INIT_REACH): Survey {
+  return surveyOf(readProjectSettings(root, reach));
+}
+
+export function surveyOf(settings: ProjectSettings): Survey {
+  const all = [...settings.definitions.values()];
+  // A profile often holds the application itself, for those who do not run it on their own machine.
+  const takesInactive = !all
+    .flat()
+    .some((one) => one.isService && one.inactiveProfile === undefined && namesLocalRedis(one));
+  const found = all.flatMap((definitions) => decide(definitions, takesInactive, settings) ?? []);
+  const decisions = found.slice(0, ENTRIES_MAX);
+  const mapped = decisions.flatMap(({ definition, template }) =>
+    template === null ? [] : { definition, template },
+  );
+  const uses = databaseUses(mapped, settings);
+  const findings = withPorts(apart(decisions, uses, settings), settings).map(findingOf);
+  const isCut = Math.max(found.length, findings.length) > ENTRIES_MAX;
+  return {
+    findings: findings.slice(0, ENTRIES_MAX),
+    uses,
+    keyspaceEvents: keyspaceEventsOf(settings),
+    problems: [
+      ...settings.problems,
+      ...(isCut ? [`Only the first ${ENTRIES_MAX} variables were taken.`] : []),
+    ],
+  };
+}
+
+/** One entry serves all programs of the project, so a name that also means something else is left alone. */
+function decide(
+  definitions: readonly Definition[],
+  takesInactive: boolean,
+  settings: ProjectSettings,
+): Decision | null {
+  const local = definitions.filter(namesLocalRedis);
+  const chosen = local.find(({ inactiveProfile }) => takesInactive || inactiveProfile === undefined);
+  const set = definitions.filter(({ isComment }) => !isComment);
+  const isAboutRedis = ({ redis, value }: Definition): boolean => redis !== null || isRedisUrl(value);
+  if (chosen === undefined) {
+    const shown =
+      set.find(isAboutRedis) ?? (set.every(({ name, value }) => !value && namesAddress(name)) && set[0]);
+    return shown ? leftAlone(shown) : null;
+  }
+  const rivals = set.filter(
+    ({ inactiveProfile, rank, value }) =>
+      rank <= chosen.rank && value !== '' && (takesInactive || inactiveProfile === undefined),
+  );
+  const isPlaceholder = (one: Definition): boolean =>
+    one.rank > 0 && !chosen.isComment && (isAboutRedis(one) || /^<.*>$/.test(one.value));
+  const rival = rivals.find((one) => !namesLocalRedis(one) && !isPlaceholder(one));
+  const test = local.find(({ purpose }) => purpose === 'test');
+  if (rival !== undefined) return leftAlone(rival, test && `in ${placeOf(test)}, tests have a local one`);
+  if (!/^[a-z_]\w*$/i.test(chosen.name))
+    return { definition: chosen, template: null, remarks: ['a shell cannot set this name'] };
+  const others = local.filter((one) => rivals.includes(one) || one === test);
+  return taken(chosen, others, settings);
+}
+
+function taken(
+  chosen: Definition & { readonly redis: RedisVariable },
+  others: readonly Definition[],
+  settings: ProjectSettings,
+): Decision {
+  const { inactiveProfile, isComment, name, purpose, redis } = chosen;
+  const databaseOf = (one: Definition): number => one.redis?.database ?? 0;
+  const differing = others.find((one) => databaseOf(one) !== databaseOf(chosen));
+  const renamed = others.find((one) => one.redis?.names !== redis.names);
+  const elsewhere = others.find(
+    (one) => one.setup === chosen.setup && /address|host/.test(redis.part) && areApart(chosen, one, settings),
+  );
+  // The entry also applies under `dev`, where the application may read this name.
+  const dropsNumber = purpose === 'test' && databaseOf(chosen) > 0 && !/(^|_)test(s|ing)?(_|$)/i.test(name);
+  const remarks = [
+    isComment && 'a comment',
+    inactiveProfile !== undefined && `in the profile "${inactiveProfile}"`,
+    purpose === 'test' && 'for tests',
+    dropsNumber && `without database ${redis.database}, since "dev" sets it too`,
+    redis.hasOptions && (redis.names?.includes('?') ? 'without its other options' : 'without its options'),
+    ...openRemarks(chosen),
+    differing &&
+      (differing.purpose === 'test' && purpose !== 'test'
+        ? `tests get it too, instead of database ${databaseOf(differing)} in ${placeOf(differing)}`
+        : `${placeOf(differing)} has database ${databaseOf(differing)}`),
+    renamed && `${placeOf(renamed)} has another path, but gets this one`,
+    elsewhere && `${placeOf(elsewhere)} has another Redis, which gets the same database`,
+  ].filter((remark) => typeof remark === 'string');
+  // REDIS_URL means database 0 as it is.
+  const isPlain = dropsNumber || (name === 'REDIS_URL' && databaseOf(chosen) === 0);
+  return {
+    definition: chosen,
+    template: isPlain ? withoutDatabase(redis.template) : redis.template,
+    remarks,
+  };
+}
+
+function leftAlone(definition: Definition, remark?: string): Decision {
+  const remarks = [reasonToLeave(definition), ...openRemarks(definition), ...(remark ? [remark] : [])];
+  return { definition, template: null, remarks };
+}
+
+function reasonToLeave(definition: Definition): string {
+  const { inactiveProfile, redis, value } = definition;
+  if (namesLocalRedis(definition)) return `only the inactive profile "${inactiveProfile}" sets it`;
+  if (redis !== null) return 'it belongs to a Redis on another host';
+  if (value === '') return 'it has no value';
+  return isRedisUrl(value) ? 'it is not the address of one server' : 'it is no Redis here';
+}
+
+function openRemarks({ name, open = [], redis, value }: Definition): readonly string[] {
+  // Any other value may be a secret with a dollar sign in it.
+  const isAddress =
+    redis === null ? isRedisUrl(value) || (value === '' && namesAddress(name)) : redis.part !== 'password';
+  return isAddress && open.length > 0 ? [`it refers to ${listed(open.slice(0, 3))}, which no file sets`] : [];
+}
+
+/** Gives each server its own databases, and leaves one alone that cannot get any. */
+function apart(
+  decisions: readonly Decision[],
+  uses: readonly DatabaseUse[],
+  { definitions }: ProjectSettings,
+): readonly Decision[] {
+  const byName = new Map(decisions.map((decision) => [decision.definition.name, decision]));
+  const moves = movesOf(uses);
+  const hasSeveral = uses.some(({ server }) => server > 0);
+  for (const use of hasSeveral ? uses : []) {
+    const { holder, name } = use;
+    const move = moves.get(use);
+    const database = move ? move.database : use.database;
+    const own = byName.get(name);
+    if (own === undefined) continue;
+    if (database === undefined) {
+      const lack = holder === undefined ? 'no variable chooses its database' : 'no database is free';
+      const remarks = [`it is another Redis than ${move?.rival}, and ${lack}`];
+      for (const part of [name, ...siblingNames(name, 'port'), ...siblingNames(name, 'password')]) {
+        const decision = byName.get(part);
+        if (decision !== undefined) byName.set(part, { ...decision, template: null, remarks });
+      }
+      continue;
+    }
+    const remark =
+      move && `another Redis than ${move.rival}, so database ${database} instead of ${use.database}`;
+    const [number] = holder === name ? [] : (definitions.get(holder ?? '') ?? []);
+    if (number === undefined) {
+      const template = withDatabase(own.template ?? '', database);
+      if (remark) byName.set(name, { ...own, template, remarks: [...own.remarks, remark] });
+      continue;
+    }
+    // Under `dev`, the application does not get the number of an example or a Compose file by itself.
+    const isUnseen = database > 0 && number.purpose !== 'local' && !use.isForTests;
+    const remarks = [remark ?? `it keeps the Redis of ${name} apart`];
+    if (remark || isUnseen)
+      byName.set(number.name, { definition: number, template: String(database), remarks });
+  }
+  return [...byName.values()];
+}
+
+/** With the host alone, the application would still use the port of its old Redis. */
+function withPorts(decisions: readonly Decision[], { definitions }: ProjectSettings): readonly Decision[] {
+  return decisions.flatMap((decision) => {
+    const { definition, template } = decision;
+    const [port = ''] = siblingNames(definition.name, 'port');
+    const isKnown =
+      PLACEHOLDERS.some((name) => name === port) ||
+      decisions.some((one) => one.definition.name === port) ||
+      definitions.get(port)?.some(({ value }) => value !== '');
+    if (template !== `\${REDIS_HOST}` || isKnown) return decision;
+    const remarks = [`a guess, since ${definition.name} needs a port`];
+    return [decision, { definition: { ...definition, name: port }, template: `\${REDIS_PORT}`, remarks }];
+  });
+}
+
+function keyspaceEventsOf({ servers }: ProjectSettings): Survey['keyspaceEvents'] {
+  const all = servers.flat();
+  const active = all.filter(({ inactiveProfile }) => inactiveProfile === undefined);
+  for (const { command, files, variables } of active.length > 0 ? active : all) {
+    // Some images take their arguments from a variable.
+    const lines = [{ value: command.join(' '), file: files.command ?? files.entrypoint ?? '' }, ...variables];
+    for (const { file, value: line } of lines) {
+      const value = /--notify-keyspace-events[\s=]+["']?([KEg$lshzxetmdnA]{1,20})(?=["'\s]|$)/.exec(
+        line,
+      )?.[1];
+      if (value !== undefined) return { value, file };
+    }
+  }
+  return null;
+}
+
+function findingOf({ definition: { file, line, name }, remarks, template }: Decision): Finding {
+  return { name, template, file, line, ...(remarks.length > 0 && { remark: remarks.join('; ') }) };
+}
+
+function placeOf({ file, line }: Variable): string {
+  return `${file}:${line}`;
+}

@@ -1,0 +1,219 @@
+/** The notes that say when the user's command does not use its cluster: what the project's files promise, and what its processes really do. */
+import { execFileSync } from 'node:child_process';
+import { basename } from 'node:path';
+import { attempt, UserError } from '../../../base/errors/user-error.js';
+import { isListenedOn } from '../../../base/process/connections.js';
+import { commandLineOf, environmentOf } from '../../../base/system/process-texts.js';
+import { toPrintableText } from '../../../base/text/printable.js';
+import type { Backend } from '../../../cluster/api/backend.js';
+import { ClientError } from '../../../cluster/api/client-error.js';
+import { PROJECT_FILE } from '../../../cluster/api/settings.js';
+import { type Bypass, watchBypasses } from '../../../cluster/discovery/bypass-watch.js';
+import { launcherProblems } from '../../../cluster/discovery/launchers.js';
+import { DEV_REACH } from '../../../cluster/discovery/limits.js';
+import {
+  describeOtherRedis,
+  findOtherRedis,
+  listedWithin,
+  type OtherRedis,
+} from '../../../cluster/discovery/other-redis.js';
+import { REDIS_PORT } from '../../../cluster/discovery/redis-variables.js';
+import { mapOf } from '../../../contracts/report/fields.js';
+import { USAGE_FIELDS } from '../../../contracts/report/usage-report.js';
+
+const TURN_OFF = 'To turn these notes off: conclave config set dev-notes off\n';
+
+export interface UserCommand {
+  readonly use: 'dev' | 'tests';
+  /** That of the project's file, if there is one. */
+  readonly folder: string | undefined;
+  /** Empty if `dev` has no command. */
+  readonly command: readonly string[];
+  /** The variables that the file declares, but that lack trust. A warning has named them. */
+  readonly leftOut?: readonly string[] | undefined;
+  /** The cluster of the checkout, which tests must leave alone. */
+  readonly checkout?: Backend | undefined;
+}
+
+/** The cluster that the command should use, and the variables that lead to it. */
+export interface Target {
+  readonly backend: Backend;
+  readonly variables: Readonly<Record<string, string>>;
+}
+
+export class BypassNotes {
+  /** The ports of the other servers that the command was seen to use. */
+  readonly reached = new Set<number>();
+  private readonly other: OtherRedis;
+  private readonly launchers: readonly string[];
+
+  /** `target` may be replaced, since a series of runs can have several clusters. */
+  constructor(
+    private readonly user: UserCommand,
+    public target: Target,
+    private readonly write: (text: string) => void,
+  ) {
+    const { command, folder, leftOut = [], use } = user;
+    const root = folder ?? process.cwd();
+    // Without a project, the folders below may be anything, such as all that a user has.
+    const reach = folder === undefined ? { ...DEV_REACH, depthMax: 0 } : DEV_REACH;
+    const { backend, variables } = target;
+    this.other = findOtherRedis({
+      folder: root,
+      reach,
+      inherited: process.env,
+      variables,
+      ports: portsOf(backend),
+      leftOut,
+      use,
+    });
+    this.launchers = launcherProblems(root, command, use, Object.keys(variables)).map(
+      (one) => `${one.problem} The command may then use another Redis. Use: ${one.command}`,
+    );
+  }
+
+  /** Says what the project's files already show. */
+  noteSettings(): void {
+    const line = this.user.command.length === 0 ? null : describeOtherRedis(this.other);
+    for (const text of [...this.launchers, ...(line === null ? [] : [line])]) this.write(`Note: ${text}\n`);
+  }
+
+  /** Resolves once `signal` is aborted. */
+  watch(signal: AbortSignal): Promise<void> {
+    const { checkout } = this.user;
+    const redis = new Set([
+      REDIS_PORT,
+      ...this.other.ports.keys(),
+      ...(checkout === undefined ? [] : portsOf(checkout)),
+    ]);
+    return watchBypasses(
+      { own: () => portsOf(this.target.backend), redis },
+      (bypass) => this.noteBypass(bypass),
+      signal,
+    );
+  }
+
+  /** For the end of the command. It says nothing if a note has already named the Redis that was used instead. */
+  async noteIfUnused(sinceMs: number): Promise<void> {
+    if (this.reached.size > 0) return;
+    const { backend } = this.target;
+    const unused = await Promise.all(backend.nodes.map(({ id }) => isUnusedSince(sinceMs, backend, id)));
+    if (unused.includes(false)) return;
+    const isOwnPort = portsOf(backend).includes(REDIS_PORT);
+    const isTaken = !isOwnPort && (await isListenedOn(REDIS_PORT));
+    const causes =
+      this.user.command.length === 0
+        ? ['Without a command, "dev" gives its address to no program. Use: conclave dev -- COMMAND']
+        : [
+            ...this.knownCauses(),
+            ...this.guessedCauses(isOwnPort ? null : REDIS_PORT, isTaken),
+            ...(isTaken
+              ? [`A program listens on port ${REDIS_PORT}. A short connection to it may have gone unseen.`]
+              : []),
+          ];
+    const name = this.user.use === 'dev' ? `cluster "${backend.name}"` : 'the temporary cluster';
+    this.write(formatNote(`no client has connected to ${name}. If one should have:`, causes));
+  }
+
+  private noteBypass({ isOwnServer, pid, port }: Bypass): void {
+    const { checkout } = this.user;
+    const isCheckout = checkout !== undefined && portsOf(checkout).includes(port);
+    const server = isCheckout ? 'the cluster of this checkout, with your own data,' : 'another Redis';
+    this.reached.add(port);
+    const causes = isOwnServer ? ['Your command has started that Redis itself.'] : this.causesOf(pid, port);
+    this.write(
+      formatNote(
+        `${programText(pid)} is using ${server} on port ${port}. Likely ${causes.length === 1 ? 'cause' : 'causes'}:`,
+        causes,
+      ),
+    );
+  }
+
+  private causesOf(pid: number, port: number): readonly string[] {
+    const environment = attempt(() => environmentOf(pid))?.split('\0') ?? [];
+    // A program that sets its title overwrites its environment, which then shows nothing.
+    const isVisible = environment.some((one) => one.startsWith('PATH='));
+    const lost = Object.entries(this.target.variables)
+      .filter(
+        ([name, value]) =>
+          !name.startsWith('CONCLAVE_') && value !== '' && !environment.includes(`${name}=${value}`),
+      )
+      .map(([name]) => name);
+    if (isVisible && lost.length > 0)
+      return this.launchers.length > 0
+        ? this.launchers
+        : [`A script or launcher has dropped or replaced ${listedWithin(lost)} on the way to it.`];
+    const known = this.knownCauses();
+    return known.length > 0 && this.other.ports.has(port)
+      ? known
+      : [...known, ...this.guessedCauses(port, true)];
+  }
+
+  private knownCauses(): readonly string[] {
+    const { leftOut = [] } = this.user;
+    const { remaining } = this.other;
+    return [
+      ...this.launchers,
+      ...(remaining.length === 0
+        ? []
+        : [`Another local Redis is named by ${listedWithin(remaining)}. See: conclave init`]),
+      ...(leftOut.length === 0
+        ? []
+        : [`The file may not set ${listedWithin(leftOut)} yet. See: conclave trust`]),
+    ];
+  }
+
+  /** `port`: the one that the code may contain; null if the cluster has the usual one already. */
+  private guessedCauses(port: number | null, isTaken: boolean): readonly string[] {
+    const { folder, use } = this.user;
+    const { overridden } = this.other;
+    const setting =
+      use === 'dev' && folder !== undefined
+        ? `put "port": ${port} into ${PROJECT_FILE}`
+        : `add --port ${port}`;
+    return [
+      ...(port === null
+        ? []
+        : [`The address may be in the code. Then ${isTaken ? `free port ${port}, and ` : ''}${setting}.`]),
+      overridden.length === 0
+        ? `The program may read a variable that "conclave env" does not print. Then add it to "env" in ${PROJECT_FILE}.`
+        : `The program may prefer ${listedWithin(overridden)} to its environment.`,
+    ];
+  }
+}
+
+export function portsOf({ endpointPort, nodes }: Backend): readonly number[] {
+  return [...(endpointPort === null ? [] : [endpointPort]), ...nodes.map(({ clientPort }) => clientPort)];
+}
+
+function formatNote(fact: string, causes: readonly string[]): string {
+  return [`Note: ${fact}`, ...causes.map((cause) => `  - ${cause}`), TURN_OFF].join('\n');
+}
+
+/** As in `node worker.js (process 123)`. Other arguments are left out, since they may contain a password. */
+function programText(pid: number): string {
+  const line = attempt(() =>
+    process.platform === 'linux'
+      ? commandLineOf(pid)
+      : execFileSync('/bin/ps', ['-o', 'command=', '-p', String(pid)], { encoding: 'utf8' }),
+  );
+  const [program = '', ...rest] = (line ?? '').replaceAll('\0', ' ').trim().split(/\s+/);
+  const script = rest.find((word) =>
+    /^[\w./@-]+\.(?:[cm]?[jt]s|py|rb|php|jar)$|\/\.?bin\/[\w.-]+$/.test(word),
+  );
+  if (program === '') return `process ${pid} of your command`;
+  return `${toPrintableText([program, ...(script === undefined ? [] : [script])].map((path) => basename(path)).join(' '))} (process ${pid})`;
+}
+
+/** False if the node cannot say, since it may have had a client before it failed. */
+async function isUnusedSince(sinceMs: number, backend: Backend, node: string): Promise<boolean> {
+  try {
+    const timeoutMs = backend.answerTimeoutMs;
+    const keys = await backend.keys({ nodes: [node], consistency: 'linearizable', timeoutMs, isProbe: true });
+    const usage = mapOf(USAGE_FIELDS).read(await keys.send(['TRACE', 'USAGE']).finally(() => keys.close()));
+    return usage?.clients === 0 && usage.lastUsedMs !== null && usage.lastUsedMs < sinceMs;
+  } catch (error) {
+    if (error instanceof ClientError || error instanceof UserError) return false;
+    throw error;
+  }
+}
