@@ -1,4 +1,5 @@
 /** `conclave init`. */
+
 import { existsSync, realpathSync, writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { systemErrorCode, UserError } from '../src/base/errors/user-error.js';
@@ -6,9 +7,10 @@ import { writeFailure } from '../src/base/input/user-file.js';
 import { visible } from '../src/base/text/printable.js';
 import { PROJECT_FILE, type Project } from '../src/cluster/api/settings.js';
 import { FILE_BYTES_MAX, INIT_REACH } from '../src/cluster/discovery/limits.js';
-import type { Finding, Survey } from '../src/cluster/discovery/survey.js';
+import type { Survey } from '../src/cluster/discovery/survey.js';
 import { BaseCommand } from '../src/ui/cli/base-command.js';
 import { WITHOUT_CLUSTER } from '../src/ui/cli/flags/ignored-flags.js';
+import type { DescribedFinding } from '../src/ui/cli/init/survey-text.js';
 import { SCHEMA_FILE } from '../src/ui/cli/project/project-keys.js';
 
 /** The path of a global installation would be wrong for the rest of the team. */
@@ -37,7 +39,7 @@ Exits with code 1 if the file exists. It then leaves the file as it is, and prin
 
   static override flags = WITHOUT_CLUSTER;
 
-  async run(): Promise<{ readonly file: string; readonly variables: readonly Finding[] }> {
+  async run(): Promise<{ readonly file: string; readonly variables: readonly DescribedFinding[] }> {
     await this.parse(Init);
     const outer = this.clusters.settings.project;
     const file = resolve(PROJECT_FILE);
@@ -45,7 +47,8 @@ Exits with code 1 if the file exists. It then leaves the file as it is, and prin
     // The parsers are large, and help needs none of them.
     const { surveyProject } = await import('../src/cluster/discovery/survey.js');
     const { formatNextStep } = await import('../src/ui/cli/init/next-step.js');
-    const { additionsOf, formatNeededTrust, formatSurvey } = await import(
+    const { additionsOf } = await import('../src/cluster/discovery/additions.js');
+    const { describeFinding, formatNeededTrust, formatSurvey } = await import(
       '../src/ui/cli/init/survey-text.js'
     );
     const survey = surveyProject(folder);
@@ -79,7 +82,7 @@ Exits with code 1 if the file exists. It then leaves the file as it is, and prin
     this.print(
       `Wrote ${PROJECT_FILE}. Commit it, and each checkout gets a cluster of its own.\n${formatNeededTrust(folder, additions)}\n${nextStep}`,
     );
-    return { file, variables: survey.findings };
+    return { file, variables: survey.findings.map(describeFinding) };
   }
 }
 
@@ -93,7 +96,8 @@ function withComments(json: string): string {
 
 async function adviceOnExisting(survey: Survey, place: Pick<Project, 'file' | 'folder'>): Promise<string> {
   const { readProject } = await import('../src/ui/cli/project/read-project.js');
-  const { additionsOf, formatNeededTrust } = await import('../src/ui/cli/init/survey-text.js');
+  const { additionsOf } = await import('../src/cluster/discovery/additions.js');
+  const { formatNeededTrust } = await import('../src/ui/cli/init/survey-text.js');
   try {
     const missing = additionsOf(survey, await readProject({ ...place, cluster: '' }));
     return Object.keys(missing).length === 0

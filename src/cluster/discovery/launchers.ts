@@ -3,28 +3,25 @@ import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { basename, join, relative } from 'node:path';
 import { attempt } from '../../base/errors/user-error.js';
-import { listed } from '../../base/text/count.js';
-import { visible } from '../../base/text/printable.js';
-import { shellWord } from '../../base/text/shell-word.js';
 import { PLACEHOLDERS } from '../api/environment.js';
 import { programOf, type Step, stepsOf } from './command-steps.js';
 import { DEV_REACH } from './limits.js';
-import { readSettingsFile, type Use } from './settings-files.js';
+import { readSettingsFile } from './settings-files.js';
 import { surveyProject } from './survey.js';
 import { droppedByTurbo } from './turborepo.js';
 import { parseDotenv } from './variables.js';
 
-export interface LauncherProblem {
-  /** A sentence. */
-  readonly problem: string;
-  /** A whole line for the shell, which avoids the problem. */
-  readonly command: string;
-}
+type Cause =
+  | { readonly launcher: 'turbo'; readonly dropped: readonly string[] }
+  | { readonly launcher: 'artisan' }
+  | { readonly launcher: 'foreman'; readonly file: string };
 
-export const CONCLAVE_FOR: Readonly<Record<Use, string>> = {
-  dev: 'conclave dev --',
-  tests: 'conclave run --project --',
-};
+/** The problem is avoided if `outer` runs conclave, and conclave runs `inner`. */
+export interface LauncherProblem {
+  readonly cause: Cause;
+  readonly outer: readonly string[];
+  readonly inner: readonly string[];
+}
 
 interface Occasion {
   readonly root: string;
@@ -36,7 +33,7 @@ interface Occasion {
 
 /** What goes wrong in one step, and what cures it. */
 interface Loss {
-  readonly problem: string;
+  readonly cause: Cause;
   /** The launcher needs these. */
   readonly flags: readonly string[];
   /** This has the same effect, and passes through any script. */
@@ -59,24 +56,22 @@ const PHP_ANSWER_MS = 2000;
 export function launcherProblems(
   folder: string,
   command: readonly string[],
-  use: Use,
   names: readonly string[] = PLACEHOLDERS,
 ): readonly LauncherProblem[] {
   const ours = names.filter((name) => !name.startsWith('CONCLAVE_'));
-  return problemsOf(command, use, { root: folder, names: ours, isForAnyMachine: false });
+  return problemsOf(command, { root: folder, names: ours, isForAnyMachine: false });
 }
 
 /** Like `launcherProblems`, but also with those that only another clone or machine may have. */
 export function possibleLauncherProblems(
   folder: string,
   command: readonly string[],
-  use: Use,
   names: readonly string[],
 ): readonly LauncherProblem[] {
-  return problemsOf(command, use, { root: folder, names, isForAnyMachine: true });
+  return problemsOf(command, { root: folder, names, isForAnyMachine: true });
 }
 
-function problemsOf(command: readonly string[], use: Use, occasion: Occasion): readonly LauncherProblem[] {
+function problemsOf(command: readonly string[], occasion: Occasion): readonly LauncherProblem[] {
   const isWithin = relative(occasion.root, process.cwd()).split('/')[0] !== '..';
   const folder = isWithin ? process.cwd() : occasion.root;
   return LAUNCHERS.flatMap((launcher) => {
@@ -84,19 +79,14 @@ function problemsOf(command: readonly string[], use: Use, occasion: Occasion): r
       stepsOf(words, folder).flatMap((step) => launcher(step, occasion) ?? [])[0];
     const loss = lossIn(command);
     if (loss === undefined) return [];
-    const { assignment, direct, flags, outer = [], problem } = loss;
+    const { assignment, cause, direct, flags, outer = [] } = loss;
     // Whether a flag reaches the launcher depends on every script on its way, so each line is followed in turn.
     const cured = [
       withFlags(command, flags),
       [...command, ...(command.includes('--') ? [] : ['--']), ...flags],
       ...(assignment === undefined ? [] : [['env', assignment, ...command]]),
     ].find((words) => lossIn(words) === undefined);
-    const line = [
-      ...outer.map(shellWord),
-      CONCLAVE_FOR[use],
-      ...(cured ?? withFlags(direct, flags)).map(shellWord),
-    ];
-    return { problem: visible(problem), command: visible(line.join(' ')) };
+    return { cause, outer, inner: cured ?? withFlags(direct, flags) };
   });
 }
 
@@ -123,7 +113,7 @@ function turboLoss(step: Step, { names, root }: Occasion): Loss | null {
     .slice(1)
     .filter((word, at) => !/^--env-mode/.test(word) && step.words[at] !== '--env-mode');
   return {
-    problem: `Turborepo drops the variables that turbo.json does not list, such as ${listed(lost.slice(0, 3))}.`,
+    cause: { launcher: 'turbo', dropped: lost },
     flags: ['--env-mode=loose'],
     assignment: 'TURBO_ENV_MODE=loose',
     direct: ['npx', 'turbo', ...words],
@@ -137,7 +127,7 @@ function artisanLoss({ folder, words }: Step, { isForAnyMachine }: Occasion): Lo
   // It drops variables only to load `.env` anew, and only those that PHP has put into $_ENV.
   if (!isForAnyMachine && (!existsSync(join(folder, '.env')) || (at <= 1 && !phpFillsEnv()))) return null;
   return {
-    problem: '"php artisan serve" can drop variables unless it has --no-reload.',
+    cause: { launcher: 'artisan' },
     flags: ['--no-reload'],
     direct: words,
   };
@@ -170,7 +160,7 @@ function foremanLoss(step: Step, { isForAnyMachine, names }: Occasion): Loss | n
     (word, at) => !/^(-e|--env)(=|$)/.test(word) && !/^(-e|--env)$/.test(words[at - 1] ?? ''),
   );
   return {
-    problem: `foreman lays ${file} over the variables, so ${file} must be loaded first.`,
+    cause: { launcher: 'foreman', file },
     // The outer foreman loads the file, and the inner one then loads nothing.
     outer: program === 'nf' ? ['npx', 'nf', ...loading, '--'] : ['foreman', ...loading],
     flags: isRun ? [] : ['-e', '/dev/null'],

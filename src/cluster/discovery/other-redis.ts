@@ -1,9 +1,6 @@
 /** Finds the variables with which the command of `dev` or `run` would not use the cluster as its project expects. */
-import { join, relative } from 'node:path';
-import { listed } from '../../base/text/count.js';
-import { toPrintableText } from '../../base/text/printable.js';
-import { PROJECT_FILE } from '../api/settings.js';
-import { ENTRIES_MAX, type Reach } from './limits.js';
+import { join } from 'node:path';
+import type { Reach } from './limits.js';
 import { type ProjectSettings, readProjectSettings } from './project-settings.js';
 import { isLocal, isThisMachine, type RedisVariable, redisVariable } from './redis-variables.js';
 import { sharedDatabases } from './servers.js';
@@ -27,19 +24,26 @@ export interface Situation {
   readonly leftOut?: readonly string[];
 }
 
-/** Each item names a variable and where it is set. */
+/** A variable, and the absolute path of the file that sets it. The path is null for the environment. */
+export interface Source {
+  readonly name: string;
+  readonly path: string | null;
+}
+
 export interface OtherRedis {
   /** The command gets these as they are. */
-  readonly remaining: readonly string[];
+  readonly remaining: readonly Source[];
   /** `dev` sets these, but a program that prefers its `.env` would not notice. */
-  readonly overridden: readonly string[];
-  /** Clauses about database numbers and streams. */
-  readonly replaced: readonly string[];
-  /** Clauses about servers that share a database of the cluster. */
-  readonly merged: readonly string[];
-  /** The local ports, other than the cluster's, that the settings call a Redis, each with the place that says so. */
-  readonly ports: ReadonlyMap<number, string>;
+  readonly overridden: readonly Source[];
+  readonly replaced: readonly Replaced[];
+  /** The databases of the cluster that two servers share, each with a variable of either. */
+  readonly merged: ReadonlyMap<number, readonly [string, string]>;
+  /** The local ports, other than the cluster's, that the settings call a Redis. */
+  readonly ports: ReadonlySet<number>;
 }
+
+/** It gets an address without its database number, or without the names of its stream. */
+type Replaced = Source & ({ readonly database: number } | { readonly names: string });
 
 type Located = Pick<Variable, 'file' | 'name' | 'value'> & { readonly redis: RedisVariable | null };
 
@@ -48,23 +52,23 @@ export function findOtherRedis(situation: Situation): OtherRedis {
   // `init` explains why a file cannot be read.
   const settings = readProjectSettings(folder, reach);
   const loaded = loadedVariables(situation, settings);
-  const found = { remaining: [] as string[], overridden: [] as string[], replaced: [] as string[] };
+  const found = { remaining: [] as Source[], overridden: [] as Source[], replaced: [] as Replaced[] };
   for (const variable of loaded) {
     const { file, name, redis } = variable;
     if (redis === null || leftOut.includes(name)) continue;
-    const place = placeOf(variable, folder);
+    const source = sourceOf(variable, folder);
     if (!Object.hasOwn(variables, name)) {
       // Loaders leave a variable alone that the environment already has.
       if (isElsewhere(redis, situation) && (file === '' || inherited[name] === undefined))
-        found.remaining.push(place);
+        found.remaining.push(source);
       continue;
     }
-    if (file !== '' && isElsewhere(redis, situation)) found.overridden.push(place);
+    if (file !== '' && isElsewhere(redis, situation)) found.overridden.push(source);
     // A number in the project's file is a choice, and that of a test does not belong there.
     if (redis.database && purposeOf(file) !== 'test' && givenAs(name, situation)?.database === undefined)
-      found.replaced.push(`${place} has database ${redis.database}, but gets database 0`);
+      found.replaced.push({ ...source, database: redis.database });
     else if (redis.names && purposeOf(file) !== 'test' && givenAs(name, situation)?.names === undefined)
-      found.replaced.push(`${place} has ${redis.names}, but gets an address without it`);
+      found.replaced.push({ ...source, names: redis.names });
   }
   return {
     ...found,
@@ -90,15 +94,13 @@ function loadedVariables(
   });
 }
 
-function mergedServers(situation: Situation, settings: ProjectSettings): readonly string[] {
+function mergedServers(situation: Situation, settings: ProjectSettings): OtherRedis['merged'] {
   const uses = surveyOf(settings).uses.filter(({ isForTests }) => situation.use === 'tests' || !isForTests);
   const ours = Object.entries(situation.variables).filter(([name]) => {
     const redis = givenAs(name, situation);
     return redis?.part !== 'address' || situation.ports.includes(redis.address.port);
   });
-  return [...sharedDatabases(uses, Object.fromEntries(ours))].map(
-    ([database, names]) => `${listed(names)} name two Redis servers, but both get database ${database}`,
-  );
+  return sharedDatabases(uses, Object.fromEntries(ours));
 }
 
 function redisPorts(
@@ -106,22 +108,13 @@ function redisPorts(
   { definitions, servers }: ProjectSettings,
   loaded: readonly Located[],
 ): OtherRedis['ports'] {
-  const { folder, ports } = situation;
   const written = [...definitions.values()].flat().filter(({ isComment }) => !isComment);
-  const named = [...loaded, ...written].flatMap((variable) => {
-    const { redis } = variable;
-    // The variable for the port says more than the one for its host.
-    const counts = redis !== null && redis.part !== 'host' && isElsewhere(redis, situation);
-    return counts ? [[redis.address.port, placeOf(variable, folder)] as const] : [];
-  });
-  const published = servers
-    .flat()
-    .flatMap(({ files, name, published }) =>
-      published.map(
-        (port) => [port, placeOf({ name: `the service ${name}`, file: files.ports ?? '' }, folder)] as const,
-      ),
-    );
-  return new Map([...named, ...published].filter(([port]) => !ports.includes(port)).reverse());
+  // The variable for the port says more than the one for its host.
+  const named = [...loaded, ...written].flatMap(({ redis }) =>
+    redis !== null && redis.part !== 'host' && isElsewhere(redis, situation) ? redis.address.port : [],
+  );
+  const published = servers.flat().flatMap((service) => service.published);
+  return new Set([...named, ...published].filter((port) => !situation.ports.includes(port)));
 }
 
 /** What conclave sets the variable to. */
@@ -135,23 +128,6 @@ function isElsewhere({ address, part }: RedisVariable, { ports }: Situation): bo
   );
 }
 
-function placeOf({ file, name }: Pick<Variable, 'file' | 'name'>, folder: string): string {
-  return toPrintableText(file === '' ? name : `${name} in ${relative('.', join(folder, file))}`);
-}
-
-/** One line, or null. */
-export function describeOtherRedis({ merged, remaining, replaced }: OtherRedis): string | null {
-  const verb = remaining.length === 1 ? 'points' : 'point';
-  const clauses = [
-    ...(remaining.length === 0 ? [] : [`${listedWithin(remaining)} still ${verb} to another local Redis`]),
-    ...replaced.slice(0, ENTRIES_MAX),
-    ...merged,
-  ];
-  if (clauses.length === 0) return null;
-  return `${clauses.join('; ')}. To change that, use "env" in ${PROJECT_FILE}. See: conclave init`;
-}
-
-export function listedWithin(names: readonly string[]): string {
-  const rest = names.length - ENTRIES_MAX;
-  return listed([...names.slice(0, ENTRIES_MAX), ...(rest > 0 ? [`${rest} more`] : [])]);
+function sourceOf({ file, name }: Located, folder: string): Source {
+  return { name, path: file === '' ? null : join(folder, file) };
 }

@@ -1,5 +1,3 @@
-/** Makes the `env` of a project's file from the settings that the project has. */
-import { listed } from '../../base/text/count.js';
 import { PLACEHOLDERS } from '../api/environment.js';
 import { ENTRIES_MAX, INIT_REACH, type Reach } from './limits.js';
 import {
@@ -13,15 +11,32 @@ import { areApart, type DatabaseUse, databaseUses, movesOf } from './servers.js'
 import { withDatabase, withoutDatabase } from './url-path.js';
 import type { Variable } from './variables.js';
 
-/** As `init --json` prints it. */
+export type Place = Pick<Variable, 'file' | 'line'>;
+
+/** Why a variable is left alone, or what the user should check. `rival` names the variable of another server. */
+export type Remark =
+  | { readonly kind: 'comment' | 'for-tests' | 'options-dropped' | 'other-options-dropped' }
+  | { readonly kind: 'bad-name' | 'remote' | 'empty' | 'not-one-server' | 'not-redis' }
+  | { readonly kind: 'in-profile' | 'only-in-profile'; readonly profile: string }
+  | { readonly kind: 'local-in-tests' | 'other-path' | 'other-server'; readonly place: Place }
+  | {
+      readonly kind: 'other-database' | 'other-test-database';
+      readonly place: Place;
+      readonly database: number;
+    }
+  | { readonly kind: 'database-dropped'; readonly database: number }
+  | { readonly kind: 'open-references'; readonly names: readonly string[] }
+  | { readonly kind: 'no-database-variable' | 'no-free-database'; readonly rival: string }
+  | { readonly kind: 'moved'; readonly rival: string; readonly from: number; readonly to: number }
+  | { readonly kind: 'keeps-apart' | 'guessed-port'; readonly hostVariable: string };
+
 export interface Finding {
   readonly name: string;
   /** Null if the variable is left alone. */
   readonly template: string | null;
   readonly file: string;
   readonly line: number;
-  /** Why it is left alone, or what the user should check. */
-  readonly remark?: string;
+  readonly remarks: readonly Remark[];
 }
 
 export interface Survey {
@@ -38,7 +53,7 @@ export interface Survey {
 interface Decision {
   readonly definition: Definition;
   readonly template: string | null;
-  readonly remarks: readonly string[];
+  readonly remarks: readonly Remark[];
 }
 
 /** `root` is a real path. */
@@ -94,9 +109,9 @@ function decide(
     one.rank > 0 && !chosen.isComment && (isAboutRedis(one) || /^<.*>$/.test(one.value));
   const rival = rivals.find((one) => !namesLocalRedis(one) && !isPlaceholder(one));
   const test = local.find(({ purpose }) => purpose === 'test');
-  if (rival !== undefined) return leftAlone(rival, test && `in ${placeOf(test)}, tests have a local one`);
+  if (rival !== undefined) return leftAlone(rival, test && { kind: 'local-in-tests', place: placeOf(test) });
   if (!/^[a-z_]\w*$/i.test(chosen.name))
-    return { definition: chosen, template: null, remarks: ['a shell cannot set this name'] };
+    return { definition: chosen, template: null, remarks: [{ kind: 'bad-name' }] };
   const others = local.filter((one) => rivals.includes(one) || one === test);
   return taken(chosen, others, settings);
 }
@@ -115,47 +130,48 @@ function taken(
   );
   // The entry also applies under `dev`, where the application may read this name.
   const dropsNumber = purpose === 'test' && databaseOf(chosen) > 0 && !/(^|_)test(s|ing)?(_|$)/i.test(name);
-  const remarks = [
-    isComment && 'a comment',
-    inactiveProfile !== undefined && `in the profile "${inactiveProfile}"`,
-    purpose === 'test' && 'for tests',
-    dropsNumber && `without database ${redis.database}, since "dev" sets it too`,
-    redis.hasOptions && (redis.names?.includes('?') ? 'without its other options' : 'without its options'),
+  const remarks: readonly (Remark | false | undefined)[] = [
+    isComment && { kind: 'comment' },
+    inactiveProfile !== undefined && { kind: 'in-profile', profile: inactiveProfile },
+    purpose === 'test' && { kind: 'for-tests' },
+    dropsNumber && { kind: 'database-dropped', database: databaseOf(chosen) },
+    redis.hasOptions && { kind: redis.names?.includes('?') ? 'other-options-dropped' : 'options-dropped' },
     ...openRemarks(chosen),
-    differing &&
-      (differing.purpose === 'test' && purpose !== 'test'
-        ? `tests get it too, instead of database ${databaseOf(differing)} in ${placeOf(differing)}`
-        : `${placeOf(differing)} has database ${databaseOf(differing)}`),
-    renamed && `${placeOf(renamed)} has another path, but gets this one`,
-    elsewhere && `${placeOf(elsewhere)} has another Redis, which gets the same database`,
-  ].filter((remark) => typeof remark === 'string');
+    differing && {
+      kind: differing.purpose === 'test' && purpose !== 'test' ? 'other-test-database' : 'other-database',
+      place: placeOf(differing),
+      database: databaseOf(differing),
+    },
+    renamed && { kind: 'other-path', place: placeOf(renamed) },
+    elsewhere && { kind: 'other-server', place: placeOf(elsewhere) },
+  ];
   // REDIS_URL means database 0 as it is.
   const isPlain = dropsNumber || (name === 'REDIS_URL' && databaseOf(chosen) === 0);
   return {
     definition: chosen,
     template: isPlain ? withoutDatabase(redis.template) : redis.template,
-    remarks,
+    remarks: remarks.flatMap((remark) => remark || []),
   };
 }
 
-function leftAlone(definition: Definition, remark?: string): Decision {
+function leftAlone(definition: Definition, remark?: Remark): Decision {
   const remarks = [reasonToLeave(definition), ...openRemarks(definition), ...(remark ? [remark] : [])];
   return { definition, template: null, remarks };
 }
 
-function reasonToLeave(definition: Definition): string {
-  const { inactiveProfile, redis, value } = definition;
-  if (namesLocalRedis(definition)) return `only the inactive profile "${inactiveProfile}" sets it`;
-  if (redis !== null) return 'it belongs to a Redis on another host';
-  if (value === '') return 'it has no value';
-  return isRedisUrl(value) ? 'it is not the address of one server' : 'it is no Redis here';
+function reasonToLeave(definition: Definition): Remark {
+  const { inactiveProfile = '', redis, value } = definition;
+  if (namesLocalRedis(definition)) return { kind: 'only-in-profile', profile: inactiveProfile };
+  if (redis !== null) return { kind: 'remote' };
+  if (value === '') return { kind: 'empty' };
+  return { kind: isRedisUrl(value) ? 'not-one-server' : 'not-redis' };
 }
 
-function openRemarks({ name, open = [], redis, value }: Definition): readonly string[] {
+function openRemarks({ name, open = [], redis, value }: Definition): readonly Remark[] {
   // Any other value may be a secret with a dollar sign in it.
   const isAddress =
     redis === null ? isRedisUrl(value) || (value === '' && namesAddress(name)) : redis.part !== 'password';
-  return isAddress && open.length > 0 ? [`it refers to ${listed(open.slice(0, 3))}, which no file sets`] : [];
+  return isAddress && open.length > 0 ? [{ kind: 'open-references', names: open }] : [];
 }
 
 /** Gives each server its own databases, and leaves one alone that cannot get any. */
@@ -174,16 +190,20 @@ function apart(
     const own = byName.get(name);
     if (own === undefined) continue;
     if (database === undefined) {
-      const lack = holder === undefined ? 'no variable chooses its database' : 'no database is free';
-      const remarks = [`it is another Redis than ${move?.rival}, and ${lack}`];
+      const kind = holder === undefined ? 'no-database-variable' : 'no-free-database';
+      const remarks: Remark[] = [{ kind, rival: move?.rival ?? '' }];
       for (const part of [name, ...siblingNames(name, 'port'), ...siblingNames(name, 'password')]) {
         const decision = byName.get(part);
         if (decision !== undefined) byName.set(part, { ...decision, template: null, remarks });
       }
       continue;
     }
-    const remark =
-      move && `another Redis than ${move.rival}, so database ${database} instead of ${use.database}`;
+    const remark: Remark | undefined = move && {
+      kind: 'moved',
+      rival: move.rival,
+      from: use.database,
+      to: database,
+    };
     const [number] = holder === name ? [] : (definitions.get(holder ?? '') ?? []);
     if (number === undefined) {
       const template = withDatabase(own.template ?? '', database);
@@ -192,7 +212,7 @@ function apart(
     }
     // Under `dev`, the application does not get the number of an example or a Compose file by itself.
     const isUnseen = database > 0 && number.purpose !== 'local' && !use.isForTests;
-    const remarks = [remark ?? `it keeps the Redis of ${name} apart`];
+    const remarks: Remark[] = [remark ?? { kind: 'keeps-apart', hostVariable: name }];
     if (remark || isUnseen)
       byName.set(number.name, { definition: number, template: String(database), remarks });
   }
@@ -209,7 +229,7 @@ function withPorts(decisions: readonly Decision[], { definitions }: ProjectSetti
       decisions.some((one) => one.definition.name === port) ||
       definitions.get(port)?.some(({ value }) => value !== '');
     if (template !== `\${REDIS_HOST}` || isKnown) return decision;
-    const remarks = [`a guess, since ${definition.name} needs a port`];
+    const remarks: Remark[] = [{ kind: 'guessed-port', hostVariable: definition.name }];
     return [decision, { definition: { ...definition, name: port }, template: `\${REDIS_PORT}`, remarks }];
   });
 }
@@ -231,9 +251,10 @@ function keyspaceEventsOf({ servers }: ProjectSettings): Survey['keyspaceEvents'
 }
 
 function findingOf({ definition: { file, line, name }, remarks, template }: Decision): Finding {
-  return { name, template, file, line, ...(remarks.length > 0 && { remark: remarks.join('; ') }) };
+  return { name, template, file, line, remarks };
 }
 
-function placeOf({ file, line }: Variable): string {
-  return `${file}:${line}`;
+/** It leaves out the value, which may contain a password. */
+function placeOf({ file, line }: Variable): Place {
+  return { file, line };
 }

@@ -1,8 +1,10 @@
 /** Which command lines lose conclave's variables on their way, and which lines `init` suggests. */
+
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { PLACEHOLDERS } from '../../../src/cluster/api/environment.js';
 import { launcherProblems } from '../../../src/cluster/discovery/launchers.js';
 import { formatNextStep } from '../../../src/ui/cli/init/next-step.js';
+import { launchLine } from '../../../src/ui/cli/notes/launcher-text.js';
 import { hasProgram } from '../../process/cluster.js';
 import { type Files, folderWith } from './folder-with.js';
 
@@ -16,7 +18,7 @@ const DOTENV = { '.env': 'REDIS_URL=redis://localhost' };
 
 function curesFor(files: Files, line: string, mapped: readonly string[] = []): readonly string[] {
   const names = [...PLACEHOLDERS, 'CONCLAVE_HOME', ...mapped];
-  return launcherProblems(folderWith(files), line.split(' '), 'tests', names).map(({ command }) => command);
+  return launcherProblems(folderWith(files), line.split(' '), names).map((one) => launchLine(one, 'tests'));
 }
 
 function setVariable(name: string, value: string): void {

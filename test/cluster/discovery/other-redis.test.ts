@@ -1,13 +1,11 @@
 /** What `dev` and `run --project` learn from the settings of a project before their command starts. */
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: These are the references of .env files.
+
 import { expect, test } from 'vitest';
 import { DEV_REACH } from '../../../src/cluster/discovery/limits.js';
-import {
-  describeOtherRedis,
-  findOtherRedis,
-  type OtherRedis,
-} from '../../../src/cluster/discovery/other-redis.js';
+import { findOtherRedis, type OtherRedis } from '../../../src/cluster/discovery/other-redis.js';
 import type { Use } from '../../../src/cluster/discovery/settings-files.js';
+import { describeOtherRedis, listedSources } from '../../../src/ui/cli/notes/other-redis-text.js';
 import { type Files, folderWith } from './folder-with.js';
 
 const OWN = { REDIS_URL: 'redis://127.0.0.1:7404', REDIS_HOST: '127.0.0.1', REDIS_PORT: '7404' };
@@ -69,7 +67,10 @@ test('tests and dev each load their own files, in the order of the loaders', () 
     '.env.test.example': 'G=redis://localhost',
     'api/.env.testing': 'H=redis://localhost',
   };
-  const remaining = (use: Use) => otherRedis(files, {}, {}, use).remaining.map(withinProject).sort();
+  const remaining = (use: Use) =>
+    otherRedis(files, {}, {}, use)
+      .remaining.map((one) => withinProject(listedSources([one])))
+      .sort();
   expect(remaining('dev')).toEqual(['A in .env', 'B in .env', 'D in .env.development']);
   expect(remaining('tests')).toEqual([
     'B in .env',
@@ -83,7 +84,7 @@ test('tests get no advice to put their database number into the file that dev us
   expect(lineFor({ '.env.test': 'REDIS_URL=redis://localhost/9' }, {}, {}, 'tests')).toBeNull();
 });
 
-test('each local port that the settings call a Redis comes with its place', () => {
+test('each local port that the settings call a Redis is watched', () => {
   const files = {
     '.env':
       'REDIS_URL=redis://localhost:6390\nKV_REDIS_HOST=localhost\nKV_REDIS_PORT=7001\nFAR=redis://example.com:7002\nOWN=redis://localhost:7404',
@@ -92,13 +93,7 @@ test('each local port that the settings call a Redis comes with its place', () =
       'services: { a: { image: redis/redis-stack, ports: ["127.0.0.1:${OUTER:-7004}:6379", "8001:8001"] }, web: { ports: ["80:80"] } }',
   };
   const { ports } = otherRedis(files, { CACHE_URL: 'redis://127.0.0.1:7003' });
-  expect([...ports].map(([port, place]) => `${port} ${withinProject(place)}`).sort()).toEqual([
-    '6390 REDIS_URL in .env',
-    '7001 KV_REDIS_PORT in .env',
-    '7003 CACHE_URL',
-    '7004 the service a in compose.yml',
-    '7006 B in .env.example',
-  ]);
+  expect([...ports].sort()).toEqual([6390, 7001, 7003, 7004, 7006]);
 });
 
 test('a map that gives two servers one database gets a warning', () => {

@@ -1,8 +1,10 @@
 /** `init` gives each Redis server of a project its own databases, and never parts the variables of one server. */
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: These are the placeholders of the project's file.
+
 import { expect, test } from 'vitest';
+import { additionsOf } from '../../../src/cluster/discovery/additions.js';
 import { surveyProject } from '../../../src/cluster/discovery/survey.js';
-import { additionsOf, formatSurvey } from '../../../src/ui/cli/init/survey-text.js';
+import { describeFinding, formatSurvey } from '../../../src/ui/cli/init/survey-text.js';
 import { type Files, folderWith } from './folder-with.js';
 
 const URL = '${REDIS_URL}';
@@ -173,7 +175,7 @@ test('a second server that cannot get a database of its own is left alone, with 
       'B_REDIS_HOST=localhost\nB_REDIS_PORT=6380\nB_REDIS_PASSWORD=x\nREDIS_HOST=localhost\nREDIS_PORT=6379',
   });
   expect(additionsOf(survey)).toEqual({});
-  expect(survey.findings[0]?.remark).toBe(
+  expect(survey.findings.map(describeFinding)[0]?.remark).toBe(
     'it is another Redis than REDIS_HOST, and no variable chooses its database',
   );
   const many = Array.from({ length: 17 }, (_, n) => `V${n}=redis://localhost:${7000 + n}`).join('\n');
@@ -185,7 +187,7 @@ test('a second server that cannot get a database of its own is left alone, with 
 
 test('one name for two servers gets a remark', () => {
   const files = compose({ a: { environment: ['A=redis://one'] }, b: { environment: ['A=redis://two'] } });
-  expect(surveyOf(files).findings[0]?.remark).toContain('has another Redis');
+  expect(surveyOf(files).findings.map(describeFinding)[0]?.remark).toContain('has another Redis');
 });
 
 test('an existing map counts as wrong only if it merges two servers', () => {

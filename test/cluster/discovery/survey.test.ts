@@ -1,12 +1,14 @@
 /** What `init` finds in the files of a project. */
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: These are the references of .env and Compose files.
+
 import { execFileSync } from 'node:child_process';
 import { symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { additionsOf } from '../../../src/cluster/discovery/additions.js';
 import { FILE_BYTES_MAX } from '../../../src/cluster/discovery/limits.js';
 import { surveyProject } from '../../../src/cluster/discovery/survey.js';
-import { additionsOf, formatNeededTrust, formatSurvey } from '../../../src/ui/cli/init/survey-text.js';
+import { describeFinding, formatNeededTrust, formatSurvey } from '../../../src/ui/cli/init/survey-text.js';
 import { type Files, folderWith } from './folder-with.js';
 
 const URL = '${REDIS_URL}';
@@ -248,7 +250,7 @@ test('a reference that stays open gets a remark, unless it is a part of a passwo
     '.env':
       'A=redis://$H/${N}\nB=redis://:pa$word@localhost?password=$word\nREDIS_AUTH=pa$word\nC_REDIS_URL=$FAR',
   });
-  expect(findings.map(({ remark }) => remark)).toEqual([
+  expect(findings.map(describeFinding).map(({ remark }) => remark)).toEqual([
     'it refers to H and N, which no file sets',
     'without its options',
     undefined,
@@ -282,7 +284,7 @@ test('a URL that is not one address is reported, and in an example it yields to 
     '.env.example': 'A=redis://<host>:<port>\nB=redis+socket:///run/redis.sock',
     'compose.yml': 'services:\n  web:\n    environment:\n      A:\u00a0redis://redis/1',
   });
-  expect(findings).toMatchObject([
+  expect(findings.map(describeFinding)).toMatchObject([
     { name: 'A', template: `${URL}/1` },
     { name: 'B', template: null, remark: 'it is not the address of one server' },
   ]);
@@ -312,7 +314,7 @@ test('other encodings and line ends give the same result', () => {
     Buffer.from(`\ufeff${text}`, 'utf16le'),
     Buffer.from(text, 'latin1'),
   ])
-    expect(surveyOf({ '.env': bytes }).findings).toEqual([
+    expect(surveyOf({ '.env': bytes }).findings.map(describeFinding)).toEqual([
       { name: 'A', template: `${URL}/1`, file: '.env', line: 2 },
     ]);
 });

@@ -1,52 +1,46 @@
-/** What `init` says about a project, and what it takes into the file. */
+/** What `init` says about a project. */
+
 import { listed } from '../../../base/text/count.js';
 import { toPrintableText } from '../../../base/text/printable.js';
 import { formatTable } from '../../../base/text/table.js';
-import { PLACEHOLDERS, type VariableTemplates } from '../../../cluster/api/environment.js';
+import { PLACEHOLDERS } from '../../../cluster/api/environment.js';
+import type { Additions } from '../../../cluster/discovery/additions.js';
 import { REDIS_PORT } from '../../../cluster/discovery/redis-variables.js';
-import { sharedDatabases } from '../../../cluster/discovery/servers.js';
-import type { Finding, Survey } from '../../../cluster/discovery/survey.js';
+import type { Finding, Remark, Survey } from '../../../cluster/discovery/survey.js';
 import { variablesNeedingTrust } from '../project/env-trust.js';
-import type { ProjectContent } from '../project/project-keys.js';
 
-const EVENTS = 'notify-keyspace-events';
 const ALWAYS_SET = 'set by "conclave dev" without an entry';
 const NOTHING_FOUND = `No variable in a .env or Compose file leads to a local Redis. "conclave dev" sets ${listed(PLACEHOLDERS)}.
 If your application reads other variables, add them to the file, as in: "env": { "redis__port": "\${REDIS_PORT}" }
 If the address is in its code, such as localhost:${REDIS_PORT}, stop the Redis on that port, and add: "port": ${REDIS_PORT}
 `;
 
-export interface Additions {
-  readonly [EVENTS]?: string;
-  readonly env?: VariableTemplates;
+const PLAIN_REMARKS = {
+  comment: 'a comment',
+  'for-tests': 'for tests',
+  'options-dropped': 'without its options',
+  'other-options-dropped': 'without its other options',
+  'bad-name': 'a shell cannot set this name',
+  remote: 'it belongs to a Redis on another host',
+  empty: 'it has no value',
+  'not-one-server': 'it is not the address of one server',
+  'not-redis': 'it is no Redis here',
+} as const;
+
+/** As `init --json` prints it. */
+export interface DescribedFinding extends Omit<Finding, 'remarks'> {
+  readonly remark?: string;
 }
 
-/** The keys that a project's file needs, beyond those that it has. */
-export function additionsOf({ findings, keyspaceEvents, uses }: Survey, present?: ProjectContent): Additions {
-  const wanted = findings.flatMap(({ name, template }) =>
-    template === null ? [] : [[name, template] as const],
-  );
-  const env = present?.env ?? {};
-  const merges = sharedDatabases(uses, { ...Object.fromEntries(wanted), ...env }).size > 0;
-  const isMissing = (name: string, template: string): boolean => {
-    if (!Object.hasOwn(env, name)) return template !== `\${${name}}`;
-    if (merges && uses.some(({ holder }) => holder === name)) return env[name] !== template;
-    // An entry that lacks only its database number or its stream still draws a note from `dev`.
-    const entry = env[name] ?? '';
-    return template.startsWith(entry) && /^(?!\/0$)[/?]/.test(template.slice(entry.length));
-  };
-  const entries = wanted.filter(([name, template]) => isMissing(name, template));
-  return {
-    ...(keyspaceEvents && present?.settings[EVENTS] === undefined && { [EVENTS]: keyspaceEvents.value }),
-    ...(entries.length > 0 && { env: Object.fromEntries(entries) }),
-  };
+export function describeFinding({ remarks, ...finding }: Finding): DescribedFinding {
+  return { ...finding, ...(remarks.length > 0 && { remark: remarks.map(describeRemark).join('; ') }) };
 }
 
 export function formatSurvey({ findings, keyspaceEvents }: Survey): string {
   const rows = findings.map((finding) => [
     finding.name,
     toPrintableText(`${finding.file}:${finding.line}`),
-    describeOutcome(finding),
+    describeOutcome(describeFinding(finding)),
   ]);
   const table =
     rows.length === 0
@@ -55,16 +49,52 @@ export function formatSurvey({ findings, keyspaceEvents }: Survey): string {
   const variables = findings.some(({ template }) => template !== null) ? table : `${table}${NOTHING_FOUND}`;
   const events =
     keyspaceEvents &&
-    `The Redis in ${toPrintableText(keyspaceEvents.file)} has ${EVENTS} ${keyspaceEvents.value}.\n`;
+    `The Redis in ${toPrintableText(keyspaceEvents.file)} has notify-keyspace-events ${keyspaceEvents.value}.\n`;
   return `${variables}${events ?? ''}\n`;
 }
 
-function describeOutcome({ name, remark, template }: Finding): string {
+function describeOutcome({ name, remark, template }: DescribedFinding): string {
   const isAlwaysSet = PLACEHOLDERS.some((one) => one === name);
   const printable = remark === undefined ? undefined : toPrintableText(remark);
   if (template === null) return isAlwaysSet ? ALWAYS_SET : `left alone: ${printable}`;
   const outcome = template === `\${${name}}` ? ALWAYS_SET : template;
   return printable === undefined ? outcome : `${outcome} (${printable})`;
+}
+
+function describeRemark(remark: Remark): string {
+  const place = 'place' in remark ? `${remark.place.file}:${remark.place.line}` : '';
+  switch (remark.kind) {
+    case 'in-profile':
+      return `in the profile "${remark.profile}"`;
+    case 'only-in-profile':
+      return `only the inactive profile "${remark.profile}" sets it`;
+    case 'local-in-tests':
+      return `in ${place}, tests have a local one`;
+    case 'other-path':
+      return `${place} has another path, but gets this one`;
+    case 'other-server':
+      return `${place} has another Redis, which gets the same database`;
+    case 'other-database':
+      return `${place} has database ${remark.database}`;
+    case 'other-test-database':
+      return `tests get it too, instead of database ${remark.database} in ${place}`;
+    case 'database-dropped':
+      return `without database ${remark.database}, since "dev" sets it too`;
+    case 'open-references':
+      return `it refers to ${listed(remark.names.slice(0, 3))}, which no file sets`;
+    case 'no-database-variable':
+      return `it is another Redis than ${remark.rival}, and no variable chooses its database`;
+    case 'no-free-database':
+      return `it is another Redis than ${remark.rival}, and no database is free`;
+    case 'moved':
+      return `another Redis than ${remark.rival}, so database ${remark.to} instead of ${remark.from}`;
+    case 'keeps-apart':
+      return `it keeps the Redis of ${remark.hostVariable} apart`;
+    case 'guessed-port':
+      return `a guess, since ${remark.hostVariable} needs a port`;
+    default:
+      return PLAIN_REMARKS[remark.kind];
+  }
 }
 
 /** One line, or nothing. */

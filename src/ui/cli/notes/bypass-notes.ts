@@ -1,9 +1,7 @@
 /** The notes that say when the user's command does not use its cluster: what the project's files promise, and what its processes really do. */
-import { execFileSync } from 'node:child_process';
-import { basename } from 'node:path';
-import { attempt, UserError } from '../../../base/errors/user-error.js';
+
+import { UserError } from '../../../base/errors/user-error.js';
 import { isListenedOn } from '../../../base/process/connections.js';
-import { commandLineOf, environmentOf } from '../../../base/system/process-texts.js';
 import { toPrintableText } from '../../../base/text/printable.js';
 import type { Backend } from '../../../cluster/api/backend.js';
 import { ClientError } from '../../../cluster/api/client-error.js';
@@ -11,15 +9,13 @@ import { PROJECT_FILE } from '../../../cluster/api/settings.js';
 import { type Bypass, watchBypasses } from '../../../cluster/discovery/bypass-watch.js';
 import { launcherProblems } from '../../../cluster/discovery/launchers.js';
 import { DEV_REACH } from '../../../cluster/discovery/limits.js';
-import {
-  describeOtherRedis,
-  findOtherRedis,
-  listedWithin,
-  type OtherRedis,
-} from '../../../cluster/discovery/other-redis.js';
+import { findOtherRedis, type OtherRedis } from '../../../cluster/discovery/other-redis.js';
 import { REDIS_PORT } from '../../../cluster/discovery/redis-variables.js';
+import { lostVariables, programName, wordsOf } from '../../../cluster/discovery/running-program.js';
 import { mapOf } from '../../../contracts/report/fields.js';
 import { USAGE_FIELDS } from '../../../contracts/report/usage-report.js';
+import { describeLauncher, launchLine } from './launcher-text.js';
+import { describeOtherRedis, listedSources, listedWithin } from './other-redis-text.js';
 
 const TURN_OFF = 'To turn these notes off: conclave config set dev-notes off\n';
 
@@ -67,8 +63,9 @@ export class BypassNotes {
       leftOut,
       use,
     });
-    this.launchers = launcherProblems(root, command, use, Object.keys(variables)).map(
-      (one) => `${one.problem} The command may then use another Redis. Use: ${one.command}`,
+    this.launchers = launcherProblems(root, command, Object.keys(variables)).map(
+      (one) =>
+        `${describeLauncher(one)} The command may then use another Redis. Use: ${launchLine(one, use)}`,
     );
   }
 
@@ -83,7 +80,7 @@ export class BypassNotes {
     const { checkout } = this.user;
     const redis = new Set([
       REDIS_PORT,
-      ...this.other.ports.keys(),
+      ...this.other.ports,
       ...(checkout === undefined ? [] : portsOf(checkout)),
     ]);
     return watchBypasses(
@@ -130,16 +127,8 @@ export class BypassNotes {
   }
 
   private causesOf(pid: number, port: number): readonly string[] {
-    const environment = attempt(() => environmentOf(pid))?.split('\0') ?? [];
-    // A program that sets its title overwrites its environment, which then shows nothing.
-    const isVisible = environment.some((one) => one.startsWith('PATH='));
-    const lost = Object.entries(this.target.variables)
-      .filter(
-        ([name, value]) =>
-          !name.startsWith('CONCLAVE_') && value !== '' && !environment.includes(`${name}=${value}`),
-      )
-      .map(([name]) => name);
-    if (isVisible && lost.length > 0)
+    const lost = lostVariables(pid, this.target.variables);
+    if (lost.length > 0)
       return this.launchers.length > 0
         ? this.launchers
         : [`A script or launcher has dropped or replaced ${listedWithin(lost)} on the way to it.`];
@@ -156,7 +145,7 @@ export class BypassNotes {
       ...this.launchers,
       ...(remaining.length === 0
         ? []
-        : [`Another local Redis is named by ${listedWithin(remaining)}. See: conclave init`]),
+        : [`Another local Redis is named by ${listedSources(remaining)}. See: conclave init`]),
       ...(leftOut.length === 0
         ? []
         : [`The file may not set ${listedWithin(leftOut)} yet. See: conclave trust`]),
@@ -177,7 +166,7 @@ export class BypassNotes {
         : [`The address may be in the code. Then ${isTaken ? `free port ${port}, and ` : ''}${setting}.`]),
       overridden.length === 0
         ? `The program may read a variable that "conclave env" does not print. Then add it to "env" in ${PROJECT_FILE}.`
-        : `The program may prefer ${listedWithin(overridden)} to its environment.`,
+        : `The program may prefer ${listedSources(overridden)} to its environment.`,
     ];
   }
 }
@@ -190,19 +179,10 @@ function formatNote(fact: string, causes: readonly string[]): string {
   return [`Note: ${fact}`, ...causes.map((cause) => `  - ${cause}`), TURN_OFF].join('\n');
 }
 
-/** As in `node worker.js (process 123)`. Other arguments are left out, since they may contain a password. */
+/** As in `node worker.js (process 123)`. */
 function programText(pid: number): string {
-  const line = attempt(() =>
-    process.platform === 'linux'
-      ? commandLineOf(pid)
-      : execFileSync('/bin/ps', ['-o', 'command=', '-p', String(pid)], { encoding: 'utf8' }),
-  );
-  const [program = '', ...rest] = (line ?? '').replaceAll('\0', ' ').trim().split(/\s+/);
-  const script = rest.find((word) =>
-    /^[\w./@-]+\.(?:[cm]?[jt]s|py|rb|php|jar)$|\/\.?bin\/[\w.-]+$/.test(word),
-  );
-  if (program === '') return `process ${pid} of your command`;
-  return `${toPrintableText([program, ...(script === undefined ? [] : [script])].map((path) => basename(path)).join(' '))} (process ${pid})`;
+  const name = programName(wordsOf(pid));
+  return name === '' ? `process ${pid} of your command` : `${toPrintableText(name)} (process ${pid})`;
 }
 
 /** False if the node cannot say, since it may have had a client before it failed. */
