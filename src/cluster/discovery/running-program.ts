@@ -4,6 +4,12 @@ import { basename } from 'node:path';
 import { attempt } from '../../base/errors/user-error.js';
 import { commandLineOf, environmentOf } from '../../base/system/process-texts.js';
 
+const SCRIPT =
+  /^(?!-)(?:(?:[^:=]*\/)?[\p{L}\w .@-]+\.(?:[cm]?[jt]sx?|py|rb|php|jar)|(?:[^:=]*\/)?\.?bin\/[\w.-]+)$/u;
+/** The word after these options is a hook, a configuration or a line of code, and not the application. */
+const TAKES_FILE =
+  /^(-([rcep]|cp|classpath)|--(require|import|preload|(experimental-)?loader|config|eval|print|class-path|watch-path|test-reporter))$/;
+
 export function wordsOf(pid: number): readonly string[] {
   const line = attempt(() =>
     process.platform === 'linux'
@@ -15,11 +21,15 @@ export function wordsOf(pid: number): readonly string[] {
 
 /** As in `node worker.js`. Other arguments are left out, since they may contain a password. */
 export function programName(words: readonly string[]): string {
-  const [program = '', ...rest] = words.join(' ').trim().split(/\s+/);
-  const script = rest.find((word) =>
-    /^[\w./@-]+\.(?:[cm]?[jt]s|py|rb|php|jar)$|\/\.?bin\/[\w.-]+$/.test(word),
+  // A title that a program has set is one word, and so is a line of `ps`.
+  const given = words.filter((word) => word !== '');
+  const all = given.length === 1 ? given.join().trim().split(/\s+/) : given;
+  const scripts = all.filter(
+    (word, at) => at > 0 && SCRIPT.test(word) && !TAKES_FILE.test(all[at - 1] ?? ''),
   );
-  return [program, ...(script === undefined ? [] : [script])].map((path) => basename(path)).join(' ');
+  // An installed runner, such as ts-node, comes before the script that it runs.
+  const script = scripts.find((path) => !path.includes('node_modules/')) ?? scripts[0];
+  return [all[0] ?? '', ...(script === undefined ? [] : [script])].map((path) => basename(path)).join(' ');
 }
 
 /** The names of those that the process lacks, or has with another value. */
