@@ -5,11 +5,12 @@ import { resolve } from 'node:path';
 import { systemErrorCode, UserError } from '../src/base/errors/user-error.js';
 import { writeFailure } from '../src/base/input/user-file.js';
 import { visible } from '../src/base/text/printable.js';
-import { PROJECT_FILE, type Project } from '../src/cluster/api/settings.js';
+import { PROJECT_FILE, type Project, readSwitch } from '../src/cluster/api/settings.js';
 import { FILE_BYTES_MAX, INIT_REACH } from '../src/cluster/discovery/limits.js';
 import type { Survey } from '../src/cluster/discovery/survey.js';
 import { BaseCommand } from '../src/ui/cli/base-command.js';
 import { WITHOUT_CLUSTER } from '../src/ui/cli/flags/ignored-flags.js';
+import { formatObstacles } from '../src/ui/cli/init/obstacle-text.js';
 import type { DescribedFinding } from '../src/ui/cli/init/survey-text.js';
 import { SCHEMA_FILE } from '../src/ui/cli/project/project-keys.js';
 
@@ -39,7 +40,11 @@ Exits with code 1 if the file exists. It then leaves the file as it is, and prin
 
   static override flags = WITHOUT_CLUSTER;
 
-  async run(): Promise<{ readonly file: string; readonly variables: readonly DescribedFinding[] }> {
+  async run(): Promise<{
+    readonly file: string;
+    readonly variables: readonly DescribedFinding[];
+    readonly obstacles: Survey['obstacles'];
+  }> {
     await this.parse(Init);
     const outer = this.clusters.settings.project;
     const file = resolve(PROJECT_FILE);
@@ -54,6 +59,8 @@ Exits with code 1 if the file exists. It then leaves the file as it is, and prin
     const survey = surveyProject(folder);
     for (const problem of survey.problems) this.warning(visible(problem));
     this.print(formatSurvey(survey));
+    if (survey.obstacles.length > 0 && readSwitch(this.clusters.settings, 'dev-notes') === 'on')
+      this.remark(formatObstacles(survey.obstacles));
     const additions = additionsOf(survey);
     const nextStep = formatNextStep(folder, Object.keys(additions.env ?? {}), this.paint);
     const content = {
@@ -82,7 +89,7 @@ Exits with code 1 if the file exists. It then leaves the file as it is, and prin
     this.print(
       `Wrote ${PROJECT_FILE}. Commit it, and each checkout gets a cluster of its own.\n${formatNeededTrust(folder, additions)}\n${nextStep}`,
     );
-    return { file, variables: survey.findings.map(describeFinding) };
+    return { file, variables: survey.findings.map(describeFinding), obstacles: survey.obstacles };
   }
 }
 

@@ -27,6 +27,7 @@ const APPENDED = [
   'links',
   'external_links',
   'extra_hosts',
+  'volumes',
 ] as const;
 const NOT_A_SERVICE = /^(x-.*|version|name|include|volumes|networks|secrets|configs)$/;
 
@@ -141,7 +142,10 @@ class ComposeFile {
       return [...this.fields(node)].map(([host, { value }]) => `${host}=${this.text(value) ?? ''}`);
     return this.items(node).map((item) => {
       const part = (name: string): string => this.text(this.fields(item).get(name)?.value) ?? '';
-      return this.text(item) ?? (key === 'ports' ? `${part('published')}:${part('target')}` : part('path'));
+      return (
+        this.text(item) ??
+        (key === 'ports' ? `${part('published')}:${part('target')}` : part('path') || part('source'))
+      );
     });
   }
 

@@ -31,7 +31,11 @@ export interface ComposeService {
   readonly published: readonly number[];
   /** The variables that choose its ports. */
   readonly publishing: readonly string[];
+  /** Without its registry and its tag. */
+  readonly image: string;
   readonly command: readonly string[];
+  /** The files such as `redis.conf` that it mounts. */
+  readonly configFiles: readonly string[];
   readonly variables: readonly Variable[];
   readonly envFiles: readonly string[];
   /** A profile that it needs, if none of them is active. */
@@ -132,7 +136,8 @@ export class ComposeProjects {
         );
       const ports = texts('ports').map(portsOf);
       const command = texts('entrypoint', 'command');
-      const role = roleOf(name, texts('image').join(), command, ports);
+      const image = basename(texts('image').join().replace(/@.*/, '')).replace(/:.*/, '');
+      const role = roleOf(name, image, command, ports);
       const profiles = texts('profiles');
       const isActive = active.includes('*') || profiles.some((profile) => active.includes(profile));
       return {
@@ -145,7 +150,11 @@ export class ComposeProjects {
           role === 'server' && published > 0 && target !== INSIGHT_PORT ? published : [],
         ),
         publishing: service.texts.ports?.join().match(/(?<=\$\{?)\w+/g) ?? [],
+        image,
         command,
+        configFiles: texts('volumes').flatMap(
+          (volume) => /^\.[^:]*\.conf(?=:|$)/.exec(volume)?.map((path) => join(dirname(first), path)) ?? [],
+        ),
         variables: this.variablesOf(service, valuesLeft < 0 ? [] : envFiles, lookup),
         envFiles,
         inactiveProfile: isActive ? undefined : profiles[0],
@@ -191,11 +200,10 @@ function portsOf(text: string): { readonly published: number; readonly target: n
 
 function roleOf(
   name: string,
-  image: string,
+  program: string,
   command: readonly string[],
   ports: readonly { readonly target: number }[],
 ): ComposeService['role'] {
-  const program = basename(image.replace(/@.*/, '')).replace(/:.*/, '');
   if (TOOL_IMAGE.test(program)) return 'tool';
   const [first = '', flag, script = ''] = command;
   const startsServer = SERVER_COMMAND.test(/sh$/.test(first) && flag === '-c' ? script : first);

@@ -1,4 +1,5 @@
 /** Launchers that drop or replace the variables of `dev` and `run`, each with a command that works there. */
+
 import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { basename, join, relative } from 'node:path';
@@ -6,6 +7,7 @@ import { attempt } from '../../base/errors/user-error.js';
 import { PLACEHOLDERS } from '../api/environment.js';
 import { programOf, type Step, stepsOf } from './command-steps.js';
 import { DEV_REACH } from './limits.js';
+import { isSetByDev } from './redis-variables.js';
 import { readSettingsFile } from './settings-files.js';
 import { surveyProject } from './survey.js';
 import { droppedByTurbo } from './turborepo.js';
@@ -98,15 +100,14 @@ function withFlags(words: readonly string[], flags: readonly string[]): readonly
 function turboLoss(step: Step, { names, root }: Occasion): Loss | null {
   if (programOf(step) !== 'turbo') return null;
   const dropped = droppedByTurbo(step, names);
-  const isStandard = (name: string): boolean => PLACEHOLDERS.some((one) => one === name);
-  const lost = dropped.filter((name) => !isStandard(name));
+  const lost = dropped.filter((name) => !isSetByDev(name));
   // An application reads either the URL or its parts, or only names of its own.
   const lacksAddress =
     dropped.includes('REDIS_URL') && dropped.some((name) => /^REDIS_(HOST|PORT)$/.test(name));
   if (lacksAddress) {
     const { findings } = surveyProject(root, DEV_REACH);
-    const used = dropped.filter((name) => isStandard(name) && findings.some((one) => one.name === name));
-    lost.unshift(...(used.length === 0 && names.every(isStandard) ? ['REDIS_URL'] : used));
+    const used = dropped.filter((name) => isSetByDev(name) && findings.some((one) => one.name === name));
+    lost.unshift(...(used.length === 0 && names.every(isSetByDev) ? ['REDIS_URL'] : used));
   }
   if (lost.length === 0) return null;
   const words = step.words

@@ -34,6 +34,8 @@ export interface Definition extends Variable, Omit<Scope, 'variables'> {
 }
 
 export interface ProjectSettings {
+  /** A real path. */
+  readonly root: string;
   readonly dotenv: DotenvFiles;
   /** For each name, from the one that decides. */
   readonly definitions: ReadonlyMap<string, readonly Definition[]>;
@@ -75,6 +77,7 @@ export function readProjectSettings(root: string, reach: Reach): ProjectSettings
       `The search ended at its limit of ${formatNumber(reach.foldersMax)} folders or ${FILES_MAX} files.`,
     );
   return {
+    root,
     dotenv,
     definitions: definitionsOf(
       scopes,

@@ -1,7 +1,9 @@
 /** Decides by its name, its value and its neighbours whether a variable says where a Redis is. */
+
 import { isLoopback } from '../../base/system/loopback.js';
+import { PLACEHOLDERS } from '../api/environment.js';
 import { namesIn } from './url-path.js';
-import type { Lookup } from './variables.js';
+import { type Lookup, opacityOf } from './variables.js';
 
 export const REDIS_PORT = 6379;
 
@@ -42,6 +44,7 @@ const WORDS = {
   host: ['HOST', 'HOSTNAME', 'HOSTS', 'SERVER', 'ADDR', 'ADDRESS', 'ENDPOINT', 'IP', 'URL', 'URI'],
   port: ['PORT', 'PORT_NUMBER'],
   password: ['PASSWORD', 'PASSWD', 'PASS', 'PWD', 'AUTH'],
+  user: ['USER', 'USERNAME', 'USER_NAME', 'ACL_USER', 'ACL_USERNAME'],
   database: ['DB', 'DATABASE', 'DBINDEX', 'DB_INDEX', 'DB_NUMBER', 'DB_NUM'],
 } as const;
 /** The word may also stand before the end, as in `REDIS_HOST_CACHE`. */
@@ -53,13 +56,14 @@ const wordIn = (words: readonly string[]): RegExp =>
 const HOST_NAME = wordIn(WORDS.host);
 const PORT_NAME = wordIn(WORDS.port);
 const PASSWORD_NAME = wordIn(WORDS.password);
+const USER_NAME = wordIn(WORDS.user);
 const DATABASE_NAME = wordIn(WORDS.database);
 
 const SCHEME = /^((?:async\+)?(?:rediss?|valkeys?|rediscache)|tcp):\/\//i;
 const PLACE = /^(\[[\da-f:]+\]|[\w.-]*)(?::(\d{0,5}))?(?:\/(\d{0,5})(?=$|[/?]))?([/?,].*)?$/i;
 
 /** Loopback, or a name without a dot, such as that of a Compose service. */
-export function isLocal({ host }: Address): boolean {
+export function isLocal({ host }: Pick<Address, 'host'>): boolean {
   return isThisMachine(host) || /^[a-z_][\w-]*$/i.test(host);
 }
 
@@ -70,7 +74,45 @@ export function isThisMachine(host: string): boolean {
 
 /** Whether the name alone promises the address of a Redis. */
 export function namesAddress(name: string): boolean {
-  return SAYS_REDIS.test(name) && HOST_NAME.test(name) && !NOT_FOR_CLIENTS.test(name);
+  return isForClients(name) && HOST_NAME.test(name);
+}
+
+/** Whether the name promises a setting of a Redis client. */
+export function isForClients(name: string): boolean {
+  return SAYS_REDIS.test(name) && !NOT_FOR_CLIENTS.test(name);
+}
+
+export function namesUser(name: string): boolean {
+  return USER_NAME.test(name);
+}
+
+/** Upstash's clients speak HTTP. Vercel gives them the variables that begin with `KV_REST_API`. */
+export function isForHttp(name: string, value: string): boolean {
+  return (
+    /(REDIS_REST|KV_REST_API)_(\w+_)?(URL|TOKEN)$/i.test(name) ||
+    (/UPSTASH_REDIS/i.test(name) && /^https?:/i.test(value))
+  );
+}
+
+export function isSocket(value: string): boolean {
+  return /^(unix(:|$)|\w+[+-](unix|socket):)|\.sock(et)?($|[/?])/i.test(value);
+}
+
+/** The hosts in a value that `redisVariable` does not take: a list of servers or sentinels, or an address for HTTP. */
+export function listedHosts(name: string, value: string): readonly string[] {
+  const namesServers =
+    SAYS_REDIS.test(name) &&
+    /(nodes|hosts|servers|addr(esse)?s|urls|sentinels?|(sentinel|cluster)_\w*(host|url|endpoint))$/i.test(
+      name,
+    );
+  const isAddress =
+    namesServers ||
+    isRedisUrl(value) ||
+    /^sentinel:\/\//.test(value) ||
+    (isForHttp(name, value) && /^https?:/i.test(value));
+  if (!isAddress || isSocket(value) || opacityOf(value) !== null) return [];
+  const items = value.replaceAll(/[\w+-]+:\/\/([^/]*@)?/g, '').split(/[\s,;"']+/);
+  return items.flatMap((item) => PLACE.exec(item)?.[1]?.replaceAll(/[[\]]/g, '') || []);
 }
 
 /** Also true for a socket, a list of servers or a pattern such as `redis://<host>`, which `redisVariable` does not take. */
@@ -78,9 +120,9 @@ export function isRedisUrl(value: string): boolean {
   return /^(redis|valkey)[\w+-]*:\/\//i.test(value);
 }
 
-/** The names that another part of this host's or port's address has by custom, the most usual one first. */
+/** The names that another part of the same address has by custom, the most usual one first. */
 export function siblingNames(name: string, part: keyof typeof WORDS): readonly string[] {
-  const words = HOST_NAME.exec(name) ?? PORT_NAME.exec(name);
+  const words = HOST_NAME.exec(name) ?? PORT_NAME.exec(name) ?? USER_NAME.exec(name);
   return words === null ? [] : WORDS[part].map((word) => siblingOf(words, word));
 }
 
@@ -88,6 +130,11 @@ export function siblingNames(name: string, part: keyof typeof WORDS): readonly s
 export function namesDatabaseOf(name: string, hostName: string): boolean {
   const stem = HOST_NAME.exec(hostName)?.[1] ?? '';
   return SAYS_REDIS.test(stem) && name.startsWith(stem) && DATABASE_NAME.test(name);
+}
+
+/** `dev` and `run` set these without an entry in the project's file. */
+export function isSetByDev(name: string): boolean {
+  return PLACEHOLDERS.some((one) => one === name);
 }
 
 export function saysRedis(text: string): boolean {
@@ -114,6 +161,14 @@ export function redisVariable(
     addressVariable(hostName, neighbour(hostName) ?? '', neighbour, surroundings);
   const own = WORDS.host.map((word) => hostOf(siblingOf(words, word))).find((host) => host !== null);
   if (own?.part !== 'host' && !saysRedis(name)) return null;
+  // Beside a host that stays as it is, the cluster's port or password would break a connection that works.
+  const beside = ['HOST', 'HOSTNAME', 'URL', 'PORT'].map((word) => neighbour(siblingOf(words, word)) ?? '');
+  if (
+    own === undefined &&
+    !isSetByDev(siblingOf(words, 'HOST')) &&
+    beside.some((one) => opacityOf(one) !== null || isSocket(one))
+  )
+    return null;
   const address = (own ?? hostOf('REDIS_HOST') ?? hostOf('REDIS_URL'))?.address ?? {
     host: 'localhost',
     port: REDIS_PORT,
@@ -141,6 +196,9 @@ function addressVariable(
   const host = written.replace(/^\[|\]$|(?<=^localhost)\.$/gi, '').toLowerCase() || 'localhost';
   const words = HOST_NAME.exec(name);
   const ownPort = words === null ? undefined : neighbour(siblingOf(words, 'PORT'));
+  const needsOwnPort = scheme === undefined && !port && !isSetByDev(name);
+  const deciding = [place.replace(/[?&,](password|auth)=[^&,]*/i, ''), (needsOwnPort && ownPort) || ''];
+  if (deciding.some((text) => opacityOf(text) !== null)) return null;
   const address = { host, port: Number(port || (scheme === undefined && ownPort)) || REDIS_PORT };
   const number = path || /[?&,](?:db|dbindex|database|defaultDatabase)=(\d{1,5})\b/i.exec(options)?.[1];
   const database = number === undefined ? undefined : Number(number);

@@ -1,10 +1,10 @@
 /** Tells which variables of a project name different Redis servers. One cluster replaces them all, so each needs databases of its own. */
 import { DATABASE_COUNT } from '../../base/resp/limits.js';
-import { PLACEHOLDERS, type VariableTemplates } from '../api/environment.js';
+import type { VariableTemplates } from '../api/environment.js';
 import { isContainerOf } from './compose-hosts.js';
 import type { ComposeService } from './compose-projects.js';
 import { type Definition, namesLocalRedis, type ProjectSettings } from './project-settings.js';
-import { type Address, isThisMachine, namesDatabaseOf, siblingNames } from './redis-variables.js';
+import { type Address, isSetByDev, isThisMachine, namesDatabaseOf, siblingNames } from './redis-variables.js';
 import { databaseIn } from './url-path.js';
 
 /** A variable that is mapped, with the definition that has decided. */
@@ -79,8 +79,8 @@ export function databaseUses(mapped: readonly Mapped[], settings: ProjectSetting
 export function movesOf(all: readonly DatabaseUse[]): ReadonlyMap<DatabaseUse, Move> {
   const moves = new Map<DatabaseUse, Move>();
   const owners = new Map<number, DatabaseUse>();
-  const isStandard = ({ name }: DatabaseUse): boolean => PLACEHOLDERS.some((one) => one === name);
-  const claim = (use: DatabaseUse): number => (use.holder === undefined ? 2 : 0) + Number(isStandard(use));
+  const claim = (use: DatabaseUse): number =>
+    (use.holder === undefined ? 2 : 0) + Number(isSetByDev(use.name));
   // Tests come last, so that their numbers never move those of the application.
   for (const isForTests of [false, true]) {
     const uses = all

@@ -1,22 +1,31 @@
-import { PLACEHOLDERS } from '../api/environment.js';
 import { ENTRIES_MAX, INIT_REACH, type Reach } from './limits.js';
+import { type Obstacle, obstaclesOf } from './obstacles.js';
 import {
   type Definition,
   namesLocalRedis,
   type ProjectSettings,
   readProjectSettings,
 } from './project-settings.js';
-import { isRedisUrl, namesAddress, type RedisVariable, siblingNames } from './redis-variables.js';
+import { isRedisUrl, isSetByDev, namesAddress, type RedisVariable, siblingNames } from './redis-variables.js';
 import { areApart, type DatabaseUse, databaseUses, movesOf } from './servers.js';
 import { withDatabase, withoutDatabase } from './url-path.js';
-import type { Variable } from './variables.js';
+import { opacityOf, type Variable } from './variables.js';
 
 export type Place = Pick<Variable, 'file' | 'line'>;
 
 /** Why a variable is left alone, or what the user should check. `rival` names the variable of another server. */
 export type Remark =
   | { readonly kind: 'comment' | 'for-tests' | 'options-dropped' | 'other-options-dropped' }
-  | { readonly kind: 'bad-name' | 'remote' | 'empty' | 'not-one-server' | 'not-redis' }
+  | {
+      readonly kind:
+        | 'bad-name'
+        | 'remote'
+        | 'empty'
+        | 'not-one-server'
+        | 'not-redis'
+        | 'encrypted'
+        | 'computed';
+    }
   | { readonly kind: 'in-profile' | 'only-in-profile'; readonly profile: string }
   | { readonly kind: 'local-in-tests' | 'other-path' | 'other-server'; readonly place: Place }
   | {
@@ -45,6 +54,7 @@ export interface Survey {
   readonly uses: readonly DatabaseUse[];
   /** What a Redis service has on its command line. */
   readonly keyspaceEvents: { readonly value: string; readonly file: string } | null;
+  readonly obstacles: readonly Obstacle[];
   /** A sentence for each file that was not read, and for each limit that was reached. */
   readonly problems: readonly string[];
 }
@@ -79,6 +89,10 @@ export function surveyOf(settings: ProjectSettings): Survey {
     findings: findings.slice(0, ENTRIES_MAX),
     uses,
     keyspaceEvents: keyspaceEventsOf(settings),
+    obstacles: obstaclesOf(
+      settings,
+      new Set(findings.flatMap(({ name, template }) => (template === null ? [] : name))),
+    ),
     problems: [
       ...settings.problems,
       ...(isCut ? [`Only the first ${ENTRIES_MAX} variables were taken.`] : []),
@@ -164,10 +178,11 @@ function reasonToLeave(definition: Definition): Remark {
   if (namesLocalRedis(definition)) return { kind: 'only-in-profile', profile: inactiveProfile };
   if (redis !== null) return { kind: 'remote' };
   if (value === '') return { kind: 'empty' };
-  return { kind: isRedisUrl(value) ? 'not-one-server' : 'not-redis' };
+  return { kind: opacityOf(value) ?? (isRedisUrl(value) ? 'not-one-server' : 'not-redis') };
 }
 
 function openRemarks({ name, open = [], redis, value }: Definition): readonly Remark[] {
+  if (redis === null && opacityOf(value) !== null) return [];
   // Any other value may be a secret with a dollar sign in it.
   const isAddress =
     redis === null ? isRedisUrl(value) || (value === '' && namesAddress(name)) : redis.part !== 'password';
@@ -225,7 +240,7 @@ function withPorts(decisions: readonly Decision[], { definitions }: ProjectSetti
     const { definition, template } = decision;
     const [port = ''] = siblingNames(definition.name, 'port');
     const isKnown =
-      PLACEHOLDERS.some((name) => name === port) ||
+      isSetByDev(port) ||
       decisions.some((one) => one.definition.name === port) ||
       definitions.get(port)?.some(({ value }) => value !== '');
     if (template !== `\${REDIS_HOST}` || isKnown) return decision;

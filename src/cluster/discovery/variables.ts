@@ -159,6 +159,12 @@ export function interpolate(text: string, lookup: Lookup, fallback: Lookup): str
   return result.length > VALUE_LENGTH_MAX ? '' : result;
 }
 
+/** Why a value cannot be read. Loaders such as dotenvx decrypt values and run commands, which conclave never does for a clone. */
+export function opacityOf(value: string): 'encrypted' | 'computed' | null {
+  if (/(^|[/:@])encrypted:|^(ENC[[(]|op:\/\/|vault:|ref\+\w+:\/\/)/.test(value)) return 'encrypted';
+  return /\$\(|`.*`/s.test(value) ? 'computed' : null;
+}
+
 export function unmarked(text: string): string {
   return text.replaceAll(OPEN, '').trim();
 }

@@ -5,7 +5,7 @@ import { toPrintableText } from '../../../base/text/printable.js';
 import { formatTable } from '../../../base/text/table.js';
 import { PLACEHOLDERS } from '../../../cluster/api/environment.js';
 import type { Additions } from '../../../cluster/discovery/additions.js';
-import { REDIS_PORT } from '../../../cluster/discovery/redis-variables.js';
+import { isSetByDev, REDIS_PORT } from '../../../cluster/discovery/redis-variables.js';
 import type { Finding, Remark, Survey } from '../../../cluster/discovery/survey.js';
 import { variablesNeedingTrust } from '../project/env-trust.js';
 
@@ -25,6 +25,8 @@ const PLAIN_REMARKS = {
   empty: 'it has no value',
   'not-one-server': 'it is not the address of one server',
   'not-redis': 'it is no Redis here',
+  encrypted: 'it is encrypted',
+  computed: 'a command computes it',
 } as const;
 
 /** As `init --json` prints it. */
@@ -54,9 +56,8 @@ export function formatSurvey({ findings, keyspaceEvents }: Survey): string {
 }
 
 function describeOutcome({ name, remark, template }: DescribedFinding): string {
-  const isAlwaysSet = PLACEHOLDERS.some((one) => one === name);
   const printable = remark === undefined ? undefined : toPrintableText(remark);
-  if (template === null) return isAlwaysSet ? ALWAYS_SET : `left alone: ${printable}`;
+  if (template === null) return isSetByDev(name) ? ALWAYS_SET : `left alone: ${printable}`;
   const outcome = template === `\${${name}}` ? ALWAYS_SET : template;
   return printable === undefined ? outcome : `${outcome} (${printable})`;
 }

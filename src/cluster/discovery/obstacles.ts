@@ -1,0 +1,122 @@
+/** Finds what a project's settings ask of a Redis that conclave cannot give, and the values that it cannot read. */
+import { attempt } from '../../base/errors/user-error.js';
+import type { ComposeService } from './compose-projects.js';
+import { ENTRIES_MAX, FILES_MAX } from './limits.js';
+import { type Definition, namesLocalRedis, type ProjectSettings } from './project-settings.js';
+import {
+  isForClients,
+  isForHttp,
+  isRedisUrl,
+  isSetByDev,
+  isSocket,
+  namesUser,
+  saysRedis,
+  siblingNames,
+} from './redis-variables.js';
+import { readSettingsFile } from './settings-files.js';
+import { opacityOf } from './variables.js';
+
+export type ObstacleKind = 'modules' | 'eviction' | 'http' | 'socket' | 'user' | 'encrypted' | 'computed';
+
+/** It contains no value, since that may be a secret. */
+export type Obstacle = { readonly kind: ObstacleKind; readonly file: string } & (
+  | { readonly service: string }
+  | { readonly variable: string; readonly line: number }
+);
+
+/** The plain image of Redis 8 has modules too, but choosing it is no sign that they are used. */
+const MODULE_IMAGE =
+  /^(redis[_-]?(stack|mod|json|s?earch|timeseries|bloom|graph|ai|gears|cell)|re(json|bloom)|falkordb|valkey-(bundle|extensions))(-server)?$/i;
+
+/** As a command line, a variable or a line of `redis.conf` has them. */
+const SERVER_SETTINGS: readonly (readonly [ObstacleKind, RegExp])[] = [
+  ['modules', /\bloadmodule\b|redis-stack-server/i],
+  ['eviction', /maxmemory[_-]policy[\s="']+(allkeys|volatile)-|--cache_mode(?!=false)/i],
+  ['socket', /\bunixsocket\b/i],
+];
+
+/** Such variables often hold a Redis, although their names do not say so. */
+const MAY_BE_REDIS = /(^|_)(broker|cache|queue|celery|sidekiq|kv)_(\w+_)?(url|uri|dsn|backend)$/i;
+
+/** `mapped` has the variables that lead to the cluster, whatever their values are. */
+export function obstaclesOf(settings: ProjectSettings, mapped: ReadonlySet<string>): readonly Obstacle[] {
+  const ofVariables = [...settings.definitions].flatMap(([variable, all]) => {
+    const set = all.filter(({ isComment }) => !isComment);
+    // A value for production says nothing if development has its own.
+    const deciding = set.filter(({ purpose, rank }) => rank === set[0]?.rank || purpose === 'test');
+    const found = deciding.flatMap((one) => {
+      const kind = variableObstacle(one, settings, mapped);
+      return kind === null ? [] : { kind, variable, file: one.file, line: one.line };
+    });
+    return found.slice(0, 1);
+  });
+  return [...serviceObstacles(settings), ...ofVariables].slice(0, ENTRIES_MAX);
+}
+
+function variableObstacle(
+  definition: Definition,
+  { definitions }: ProjectSettings,
+  mapped: ReadonlySet<string>,
+): ObstacleKind | null {
+  const { name, redis, value } = definition;
+  if (isForHttp(name, value)) return 'http';
+  if (redis !== null)
+    return redis.part === 'address' && namesLocalRedis(definition) && hasUser(value) ? 'user' : null;
+  if (namesUser(name)) {
+    const hosts = siblingNames(name, 'host');
+    const isForCluster =
+      hosts.some((host) => mapped.has(host) || isSetByDev(host)) ||
+      (isForClients(name) && !hosts.some((host) => definitions.has(host)));
+    return isForCluster && !/^(default|null|none|nil|false|)$/i.test(value) ? 'user' : null;
+  }
+  if (mapped.has(name)) return null;
+  const isAboutRedis =
+    isForClients(name) || isRedisUrl(value) || definitions.get(name)?.some((one) => one.redis !== null);
+  if (isSocket(value) || (/sock(et)?(_path)?$/i.test(name) && value.includes('/')))
+    return isAboutRedis || saysRedis(value) ? 'socket' : null;
+  return isAboutRedis || MAY_BE_REDIS.test(name) ? opacityOf(value) : null;
+}
+
+/** Without a colon, many clients take what precedes the @ for the password. */
+function hasUser(address: string): boolean {
+  return /:\/\/(?!default:)[^:@/]+:.*@|[?&,]user(name)?=(?!default\b)\w/is.test(address);
+}
+
+function serviceObstacles({ projects, root }: ProjectSettings): readonly Obstacle[] {
+  const all = projects.flatMap(({ services }) =>
+    services.filter(({ image, role }) => role === 'server' || MODULE_IMAGE.test(image)),
+  );
+  const active = all.filter(({ inactiveProfile }) => inactiveProfile === undefined);
+  const servers = active.length > 0 ? active : all;
+  const paths = [...new Set(servers.flatMap(({ configFiles }) => configFiles))].slice(0, FILES_MAX);
+  const inFile = new Map(
+    paths.map((path) => [path, kindsIn(attempt(() => readSettingsFile(root, path)) ?? '')]),
+  );
+  const found = servers.flatMap((server) => {
+    const places = [
+      ...ownKinds(server),
+      ...server.configFiles.map((file) => ({ file, kinds: inFile.get(file) ?? [] })),
+    ];
+    return places.flatMap(({ file = '', kinds }) =>
+      kinds.map((kind) => ({ kind, service: server.name, file })),
+    );
+  });
+  // Several files can describe one service.
+  return [...new Map(found.map((one) => [`${one.kind} ${one.service}`, one])).values()];
+}
+
+function ownKinds({ command, files, image, variables }: ComposeService): readonly {
+  readonly file: string | undefined;
+  readonly kinds: readonly ObstacleKind[];
+}[] {
+  return [
+    { file: files.image, kinds: MODULE_IMAGE.test(image) ? ['modules'] : [] },
+    { file: files.command ?? files.entrypoint, kinds: kindsIn(command.join(' ')) },
+    ...variables.map(({ file, name, value }) => ({ file, kinds: kindsIn(`${name}=${value}`) })),
+  ];
+}
+
+function kindsIn(text: string): readonly ObstacleKind[] {
+  const withoutComments = text.replaceAll(/^[ \t]*#.*/gm, '');
+  return SERVER_SETTINGS.flatMap(([kind, pattern]) => (pattern.test(withoutComments) ? kind : []));
+}
