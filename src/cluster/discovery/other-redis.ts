@@ -1,8 +1,10 @@
 /** Finds the variables with which the command of `dev` or `run` would not use the cluster as its project expects. */
+
 import { join } from 'node:path';
+import { PROJECT_FILE } from '../api/settings.js';
 import type { Reach } from './limits.js';
 import { type ProjectSettings, readProjectSettings } from './project-settings.js';
-import { isLocal, isThisMachine, type RedisVariable, redisVariable } from './redis-variables.js';
+import { isLocal, isThisMachine, listedHosts, type RedisVariable, redisVariable } from './redis-variables.js';
 import { sharedDatabases } from './servers.js';
 import { purposeOf, type Use } from './settings-files.js';
 import { surveyOf } from './survey.js';
@@ -35,6 +37,8 @@ export interface OtherRedis {
   readonly remaining: readonly Source[];
   /** `dev` sets these, but a program that prefers its `.env` would not notice. */
   readonly overridden: readonly Source[];
+  /** The command gets these, and they lead to another machine. */
+  readonly remote: readonly Source[];
   readonly replaced: readonly Replaced[];
   /** The databases of the cluster that two servers share, each with a variable of either. */
   readonly merged: ReadonlyMap<number, readonly [string, string]>;
@@ -72,6 +76,7 @@ export function findOtherRedis(situation: Situation): OtherRedis {
   }
   return {
     ...found,
+    remote: remoteVariables(situation, loaded).map((variable) => sourceOf(variable, folder)),
     merged: mergedServers(situation, settings),
     ports: redisPorts(situation, settings, loaded),
   };
@@ -91,6 +96,24 @@ function loadedVariables(
     const values = new Map(scope.map(({ name, value }) => [name, value]));
     const neighbour: Lookup = (name) => environment.get(name) ?? values.get(name);
     return scope.map((one) => ({ ...one, redis: redisVariable(one.name, one.value, neighbour, NO_COMPOSE) }));
+  });
+}
+
+function remoteVariables(situation: Situation, loaded: readonly Located[]): readonly Located[] {
+  const { inherited, ports, variables } = situation;
+  // A trusted entry of the project's file may have any value.
+  const given = Object.entries(variables)
+    .map(([name, value]) => ({ name, value, file: PROJECT_FILE, redis: givenAs(name, situation) }))
+    .filter(({ redis }) => redis !== null && !ports.includes(redis.address.port));
+  const kept = loaded.filter(
+    ({ file, name }) => !Object.hasOwn(variables, name) && (file === '' || inherited[name] === undefined),
+  );
+  return [...given, ...kept].filter(({ name, redis, value }) => {
+    if (redis?.part === 'port' || redis?.part === 'password') return false;
+    const hosts = redis === null ? listedHosts(name, value) : [redis.address.host];
+    return hosts.some(
+      (host) => !isLocal({ host }) && host !== variables.REDIS_HOST && !/^\d+$|\.localhost$/.test(host),
+    );
   });
 }
 

@@ -120,3 +120,20 @@ test('the database of a host is the one in the variable beside it', () => {
 test('a reference is resolved in the other files that are loaded', () => {
   expect(lineFor({ '.env': 'H=example.com', '.env.local': 'A=redis://${H}:6379' })).toBeNull();
 });
+
+test.each<[Files, readonly string[], object?, object?]>([
+  [{ '.env': 'A=rediss://:x@cache.example.com', '.env.test': 'B=redis://[2001:db8::1]/2' }, ['B', 'A']],
+  [{ '.env': 'A_REDIS_HOST=192.0.2.1\nA_REDIS_PORT=6379\nA_REDIS_PASSWORD=x.y' }, ['A_REDIS_HOST']],
+  [
+    { '.env': 'REDIS_SENTINELS=one:26379,b.example.com:26379\nA=redis+cluster://:x@example.com' },
+    ['REDIS_SENTINELS', 'A'],
+  ],
+  [{ '.env': 'KV_REST_API_URL=https://example.com\nKV_REST_API_TOKEN=a.b' }, ['KV_REST_API_URL']],
+  [{}, ['B', 'A'], { A: 'redis://example.com' }, { B: 'redis://example.com' }],
+  [{ '.env': 'REDIS_URL=redis://example.com\nA=${REDIS_URL}/1\nB=redis://example.com' }, [], { B: '' }],
+  [{ '.env': 'A=redis://example.com', '.env.test': 'A=redis://cache.localhost' }, []],
+  [{ '.env.production': 'A=redis://example.com', '.env.example': 'B=redis://example.com' }, []],
+  [{ '.env': 'DB_URL=postgres://example.com\nREDIS_VERSION=7.2\nREDIS_NODES=3\nREDIS_HOSTS=a,b' }, []],
+])('with %j, tests reach another machine through %j', (files, names, inherited, mapped) => {
+  expect(otherRedis(files, inherited, mapped, 'tests').remote.map(({ name }) => name)).toEqual(names);
+});

@@ -15,7 +15,7 @@ import { lostVariables, programName, wordsOf } from '../../../cluster/discovery/
 import { mapOf } from '../../../contracts/report/fields.js';
 import { USAGE_FIELDS } from '../../../contracts/report/usage-report.js';
 import { describeLauncher, launchLine } from './launcher-text.js';
-import { describeOtherRedis, listedSources, listedWithin } from './other-redis-text.js';
+import { describeOtherRedis, describeRemoteRedis, listedSources, listedWithin } from './other-redis-text.js';
 
 const TURN_OFF = 'To turn these notes off: conclave config set dev-notes off\n';
 
@@ -72,7 +72,8 @@ export class BypassNotes {
   /** Says what the project's files already show. */
   noteSettings(): void {
     const line = this.user.command.length === 0 ? null : describeOtherRedis(this.other);
-    for (const text of [...this.launchers, ...(line === null ? [] : [line])]) this.write(`Note: ${text}\n`);
+    const remote = this.user.use === 'tests' ? describeRemoteRedis(this.other) : null;
+    for (const text of [...this.launchers, line, remote]) if (text !== null) this.write(`Note: ${text}\n`);
   }
 
   /** Resolves once `signal` is aborted. */

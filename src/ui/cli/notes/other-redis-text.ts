@@ -26,6 +26,14 @@ export function describeOtherRedis({ merged, remaining, replaced }: OtherRedis):
   return `${clauses.join('; ')}. To change that, use "env" in ${PROJECT_FILE}. See: conclave init`;
 }
 
+/** Null if there is none. Only tests get this note, because they often flush their Redis. */
+export function describeRemoteRedis({ remote }: OtherRedis): string | null {
+  if (remote.length === 0) return null;
+  return `${listedSources(remote)} ${remote.length === 1 ? 'leads' : 'lead'} to a Redis on another machine.
+  The tests could change or flush its data. To give them the temporary cluster
+  instead, use "env" in ${PROJECT_FILE}.`;
+}
+
 export function listedSources(sources: readonly Source[]): string {
   return listedWithin(sources.map(describeSource));
 }

@@ -158,3 +158,13 @@ test('a listener is found without a connection to it', async () => {
   await once(server.close(), 'close');
   expect(await isListenedOn(port)).toBe(false);
 });
+
+test.each([
+  ['tests', [expect.stringMatching(/^Note: JOBS_URL in \S*\.env leads to a Redis on another machine/)]],
+  ['dev', []],
+] as const)('a variable that leads to another machine is noted only for tests: %s', async (use, expected) => {
+  const { notes, written } = await notesFor({ '.env': 'JOBS_URL=redis://:hunter2@cache.invalid' }, use);
+  notes.noteSettings();
+  expect(written).toEqual(expected);
+  expect(written.join()).not.toContain('hunter2');
+});
