@@ -29,6 +29,7 @@ test.skipIf(!HAS_CLIENTS).each([
     const cli = async (...words: string[]) =>
       (await runToEnd('redis-cli', ['-p', String(clientPort), ...words])).stdout;
     const variables = { REDIS_URL: `redis://127.0.0.1:${clientPort}`, HASH_TAGS: JSON.stringify(TAGS) };
+    const unsupported = cluster.followUnsupported();
     const clients = ['ioredis.js', 'node-redis.js', 'redis_py.py', 'bullmq.js'].map((file) =>
       startRounds(`cluster/${file}`, variables),
     );
@@ -61,6 +62,7 @@ test.skipIf(!HAS_CLIENTS).each([
       ...['ioredis', 'node-redis', 'redis-py'].map((name) => ({ masters, keys: keysOf(name) })),
       { states: ['completed'] },
     ]);
+    expect(unsupported()).toEqual([]);
     expect(await cli('--cluster', 'check', `127.0.0.1:${clientPort}`)).toContain('All 16384 slots covered');
   },
   240_000,

@@ -4,9 +4,11 @@ import { Cluster, hasProgram } from '../process/cluster.js';
 import { type Node, PROGRAMS, runToEnd, testProgram } from './programs.js';
 
 let cluster: Cluster;
+let unsupported: () => string[];
 
 beforeAll(async () => {
   cluster = await Cluster.upForAll({ nodes: 3 });
+  unsupported = cluster.followUnsupported();
 });
 
 afterAll(() => cluster.close());
@@ -36,4 +38,8 @@ test.skipIf(!hasProgram('redis-benchmark'))(
 
 test('after all of them, the replicas are equal', async () => {
   expect(await cluster.converged()).toHaveLength(3);
+});
+
+test('none of them would get a note on an unsupported command', () => {
+  expect(unsupported()).toEqual([]);
 });

@@ -10,8 +10,10 @@ const FROM_NPM = { needs: NPM_INSTALL, isInstalled: PROGRAMS.bullmq.isInstalled 
 const succeeds = (program: string, ...words: string[]) => spawnSync(program, words).status === 0;
 
 let cluster: Cluster;
+let unsupported: () => string[];
 beforeAll(async () => {
   cluster = await Cluster.upForAll({ nodes: 3, timing: 'default', flags: ['--standalone'] });
+  unsupported = cluster.followUnsupported();
 });
 afterAll(() => cluster.close());
 
@@ -61,3 +63,7 @@ test.for([
     expect(await client.report()).toEqual(report);
   },
 );
+
+test('none of them would get a note on an unsupported command', () => {
+  expect(unsupported()).toEqual([]);
+});

@@ -388,6 +388,29 @@ test('dev notes that it is bypassed, unless its notes are off', async () => {
   expect(await run()).not.toContain('Note');
 });
 
+/** A command that sends the lines as a pipeline, ignores the replies, and ends at once. */
+function sending(...lines: string[]): string[] {
+  const text = JSON.stringify([...lines, 'QUIT', ''].join('\r\n'));
+  const script = `net.connect(process.env.REDIS_PORT, process.env.REDIS_HOST).resume().write(${text})`;
+  return ['--', process.execPath, '-e', script];
+}
+
+test('dev notes the commands that conclave or its engine lacks, unless its notes are off', async () => {
+  const checkout = new Checkout({ nodes: 1, engine: 'paxos', sync: false }, conclave.home);
+  const command = sending(`EVAL "redis.pcall('httl', KEYS[1])" 1 a`, 'MULTI', 'GET a', 'EXEC');
+  const run = () => conclave.run(['dev', ...command], { cwd: checkout.folder });
+  const { code, stdout, stderr } = await run();
+  expect([code, stdout, stderr.match(/(?<=a client sent )\w+/g)?.sort()]).toEqual([0, '', ['HTTL', 'MULTI']]);
+  await checkout.run('config set', 'dev-notes', 'off');
+  expect((await run()).stderr).not.toContain('Note');
+});
+
+test('run notes without a project that the keys of a script need a hash tag', async () => {
+  const command = sending(`EVAL "redis.pcall('get', 'b')" 1 a`);
+  const { code, stderr } = await conclave.run(['run', '--nodes', '1', '--shards', '2', ...command]);
+  expect([code, stderr]).toEqual([0, expect.stringMatching(/GET failed.*hash tag/s)]);
+});
+
 test.runIf(process.platform === 'linux' && findProgram('perl', process.env) !== null).each([
   ['redis-server', /Stopped cluster/],
   ['worker', /A daemon has started on this machine/],

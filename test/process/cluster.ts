@@ -89,6 +89,16 @@ export class Cluster {
     return new LocalClusters(this.home).open(CLUSTER);
   }
 
+  /** Call the result once, to get the commands for which `dev` would have printed a note since now. */
+  followUnsupported(): () => string[] {
+    const commands = new Set<string>();
+    const stop = this.backend.observer.followUnsupported(({ command }) => commands.add(command));
+    return () => {
+      stop();
+      return [...commands];
+    };
+  }
+
   member(id: string): MemberAddress {
     return this.members.find((member) => member.id === id)!;
   }

@@ -1,5 +1,6 @@
 /** Ways to observe a cluster: events, log files of its nodes, and the steps of single commands. */
 import type { ClientsReport } from '../../contracts/report/client-report.js';
+import type { Unsupported } from '../../contracts/report/unsupported.js';
 import type { ShardId } from '../../contracts/shards/slots.js';
 import type { NodePresence } from '../../contracts/trace/command/command-trace.js';
 import type { ClusterEvent } from '../../contracts/trace/events.js';
@@ -142,6 +143,11 @@ export interface Observer {
   followEvents(options: FollowedEvents): Promise<EventStream>;
   /** Follows the commands of applications on all nodes, likewise. Resolves once those that answer are followed. */
   followCommands(options: FollowedCommands): Promise<EventStream>;
+  /**
+   * Reports the unsupported commands that applications send from now on, some of them repeatedly. It opens no connection, and throws the
+   * errors of the file system. Call the result once: it reports the rest and stops, even if the cluster is gone.
+   */
+  followUnsupported(report: (unsupported: Unsupported) => void): () => void;
   /** All log lines so far, oldest first, including those of nodes that are down. `nodes`: see `RecentEvents`. */
   readLogs(nodes: readonly string[] | null, filter: LogFilter): Promise<readonly NodeLogLine[]>;
   /** Like `readLogs`, then reports every new line until `signal` is aborted. `nodes`: see `FollowedEvents`. */

@@ -16,6 +16,7 @@ import { JOURNALS_FOLDER } from '../../contracts/faults/journal.js';
 import { RECORDING_FOLDER } from '../../contracts/recording/recording.js';
 import { ENGINES } from '../../contracts/report/engines.js';
 import type { ProcessReport } from '../../contracts/report/process-report.js';
+import { UNSUPPORTED_FILE } from '../../contracts/report/unsupported.js';
 import { describeEvent } from '../../contracts/trace/describe-event.js';
 import { isSample } from '../../contracts/trace/events.js';
 import { millisecondsOf } from '../../contracts/trace/steps.js';
@@ -31,6 +32,7 @@ import type { FileSystem } from '../wal/files/file-system.js';
 import { type FolderLock, lockFolder } from '../wal/files/folder-lock.js';
 import { directFileSystem, nodeFileSystem, unsyncedFileSystem } from '../wal/files/node-file-system.js';
 import { ClientServer } from './clients/connections/client-server.js';
+import { UnsupportedCommands } from './clients/monitoring/unsupported-commands.js';
 import { MemberNames } from './etcd/election-events.js';
 import { EtcdProcess } from './etcd/etcd-process.js';
 import { ClientFaults } from './faults/client-faults.js';
@@ -94,8 +96,10 @@ export class ClusterNode {
   private readonly disk = { syncs: 0 };
   private readonly pauses = new LoopPauses(this.clock.nowMs);
   private readonly lifeSigns: LifeSigns;
+  private readonly unsupported: UnsupportedCommands;
   private readonly interpreter = createInterpreter({
     log: (level, text) => this.log[level]({ text }, 'a script logs'),
+    callFailed: (words, error) => this.unsupported.callFailed(words, error),
   });
   private lock: FolderLock | null = null;
   private etcd: EtcdProcess | null = null;
@@ -138,6 +142,7 @@ export class ClusterNode {
       mark: () => markProgress(folder),
       afterTurn: configuration.adaptiveHeartbeat ? setImmediate : undefined,
     });
+    this.unsupported = new UnsupportedCommands(join(folder, '..', UNSUPPORTED_FILE));
     const maySeal = (): boolean => !hasFirstJournalWriter(join(folder, '..'));
     const journals = { journalsFolder: join(folder, '..', JOURNALS_FOLDER), log, maySeal };
     this.commandFaults = new CommandFaults({ node: configuration.nodeId, ...journals });
@@ -421,6 +426,7 @@ export class ClusterNode {
       clientFaults,
       commandFaults: this.commandFaults,
       redisFaults: this.redisFaults,
+      unsupported: this.unsupported,
       information: {
         runId: randomBytes(RUN_ID_BYTES).toString('hex'),
         startedMs,

@@ -1,5 +1,5 @@
 /** Everything that a script can change outside Lua. It is reset for each run, so that no script affects the next. */
-import type { BinaryString } from '../../base/resp/reply.js';
+import type { BinaryString, ErrorReply } from '../../base/resp/reply.js';
 import type { Invocation } from '../store/commands/scripts/interpreter.js';
 import { DEFAULT_JSON_SETTINGS, type JsonSettings } from './libraries/json-settings.js';
 
@@ -9,6 +9,8 @@ export interface Surroundings {
   random(): number;
   /** For `redis.log`. */
   log(level: 'debug' | 'info' | 'warn', message: BinaryString): void;
+  /** A command of `redis.call` or `redis.pcall` has got an error. */
+  callFailed?(words: readonly BinaryString[], error: ErrorReply): void;
 }
 
 export class RunState {

@@ -25,7 +25,7 @@ import type { TrafficCounts } from '../../contracts/recording/recording.js';
 import { DataLosses } from './data-losses.js';
 import { Encounters, stepKindOf } from './encounters.js';
 
-/** Tells the user if the command does not use its cluster. */
+/** Tells the user if the command does not use its cluster, or sends what that does not support. */
 export interface TrialNotes {
   beginRun(
     backend: Backend,

@@ -89,7 +89,7 @@ export const SETTINGS: { readonly [Name in SettingName]: SettingDefinition<Setti
   pretty: switchSetting(SWITCHES.pretty),
   pager: switchSetting(SWITCHES.pager),
   'confirm-flush': switchSetting(SWITCHES['confirm-flush']),
-  'dev-notes': switchSetting('whether "dev" and --project note another Redis or a slow disk'),
+  'dev-notes': switchSetting('whether "dev", "run" and "explore" print their notes'),
   separator: {
     description: "what divides keys in the dashboard's tree and in diff's summary",
     builtIn: DEFAULT_SEPARATOR,

@@ -51,7 +51,9 @@ function call(lua: Stack, run: RunState, raisesErrors: boolean): number {
   const reply = command instanceof ErrorReply ? command : run.invocation.call(command);
   lua.top = 0;
   pushReply(lua, reply, run.protocol);
-  return raisesErrors && reply instanceof ErrorReply ? lua.raise() : 1;
+  if (!(reply instanceof ErrorReply)) return 1;
+  if (!(command instanceof ErrorReply)) run.surroundings.callFailed?.(command, reply);
+  return raisesErrors ? lua.raise() : 1;
 }
 
 function onlyText(lua: Stack): BinaryString | null {

@@ -1,13 +1,15 @@
-/** Runs the notes of `dev` beside its command. Their code is loaded only then, so that the command need not wait for it. */
+/** Runs the notes of `dev` beside its command. Most of their code is loaded only then, so that the command need not wait for it. */
 
 import type { SlowSyncs } from '../../../cluster/api/clusters.js';
 import { readSwitch, type Settings } from '../../../cluster/api/settings.js';
 import { formatSlowSyncs } from '../clusters/findings-text.js';
 import type { BypassNotes, Target, UserCommand } from './bypass-notes.js';
+import { UnsupportedNotes } from './unsupported-notes.js';
 
 export class DevNotes {
   private readonly isOn: boolean;
   private readonly stop = new AbortController();
+  private readonly unsupported = new UnsupportedNotes();
   private bypasses: BypassNotes | null = null;
   private startedMs = 0;
   private done: Promise<unknown> = Promise.resolve();
@@ -23,6 +25,7 @@ export class DevNotes {
   begin(user: UserCommand, target: Target, findSlowSyncs: () => Promise<readonly SlowSyncs[]>): void {
     if (!this.isOn) return;
     this.startedMs = Date.now();
+    this.unsupported.begin(target.backend.observer, this.write);
     const bypasses = import('./bypass-notes.js')
       .then(async ({ BypassNotes }) => {
         this.bypasses = new BypassNotes(user, target, this.write);
@@ -41,6 +44,7 @@ export class DevNotes {
   }
 
   async end(): Promise<void> {
+    this.unsupported.end();
     this.stop.abort();
     await this.done;
   }

@@ -20,6 +20,8 @@ import { readGivenPassword, warnOfReaders } from '../clusters/given-password.js'
 import { settingFlags } from '../clusters/setting-flags.js';
 import { notOverridden } from '../clusters/wanted-cluster.js';
 import { reading } from '../flags/value-flags.js';
+import type { TestNotes } from '../notes/test-notes.js';
+import { UnsupportedNotes } from '../notes/unsupported-notes.js';
 
 /** Checked before the cluster starts, as far as possible without one. */
 const faultFlag = custom<readonly string[]>({
@@ -100,24 +102,40 @@ export abstract class TemporaryCommand extends BaseCommand {
     return { cluster, env: project?.env };
   }
 
-  /** With `--project`, the runs of `work` get the checks of `dev`. */
+  /** The runs of `work` get the notes on unsupported commands, and with `--project` the other checks of `dev` too. */
   protected async withNotes(
     flags: { readonly project?: boolean },
     command: readonly string[],
     work: (notes: TrialNotes | undefined) => Promise<void>,
   ): Promise<void> {
+    if (readSwitch(this.clusters.settings, 'dev-notes') === 'off') return work(undefined);
+    const unsupported = new UnsupportedNotes();
+    const ofProject = flags.project ? await this.projectNotes(command) : null;
+    try {
+      await work({
+        beginRun: async (backend, variables, write) => {
+          unsupported.begin(backend.observer, write);
+          await ofProject?.beginRun(backend, variables, write);
+        },
+        endRun: async () => {
+          unsupported.end();
+          await ofProject?.endRun();
+        },
+      });
+    } finally {
+      unsupported.end();
+      await ofProject?.close();
+    }
+  }
+
+  private async projectNotes(command: readonly string[]): Promise<TestNotes> {
     const { clusters } = this;
-    if (!flags.project || readSwitch(clusters.settings, 'dev-notes') === 'off') return work(undefined);
     const project = requireProject(clusters.settings);
     const { leftOut, settings } = await this.describe(project);
     const { TestNotes } = await import('../notes/test-notes.js');
     // The files of that cluster may be damaged, which must not keep the tests from running.
     const checkout = attempt(() => clusters.find(project.cluster)) ?? undefined;
-    const notes = new TestNotes(
-      { use: 'tests', folder: project.folder, command, leftOut, checkout },
-      settings.port,
-    );
-    await work(notes).finally(() => notes.close());
+    return new TestNotes({ use: 'tests', folder: project.folder, command, leftOut, checkout }, settings.port);
   }
 }
 

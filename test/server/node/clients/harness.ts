@@ -24,6 +24,7 @@ import { JOURNALS_FOLDER } from '../../../../src/contracts/faults/journal.js';
 import { FORMATS } from '../../../../src/contracts/versions/formats.js';
 import { ClientServer } from '../../../../src/server/node/clients/connections/client-server.js';
 import type { NodeInformation } from '../../../../src/server/node/clients/context/server-context.js';
+import { UnsupportedCommands } from '../../../../src/server/node/clients/monitoring/unsupported-commands.js';
 import { ClientFaults } from '../../../../src/server/node/faults/client-faults.js';
 import { CommandFaults } from '../../../../src/server/node/faults/command-faults.js';
 import { NodeFaults } from '../../../../src/server/node/faults/node-faults.js';
@@ -64,6 +65,7 @@ export interface HostOptions {
   /** A free port by default. */
   readonly port?: number;
   readonly faultsFolder?: string;
+  readonly unsupportedFile?: string;
 }
 
 export class Host {
@@ -152,6 +154,7 @@ export async function startHost(options: HostOptions = {}): Promise<Host> {
     clientFaults,
     commandFaults,
     redisFaults,
+    unsupported: new UnsupportedCommands(options.unsupportedFile ?? '/nowhere'),
     information: {
       runId: 'a'.repeat(40),
       startedMs: performance.now(),

@@ -1,4 +1,6 @@
 /** Observes the nodes of a cluster on this machine, through their client ports and their log files. */
+import { join } from 'node:path';
+import { UNSUPPORTED_FILE, type Unsupported } from '../../../../contracts/report/unsupported.js';
 import type { ShardId } from '../../../../contracts/shards/slots.js';
 import type { ClusterEvent } from '../../../../contracts/trace/events.js';
 import type { NodeAddress } from '../../../api/backend.js';
@@ -20,6 +22,7 @@ import { type ClusterRecord, requireClusterRecord } from '../../registry/cluster
 import type { Home } from '../../registry/home.js';
 import { clientPassword } from '../../registry/password.js';
 import { presentRecord } from '../../registry/present-record.js';
+import { followUnsupported } from './follow-unsupported.js';
 
 /** How often a stream checks whether the members have changed. */
 const MEMBERS_CHECK_MS = 250;
@@ -56,6 +59,10 @@ export class LocalObserver implements Observer {
     stream.ended.then(stop, stop);
     await stream.change(this.access(null));
     return stream;
+  }
+
+  followUnsupported(report: (unsupported: Unsupported) => void): () => void {
+    return followUnsupported(join(this.home.clusterFolder(this.opened.name), UNSUPPORTED_FILE), report);
   }
 
   async readLogs(nodes: readonly string[] | null, filter: LogFilter): Promise<readonly NodeLogLine[]> {

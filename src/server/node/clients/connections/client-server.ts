@@ -73,11 +73,12 @@ function observersOf({
   configuration,
   engine,
   information,
+  unsupported,
 }: ClientServerOptions): Pick<ServerContext, ObserverName | 'observers'> {
   const slowLog = new SlowLog();
   const named = {
     statistics: new ServerStatistics(),
-    commandStatistics: new CommandStatistics(),
+    commandStatistics: new CommandStatistics((request, error) => unsupported.requestFailed(request, error)),
     usage: new Usage(engine),
     lookups: new KeyLookups(engine),
     slowLog,

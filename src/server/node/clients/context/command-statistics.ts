@@ -24,14 +24,19 @@ export class CommandStatistics implements RequestObserver {
   private readonly tallies = new Map<string, Tally>();
   private readonly errors = new Map<string, number>();
 
+  /** `failed` hears of each error. As an observer of its own, it would cost every request a call. */
+  constructor(private readonly failed: (request: ObservedRequest, error: ErrorReply) => void) {}
+
   /** The time of a transaction counts for EXEC. */
-  executed({ specification, words }: ObservedRequest, reply: Reply): void {
-    if (reply instanceof ErrorReply) this.countError(reply);
+  executed(request: ObservedRequest, reply: Reply): void {
+    const { specification, words } = request;
+    if (reply instanceof ErrorReply) this.countError(request, reply);
     if (specification !== null) this.countCall(this.tallyOf(specification, words), reply, 0);
   }
 
-  answered({ specification, stage, words }: ObservedRequest, reply: Reply, waitedMs: number): void {
-    if (reply instanceof ErrorReply) this.countError(reply);
+  answered(request: ObservedRequest, reply: Reply, waitedMs: number): void {
+    const { specification, stage, words } = request;
+    if (reply instanceof ErrorReply) this.countError(request, reply);
     if (specification === null) return;
     if (stage === 'accepted') this.countCall(this.tallyOf(specification, words), reply, waitedMs);
     else if (stage === 'rejected') this.tallyOf(specification, words).rejected += 1;
@@ -74,7 +79,8 @@ export class CommandStatistics implements RequestObserver {
     return tally;
   }
 
-  private countError(error: ErrorReply): void {
+  private countError(request: ObservedRequest, error: ErrorReply): void {
+    this.failed(request, error);
     this.errorReplies += 1;
     const code = (error.code ?? 'ERR').slice(0, ERROR_CODE_LENGTH_MAX);
     const count = this.errors.get(code) ?? 0;

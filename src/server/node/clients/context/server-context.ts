@@ -33,6 +33,7 @@ import type { CommandFollowers } from '../monitoring/command-followers.js';
 import type { Monitors } from '../monitoring/monitors.js';
 import type { RequestObservers } from '../monitoring/request-observer.js';
 import type { SlowLog } from '../monitoring/slow-log.js';
+import type { UnsupportedCommands } from '../monitoring/unsupported-commands.js';
 import type { KeyspaceNotifications } from '../pubsub/keyspace-notifications.js';
 import type { SentinelClients } from '../pubsub/sentinel-clients.js';
 import type { SharedNotes } from '../pubsub/shared-notes.js';
@@ -95,6 +96,7 @@ export interface ClientServerOptions {
   readonly clientFaults: ClientFaults;
   readonly commandFaults: CommandFaults;
   readonly redisFaults: RedisFaults;
+  readonly unsupported: UnsupportedCommands;
   readonly log: NodeLog;
   /** Call this when a long request is arriving: the node may be busy with it for a while. */
   expectLongWork(): void;

@@ -12,6 +12,7 @@ export interface ObservedClient {
   readonly address: string;
   readonly name: BinaryString;
   readonly database: number;
+  readonly isTool: boolean;
 }
 
 /** What observers see of `requests/request-record.ts`. */

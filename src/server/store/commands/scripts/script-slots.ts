@@ -59,6 +59,11 @@ export class ScriptSlots {
   }
 }
 
+/** Whether the error of a call is what `CROSSSLOT` is outside a script. */
+export function isSlotRefusal(error: ErrorReply): boolean {
+  return error === NOT_LOCAL || error === OTHER_SLOT;
+}
+
 function patternOf(words: readonly BinaryString[]): BinaryString | undefined {
   if (words[0] !== 'SCAN') return words[0] === 'KEYS' ? words[1] : undefined;
   const options = parseScan(words);

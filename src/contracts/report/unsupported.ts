@@ -1,0 +1,36 @@
+/**
+ * How the nodes tell `dev` and `run` of the commands that they do not support. The reader creates or empties a file in the cluster's folder,
+ * and the nodes add a line for each command that it does not name yet. Unlike a connection, the file costs an idle node nothing, and outlasts it.
+ */
+
+export const UNSUPPORTED_FILE = '.unsupported-commands';
+
+/** `missing`: no cluster has the command. `refused`: this cluster has answered `NOTSUPPORTED`. `slots`: the keys are in several hash slots. */
+const KINDS = ['missing', 'refused', 'slots'] as const;
+
+export interface Unsupported {
+  readonly kind: (typeof KINDS)[number];
+  /** In upper case, with its subcommand and without arguments, as in `FUNCTION LOAD`. */
+  readonly command: string;
+  /** The text of the error if it was `refused`, and otherwise empty. */
+  readonly reason: string;
+}
+
+/** Those with the same subject are reported once. */
+export function subjectOf({ command, kind }: Unsupported): string {
+  return kind === 'slots' ? kind : command;
+}
+
+export function formatUnsupported({ command, kind, reason }: Unsupported): string {
+  return `${kind}\t${command}\t${reason.replace(/\s/g, ' ')}\n`;
+}
+
+/** Leaves out an unfinished last line, and the kinds and fields that a later release may add. */
+export function parseUnsupported(text: string): readonly Unsupported[] {
+  const lines = text.split('\n').slice(0, -1);
+  return lines.flatMap((line) => {
+    const [first, command = '', reason = ''] = line.split('\t');
+    const kind = KINDS.find((each) => each === first);
+    return kind === undefined ? [] : { kind, command, reason };
+  });
+}

@@ -1,0 +1,96 @@
+/** The way of an unsupported command from a node's client port to its note. */
+import { existsSync, readFileSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { ErrorReply } from '../../../../src/base/resp/reply.js';
+import { followUnsupported } from '../../../../src/cluster/local/backend/observers/follow-unsupported.js';
+import { TOOL_NAME } from '../../../../src/contracts/faults/tool-commands.js';
+import { UnsupportedCommands } from '../../../../src/server/node/clients/monitoring/unsupported-commands.js';
+import { UnsupportedNotes } from '../../../../src/ui/cli/notes/unsupported-notes.js';
+import { eventually } from '../../../eventually.js';
+import { startHost } from '../../../server/node/clients/harness.js';
+import { temporaryFolder } from '../../../temporary-folder.js';
+
+async function startNode() {
+  const file = join(temporaryFolder(), 'unsupported');
+  const host = await startHost({ unsupportedFile: file });
+  const client = await host.connect();
+  const send = async (...lines: string[]) => {
+    for (const line of lines) await client.call(line);
+  };
+  return { file, host, send };
+}
+
+function follow(file: string, notes = new UnsupportedNotes()) {
+  const texts: string[] = [];
+  notes.begin({ followUnsupported: (report) => followUnsupported(file, report) }, (text) => texts.push(text));
+  onTestFinished(() => notes.end());
+  const end = () => {
+    notes.end();
+    return texts.map((text) => /sent (.*?),/.exec(text)?.[1] ?? text);
+  };
+  return { end, notes, texts };
+}
+
+test('each unsupported command gets one note at once, with a page and without its arguments', async () => {
+  const { file, send } = await startNode();
+  const { end, texts } = follow(file);
+  await send('hExpire secret', 'HEXPIRE secret', 'function load secret', 'delifeq secret', 'SAVE');
+  await send('MULTI', 'json.set secret', 'CL.THROTTLE secret', 'EXEC');
+  await eventually(() => expect(texts).toHaveLength(6));
+  expect(end()).toEqual(['HEXPIRE', 'FUNCTION LOAD', 'DELIFEQ', 'SAVE', 'JSON.SET', 'CL.THROTTLE']);
+  expect(texts.join()).not.toMatch(/secret/i);
+  for (const text of texts) expect(existsSync(/See (.*)/.exec(text)![1]!)).toBe(true);
+});
+
+test("repeats, typos, probes, ordinary errors and conclave's own clients add nothing to the file", async () => {
+  const { file, send } = await startNode();
+  follow(file);
+  await send('HTTL a', 'HTTL b', 'HEXPIER a', 'JSON.SETT a', 'FUNCTION LAOD', 'GET', 'PAXOS STATUS');
+  await send(
+    'CLIENT CAPA redirect',
+    'CLIENT MAINT_NOTIFICATIONS ON',
+    `CLIENT SETNAME ${TOOL_NAME}`,
+    'DUMP a',
+  );
+  expect(readFileSync(file, 'utf8')).toBe('missing\tHTTL\t\n');
+});
+
+test('a second dev notes only what is sent after it began, and the first one goes on', async () => {
+  const { file, send } = await startNode();
+  await send('GEOADD a');
+  expect(existsSync(file)).toBe(false);
+  const first = follow(file);
+  await send('HTTL a', 'DUMP a');
+  await eventually(() => expect(first.texts).toHaveLength(2));
+  const second = follow(file);
+  await send('HTTL a', 'VADD a');
+  expect(second.end()).toEqual(['HTTL', 'VADD']);
+  expect(first.end()).toEqual(['HTTL', 'DUMP', 'VADD']);
+});
+
+test('a series of runs gets each note once, even if a cluster is deleted right after the command', () => {
+  const notes = new UnsupportedNotes();
+  const run = (...names: string[]) => {
+    const file = join(temporaryFolder(), 'unsupported');
+    const { end } = follow(file, notes);
+    for (const name of names) new UnsupportedCommands(file).callFailed([name], new ErrorReply('ERR unknown'));
+    rmSync(file);
+    return end();
+  };
+  expect([run('HTTL'), run('HTTL', 'DUMP')]).toEqual([['HTTL'], ['DUMP']]);
+});
+
+test('only the first CROSSSLOT explains hash tags', async () => {
+  const { file, host, send } = await startNode();
+  vi.spyOn(host.engine, 'read').mockImplementation((_command, _consistency, answer) =>
+    answer(new ErrorReply('CROSSSLOT Keys')),
+  );
+  const { end } = follow(file);
+  await send('MGET a b', 'SUNION a b');
+  expect(end()).toEqual([expect.stringMatching(/MGET.*hash tag/s)]);
+});
+
+test('a file that cannot be written is only a warning', () => {
+  expect(follow(temporaryFolder()).end()).toEqual([expect.stringMatching(/^Warning: .*EISDIR/)]);
+});
