@@ -32,6 +32,7 @@ import type { FileSystem } from '../wal/files/file-system.js';
 import { type FolderLock, lockFolder } from '../wal/files/folder-lock.js';
 import { directFileSystem, nodeFileSystem, unsyncedFileSystem } from '../wal/files/node-file-system.js';
 import { ClientServer } from './clients/connections/client-server.js';
+import { Idleness } from './clients/connections/idleness.js';
 import { UnsupportedCommands } from './clients/monitoring/unsupported-commands.js';
 import { MemberNames } from './etcd/election-events.js';
 import { EtcdProcess } from './etcd/etcd-process.js';
@@ -457,22 +458,4 @@ function reachedMembers(engine: Engine): ProcessReport['peers'] | null {
 /** A clock that all nodes of this machine share. `performance.now()` starts with its process. */
 function machineMs(): number {
   return millisecondsOf(process.hrtime.bigint());
-}
-
-type Usage = Pick<ClientServer, 'connections' | 'connectionsReceived'>;
-
-/** How long a node has had no clients. */
-export class Idleness {
-  private received = 0;
-
-  /** `usedMs`: when it was used last, on the monotonic clock. */
-  constructor(private usedMs: number) {}
-
-  /** In milliseconds, at this moment. Call it regularly. */
-  measure({ connections, connectionsReceived }: Usage, nowMs: number): number {
-    // Most commands begin and end between two calls.
-    if (connections > 0 || connectionsReceived > this.received) this.usedMs = nowMs;
-    this.received = connectionsReceived;
-    return nowMs - this.usedMs;
-  }
 }

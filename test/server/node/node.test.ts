@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 import type { NodeConfiguration } from '../../../src/contracts/configuration/configuration.js';
 import { encodeConfiguration, newConfiguration } from '../../../src/protocols/consensus/configuration.js';
 import { type Configuration, EntryKind, LogEntry } from '../../../src/protocols/consensus/types.js';
-import { ClusterNode, Idleness } from '../../../src/server/node/node.js';
+import { ClusterNode } from '../../../src/server/node/node.js';
 import { raftSettings } from '../../../src/server/node/open-replica.js';
 import { takeHandshakeMessage } from '../../../src/server/node/peers/handshake/handshake.js';
 import { decodeHello } from '../../../src/server/node/peers/handshake/hello.js';
@@ -80,13 +80,4 @@ it('a node whose data says that it was removed reports that once, when it has st
   expect(lines.filter((line) => line.includes('n1 was removed from the cluster'))).toHaveLength(1);
   await node.stop();
   expect(calls).toHaveLength(2);
-});
-
-it('clients count although they came and went between two checks', () => {
-  const idleness = new Idleness(0);
-  expect(idleness.measure({ connections: 0, connectionsReceived: 0 }, 1000)).toBe(1000);
-  expect(idleness.measure({ connections: 0, connectionsReceived: 3 }, 2000)).toBe(0);
-  expect(idleness.measure({ connections: 0, connectionsReceived: 3 }, 3000)).toBe(1000);
-  expect(idleness.measure({ connections: 1, connectionsReceived: 4 }, 4000)).toBe(0);
-  expect(idleness.measure({ connections: 1, connectionsReceived: 4 }, 5000)).toBe(0);
 });

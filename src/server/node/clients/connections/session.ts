@@ -7,7 +7,6 @@ import type { Socket } from 'node:net';
 import { ProtocolError } from '../../../../base/resp/protocol-error.js';
 import { type BinaryString, ErrorReply, PushReply, type Reply } from '../../../../base/resp/reply.js';
 import type { ProtocolVersion } from '../../../../base/resp/reply-writer.js';
-import { RequestDecoder } from '../../../../base/resp/request-decoder.js';
 import { requestFailed } from '../../../store/request-bugs.js';
 import { ClientCache } from '../context/client-cache.js';
 import { FollowedFeeds } from '../context/followed-feeds.js';
@@ -21,6 +20,7 @@ import type { ReplyMode } from '../replies/reply-mode.js';
 import { RequestInterpreter } from '../requests/request-interpreter.js';
 import { type RequestRecord, recordOf } from '../requests/request-record.js';
 import { RequestRunner } from '../requests/request-runner.js';
+import { ClientInput } from './client-input.js';
 
 /** If a request has to wait and more than this many bytes follow it, reading stops. */
 const WAITING_BYTES_PAUSE = 64 * 1024;
@@ -396,68 +396,5 @@ export class Session implements Client, MemoryHolder {
     this.server.monitors.clients.delete(this);
     endCopy(this);
     this.ended();
-  }
-}
-
-/** The minimum memory for the input of a connection, and how long the runtime may take to free it. */
-const ROOM_BYTES_MIN = 16 * 1024;
-const ROOM_MS = 2000;
-/** An unfinished request of at least this many bytes announces long work. */
-const LONG_REQUEST_BYTES_MIN = 1024 * 1024;
-
-/**
- * The input of one client that the node has not handled yet: the request decoder, and how long data has
- * waited.
- */
-class ClientInput extends RequestDecoder {
-  /** When the last bytes arrived. */
-  receivedMs = performance.now();
-  /** How many bytes were pending then. */
-  receivedBytes = 0;
-  /** No complete request is left. */
-  needsMore = true;
-  /** A request that was returned once and taken back, to be returned again. */
-  private postponed: BinaryString[] | null = null;
-
-  get isPostponed(): boolean {
-    return this.postponed !== null;
-  }
-
-  get hasLongRequest(): boolean {
-    return this.heldBytes >= LONG_REQUEST_BYTES_MIN;
-  }
-
-  /** Memory that recent input has taken, in bytes; 0 if nothing has arrived for a while. */
-  get roomBytes(): number {
-    return performance.now() - this.receivedMs > ROOM_MS ? 0 : Math.max(ROOM_BYTES_MIN, this.receivedBytes);
-  }
-
-  override push(chunk: Buffer): void {
-    super.push(chunk);
-    this.receivedMs = performance.now();
-    this.receivedBytes = this.pendingBytes;
-    this.needsMore = false;
-  }
-
-  override next(): BinaryString[] | null {
-    const given = this.postponed ?? super.next();
-    this.postponed = null;
-    this.needsMore = given === null;
-    return given;
-  }
-
-  /** Takes back the request that `next` returned last. */
-  postpone(given: BinaryString[]): void {
-    this.postponed = given;
-  }
-
-  /** Whether an incomplete request has waited since `sinceMs` or longer. */
-  hasHalfRequestSince(sinceMs: number): boolean {
-    return this.needsMore && this.receivedMs < sinceMs && this.isHalfRequestPending;
-  }
-
-  override close(): void {
-    super.close();
-    this.postponed = null;
   }
 }

@@ -6,7 +6,6 @@
 import { ITEM_LENGTH_BYTES, readItemLength } from '../../../../../base/bytes/runs.js';
 import { isScriptCommand } from '../../../../../base/resp/catalog/scripts.js';
 import { ErrorReply, type Reply } from '../../../../../base/resp/reply.js';
-import { replyBytesMax } from '../../../../../base/resp/reply-size.js';
 import { invariant } from '../../../../../protocols/consensus/invariant.js';
 import {
   EntryKind,
@@ -15,11 +14,11 @@ import {
   type Term,
 } from '../../../../../protocols/consensus/types.js';
 import type { RaftCore } from '../../../../../protocols/raft/core.js';
-import { commandName, openCommand, setCommandTime } from '../../../../store/codec/command-codec.js';
+import { commandName, setCommandTime } from '../../../../store/codec/command-codec.js';
 import type { ReadCommand } from '../../../../store/command.js';
 import { encodesScripts } from '../../../../store/commands/scripts/script-entries.js';
 import { OUT_OF_MEMORY } from '../../../../store/errors.js';
-import { estimateGrowth, isExpanding, MEMORY_PER_LOG_BYTE, mayGrow } from '../../../../store/growth.js';
+import { isExpanding } from '../../../../store/growth.js';
 import type { Answer } from '../../../contract/engine.js';
 import {
   asReadReply,
@@ -29,10 +28,12 @@ import {
   stopping,
   tooManyWaiting,
 } from '../../../contract/error-replies.js';
-import { type Host, timeoutClockMs } from '../../../contract/host.js';
-import type { Forward, ForwardOutcome, ForwardReply } from '../../../contract/replica-message.js';
+import { timeoutClockMs } from '../../../contract/host.js';
+import type { Forward } from '../../../contract/replica-message.js';
 import type { BatchingGroup } from '../../../shared/batcher.js';
 import type { RaftParts } from '../raft-parts.js';
+import { ForwardReplies } from './forward-replies.js';
+import { MemoryGate } from './memory-gate.js';
 import type { PendingWrites } from './pending-writes.js';
 import { ReorderBuffer } from './reorder-buffer.js';
 import { ScriptedWrites } from './scripted-writes.js';
@@ -366,106 +367,4 @@ function hasPlainCommands({ bytes, end, start }: WriteBatch): boolean {
     if (name === null || isScriptCommand(name) || isExpanding(name)) return false;
   }
   return true;
-}
-
-/** Estimates may exceed the limit by this share, so that overwrites just below it still go in batches. */
-const SLACK = 1 / 16;
-
-type Decision = 'admit' | 'wait' | 'reject';
-
-/**
- * The leader's limit on memory. It is checked before a write enters the log, so every log can be applied, whatever
- * the limit is later. The size of the data is known only for applied entries. So the gate estimates what the others
- * add, and lets writes wait while that may exceed the limit: it never rejects a write because of an estimate.
- */
-class MemoryGate {
-  private term: Term = 0;
-  private dataBytes = 0;
-  /** What the entries up to `reservedIndex` may add. */
-  private reservedBytes = 0;
-  private reservedIndex: LogIndex = 0;
-
-  constructor(private readonly parts: Pick<RaftParts, 'core' | 'dataBytesMax' | 'shares' | 'store'>) {}
-
-  /** Call it before each batch. */
-  measure(): void {
-    const { core, shares, store } = this.parts;
-    if (core.role === 'leader' && this.term !== core.term) {
-      // Nothing is known about the entries of earlier leaders.
-      this.term = core.term;
-      this.reservedIndex = core.lastLogIndex;
-      this.reservedBytes = Number.POSITIVE_INFINITY;
-    }
-    if (store.lastApplied >= this.reservedIndex) this.reservedBytes = 0;
-    this.dataBytes = store.dataBytes + shares.otherDataBytes();
-  }
-
-  decide(payload: Uint8Array): Decision {
-    const decision = this.decideGrowth();
-    return decision === 'admit' || mayGrow(openCommand(payload).command) ? decision : 'admit';
-  }
-
-  /** For a write that may add data. */
-  decideGrowth(): Decision {
-    if (this.fits(0)) return 'admit';
-    return this.reservedBytes > 0 ? 'wait' : 'reject';
-  }
-
-  /** Whether each write of a batch would be admitted. Only a batch of one may have an expanding command, here and below. */
-  admitsAll({ end, start }: WriteBatch): boolean {
-    return this.fits(MEMORY_PER_LOG_BYTE * (end - start));
-  }
-
-  /** The batch ends the log at `lastIndex`. */
-  appended(batch: WriteBatch, lastIndex: LogIndex): void {
-    const { count, end, start } = batch;
-    this.reservedBytes += count === 1 ? estimateGrowth(batch.payload) : MEMORY_PER_LOG_BYTE * (end - start);
-    this.reservedIndex = lastIndex;
-  }
-
-  private fits(addedBytes: number): boolean {
-    const { dataBytesMax } = this.parts;
-    const estimate = this.dataBytes + this.reservedBytes + addedBytes;
-    return this.dataBytes <= dataBytesMax && estimate <= dataBytesMax * (1 + SLACK);
-  }
-}
-
-/** A longer reply has a message of its own, which then is not too long for a frame. */
-const SHARED_BYTES_MAX = 64 * 1024;
-
-/** The leader's answers to a batch that another node has forwarded. Those that become known together share a message. */
-class ForwardReplies {
-  private outcomes: ForwardOutcome[] = [];
-  private bytes = 0;
-  /** The number of the write after those of `outcomes`. */
-  private next = 0;
-
-  constructor(
-    /** The number of the last write of the batch. */
-    private readonly last: number,
-    private readonly host: Pick<Host, 'defer'>,
-    private readonly send: (message: ForwardReply) => void,
-  ) {}
-
-  add(number: number, outcome: ForwardOutcome): void {
-    const isFirst = this.outcomes.length === 0;
-    // A single reply may have a million items, and needs no measuring.
-    const bytes = outcome === null || (isFirst && number === this.last) ? 0 : replyBytesMax(outcome.value);
-    if (number !== this.next || this.bytes + bytes > SHARED_BYTES_MAX) this.flush();
-    this.outcomes.push(outcome);
-    this.bytes += bytes;
-    this.next = number + 1;
-    if (number === this.last) this.flush();
-    // The rest of the batch may be decided much later, or never.
-    else if (isFirst) this.host.defer(() => this.flush());
-  }
-
-  private flush(): void {
-    const [reply, ...following] = this.outcomes;
-    if (reply === undefined) return;
-    const requestId = this.next - this.outcomes.length;
-    this.outcomes = [];
-    this.bytes = 0;
-    this.send({ type: 'forwardReply', requestId, reply, ...(following.length > 0 && { following }) });
-  }
 }
