@@ -6,8 +6,8 @@ import { toBinary, toBytes, toJsonField } from '../src/base/text/binary-text.js'
 import { formatNumber } from '../src/base/text/count.js';
 import { type FormatValue, toPrintable } from '../src/base/text/printable.js';
 import { shellWord } from '../src/base/text/shell-word.js';
-import { hasPast } from '../src/cluster/api/past.js';
 import type { Moment } from '../src/contracts/past/past.js';
+import { hasPast } from '../src/contracts/report/engines.js';
 import { wholeFlag } from '../src/ui/cli/flags/value-flags.js';
 import { collectionTable } from '../src/ui/cli/keys/collection-table.js';
 import { KeyCommand, type KeyFlags, readingFlags } from '../src/ui/cli/keys/key-flags.js';

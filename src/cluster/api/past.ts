@@ -2,7 +2,7 @@
 import { UserError } from '../../base/errors/user-error.js';
 import type { Moment, Point } from '../../contracts/past/past.js';
 import type { PastService } from '../../contracts/past/service.js';
-import type { EngineName, EngineTraits } from '../../contracts/report/engines.js';
+import { type EngineName, type EngineTraits, hasPast } from '../../contracts/report/engines.js';
 import type { Sharding } from '../../contracts/shards/slots.js';
 import type { KeyReader } from './keys.js';
 
@@ -36,10 +36,6 @@ interface Described {
   readonly engine: EngineName;
   readonly traits: EngineTraits;
   readonly sharding: Sharding | null;
-}
-
-export function hasPast({ sharding, traits }: Pick<Described, 'sharding' | 'traits'>): boolean {
-  return traits.canReplay && sharding === null;
 }
 
 /** Throws `NOT_SUPPORTED` unless the cluster has a past. */

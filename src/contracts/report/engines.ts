@@ -90,6 +90,14 @@ export function hasOwnLog({ hasOwnData, hasSharedLog }: EngineTraits): boolean {
   return hasOwnData && hasSharedLog;
 }
 
+/** Whether a cluster has a history of its keys. `sharding` describes or counts its shards, and is null without any. */
+export function hasPast(cluster: {
+  readonly traits: EngineTraits;
+  readonly sharding: object | number | null;
+}): boolean {
+  return cluster.traits.canReplay && cluster.sharding === null;
+}
+
 /** Whether a report comes from an engine with a leader, and so has a role, a term and a commit index. */
 export function isLedReport(
   report: { readonly engine: EngineName } | null,

@@ -14,7 +14,7 @@ import {
 } from '../../contracts/configuration/configuration.js';
 import { JOURNALS_FOLDER } from '../../contracts/faults/journal.js';
 import { RECORDING_FOLDER } from '../../contracts/recording/recording.js';
-import { ENGINES } from '../../contracts/report/engines.js';
+import { ENGINES, hasPast } from '../../contracts/report/engines.js';
 import type { ProcessReport } from '../../contracts/report/process-report.js';
 import { UNSUPPORTED_FILE } from '../../contracts/report/unsupported.js';
 import { describeEvent } from '../../contracts/trace/describe-event.js';
@@ -298,10 +298,9 @@ export class ClusterNode {
     this.parts?.replica.checkDisk();
   }
 
-  /** Only Raft without shards has a past. */
   private get hasPast(): boolean {
     const engine = this.parts?.replica.engine;
-    return engine?.kind === 'raft' && engine.shards === null;
+    return engine !== undefined && hasPast({ traits: ENGINES[engine.kind], sharding: engine.shards });
   }
 
   private noteClock(): void {

@@ -4,7 +4,7 @@
  */
 
 import type { PastBeginning } from '../../../contracts/past/past.js';
-import { ENGINES, type EngineName, type EngineTraits } from '../../../contracts/report/engines.js';
+import { ENGINES, type EngineName, type EngineTraits, hasPast } from '../../../contracts/report/engines.js';
 import type { ShardId, Sharding } from '../../../contracts/shards/slots.js';
 import type { Backend, NodeAddress } from '../../api/backend.js';
 import { ClientError, withClusterOption } from '../../api/client-error.js';
@@ -14,7 +14,7 @@ import type { Control, Patience, WaitPatience } from '../../api/control.js';
 import type { Keys, KeysOptions } from '../../api/keys.js';
 import type { Observer } from '../../api/observer.js';
 import type { Operation, OperationEnd, OperationState } from '../../api/operation.js';
-import { hasPast, type Past, type PastOptions } from '../../api/past.js';
+import type { Past, PastOptions } from '../../api/past.js';
 import type { ClusterStatus } from '../../api/status.js';
 import { type Mode, modeOf } from '../../api/status.js';
 import { answerTimeoutMs } from '../../api/timeouts.js';

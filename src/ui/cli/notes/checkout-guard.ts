@@ -2,7 +2,8 @@
 import { UserError } from '../../../base/errors/user-error.js';
 import type { Backend } from '../../../cluster/api/backend.js';
 import { ClientError } from '../../../cluster/api/client-error.js';
-import { hasPast, withPast } from '../../../cluster/api/past.js';
+import { withPast } from '../../../cluster/api/past.js';
+import { hasPast } from '../../../contracts/report/engines.js';
 import { rewindCommand } from '../past/undo-advice.js';
 
 /** Beyond so many changes, the search for a flush ends at the newest snapshot. */

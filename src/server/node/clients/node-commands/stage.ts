@@ -1,6 +1,7 @@
 /** STAGE BEGIN | PART | COMMIT | CANCEL | HOLD, for `conclave rewind`. The store does the work: see `store/rewind/handlers.ts`. */
 import { type BinaryString, ErrorReply, OK } from '../../../../base/resp/reply.js';
 import { upperCase } from '../../../../base/resp/upper-case.js';
+import { ENGINES, hasPast } from '../../../../contracts/report/engines.js';
 import type { DataMemory } from '../../../replica/contract/engine.js';
 import { type SingleCommand, singleCommand } from '../../../store/command.js';
 import { RewindCommand } from '../../../store/rewind/names.js';
@@ -20,8 +21,8 @@ export const stage: NodeBehaviour = {
       return;
     }
     const { kind, memory, shards } = engine;
-    const hasPast = kind === 'raft' && shards === null && memory !== null;
-    const command = hasPast ? stageCommand(words, memory) : NO_PAST;
+    const canStage = hasPast({ traits: ENGINES[kind], sharding: shards }) && memory !== null;
+    const command = canStage ? stageCommand(words, memory) : NO_PAST;
     if (command instanceof ErrorReply) answer(command);
     else engine.write(command, answer);
   },

@@ -3,7 +3,7 @@ import { Text } from 'ink';
 import { type ReactElement, useEffect } from 'react';
 import { BLANK, beside, fitted, type Line } from '../../../../base/text/span.js';
 import { wrapWords } from '../../../../base/text/text-width.js';
-import { ENGINES } from '../../../../contracts/report/engines.js';
+import { ENGINES, hasPast } from '../../../../contracts/report/engines.js';
 import type { Glyphs } from '../../../terminal/glyphs.js';
 import type { KeyBrowser, Opened } from '../../control/keys/key-browser.js';
 import { revisionRows } from '../../control/keys/key-revisions.js';
@@ -43,10 +43,10 @@ export function KeysView({
   const previewColumns = Math.max(0, columns - treeWidth - DIVIDER_COLUMNS);
   const isFrozen = ui.frozen !== null;
   const { identity } = state;
-  const hasPast = ENGINES[state.engine].canReplay && state.shards === null;
+  const showsPast = hasPast({ traits: ENGINES[state.engine], sharding: state.shards });
   useEffect(
-    () => browser?.follow({ columns, previewColumns, rows, isFrozen, identity, hasPast }),
-    [browser, columns, previewColumns, rows, isFrozen, identity, hasPast],
+    () => browser?.follow({ columns, previewColumns, rows, isFrozen, identity, hasPast: showsPast }),
+    [browser, columns, previewColumns, rows, isFrozen, identity, showsPast],
   );
   if (browser === null) return <Text dimColor>A replay has no record of keys and values.</Text>;
   const status = statusOf(browser, isFrozen);
