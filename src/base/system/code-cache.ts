@@ -2,11 +2,12 @@
  * Loads CommonJS bundles with the bytecode of an earlier start, because compiling takes a large part of the start of a node. The
  * cache of Node.js itself needs 22.1, and is saved at the exit, which a killed node never reaches.
  */
-import { mkdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, statSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { basename, dirname, join } from 'node:path';
 import { Script } from 'node:vm';
 import { crc32 } from 'node:zlib';
+import { replaceFile } from './replace-file.js';
 
 /** V8 compiles a function at its first call, so the cache is saved once the program has done some work. */
 const SAVE_AFTER_MS = 150;
@@ -65,18 +66,12 @@ function readCache(file: string, sourceChecksum: number): Buffer | undefined {
 }
 
 function saveCache(file: string, sourceChecksum: number, script: Script): void {
-  const draft = `${file}.${process.pid}`;
   try {
     mkdirSync(dirname(file), { recursive: true });
-    try {
-      const bytecode = script.createCachedData();
-      const content = Buffer.concat([bytecode], bytecode.length + CHECKSUM_BYTES);
-      content.writeUInt32LE(crc32(bytecode, sourceChecksum), bytecode.length);
-      writeFileSync(draft, content, { mode: 0o644, flag: 'wx' });
-      renameSync(draft, file);
-    } finally {
-      rmSync(draft, { force: true });
-    }
+    const bytecode = script.createCachedData();
+    const content = Buffer.concat([bytecode], bytecode.length + CHECKSUM_BYTES);
+    content.writeUInt32LE(crc32(bytecode, sourceChecksum), bytecode.length);
+    replaceFile(file, content, { mode: 0o644, flag: 'wx' });
   } catch {
     // On a disk that is full or read-only, the next start compiles again.
   }

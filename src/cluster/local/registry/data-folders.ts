@@ -8,10 +8,11 @@
  * A copy made during the last run passes for the original: nothing distinguishes them.
  */
 
-import { closeSync, fsyncSync, openSync, readFileSync, renameSync, writeSync } from 'node:fs';
+import { closeSync, fsyncSync, openSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { explainReadError, UserError, withFileErrors } from '../../../base/errors/user-error.js';
 import { makeFolder } from '../../../base/system/make-folder.js';
+import { replaceFile } from '../../../base/system/replace-file.js';
 import { ENGINES } from '../../../contracts/report/engines.js';
 import { checkFormat, withFormatErrors } from '../../../contracts/versions/file-format.js';
 import type { FormatName } from '../../../contracts/versions/formats.js';
@@ -160,15 +161,7 @@ function writeOwner(home: Home, record: ClusterRecord, id: string, run: number):
 
 /** Writes the file atomically and durably. */
 function writeOwnerFile(folder: string, text: string): void {
-  const path = join(folder, OWNER_FILE);
-  const file = openSync(`${path}.tmp`, 'w', 0o600);
-  try {
-    writeSync(file, text);
-    fsyncSync(file);
-  } finally {
-    closeSync(file);
-  }
-  renameSync(`${path}.tmp`, path);
+  replaceFile(join(folder, OWNER_FILE), text, { mode: 0o600, flush: true, suffix: 'tmp' });
   for (const changed of [folder, dirname(folder)]) syncFolder(changed);
 }
 

@@ -1,6 +1,7 @@
 /** Reads and writes the small files that a gateway needs to connect to etcd. */
-import { readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { errorMessage } from '../../../base/errors/user-error.js';
+import { replaceFile } from '../../../base/system/replace-file.js';
 import { FatalError } from '../process/fatal-error.js';
 
 export function readNeeded(file: string): Buffer {
@@ -12,8 +13,7 @@ export function readNeeded(file: string): Buffer {
 }
 
 export function saveLines(file: string, lines: readonly string[]): void {
-  writeFileSync(`${file}.new`, `${lines.join('\n')}\n`, { flush: true, mode: 0o600 });
-  renameSync(`${file}.new`, file);
+  replaceFile(file, `${lines.join('\n')}\n`, { flush: true, mode: 0o600, suffix: 'new' });
 }
 
 export function unreadable(file: string, error: unknown): FatalError {

@@ -1,6 +1,7 @@
 /** Notes for the past how wrong the clock of this node is while it leads. Without a fault of the clock, it writes nothing. */
-import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { replaceFile } from '../../../base/system/replace-file.js';
 import { CLOCK_NOTES_FILE, type ClockNote, parseClockNotes } from '../../../contracts/past/clock-notes.js';
 import type { NodeLog } from '../process/node-log.js';
 import type { ClockFaults } from './clock-faults.js';
@@ -36,8 +37,7 @@ export class ClockNotebook {
     this.wrongInTerm = isWrong ? term : null;
     try {
       const earlier = existsSync(file) ? parseClockNotes(readFileSync(file, 'utf8')) : [];
-      writeFileSync(`${file}.new`, JSON.stringify([...earlier, note].slice(-NOTES_MAX)), { mode: 0o600 });
-      renameSync(`${file}.new`, file);
+      replaceFile(file, JSON.stringify([...earlier, note].slice(-NOTES_MAX)), { mode: 0o600, suffix: 'new' });
     } catch (error) {
       this.log.warn({ reason: String(error) }, 'could not note the fault of the clock for the past');
     }

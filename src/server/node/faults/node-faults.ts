@@ -3,9 +3,10 @@
  * begin and end them whether the node runs, is down, or refuses clients.
  */
 
-import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { systemErrorCode } from '../../../base/errors/user-error.js';
+import { replaceFile } from '../../../base/system/replace-file.js';
 import { FAULTS_ACTIVE_FILE } from '../../../contracts/configuration/configuration.js';
 import type { FaultIdentity } from '../../../contracts/faults/journal.js';
 import { describeNodeFault, isEffective, type NodeFault } from '../../../contracts/faults/node-fault.js';
@@ -169,12 +170,8 @@ class FaultFolder {
     return null;
   }
 
-  /** A reader sees either the old or the new content. */
   private write(name: string, content: string): void {
-    const file = join(this.folder, name);
-    const draft = `${file}.${process.pid}`;
-    writeFileSync(draft, content, { mode: 0o600 });
-    renameSync(draft, file);
+    replaceFile(join(this.folder, name), content, { mode: 0o600 });
   }
 }
 

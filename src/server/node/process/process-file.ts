@@ -1,8 +1,10 @@
 /** The files that say which process runs as a node, and whether it makes progress with long work. */
 
-import { readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { attempt } from '../../../base/errors/user-error.js';
 import { isProcessIdentity, stateOf } from '../../../base/process/process-identity.js';
+import { replaceFile } from '../../../base/system/replace-file.js';
 import {
   CONFIGURATION_FILE,
   PROCESS_FILE,
@@ -20,12 +22,13 @@ export function markAsStopping(configurationFile: string, pid: number): void {
   if (recorded === null || recorded.pid !== pid) return;
   try {
     // Not a secret: other users who may enter the folder need to see whose process it is.
-    writeFileSync(`${file}.${pid}`, JSON.stringify({ ...recorded, isStopping: true }), { mode: 0o644 });
-    renameSync(`${file}.${pid}`, file);
+    replaceFile(file, JSON.stringify({ ...recorded, isStopping: true }), {
+      mode: 0o644,
+      suffix: String(pid),
+    });
   } catch {
-    removeQuietly(`${file}.${pid}`);
     // The disk is full, or read-only. Without the file, no process is expected.
-    removeQuietly(file);
+    attempt(() => rmSync(file));
   }
 }
 
@@ -44,14 +47,6 @@ export function markProgress(folder: string): void {
     writeFileSync(join(folder, PROGRESS_FILE), '', { mode: 0o600 });
   } catch {
     // Without the mark, the tools only give up sooner.
-  }
-}
-
-function removeQuietly(file: string): void {
-  try {
-    rmSync(file, { force: true });
-  } catch {
-    // Nothing can be changed on this disk.
   }
 }
 

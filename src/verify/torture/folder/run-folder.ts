@@ -3,6 +3,7 @@ import { appendFile, mkdir, readdir, rename, rm, symlink, writeFile } from 'node
 import { basename, dirname, join } from 'node:path';
 import { explainFileError, systemErrorCode, UserError } from '../../../base/errors/user-error.js';
 import { makeFolder } from '../../../base/system/make-folder.js';
+import { replaceFile } from '../../../base/system/replace-file.js';
 import type { NodeLogLine } from '../../../cluster/api/observer.js';
 import type { Mode } from '../../../cluster/api/status.js';
 import { FORMATS } from '../../../contracts/versions/formats.js';
@@ -78,11 +79,8 @@ export class RunFolder {
 
   /** Replaces the file as a whole. */
   async write(file: typeof RESULT_FILE | typeof TIMELINE_FILE, text: string): Promise<void> {
-    const draft = join(this.path, `${file}.new`);
-    await withReason(this.path, async () => {
-      await writeFile(draft, text);
-      await rename(draft, join(this.path, file));
-    });
+    const path = join(this.path, file);
+    await withReason(this.path, async () => replaceFile(path, text, { mode: 0o666, suffix: 'new' }));
   }
 
   async writeLogs(lines: readonly NodeLogLine[]): Promise<void> {
