@@ -78,3 +78,8 @@ export class Deadline {
     this.deadline = this.nowMs() + this.timeoutMs;
   }
 }
+
+/** Ends early, and without an error, if the signal is aborted. */
+export function pause(ms: number, signal: AbortSignal): Promise<void> {
+  return sleep(ms, undefined, { signal }).catch(() => undefined);
+}

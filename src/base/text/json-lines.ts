@@ -4,6 +4,7 @@
  */
 import type { BinaryString } from '../resp/reply.js';
 import { toText } from './binary-text.js';
+import { tryParseJson } from './json.js';
 import { visible } from './printable.js';
 import type { Line, Span } from './span.js';
 
@@ -44,12 +45,7 @@ export function jsonText(value: BinaryString): string | null {
 }
 
 export function isJson(text: string): boolean {
-  try {
-    JSON.parse(text);
-    return true;
-  } catch {
-    return false;
-  }
+  return tryParseJson(text) !== undefined;
 }
 
 /** `json` must be valid. A pattern for whole strings would overflow the stack on long ones. */

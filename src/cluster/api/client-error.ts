@@ -60,3 +60,14 @@ export function explainClientError(error: ClientError | UserError): UserError {
   if (error instanceof UserError) return error;
   return new UserError(error.code, sentence(error.message), sentence(error.hint));
 }
+
+/** Whether the state of the cluster caused the error, rather than a bug. */
+export function isOperatingError(error: unknown): error is ClientError | UserError {
+  return error instanceof ClientError || error instanceof UserError;
+}
+
+/** For `catch`, where the caller can do without an answer of the cluster. */
+export function unanswered(error: unknown): null {
+  if (error instanceof ClientError) return null;
+  throw error;
+}

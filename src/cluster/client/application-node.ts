@@ -3,7 +3,7 @@
 import { mapOf } from '../../contracts/report/fields.js';
 import { USAGE_FIELDS } from '../../contracts/report/usage-report.js';
 import type { NodeAddress } from '../api/backend.js';
-import { ClientError } from '../api/client-error.js';
+import { unanswered } from '../api/client-error.js';
 import { type ClusterIdentity, type ConnectOptions, connectToNode } from './connect-to-node.js';
 import type { NodeConnection } from './node-connection.js';
 import { nodeReport } from './node-report.js';
@@ -91,10 +91,4 @@ async function askNode(address: NodeAddress, options: SearchOptions): Promise<Ca
 /** The connections of conclave do not count. A node of an earlier release may not know the request. */
 async function countClients(connection: NodeConnection, timeoutMs: number): Promise<number> {
   return mapOf(USAGE_FIELDS).read(await connection.call(['TRACE', 'USAGE'], timeoutMs))?.clients ?? 0;
-}
-
-/** If the cluster is in trouble, the command itself will report that. */
-export function unanswered(error: unknown): null {
-  if (error instanceof ClientError) return null;
-  throw error;
 }

@@ -3,7 +3,7 @@ import { UserError } from '../../base/errors/user-error.js';
 import { keySlot } from '../../base/resp/key-slot.js';
 import type { BinaryString } from '../../base/resp/reply.js';
 import { formatCount } from '../../base/text/count.js';
-import { ClientError, explainClientError } from '../api/client-error.js';
+import { ClientError, explainClientError, isOperatingError } from '../api/client-error.js';
 import type { Keys } from '../api/keys.js';
 
 /** Returns how many of the keys existed. Those of one slot are deleted together or not at all. */
@@ -27,7 +27,7 @@ export async function deleteBySlot(
   // Every other error would promise that the rest still exists.
   const failure =
     failures.find((one) => one instanceof ClientError && one.code === 'UNKNOWN_OUTCOME') ?? failures[0];
-  if (deleted === 0 || !(failure instanceof ClientError || failure instanceof UserError)) throw failure;
+  if (deleted === 0 || !isOperatingError(failure)) throw failure;
   const { code, hint, message } = explainClientError(failure);
   throw new UserError(
     code,

@@ -1,7 +1,7 @@
 /** The commands that applications send to any node of a cluster, in the order in which their reports arrive. */
 
-import { setTimeout as sleep } from 'node:timers/promises';
 import { ErrorReply, type Reply } from '../../base/resp/reply.js';
+import { pause } from '../../base/system/poll.js';
 import type { NodeAddress } from '../api/backend.js';
 import { ClientError } from '../api/client-error.js';
 import type { EventStream, FollowedCommands } from '../api/observer.js';
@@ -87,9 +87,7 @@ export class ClusterCommands implements EventStream {
           ? `${id} does not answer. Its commands are shown when it does.`
           : `${id} does not report its commands. If it runs an earlier release, run: conclave upgrade`,
       );
-      await sleep(refusal === null ? RECONNECT_PAUSE_MS : ANSWER_TIMEOUT_MS, undefined, { signal }).catch(
-        () => undefined,
-      );
+      await pause(refusal === null ? RECONNECT_PAUSE_MS : ANSWER_TIMEOUT_MS, signal);
     }
   }
 

@@ -1,7 +1,7 @@
 /** The messages that the nodes of a cluster send each other, for as long as they are watched, through restarts of nodes. */
 
-import { setTimeout as sleep } from 'node:timers/promises';
 import { ErrorReply, type Reply } from '../../base/resp/reply.js';
+import { pause } from '../../base/system/poll.js';
 import type { EngineName } from '../../contracts/report/engines.js';
 import type { ShardId } from '../../contracts/shards/slots.js';
 import type { SentMessage } from '../../contracts/trace/peer-message.js';
@@ -46,7 +46,7 @@ async function followNode(
       if (!(error instanceof ClientError)) throw error;
     });
     // Aborting ends the pause early.
-    await sleep(RECONNECT_PAUSE_MS, undefined, { signal }).catch(() => undefined);
+    await pause(RECONNECT_PAUSE_MS, signal);
   }
 }
 

@@ -1,5 +1,4 @@
 /** Watches the processes of the user's command for connections to another Redis on this machine. It never connects to that Redis. */
-import { setTimeout as sleep } from 'node:timers/promises';
 import { CommandProcesses } from '../../base/process/command-processes.js';
 import {
   ConnectionFinder,
@@ -7,6 +6,7 @@ import {
   listenersNamed,
   REDIS_PROGRAM,
 } from '../../base/process/connections.js';
+import { pause } from '../../base/system/poll.js';
 
 /** Most programs connect soon after their start, so it looks often at first. A pause lasts at least `factor` times as long as a look. */
 const EARLY = { untilMs: 60_000, pauseMs: 40, factor: 30 };
@@ -55,7 +55,7 @@ export async function watchBypasses(
         ? Math.max(EARLY.pauseMs, EARLY.factor * Math.min(costMs, lastCostMs))
         : Math.max(LATER.pauseMs, LATER.factor * costMs);
     lastCostMs = costMs;
-    await sleep(pauseMs, undefined, { signal }).catch(() => undefined);
+    await pause(pauseMs, signal);
   }
 }
 

@@ -1,6 +1,7 @@
 /** Takes a line of a node's stdout apart, as a message of Maelstrom's protocol. */
 import { attempt } from '../../base/errors/user-error.js';
-import { type Body, isObject, NODE_NAME } from './reader/reading.js';
+import { isObject } from '../../base/text/json.js';
+import { type Body, NODE_NAME } from './reader/reading.js';
 
 /** Deeper values could not be written to the recording. */
 const isWritable = (value: unknown): boolean => attempt(() => JSON.stringify(value)) !== undefined;

@@ -3,9 +3,9 @@
  * nothing, so that the cluster can be gone before the long checks begin.
  */
 
-import { setTimeout as sleep } from 'node:timers/promises';
 import { isAbort } from '../../base/system/interruption.js';
 import { longSleep } from '../../base/system/long-sleep.js';
+import { pause } from '../../base/system/poll.js';
 import { type Backend, controlOf } from '../../cluster/api/backend.js';
 import { runSchedule } from '../../cluster/schedule/run-schedule.js';
 import type { ScheduledStep } from '../../cluster/schedule/schedule.js';
@@ -290,7 +290,7 @@ class Torture {
         tally: this.log.tally,
         faults: this.faults.now,
       });
-      await sleep(OBSERVE_MS, undefined, { signal: this.ending.signal }).catch(() => undefined);
+      await pause(OBSERVE_MS, this.ending.signal);
     }
   }
 

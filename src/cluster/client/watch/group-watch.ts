@@ -1,9 +1,9 @@
 /** Follows the changes of one shard, or of a cluster without shards, on one node after another. */
 
-import { setTimeout as sleep } from 'node:timers/promises';
 import { sentence, UserError } from '../../../base/errors/user-error.js';
 import { WATCH_PROGRESS_MS } from '../../../base/resp/changes.js';
 import { ErrorReply, type Reply } from '../../../base/resp/reply.js';
+import { pause } from '../../../base/system/poll.js';
 import type { ShardId } from '../../../contracts/shards/slots.js';
 import type { NodeAddress } from '../../api/backend.js';
 import type { GroupRequest, KeyChange } from '../../api/changes.js';
@@ -106,7 +106,7 @@ export class GroupWatch {
     const isLate = performance.now() > this.deadlineMs && (hasTriedAll || this.position.revision === null);
     if (failure !== null && (open.length === 0 || isLate || failure.code === 'NOT_SUPPORTED')) throw failure;
     // Aborting ends the pause early.
-    if (failure !== null && hasTriedAll) await sleep(RETRY_MS, undefined, { signal }).catch(() => undefined);
+    if (failure !== null && hasTriedAll) await pause(RETRY_MS, signal);
     if (signal.aborted) return;
     let connection: NodeConnection | null = null;
     try {

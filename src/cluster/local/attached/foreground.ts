@@ -5,7 +5,7 @@ import { UserError } from '../../../base/errors/user-error.js';
 import { identityOf, stateOf } from '../../../base/process/process-identity.js';
 import { isAbort } from '../../../base/system/interruption.js';
 import { pollUntil } from '../../../base/system/poll.js';
-import { ClientError } from '../../api/client-error.js';
+import { isOperatingError } from '../../api/client-error.js';
 import {
   type AttachRequest,
   type AttachResult,
@@ -164,7 +164,7 @@ class ForegroundGateway {
         return await check();
       } catch (error) {
         signal.throwIfAborted();
-        if (!(error instanceof UserError || error instanceof ClientError) || isRefusal(error)) throw error;
+        if (!isOperatingError(error) || isRefusal(error)) throw error;
         // The time that an attempt has taken does not make it another obstacle.
         const obstacle = error.message.replace(/\d+ ms/g, '');
         if (obstacle !== this.lastObstacle) this.log('warn', `Waiting for etcd. ${error.message}`);

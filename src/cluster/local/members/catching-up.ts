@@ -1,8 +1,7 @@
 /** Watches how new nodes receive the data of their cluster. */
 
-import { setTimeout as sleep } from 'node:timers/promises';
 import { UserError } from '../../../base/errors/user-error.js';
-import { pollUntil } from '../../../base/system/poll.js';
+import { pause, pollUntil } from '../../../base/system/poll.js';
 import { durationText } from '../../../base/text/duration.js';
 import type { NodeReport } from '../../../contracts/report/node-report.js';
 import { clusterOption } from '../../api/clusters.js';
@@ -103,7 +102,7 @@ async function watch(
       else deadline.advance(`${id} ${unit}`, amount);
     }
     if (!done.aborted) onProgress(progress);
-    await sleep(PROGRESS_INTERVAL_MS, undefined, { signal: done }).catch(() => undefined);
+    await pause(PROGRESS_INTERVAL_MS, done);
   }
 }
 

@@ -11,6 +11,7 @@ import { parseJson } from '../../../base/input/json-file.js';
 import { readBounded } from '../../../base/input/read-failure.js';
 import { decodeText } from '../../../base/input/text-encoding.js';
 import { isProcessIdentity, type ProcessIdentity } from '../../../base/process/process-identity.js';
+import { isObject } from '../../../base/text/json.js';
 import type { MemberAddress as Address, EtcdAccess } from '../../../contracts/configuration/configuration.js';
 import type { PastBeginning } from '../../../contracts/past/past.js';
 import { canShard, ENGINE_NAMES, type EngineName } from '../../../contracts/report/engines.js';
@@ -278,10 +279,6 @@ export function readJsonFile(file: string): unknown {
     if (!(error instanceof UserError)) throw explainReadError(error, file);
     throw new UserError(source.code, `${file} is damaged: ${error.message.replace(file, 'it')}`, RESTORE);
   }
-}
-
-export function isObject(value: unknown): value is Record<string, unknown> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
 const texts = v.array(v.string());

@@ -2,9 +2,8 @@
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
 import { StringDecoder } from 'node:string_decoder';
 import { explainReadError } from '../../../base/errors/user-error.js';
-import { tryParseJson } from '../../../base/text/json.js';
+import { isObject, tryParseJson } from '../../../base/text/json.js';
 import type { LogLevel, LogLine } from '../../api/observer.js';
-import { isObject } from './cluster-record.js';
 import { ifPresent } from './presence.js';
 
 const STANDARD_FIELDS = new Set(['level', 'time', 'msg', 'pid', 'hostname', 'node']);

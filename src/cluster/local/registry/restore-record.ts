@@ -4,10 +4,11 @@
 import { lstatSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { UserError, withFileErrors } from '../../../base/errors/user-error.js';
+import { isObject } from '../../../base/text/json.js';
 import { storedSettingsOf } from '../../../contracts/settings/cluster-settings.js';
 import { checkFormat } from '../../../contracts/versions/file-format.js';
 import { versionFor } from '../../../contracts/versions/formats.js';
-import { type ClusterRecord, isObject, isRecord, readJsonFile } from './cluster-record.js';
+import { type ClusterRecord, isRecord, readJsonFile } from './cluster-record.js';
 import { runsOnDisk } from './data-folders.js';
 import type { Home } from './home.js';
 import { isThere, listFolder } from './presence.js';

@@ -6,6 +6,7 @@ import { attempt, UserError, usageError } from '../../../base/errors/user-error.
 import { readFrom } from '../../../base/errors/wrong-value.js';
 import { alternatives } from '../../../base/text/count.js';
 import { parseDuration, parseWhole } from '../../../base/text/duration.js';
+import { isObject } from '../../../base/text/json.js';
 import { CONSISTENCIES, ENGINE_NAMES } from '../../../contracts/report/engines.js';
 import { CLUSTER_SETTINGS, NODES_MAX, TEMPOS } from '../../../contracts/settings/cluster-settings.js';
 import { checkFormat } from '../../../contracts/versions/file-format.js';
@@ -20,7 +21,7 @@ import {
   SWITCHES,
   type Switch,
 } from '../../api/settings.js';
-import { isObject, readJsonFile } from '../registry/cluster-record.js';
+import { readJsonFile } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
 
 export type StoredSettings = Readonly<Record<string, unknown>>;

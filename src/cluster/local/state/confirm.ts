@@ -5,7 +5,7 @@ import { poll } from '../../../base/system/poll.js';
 import type { NodeReport } from '../../../contracts/report/node-report.js';
 import type { ShardId } from '../../../contracts/shards/slots.js';
 import { keyInShard } from '../../../contracts/shards/slots.js';
-import { ClientError } from '../../api/client-error.js';
+import { unanswered } from '../../api/client-error.js';
 import { nameShards } from '../../api/sharding.js';
 import { answerTimeoutMs, electionMsMax } from '../../api/timeouts.js';
 import { connectToNode } from '../../client/connect-to-node.js';
@@ -164,21 +164,16 @@ async function unreadShards(
 ): Promise<readonly ShardGroup[]> {
   const { sharding } = record;
   const options = { password: clientPassword(record), cluster: record, sharding, timeoutMs };
-  const connection = await connectToNode(member, options).catch(orNull);
+  const connection = await connectToNode(member, options).catch(unanswered);
   if (connection === null) return shards;
   try {
     const replies = await Promise.all(
       shards.map(({ id }) =>
-        connection.call(['EXISTS', keyInShard(id, sharding?.shards ?? 1)], timeoutMs).catch(orNull),
+        connection.call(['EXISTS', keyInShard(id, sharding?.shards ?? 1)], timeoutMs).catch(unanswered),
       ),
     );
     return shards.filter((_, place) => replies[place] === null || replies[place] instanceof ErrorReply);
   } finally {
     connection.close();
   }
-}
-
-function orNull(error: unknown): null {
-  if (error instanceof ClientError) return null;
-  throw error;
 }

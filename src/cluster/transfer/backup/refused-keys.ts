@@ -2,7 +2,7 @@
 import { sentence, UserError } from '../../../base/errors/user-error.js';
 import { KEY_BYTES_MAX } from '../../../base/resp/limits.js';
 import type { KeyHead } from '../../../contracts/archive/record.js';
-import { ClientError } from '../../api/client-error.js';
+import { type ClientError, isOperatingError } from '../../api/client-error.js';
 import type { Keys } from '../../api/keys.js';
 
 type KeyName = Pick<KeyHead, 'database' | 'key'>;
@@ -16,7 +16,7 @@ const SHRINK = 'Split or shorten the keys that are too large, or use a target wi
 
 /** Whether the cause is the key, and not the state of the server or the rights of its user. */
 export function isKeyRefusal(error: unknown): error is UserError | ClientError {
-  if (!(error instanceof UserError || error instanceof ClientError)) return false;
+  if (!isOperatingError(error)) return false;
   const { code, message } = error;
   return code === 'NOT_SUPPORTED' || code === 'TOO_LARGE' || (code === 'REFUSED' && OVER_LIMIT.test(message));
 }

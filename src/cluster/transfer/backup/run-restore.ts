@@ -8,7 +8,7 @@ import { formatNumber } from '../../../base/text/count.js';
 import { sizeText } from '../../../base/text/figures.js';
 import { shellWord } from '../../../base/text/shell-word.js';
 import { type Backend, controlOf } from '../../api/backend.js';
-import { ClientError, explainClientError } from '../../api/client-error.js';
+import { explainClientError, isOperatingError } from '../../api/client-error.js';
 import {
   type Clusters,
   clusterChanged,
@@ -160,7 +160,7 @@ async function orRemove<T>(backend: Backend, load: () => Promise<T>): Promise<T>
     await controlOf(backend).takeDown(true, { timeoutMs: REMOVAL_MS_MAX });
     const removed = `the new cluster "${backend.name}" was removed again`;
     if (isAbort(error)) throw new InterruptedError(`Interrupted; ${removed}.`);
-    if (!(error instanceof UserError || error instanceof ClientError)) throw error;
+    if (!isOperatingError(error)) throw error;
     const message = `The keys could not be loaded, and ${removed}. ${explainClientError(error).message}`;
     const change = error.code === 'OUT_OF_MEMORY' ? ', with a higher --max-memory' : '';
     throw new UserError(error.code, message, `Run the command again${change}.`);

@@ -5,7 +5,7 @@ import type { Progress } from '../../../base/system/progress.js';
 import { readFields } from '../../../contracts/report/fields.js';
 import { SNAPSHOT_FIELDS, type SnapshotReport } from '../../../contracts/report/snapshot-report.js';
 import type { Backend } from '../../api/backend.js';
-import { ClientError, explainClientError } from '../../api/client-error.js';
+import { ClientError, explainClientError, isOperatingError } from '../../api/client-error.js';
 import { clusterOption } from '../../api/clusters.js';
 import type { NodeFailure, Patience } from '../../api/control.js';
 import { withOwnKeys } from './own-keys.js';
@@ -37,7 +37,7 @@ export async function takeSnapshots(
       if (node?.reachable !== true) throw await backend.explain(SILENT, [id], null);
       nodes.push({ id, ...(await takeSnapshot(backend, id, signal)) });
     } catch (error) {
-      if (!(error instanceof UserError || error instanceof ClientError)) throw error;
+      if (!isOperatingError(error)) throw error;
       const { code, hint, message } = explainClientError(error);
       failed.push({ id, code, hint, message });
     }

@@ -2,7 +2,7 @@
 import { UserError } from '../../../base/errors/user-error.js';
 import { InterruptedError, isAbort } from '../../../base/system/interruption.js';
 import type { Backend } from '../../api/backend.js';
-import { ClientError, explainClientError } from '../../api/client-error.js';
+import { explainClientError, isOperatingError } from '../../api/client-error.js';
 import { finishingAdvice, type Operation, type OperationEnd } from '../../api/operation.js';
 import { syncWrites } from '../backup/sync-writes.js';
 import type { DataOptions } from './data-files.js';
@@ -38,7 +38,7 @@ export async function asOperation<Result>(
     await backend.markOperation(operation, isExplained(error) ? 'ended' : 'stopped', { timeoutMs });
     const state = `The ${operation.kind} is not finished, so keys may be missing.`;
     if (isAbort(error)) throw new InterruptedError(`Interrupted. ${state}\n${finishingAdvice(operation)}`);
-    if (!(error instanceof UserError || error instanceof ClientError) || isExplained(error)) throw error;
+    if (!isOperatingError(error) || isExplained(error)) throw error;
     const { code, hint, message } = explainClientError(error);
     const hints = [...(hint === null ? [] : [hint]), finishingAdvice(operation)];
     throw new UserError(code, `${message}\n${state}`, hints.join('\n'));

@@ -9,7 +9,7 @@ import { markStep } from '../../../base/system/step.js';
 import { formatCount, formatNumber } from '../../../base/text/count.js';
 import { toPrintable, toReadable } from '../../../base/text/printable.js';
 import { type EngineTraits, hasOwnLog } from '../../../contracts/report/engines.js';
-import { ClientError, explainClientError } from '../../api/client-error.js';
+import { type ClientError, explainClientError, isOperatingError } from '../../api/client-error.js';
 import { nameOf } from '../../api/connection-commands.js';
 import { failedScript } from '../../api/failed-script.js';
 import type { Keys, Outcome } from '../../api/keys.js';
@@ -110,8 +110,7 @@ export class CommandLoader {
   }
 
   private count(command: FileCommand, outcome: Outcome): void {
-    if (outcome instanceof ClientError || outcome instanceof UserError)
-      this.failures.push({ ...command, error: outcome });
+    if (isOperatingError(outcome)) this.failures.push({ ...command, error: outcome });
     else {
       this.loaded += 1;
       this.lastLoadedLine = command.line;

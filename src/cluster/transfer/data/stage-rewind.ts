@@ -10,7 +10,7 @@ import type { BinaryString, Reply } from '../../../base/resp/reply.js';
 import { InterruptedError, isAbort } from '../../../base/system/interruption.js';
 import { markStep } from '../../../base/system/step.js';
 import type { Backend } from '../../api/backend.js';
-import { ClientError, explainClientError } from '../../api/client-error.js';
+import { ClientError, explainClientError, isOperatingError } from '../../api/client-error.js';
 import type { Keys } from '../../api/keys.js';
 import type { Past } from '../../api/past.js';
 import { WRITE_MS_MIN, withOwnKeys } from '../backup/own-keys.js';
@@ -88,10 +88,10 @@ export class StagedRewind {
 
   /** Returns the revision if the rewind was committed, 0 if it never will be, and null if the cluster does not say. */
   private async cancel(cause: unknown): Promise<number | null> {
-    if (isKnown(cause) && NO_ANSWER.has(cause.code)) return null;
+    if (isOperatingError(cause) && NO_ANSWER.has(cause.code)) return null;
     const send = (keys: Keys): Promise<Reply> => keys.send(['STAGE', 'CANCEL', this.id]);
     return this.withKeys(new AbortController().signal, send).then(Number, (error: unknown) =>
-      isKnown(error) ? null : Promise.reject(error),
+      isOperatingError(error) ? null : Promise.reject(error),
     );
   }
 
@@ -125,7 +125,7 @@ export class StagedRewind {
       ? [`To see which: conclave revisions --match '*' --limit 3 -c ${this.backend.name}`]
       : [];
     if (isAbort(error)) return new InterruptedError([`Interrupted. ${state}`, ...check].join('\n'));
-    if (!isKnown(error)) return error;
+    if (!isOperatingError(error)) return error;
     const { code, hint, message } = explainClientError(error);
     if (code === 'REFUSED' && message.includes('unknown command')) {
       const { name } = this.backend;
@@ -145,10 +145,6 @@ export class StagedRewind {
     if (code === 'UNKNOWN_OUTCOME') return new UserError('TIMEOUT', `${message}\n${state}`, 'Run it again.');
     return new UserError(code, `${message}\n${state}`, hint);
   }
-}
-
-function isKnown(error: unknown): error is UserError | ClientError {
-  return error instanceof UserError || error instanceof ClientError;
 }
 
 /** A part with a value of the greatest length is longer than an argument may be. */

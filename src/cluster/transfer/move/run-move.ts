@@ -8,7 +8,7 @@ import { InterruptedError, isAbort } from '../../../base/system/interruption.js'
 import type { Progress } from '../../../base/system/progress.js';
 import { formatCount, formatNumber } from '../../../base/text/count.js';
 import { toPrintable } from '../../../base/text/printable.js';
-import { ClientError, explainClientError } from '../../api/client-error.js';
+import { explainClientError, isOperatingError } from '../../api/client-error.js';
 import type { Operation } from '../../api/operation.js';
 import { moveCommand } from '../../api/operation-commands.js';
 import { KeyLoader, LoadCounts } from '../backup/key-loader.js';
@@ -157,7 +157,7 @@ class Move {
             onRead: (...read) => this.report(...read),
           }).catch(async (error: unknown) => {
             // If this fails too, `explained` names the keys that stay incomplete.
-            if (isKnown(error) && !isTemporary(error))
+            if (isOperatingError(error) && !isTemporary(error))
               await sides.loader.discardPartial().catch(() => undefined);
             throw error;
           });
@@ -208,7 +208,7 @@ class Move {
   private async explained(error: unknown): Promise<unknown> {
     const copied = formatCount(this.counts.written, 'key');
     if (isAbort(error)) return new InterruptedError(`Interrupted after copying ${copied}. ${CONTINUE}`);
-    if (!isKnown(error)) return error;
+    if (!isOperatingError(error)) return error;
     if (error.code === 'TARGET_NOT_EMPTY') return error;
     const { code, hint, message } = explainClientError(error);
     const next = hint === null ? CONTINUE : `${hint}\n${CONTINUE}`;
@@ -223,10 +223,6 @@ async function sliceCount({ source, target }: Sides): Promise<number> {
   return Math.max(1, Math.ceil(Math.max(...counts) / SLICE_KEYS_MAX));
 }
 
-function isKnown(error: unknown): error is ClientError | UserError {
-  return error instanceof ClientError || error instanceof UserError;
-}
-
 function isTemporary(error: unknown): boolean {
-  return isKnown(error) && TEMPORARY.includes(error.code);
+  return isOperatingError(error) && TEMPORARY.includes(error.code);
 }

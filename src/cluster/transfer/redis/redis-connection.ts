@@ -3,7 +3,7 @@
 import { UserError } from '../../../base/errors/user-error.js';
 import { keySlot } from '../../../base/resp/key-slot.js';
 import type { BinaryString } from '../../../base/resp/reply.js';
-import { ClientError, explainClientError } from '../../api/client-error.js';
+import { ClientError, explainClientError, isOperatingError } from '../../api/client-error.js';
 import { type ClockOffsets, measureOffset, offsetsOf } from '../backup/clocks.js';
 import type { Certificates, RedisAddress } from './redis-address.js';
 import { RedisCluster } from './redis-cluster.js';
@@ -140,7 +140,7 @@ export class RedisConnection {
         },
       );
     } catch (error) {
-      if (error instanceof UserError || error instanceof ClientError) return undefined;
+      if (isOperatingError(error)) return undefined;
       throw error;
     }
   }
@@ -170,7 +170,7 @@ export class RedisConnection {
       await server.information('server');
       return server;
     } catch (error) {
-      if (!(error instanceof UserError || error instanceof ClientError)) throw error;
+      if (!isOperatingError(error)) throw error;
       throw new UserError(
         error.code,
         `"${this.address.name}" is a replica, so its master ${place.host}:${place.port} must confirm that a key does not exist before it is deleted. That failed: ${explainClientError(error).message}`,

@@ -1,6 +1,6 @@
 /** `status --watch` in a pipe: prints the status after each change, as a line of JSON or as a table. */
 
-import { setTimeout as sleep } from 'node:timers/promises';
+import { pause } from '../../../base/system/poll.js';
 import { formatJson } from '../../../base/text/printable.js';
 import { clusterOption } from '../../../cluster/api/clusters.js';
 import type { ClusterStatus } from '../../../cluster/api/status.js';
@@ -25,7 +25,7 @@ export async function watchInPipe(
     const comparable = JSON.stringify(withoutClocks(status));
     if (comparable !== last) write(text);
     last = comparable;
-    await sleep(REFRESH_MS, undefined, { signal }).catch(() => undefined);
+    await pause(REFRESH_MS, signal);
   }
 }
 

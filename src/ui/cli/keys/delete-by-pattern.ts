@@ -5,7 +5,7 @@ import { InterruptedError, isAbort } from '../../../base/system/interruption.js'
 import type { Progress } from '../../../base/system/progress.js';
 import { formatCount } from '../../../base/text/count.js';
 import { quote } from '../../../base/text/printable.js';
-import { ClientError, explainClientError } from '../../../cluster/api/client-error.js';
+import { explainClientError, isOperatingError } from '../../../cluster/api/client-error.js';
 import { clusterChanged } from '../../../cluster/api/clusters.js';
 import { countMatching, deleteMatching } from '../../../cluster/api/key-deletion.js';
 import type { Keys } from '../../../cluster/api/keys.js';
@@ -63,7 +63,7 @@ export async function deleteByPattern(
 /** Without the count, most errors would promise that nothing was done. */
 function afterDeleting(count: number, error: unknown): unknown {
   if (isAbort(error)) return new InterruptedError(`Interrupted after deleting ${formatCount(count, 'key')}.`);
-  if (!(error instanceof ClientError || error instanceof UserError)) return error;
+  if (!isOperatingError(error)) return error;
   const { code, hint, message } = explainClientError(error);
   return new UserError(code, `Failed after deleting at least ${formatCount(count, 'key')}. ${message}`, hint);
 }

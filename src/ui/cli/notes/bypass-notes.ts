@@ -1,10 +1,9 @@
 /** The notes that say when the user's command does not use its cluster: what the project's files promise, and what its processes really do. */
 
-import { UserError } from '../../../base/errors/user-error.js';
 import { isListenedOn } from '../../../base/process/connections.js';
 import { toPrintableText } from '../../../base/text/printable.js';
 import type { Backend } from '../../../cluster/api/backend.js';
-import { ClientError } from '../../../cluster/api/client-error.js';
+import { isOperatingError } from '../../../cluster/api/client-error.js';
 import { PROJECT_FILE } from '../../../cluster/api/settings.js';
 import { type Bypass, watchBypasses } from '../../../cluster/discovery/bypass-watch.js';
 import { launcherProblems } from '../../../cluster/discovery/launchers.js';
@@ -194,7 +193,7 @@ async function isUnusedSince(sinceMs: number, backend: Backend, node: string): P
     const usage = mapOf(USAGE_FIELDS).read(await keys.send(['TRACE', 'USAGE']).finally(() => keys.close()));
     return usage?.clients === 0 && usage.lastUsedMs !== null && usage.lastUsedMs < sinceMs;
   } catch (error) {
-    if (error instanceof ClientError || error instanceof UserError) return false;
+    if (isOperatingError(error)) return false;
     throw error;
   }
 }

@@ -1,7 +1,6 @@
 /** Tests that have an address in their code can reach the cluster of the checkout. This warns of that, and says how to undo a flush. */
-import { UserError } from '../../../base/errors/user-error.js';
 import type { Backend } from '../../../cluster/api/backend.js';
-import { ClientError } from '../../../cluster/api/client-error.js';
+import { isOperatingError } from '../../../cluster/api/client-error.js';
 import { withPast } from '../../../cluster/api/past.js';
 import { hasPast } from '../../../contracts/report/engines.js';
 import { rewindCommand } from '../past/undo-advice.js';
@@ -39,7 +38,7 @@ export class CheckoutGuard {
       if (lastFlush === undefined) return '';
       return `Note: the cluster of this checkout was flushed while the tests ran. To get its keys back as they were before the tests:\n  ${rewindCommand(revision, checkout.name)}\n`;
     } catch (error) {
-      if (!(error instanceof UserError || error instanceof ClientError)) throw error;
+      if (!isOperatingError(error)) throw error;
       return `Note: conclave cannot tell whether the tests have flushed the cluster of this checkout. ${error.message}\n`;
     }
   }

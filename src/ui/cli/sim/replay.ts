@@ -1,7 +1,7 @@
 /** Prints the transcript of a run: at full speed, or in slowed virtual time for people to watch. */
 
-import { setTimeout as sleep } from 'node:timers/promises';
 import { InterruptedError, Interruption, isAbort } from '../../../base/system/interruption.js';
+import { pause } from '../../../base/system/poll.js';
 import { type SimulationWorker, withWorkers } from '../../../verify/sim/campaigns/simulation-worker.js';
 import type { RunOutcome, RunTask } from '../../../verify/sim/campaigns/worker-protocol.js';
 import type { TimedLine } from '../../../verify/sim/transcript/transcript-writer.js';
@@ -59,7 +59,7 @@ async function follow(
     let lastMs = transcript[0]?.timeMs ?? 0;
     for (const { timeMs, text } of transcript) {
       const pauseMs = Math.min(PAUSE_MS_MAX, (timeMs - lastMs) / speed);
-      if (pauseMs >= 1) await sleep(pauseMs, undefined, { signal: either }).catch(() => undefined);
+      if (pauseMs >= 1) await pause(pauseMs, either);
       either.throwIfAborted();
       lastMs = timeMs;
       write(text);

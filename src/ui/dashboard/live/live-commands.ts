@@ -1,8 +1,8 @@
 /** Follows the commands and lists the clients of a running cluster, but only once someone has looked: both cost the nodes work. */
 import { errorMessage } from '../../../base/errors/user-error.js';
+import { pause } from '../../../base/system/poll.js';
 import type { Backend } from '../../../cluster/api/backend.js';
 import type { CommandListener } from '../source.js';
-import { pause } from './pause.js';
 
 /** For each node. No one reads more, and the dashboard must have time left for key presses. */
 const PER_SECOND_MAX = 500;

@@ -1,5 +1,6 @@
 /** Reads the locks of a running cluster and follows the changes of its keys, but only while someone looks: that costs a node or a process work. */
 import { errorMessage, UserError } from '../../../base/errors/user-error.js';
+import { pause } from '../../../base/system/poll.js';
 import type { Backend } from '../../../cluster/api/backend.js';
 import type { WatchState } from '../../../cluster/api/changes.js';
 import type { Keys } from '../../../cluster/api/keys.js';
@@ -9,7 +10,6 @@ import { CHANGES_KEPT, type Coordination, NOTHING_KNOWN, RecentChanges } from '.
 import { Observable } from '../observable.js';
 import type { CoordinationFeed } from '../source.js';
 import { LivePast } from './live-past.js';
-import { pause } from './pause.js';
 
 const FRAME_MS = 200;
 const READ_PAUSE_MS = 400;

@@ -1,6 +1,6 @@
 /** Shows the user when a command waits for a leader, and which one it found. */
 
-import { setTimeout as sleep } from 'node:timers/promises';
+import { pause } from '../../../base/system/poll.js';
 import { listed } from '../../../base/text/count.js';
 import { seconds } from '../../../base/text/figures.js';
 import { ENGINES, type EngineName } from '../../../contracts/report/engines.js';
@@ -59,7 +59,7 @@ class LeaderNews {
 
   async follow(signal: AbortSignal): Promise<void> {
     for (let pauseMs = QUIET_MS; ; pauseMs = REFRESH_MS) {
-      await sleep(pauseMs, undefined, { signal }).catch(() => undefined);
+      await pause(pauseMs, signal);
       if (signal.aborted) return;
       const seen = await this.look();
       const { engine } = seen;

@@ -1,9 +1,8 @@
 /** One temporary cluster for all runs of an exploration. It is emptied in between, because a new one would take a second. */
 
-import { UserError } from '../../../base/errors/user-error.js';
 import { DATABASE_COUNT } from '../../../base/resp/limits.js';
 import { type Backend, controlOf } from '../../../cluster/api/backend.js';
-import { ClientError } from '../../../cluster/api/client-error.js';
+import { isOperatingError } from '../../../cluster/api/client-error.js';
 import type { Clusters, TemporaryRequest } from '../../../cluster/api/clusters.js';
 import { environmentOf, type VariableTemplates } from '../../../cluster/api/environment.js';
 import { beginFault } from '../../../cluster/api/faults/begin-fault.js';
@@ -157,7 +156,7 @@ export class ReusedCluster {
       return stored;
     } catch (error) {
       // A test may have broken the cluster on purpose.
-      if (error instanceof UserError || error instanceof ClientError) return NOT_READ;
+      if (isOperatingError(error)) return NOT_READ;
       throw error;
     }
   }
@@ -186,7 +185,7 @@ export class ReusedCluster {
         }
       }
     } catch (error) {
-      if (!(error instanceof UserError || error instanceof ClientError)) throw error;
+      if (!isOperatingError(error)) throw error;
     }
     await this.close();
     this.held = await this.start();

@@ -1,5 +1,7 @@
 /** Takes a message out of a wrapper, such as serde's `{"type": "raft", "msg": {"PreVote": {…}}}`. */
-import { type Body, isObject } from './reading.js';
+
+import { isObject } from '../../../base/text/json.js';
+import type { Body } from './reading.js';
 import { isRaftType } from './spellings.js';
 
 const TAG_FIELD = /^((msg|message|rpc)_?)?(type|kind|tag|t)$/i;

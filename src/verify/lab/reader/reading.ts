@@ -105,7 +105,3 @@ export function neededFields(reading: Reading): readonly (readonly [field: Field
 export function endOf({ entryTerms, prevLogIndex }: Append): number | null {
   return prevLogIndex === null || entryTerms === null ? null : prevLogIndex + entryTerms.length;
 }
-
-export function isObject(value: unknown): value is Body {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
-}

@@ -1,10 +1,11 @@
 /** Reads the body of one message between nodes, by the usual names of types and fields. */
+
+import { isObject } from '../../../base/text/json.js';
 import {
   type Append,
   type Body,
   type Field,
   type FieldNames,
-  isObject,
   NODE_NAME,
   REPLY_KINDS,
   type Reading,

@@ -1,5 +1,4 @@
 /** What the clients of locks and watchers need of a run. */
-import { setTimeout as sleep } from 'node:timers/promises';
 import type { Random } from '../../../base/random/random.js';
 import type { Backend } from '../../../cluster/api/backend.js';
 import type { Keys } from '../../../cluster/api/keys.js';
@@ -25,9 +24,4 @@ export function someNodes({ backend }: CoordinationContext, random: Random): rea
 
 export function openKeys({ backend }: CoordinationContext, nodes: readonly string[] | null): Promise<Keys> {
   return backend.keys({ nodes, consistency: 'linearizable', timeoutMs: backend.patienceMs });
-}
-
-/** Ends early, without an error, once `signal` is aborted. */
-export function pause(ms: number, signal: AbortSignal): Promise<void> {
-  return sleep(ms, undefined, { signal }).catch(() => undefined);
 }

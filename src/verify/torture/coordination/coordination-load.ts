@@ -1,9 +1,11 @@
 /** The clients of locks and, where the engine has watch, watchers and the writers of what they watch. */
 import { setMaxListeners } from 'node:events';
 import { Random } from '../../../base/random/random.js';
+import { pause } from '../../../base/system/poll.js';
+import { isOperatingError } from '../../../cluster/api/client-error.js';
 import { shardOfKey } from '../../../contracts/shards/slots.js';
-import { isOperatingError, RoamingClient } from '../../workload/clients/roaming-client.js';
-import { type CoordinationContext, pause, RETRY_MS } from './context.js';
+import { RoamingClient } from '../../workload/clients/roaming-client.js';
+import { type CoordinationContext, RETRY_MS } from './context.js';
 import { LockClient } from './lock-client.js';
 import { COUNTERS, MARK } from './records.js';
 import { type Counters, Watcher } from './watcher.js';

@@ -1,9 +1,10 @@
 /** Takes a lock again and again, and writes with its token. Now and then it is paused for longer than its lease. */
 import { Random } from '../../../base/random/random.js';
+import { pause } from '../../../base/system/poll.js';
+import { isOperatingError } from '../../../cluster/api/client-error.js';
 import type { Keys } from '../../../cluster/api/keys.js';
 import type { Fence, HeldLock } from '../../../cluster/api/locks.js';
-import { isOperatingError } from '../../workload/clients/roaming-client.js';
-import { type CoordinationContext, openKeys, pause, RETRY_MS, someNodes } from './context.js';
+import { type CoordinationContext, openKeys, RETRY_MS, someNodes } from './context.js';
 import type { FencedWrite } from './records.js';
 
 /** etcd grants no shorter one. */

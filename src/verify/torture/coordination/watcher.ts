@@ -1,9 +1,10 @@
 /** Watches the counters and records every revision. After COMPACTED it begins a new watch, as an application would. */
 import { Random } from '../../../base/random/random.js';
+import { pause } from '../../../base/system/poll.js';
 import type { ChangesRequest, KeyChange } from '../../../cluster/api/changes.js';
+import { isOperatingError } from '../../../cluster/api/client-error.js';
 import type { ShardId } from '../../../contracts/shards/slots.js';
-import { isOperatingError } from '../../workload/clients/roaming-client.js';
-import { type CoordinationContext, openKeys, pause, RETRY_MS, someNodes } from './context.js';
+import { type CoordinationContext, openKeys, RETRY_MS, someNodes } from './context.js';
 import { MARK, type SeenRevision } from './records.js';
 
 const STAY_MS_MAX = 6000;

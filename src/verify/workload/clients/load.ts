@@ -1,8 +1,10 @@
 /** Runs clients against a real cluster and records their operations. Each tool only decides what they send, and when. */
 import { setMaxListeners } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { pause } from '../../../base/system/poll.js';
+import { isOperatingError } from '../../../cluster/api/client-error.js';
 import type { OperationLog, Request } from '../operation-log.js';
-import { type ClientOptions, isOperatingError, RoamingClient, type Target } from './roaming-client.js';
+import { type ClientOptions, RoamingClient, type Target } from './roaming-client.js';
 
 /** Avoids a tight loop after a refusal, or while no node is reachable. */
 const RETRY_MS = 10;
@@ -70,7 +72,7 @@ export class Load {
     const { signal } = this.stopping;
     for (let hasFailed = false; !signal.aborted; ) {
       const pauseMs = Math.max(plan.pauseMs?.() ?? 0, hasFailed ? RETRY_MS : 0);
-      if (pauseMs > 0) await sleep(pauseMs, undefined, { signal }).catch(() => undefined);
+      if (pauseMs > 0) await pause(pauseMs, signal);
       const node = await this.connect(client, plan);
       hasFailed = node === null;
       if (node === null || signal.aborted) continue;

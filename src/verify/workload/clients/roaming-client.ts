@@ -6,7 +6,7 @@
 import { UserError } from '../../../base/errors/user-error.js';
 import { ErrorReply } from '../../../base/resp/reply.js';
 import type { Backend } from '../../../cluster/api/backend.js';
-import { ClientError, type ClientErrorCode } from '../../../cluster/api/client-error.js';
+import { ClientError, type ClientErrorCode, isOperatingError } from '../../../cluster/api/client-error.js';
 import type { CallOptions, Keys } from '../../../cluster/api/keys.js';
 import { isErrorOfCommand } from '../../check/compiled-operation.js';
 import type { CommandWords, HistoryCommand } from '../../check/history.js';
@@ -135,11 +135,6 @@ export class RoamingClient {
       return { outcome, response: errorOf(code, error.message), error };
     }
   }
-}
-
-/** Whether the state of the cluster caused the error, rather than a bug. */
-export function isOperatingError(error: unknown): error is ClientError | UserError {
-  return error instanceof ClientError || error instanceof UserError;
 }
 
 /** Whether the error answers the command itself. All others say why the cluster did not run it. */

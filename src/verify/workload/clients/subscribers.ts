@@ -1,8 +1,9 @@
 /** Clients that stay subscribed to a channel, each on another node, and record what they receive. */
-import { setTimeout as sleep } from 'node:timers/promises';
 import { PushReply, type Reply } from '../../../base/resp/reply.js';
+import { pause } from '../../../base/system/poll.js';
+import { isOperatingError } from '../../../cluster/api/client-error.js';
 import type { Subscription } from '../judge-messages.js';
-import { isOperatingError, type Target } from './roaming-client.js';
+import type { Target } from './roaming-client.js';
 
 const SUBSCRIBERS = 3;
 const CONFIRMATION_MS_MAX = 1000;
@@ -30,7 +31,7 @@ export class Subscribers {
       } catch (error) {
         if (!isOperatingError(error)) throw error;
       }
-      await sleep(RETRY_MS, undefined, { signal }).catch(() => undefined);
+      await pause(RETRY_MS, signal);
     }
   }
 

@@ -1,6 +1,6 @@
 /** Merges the log files of several nodes into one stream, ordered by time. */
 import { statSync } from 'node:fs';
-import { setTimeout as sleep } from 'node:timers/promises';
+import { pause } from '../../../../base/system/poll.js';
 import type { LogFilter, LogLine, NodeLogLine } from '../../../api/observer.js';
 import type { Home } from '../../registry/home.js';
 import { LogFileReader } from '../../registry/node-log.js';
@@ -43,7 +43,7 @@ export async function followLogs(
     const files = presentNodes().map(logOf);
     for (const line of inOrderOfTime(files.map((file) => file.next()))) onLine(line);
     // Unlike watching, polling detects replaced files and works on every file system.
-    await sleep(FOLLOW_INTERVAL_MS, undefined, { signal }).catch(() => undefined);
+    await pause(FOLLOW_INTERVAL_MS, signal);
   }
 }
 
