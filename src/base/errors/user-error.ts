@@ -124,10 +124,10 @@ export function errorMessage(error: unknown): string {
   return error instanceof Error ? error.message : String(error);
 }
 
-/** For a look at something that may be gone or closed to this user. Undefined if `look` throws. */
-export function attempt<Result>(look: () => Result): Result | undefined {
+/** For work whose failure needs no explanation, such as a look at a file that may be gone. Undefined if `work` throws. */
+export function attempt<Result>(work: () => Result): Result | undefined {
   try {
-    return look();
+    return work();
   } catch {
     return undefined;
   }

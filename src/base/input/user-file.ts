@@ -2,18 +2,14 @@
 import { accessSync, constants, existsSync, writeFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { dirname, resolve } from 'node:path';
-import { UserError, usageError } from '../errors/user-error.js';
+import { attempt, UserError, usageError } from '../errors/user-error.js';
 import { readNamedFile } from './read-failure.js';
 import { decodeText } from './text-encoding.js';
 
 /** Replaces a leading `~` with the home folder. No shell does that at conclave's own prompts, or in `--flag=~/file`. */
 export function expandHome(path: string): string {
-  try {
-    return path.replace(/^~(?=\/|$)/, (tilde) => homedir() || tilde);
-  } catch {
-    // This user has neither HOME nor an entry in /etc/passwd.
-    return path;
-  }
+  // A user may have neither HOME nor an entry in /etc/passwd.
+  return attempt(() => path.replace(/^~(?=\/|$)/, (tilde) => homedir() || tilde)) ?? path;
 }
 
 /**

@@ -2,6 +2,7 @@
  * An entry has the time of its leader's clock, which `fault clock` makes wrong. The log does not show by how much, so a leader notes that
  * beside it. Users name points by the machine's clock, and the past converts the times of entries with these notes.
  */
+import { attempt } from '../../base/errors/user-error.js';
 
 /** In a node's data folder: a JSON array of `ClockNote`s, oldest first. Only the past reads it, so it is expendable. */
 export const CLOCK_NOTES_FILE = 'clock-notes.json';
@@ -21,11 +22,7 @@ export interface ClockNote {
 export function parseClockNotes(text: string): readonly ClockNote[] {
   const isNote = (note: Partial<ClockNote> | null): boolean =>
     [note?.term, note?.afterIndex, note?.atMs, note?.aheadMs, note?.rate].every(Number.isFinite);
-  try {
-    return JSON.parse(text).filter(isNote);
-  } catch {
-    return [];
-  }
+  return attempt(() => JSON.parse(text).filter(isNote)) ?? [];
 }
 
 /** The time by the machine's clock at which an entry got the time `stampMs`. `notes` are those of its term. */

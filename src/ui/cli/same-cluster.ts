@@ -1,5 +1,5 @@
 /** Ends a command that follows a cluster once another cluster has its name, since it would never show anything again. */
-import { UserError } from '../../base/errors/user-error.js';
+import { attempt, UserError } from '../../base/errors/user-error.js';
 import type { Backend } from '../../cluster/api/backend.js';
 import type { Clusters } from '../../cluster/api/clusters.js';
 
@@ -27,11 +27,7 @@ export async function whileSameCluster(
 }
 
 function isReplaced(clusters: Clusters, backend: Backend): boolean {
-  try {
-    const present = clusters.find(backend.name);
-    return present !== null && present.clusterId !== backend.clusterId;
-  } catch {
-    // The nodes may run on while the record of their cluster cannot be read.
-    return false;
-  }
+  // The nodes may run on while the record of their cluster cannot be read.
+  const present = attempt(() => clusters.find(backend.name)) ?? null;
+  return present !== null && present.clusterId !== backend.clusterId;
 }

@@ -1,5 +1,6 @@
 /** `conclave repl`: runs a batch if there is a script, a pipe or `-e`, else the prompt. */
 
+import { attempt } from '../../base/errors/user-error.js';
 import { painter, painterFor } from '../../base/text/paint.js';
 import { readSwitch, type SwitchName } from '../../cluster/api/settings.js';
 import { processContext } from '../cli/command-context.js';
@@ -86,9 +87,5 @@ async function startPrompt(basis: ReplBasis): Promise<void> {
 
 /** A cluster whose files cannot be read does exist, and the first command says what is wrong with it. */
 function isUnknown({ clusters, settings }: ReplBasis): boolean {
-  try {
-    return clusters.find(settings.cluster) === null;
-  } catch {
-    return false;
-  }
+  return attempt(() => clusters.find(settings.cluster) === null) ?? false;
 }

@@ -1,7 +1,7 @@
 /** Writes to standard output and error, and handles closed pipes and full disks. */
 import { once } from 'node:events';
 import { fstatSync, type Stats, writeSync } from 'node:fs';
-import { errorMessage, systemErrorCode } from '../../base/errors/user-error.js';
+import { attempt, errorMessage, systemErrorCode } from '../../base/errors/user-error.js';
 import { Interruption } from '../../base/system/interruption.js';
 
 const OUTPUT = 1;
@@ -97,11 +97,8 @@ function failAtExit(): void {
 
 /** Writes to standard error synchronously, since the process may end before a stream is flushed. */
 export function writeLastWords(text: string): void {
-  try {
-    writeSync(MESSAGES, text);
-  } catch {
-    // Standard error fails too, so only the exit code shows the problem.
-  }
+  // If standard error fails too, only the exit code shows the problem.
+  attempt(() => writeSync(MESSAGES, text));
 }
 
 function reasonOf(error: unknown): string {

@@ -1,4 +1,6 @@
 /** Recognizes the formats in which applications store values, and takes off one layer after the other. */
+
+import { attempt } from '../../base/errors/user-error.js';
 import type { BinaryString } from '../../base/resp/reply.js';
 import { sizeText } from '../../base/text/figures.js';
 import { jsonText } from '../../base/text/json-lines.js';
@@ -87,11 +89,7 @@ export class Decoder {
     const format = SERIALIZATIONS.find(({ start }) => start.test(value));
     if (format === undefined || value.length > this.readBytesLeft) return null;
     this.readBytesLeft -= value.length;
-    try {
-      return { formats: [format.name], item: format.read(value), isTyped: true };
-    } catch {
-      return null;
-    }
+    return attempt(() => ({ formats: [format.name], item: format.read(value), isTyped: true })) ?? null;
   }
 
   private prefixed(value: BinaryString, layersLeft: number): Decoded | null {

@@ -1,7 +1,7 @@
 /** Finds what this user may not use: a closed home folder, and files and processes of other users. */
 import { accessSync, constants, lstatSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { READ_HINT, systemErrorCode } from '../../../base/errors/user-error.js';
+import { attempt, READ_HINT, systemErrorCode } from '../../../base/errors/user-error.js';
 import { shellWord } from '../../../base/text/shell-word.js';
 import { clusterOption } from '../../api/clusters.js';
 import { findNodeProcesses } from '../processes/process-table.js';
@@ -63,16 +63,9 @@ function foreignFiles(path: string, owner: Owner, depth: number): readonly strin
   // Every user can use the socket of a lock.
   const found = isForeign(path, owner) && !path.endsWith('.socket') ? [path] : [];
   if (depth === 0 || !isFolder(path)) return found;
-  return [...found, ...namesIn(path).flatMap((name) => foreignFiles(join(path, name), owner, depth - 1))];
-}
-
-/** A folder that this user may not list is itself a finding. */
-function namesIn(folder: string): readonly string[] {
-  try {
-    return listFolder(folder);
-  } catch {
-    return [];
-  }
+  // A folder that this user may not list is itself a finding.
+  const names = attempt(() => listFolder(path)) ?? [];
+  return [...found, ...names.flatMap((name) => foreignFiles(join(path, name), owner, depth - 1))];
 }
 
 function isForeign(path: string, owner: Owner): boolean {

@@ -2,7 +2,7 @@
 
 import { renameSync, rmdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { UserError, withFileErrors } from '../../../base/errors/user-error.js';
+import { attempt, UserError, withFileErrors } from '../../../base/errors/user-error.js';
 import { makeFolder } from '../../../base/system/make-folder.js';
 import { markStep } from '../../../base/system/step.js';
 import { versionFor } from '../../../contracts/versions/formats.js';
@@ -76,9 +76,6 @@ export function setClusterAside(home: Home, name: string): string {
 
 /** Does nothing if the folder is not empty or does not exist. */
 export function removeIfEmpty(folder: string): void {
-  try {
-    rmdirSync(folder);
-  } catch {
-    // Not empty, or already removed.
-  }
+  // It fails if the folder is not empty, or already removed.
+  attempt(() => rmdirSync(folder));
 }

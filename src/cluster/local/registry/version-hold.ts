@@ -1,7 +1,7 @@
 /** Keeps the data of an earlier release readable by that release, until the user asks for an upgrade. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { withFileErrors } from '../../../base/errors/user-error.js';
+import { attempt, withFileErrors } from '../../../base/errors/user-error.js';
 import { VERSION_HOLD_FILE } from '../../../contracts/configuration/configuration.js';
 import { ENGINES } from '../../../contracts/report/engines.js';
 import { FORMATS } from '../../../contracts/versions/formats.js';
@@ -20,12 +20,8 @@ export function hasEarlierData(home: Home, record: ClusterRecord): boolean {
 }
 
 function versionIn(dataFolder: string): number {
-  try {
-    return readClusterVersion(dataFolder);
-  } catch {
-    // The start of the node reports data that is lost, unreadable or too new.
-    return 1;
-  }
+  // The start of the node reports data that is lost, unreadable or too new.
+  return attempt(() => readClusterVersion(dataFolder)) ?? 1;
 }
 
 /** Applies to the nodes that start from now on. */

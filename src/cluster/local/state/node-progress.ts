@@ -2,6 +2,7 @@
 
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
+import { attempt } from '../../../base/errors/user-error.js';
 import type { Deadline } from '../../../base/system/poll.js';
 import { PROGRESS_FILE } from '../../../contracts/configuration/configuration.js';
 import { isLedReport } from '../../../contracts/report/engines.js';
@@ -10,11 +11,7 @@ import type { ObservedNode } from './observed-node.js';
 
 /** When the node last made progress with long work, in milliseconds since the epoch; 0 if that is not known. */
 export function progressedAtMs(home: Home, cluster: string, id: string): number {
-  try {
-    return statSync(join(home.nodeFolder(cluster, id), PROGRESS_FILE)).mtimeMs;
-  } catch {
-    return 0;
-  }
+  return attempt(() => statSync(join(home.nodeFolder(cluster, id), PROGRESS_FILE)).mtimeMs) ?? 0;
 }
 
 /**

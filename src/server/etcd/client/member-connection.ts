@@ -1,5 +1,6 @@
 /** A connection to one member of etcd. It is kept up in the background. */
 import { type Channel, connectivityState, Metadata, type StatusObject, status } from '@grpc/grpc-js';
+import { attempt } from '../../../base/errors/user-error.js';
 import type { Method } from '../../../contracts/etcd/messages.js';
 import type { Certificates } from '../settings.js';
 import type { CallError } from './call-failure.js';
@@ -256,9 +257,5 @@ function errorOf({ code, details }: StatusObject): CallError {
 
 /** Null if it is not a message of this type. */
 function decodedBy<Answer>(codec: Method<never, Answer>['answer'], message: Buffer): Answer | null {
-  try {
-    return codec.decode(message);
-  } catch {
-    return null;
-  }
+  return attempt(() => codec.decode(message)) ?? null;
 }

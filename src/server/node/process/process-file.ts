@@ -43,18 +43,11 @@ export function hasFirstJournalWriter(clusterFolder: string): boolean {
 }
 
 export function markProgress(folder: string): void {
-  try {
-    writeFileSync(join(folder, PROGRESS_FILE), '', { mode: 0o600 });
-  } catch {
-    // Without the mark, the tools only give up sooner.
-  }
+  // Without the mark, the tools only give up sooner.
+  attempt(() => writeFileSync(join(folder, PROGRESS_FILE), '', { mode: 0o600 }));
 }
 
 function readRecorded(file: string): { readonly pid?: unknown } | null {
-  try {
-    const parsed: unknown = JSON.parse(readFileSync(file, 'utf8'));
-    return typeof parsed === 'object' ? parsed : null;
-  } catch {
-    return null;
-  }
+  const parsed: unknown = attempt(() => JSON.parse(readFileSync(file, 'utf8')));
+  return typeof parsed === 'object' ? parsed : null;
 }

@@ -1,5 +1,6 @@
 /** LCS: the longest common subsequence of two values, computed with the usual table of lengths. */
 
+import { attempt } from '../../../base/errors/user-error.js';
 import { VALUE_BYTES_MAX } from '../../../base/resp/limits.js';
 import { type BinaryString, ErrorReply, MapReply, type Reply } from '../../../base/resp/reply.js';
 import { upperCase } from '../../../base/resp/upper-case.js';
@@ -42,8 +43,8 @@ export function lcs(execution: Execution, commandArguments: readonly BinaryStrin
   if (options instanceof ErrorReply) return options;
   if (options.wantsLength && options.wantsIndexes) return LENGTH_AND_INDEXES;
   if ((first.length + 1) * (second.length + 1) * CELL_BYTES > VALUE_BYTES_MAX) return TOO_LARGE;
-  const lengths = allocateCells((first.length + 1) * (second.length + 1));
-  if (lengths === null) return NO_MEMORY;
+  const lengths = attempt(() => new Uint32Array((first.length + 1) * (second.length + 1)));
+  if (lengths === undefined) return NO_MEMORY;
   fillCommonLengths(first, second, lengths);
   const length = lengths.at(-1) ?? 0;
   if (options.wantsLength) return length;
@@ -71,15 +72,6 @@ function parseOptions(commandArguments: readonly BinaryString[]): LcsOptions | E
     } else return SYNTAX_ERROR;
   }
   return options;
-}
-
-/** Null if the runtime cannot allocate that many. */
-function allocateCells(count: number): Uint32Array | null {
-  try {
-    return new Uint32Array(count);
-  } catch {
-    return null;
-  }
 }
 
 /** The element at `i * (second.length + 1) + j` is the length for the first `i` and the first `j` bytes. */

@@ -1,7 +1,7 @@
 /** Rejects arguments that are not UTF-8: Node.js replaces their bytes by U+FFFD, which would be stored instead. */
 import { isUtf8 } from 'node:buffer';
 import { readFileSync } from 'node:fs';
-import { usageError } from '../../../base/errors/user-error.js';
+import { attempt, usageError } from '../../../base/errors/user-error.js';
 
 const REPLACEMENT = '\uFFFD';
 
@@ -16,9 +16,5 @@ export function checkArgumentBytes(argv: readonly string[]): void {
 }
 
 function bytesOfArguments(): Buffer {
-  try {
-    return readFileSync('/proc/self/cmdline');
-  } catch {
-    return Buffer.alloc(0);
-  }
+  return attempt(() => readFileSync('/proc/self/cmdline')) ?? Buffer.alloc(0);
 }

@@ -2,6 +2,7 @@
 
 import { appendFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
+import { attempt } from '../../../base/errors/user-error.js';
 import { splitArguments } from '../../../base/resp/split-arguments.js';
 import { toBinary } from '../../../base/text/binary-text.js';
 import { toPrintable } from '../../../base/text/printable.js';
@@ -66,11 +67,6 @@ function onOneLine(command: string): string {
 }
 
 function readLines(file: string): readonly string[] {
-  try {
-    return readFileSync(file, 'utf8')
-      .split('\n')
-      .filter((line) => line !== '');
-  } catch {
-    return [];
-  }
+  const text = attempt(() => readFileSync(file, 'utf8')) ?? '';
+  return text.split('\n').filter((line) => line !== '');
 }

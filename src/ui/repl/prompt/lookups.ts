@@ -3,6 +3,7 @@
  * rejects.
  */
 
+import { attempt } from '../../../base/errors/user-error.js';
 import type { BinaryString } from '../../../base/resp/reply.js';
 import { replyText } from '../../../base/resp/reply-text.js';
 import type { Clusters } from '../../../cluster/api/clusters.js';
@@ -21,8 +22,8 @@ export function lookUpNames(
   settings: SettingValues,
 ): Pick<Lookups, 'nodes' | 'clusters'> {
   return {
-    nodes: () => orEmpty(() => (clusters.find(settings.cluster)?.nodes ?? []).map(({ id }) => id)),
-    clusters: () => orEmpty(() => clusters.names()),
+    nodes: () => attempt(() => (clusters.find(settings.cluster)?.nodes ?? []).map(({ id }) => id)) ?? [],
+    clusters: () => attempt(() => clusters.names()) ?? [],
   };
 }
 
@@ -44,13 +45,5 @@ async function* fieldPages(
     const page = await readElements((command) => keys.send(command), hash, 'hash', next, FIELDS_AT_ONCE);
     yield page.elements.map(([field = '']) => field).filter((field) => field.startsWith(prefix));
     next = page.next;
-  }
-}
-
-function orEmpty(look: () => readonly string[]): readonly string[] {
-  try {
-    return look();
-  } catch {
-    return [];
   }
 }

@@ -4,6 +4,7 @@
  */
 import { relative } from 'node:path';
 import * as v from 'valibot';
+import { attempt } from '../../../base/errors/user-error.js';
 import { scriptTraits } from '../../../base/resp/catalog/scripts.js';
 import {
   type NotedCommand,
@@ -91,11 +92,7 @@ function pipelinesIn(lines: readonly PlaceLine[]): readonly Pipeline[] {
 }
 
 function parseLine(line: string): PlaceLine[] {
-  try {
-    return [v.parse(LINE, JSON.parse(line))];
-  } catch {
-    return [];
-  }
+  return attempt(() => [v.parse(LINE, JSON.parse(line))]) ?? [];
 }
 
 export function shown(frames: readonly Frame[]): readonly Frame[] {

@@ -4,6 +4,7 @@
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { attempt } from '../../../base/errors/user-error.js';
 
 /** Go ignores the flags that `go env -w` has stored once the variable is set. `go help environment` describes their file. */
 function storedGoFlags({ GOENV, HOME = '/', XDG_CONFIG_HOME }: NodeJS.ProcessEnv): string {
@@ -12,12 +13,9 @@ function storedGoFlags({ GOENV, HOME = '/', XDG_CONFIG_HOME }: NodeJS.ProcessEnv
     process.platform === 'darwin'
       ? join(HOME, 'Library/Application Support')
       : XDG_CONFIG_HOME || join(HOME, '.config');
-  try {
-    return /^GOFLAGS=(.*)/m.exec(readFileSync(GOENV || join(folder, 'go/env'), 'utf8'))?.[1] ?? '';
-  } catch {
-    // Go also ignores a file that it cannot read.
-    return '';
-  }
+  // Go also ignores a file that it cannot read.
+  const settings = attempt(() => readFileSync(GOENV || join(folder, 'go/env'), 'utf8')) ?? '';
+  return /^GOFLAGS=(.*)/m.exec(settings)?.[1] ?? '';
 }
 
 /** Returns the whole environment. */

@@ -3,9 +3,9 @@
 import { createReadStream, existsSync } from 'node:fs';
 import { join } from 'node:path';
 import * as v from 'valibot';
-import { type UserError, usageError } from '../../../base/errors/user-error.js';
+import { attempt, type UserError, usageError } from '../../../base/errors/user-error.js';
 import { quoted } from '../../../base/errors/wrong-value.js';
-import { type JsonSource, parseJson } from '../../../base/input/json-file.js';
+import { parseJson } from '../../../base/input/json-file.js';
 import { splitLines } from '../../../base/input/lines.js';
 import { readFailure } from '../../../base/input/read-failure.js';
 import { checkShape, fields } from '../../../base/input/schema.js';
@@ -169,21 +169,13 @@ async function* valuesIn(file: string): AsyncIterable<{ readonly value: unknown;
         line += 1;
         if (bytes.trim() === '') continue;
         if (damage !== null) throw damage;
-        const value = parsed(bytes, source);
+        const value = attempt(() => parseJson(toText(bytes) ?? '', source));
         if (value === undefined) damage = damaged(file, line);
         else yield { value, line };
       }
     }
   } catch (error) {
     throw readFailure(error, file, source.code, RUN_AGAIN);
-  }
-}
-
-function parsed(bytes: string, source: JsonSource): unknown {
-  try {
-    return parseJson(toText(bytes) ?? '', source);
-  } catch {
-    return undefined;
   }
 }
 
