@@ -7,8 +7,10 @@ import { UserError } from '../../../base/errors/user-error.js';
 import { InterruptedError, isAbort } from '../../../base/system/interruption.js';
 import type { Progress } from '../../../base/system/progress.js';
 import { formatCount, formatNumber } from '../../../base/text/count.js';
+import { sizeText } from '../../../base/text/figures.js';
 import { toPrintable } from '../../../base/text/printable.js';
 import { explainClientError, isOperatingError } from '../../api/client-error.js';
+import type { Keys } from '../../api/keys.js';
 import type { Operation } from '../../api/operation.js';
 import { moveCommand } from '../../api/operation-commands.js';
 import { KeyLoader, LoadCounts } from '../backup/key-loader.js';
@@ -18,9 +20,8 @@ import { type RefusedKey, RefusedKeys } from '../backup/refused-keys.js';
 import { syncWrites } from '../backup/sync-writes.js';
 import { claimTarget, targetNotEmpty } from './claim-target.js';
 import { type Compared, equalize, type Sides } from './equalize.js';
-import { type MoveRequest, scopeOf } from './move-side.js';
+import { type MoveRequest, type SideConnection, scopeOf } from './move-side.js';
 import { ServerHistory } from './server-history.js';
-import { withValueLimit } from './value-limit.js';
 import { withSide } from './with-side.js';
 
 /** Enough for a source that is written to, unless it changes faster than it can be copied. */
@@ -225,4 +226,16 @@ async function sliceCount({ source, target }: Sides): Promise<number> {
 
 function isTemporary(error: unknown): boolean {
   return isOperatingError(error) && TEMPORARY.includes(error.code);
+}
+
+/** A server closes the connection when a value is too long, which would fail the other keys too. So such a value is never sent. */
+async function withValueLimit(target: SideConnection): Promise<Pick<Keys, 'send'>> {
+  const bytesMax = await target.valueBytesMax();
+  const message = `The target takes no value of more than ${sizeText(bytesMax)} (proto-max-bulk-len).`;
+  return {
+    send: (command, options) =>
+      command.some(({ length }) => length > bytesMax)
+        ? Promise.reject(new UserError('TOO_LARGE', message))
+        : target.send(command, options),
+  };
 }

@@ -4,9 +4,14 @@ import { unwrap } from './envelope.js';
 import type { LabEvent, Message, MessageEvent, RecordedEvent } from './events.js';
 import { Forwarding, OmittedFields } from './habits.js';
 import { OpenRequests } from './open-requests.js';
-import { quoteOf } from './quote.js';
 import { type Body, type FieldNames, isReply, isRequest, REPLY_KINDS } from './reading.js';
 import { readBody, typeOf } from './spellings.js';
+
+const TEXT_LENGTH_MAX = 80;
+const QUOTE_LENGTH_MAX = 600;
+
+const shortened = (text: string, most: number): string =>
+  text.length > most ? `${text.slice(0, most)}…` : text;
 
 const idOf = (value: unknown): string | null =>
   value === undefined || value === null ? null : String(value);
@@ -107,4 +112,17 @@ export class Reader {
     this.requests.set(receiver, bySender.set(sender, open));
     return open;
   }
+}
+
+/** A body in the program's own words. Long lists and texts are shortened, so that the fields after them still show. */
+function quoteOf(body: Body): string {
+  let valuesLeft = QUOTE_LENGTH_MAX;
+  const text = JSON.stringify(body, (_, value: unknown) => {
+    valuesLeft -= 1;
+    if (valuesLeft < 0) return undefined;
+    if (typeof value === 'string') return shortened(value, TEXT_LENGTH_MAX);
+    const isLong = Array.isArray(value) && value.length > 1 && typeof value[0] === 'object';
+    return isLong ? [value[0], `… ${value.length - 1} more`] : value;
+  });
+  return shortened(text, QUOTE_LENGTH_MAX);
 }
