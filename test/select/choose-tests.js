@@ -1,4 +1,5 @@
 /** Decides which tests a change can affect. Where it cannot tell, it chooses all. */
+import { posix } from 'node:path';
 import { Dependencies, TEST_FILE } from './dependencies.js';
 import { mayQuote, wordingOf } from './wording.js';
 
@@ -12,7 +13,8 @@ const ASKS_FOR_HELP = /^(help|autocomplete)(\s|$)|^(\S+ ){0,3}--help$/;
 
 /**
  * `files` are all files of the project, and each of `changes` has a `file` with its text `before` and `after`, or null where it does not
- * exist. Returns all `tests`, and for each change the tests that it `needs`, with a `remark` if that is for a special reason.
+ * exist. Returns all `tests`, those `nearest` to the changes, and for each change the tests that it `needs`, with a `remark`
+ * if that is for a special reason.
  */
 export function chooseTests(root, files, changes) {
   const tests = files.filter((file) => TEST_FILE.test(file));
@@ -31,7 +33,14 @@ export function chooseTests(root, files, changes) {
     const readers = users.filter((user) => readsWording(user, file, wording));
     return { needs: readers.map(({ test }) => test), remark: 'only words for people have changed' };
   };
-  return { tests, choices: changes.map((change) => ({ file: change.file, ...choiceFor(change) })) };
+  const nearest = tests.filter((test) => changes.some(({ file }) => isNear(test, file, dependencies)));
+  return { tests, nearest, choices: changes.map((change) => ({ file: change.file, ...choiceFor(change) })) };
+}
+
+/** A test is near a file if it has that file's name, or if it imports or names the file itself. */
+function isNear(test, file, dependencies) {
+  const nameOf = (path) => posix.basename(path).split('.')[0];
+  return nameOf(test) === nameOf(file) || dependencies.directlyOf(test).includes(file);
 }
 
 /** A test that draws or reads a whole screen may depend on the length of a text that it does not quote. */

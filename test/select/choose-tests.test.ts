@@ -41,7 +41,7 @@ const PROJECT: Readonly<Record<string, string>> = {
 };
 const ALL = 'store up kill script manual terminal usage';
 
-function chosenFor(file: string, after: string | null = `${PROJECT[file]}\nmore();`): string {
+function choose(file: string, after: string | null = `${PROJECT[file]}\nmore();`) {
   const root = temporaryFolder();
   const files = Object.entries({ ...PROJECT, [file]: after }).filter(([, text]) => text !== null);
   for (const [name, text] of files) {
@@ -49,13 +49,16 @@ function chosenFor(file: string, after: string | null = `${PROJECT[file]}\nmore(
     writeFileSync(join(root, name), text!);
   }
   const change = { file, before: PROJECT[file] ?? null, after };
-  const { choices } = chooseTests(
+  return chooseTests(
     root,
     files.map(([name]) => name),
     [change],
   );
-  return choices[0].needs.map((name: string) => /(\w+)\.test/.exec(name)![1]).join(' ');
 }
+
+const namesOf = (tests: string[]): string => tests.map((name) => /(\w+)\.test/.exec(name)![1]).join(' ');
+const chosenFor = (file: string, after?: string | null): string =>
+  namesOf(choose(file, after).choices[0].needs);
 
 test.each([
   ['test/up.test.ts', 'up'],
@@ -77,6 +80,16 @@ test.each([
   ['test/ports.ts', ALL],
 ])('a change of %s runs: %s', (file, expected) => {
   expect(chosenFor(file)).toBe(expected);
+});
+
+test.each([
+  ['test/up.test.ts', 'up'],
+  ['commands/node/kill.ts', 'kill'],
+  ['test/runner.ts', 'up kill script manual'],
+  ['docs/start/first.md', 'manual'],
+  ['src/cluster/launch.ts', ''],
+])('the nearest tests of %s are: %s', (file, expected) => {
+  expect(namesOf(choose(file).nearest)).toBe(expected);
 });
 
 test('a deleted file runs the tests that still import it', () => {

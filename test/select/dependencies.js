@@ -51,7 +51,7 @@ export class Dependencies {
   /** `files` are those that the test may run or read, and `texts` the texts of its own files and of those that it reads. */
   of(test) {
     const isOwn = (file) => TEST_SIDE.test(file) && (file === test || !TEST_FILE.test(file));
-    const own = this.#closure([test], isOwn, ({ imports, named }) => [...imports, ...named]);
+    const own = this.#closure([test], isOwn, (file) => this.directlyOf(file));
     const nodes = [...own].map((file) => this.#node(file));
     const imports = nodes.flatMap((node) => node.imports);
     const seesAllCommands = nodes.some((node) => node.seesAllCommands);
@@ -69,16 +69,22 @@ export class Dependencies {
     return { files, texts, seesAllCommands };
   }
 
+  /** What the file itself imports or names. */
+  directlyOf(file) {
+    const { imports, named } = this.#node(file);
+    return [...imports, ...named];
+  }
+
   /** The files and all that they import, directly or not. */
   importedBy(files, isFollowed = () => true) {
-    return this.#closure(files, isFollowed, ({ imports }) => imports);
+    return this.#closure(files, isFollowed, (file) => this.#node(file).imports);
   }
 
   #closure(starts, isFollowed, nextOf) {
     const isNext = (file) => this.#files.has(file) && isFollowed(file);
     const found = new Set(starts.filter(isNext));
     for (const file of found)
-      for (const next of nextOf(this.#node(file))) if (!found.has(next) && isNext(next)) found.add(next);
+      for (const next of nextOf(file)) if (!found.has(next) && isNext(next)) found.add(next);
     return found;
   }
 

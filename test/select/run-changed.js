@@ -1,4 +1,4 @@
-/** Runs the short and long tests that the changes since a commit can affect: `npm run test:changed -- [COMMIT] [--dry-run] [--bail]`. */
+/** Runs the short and long tests that the changes since a commit can affect: `npm run test:changed -- [COMMIT] [--dry-run] [--keep-going]`. */
 import { execFileSync, spawnSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -7,9 +7,15 @@ import { parseArgs } from 'node:util';
 import { isBuildCurrent } from '../../bin/build/build-record.js';
 import { CAMPAIGNS_ONLY } from '../campaigns.js';
 import { chooseTests } from './choose-tests.js';
+import { planRounds, runRounds } from './rounds.js';
 
-const USAGE = 'Usage: npm run test:changed -- [COMMIT] [--dry-run] [--bail]';
-const OPTIONS = { 'dry-run': { type: 'boolean' }, bail: { type: 'boolean' } };
+const USAGE = 'Usage: npm run test:changed -- [COMMIT] [--dry-run] [--keep-going]';
+/** `--bail` names the default. */
+const OPTIONS = {
+  'dry-run': { type: 'boolean' },
+  'keep-going': { type: 'boolean' },
+  bail: { type: 'boolean' },
+};
 const root = fileURLToPath(new URL('../..', import.meta.url));
 
 function git(...words) {
@@ -64,9 +70,23 @@ function run(program, ...words) {
   return status ?? 1;
 }
 
-const { bail, commit, 'dry-run': isDryRun } = readArguments();
+function runRound({ tests, title }, flags) {
+  console.log(`\n${title}: ${count(tests)}`);
+  return run('vitest', 'run', ...flags, ...tests.map((test) => join(root, test)));
+}
+
+function buildAndRun(rounds, keepsGoing) {
+  const buildStatus = isBuildCurrent(root) ? 0 : run('npm', 'run', 'build');
+  if (buildStatus !== 0) return buildStatus;
+  const { left, status } = runRounds(rounds, runRound, keepsGoing);
+  if (left.length > 0)
+    console.log(`\nStopped at the first failure, before ${count(left)}. To run them all, add --keep-going.`);
+  return status;
+}
+
+const { commit, 'dry-run': isDryRun, 'keep-going': keepsGoing } = readArguments();
 const files = listed('ls-files', '-zco', '--exclude-standard').filter(exists);
-const { choices, tests } = chooseTests(root, files, changesSince(commit));
+const { choices, nearest, tests } = chooseTests(root, files, changesSince(commit));
 if (choices.length === 0) {
   console.log(
     `Nothing has changed since ${commit}. To test commits, name the one before them, as in: npm run test:changed -- HEAD~1`,
@@ -80,22 +100,9 @@ const chosen = [...affected].filter((test) => !CAMPAIGNS_ONLY.includes(test)).so
 const unaffected = tests.filter((test) => !affected.has(test));
 const campaigns = CAMPAIGNS_ONLY.filter((test) => affected.has(test));
 
-let status = 0;
-if (isDryRun) console.log(['', ...chosen].join('\n'));
-else if (chosen.length > 0) {
-  status = isBuildCurrent(root) ? 0 : run('npm', 'run', 'build');
-  const isLong = (test) => test.endsWith('.long.test.ts');
-  // The short tests come first, because they show most failures much sooner.
-  const rounds = [
-    [['short'], chosen.filter((test) => !isLong(test))],
-    [['long', 'alone'], chosen.filter(isLong)],
-  ];
-  for (const [projects, some] of status === 0 ? rounds : []) {
-    if (some.length === 0 || (bail && status !== 0)) continue;
-    const flags = [...projects.flatMap((name) => ['--project', name]), ...(bail ? ['--bail', '1'] : [])];
-    status = run('vitest', 'run', ...flags, ...some.map((test) => join(root, test))) || status;
-  }
-}
+const rounds = planRounds(chosen, nearest);
+if (isDryRun) for (const round of rounds) console.log(['', `${round.title}:`, ...round.tests].join('\n'));
+const status = isDryRun || rounds.length === 0 ? 0 : buildAndRun(rounds, keepsGoing);
 console.log(`\n${isDryRun ? 'Would run' : 'Chose'} ${count(chosen)} of ${tests.length}.`);
 if (unaffected.length > 0) console.log(`Left out as not affected: ${byFolder(unaffected)}.`);
 if (campaigns.length > 0) console.log(`Left to npm run test:campaigns: ${campaigns.join(', ')}.`);
