@@ -21,7 +21,7 @@ import { outputDrained } from '../src/ui/terminal/standard-streams.js';
 const LIMITS = { text: { keys: 50, elements: 20 }, json: { keys: 1000, elements: 1000 } } as const;
 
 export default class Diff extends PastCommand {
-  static override summary = 'Show how the keys have changed since a point in the past.';
+  static override summary = 'Show how the keys have changed since an earlier point.';
   static override description =
     `Shows the added (+), removed (-) and changed (~) keys of all databases, down to their fields, members and entries. A time to live that merely runs down is no change. In the REPL, "diff" without --since shows what has changed since the last "diff".
 

@@ -22,7 +22,7 @@ A client without a name is shown by the port of its connection, as in :53988. A 
 
 If the output is read too slowly, commands are skipped, and a line says how many. With --json, each line is an object whose "type" is "command", "missed" or "notice". A notice says when the nodes are followed, or when one is lost.
 
-Exits with code 0 after --count commands, and with 130 on Ctrl-C. For slow commands of the past, run "conclave exec SLOWLOG GET".`;
+Exits with code 0 after --count commands, and with 130 on Ctrl-C. For earlier slow commands, run "conclave exec SLOWLOG GET".`;
   static override examples = [
     '<%= config.bin %> monitor',
     "<%= config.bin %> monitor --match 'session:*' --commands SET,DEL",

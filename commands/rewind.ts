@@ -20,7 +20,7 @@ export default class Rewind extends DataCommand {
   static override description =
     `Says how many keys will change, and asks. Keys get the time to live that they had then. Locks and cached scripts are left alone. A revision means the moment after its write; "conclave revisions" prints the rewind that undoes a DEL or FLUSHALL.
 
-All keys change in one step, so applications can keep running. What they write before that step is taken back too. If it is interrupted, nothing changes. It prints the command that undoes it. Needs Raft without shards.`;
+All keys change in one step, so applications can keep running. What they write before that step is taken back too. If it is interrupted, nothing changes. It prints the command that undoes it, but a large rewind shortens the history and may be impossible to undo. Needs Raft without shards.`;
   static override examples = [
     '<%= config.bin %> rewind 5m',
     "<%= config.bin %> rewind 14:02 --match 'user:*'",
@@ -88,7 +88,7 @@ All keys change in one step, so applications can keep running. What they write b
     else this.print(`The keys are already as they were at ${momentText(since)}.\n`);
     if (undo !== null) this.print(`To undo it: ${typedCommand(undo, this.context)}\n`);
     else if (hasWork(comparison))
-      this.warning('The rewind cannot be undone: the cluster no longer has the keys of before.');
+      this.warning('The rewind cannot be undone: the history no longer reaches back to before it.');
     if (otherWrites === null) this.warning('It is not known whether the application wrote meanwhile.');
     else if (otherWrites.count > 0) {
       const { count, keys } = otherWrites;

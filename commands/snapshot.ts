@@ -10,7 +10,7 @@ export default class Snapshot extends BaseCommand {
   static override description =
     `Each node writes a snapshot of its data now, and removes the entries that it covers from its log. Nodes also do this by themselves when their log has grown, so this is only useful to free disk space or to make the next start faster. To save keys that you can restore, use "conclave backup".
 
-Under Raft without shards, a node keeps its previous snapshot and the entries since then as its past, unless the cluster is ephemeral or was started with --no-keep-past. Run the command twice to delete those too, and with them the values that were deleted or overwritten before.
+Under Raft without shards, a node keeps its previous snapshot and the entries since then as its history, unless the cluster is ephemeral or was started with --no-keep-past. Run the command twice to delete those too, and with them the values that were deleted or overwritten before.
 
 Prints the last log entry in each snapshot, and the size of the log before and after. With shards, a node writes a snapshot of each of its replicas, and only the sizes are printed. To save the data outside the cluster, use "conclave backup". Exits with code 1 if a node could not do it.`;
   static override examples = [

@@ -64,7 +64,7 @@ function measure(keys: number, writes: number): Promise<ReadonlyMap<string, Cost
     for (let round = 0; round < ROUNDS; round += 1) {
       // A long replay at a restart may cause a snapshot.
       const oldest = JSON.parse(await cluster.conclave('revisions', 'rare', '--json')).since.revision;
-      console.log(`the past begins at ${oldest}`);
+      console.log(`the history begins at ${oldest}`);
       const { term } = await cluster.leader();
       for (const [title, words] of Object.entries(questionsFor(oldest)))
         costs.get(title)?.push(await costOf(cluster, words));

@@ -87,14 +87,14 @@ export const ERROR_CODES: Readonly<Record<string, Readonly<Record<string, string
     AMBIGUOUS_TIME:
       'A clock has jumped, so the time does not name one revision. The message names those that it may mean; give one of them instead.',
     OUT_OF_REACH:
-      'The cluster no longer has the past at that point, or does not have that revision yet. The message names the nearest one that works.',
+      'The cluster no longer has the history at that point, or does not have that revision yet. The message names the nearest one that works.',
     OUT_OF_SIGHT:
       'The cluster runs in another container or sandbox that shares `CONCLAVE_HOME`, so nothing was done.',
     OVERLOADED:
       'The cluster or the server cannot take the request now; it had no effect, so you can try again.',
     PAST_DAMAGED:
-      'The files for that part of the past are damaged or missing on every node. The present keys are not affected.',
-    PAST_FAILED: 'The process that reads the past ended early, for example because it ran out of memory.',
+      'The files for that part of the history are damaged or missing on every node. The present keys are not affected.',
+    PAST_FAILED: 'The process that reads the history ended early, for example because it ran out of memory.',
     PEER_TOO_NEW: '`upgrade` found nodes of a later release, and a cluster cannot go back.',
     PORT_FORBIDDEN: 'This user may not listen on the port.',
     PORT_TAKEN: 'Another program or cluster has a port that a node or the endpoint needs.',
@@ -153,7 +153,7 @@ export const ERROR_CODES: Readonly<Record<string, Readonly<Record<string, string
     BAD_PATH: 'A path cannot serve here, for example because it is empty, a folder, or `-`.',
     BAD_PATTERN: 'A regular expression or a pattern of keys is malformed.',
     BAD_POINT:
-      'A point in the past is not a revision or a time, or is in the future, or `--since` is after `--until`.',
+      'A point in the history is not a revision or a time, or is in the future, or `--since` is after `--until`.',
     BAD_PORT: 'The base port leaves no room for the nodes, or gives a node the port of the endpoint.',
     BAD_PROBABILITY: 'A probability is not between 0 and 1, or 0% and 100%.',
     BAD_PROJECT_FILE:
@@ -284,7 +284,7 @@ export const ERROR_CODES: Readonly<Record<string, Readonly<Record<string, string
     BAD_SETTINGS_FILE:
       'A `.env` or Compose file of the project cannot be read; conclave says so and continues without its variables.',
     CLIENT_CLOSED: 'In the library, a client was used after it was closed.',
-    CLOSED: 'The dashboard, or a reader of the past, was closed before it could send a request.',
+    CLOSED: 'The dashboard, or a reader of the history, was closed before it could send a request.',
     CLUSTER_STOPPED: 'In the library, a cluster was used after it was stopped.',
     RELEASE_UNCONFIRMED:
       'The cluster did not confirm the release of a lock, which may stay held until its lease runs out.',

@@ -28,7 +28,7 @@ import { RefusedError, type Timeline } from './timeline.js';
 import { type Place, Timelines } from './timelines.js';
 
 const NAMED_KEYS_MAX = 5;
-const ONLY_READS = new ErrorReply('ERR the past answers only commands that read keys');
+const ONLY_READS = new ErrorReply('ERR the history answers only commands that read keys');
 
 export class LocalPastService implements PastService {
   private readonly timelines: Timelines;

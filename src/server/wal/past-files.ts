@@ -18,7 +18,7 @@ import { snapshotPosition } from './snapshots/snapshot-format.js';
 /** The most that the log asks for before it accepts writes; see `SpareSegment`. */
 const FREE_BYTES_MIN = 2 * SEGMENT_BYTES;
 
-export const GIVEN_UP = 'gave up the past to make room on the disk';
+export const GIVEN_UP = 'gave up the history to make room on the disk';
 
 export interface PastOptions {
   readonly dataFolder: string;
@@ -131,7 +131,7 @@ class PastFiles {
   }
 
   private async abandon(error: unknown): Promise<void> {
-    this.options.log('warn', 'could not keep the past', { reason: errorMessage(error) });
+    this.options.log('warn', 'could not keep the history', { reason: errorMessage(error) });
     await deletePast(this.options.dataFolder);
   }
 

@@ -39,7 +39,7 @@ export class ClockNotebook {
       const earlier = existsSync(file) ? parseClockNotes(readFileSync(file, 'utf8')) : [];
       replaceFile(file, JSON.stringify([...earlier, note].slice(-NOTES_MAX)), { mode: 0o600, suffix: 'new' });
     } catch (error) {
-      this.log.warn({ reason: String(error) }, 'could not note the fault of the clock for the past');
+      this.log.warn({ reason: String(error) }, 'could not note the fault of the clock for the history');
     }
   }
 }

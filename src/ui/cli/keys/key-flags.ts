@@ -40,7 +40,7 @@ export const databaseFlag = {
   }),
 };
 
-const IN_THE_PAST = ignored(['the past is read from the files of the nodes.', withAny('as-of')]);
+const IN_THE_PAST = ignored(['the history is read from the files of the nodes.', withAny('as-of')]);
 
 /** For commands that only read keys. */
 export const readingFlags = {

@@ -34,7 +34,7 @@ export function parsePoint(given: string, nowMs: number): Point {
   const agoMs = /[a-z]/i.test(text) ? durationOf(text.replace(/ ago$/i, ''), Number.NaN) : Number.NaN;
   const point = Number.isNaN(agoMs) ? timeOf(text, nowMs) : { timeMs: Math.floor(nowMs - agoMs) };
   if (point.timeMs > 0 && point.timeMs <= nowMs) return point;
-  const problem = point.timeMs > nowMs ? 'is in the future' : 'is not a point in the past';
+  const problem = point.timeMs > nowMs ? 'is in the future' : 'is not a point in the history';
   throw usageError('BAD_POINT', `${quoted(given)} ${problem}.`, `Give ${POINT_FORMS}.`);
 }
 

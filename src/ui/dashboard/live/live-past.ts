@@ -50,7 +50,7 @@ export class LivePast implements PastSource {
   }
 
   private async run<Answer>(work: (past: Past) => Promise<Answer>, onProgress: OnProgress): Promise<Answer> {
-    if (!this.isNeeded) throw new UserError('CLOSED', 'No view shows the past.');
+    if (!this.isNeeded) throw new UserError('CLOSED', 'No view shows the history.');
     const cluster = this.open();
     const { answerTimeoutMs, connectionKey, patienceMs } = cluster;
     if (this.opened?.connectionKey !== connectionKey) {

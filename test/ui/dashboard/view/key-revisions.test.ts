@@ -37,7 +37,7 @@ test('a key that vanishes while it is open shows its revisions and earlier value
   for (const place of ['ELEMENT', '/A', '▸ city', 'REVISIONS']) {
     await sees(place);
     desk.press('e', 't', 'd', 'y');
-    await sees('The past cannot be changed.');
+    await sees('The history cannot be changed.');
     expect(screen.text).not.toMatch(/e edit|d delete/);
     desk.press('escape');
   }
@@ -79,11 +79,11 @@ test('a name that the filter does not find has revisions, and no page divides th
 
 test('a failure is a sentence, the view recovers from it, and the process ends soon after the list is closed', async () => {
   const played = new PlayedPast().write('created', 'SET k old');
-  played.failure = new UserError('PAST_DAMAGED', 'A file of the past is damaged.');
+  played.failure = new UserError('PAST_DAMAGED', 'A file of the history is damaged.');
   const { desk, sees } = await openWith(played, new Data().run('SET k now'));
   expect(played.processes).toBe(0);
   desk.press('v');
-  await sees('Cannot read: A file of the past is damaged.');
+  await sees('Cannot read: A file of the history is damaged.');
   played.failure = null;
   await sees(/PAST: revision 1 .*\n\n +old/);
   expect(played.processes).toBe(1);

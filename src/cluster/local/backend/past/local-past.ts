@@ -43,7 +43,7 @@ export async function openPast(
   );
   const close = (): void => {
     signal?.removeEventListener('abort', close);
-    child.end(signal?.aborted ? signal.reason : new UserError('CLOSED', 'The past is closed.'));
+    child.end(signal?.aborted ? signal.reason : new UserError('CLOSED', 'The history is closed.'));
     keys.close();
   };
   const refresh = async (): Promise<number> => {
@@ -105,7 +105,7 @@ function warningsAbout(point: Point, record: ClusterRecord | null): readonly str
 function requireOwnData({ name, operations }: Backend): void {
   const unfinished = operations.find(({ kind }) => kind === 'restore' || kind === 'recover');
   if (unfinished === undefined) return;
-  const message = `"${unfinished.kind}" is not finished in "${name}", so the cluster has no past yet.`;
+  const message = `"${unfinished.kind}" is not finished in "${name}", so the cluster has no history yet.`;
   throw new UserError('UNFINISHED_OPERATION', message, finishingAdvice(unfinished));
 }
 
@@ -161,7 +161,7 @@ function explain(refusal: PastRefusal, { name }: ClusterRecord): UserError {
   const oldest =
     refusal.oldest && `The oldest point that works is ${describeMoment(refusal.oldest, dateTime)}.`;
   if (refusal.kind === 'damaged') {
-    const message = `That part of the past of "${name}" cannot be read: ${visible(refusal.reason)}.`;
+    const message = `That part of the history of "${name}" cannot be read: ${visible(refusal.reason)}.`;
     return new UserError('PAST_DAMAGED', oldest === null ? message : `${message}\n${oldest}`);
   }
   const reason =

@@ -294,7 +294,7 @@ export class KeyBrowser {
     const { database, tree } = this;
     if (this.revisions !== undefined && action !== 'copyName' && action !== 'copyValue') {
       this.actions.show({
-        text: 'The past cannot be changed. Esc leads back to the present.',
+        text: 'The history cannot be changed. Esc leads back to the present.',
         colour: 'yellow',
       });
       return;
