@@ -3,15 +3,26 @@
  *
  * `npm run benchmark -- failover [--like-init] [--before OTHER/bin/run.js] [--rounds 20] [--only TEXT]`. `--like-init` gives each build the settings of a
  * new project. `--before` compares it with another build in turns, also under load, through the endpoint and after a pause.
+ * `--heartbeat` instead compares a new project with one that has turned the adaptive heartbeat off, and with etcd.
  */
 import { parseArgs } from 'node:util';
-import { alternately, BenchmarkCluster, report, summary } from './harness.js';
+import {
+  alternately,
+  BenchmarkCluster,
+  FIXED_HEARTBEAT,
+  LIKE_INIT_BUT_FIXED,
+  report,
+  requireProgram,
+  summary,
+} from './harness.js';
+import { etcdFailoverMs } from './load/etcd-failover.js';
 import { endpointGapMs, failoverMs } from './load/failover-time.js';
 
 const { values } = parseArgs({
   args: process.argv.slice(3),
   options: {
     before: { type: 'string' },
+    heartbeat: { type: 'boolean' },
     'like-init': { type: 'boolean' },
     only: { type: 'string', default: '' },
     rounds: { type: 'string', default: '20' },
@@ -21,11 +32,12 @@ const rounds = Number(values.rounds);
 const up = async (cluster: BenchmarkCluster, ...flags: string[]): Promise<string> =>
   cluster.conclave('up', '--nodes', '3', ...flags, ...(values['like-init'] ? await cluster.initFlags() : []));
 
-await BenchmarkCluster.run((own) =>
-  values.before === undefined
-    ? measure(own)
-    : BenchmarkCluster.run((other) => compare(own, other), values.before),
-);
+if (values.heartbeat) for (const name of ['etcd', 'pgrep']) requireProgram(name);
+await BenchmarkCluster.run((own) => {
+  if (values.heartbeat) return BenchmarkCluster.run((other) => compareHeartbeats(own, other));
+  if (values.before === undefined) return measure(own);
+  return BenchmarkCluster.run((other) => compareBuilds(own, other), values.before);
+});
 
 async function measure(cluster: BenchmarkCluster): Promise<void> {
   await up(cluster);
@@ -34,8 +46,20 @@ async function measure(cluster: BenchmarkCluster): Promise<void> {
   console.log(`from SIGKILL of the leader to the next acknowledged write: ${summary(gaps, 'ms')}`);
 }
 
-async function compare(own: BenchmarkCluster, other: BenchmarkCluster): Promise<void> {
+async function compareBuilds(own: BenchmarkCluster, other: BenchmarkCluster): Promise<void> {
   for (const cluster of [own, other]) await up(cluster, '--endpoint');
+  await compare(own, other, 'this build and the other');
+}
+
+async function compareHeartbeats(own: BenchmarkCluster, other: BenchmarkCluster): Promise<void> {
+  await own.conclave('up', '--nodes', '3', '--endpoint', ...(await own.initFlags()));
+  await other.conclave('up', '--nodes', '3', '--endpoint', ...LIKE_INIT_BUT_FIXED);
+  await compare(own, other, `a new project and ${FIXED_HEARTBEAT}`);
+  const medians = await alternately(() => failoverMs(own, 0), etcdFailoverMs, rounds);
+  report('failover at a follower after a kill, a new project and etcd', medians, 'ms', 'at most 1');
+}
+
+async function compare(own: BenchmarkCluster, other: BenchmarkCluster, names: string): Promise<void> {
   const ways: Record<string, (cluster: BenchmarkCluster) => Promise<number>> = {
     'at a follower after a kill': (cluster) => failoverMs(cluster, 0),
     'at a follower after a kill under load': (cluster) => failoverMs(cluster, 0, 'kill under load'),
@@ -49,6 +73,6 @@ async function compare(own: BenchmarkCluster, other: BenchmarkCluster): Promise<
       () => gapMs(other),
       rounds,
     );
-    report(`failover ${way}, this build and the other`, medians, 'ms', 'at most 1');
+    report(`failover ${way}, ${names}`, medians, 'ms', 'at most 1');
   }
 }

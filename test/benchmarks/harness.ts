@@ -17,8 +17,12 @@ import type { RaftReport } from '../../src/contracts/report/raft-report.js';
 import type { ClusterEvent } from '../../src/contracts/trace/events.js';
 
 export const RUN = fileURLToPath(new URL('../../bin/run.js', import.meta.url));
+const FAST_REQUESTS = ['--no-sync', '--lease-reads'];
 /** The flags of `up` for the settings that `init` writes. */
-const LIKE_INIT = ['--no-sync', '--lease-reads', '--adaptive-heartbeat'];
+const LIKE_INIT = [...FAST_REQUESTS, '--adaptive-heartbeat'];
+/** What a benchmark with `--heartbeat` compares a new project with. */
+export const FIXED_HEARTBEAT = '--no-adaptive-heartbeat';
+export const LIKE_INIT_BUT_FIXED = [...FAST_REQUESTS, FIXED_HEARTBEAT];
 const COMMAND_MS_MAX = 300_000;
 const CLUSTER = 'default';
 const POLL_MS = 10;

@@ -4,7 +4,8 @@
  *
  * `npm run benchmark -- idle [--like-init] [--writes] [--before OTHER/bin/run.js] [SECONDS...]` measures at these ages of the clusters.
  * `--like-init` gives each build the settings of a new project, and `--writes` adds a write each second. `--before` puts three nodes of
- * another build in the place of etcd. It needs Linux.
+ * another build in the place of etcd. `--heartbeat` instead compares a new project with one that has turned the adaptive heartbeat
+ * off. It needs Linux.
  */
 import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -14,12 +15,24 @@ import type { ClusterStatus } from '../../src/cluster/api/status.js';
 import { etcd } from '../../src/verify/bench/rivals/etcd.js';
 import { withRival } from '../../src/verify/bench/rivals/rival.js';
 import { cpuMsIn } from '../../src/verify/bench/rivals/server-process.js';
-import { BenchmarkCluster, RUN, report, requireProgram } from './harness.js';
+import {
+  BenchmarkCluster,
+  FIXED_HEARTBEAT,
+  LIKE_INIT_BUT_FIXED,
+  RUN,
+  report,
+  requireProgram,
+} from './harness.js';
 
 const { positionals, values } = parseArgs({
   args: process.argv.slice(3),
   allowPositionals: true,
-  options: { before: { type: 'string' }, 'like-init': { type: 'boolean' }, writes: { type: 'boolean' } },
+  options: {
+    before: { type: 'string' },
+    heartbeat: { type: 'boolean' },
+    'like-init': { type: 'boolean' },
+    writes: { type: 'boolean' },
+  },
 });
 /** New nodes need more, until Node.js has optimized the code of a heartbeat. */
 const AGES_MS = (positionals.length > 0 ? positionals : [15, 240]).map((seconds) => 1000 * Number(seconds));
@@ -35,7 +48,11 @@ interface Idler {
 const withOwn = (nodes: number, work: (own: Idler) => Promise<unknown>): Promise<unknown> =>
   withCluster(`a cluster of ${nodes}`, RUN, ['--nodes', String(nodes)], work);
 
-if (values.before === undefined) {
+if (values.heartbeat) {
+  await withCluster(FIXED_HEARTBEAT, RUN, ['--nodes', '3', ...LIKE_INIT_BUT_FIXED], (other) =>
+    withOwn(3, (own) => compare(own, other, 'at most 0.4')),
+  );
+} else if (values.before === undefined) {
   requireProgram('etcd');
   await withRival(
     'etcd',
@@ -58,7 +75,7 @@ if (values.before === undefined) {
   );
 } else {
   await withCluster('the other build', values.before, ['--nodes', '3'], (other) =>
-    withOwn(3, (own) => compare(own, other, 'at most 1, or 0.4 of a build without the adaptive heartbeat')),
+    withOwn(3, (own) => compare(own, other, 'at most 1')),
   );
 }
 
@@ -69,7 +86,8 @@ function withCluster(
   work: (idler: Idler) => Promise<unknown>,
 ): Promise<unknown> {
   return BenchmarkCluster.run(async (cluster) => {
-    const settings = values['like-init'] ? await cluster.initFlags() : [];
+    const isLikeInit = (values['like-init'] || values.heartbeat) && !flags.includes(FIXED_HEARTBEAT);
+    const settings = isLikeInit ? await cluster.initFlags() : [];
     const { endpoint, nodes }: Required<ClusterStatus> = JSON.parse(
       await cluster.conclave('up', ...flags, ...settings, '--endpoint', '--json'),
     );

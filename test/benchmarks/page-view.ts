@@ -4,6 +4,7 @@
  *
  * `npm run benchmark -- page-view [--before OTHER/bin/run.js] [--rounds 5] [--pause MS]`. `--before` compares only with another build, with the
  * file of its own `init`. `--pause` puts a time between two pages. The rows with slow syncs need Linux and cc.
+ * `--heartbeat` compares only with a project that has turned the adaptive heartbeat off, and leaves Redis out.
  */
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -13,7 +14,15 @@ import { parseArgs } from 'node:util';
 import { errorMessage } from '../../src/base/errors/user-error.js';
 import { redis } from '../../src/verify/bench/rivals/redis.js';
 import { withRival } from '../../src/verify/bench/rivals/rival.js';
-import { BenchmarkCluster, median, program, RUN, report, requireProgram } from './harness.js';
+import {
+  BenchmarkCluster,
+  FIXED_HEARTBEAT,
+  median,
+  program,
+  RUN,
+  report,
+  requireProgram,
+} from './harness.js';
 
 const PAGE_VIEW = fileURLToPath(new URL('../../test/benchmarks/load/page-view.js', import.meta.url));
 const SLOW_DISK = fileURLToPath(new URL('../../test/benchmarks/slow-disk.c', import.meta.url));
@@ -24,6 +33,7 @@ const REDIS = 'Redis';
 const OWN = 'this build';
 const OTHER = 'the other build';
 const NO_LEASES = 'with --no-lease-reads';
+const FIXED = `with ${FIXED_HEARTBEAT}`;
 const SYNCING = 'with --sync';
 const ONE_NODE = 'with --nodes 1';
 const SLOW = 'with slow syncs';
@@ -36,6 +46,7 @@ const { values } = parseArgs({
   args: process.argv.slice(3),
   options: {
     before: { type: 'string' },
+    heartbeat: { type: 'boolean' },
     rounds: { type: 'string', default: '5' },
     pause: { type: 'string', default: '0' },
   },
@@ -44,11 +55,17 @@ const { values } = parseArgs({
 requireProgram('redis-server');
 const folder = mkdtempSync(join(tmpdir(), 'conclave-benchmark-'));
 try {
-  const { before } = values;
-  const others = before === undefined ? await otherSettings() : { [OTHER]: () => underDev([], {}, before) };
-  printResults(await measure({ [REDIS]: onRedis, [OWN]: () => underDev([]), ...others }));
+  printResults(await measure(await chooseContenders()));
 } finally {
   rmSync(folder, { recursive: true, force: true });
+}
+
+async function chooseContenders(): Promise<Record<string, () => Promise<Times>>> {
+  const { before, heartbeat } = values;
+  const own = { [OWN]: () => underDev([]) };
+  if (heartbeat) return { ...own, [FIXED]: () => underDev([FIXED_HEARTBEAT]) };
+  const others = before === undefined ? await otherSettings() : { [OTHER]: () => underDev([], {}, before) };
+  return { [REDIS]: onRedis, ...own, ...others };
 }
 
 async function otherSettings(): Promise<Record<string, () => Promise<Times>>> {
@@ -100,16 +117,16 @@ async function measure(contenders: Record<string, () => Promise<Times>>): Promis
 function printResults(medians: ReadonlyMap<string, Times>): void {
   console.log(`Microseconds for a command, as the median of ${values.rounds}:`);
   for (const [name, { all, read, write }] of medians) {
-    const ratio = (all / (medians.get(REDIS)?.all ?? Number.NaN)).toFixed(1);
-    console.log(
-      `${name}: read ${read.toFixed(0)}, write ${write.toFixed(0)}, all ${all.toFixed(0)}, ratio to Redis ${ratio}`,
-    );
+    const baseline = medians.get(REDIS);
+    const ratio = baseline ? `, ratio to Redis ${(all / baseline.all).toFixed(1)}` : '';
+    console.log(`${name}: read ${read.toFixed(0)}, write ${write.toFixed(0)}, all ${all.toFixed(0)}${ratio}`);
   }
   const compare = (kind: keyof Times, one: string, other: string, goal: string): void => {
     const [first, second] = [medians.get(one), medians.get(other)];
     if (first && second) report(`${kind}, ${one} and ${other}`, [first[kind], second[kind]], 'µs', goal);
   };
   compare('all', OWN, OTHER, 'at most 1.1');
+  compare('all', OWN, FIXED, 'at most 1.1');
   compare('read', OWN, ONE_NODE, 'at most 1.15');
   compare('read', OWN, NO_LEASES, 'at most 0.67');
   compare('all', SLOW, OWN, 'at most 1.2');
