@@ -1,5 +1,5 @@
 /**
- * The version of everything that conclave stores or sends to its peers. Each version listed here is the one that is written;
+ * The versions of the formats that conclave stores or sends to its peers. Each version listed here is the one that is written;
  * every earlier one is still read. Raise it if the previous release would misread the new data, and keep data of the old
  * version in `test/compatibility`. An optional field that the previous release can safely ignore needs no new version.
  */

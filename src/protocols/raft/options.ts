@@ -19,7 +19,7 @@ export interface SnapshotChunk {
 
 /** The settings of read leases (dissertation, section 6.4.1). Reads are linearizable only if all nodes keep to what is said here. */
 export interface LeaseOptions {
-  /** How long a promise and a lease last; the same on all nodes. If it is below the shortest election timeout, it delays no election. */
+  /** How long a promise and a lease last; the same on all nodes. If it is below the shortest election timeout, it delays no election that a timeout starts. */
   readonly durationMs: number;
   /** Milliseconds of a clock that never goes back, and that advances equally on all nodes, also while a process is paused. */
   readonly nowMs: () => number;
