@@ -414,7 +414,7 @@ terminalTest(
         terminal.send('8/cart:1\rv');
         await terminal.waitFor(/deleted +DEL.*\n.*script +HSET pears many.*\n.*created/);
         terminal.send('jj');
-        await terminal.waitFor(/PAST: revision \d+ .*cart:1 +hash.*\n.*\n +pears +few/);
+        await terminal.waitFor(/HISTORY: revision \d+ .*cart:1 +hash.*\n.*\n +pears +few/);
         terminal.send('7');
         await conclave.output('down', '--wipe', '--yes');
         await conclave.output('up');
@@ -423,7 +423,7 @@ terminalTest(
         terminal.send('8');
         await terminal.waitFor(/cart:1 +string/);
         terminal.send('v');
-        await terminal.waitFor(/PAST: revision \d+ .*cart:1 +string.*\n.*\n +anew/);
+        await terminal.waitFor(/HISTORY: revision \d+ .*cart:1 +string.*\n.*\n +anew/);
         const children = processes().filter(({ parent }) => parent === terminal.pid);
         expect(children).not.toEqual([]);
         terminal.send('q');

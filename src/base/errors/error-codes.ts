@@ -87,7 +87,7 @@ export const ERROR_CODES: Readonly<Record<string, Readonly<Record<string, string
     AMBIGUOUS_TIME:
       'A clock has jumped, so the time does not name one revision. The message names those that it may mean; give one of them instead.',
     OUT_OF_REACH:
-      'The cluster no longer has the history at that point, or does not have that revision yet. The message names the nearest one that works.',
+      'The cluster has no history at that point, or does not have that revision yet. The message names the nearest one that works.',
     OUT_OF_SIGHT:
       'The cluster runs in another container or sandbox that shares `CONCLAVE_HOME`, so nothing was done.',
     OVERLOADED:

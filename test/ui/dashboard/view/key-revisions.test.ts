@@ -28,11 +28,11 @@ test('a key that vanishes while it is open shows its revisions and earlier value
   desk.press('v');
   await sees(/▸ 3 .* deleted +DEL\n +2 .* changed +HSET city Oslo\n +1 .* created.*did not exist after/s);
   desk.press('down');
-  await sees(/PAST: revision 2 .* user +hash, 2 fields\n.*\n +city +Oslo\n +name +Ann/);
+  await sees(/HISTORY: revision 2 .* user +hash, 2 fields\n.*\n +city +Oslo\n +name +Ann/);
   desk.press('return', '/', 'A', 'return');
-  await sees(/PAST: revision 2 .* user +\/A.*Found 1 element/s);
+  await sees(/HISTORY: revision 2 .* user +\/A.*Found 1 element/s);
   desk.press('C', 'return');
-  await sees(/PAST: revision 2 .*ELEMENT of user/);
+  await sees(/HISTORY: revision 2 .*ELEMENT of user/);
   expect(desk.copied).toEqual(['Ann']);
   for (const place of ['ELEMENT', '/A', '▸ city', 'REVISIONS']) {
     await sees(place);
@@ -42,7 +42,7 @@ test('a key that vanishes while it is open shows its revisions and earlier value
     desk.press('escape');
   }
   await sees('The key no longer exists.');
-  expect(screen.text).not.toContain('PAST');
+  expect(screen.text).not.toContain('HISTORY');
   expect(desk.actions.asked).toEqual([]);
 });
 
@@ -63,7 +63,7 @@ test('revisions that the user moves past during a replay are never replayed', as
     desk.press('down');
   }
   finish();
-  await sees(/PAST: revision 6 .*\n\n +value-6/);
+  await sees(/HISTORY: revision 6 .*\n\n +value-6/);
   expect(played.replayed).toEqual([9, 6]);
 });
 
@@ -85,7 +85,7 @@ test('a failure is a sentence, the view recovers from it, and the process ends s
   desk.press('v');
   await sees('Cannot read: A file of the history is damaged.');
   played.failure = null;
-  await sees(/PAST: revision 1 .*\n\n +old/);
+  await sees(/HISTORY: revision 1 .*\n\n +old/);
   expect(played.processes).toBe(1);
   vi.useFakeTimers({ toFake: ['setTimeout'] });
   onTestFinished(() => void vi.useRealTimers());
@@ -122,7 +122,7 @@ test('z rewinds the key to the selected revision, or to just before its removal,
   desk.press('escape');
   await sees('z brings it back');
   desk.press('end');
-  await sees('PAST: revision 1');
+  await sees('HISTORY: revision 1');
   desk.press('Z');
   expect(typed()).toBe('rewind 1');
 });

@@ -56,7 +56,7 @@ export function valueTitle(opened: Opened, width: number): Line {
 function pastMark({ moment }: Opened): Line {
   if (moment === undefined) return [];
   return [
-    { text: ` PAST: ${momentText(moment)} `, inverse: true, bold: true, colour: 'yellow' },
+    { text: ` HISTORY: ${momentText(moment)} `, inverse: true, bold: true, colour: 'yellow' },
     { text: ' ' },
   ];
 }
