@@ -1,5 +1,6 @@
 /** Runs the short and long tests that the changes since a commit can affect: `npm run test:changed -- [COMMIT] [--dry-run] [--keep-going]`. */
-import { execFileSync, spawnSync } from 'node:child_process';
+import { execFileSync, spawn, spawnSync } from 'node:child_process';
+import { once } from 'node:events';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -75,9 +76,13 @@ function runRound({ tests, title }, flags) {
   return run('vitest', 'run', ...flags, ...tests.map((test) => join(root, test)));
 }
 
-function buildAndRun(rounds, keepsGoing) {
-  const buildStatus = isBuildCurrent(root) ? 0 : run('npm', 'run', 'build');
-  if (buildStatus !== 0) return buildStatus;
+async function build() {
+  if (isBuildCurrent(root)) return 0;
+  const [status] = await once(spawn('npm', ['run', 'build'], { cwd: root, stdio: 'inherit' }), 'exit');
+  return status ?? 1;
+}
+
+function runTests(rounds, keepsGoing) {
   const { left, status } = runRounds(rounds, runRound, keepsGoing);
   if (left.length > 0)
     console.log(`\nStopped at the first failure, before ${count(left)}. To run them all, add --keep-going.`);
@@ -86,13 +91,17 @@ function buildAndRun(rounds, keepsGoing) {
 
 const { commit, 'dry-run': isDryRun, 'keep-going': keepsGoing } = readArguments();
 const files = listed('ls-files', '-zco', '--exclude-standard').filter(exists);
-const { choices, nearest, tests } = chooseTests(root, files, changesSince(commit));
-if (choices.length === 0) {
+const changes = changesSince(commit);
+if (changes.length === 0) {
   console.log(
     `Nothing has changed since ${commit}. To test commits, name the one before them, as in: npm run test:changed -- HEAD~1`,
   );
   process.exit(0);
 }
+// Choosing takes about as long as building, so they run at the same time.
+const building = isDryRun ? 0 : build();
+const { choices, nearest, tests } = chooseTests(root, files, changes);
+const buildStatus = await building;
 for (const { file, needs, remark } of choices)
   console.log(`${file}: ${count(needs)}${remark ? `, because ${remark}` : ''}`);
 const affected = new Set(choices.flatMap(({ needs }) => needs));
@@ -102,7 +111,7 @@ const campaigns = CAMPAIGNS_ONLY.filter((test) => affected.has(test));
 
 const rounds = planRounds(chosen, nearest);
 if (isDryRun) for (const round of rounds) console.log(['', `${round.title}:`, ...round.tests].join('\n'));
-const status = isDryRun || rounds.length === 0 ? 0 : buildAndRun(rounds, keepsGoing);
+const status = isDryRun ? 0 : buildStatus || runTests(rounds, keepsGoing);
 console.log(`\n${isDryRun ? 'Would run' : 'Chose'} ${count(chosen)} of ${tests.length}.`);
 if (unaffected.length > 0) console.log(`Left out as not affected: ${byFolder(unaffected)}.`);
 if (campaigns.length > 0) console.log(`Left to npm run test:campaigns: ${campaigns.join(', ')}.`);
