@@ -1,8 +1,8 @@
 /** `conclave dev`. */
 import { randomUUID } from 'node:crypto';
 import { string } from '@oclif/core/args';
-import { inheritedDescriptors } from '../src/base/process/proc-files.js';
-import { withMark } from '../src/base/process/process-family.js';
+import { inheritedDescriptors } from '../src/base/process/inherited-descriptors.js';
+import { withMark } from '../src/base/process/marks.js';
 import type { ProgramOrder } from '../src/base/process/program-thread.js';
 import { checkCommand, type ProgramEnd, runProgram } from '../src/base/process/run-program.js';
 import { Supervisor } from '../src/base/process/supervisor.js';

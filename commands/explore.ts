@@ -1,6 +1,6 @@
 /** `conclave explore`. */
 
-import { inheritedDescriptors } from '../src/base/process/proc-files.js';
+import { inheritedDescriptors } from '../src/base/process/inherited-descriptors.js';
 import { checkCommand } from '../src/base/process/run-program.js';
 import { settingFlag } from '../src/ui/cli/clusters/setting-flags.js';
 import { checkExploreFlags, exploreFlags } from '../src/ui/cli/explore/explore-flags.js';

@@ -1,6 +1,6 @@
 /** `conclave run`. */
 
-import { inheritedDescriptors } from '../src/base/process/proc-files.js';
+import { inheritedDescriptors } from '../src/base/process/inherited-descriptors.js';
 import { checkCommand } from '../src/base/process/run-program.js';
 import { checkRunExploreFlags, runExploreFlags } from '../src/ui/cli/explore/explore-flags.js';
 import { ignoredGlobals, without } from '../src/ui/cli/flags/ignored-flags.js';

@@ -1,9 +1,10 @@
 /** `conclave lab --dash` on a real terminal. */
+
 import { spawnSync } from 'node:child_process';
 import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, onTestFinished, test } from 'vitest';
-import { listFromProc } from '../../src/base/process/process-list.js';
+import { systemTable } from '../../src/base/process/table/system-table.js';
 import { hasPseudoTerminal, PseudoTerminal } from '../ui/terminal/pseudo-terminal.js';
 import { patchedExample } from '../verify/lab/planted-bugs.js';
 import { Conclave } from './conclave.js';
@@ -47,10 +48,10 @@ test.runIf(hasPseudoTerminal && hasPython)(
     expect(await terminal.exited).toBe(1);
     expect(terminal.leftovers).toEqual([]);
     expect(terminal.everything).toMatch(/Broken rule: [\s\S]*Messages and logs: /);
-    const left = existsSync('/proc') ? listFromProc() : [];
-    expect(left.filter(({ environment }) => environment.includes(`CONCLAVE_LAB_FOLDER=${folder}/`))).toEqual(
-      [],
-    );
+    const left = existsSync('/proc') ? await systemTable().list() : [];
+    expect(
+      left.filter(({ environment }) => environment().includes(`CONCLAVE_LAB_FOLDER=${folder}/`)),
+    ).toEqual([]);
   },
 );
 

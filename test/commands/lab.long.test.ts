@@ -1,8 +1,9 @@
 /** `conclave lab` as a command: its verdicts, its flags, and that no process outlives it. */
+
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
-import { listFromProc } from '../../src/base/process/process-list.js';
+import { systemTable } from '../../src/base/process/table/system-table.js';
 import { hasProgram } from '../process/cluster.js';
 import { PLANTED_BUGS, patchedExample } from '../verify/lab/planted-bugs.js';
 import { judgeRecording } from '../verify/lab/story.js';
@@ -62,8 +63,10 @@ test.runIf(existsSync('/proc')).concurrent.for([
   'after %s, neither the nodes nor their daemons are left',
   async ([signal, exitCode], { expect }) => {
     const output = join(conclave.home.folder, signal);
-    const left = () =>
-      listFromProc().filter(({ environment }) => environment.includes(`CONCLAVE_LAB_FOLDER=${output}/`));
+    const left = async () =>
+      (await systemTable().list()).filter(({ environment }) =>
+        environment().includes(`CONCLAVE_LAB_FOLDER=${output}/`),
+      );
     const { child, outcome } = conclave.start([
       'lab',
       '--output',

@@ -75,6 +75,8 @@ export const ERROR_CODES: Readonly<Record<string, Readonly<Record<string, string
     NO_GUARD: 'conclave could not start the process that watches over your command.',
     NO_HOME: 'The user has no home folder, and `CONCLAVE_HOME` is not set.',
     NO_NODE_MATCHES: 'At present, the selector matches no node for this action.',
+    NO_PROCESS_TABLE:
+      'On a system without `/proc`, `ps` or `lsof` is missing, has failed, or did not answer within 5 seconds.',
     NO_QUORUM:
       'The cluster, or the shard that is needed, has no working majority; a request that gets this error has had no effect.',
     NO_SUCCESS: 'Not one request to a measured system succeeded.',

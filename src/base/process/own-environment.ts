@@ -2,7 +2,7 @@
  * The environment of conclave's own processes and threads. NODE_OPTIONS is meant for the user's application: a node must not load
  * that application's modules, or wait for its debugger.
  */
-import { SPARED_VARIABLE } from './process-family.js';
+import { SPARED_VARIABLE } from './marks.js';
 
 /** The options that describe the machine instead: its memory, network and certificates. */
 const OF_THE_MACHINE =

@@ -1,36 +1,36 @@
 /**
- * Ends a command with all that it has started. The command shares the process group of conclave, and so its terminal: a signal to
+ * Finds and ends all that a command has started. The command shares the process group of conclave, and so its terminal: a signal to
  * the group would hit others too. So its processes are found by their parents and by the groups that they lead, and orphans by a mark
  * in their environment or in the name of an open file. A process that was found once stays a member.
  */
-import { execFileSync } from 'node:child_process';
-import { randomUUID } from 'node:crypto';
+
 import { setTimeout as sleep } from 'node:timers/promises';
-import { attempt } from '../errors/user-error.js';
-import { environmentOf } from '../system/process-texts.js';
-import { holdersOfMark } from './mark-file.js';
-import { factsOf } from './proc-files.js';
-import { listFromProc, listFromPs, type Running } from './process-list.js';
-
-/** Processes of conclave have it, such as nodes and what removes a temporary cluster. They outlive the command that started them. */
-export const SPARED_VARIABLE = 'CONCLAVE_OWN_PROCESS';
-/** macOS hides the environment of /bin/sh, so a script that is to be spared begins with this command, which does nothing. */
-export const SPARED_SCRIPT = `: ${SPARED_VARIABLE};`;
-
-/** The marks of all commands of this process begin with this. */
-export const OWN_MARKS_START = randomUUID().slice(0, 18);
+import { isSpared, MARK_DESCRIPTOR } from './marks.js';
+import { namespaceOf } from './namespaces.js';
+import { exists, trySignal } from './process-identity.js';
+import type { ListedProcess, ProcessTable } from './table/process-table.js';
+import { systemTable } from './table/system-table.js';
 
 const POLL_MS = 20;
+/** So long a member stays suspended before it gets SIGTERM, if `ps` does not answer. */
+const SUSPENSION_MS_MAX = 500;
 /** Processes of another user cannot be suspended, and may start new ones for ever. */
 const ROUNDS_MAX = 20;
 
-/** A pid, with the `start` of its process. That is null until the process has been listed. */
-export type Member = readonly [pid: number, start: number | null];
+export interface Member {
+  readonly pid: number;
+  /** Null until the process has been listed. */
+  readonly start: number | null;
+  /** It gets no signal. */
+  readonly isDetached?: boolean;
+}
 
 export class ProcessFamily {
-  private readonly known = new Map<number, number | null>();
-  /** Processes that lack the file with the mark, by pid and start. They cannot get it later. */
-  private readonly strangers = new Set<string>();
+  private readonly known: Map<number, Member>;
+  private listing: readonly ListedProcess[] = [];
+  private readonly marks = new WeakMap<ListedProcess, 'spared' | 'marked' | 'none'>();
+  /** The processes whose open files were searched for the mark, by pid and start. They cannot get it later. */
+  private readonly searched = new Set<string>();
 
   /**
    * `mark`: a text that only the environment of the command has. `foreground`: the process group of conclave, if what the
@@ -40,19 +40,20 @@ export class ProcessFamily {
     private readonly mark: string,
     private foreground: readonly number[] | null = null,
     members: readonly Member[] = [],
+    private readonly table: ProcessTable = systemTable(),
   ) {
-    for (const [pid, start] of members) this.known.set(pid, start);
+    this.known = new Map(members.map((member) => [member.pid, member]));
   }
 
   /** Those that were found so far, for another process to go on with. */
   get members(): readonly Member[] {
-    return [...this.known];
+    return [...this.known.values()];
   }
 
   /** Adds the command itself, which may become the leader of a group. */
   add(pid: number): void {
     this.foreground &&= [...this.foreground, pid];
-    this.known.set(pid, null);
+    this.known.set(pid, { pid, start: null });
   }
 
   /** Once a process has ended, another may get its id. */
@@ -60,101 +61,145 @@ export class ProcessFamily {
     this.known.delete(pid);
   }
 
-  /** Sends SIGTERM. Returns whether anything was running. */
-  async terminate(): Promise<boolean> {
-    const running = await this.find();
-    send('SIGTERM', running);
-    return running.length > 0;
+  /** The pids of the members that are running. Throws `NO_PROCESS_TABLE`. */
+  async find(): Promise<readonly number[]> {
+    await this.list();
+    await this.findOrphans();
+    return this.targets();
+  }
+
+  /** The members, for a caller that polls and sends no signals. On Linux it reads about each process only once. Throws like `find`. */
+  async poll(): Promise<readonly ListedProcess[]> {
+    await this.list(this.listing);
+    return this.listing.filter((one) => this.isKnown(one));
+  }
+
+  /** Notes the members while their parents live, since an orphan may have no mark that can be seen. False if the system did not answer. */
+  observe(): Promise<boolean> {
+    return this.list().then(
+      () => true,
+      () => false,
+    );
+  }
+
+  /** Sends SIGTERM, and adds those that get it to `signalled`. */
+  async terminate(suspensionMs = SUSPENSION_MS_MAX, signalled = new Set<number>()): Promise<void> {
+    const suspended = this.suspendKnown();
+    const observed = this.observe();
+    await waitAtMost(suspensionMs, observed);
+    this.signalNew('SIGTERM', signalled);
+    for (const pid of suspended) trySignal(pid, 'SIGCONT');
+    if (await observed) this.signalNew('SIGTERM', signalled);
+    if (await this.findOrphans()) this.signalNew('SIGTERM', signalled);
   }
 
   /** Sends SIGTERM, and SIGKILL after `graceMs`. Returns whether anything was running. */
   async end(graceMs: number): Promise<boolean> {
     const killAtMs = performance.now() + graceMs;
-    if (!(await this.terminate())) return false;
-    while (performance.now() + POLL_MS < killAtMs && (await this.find()).length > 0) await sleep(POLL_MS);
-    await this.kill();
-    return true;
+    const signalled = new Set<number>();
+    const terminated = this.terminate(Math.min(SUSPENSION_MS_MAX, graceMs / 2), signalled);
+    if ((await waitAtMost(graceMs, terminated)) && signalled.size === 0) return false;
+    while (performance.now() + POLL_MS < killAtMs) {
+      await waitAtMost(killAtMs - performance.now(), this.observe());
+      if (this.targets().length === 0) break;
+      await sleep(POLL_MS);
+    }
+    return (await this.kill()) || signalled.size > 0;
   }
 
   /** Returns whether anything was running. Suspends all first, so that none starts another in between. */
   async kill(): Promise<boolean> {
-    const suspended = new Set<number>();
+    const suspended = this.suspendKnown();
+    const confirmed = new Set<number>();
     for (let round = 0; round < ROUNDS_MAX; round += 1) {
-      const found = (await this.find()).filter((pid) => !suspended.has(pid));
-      if (found.length === 0) break;
-      send('SIGSTOP', found);
-      for (const pid of found) suspended.add(pid);
+      const hasAnswered = await this.observe();
+      if (!this.signalNew('SIGSTOP', confirmed) || !hasAnswered) break;
     }
-    send('SIGKILL', suspended);
-    return suspended.size > 0;
+    for (const pid of confirmed) trySignal(pid, 'SIGKILL');
+    for (const pid of suspended) if (!confirmed.has(pid)) trySignal(pid, 'SIGCONT');
+    return ((await this.findOrphans()) && (await this.kill())) || confirmed.size > 0;
   }
 
-  /** The pids of the members that are running. */
-  async find(): Promise<readonly number[]> {
-    const all = await this.list();
-    const holders = process.platform === 'linux' ? [] : await this.findHoldersOfMark(all);
-    const members = this.noteMembers(all, holders);
+  /**
+   * `ps` may take seconds, so the known members are stopped before it is asked. Ending them at once would hide whose children the others
+   * are, and could not be undone if the answer shows that one of the pids has gone to another process.
+   */
+  private suspendKnown(): ReadonlySet<number> {
+    const suspended = new Set<number>();
+    if (!this.table.isInstant) this.signalNew('SIGSTOP', suspended);
+    return suspended;
+  }
+
+  /** Sends the signal to the members that are not in `signalled`, and adds them. Returns whether there were any. */
+  private signalNew(signal: NodeJS.Signals, signalled: Set<number>): boolean {
+    const pids = this.targets().filter((pid) => !signalled.has(pid));
+    for (const pid of pids) {
+      trySignal(pid, signal);
+      signalled.add(pid);
+    }
+    return pids.length > 0;
+  }
+
+  private targets(): readonly number[] {
+    return this.members.flatMap(({ isDetached, pid }) => (isDetached || !exists(pid) ? [] : pid));
+  }
+
+  /** It forgets the members that have ended, also without an answer, but not those that were added or seen meanwhile. */
+  private async list(earlier?: readonly ListedProcess[]): Promise<void> {
+    for (const { pid } of this.members) if (!exists(pid)) this.forget(pid);
+    const before = this.members;
+    this.listing = await this.table.list(earlier);
+    this.noteMembers((one) => this.isKnown(one) || this.markOf(one) === 'marked');
+    for (const member of before) if (this.known.get(member.pid) === member) this.forget(member.pid);
+  }
+
+  /** Replaces the entries of these processes, and of all that descend from them. */
+  private noteMembers(isRoot: (one: ListedProcess) => boolean): void {
     const { foreground } = this;
-    const isAttached = ({ group, isShielded, pid }: Running): boolean =>
-      foreground === null || foreground.includes(pid) || (foreground.includes(group) && !isShielded);
-    return [...members].filter(isAttached).map(({ pid }) => pid);
+    const all = this.listing.filter((one) => one.state !== 'ended' && this.markOf(one) !== 'spared');
+    const members = new Set(all.filter(isRoot));
+    // The iteration also visits what is added during it.
+    for (const { group, isShielded, pid, start } of members) {
+      const isAttached =
+        foreground === null || foreground.includes(pid) || (foreground.includes(group) && !isShielded);
+      this.known.set(pid, { pid, start, isDetached: !isAttached });
+      for (const one of all) if (one.parent === pid || one.group === pid) members.add(one);
+    }
   }
 
-  /** Notes the members while their parents live, since an orphan may have no mark that can be seen. */
-  async observe(): Promise<void> {
-    this.noteMembers(await this.list(), []);
-  }
-
-  /** All processes but conclave's own. It forgets the members that have ended, but not those that were added meanwhile. */
-  private async list(): Promise<readonly Running[]> {
-    const before = [...this.known.keys()];
-    const listed = process.platform === 'linux' ? listFromProc() : await listFromPs();
-    const all = listed.filter((one) => !isSpared(one));
-    const living = new Set(all.filter((one) => this.isKnown(one)).map(({ pid }) => pid));
-    for (const pid of before) if (!living.has(pid)) this.known.delete(pid);
-    return all;
-  }
-
-  private isKnown({ pid, start }: Running): boolean {
-    const known = this.known.get(pid);
+  private isKnown({ pid, start }: ListedProcess): boolean {
+    const known = this.known.get(pid)?.start;
     return known === null || known === start;
   }
 
-  private noteMembers(all: readonly Running[], holders: readonly number[]): ReadonlySet<Running> {
-    const members = new Set(
-      all.filter(
-        (one) => this.isKnown(one) || holders.includes(one.pid) || one.environment.includes(this.mark),
-      ),
-    );
-    // The iteration also visits what is added during it.
-    for (const { pid, start } of members) {
-      this.known.set(pid, start);
-      for (const one of all) if (one.parent === pid || one.group === pid) members.add(one);
-    }
-    return members;
+  private markOf(one: ListedProcess): 'spared' | 'marked' | 'none' {
+    const noted = this.marks.get(one);
+    if (noted !== undefined) return noted;
+    const environment = one.environment();
+    const mark = isSpared(environment) ? 'spared' : environment.includes(this.mark) ? 'marked' : 'none';
+    // A child of this process gets its mark only when it starts its program.
+    if (mark !== 'none' || one.parent !== process.pid) this.marks.set(one, mark);
+    return mark;
   }
 
-  /** `lsof` is slow, so it is asked only once about each process, and only about those that can be orphans of the command. */
-  private async findHoldersOfMark(all: readonly Running[]): Promise<readonly number[]> {
-    const nameOf = ({ pid, start }: Running): string => `${pid} ${start}`;
-    const asked = possibleOrphans(all).filter(
-      (one) => !this.isKnown(one) && !this.strangers.has(nameOf(one)),
+  /** Adds the orphans that have the file with the mark, and returns whether there are any. Without an answer, the next call asks again. */
+  private async findOrphans(): Promise<boolean> {
+    const nameOf = ({ pid, start }: ListedProcess): string => `${pid} ${start}`;
+    const asked = possibleOrphans(this.listing).filter(
+      (one) => !this.isKnown(one) && this.markOf(one) === 'none' && !this.searched.has(nameOf(one)),
     );
-    const holders = await holdersOfMark(
-      this.mark,
-      asked.map(({ pid }) => pid),
-    );
-    for (const one of asked) if (!holders.includes(one.pid)) this.strangers.add(nameOf(one));
-    return holders;
+    const pids = asked.map(({ pid }) => pid);
+    const files = await this.table.openFiles?.(pids, MARK_DESCRIPTOR).catch(() => undefined);
+    if (files === undefined) return false;
+    for (const one of asked) this.searched.add(nameOf(one));
+    const hasMark = ({ pid }: ListedProcess): boolean => files.get(pid)?.includes(this.mark) ?? false;
+    this.noteMembers(hasMark);
+    return asked.some(hasMark);
   }
-}
-
-function isSpared({ environment }: Running): boolean {
-  return environment.includes(`${SPARED_VARIABLE}=`) || environment.startsWith(`/bin/sh -c ${SPARED_SCRIPT}`);
 }
 
 /** Those that are no older than this process, and whose parent is one of its ancestors, since only these adopt orphans. */
-function possibleOrphans(all: readonly Running[]): readonly Running[] {
+function possibleOrphans(all: readonly ListedProcess[]): readonly ListedProcess[] {
   const byPid = new Map(all.map((one) => [one.pid, one]));
   const own = byPid.get(process.pid);
   if (own === undefined) return [];
@@ -162,45 +207,27 @@ function possibleOrphans(all: readonly Running[]): readonly Running[] {
   // The iteration also visits what is added during it.
   for (const pid of ancestors) if (pid > 1) ancestors.add(byPid.get(pid)?.parent ?? 1);
   return all.filter(
-    ({ parent, pid, start }) => pid !== own.pid && ancestors.has(parent) && start >= own.start,
+    ({ parent, pid, start, state }) =>
+      state !== 'ended' && pid !== own.pid && ancestors.has(parent) && start >= own.start,
   );
-}
-
-export function newMark(): string {
-  return OWN_MARKS_START + randomUUID().slice(OWN_MARKS_START.length);
-}
-
-/** A command under several supervisors, as with nested locks, carries the mark of each. */
-export function withMark(
-  environment: NodeJS.ProcessEnv,
-  mark: string,
-): NodeJS.ProcessEnv & { readonly CONCLAVE_LOCK_MARKS: string } {
-  return { ...environment, CONCLAVE_LOCK_MARKS: `${environment.CONCLAVE_LOCK_MARKS ?? ''} ${mark}`.trim() };
 }
 
 /**
  * A daemon that sets its title, as Puma and gunicorn do, overwrites its environment and so loses the mark. This finds the orphans without
  * an environment that are younger than this process. Only Linux shows that. Another shell may have started them.
  */
-export function retitledOrphans(): readonly number[] {
+export async function retitledOrphans(): Promise<readonly ListedProcess[]> {
   if (process.platform !== 'linux') return [];
-  const isOverwritten = (pid: number): boolean =>
-    attempt(() => environmentOf(pid))?.includes('PATH=') === false;
-  return possibleOrphans(listFromProc()).flatMap(({ pid }) => (isOverwritten(pid) ? pid : []));
-}
-
-export function ownProcessGroup(): number {
-  return (
-    factsOf(process.pid)?.group ?? Number(execFileSync('/bin/ps', ['-o', 'pgid=', '-p', String(process.pid)]))
+  const mayInspect = ({ pid }: ListedProcess): boolean => namespaceOf(pid, 'pid') !== undefined;
+  return possibleOrphans(await systemTable().list()).filter(
+    (one) => mayInspect(one) && !one.environment().includes('PATH='),
   );
 }
 
-function send(signal: NodeJS.Signals, pids: Iterable<number>): void {
-  for (const pid of pids) {
-    try {
-      process.kill(pid, signal);
-    } catch {
-      // It has just ended, or belongs to another user.
-    }
-  }
+/** Returns whether `work` has ended in time. It goes on otherwise. */
+export function waitAtMost(timeMs: number, work: Promise<unknown>): Promise<boolean> {
+  return new Promise((resolve, reject) => {
+    const timer = setTimeout(resolve, Math.max(timeMs, 0), false);
+    work.then(() => resolve(true), reject).finally(() => clearTimeout(timer));
+  });
 }

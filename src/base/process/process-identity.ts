@@ -3,9 +3,10 @@
  * pid is trusted only together with the start time of its process.
  */
 import { readFileSync } from 'node:fs';
-import { systemErrorCode, UserError } from '../errors/user-error.js';
+import { attempt, systemErrorCode, UserError } from '../errors/user-error.js';
 import { isOtherPidNamespace, ownPidNamespace } from './namespaces.js';
-import { psTable } from './ps-table.js';
+import type { ProcessRow, ProcessState } from './table/process-table.js';
+import { systemTable } from './table/system-table.js';
 
 export interface ProcessIdentity {
   readonly pid: number;
@@ -17,26 +18,11 @@ export interface ProcessIdentity {
   readonly pidNamespace?: number | undefined;
 }
 
-/** `ended` includes zombies: dead processes that their parent has not yet reaped. */
-export type ProcessState = 'running' | 'paused' | 'ended';
-
-interface Observation {
-  readonly state: ProcessState;
-  /** It has been terminated, but the kernel is still closing its files and sockets. */
-  readonly isEnding: boolean;
-  readonly startTime: string;
-}
-
-/** Two of the process flags of Linux (`PF_EXITING` and `PF_SIGNALED` in `sched.h`). */
-const EXITING_FLAGS = 0x4 | 0x400;
-/** A process that was killed gets those flags only when it next runs. Until then, its pending signals have this bit. */
-const SIGKILL_BIT = 1 << 8;
-
 const UTC = ' UTC';
 const ZONE_STEP_MS = 15 * 60_000;
 const ZONE_OFFSET_MS_MAX = 14 * 3_600_000;
 
-/** Null if the process does not exist, or if this user may not see it. */
+/** Null if the process does not exist, or if this user may not see it. Throws `NO_PROCESS_TABLE`. */
 export function identityOf(pid: number): ProcessIdentity | null {
   const observed = observe(pid);
   return observed === null || observed === 'hidden' || observed.state === 'ended'
@@ -46,9 +32,21 @@ export function identityOf(pid: number): ProcessIdentity | null {
 
 /**
  * Also `ended` if the pid now belongs to another process. A process that this user may not see counts as
- * running, since it could be the right one. One in another namespace of pids counts as ended, since no pid here is that process.
+ * running, since it could be the right one, and so does one about which the system does not answer.
+ * One in another namespace of pids counts as ended, since no pid here is that process.
  */
 export function stateOf(identity: ProcessIdentity): ProcessState {
+  return attempt(() => observedStateOf(identity)) ?? 'running';
+}
+
+/** Whether any process has the pid. In doubt, one has. `sinceMs` leaves out a process that `ps` shows to have started later. */
+export function isInUse(pid: number, sinceMs = Number.POSITIVE_INFINITY): boolean {
+  const observed = attempt(() => observe(pid));
+  if (observed === undefined || observed === 'hidden') return true;
+  return observed !== null && observed.state !== 'ended' && observed.start <= sinceMs;
+}
+
+function observedStateOf(identity: ProcessIdentity): ProcessState {
   if (identity.bootId !== bootId() || isOtherPidNamespace(identity.pidNamespace)) return 'ended';
   const observed = observe(identity.pid);
   if (observed === 'hidden') return 'running';
@@ -57,14 +55,13 @@ export function stateOf(identity: ProcessIdentity): ProcessState {
 
 /** Without /proc, `stateOf` may block or be slightly out of date. Right after this call, it does neither for these processes. */
 export async function refreshStates(identities: Iterable<ProcessIdentity | null>): Promise<void> {
-  if (process.platform === 'linux') return;
   const pids = [...identities].flatMap((identity) => identity?.pid ?? []).filter(exists);
-  if (pids.length > 0) await psTable.renew(pids);
+  if (pids.length > 0) await systemTable().refresh?.(pids);
 }
 
 /** Whether the process is exiting: it still exists, but only until its files and sockets are closed. */
 export function isEnding(identity: ProcessIdentity): boolean {
-  const observed = observe(identity.pid);
+  const observed = attempt(() => observe(identity.pid)) ?? null;
   return observed !== null && observed !== 'hidden' && observed.isEnding && stateOf(identity) !== 'ended';
 }
 
@@ -73,10 +70,11 @@ const GROUP_SIGNALS: ReadonlySet<NodeJS.Signals> = new Set(['SIGKILL', 'SIGSTOP'
 
 /**
  * Sends a signal, but never to another process that has been given the same pid. Processes that it has started in its own
- * process group are killed, paused and resumed with it. Returns false if the process no longer exists. Throws `NOT_PERMITTED` if it belongs to another user.
+ * process group are killed, paused and resumed with it. Returns false if the process no longer exists. Throws `NOT_PERMITTED` if it belongs to another user,
+ * and `NO_PROCESS_TABLE` if the system does not say whose the pid is.
  */
 export function signalProcess(identity: ProcessIdentity, signal: NodeJS.Signals): boolean {
-  if (stateOf(identity) === 'ended') return false;
+  if (observedStateOf(identity) === 'ended') return false;
   const reaction = GROUP_SIGNALS.has(signal)
     ? signalGroup(identity.pid, signal)
     : trySignal(identity.pid, signal);
@@ -119,13 +117,13 @@ export function isProcessIdentity(value: unknown): value is ProcessIdentity {
 }
 
 /** `hidden`: the process exists, but this user may not see it, as with `hidepid` of proc(5). */
-function observe(pid: number): Observation | 'hidden' | null {
-  const observed = process.platform === 'linux' ? observeByProc(pid) : observeByPs(pid);
-  if (observed !== null) return observed;
-  return exists(pid) ? 'hidden' : null;
+function observe(pid: number): ProcessRow | 'hidden' | null {
+  // The table may remember a process that has ended, and a process may end while the table is read.
+  if (!exists(pid)) return null;
+  return systemTable().rowOf(pid) ?? (exists(pid) ? 'hidden' : null);
 }
 
-function exists(pid: number): boolean {
+export function exists(pid: number): boolean {
   return trySignal(pid, 0) !== 'no such process';
 }
 
@@ -138,7 +136,10 @@ function signalGroup(pid: number, signal: NodeJS.Signals): ReturnType<typeof try
 }
 
 /** Signal 0 is never delivered; it only checks whether a signal could be. */
-function trySignal(pid: number, signal: NodeJS.Signals | 0): 'sent' | 'not permitted' | 'no such process' {
+export function trySignal(
+  pid: number,
+  signal: NodeJS.Signals | 0,
+): 'sent' | 'not permitted' | 'no such process' {
   try {
     process.kill(pid, signal);
     return 'sent';
@@ -147,60 +148,10 @@ function trySignal(pid: number, signal: NodeJS.Signals | 0): 'sent' | 'not permi
   }
 }
 
-function observeByProc(pid: number): Observation | null {
-  try {
-    return parseStat(readFileSync(`/proc/${pid}/stat`, 'latin1'));
-  } catch {
-    // It has ended or is hidden; a signal shows which.
-    return null;
-  }
-}
-
-/** Reads `/proc/PID/stat` (see proc_pid_stat(5)). */
-export function parseStat(text: string): Observation {
-  // The second field is the name in parentheses and may contain anything: start after the last one.
-  const fields = text.slice(text.lastIndexOf(')') + 2).split(' ');
-  const state = stateOfLetter(fields[0] ?? '');
-  const startTime = fields[19] ?? '';
-  const isExiting = (Number(fields[6]) & EXITING_FLAGS) !== 0 || (Number(fields[28]) & SIGKILL_BIT) !== 0;
-  // The main thread may exit before the others, which keep the files and sockets of the process open.
-  const threads = Number(fields[17]);
-  if (state === 'ended' && threads > 1) return { state: 'running', isEnding: true, startTime };
-  return { state, isEnding: isExiting, startTime };
-}
-
-function observeByPs(pid: number): Observation | null {
-  if (!exists(pid)) {
-    psTable.forget(pid);
-    return null;
-  }
-  const row = psTable.rowOf(pid);
-  if (row === null) return null;
-  return {
-    state: stateOfLetter(row.letters.slice(0, 1)),
-    // The flag E means that it is trying to exit.
-    isEnding: row.letters.includes('E', 1),
-    startTime: row.startTime + UTC,
-  };
-}
-
-function stateOfLetter(letter: string): ProcessState {
-  if (letter === 'Z' || letter === 'X') return 'ended';
-  return letter === 'T' || letter === 't' ? 'paused' : 'running';
-}
-
 let knownBootId: string | null = null;
 
 /** Empty where the system has no boot ID; there `startTime` is a date, which already distinguishes boots. */
 function bootId(): string {
-  knownBootId ??= readBootId();
+  knownBootId ??= attempt(() => readFileSync('/proc/sys/kernel/random/boot_id', 'latin1').trim()) ?? '';
   return knownBootId;
-}
-
-function readBootId(): string {
-  try {
-    return readFileSync('/proc/sys/kernel/random/boot_id', 'latin1').trim();
-  } catch {
-    return '';
-  }
 }

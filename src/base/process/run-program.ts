@@ -7,10 +7,14 @@ import { getSystemErrorMap } from 'node:util';
 import { systemErrorCode, UserError } from '../errors/user-error.js';
 import { ENDING_SIGNALS } from '../system/interruption.js';
 import { shellWord } from '../text/shell-word.js';
-import { factsOf } from './proc-files.js';
+import { waitAtMost } from './process-family.js';
 import type { ProgramOrder } from './program-thread.js';
 import { SignalRelay } from './signal-relay.js';
 import type { Supervisor } from './supervisor.js';
+import { instantRowOf } from './table/system-table.js';
+
+/** A signal that is passed on waits at most so long for a listing of the children that it may turn into orphans. */
+const LISTING_MS_MAX = 200;
 
 /** The program did not start, or failed. */
 export class ProgramError extends UserError {
@@ -72,7 +76,7 @@ async function runWithSignals(
   supervisor: Supervisor,
   started: (pid: number) => void,
 ): Promise<ProgramEnd> {
-  const relay = new SignalRelay(() => supervisor.observe());
+  const relay = new SignalRelay(() => waitAtMost(LISTING_MS_MAX, supervisor.observe()));
   const released = new Int32Array(new SharedArrayBuffer(4));
   let exited: Promise<number> = Promise.resolve(0);
   try {
@@ -103,7 +107,7 @@ async function endingSignalOf(pid: number): Promise<number> {
   try {
     for (;;) {
       const changed = once(process, 'SIGCHLD', { signal: stop.signal }).catch(() => undefined);
-      const signal = factsOf(pid)?.endingSignal;
+      const signal = instantRowOf(pid)?.endingSignal;
       if (signal !== null) return signal ?? 0;
       await changed;
     }

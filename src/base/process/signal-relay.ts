@@ -7,7 +7,7 @@
 import { type ChildProcessByStdio, spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import type { Readable, Writable } from 'node:stream';
-import { factsOf } from './proc-files.js';
+import { instantRowOf } from './table/system-table.js';
 
 const NAMES = [
   'HUP',
@@ -44,7 +44,7 @@ export class SignalRelay {
   private isSuspended = false;
 
   /** `beforeEnding` is awaited before a signal that may end the program is passed on. */
-  constructor(private readonly beforeEnding: () => Promise<void>) {
+  constructor(private readonly beforeEnding: () => Promise<unknown>) {
     this.witness = spawn('/bin/sh', ['-c', WITNESS, 'conclave', ...NAMES], {
       stdio: ['pipe', 'pipe', 'ignore'],
       env: {},
@@ -88,7 +88,7 @@ export class SignalRelay {
     const place = this.witnessed.indexOf(signal);
     if (place >= 0) this.witnessed.splice(place, 1);
     // Some programs, such as timeout, leave the group.
-    const wasInGroup = hasStarted && factsOf(this.pid)?.group === factsOf(process.pid)?.group;
+    const wasInGroup = hasStarted && instantRowOf(this.pid)?.group === instantRowOf(process.pid)?.group;
     try {
       if (place < 0 || !wasInGroup) process.kill(this.pid, signal);
     } catch {

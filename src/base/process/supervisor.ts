@@ -3,13 +3,15 @@
  * cannot, because it was killed or is suspended, there is a guard: a process in a session of its own, so that neither Ctrl-Z nor a
  * signal to the process group reaches it. What a command leaves running when it exits by itself is left alone.
  */
+
 import { spawn } from 'node:child_process';
 import { closeSync } from 'node:fs';
 import { Worker } from 'node:worker_threads';
 import { UserError } from '../errors/user-error.js';
 import { builtFile } from '../system/built-file.js';
-import { openMarkFile, withMarkFile } from './mark-file.js';
-import { type Member, newMark, ownProcessGroup, ProcessFamily, withMark } from './process-family.js';
+import { newMark, openMarkFile, withMark, withMarkFile } from './marks.js';
+import { type Member, ProcessFamily } from './process-family.js';
+import { systemTable } from './table/system-table.js';
 
 /** From SIGTERM to SIGKILL, unless a lease says otherwise. */
 export const GRACE_MS = 1000;
@@ -65,7 +67,7 @@ export class Supervisor {
 
   /** `sparesDetached`: what the command has detached on purpose, such as a browser, is never ended. */
   constructor({ sparesDetached = false } = {}) {
-    this.foreground = sparesDetached ? [ownProcessGroup()] : null;
+    this.foreground = sparesDetached ? [systemTable().rowOf(process.pid)?.group ?? 0] : null;
     this.ready = new Promise((resolve, reject) => {
       const fail = (): void =>
         reject(
@@ -108,7 +110,7 @@ export class Supervisor {
     this.command.family.add(pid);
     this.instructGuard();
     // Node.js and Python do not pass the file with the mark on, so without /proc some orphans are known only from before.
-    if (process.platform !== 'linux') this.observeAfter(OBSERVATION_PAUSE_MS.least);
+    if (!systemTable().isInstant) this.observeAfter(OBSERVATION_PAUSE_MS.least);
   }
 
   /** For a command of several processes, each of which was `started`: this one has ended, so another may get its id. */
@@ -122,8 +124,7 @@ export class Supervisor {
   /** Notes the processes that the command has now, so that they are found even if they lose their parent. It never rejects. */
   async observe(): Promise<void> {
     const { command } = this;
-    // If the listing fails, the marks remain.
-    await command?.family.observe().catch(() => undefined);
+    await command?.family.observe();
     if (this.command === command) this.instructGuard();
   }
 

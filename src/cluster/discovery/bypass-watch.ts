@@ -1,18 +1,18 @@
 /** Watches the processes of the user's command for connections to another Redis on this machine. It never connects to that Redis. */
-import { CommandProcesses } from '../../base/process/command-processes.js';
-import {
-  ConnectionFinder,
-  type LocalConnection,
-  listenersNamed,
-  REDIS_PROGRAM,
-} from '../../base/process/connections.js';
+
+import { OWN_MARKS_START } from '../../base/process/marks.js';
+import { ProcessFamily } from '../../base/process/process-family.js';
+import type { Invocation, PortUse } from '../../base/process/table/process-table.js';
+import { systemTable } from '../../base/process/table/system-table.js';
 import { pause } from '../../base/system/poll.js';
+import { REDIS_PROGRAM } from './running-program.js';
 
 /** Most programs connect soon after their start, so it looks often at first. A pause lasts at least `factor` times as long as a look. */
 const EARLY = { untilMs: 60_000, pauseMs: 40, factor: 30 };
 const LATER = { pauseMs: 2000, factor: 1500 };
 
-export interface Bypass extends LocalConnection {
+export interface Bypass extends PortUse {
+  readonly invocation: Invocation;
   /** The command has started that Redis itself. */
   readonly isOwnServer: boolean;
 }
@@ -30,23 +30,25 @@ export async function watchBypasses(
   report: (bypass: Bypass) => void,
   signal: AbortSignal,
 ): Promise<void> {
-  const processes = new CommandProcesses();
-  const finder = new ConnectionFinder();
+  const table = systemTable();
+  const family = new ProcessFamily(OWN_MARKS_START);
+  const lookups = new Map<string, number>();
   const reported = new Set<number>();
   const startedMs = performance.now();
   let lastCostMs = 0;
   while (!signal.aborted) {
     const beforeMs = effortMs();
-    const pids = await processes.list();
-    const connections = (await finder.find(pids)).filter(
+    const members = new Map((await family.poll()).map((one) => [one.pid, one]));
+    const connections = (await table.connectionsOf([...members.keys()], lookups)).filter(
       ({ port }) => !reported.has(port) && !ports.own().includes(port),
     );
-    const listeners =
-      connections.length === 0 ? new Map<number, number>() : await listenersNamed(REDIS_PROGRAM);
+    const listeners = connections.length === 0 ? [] : await table.listenersNamed(REDIS_PROGRAM);
     for (const { pid, port } of connections) {
-      if (reported.has(port) || !(ports.redis.has(port) || listeners.has(port))) continue;
+      const server = listeners.find((one) => one.port === port);
+      const client = members.get(pid);
+      if (!client || reported.has(port) || !(ports.redis.has(port) || server)) continue;
       reported.add(port);
-      report({ pid, port, isOwnServer: pids.includes(listeners.get(port) ?? 0) });
+      report({ pid, port, invocation: client.invocation(), isOwnServer: members.has(server?.pid ?? 0) });
     }
     const costMs = effortMs() - beforeMs;
     // One costly look, such as the first, must not cause a long pause while the command starts.
@@ -61,7 +63,7 @@ export async function watchBypasses(
 
 /** Outside Linux, `ps` and `lsof` do the work, so the time of waiting for them counts. */
 function effortMs(): number {
-  if (process.platform !== 'linux') return performance.now();
+  if (!systemTable().isInstant) return performance.now();
   const { system, user } = process.cpuUsage();
   return (system + user) / 1000;
 }

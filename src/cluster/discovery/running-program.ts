@@ -1,8 +1,10 @@
 /** Tells which program a process of the user's command is, and which variables have not reached it. */
-import { execFileSync } from 'node:child_process';
+
 import { basename } from 'node:path';
-import { attempt } from '../../base/errors/user-error.js';
-import { commandLineOf, environmentOf } from '../../base/system/process-texts.js';
+import type { Invocation } from '../../base/process/table/process-table.js';
+
+/** The names of the executable files of Redis and of the servers that replace it. */
+export const REDIS_PROGRAM = /^(?:(?:redis|valkey|keydb)-(?:server|stack)|dragonfly)/i;
 
 const SCRIPT =
   /^(?!-)(?:(?:[^:=]*\/)?[\p{L}\w .@-]+\.(?:[cm]?[jt]sx?|py|rb|php|jar)|(?:[^:=]*\/)?\.?bin\/[\w.-]+)$/u;
@@ -10,20 +12,10 @@ const SCRIPT =
 const TAKES_FILE =
   /^(-([rcep]|cp|classpath)|--(require|import|preload|(experimental-)?loader|config|eval|print|class-path|watch-path|test-reporter))$/;
 
-export function wordsOf(pid: number): readonly string[] {
-  const line = attempt(() =>
-    process.platform === 'linux'
-      ? commandLineOf(pid)
-      : execFileSync('/bin/ps', ['-o', 'command=', '-p', String(pid)], { encoding: 'utf8' }),
-  );
-  return (line ?? '').trim().split('\0');
-}
-
 /** As in `node worker.js`. Other arguments are left out, since they may contain a password. */
 export function programName(words: readonly string[]): string {
-  // A title that a program has set is one word, and so is a line of `ps`.
-  const given = words.filter((word) => word !== '');
-  const all = given.length === 1 ? given.join().trim().split(/\s+/) : given;
+  // A title that a program has set is one word.
+  const all = words.length === 1 ? words.join().trim().split(/\s+/) : words;
   const scripts = all.filter(
     (word, at) => at > 0 && SCRIPT.test(word) && !TAKES_FILE.test(all[at - 1] ?? ''),
   );
@@ -33,8 +25,10 @@ export function programName(words: readonly string[]): string {
 }
 
 /** The names of those that the process lacks, or has with another value. */
-export function lostVariables(pid: number, given: Readonly<Record<string, string>>): readonly string[] {
-  const variables = attempt(() => environmentOf(pid))?.split('\0') ?? [];
+export function lostVariables(
+  { variables }: Invocation,
+  given: Readonly<Record<string, string>>,
+): readonly string[] {
   // A program that sets its title overwrites its environment, which then shows nothing.
   if (!variables.some((one) => one.startsWith('PATH='))) return [];
   return Object.entries(given)

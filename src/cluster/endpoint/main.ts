@@ -6,9 +6,9 @@
 import { createServer, type Server, type Socket } from 'node:net';
 import { basename, dirname, resolve } from 'node:path';
 import { systemErrorCode, UserError } from '../../base/errors/user-error.js';
+import { takeSocketLock } from '../../base/process/socket-lock.js';
 import { isExposed } from '../../base/system/bind-address.js';
 import { FileChanges } from '../../base/system/file-changes.js';
-import { takeSocketLock } from '../../base/system/socket-lock.js';
 import {
   clientPassword,
   endpointFile,

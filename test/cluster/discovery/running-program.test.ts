@@ -12,7 +12,7 @@ test.each([
   ['java -javaagent:agent.jar -cp lib.jar -jar shop.jar', 'java shop.jar'],
   ['python3 -u worker.py --url redis://:secret@localhost/a.py', 'python3 worker.py'],
 ])('%s is called %s, also as one line', (line, name) => {
-  expect([programName(line.split(' ')), programName([line, ''])]).toEqual([name, name]);
+  expect([programName(line.split(' ')), programName([line])]).toEqual([name, name]);
 });
 
 test('paths may contain spaces', () => {

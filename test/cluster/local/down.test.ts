@@ -1,7 +1,7 @@
 import { linkSync, mkdirSync, readdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { listenIn } from '../../../src/base/system/socket-file.js';
+import { listenIn } from '../../../src/base/process/socket-file.js';
 import { takeDown } from '../../../src/cluster/local/lifetime/down.js';
 import { endpointFile } from '../../../src/cluster/local/registry/endpoint-file.js';
 import { World } from './world.js';

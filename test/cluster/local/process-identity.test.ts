@@ -5,10 +5,10 @@ import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import {
   identityOf,
   isProcessIdentity,
-  parseStat,
   signalProcess,
   stateOf,
 } from '../../../src/base/process/process-identity.js';
+import { parseStat } from '../../../src/base/process/table/proc-table.js';
 import { takeDown } from '../../../src/cluster/local/lifetime/down.js';
 import { actOnNodes } from '../../../src/cluster/local/nodes/node-actions.js';
 import { readNodeProcess } from '../../../src/cluster/local/processes/node-files.js';
@@ -42,8 +42,16 @@ test('detects that a process is running, paused and ended', async () => {
 test('distinguishes an exiting process from a running one, whatever its name', () => {
   const stat = (state: string, flags: number, threads = 11): string =>
     `71 (a (name) Z 4) ${state} 1 71 71 0 -1 ${flags} 0 0 0 0 9 9 0 0 20 0 ${threads} 0 987654 1 2 3`;
-  expect(parseStat(stat('S', 0x400000))).toEqual({ state: 'running', isEnding: false, startTime: '987654' });
-  expect(parseStat(stat('R', 0x400004))).toEqual({ state: 'running', isEnding: true, startTime: '987654' });
+  expect(parseStat(stat('S', 0x400000))).toMatchObject({
+    state: 'running',
+    isEnding: false,
+    startTime: '987654',
+  });
+  expect(parseStat(stat('R', 0x400004))).toMatchObject({
+    state: 'running',
+    isEnding: true,
+    startTime: '987654',
+  });
   expect(parseStat(stat('T', 0x400000)).state).toBe('paused');
   expect(parseStat(stat('Z', 0x40000c, 1)).state).toBe('ended');
   // It was killed, but has not run since. A pending SIGTERM may still be handled.

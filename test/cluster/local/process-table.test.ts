@@ -4,14 +4,14 @@ import { once } from 'node:events';
 import { expect, it } from 'vitest';
 import { findNodeProcesses } from '../../../src/cluster/local/processes/process-table.js';
 import { Home } from '../../../src/cluster/local/registry/home.js';
-import { whileStarting } from '../../base/system/starting-process.js';
+import { whileStarting } from '../../base/process/starting-process.js';
 
 it.runIf(process.platform === 'linux')('finds a node whose command line is not set yet', async () => {
   const home = new Home('/nowhere');
   const words = ['-c', 'read line', 'main.js', home.nodeConfigurationFile('default', 'n1')];
   const child = spawn('sh', words, { stdio: ['pipe', 'ignore', 'ignore'] });
   try {
-    const found = whileStarting(child.pid, () => findNodeProcesses(home));
+    const found = await whileStarting(child.pid, () => findNodeProcesses(home));
     expect(found.map(({ identity }) => identity.pid)).toEqual([child.pid]);
   } finally {
     child.stdin.end();

@@ -1,9 +1,11 @@
 /** The tests run in their own environment, with the documented changes. Stand-ins come only after a run has lost an adapter. */
+
 import { execFileSync, spawn } from 'node:child_process';
 import { existsSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { parsePsText } from '../../../src/base/process/descendants.js';
+import { newMark, withMark } from '../../../src/base/process/marks.js';
+import { parsePsText } from '../../../src/base/process/table/ps-table.js';
 import { adapterEnvironment, loaderOf } from '../../../src/verify/explore/adapters/environment.js';
 import { AdapterWatchdog } from '../../../src/verify/explore/suite/lost-adapters.js';
 import type { Run, RunOrder } from '../../../src/verify/explore/suite/suite-run.js';
@@ -68,14 +70,14 @@ test.each([
   const text = line
     .replace('SOCKET', 'CONCLAVE_EXPLORE_SOCKET=/a')
     .replace('PRELOAD', loaderOf('node').value);
-  watchdog.inspect([parsePsText(Buffer.from(text).toString('latin1'))]);
+  watchdog.inspect([parsePsText(text)]);
   commands += sent;
   watchdog.stop();
   expect([...watchdog.lost]).toEqual(lost);
 });
 
 test('a runner without its adapter is noticed while it runs', async () => {
-  const env = { CONCLAVE_EXPLORE_SOCKET: '/a' };
+  const env = withMark({ CONCLAVE_EXPLORE_SOCKET: '/a' }, newMark());
   const child = spawn(process.execPath, ['-e', 'process.stdin.resume()', 'jest'], { env });
   onTestFinished(() => void child.kill());
   const watchdog: AdapterWatchdog = new AdapterWatchdog({

@@ -1,8 +1,8 @@
 /** Finds what the command of `dev` has left running, and waits for as long as that needs the cluster. */
 
 import { setTimeout as sleep } from 'node:timers/promises';
-import { connectedTo } from '../../../base/process/connections.js';
 import { ProcessFamily } from '../../../base/process/process-family.js';
+import { systemTable } from '../../../base/process/table/system-table.js';
 import { DAEMON_CONNECT_MS, type Daemons } from '../../api/clusters.js';
 import { type ClusterRecord, readClusterRecord } from '../registry/cluster-record.js';
 import { knownEndpoint } from '../registry/endpoint-file.js';
@@ -26,7 +26,13 @@ export async function findDaemons(
 ): Promise<Omit<Daemons, 'marked'>> {
   const running = await family.find();
   const ports = [...members.map(({ clientPort }) => clientPort), knownEndpoint(home, name)?.port ?? 0];
-  return { running, clients: await connectedTo(ports, running) };
+  const connections = await systemTable()
+    .connectionsOf(running)
+    .catch(() => null);
+  // Without an answer, any of them may need the cluster.
+  const isClient = (pid: number): boolean =>
+    connections?.some((one) => one.pid === pid && ports.includes(one.port)) ?? true;
+  return { running, clients: running.filter(isClient) };
 }
 
 /** Resolves once the daemons have ended or have had no connection for a while, or the user has taken over with `up` or `down`. */
@@ -34,9 +40,10 @@ export async function awaitDaemons(home: Home, name: string, family: ProcessFami
   for (let neededMs = performance.now(); performance.now() - neededMs < DAEMON_CONNECT_MS; ) {
     const record = readClusterRecord(home, name);
     if (!record?.dev?.stopsAfterLast) return;
-    const { clients, running } = await findDaemons(home, record, family);
-    if (running.length === 0) return;
-    await sleep(clients.length === 0 ? SEARCH_MS : CHECK_MS);
-    if (clients.length > 0) neededMs = performance.now();
+    const daemons = await findDaemons(home, record, family).catch(() => null);
+    if (daemons?.running.length === 0) return;
+    const isNeeded = daemons === null || daemons.clients.length > 0;
+    await sleep(isNeeded ? CHECK_MS : SEARCH_MS);
+    if (isNeeded) neededMs = performance.now();
   }
 }

@@ -1,7 +1,7 @@
 /** Takes a cluster down: stops all its processes, in whatever state they are. */
 
 import { UserError } from '../../../base/errors/user-error.js';
-import { removeDeadSocketsBelow } from '../../../base/system/socket-file.js';
+import { removeDeadSocketsBelow } from '../../../base/process/socket-file.js';
 import type { DownResult } from '../../api/control.js';
 import { OUT_OF_SIGHT_HINT } from '../../api/status.js';
 import { outOfSightError, requireInSight } from '../processes/out-of-sight.js';

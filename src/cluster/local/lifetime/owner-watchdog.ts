@@ -5,8 +5,8 @@
  */
 import { type ChildProcessByStdio, spawn } from 'node:child_process';
 import type { Writable } from 'node:stream';
+import { SPARED_SCRIPT } from '../../../base/process/marks.js';
 import { ownEnvironment } from '../../../base/process/own-environment.js';
-import { SPARED_SCRIPT } from '../../../base/process/process-family.js';
 import { identityOf, type ProcessIdentity } from '../../../base/process/process-identity.js';
 
 /**

@@ -2,12 +2,12 @@
 
 import { spawn } from 'node:child_process';
 import { UserError } from '../../../base/errors/user-error.js';
-import { executableName, REDIS_PROGRAM } from '../../../base/process/connections.js';
 import { ownEnvironment } from '../../../base/process/own-environment.js';
 import { retitledOrphans } from '../../../base/process/process-family.js';
 import { identityOf } from '../../../base/process/process-identity.js';
 import { builtFile } from '../../../base/system/built-file.js';
 import type { ClusterUse, UpOptions } from '../../api/clusters.js';
+import { REDIS_PROGRAM } from '../../discovery/running-program.js';
 import { findOutOfSight } from '../processes/out-of-sight.js';
 import { findNodeProcesses } from '../processes/process-table.js';
 import { readClusterRecord } from '../registry/cluster-record.js';
@@ -72,7 +72,9 @@ export function joinCluster(home: Home, name: string): ClusterUse {
       if (!record?.dev?.stopsAfterLast) return null;
       const marked = await familyOf(mark, []).find();
       // A Redis sets its title too, but is no client of the cluster.
-      const unmarked = retitledOrphans().filter((pid) => !REDIS_PROGRAM.test(executableName(pid)));
+      const unmarked = (await retitledOrphans()).flatMap(({ name = '', pid }) =>
+        REDIS_PROGRAM.test(name) ? [] : pid,
+      );
       const daemons = await findDaemons(home, record, familyOf(mark, unmarked));
       if ((awaitsClients ? daemons.running : daemons.clients).length === 0) return null;
       // As an argument, the mark does not make the keeper look like a daemon.

@@ -1,10 +1,9 @@
 /** Finds node processes by their command line. Unlike files, the process table is always right. */
 
-import { readdirSync, statSync } from 'node:fs';
+import { statSync } from 'node:fs';
 import { isContained } from '../../../base/process/namespaces.js';
 import { identityOf, type ProcessIdentity } from '../../../base/process/process-identity.js';
-import { psTable } from '../../../base/process/ps-table.js';
-import { commandLineOf } from '../../../base/system/process-texts.js';
+import { systemTable } from '../../../base/process/table/system-table.js';
 import { ENDPOINT, ENDPOINT_FILE } from '../registry/endpoint-file.js';
 import { type Home, withoutLinks } from '../registry/home.js';
 
@@ -33,9 +32,8 @@ export function findContainedNodes(home: Home): readonly NodeProcess[] {
 }
 
 function findByCommandLine(home: Home): readonly NodeProcess[] {
-  const commandLines = process.platform === 'linux' ? commandLinesByProc() : psTable.all();
   const found: NodeProcess[] = [];
-  for (const { pid, line } of commandLines) {
+  for (const { pid, line } of systemTable().commandLines()) {
     const place = parsePlace(home, line);
     const identity = place === null ? null : identityOf(pid);
     if (place !== null && identity !== null) found.push({ identity, ...place });
@@ -61,22 +59,4 @@ function isSameFile(one: string, other: string): boolean {
   } catch {
     return false;
   }
-}
-
-interface CommandLine {
-  readonly pid: number;
-  readonly line: string;
-}
-
-function commandLinesByProc(): CommandLine[] {
-  const lines: CommandLine[] = [];
-  for (const name of readdirSync('/proc')) {
-    if (!/^\d+$/.test(name)) continue;
-    try {
-      lines.push({ pid: Number(name), line: commandLineOf(Number(name)) });
-    } catch {
-      // It has just ended, or belongs to another user.
-    }
-  }
-  return lines;
 }

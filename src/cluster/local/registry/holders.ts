@@ -10,7 +10,7 @@ import {
   listenIn,
   removeSocketFile,
   type SocketFile,
-} from '../../../base/system/socket-file.js';
+} from '../../../base/process/socket-file.js';
 import { listFolder } from './presence.js';
 
 export interface Holder extends ProcessIdentity {

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { basename, dirname, isAbsolute, join } from 'node:path';
 import { UserError, usageError } from '../../../base/errors/user-error.js';
 import { writeFailure } from '../../../base/input/user-file.js';
-import { identityOf } from '../../../base/process/process-identity.js';
+import { isInUse } from '../../../base/process/process-identity.js';
 
 /** Only the owner may read the data of a new file, as in the folder of the cluster. */
 const MODE = 0o600;
@@ -88,7 +88,7 @@ function draftOf(target: string, pid: number): string {
 async function removeAbandonedDrafts(target: string): Promise<void> {
   for (const name of await readdir(dirname(target)).catch(() => [])) {
     const pid = Number(/(\d+)\.part$/.exec(name)?.[1] ?? 0);
-    if (pid > 0 && name === draftOf(basename(target), pid) && identityOf(pid) === null)
+    if (pid > 0 && name === draftOf(basename(target), pid) && !isInUse(pid))
       await rm(draftOf(target, pid)).catch(() => undefined);
   }
 }

@@ -7,7 +7,7 @@ import { createHash } from 'node:crypto';
 import { realpath, rename, stat, unlink } from 'node:fs/promises';
 import { createConnection, createServer, type Server } from 'node:net';
 import { join } from 'node:path';
-import { hasSocketLock, takeSocketLock } from '../../../base/system/socket-lock.js';
+import { hasSocketLock, takeSocketLock } from '../../../base/process/socket-lock.js';
 import { temporaryFolderForSocket } from '../../../base/system/socket-path.js';
 import { FolderLockedError } from '../errors.js';
 
@@ -63,7 +63,8 @@ export async function lockBySocketFile(folder: string): Promise<FolderLock> {
 /** Moves a dead socket file away first: if two processes see it, only one succeeds. */
 async function replaceLeftOver(folder: string, path: string): Promise<Server> {
   const holder = await askHolder(path);
-  if (holder.alive) throw new FolderLockedError(folder, holder.pid);
+  // macOS also refuses a connection while the queue of a paused holder is full.
+  if (holder.alive || (await hasSocketLock(folder))) throw new FolderLockedError(folder, holder.pid);
   // The new path is a socket's address too, so it must not be longer.
   const aside = path.slice(0, -PID_DIGITS_MAX) + String(process.pid).padStart(PID_DIGITS_MAX, '-');
   try {
@@ -148,7 +149,10 @@ function askHolder(address: string): Promise<{ readonly alive: boolean; readonly
     socket.on('data', (data) => {
       answer += data.toString('latin1');
     });
-    socket.on('error', finish);
+    socket.on('error', ({ code }: NodeJS.ErrnoException) => {
+      // This is how Linux reports a full queue.
+      alive ||= code === 'EAGAIN';
+    });
     socket.on('close', finish);
   });
 }

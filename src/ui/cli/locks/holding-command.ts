@@ -3,8 +3,8 @@
 import { once } from 'node:events';
 import { custom } from '@oclif/core/flags';
 import { errorMessage, UserError, usageError } from '../../../base/errors/user-error.js';
+import { inheritedDescriptors } from '../../../base/process/inherited-descriptors.js';
 import { runUnderLease } from '../../../base/process/leased-run.js';
-import { inheritedDescriptors } from '../../../base/process/proc-files.js';
 import { checkCommand } from '../../../base/process/run-program.js';
 import { Supervisor } from '../../../base/process/supervisor.js';
 import type { BinaryString } from '../../../base/resp/reply.js';

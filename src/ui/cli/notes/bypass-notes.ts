@@ -1,6 +1,4 @@
-/** The notes that say when the user's command does not use its cluster: what the project's files promise, and what its processes really do. */
-
-import { isListenedOn } from '../../../base/process/connections.js';
+import { systemTable } from '../../../base/process/table/system-table.js';
 import { toPrintableText } from '../../../base/text/printable.js';
 import type { Backend } from '../../../cluster/api/backend.js';
 import { isOperatingError } from '../../../cluster/api/client-error.js';
@@ -10,7 +8,7 @@ import { launcherProblems } from '../../../cluster/discovery/launchers.js';
 import { DEV_REACH } from '../../../cluster/discovery/limits.js';
 import { findOtherRedis, type OtherRedis } from '../../../cluster/discovery/other-redis.js';
 import { REDIS_PORT } from '../../../cluster/discovery/redis-variables.js';
-import { lostVariables, programName, wordsOf } from '../../../cluster/discovery/running-program.js';
+import { lostVariables, programName } from '../../../cluster/discovery/running-program.js';
 import { mapOf } from '../../../contracts/report/fields.js';
 import { USAGE_FIELDS } from '../../../contracts/report/usage-report.js';
 import { describeLauncher, launchLine } from './launcher-text.js';
@@ -97,7 +95,12 @@ export class BypassNotes {
     const unused = await Promise.all(backend.nodes.map(({ id }) => isUnusedSince(sinceMs, backend, id)));
     if (unused.includes(false)) return;
     const isOwnPort = portsOf(backend).includes(REDIS_PORT);
-    const isTaken = !isOwnPort && (await isListenedOn(REDIS_PORT));
+    // Without an answer, the note only lacks a hint.
+    const isTaken =
+      !isOwnPort &&
+      (await systemTable()
+        .isListenedOn(REDIS_PORT)
+        .catch(() => false));
     const causes =
       this.user.command.length === 0
         ? ['Without a command, "dev" gives its address to no program. Use: conclave dev -- COMMAND']
@@ -112,22 +115,23 @@ export class BypassNotes {
     this.write(formatNote(`no client has connected to ${name}. If one should have:`, causes));
   }
 
-  private noteBypass({ isOwnServer, pid, port }: Bypass): void {
+  private noteBypass(bypass: Bypass): void {
+    const { isOwnServer, port } = bypass;
     const { checkout } = this.user;
     const isCheckout = checkout !== undefined && portsOf(checkout).includes(port);
     const server = isCheckout ? 'the cluster of this checkout, with your own data,' : 'another Redis';
     this.reached.add(port);
-    const causes = isOwnServer ? ['Your command has started that Redis itself.'] : this.causesOf(pid, port);
+    const causes = isOwnServer ? ['Your command has started that Redis itself.'] : this.causesOf(bypass);
     this.write(
       formatNote(
-        `${programText(pid)} is using ${server} on port ${port}. Likely ${causes.length === 1 ? 'cause' : 'causes'}:`,
+        `${programText(bypass)} is using ${server} on port ${port}. Likely ${causes.length === 1 ? 'cause' : 'causes'}:`,
         causes,
       ),
     );
   }
 
-  private causesOf(pid: number, port: number): readonly string[] {
-    const lost = lostVariables(pid, this.target.variables);
+  private causesOf({ invocation, port }: Bypass): readonly string[] {
+    const lost = lostVariables(invocation, this.target.variables);
     if (lost.length > 0)
       return this.launchers.length > 0
         ? this.launchers
@@ -180,8 +184,8 @@ function formatNote(fact: string, causes: readonly string[]): string {
 }
 
 /** As in `node worker.js (process 123)`. */
-function programText(pid: number): string {
-  const name = programName(wordsOf(pid));
+function programText({ invocation, pid }: Bypass): string {
+  const name = programName(invocation.words);
   return name === '' ? `process ${pid} of your command` : `${toPrintableText(name)} (process ${pid})`;
 }
 

@@ -2,8 +2,11 @@
  * Notices when the command replaces the variable that loads an adapter, as in `PYTHONPATH=. pytest`. No code of ours runs in such a
  * process, so it is observed from outside. That happens while it starts, in time to end a run that was meant for a few tests only.
  */
+
 import { basename } from 'node:path';
-import { Descendants, type StartedProcess } from '../../../base/process/descendants.js';
+import { OWN_MARKS_START } from '../../../base/process/marks.js';
+import { ProcessFamily } from '../../../base/process/process-family.js';
+import type { Invocation } from '../../../base/process/table/process-table.js';
 import { LANGUAGES, type Language, loaderOf } from '../adapters/environment.js';
 import { SOCKET_VARIABLE, type TestId } from '../adapters/protocol.js';
 
@@ -31,10 +34,10 @@ export class AdapterWatchdog {
 
   /** Resolves after `stop`. */
   async watch(): Promise<void> {
-    const descendants = new Descendants();
+    const family = new ProcessFamily(OWN_MARKS_START);
     while (!this.isStopped) {
-      const processes = this.run.isInTest() ? [] : await descendants.list();
-      if (!this.isStopped) this.inspect(processes);
+      const processes = this.run.isInTest() ? [] : await family.poll();
+      if (!this.isStopped) this.inspect(processes.map((one) => one.invocation()));
       await new Promise((resolve) => setTimeout(resolve, POLL_MS));
     }
   }
@@ -44,7 +47,7 @@ export class AdapterWatchdog {
     this.inspect([]);
   }
 
-  inspect(processes: readonly StartedProcess[]): void {
+  inspect(processes: readonly Invocation[]): void {
     const { run } = this;
     if (this.suspects.length > 0 && run.commands() > this.commands) this.note(this.suspects);
     const files = new Set(run.tests?.map(({ file }) => basename(file)));
@@ -65,7 +68,7 @@ export class AdapterWatchdog {
   }
 }
 
-function lostIn({ variables, words: [program = ''] }: StartedProcess): readonly Language[] {
+function lostIn({ variables, words: [program = ''] }: Invocation): readonly Language[] {
   const find = (name: string): string | undefined => variables.find((one) => one.startsWith(`${name}=`));
   // Without the socket, as in a child of a test, an adapter would stay passive anyway.
   if (find(SOCKET_VARIABLE) === undefined) return [];

@@ -4,8 +4,7 @@ import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer } from 'node:net';
 import { expect, onTestFinished, test } from 'vitest';
-import { isListenedOn } from '../../../../src/base/process/connections.js';
-import { newMark, withMark } from '../../../../src/base/process/process-family.js';
+import { newMark, withMark } from '../../../../src/base/process/marks.js';
 import { BypassNotes } from '../../../../src/ui/cli/notes/bypass-notes.js';
 import { ClusterInProcess } from '../../../cluster/api/in-process/cluster.js';
 import { type Files, folderWith } from '../../../cluster/discovery/folder-with.js';
@@ -150,13 +149,6 @@ test('a client that has come to any node and left again prevents that note', asy
   await once(connect({ host, port }).end('PING\r\n').resume(), 'close');
   await notes.noteIfUnused(startedMs);
   expect(written).toEqual([]);
-});
-
-test('a listener is found without a connection to it', async () => {
-  const { port, countConnections, server } = await listen();
-  expect([await isListenedOn(port), await countConnections()]).toEqual([true, 0]);
-  await once(server.close(), 'close');
-  expect(await isListenedOn(port)).toBe(false);
 });
 
 test.each([

@@ -3,7 +3,7 @@ import { closeSync, existsSync, openSync, readFileSync, readSync } from 'node:fs
 import { join } from 'node:path';
 import { UserError, withFileErrors } from '../../../../base/errors/user-error.js';
 import {
-  identityOf,
+  isInUse,
   type ProcessIdentity,
   signalProcess,
   stateOf,
@@ -77,7 +77,7 @@ class LocalRecorder implements Recorder {
       const { commands, connections } = decodeCounts(ifPresent(file, () => firstLineOf(file)) ?? '');
       total.commands += commands;
       // A node that was killed has not noted the end of its connections.
-      if (exists(pid)) total.connections += connections;
+      if (isInUse(pid)) total.connections += connections;
     }
     return total;
   }
@@ -109,9 +109,4 @@ function firstLineOf(file: string): string {
   } finally {
     closeSync(descriptor);
   }
-}
-
-function exists(pid: number): boolean {
-  const identity = identityOf(pid);
-  return identity !== null && stateOf(identity) !== 'ended';
 }

@@ -1,17 +1,11 @@
-/**
- * A lock of a folder that holds for all containers and sandboxes on one kernel. A process listens on a socket file with a new name, and
- * then looks for others. Of two that do so, at least one sees the other. No name is used twice, so removing the file of a process that
- * has ended never harms a running one.
- */
-import { randomBytes } from 'node:crypto';
 import { readdirSync } from 'node:fs';
-import { isListening, listenIn, removeSocketFile, type SocketFile } from './socket-file.js';
+import { isListening, listenIn, newSocketName, removeSocketFile, type SocketFile } from './socket-file.js';
 
 const LOCK_NAME = /^lock-[0-9a-f]+\.socket$/;
 
 /** Null if another process has the lock. Where no socket file can be created, others do not see that this one has it. */
 export async function takeSocketLock(folder: string): Promise<SocketFile | null> {
-  const name = `lock-${randomBytes(6).toString('hex')}.socket`;
+  const name = newSocketName('lock');
   const own = listenIn(folder, name) ?? { close: () => undefined };
   for (const other of locksIn(folder).filter((each) => each !== name)) {
     if (await isListening(folder, other)) {

@@ -4,7 +4,7 @@ import { syncBuiltinESMExports } from 'node:module';
 import { expect } from 'vitest';
 
 /** Runs `look` as if the process were in that moment for the first two reads. The real moment is too short to hit on purpose. */
-export function whileStarting<T>(pid: number | undefined, look: () => T): T {
+export async function whileStarting<T>(pid: number | undefined, look: () => T): Promise<Awaited<T>> {
   const { readFileSync } = fs;
   const paths: unknown[] = [`/proc/${pid}/cmdline`, `/proc/${pid}/environ`];
   let emptyReads = 2;
@@ -13,7 +13,7 @@ export function whileStarting<T>(pid: number | undefined, look: () => T): T {
     paths.includes(call[0]) && emptyReads-- > 0 ? '' : readFileSync(...call)) as typeof readFileSync;
   syncBuiltinESMExports();
   try {
-    const found = look();
+    const found = await look();
     expect(emptyReads).toBeLessThan(0);
     return found;
   } finally {

@@ -3,17 +3,22 @@
  * sockets, but a socket file reaches all of them on one kernel. It accepts connections for exactly as long as its process exists,
  * even while that is paused.
  */
+
 import { randomBytes } from 'node:crypto';
-import { chmodSync, closeSync, openSync, renameSync, symlinkSync, unlinkSync } from 'node:fs';
+import { chmodSync, closeSync, openSync, renameSync, statSync, symlinkSync, unlinkSync } from 'node:fs';
 import { readdir } from 'node:fs/promises';
 import { createConnection, createServer } from 'node:net';
 import { join } from 'node:path';
 import { Worker } from 'node:worker_threads';
-import { systemErrorCode } from '../errors/user-error.js';
-import { fitsSocketAddress, temporaryFolderForSocket } from './socket-path.js';
+import { attempt, systemErrorCode } from '../errors/user-error.js';
+import { fitsSocketAddress, temporaryFolderForSocket } from '../system/socket-path.js';
+import { isInUse } from './process-identity.js';
 
 /** Any other error, such as a full queue of connections or a lack of permission, does not show that the process has ended. */
 const NOBODY_LISTENS: readonly (string | null)[] = ['ECONNREFUSED', 'ENOENT', 'ENOTDIR', 'ENOTSOCK'];
+
+/** `ps` shows only whole seconds. */
+const START_PRECISION_MS = 2000;
 
 const THREAD_MS_MAX = 10_000;
 const [UNKNOWN, LISTENS, ENDED] = [0, 1, 2];
@@ -91,8 +96,24 @@ export async function isListening(folder: string, name: string): Promise<boolean
     });
     return true;
   } catch (error) {
-    return !NOBODY_LISTENS.includes(systemErrorCode(error));
+    return !NOBODY_LISTENS.includes(systemErrorCode(error)) || mayHaveFullQueue(folder, name);
   }
+}
+
+/** It ends with the pid. Earlier releases accept any hexadecimal digits there. */
+export function newSocketName(prefix: string): string {
+  return `${prefix}-${randomBytes(6).toString('hex')}${process.pid}.socket`;
+}
+
+/**
+ * The queue of a paused process fills up, and macOS then refuses connections as if nobody listened. So there a socket from
+ * `newSocketName` counts as alive while a process that is older than the file has its pid.
+ */
+function mayHaveFullQueue(folder: string, name: string): boolean {
+  const pid = Number(/-[0-9a-f]{12}(\d+)\.socket$/.exec(name)?.[1]);
+  if (process.platform === 'linux' || !pid) return false;
+  const createdMs = attempt(() => statSync(join(folder, name)).mtimeMs);
+  return createdMs !== undefined && isInUse(pid, createdMs + START_PRECISION_MS);
 }
 
 /** Like `isListening`, for code that cannot wait. Node.js has no blocking way to connect, so this starts a thread, which is slow. */

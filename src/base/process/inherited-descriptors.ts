@@ -1,35 +1,7 @@
-/** What Node.js does not report about processes, but Linux does: see proc_pid_stat(5) and proc_pid_fd(5). */
-import { existsSync, lstatSync, readdirSync, readFileSync, readlinkSync } from 'node:fs';
+/** The descriptors that this process has inherited. Only Linux shows them: see proc_pid_fd(5). */
+import { existsSync, lstatSync, readdirSync, readlinkSync } from 'node:fs';
 
 const DESCRIPTORS = '/proc/self/fd';
-
-interface ProcessFacts {
-  readonly parent: number;
-  readonly group: number;
-  /** Since the boot. */
-  readonly startTicks: number;
-  /** A bit for each of the first 31 signals that it ignores. */
-  readonly ignoredSignals: number;
-  /** Null while it runs; 0 if no signal ended it. */
-  readonly endingSignal: number | null;
-}
-
-/** Null without /proc. */
-export function factsOf(pid: number): ProcessFacts | null {
-  try {
-    const text = readFileSync(`/proc/${pid}/stat`, 'latin1');
-    const fields = text.slice(text.lastIndexOf(')') + 2).split(' ');
-    return {
-      parent: Number(fields[1]),
-      group: Number(fields[2]),
-      startTicks: Number(fields[19]),
-      ignoredSignals: Number(fields[30]),
-      endingSignal: fields[0] === 'Z' ? Number(fields[49]) & 0x7f : null,
-    };
-  } catch {
-    return null;
-  }
-}
 
 /**
  * The `stdio` that passes on all that this process has inherited, as with `3>report.txt`. Node.js would close those beyond the
