@@ -105,7 +105,7 @@ export async function startLocked(
       if (isNew && request.operation)
         announce(home.clusterFolder(name), workerOn(planned, request.operation));
       const status = load === null ? nodes.status : await clusterStatus(home, await load.run(nodes.record));
-      if (plan.endpoint.standalone) requireUpgraded(status);
+      if (plan.endpoint.standalone) requireStandaloneNodes(status);
       const endpoint = await (purpose === 'wake'
         ? resumeEndpoint(home, nodes.record)
         : changeEndpoint(home, nodes.record, plan.endpoint, isNew));
@@ -212,9 +212,12 @@ async function startBesideEndpoint(
   return nodes;
 }
 
-/** It is the node that answers a client of the endpoint, and one of an earlier release always calls itself a cluster. */
-function requireUpgraded({ cluster, otherVersions = [] }: ClusterStatus): void {
-  const older = otherVersions.find(({ command }) => command !== null);
+/** It is the node that answers a client of the endpoint, and one before 0.3 always calls itself a cluster. */
+export function requireStandaloneNodes({
+  cluster,
+  otherVersions = [],
+}: Pick<ClusterStatus, 'cluster' | 'otherVersions'>): void {
+  const older = otherVersions.find(({ version }) => /^0\.[0-2]\./.test(version));
   if (older === undefined) return;
   throw usageError(
     'CLUSTER_DIFFERS',
