@@ -5,6 +5,7 @@
  */
 
 import { setTimeout as sleep } from 'node:timers/promises';
+import { waitAtMost } from '../system/poll.js';
 import { isSpared, MARK_DESCRIPTOR } from './marks.js';
 import { namespaceOf } from './namespaces.js';
 import { exists, trySignal } from './process-identity.js';
@@ -222,12 +223,4 @@ export async function retitledOrphans(): Promise<readonly ListedProcess[]> {
   return possibleOrphans(await systemTable().list()).filter(
     (one) => mayInspect(one) && !one.environment().includes('PATH='),
   );
-}
-
-/** Returns whether `work` has ended in time. It goes on otherwise. */
-export function waitAtMost(timeMs: number, work: Promise<unknown>): Promise<boolean> {
-  return new Promise((resolve, reject) => {
-    const timer = setTimeout(resolve, Math.max(timeMs, 0), false);
-    work.then(() => resolve(true), reject).finally(() => clearTimeout(timer));
-  });
 }

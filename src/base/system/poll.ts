@@ -83,3 +83,11 @@ export class Deadline {
 export function pause(ms: number, signal: AbortSignal): Promise<void> {
   return sleep(ms, undefined, { signal }).catch(() => undefined);
 }
+
+/** Returns whether `work` has ended in time. It goes on otherwise. */
+export function waitAtMost(timeMs: number, work: Promise<unknown>): Promise<boolean> {
+  return new Promise((resolve, reject) => {
+    const timer = setTimeout(resolve, Math.max(timeMs, 0), false);
+    work.then(() => resolve(true), reject).finally(() => clearTimeout(timer));
+  });
+}
