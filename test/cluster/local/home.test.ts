@@ -1,4 +1,13 @@
-import { mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import {
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  realpathSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir, userInfo } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
@@ -128,6 +137,29 @@ test.each([
   ['colour', 'red'],
 ])('rejects %s %s', async (name, value) => {
   await expect(writeSetting(home, name, value)).rejects.toThrow(expect.objectContaining({ kind: 'usage' }));
+});
+
+test.each(['utf8', 'utf16le'] as const)(
+  'changes keep the other fields of a file in %s with a BOM',
+  async (encoding) => {
+    writeFileSync(home.settingsFile, '\ufeff{ "my.note": "é", "nodes": 5, "pager": "off" }', encoding);
+    await writeSetting(home, 'timeout', '3s');
+    await resetSetting(home, 'nodes');
+    expect(JSON.parse(readFileSync(home.settingsFile, 'utf8'))).toEqual({
+      version: 1,
+      'my.note': 'é',
+      pager: 'off',
+      timeout: '3s',
+    });
+    expect(statSync(home.settingsFile).mode & 0o777).toBe(0o600);
+  },
+);
+
+test.each(['{ "nodes": ', '[]', '{ "version": 9 }'])('a change leaves the file %s as it is', async (text) => {
+  writeFileSync(home.settingsFile, text);
+  await expect(writeSetting(home, 'nodes', '5')).rejects.toThrow(UserError);
+  await expect(resetSetting(home, 'nodes')).rejects.toThrow(UserError);
+  expect(readFileSync(home.settingsFile, 'utf8')).toBe(text);
 });
 
 test('writing a setting leaves no signal handlers behind', async () => {

@@ -1,11 +1,10 @@
-/** Writes the settings with `conf`. */
+/** Changes the settings with `conf`. */
 
 import { copyFileSync, existsSync } from 'node:fs';
 import type Conf from 'conf';
 import { UserError, withFileErrors } from '../../../base/errors/user-error.js';
 import { readBounded } from '../../../base/input/read-failure.js';
 import { decodeText } from '../../../base/input/text-encoding.js';
-import { makeFolder } from '../../../base/system/make-folder.js';
 import { setUserDefaults } from '../../../base/system/unknown-user.js';
 import { checkFormat } from '../../../contracts/versions/file-format.js';
 import { FORMATS } from '../../../contracts/versions/formats.js';
@@ -25,16 +24,14 @@ import {
 export async function writeSetting(home: Home, name: string, text: string): Promise<SettingValue> {
   const setting = checkSettingName(name);
   const value = parseSetting(setting, text);
-  await change(home, () => ({ ...readStored(home), [setting]: value }));
+  await change(home, readStored, (file) => file.set(setting, value));
   return value;
 }
 
 /** Resets one setting to its default. */
 export async function resetSetting(home: Home, name: string): Promise<void> {
   const setting = checkSettingName(name);
-  await change(home, () =>
-    Object.fromEntries(Object.entries(readStored(home)).filter(([key]) => key !== setting)),
-  );
+  await change(home, readStored, (file) => file.delete(setting));
 }
 
 /** Resets all settings to their defaults; works even if the file is damaged. */
@@ -51,11 +48,10 @@ export function settingsAside({ settingsFile }: Home): string {
 
 /** Keeps every valid value of a damaged file, and a copy of the file. */
 export function repairSettings(home: Home): Promise<void> {
-  return change(home, () => {
-    const stored = salvage(home);
-    checkFormat('settings', home.settingsFile, stored);
-    withFileErrors(home.folder, () => copyFileSync(home.settingsFile, settingsAside(home)));
-    return validSettings(stored);
+  return change(home, salvage, (file) => {
+    checkFormat('settings', file.path, file.store);
+    copyFileSync(file.path, settingsAside(home));
+    file.store = validSettings(file.store);
   });
 }
 
@@ -95,23 +91,23 @@ function damagedText(file: string): string {
 const LOCK_NAME = '.settings';
 
 /** Takes a lock, so that commands that run at the same time do not undo each other's changes. */
-async function change(home: Home, next: () => StoredSettings): Promise<void> {
+async function change(home: Home, read: typeof readStored, edit: (file: Conf) => void): Promise<void> {
   const Conf = await loadConf();
   const save = (): void => {
-    const { version: _, ...settings } = next();
-    withFileErrors(home.folder, () => {
-      makeFolder(home.folder);
-      // The old content is replaced as a whole, and may be in an encoding that conf cannot read.
-      const file = new Conf<Record<string, unknown>>({
-        deserialize: () => ({}),
-        cwd: home.folder,
-        configName: 'settings',
-        configFileMode: 0o600,
-      });
-      file.store = { version: FORMATS.settings.version, ...settings };
+    // conf would read a file of any length, and not explain why it cannot read one.
+    read(home);
+    const file = new Conf<Record<string, unknown>>({
+      cwd: home.folder,
+      configName: 'settings',
+      configFileMode: 0o600,
+      // conf has decoded its text as UTF-8, so our decoder needs the bytes of the file.
+      deserialize: () => read(home),
+      serialize: ({ version: _, ...settings }) =>
+        JSON.stringify({ version: FORMATS.settings.version, ...settings }, null, '\t'),
     });
+    edit(file);
   };
-  withBriefLock(home, LOCK_NAME, 'config', save);
+  withBriefLock(home, LOCK_NAME, 'config', () => withFileErrors(home.folder, save));
 }
 
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
