@@ -73,10 +73,10 @@ const LAYERS = {
     'lab/rules': PURE,
   },
   ui: {
-    terminal: NODE,
+    terminal: nodeWith('execa'),
     values: nodeWith('@msgpack/msgpack'),
     ring: NODE,
-    cli: nodeWith('@oclif/core', 'diff', 'jsonc-parser', 'valibot', 'xmlbuilder'),
+    cli: nodeWith('@oclif/core', 'diff', 'execa', 'jsonc-parser', 'valibot', 'xmlbuilder'),
     repl: NODE,
     dashboard: nodeWith('ink', 'react'),
     learn: nodeWith('ink', 'react'),

@@ -139,6 +139,7 @@ function phpFillsEnv(): boolean {
   const { stdout } = spawnSync('php', ['-r', 'echo ini_get("variables_order");'], {
     encoding: 'utf8',
     timeout: PHP_ANSWER_MS,
+    killSignal: 'SIGKILL',
   });
   return !/^[GPCS]+$/.test(stdout ?? '');
 }

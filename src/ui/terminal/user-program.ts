@@ -1,5 +1,4 @@
 /** Runs the user's editor or pager on the terminal. */
-import { once } from 'node:events';
 
 /** Restores the terminal's modes and stops reading keys, runs `work`, and takes the terminal back. */
 export type LendTerminal = <T>(work: () => Promise<T>) => Promise<T>;
@@ -30,25 +29,22 @@ export async function runUserProgram(
   command: string,
   { file, input, environment }: ProgramOptions,
 ): Promise<number | null> {
-  // Every command loads this file, and few start a program.
-  const { spawn } = await import('node:child_process');
   const ignore = (): void => {};
   for (const name of KEYBOARD_SIGNALS) process.on(name, ignore);
   runningPrograms += 1;
   try {
+    // Every command loads this file, and few start a program.
+    const { execa } = await import('execa');
     const script = `trap : INT QUIT; ${command}`;
-    const child = spawn(
-      '/bin/sh',
-      file === undefined ? ['-c', script] : ['-c', `${script} "$1"`, 'sh', file],
-      {
-        stdio: [input === undefined ? 'inherit' : 'pipe', 'inherit', 'inherit'],
-        env: environment,
-      },
-    );
-    // The user may leave a pager before it has read everything.
-    child.stdin?.on('error', ignore).end(input);
-    const [code] = await once(child, 'exit');
-    return code;
+    const words = file === undefined ? [script] : [`${script} "$1"`, 'sh', file];
+    const { exitCode } = await execa('/bin/sh', ['-c', ...words], {
+      stdio: [input ?? 'inherit', 'inherit', 'inherit'],
+      env: environment,
+      extendEnv: false,
+      cleanup: false,
+      reject: false,
+    });
+    return exitCode ?? null;
   } finally {
     runningPrograms -= 1;
     for (const name of KEYBOARD_SIGNALS) process.removeListener(name, ignore);

@@ -1,10 +1,12 @@
 /** Which command lines lose conclave's variables on their way, and which lines `init` suggests. */
 
+import { dirname } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { PLACEHOLDERS } from '../../../src/cluster/api/environment.js';
 import { launcherProblems } from '../../../src/cluster/discovery/launchers.js';
 import { formatNextStep } from '../../../src/ui/cli/init/next-step.js';
 import { launchLine } from '../../../src/ui/cli/notes/launcher-text.js';
+import { fakeProgram, HANGS } from '../../fake-program.js';
 import { hasProgram } from '../../process/cluster.js';
 import { type Files, folderWith } from './folder-with.js';
 
@@ -89,6 +91,11 @@ test.each([
   expect(curesFor({ ...files, ...DOTENV }, line)).toEqual([cure]);
   expect(curesFor({ ...files, ...DOTENV }, cure.replace(/.*--project -- /, ''))).toEqual([]);
   expect(curesFor({ ...files, '.env': '# REDIS_URL=redis://localhost\nPORT=1' }, line)).toEqual([]);
+});
+
+test('artisan counts as a problem if PHP hangs', () => {
+  setVariable('PATH', `${dirname(fakeProgram('php', `${HANGS}; printf GPCS`))}:${process.env.PATH}`);
+  expect(curesFor(DOTENV, 'php artisan serve')).toHaveLength(1);
 });
 
 test.skipIf(!hasProgram('php'))(

@@ -4,15 +4,17 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { execaSync } from 'execa';
 import { UserError } from '../../../base/errors/user-error.js';
 import { poll } from '../../../base/system/poll.js';
-import { findProgram, versionOf } from '../../../base/system/programs.js';
+import { findProgram } from '../../../base/system/programs.js';
 import type { LoadTarget } from '../load/load-task.js';
 import type { System } from '../measurement/system.js';
 import { ServerProcess } from './server-process.js';
 
 export const LOOPBACK = '127.0.0.1';
 const START_MS_MAX = 30_000;
+const VERSION_MS_MAX = 5000;
 
 /** How to run one kind of rival. */
 export interface Rival {
@@ -35,7 +37,7 @@ export async function withRival<T>(
 ): Promise<T> {
   const program = findProgram(rival.program, process.env);
   if (program === null) return work(null);
-  const version = await versionOf(program);
+  const version = versionOf(program);
   const folder = mkdtempSync(join(tmpdir(), `conclave-bench-${name}-`));
   const processes: ServerProcess[] = [];
   try {
@@ -58,6 +60,12 @@ export async function withRival<T>(
     await Promise.all(processes.map((one) => one.stop()));
     rmSync(folder, { recursive: true, force: true });
   }
+}
+
+/** Only the synchronous call keeps its deadline if a child of the program holds the output open. */
+export function versionOf(program: string, timeout = VERSION_MS_MAX): string {
+  const { stdout } = execaSync(program, ['--version'], { timeout, killSignal: 'SIGKILL', reject: false });
+  return /\d+\.\d+\.\d+/.exec(stdout)?.[0] ?? 'unknown version';
 }
 
 /** Ports that no program uses right now. */
