@@ -7,8 +7,11 @@ import { execa } from 'execa';
 const PROJECT = fileURLToPath(new URL('../..', import.meta.url));
 /** A release borrows the packages of the project or of this release if it can, because installing takes longer than building. */
 const LENDING_RELEASE = '925ddaf8';
-/** These packages build, check or test a release. They are no part of its program, so their versions may differ. */
-const TOOLS = /^(@biomejs\/.*|@types\/.*|fast-check|knip|oxc-parser|redis|rolldown|typescript)$/;
+/**
+ * These packages build, check or test a release, so their versions may differ. A release also loads ioredis to move keys to or
+ * from Redis, but no test has an earlier release do that.
+ */
+const TOOLS = /^(@biomejs\/.*|@types\/.*|fast-check|ioredis|knip|oxc-parser|redis|rolldown|typescript)$/;
 
 /**
  * Returns the folder of the build, whose program is `bin/run.js`. It has no type declarations, which take longest to build.

@@ -42,10 +42,19 @@ describe.each(['raft', 'paxos'])('a %s cluster with a password', (engine) => {
   });
 
   it('rejects ioredis without a password and with a wrong one', async () => {
-    const bare = new Redis({ port: portOf('n1'), maxRetriesPerRequest: 0, enableReadyCheck: false });
+    const greeting = new Redis({ port: portOf('n1'), retryStrategy: null }).on('error', () => undefined);
+    onTestFinished(() => greeting.disconnect());
+    await expect(greeting.get('io')).rejects.toThrow('NOAUTH');
+    // In RESP2 it sends no HELLO, so it gets as far as a command.
+    const bare = new Redis({
+      port: portOf('n1'),
+      protocol: 2,
+      maxRetriesPerRequest: 0,
+      enableReadyCheck: false,
+    });
     onTestFinished(() => bare.disconnect());
     await expect(bare.get('io')).rejects.toThrow('NOAUTH Authentication required.');
-    const wrong = new Redis({ port: portOf('n1'), lazyConnect: true, enableReadyCheck: false });
+    const wrong = new Redis({ port: portOf('n1'), protocol: 2, lazyConnect: true, enableReadyCheck: false });
     onTestFinished(() => wrong.disconnect());
     wrong.on('error', () => undefined);
     await wrong.connect();

@@ -1,8 +1,7 @@
 /** Common Redis clients, unchanged, with one node of a cluster. */
 import { execFile } from 'node:child_process';
-import { Cluster as ClusterOfIoredis, Redis } from 'ioredis';
-import { createClient, createCluster, RESP_TYPES, WatchError } from 'redis';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { CLIENT_VERSIONS, type Clients } from './client-versions.js';
 import { hasProgram } from './cluster.js';
 
 const BYTES = Buffer.from(Array.from({ length: 1024 }, (_, position) => position % 256));
@@ -44,6 +43,15 @@ export function testRedisClients(role: string, portOf: () => Promise<number>): v
     const output = await redisCli(requests.join(''), '-p', String(await portOf()), '--pipe');
     expect(output).toContain('errors: 0, replies: 500');
   });
+
+  describe.each(CLIENT_VERSIONS)('version $version', (clients) =>
+    testLibraries(clients, `${role}:${clients.version}`, portOf),
+  );
+}
+
+function testLibraries({ ioredis, nodeRedis }: Clients, role: string, portOf: () => Promise<number>): void {
+  const { Cluster: ClusterOfIoredis, Redis } = ioredis;
+  const { createClient, createCluster, RESP_TYPES, WatchError } = nodeRedis;
 
   it('supports ioredis: strings, binary values, pipelines, transactions, errors', async () => {
     const client = new Redis({ port: await portOf(), maxRetriesPerRequest: 0 });

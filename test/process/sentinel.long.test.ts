@@ -1,8 +1,8 @@
-/** Clients of Redis Sentinel, unchanged, through a change of leader. */
+/** Clients of Redis Sentinel, unchanged, through a change of leader. The nodes have workarounds for these older versions. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { Redis } from 'ioredis';
-import { createSentinel } from 'redis';
+import { Redis } from 'ioredis-5';
+import { createSentinel } from 'redis-5';
 import { expect, onTestFinished, test } from 'vitest';
 import { eventually } from '../eventually.js';
 import { temporaryFolder } from '../temporary-folder.js';

@@ -66,7 +66,7 @@ describe.skipIf(!hasProgram('redis-server'))('beside redis-server (needs redis-s
   beforeAll(async () => {
     const port = await freePort();
     stopRedis = await startRedis(port);
-    redis = new Redis({ port, host: '127.0.0.1', stringNumbers: true });
+    redis = new Redis({ port, host: '127.0.0.1', protocol: 2, stringNumbers: true });
   });
 
   afterAll(async () => {

@@ -67,21 +67,27 @@ async function placesOf(
   return all.map((call, at) => (call && all.indexOf(call) < at ? 'again' : namesOf(call?.frames ?? [])));
 }
 
-for (const [version, packages] of [
-  [5, resolve('node_modules')],
-  [6, NPM_PACKAGES],
-] as const) {
-  test.skipIf(!existsSync(packages))(
-    `ioredis ${version}, whose first command waits in the offline queue`,
-    async () => {
-      expect(await placesOf([process.execPath, 'ioredis.cjs'], packages)).toEqual(IOREDIS);
-    },
-  );
-
-  test.skipIf(!existsSync(packages))(`node-redis ${version}`, async () => {
-    expect(await placesOf([process.execPath, 'node-redis.cjs'], packages)).toEqual(NODE_REDIS);
-  });
+/** A folder of packages in which `name` is the one that is installed as `installed`. */
+function packagesWith(name: string, installed: string): string {
+  const folder = temporaryFolder();
+  symlinkSync(resolve('node_modules', installed), join(folder, name));
+  return folder;
 }
+
+test.each(['ioredis-5', 'ioredis'])(
+  '%s, whose first command waits in the offline queue',
+  async (installed) => {
+    expect(await placesOf([process.execPath, 'ioredis.cjs'], packagesWith('ioredis', installed))).toEqual(
+      IOREDIS,
+    );
+  },
+);
+
+test.each(['redis-5', 'redis'])('node-%s', async (installed) => {
+  expect(await placesOf([process.execPath, 'node-redis.cjs'], packagesWith('redis', installed))).toEqual(
+    NODE_REDIS,
+  );
+});
 
 test.skipIf(!existsSync(NPM_PACKAGES))(`ioredis in the sandbox of Jest (needs ${NPM_INSTALL})`, async () => {
   const config = JSON.stringify({ testRegex: 'ioredis.cjs', transform: {} });

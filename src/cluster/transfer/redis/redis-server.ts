@@ -40,6 +40,8 @@ export class RedisServer {
       ...(user === null ? {} : { username: user }),
       ...(password === null ? {} : { password }),
       ...(isSecure ? { tls: { ...certificates, ...(isIP(host) ? {} : { servername: host }) } } : {}),
+      // RESP3 gives some replies another shape, and lets a server ask the client to reconnect elsewhere.
+      protocol: 2,
       lazyConnect: true,
       retryStrategy: null,
       enableOfflineQueue: false,

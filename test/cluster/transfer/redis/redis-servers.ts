@@ -58,8 +58,8 @@ export async function startRedisCluster(
 }
 
 /** Works with nodes of conclave, too. */
-export function senderTo(port: number, options: RedisOptions = {}): Send {
-  const client = new Redis({ host: HOST, port, ...options });
+export function senderTo(port: number, options: Omit<RedisOptions, 'replyMapping'> = {}): Send {
+  const client = new Redis({ host: HOST, port, protocol: 2, ...options });
   client.on('error', () => undefined);
   onTestFinished(() => client.disconnect());
   const replyOf = (value: unknown): Reply =>
