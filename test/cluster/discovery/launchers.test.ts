@@ -1,5 +1,6 @@
 /** Which command lines lose conclave's variables on their way, and which lines `init` suggests. */
 
+import { existsSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { PLACEHOLDERS } from '../../../src/cluster/api/environment.js';
@@ -94,8 +95,10 @@ test.each([
 });
 
 test('artisan counts as a problem if PHP hangs', () => {
-  setVariable('PATH', `${dirname(fakeProgram('php', `${HANGS}; printf GPCS`))}:${process.env.PATH}`);
+  const php = fakeProgram('php', HANGS);
+  setVariable('PATH', `${dirname(php)}:${process.env.PATH}`);
   expect(curesFor(DOTENV, 'php artisan serve')).toHaveLength(1);
+  expect(existsSync(php)).toBe(true);
 });
 
 test.skipIf(!hasProgram('php'))(

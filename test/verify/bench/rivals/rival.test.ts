@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { versionOf } from '../../../../src/verify/bench/rivals/rival.js';
 import { fakeProgram, HANGS } from '../../../fake-program.js';
@@ -7,7 +8,9 @@ test('the version of a rival is the first that it prints', () => {
 });
 
 test('the version is unknown if the program hangs, fails or is missing', () => {
+  const hanging = fakeProgram('etcd', HANGS);
   const failing = fakeProgram('etcd', 'exit 1');
-  for (const program of [fakeProgram('etcd', `${HANGS}; echo 1.2.3`), failing, `${failing}-missing`])
+  for (const program of [hanging, failing, `${failing}-missing`])
     expect(versionOf(program, 200)).toBe('unknown version');
+  expect(existsSync(hanging)).toBe(true);
 });
