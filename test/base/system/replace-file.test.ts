@@ -1,4 +1,4 @@
-import {
+import fs, {
   chownSync,
   linkSync,
   mkdirSync,
@@ -12,7 +12,7 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { replaceFile } from '../../../src/base/system/replace-file.js';
 
 const mode = 0o600;
@@ -63,4 +63,13 @@ it.runIf(process.getuid?.() === 0)('root leaves a file with its owner only if as
   expect(statSync(file)).toMatchObject({ uid: 1234, gid: 1235 });
   replaceFile(file, 'newer', { mode });
   expect(statSync(file).uid).toBe(0);
+});
+
+it('text is synced before it replaces the old content', () => {
+  const file = oldFile();
+  const seen: string[] = [];
+  const sync = vi.spyOn(fs, 'fsyncSync').mockImplementation(() => void seen.push(readFileSync(file, 'utf8')));
+  onTestFinished(() => sync.mockRestore());
+  replaceFile(file, 'new', { mode, flush: true });
+  expect(seen).toEqual(['old']);
 });
