@@ -11,7 +11,7 @@ import { areApart, type DatabaseUse, databaseUses, movesOf } from './servers.js'
 import { withDatabase, withoutDatabase } from './url-path.js';
 import { opacityOf, type Variable } from './variables.js';
 
-export type Place = Pick<Variable, 'file' | 'line'>;
+type Place = Pick<Variable, 'file' | 'line'>;
 
 /** Why a variable is left alone, or what the user should check. `rival` names the variable of another server. */
 export type Remark =
