@@ -73,6 +73,7 @@ async function elect(driver: Driver): Promise<void> {
   const quietMs = isChosen('first-requests', plan.only)
     ? Math.min(UNDISTURBED_MS, plan.stallMs / 4)
     : 0.75 * plan.stallMs;
-  await driver.demandLeader('no-leader', -1, quietMs);
+  // A leader may have been heard while another node was still starting.
+  if (run.pace.leader === null) await driver.demandLeader('no-leader', -1, quietMs);
   if (run.pace.leader === null) throw new Missed('not-raft');
 }

@@ -4,6 +4,7 @@ import { Random } from '../../../src/base/random/random.js';
 export type Trait =
   | 'slow'
   | 'only-elects'
+  | 'leads-before-others-start'
   | 'refuses-failures'
   | 'resets-in-new-term'
   | 'rare-beats'
@@ -72,13 +73,17 @@ export class ModelNode {
   }
 
   receive(from: string, body: Body): void {
-    if (this.peers.includes(from)) this.onPeer(from, body);
-    else this.onClient(from, body);
+    if (!this.peers.includes(from)) this.onClient(from, body);
+    else if (this.trait !== 'leads-before-others-start') this.onPeer(from, body);
   }
 
   private onClient(client: string, request: Request): void {
     const reply = (body: object) => this.send(client, { ...body, in_reply_to: request.msg_id });
-    if (request.type === 'init') {
+    if (this.trait === 'leads-before-others-start') {
+      if (request.type !== 'init') return;
+      if (this.name === 'n0') this.send('n1', { type: 'append_entries', term: 1, entries: [] });
+      this.after(this.name === 'n0' ? 0 : 2000, () => reply({ type: 'init_ok' }));
+    } else if (request.type === 'init') {
       // Even with fixed timeouts, the first election succeeds.
       if (this.trait !== 'alone') this.after(400 + 50 * Number(this.name.slice(1)), () => this.stand());
       reply({ type: 'init_ok' });

@@ -128,6 +128,12 @@ test('a finding ends with the command that tries its test again', async () => {
   );
 });
 
+test('a leader counts although it was last heard while the others were starting', async () => {
+  const { finding, named } = await lab('leads-before-others-start', { faults: [] });
+  expect(finding?.kind).toBe('no-service');
+  expect(named('passed')).toContain('first-election');
+});
+
 test('a node with slow timers gets the time for all tests', async () => {
   const { named, tookMs, verdict } = await lab('slow');
   expect(verdict).toBe('Ok');
