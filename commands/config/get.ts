@@ -25,7 +25,7 @@ export default class ConfigGet extends BaseCommand {
   async run(): Promise<ListedSetting> {
     const { args, flags } = await this.parse(ConfigGet);
     const { settings } = this.clusters;
-    const listed = settingsWithin(await this.project(flags), settings);
+    const listed = await settingsWithin(await this.project(flags), settings);
     const setting =
       listed.find(({ name }) => name === args.setting.trim().toLowerCase()) ?? settings.find(args.setting);
     this.print(`${visible(String(setting.value))}\n`);

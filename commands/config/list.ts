@@ -18,7 +18,7 @@ export default class ConfigList extends BaseCommand {
 
   async run(): Promise<{ settings: readonly ListedSetting[] }> {
     const { flags } = await this.parse(ConfigList);
-    const settings = settingsWithin(await this.project(flags), this.clusters.settings);
+    const settings = await settingsWithin(await this.project(flags), this.clusters.settings);
     const columns = [{ title: 'SETTING' }, { title: 'VALUE' }, { title: 'SOURCE' }, { title: 'MEANING' }];
     const rows = settings.map(({ name, value, source, description }) => [
       name,

@@ -145,6 +145,8 @@ export interface Settings {
   value<Name extends SettingName>(name: Name): SettingValues[Name];
   /** Every setting with the value that applies if no flag is given. */
   list(): readonly SettingState[];
+  /** Like `list`, for the `config` commands, which can wait for `conf` to load. */
+  load(): Promise<readonly SettingState[]>;
   find(name: string): SettingState;
   /** Returns the parsed value. */
   set(name: string, text: string): Promise<SettingValue>;

@@ -22,6 +22,7 @@ import { Home, resolveHome } from '../../../src/cluster/local/registry/home.js';
 import { saveClusterRecord } from '../../../src/cluster/local/registry/registry.js';
 import { readSettings } from '../../../src/cluster/local/settings/settings.js';
 import {
+  loadSettings,
   resetAllSettings,
   resetSetting,
   writeSetting,
@@ -160,6 +161,15 @@ test.each(['{ "nodes": ', '[]', '{ "version": 9 }'])('a change leaves the file %
   await expect(writeSetting(home, 'nodes', '5')).rejects.toThrow(UserError);
   await expect(resetSetting(home, 'nodes')).rejects.toThrow(UserError);
   expect(readFileSync(home.settingsFile, 'utf8')).toBe(text);
+});
+
+test('loading the settings neither creates the home nor rewrites the file', async () => {
+  expect(await loadSettings(new Home(join(home.folder, 'missing')))).toEqual({});
+  expect(() => statSync(join(home.folder, 'missing'))).toThrow('ENOENT');
+  const text = '\ufeff{ "nodes": "5", "my.note": "é" }';
+  writeFileSync(home.settingsFile, text, 'utf16le');
+  expect(await loadSettings(home)).toEqual({ nodes: 5 });
+  expect(readFileSync(home.settingsFile, 'utf16le')).toBe(text);
 });
 
 test('writing a setting leaves no signal handlers behind', async () => {

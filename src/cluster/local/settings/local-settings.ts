@@ -50,6 +50,11 @@ export class LocalSettings implements Settings {
     return listSettings(this.home, process.env);
   }
 
+  async load(): Promise<readonly SettingState[]> {
+    const { loadSettings } = await import('./settings-file.js');
+    return listSettings(this.home, process.env, await loadSettings(this.home));
+  }
+
   find(name: string): SettingState {
     return findSetting(this.home, process.env, name);
   }

@@ -1,4 +1,4 @@
-/** Changes the settings with `conf`. */
+/** Reads and changes the settings with `conf`. */
 
 import { copyFileSync, existsSync } from 'node:fs';
 import type Conf from 'conf';
@@ -8,17 +8,25 @@ import { decodeText } from '../../../base/input/text-encoding.js';
 import { setUserDefaults } from '../../../base/system/unknown-user.js';
 import { checkFormat } from '../../../contracts/versions/file-format.js';
 import { FORMATS } from '../../../contracts/versions/formats.js';
-import type { SettingValue } from '../../api/settings.js';
+import type { SettingValue, SettingValues } from '../../api/settings.js';
 import type { Home } from '../registry/home.js';
 import { withBriefLock } from '../registry/operation-lock.js';
 import { remove } from '../registry/remove.js';
 import {
   checkSettingName,
   parseSetting,
+  readSettings,
   readStored,
   type StoredSettings,
   validSettings,
 } from './settings.js';
+
+/** Throws like `readSettings`. */
+export async function loadSettings(home: Home): Promise<Partial<SettingValues>> {
+  // For a missing file, conf would create the home folder.
+  if (!existsSync(home.settingsFile)) return readSettings(home);
+  return readSettings(home, open(await loadConf(), home, readStored).store);
+}
 
 /** Returns the parsed value. Throws a `UserError` for an unknown name or a wrong value. */
 export async function writeSetting(home: Home, name: string, text: string): Promise<SettingValue> {
@@ -93,21 +101,21 @@ const LOCK_NAME = '.settings';
 /** Takes a lock, so that commands that run at the same time do not undo each other's changes. */
 async function change(home: Home, read: typeof readStored, edit: (file: Conf) => void): Promise<void> {
   const Conf = await loadConf();
-  const save = (): void => {
-    // conf would read a file of any length, and not explain why it cannot read one.
-    read(home);
-    const file = new Conf<Record<string, unknown>>({
-      cwd: home.folder,
-      configName: 'settings',
-      configFileMode: 0o600,
-      // conf has decoded its text as UTF-8, so our decoder needs the bytes of the file.
-      deserialize: () => read(home),
-      serialize: ({ version: _, ...settings }) =>
-        JSON.stringify({ version: FORMATS.settings.version, ...settings }, null, '\t'),
-    });
-    edit(file);
-  };
+  const save = (): void => edit(open(Conf, home, read));
   withBriefLock(home, LOCK_NAME, 'config', () => withFileErrors(home.folder, save));
+}
+
+function open(Store: typeof Conf, home: Home, read: typeof readStored): Conf {
+  // conf would read a file of any length, decode it as UTF-8, and not explain why it cannot read one.
+  const stored = read(home);
+  return new Store<Record<string, unknown>>({
+    cwd: home.folder,
+    configName: 'settings',
+    configFileMode: 0o600,
+    deserialize: () => stored,
+    serialize: ({ version: _, ...settings }) =>
+      JSON.stringify({ version: FORMATS.settings.version, ...settings }, null, '\t'),
+  });
 }
 
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;

@@ -6,8 +6,11 @@ import type { Home } from '../registry/home.js';
 import { checkSettingName, parseSetting, readSettings, SETTINGS } from './settings.js';
 
 /** Every setting with the value that applies if no flag is given. */
-export function listSettings(home: Home, environment: NodeJS.ProcessEnv): readonly SettingState[] {
-  const stored = readSettings(home);
+export function listSettings(
+  home: Home,
+  environment: NodeJS.ProcessEnv,
+  stored = readSettings(home),
+): readonly SettingState[] {
   return SETTING_NAMES.map((name) => {
     const { builtIn, description } = SETTINGS[name];
     const fromEnvironment = environment[environmentNameOf(name)];

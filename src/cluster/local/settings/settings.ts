@@ -120,8 +120,7 @@ function settingSource(name: SettingName): string {
  * The settings that the user has changed. Throws a `UserError` if the file is damaged or from a newer
  * version.
  */
-export function readSettings(home: Home): Partial<SettingValues> {
-  const stored = readStored(home);
+export function readSettings(home: Home, stored = readStored(home)): Partial<SettingValues> {
   return Object.fromEntries(
     Object.entries(stored).flatMap(([field, value]) => {
       const name = settingMeant(field, stored);

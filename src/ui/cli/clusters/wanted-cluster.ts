@@ -75,14 +75,14 @@ export interface ListedSetting extends Pick<SettingState, 'description'> {
 }
 
 /** The user's settings with the project's values in place, and then the keys that only a project can have. */
-export function settingsWithin(
+export async function settingsWithin(
   project: DescribedProject | null,
   settings: Settings,
-): readonly ListedSetting[] {
+): Promise<readonly ListedSetting[]> {
   const values = new Map<string, ListedSetting['value'] | undefined>(
     project === null ? [] : Object.entries({ ...project.settings, cluster: project.cluster }),
   );
-  const common = settings.list().map((setting): ListedSetting => {
+  const common = (await settings.load()).map((setting): ListedSetting => {
     const value = values.get(setting.name);
     return value === undefined || setting.source === 'environment'
       ? setting
