@@ -73,6 +73,16 @@ describe.runIf(HAS_PROGRAMS)('with programs that go wrong (needs ps and lsof)', 
     await Promise.all(questions.map((question) => expect(question).rejects.toEqual(NO_ANSWER)));
   });
 
+  test('one whose deadline has passed while conclave was suspended is asked again', async () => {
+    const table = psTableWith();
+    onTestFinished(() => void vi.restoreAllMocks());
+    vi.spyOn(AbortSignal, 'timeout').mockImplementationOnce(() => {
+      vi.spyOn(performance, 'now').mockReturnValue(performance.now() + 3_600_000);
+      return AbortSignal.abort();
+    });
+    expect((await table.list()).map(({ pid }) => pid)).toContain(process.pid);
+  });
+
   test('a ps that prints nothing gives no answer', async () => {
     await expect(psTableWith({ ps: 'exit 0' }).list()).rejects.toEqual(NO_ANSWER);
   });

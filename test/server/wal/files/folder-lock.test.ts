@@ -2,7 +2,7 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdir, mkdtemp, readdir, realpath, rename, rm, symlink } from 'node:fs/promises';
-import { createServer, Server, Socket } from 'node:net';
+import { createConnection, createServer, Server, Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
@@ -14,7 +14,7 @@ const HOLDER = `
 const net = require('node:net');
 const server = net.createServer((socket) => socket.end(process.pid + '\\n'));
 server.on('error', () => process.exit(3));
-server.listen(process.argv[1].replace('@', '\\0'), () => console.log('held'));
+server.listen(process.argv[1].replace('@', '\\0'), Number(process.argv[2]), () => console.log('held'));
 `;
 
 let folder: string;
@@ -30,8 +30,10 @@ afterEach(async () => {
 });
 
 /** Starts another process that holds the lock at `address`, where `@` means the abstract namespace. */
-async function hold(address: string): Promise<ChildProcess> {
-  const child = spawn(process.execPath, ['-e', HOLDER, address], { stdio: ['ignore', 'pipe', 'inherit'] });
+async function hold(address: string, backlog = 511): Promise<ChildProcess> {
+  const child = spawn(process.execPath, ['-e', HOLDER, address, String(backlog)], {
+    stdio: ['ignore', 'pipe', 'inherit'],
+  });
   children.push(child);
   await once(child.stdout!, 'data');
   return child;
@@ -132,6 +134,20 @@ describe('the lock of a folder', () => {
     await expect(lockFolder(folder)).rejects.toThrow('in use by another process');
     await end(child, 'SIGKILL');
     await (await lockFolder(folder)).release();
+  });
+
+  test.runIf(process.platform === 'linux')('is held by a paused process whose queue is full', async () => {
+    const address = await addressOf(folder);
+    (await hold(address, 1)).kill('SIGSTOP');
+    const knock = (): Promise<unknown> => {
+      const socket = createConnection(address.replace('@', '\0'));
+      return once(socket, 'connect').then(
+        () => socket.destroy() && 'queued',
+        ({ code }) => code,
+      );
+    };
+    await expect.poll(knock).toBe('EAGAIN');
+    expect(await isLocked(folder)).toBe(true);
   });
 });
 
