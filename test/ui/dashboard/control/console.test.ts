@@ -97,7 +97,7 @@ it('keeps at most 2000 lines of scrollback, and the position in it', async () =>
   const { commands } = desk.controller;
   for (let count = 0; count < 1100; count += 1) {
     type(`${count}\n`);
-    await expect.poll(() => commands!.current().isRunning).toBe(false);
+    await expect.poll(() => commands!.current().isRunning, { interval: 0 }).toBe(false);
   }
   expect(commands!.current().lines).toHaveLength(2000);
   desk.press('pageup');
