@@ -30,8 +30,14 @@ it.each([
     access,
     pin,
   };
-  const engine = new EtcdEngine(settings, host);
-  onTestFinished(() => engine.close());
+  // A read is repeated until its timeout, which would take hours by the lagging clock.
+  let isOver = false;
+  const after = (delayMs: number, action: () => void) => host.after(delayMs, () => isOver || action());
+  const engine = new EtcdEngine(settings, { ...host, after });
+  onTestFinished(async () => {
+    await engine.close();
+    isOver = true;
+  });
   let tries = 0;
   const isWanted = (): boolean => ++tries < 3;
   expect(await new Promise((answer) => engine.write(single('SET a 1'), answer, isWanted))).toBe(WITHDRAWN);

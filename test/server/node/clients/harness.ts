@@ -181,6 +181,8 @@ export async function startHost(options: HostOptions = {}): Promise<Host> {
     engine.answers = 'at once';
     engine.release();
     await server.close();
+    faults.close();
+    redisFaults.set([]);
   });
   return host;
 }

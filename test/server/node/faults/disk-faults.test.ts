@@ -93,12 +93,15 @@ it('a slow disk delays each write and each sync, but no read', async () => {
     () => file.sync(),
     () => disk.syncFolder(folder),
   ];
+  // The number of fake timers would also count those that other code in this process starts.
+  const delay = vi.spyOn(faults, 'delay');
   for (const operation of slow) {
+    delay.mockClear();
     let isDone = false;
     const done = operation().then(() => {
       isDone = true;
     });
-    while (vi.getTimerCount() === 0) await new Promise((resolve) => setImmediate(resolve));
+    while (delay.mock.calls.length === 0) await new Promise((resolve) => setImmediate(resolve));
     await vi.advanceTimersByTimeAsync(4999);
     expect(isDone).toBe(false);
     await vi.advanceTimersByTimeAsync(1);
