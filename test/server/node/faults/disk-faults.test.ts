@@ -94,7 +94,7 @@ it('a slow disk delays each write and each sync, but no read', async () => {
     () => disk.syncFolder(folder),
   ];
   // The number of fake timers would also count those that other code in this process starts.
-  const delay = vi.spyOn(faults, 'delay');
+  const delay = vi.spyOn(faults as unknown as { delay(): void }, 'delay');
   for (const operation of slow) {
     delay.mockClear();
     let isDone = false;
