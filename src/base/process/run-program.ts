@@ -5,7 +5,6 @@ import { existsSync } from 'node:fs';
 import { constants } from 'node:os';
 import { getSystemErrorMap } from 'node:util';
 import { systemErrorCode, UserError } from '../errors/user-error.js';
-import { ENDING_SIGNALS } from '../system/interruption.js';
 import { waitAtMost } from '../system/poll.js';
 import { shellWord } from '../text/shell-word.js';
 import type { ProgramOrder } from './program-thread.js';
@@ -91,7 +90,7 @@ async function runWithSignals(
     Atomics.store(released, 0, 1);
     Atomics.notify(released, 0);
     const exitCode = await exited;
-    const received = [...ENDING_SIGNALS, 'SIGQUIT' as const].find((one) => relay.received.has(one));
+    const received = await relay.interruption();
     const interruption = received === undefined ? null : 128 + constants.signals[received];
     return { exitCode: signal === 0 ? exitCode : 128 + signal, interruption };
   } catch (error) {

@@ -1,4 +1,5 @@
 /** Runs the user's editor or pager on the terminal. */
+import type { SignalWitness } from '../../base/process/signal-witness.js';
 
 /** Restores the terminal's modes and stops reading keys, runs `work`, and takes the terminal back. */
 export type LendTerminal = <T>(work: () => Promise<T>) => Promise<T>;
@@ -29,12 +30,19 @@ export async function runUserProgram(
   command: string,
   { file, input, environment }: ProgramOptions,
 ): Promise<number | null> {
-  const ignore = (): void => {};
-  for (const name of KEYBOARD_SIGNALS) process.on(name, ignore);
+  let received = 0;
+  const count = (): void => {
+    received += 1;
+  };
+  let witness: SignalWitness | undefined;
+  for (const name of KEYBOARD_SIGNALS) process.on(name, count);
   runningPrograms += 1;
   try {
     // Every command loads this file, and few start a program.
     const { execa } = await import('execa');
+    const witnesses = await import('../../base/process/signal-witness.js');
+    witness = new witnesses.SignalWitness(['INT', 'QUIT']);
+    await witness.ask();
     const script = `trap : INT QUIT; ${command}`;
     const words = file === undefined ? [script] : [`${script} "$1"`, 'sh', file];
     const { exitCode } = await execa('/bin/sh', ['-c', ...words], {
@@ -44,9 +52,11 @@ export async function runUserProgram(
       cleanup: false,
       reject: false,
     });
+    await witness.awaitDelivery((signals) => received >= signals.length);
     return exitCode ?? null;
   } finally {
+    witness?.close();
     runningPrograms -= 1;
-    for (const name of KEYBOARD_SIGNALS) process.removeListener(name, ignore);
+    for (const name of KEYBOARD_SIGNALS) process.removeListener(name, count);
   }
 }

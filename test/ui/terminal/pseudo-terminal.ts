@@ -172,7 +172,12 @@ export class PseudoTerminal {
       };
       const timer = setTimeout(() => {
         this.checks.delete(check);
-        reject(new Error(`timed out waiting for ${what}; the screen shows:\n${this.everything}`));
+        const state = this.hasExited ? 'has ended' : 'still runs';
+        reject(
+          new Error(
+            `timed out waiting for ${what}; the command ${state}, and the screen shows:\n${this.everything}`,
+          ),
+        );
       }, WAIT_MS_MAX);
       this.checks.add(check);
       check();
