@@ -6,6 +6,7 @@ import { syncBuiltinESMExports } from 'node:module';
 import { type AddressInfo, createServer } from 'node:net';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, it, onTestFinished, vi } from 'vitest';
 import { isEnding, type ProcessIdentity, stateOf } from '../../../src/base/process/process-identity.js';
+import { ensureGateway, GATEWAY } from '../../../src/cluster/local/attached/gateway.js';
 import { actOnNodes } from '../../../src/cluster/local/nodes/node-actions.js';
 import { readNodeProcess } from '../../../src/cluster/local/processes/node-files.js';
 import { settledProcessesOf } from '../../../src/cluster/local/processes/stop-nodes.js';
@@ -13,6 +14,8 @@ import { requireClusterRecord } from '../../../src/cluster/local/registry/cluste
 import { ENDPOINT, writeEndpoint } from '../../../src/cluster/local/registry/endpoint-file.js';
 import { endpointStatus } from '../../../src/cluster/local/state/endpoint-status.js';
 import { markAsStopping } from '../../../src/server/node/process/process-file.js';
+import { attach, Etcd } from '../../server/etcd/attached-etcd.js';
+import { hasEtcd } from '../../server/etcd/etcd-cluster.js';
 import { World } from './world.js';
 
 /** A process whose entry in /proc is replaced, and how often that was read. */
@@ -85,6 +88,20 @@ it.runIf(isLinux).each([
   const fresh = readNodeProcess(world.home, 'default', 'n1');
   expect(fresh).not.toEqual(old);
   expect(fresh === null ? 'none' : stateOf(fresh)).toBe('running');
+});
+
+it.runIf(isLinux && hasEtcd)('a command replaces a gateway that is exiting (needs etcd)', async () => {
+  const { home } = (await attach(await Etcd.start())).conclave;
+  const { pid } = readNodeProcess(home, 'default', GATEWAY)!;
+  Object.assign(watched, { pid, reads: 0, isExiting: true });
+  const done = ensureGateway(home, 'default');
+  await Promise.race([
+    done,
+    vi.waitFor(() => expect(watched.reads).toBeGreaterThan(10), { timeout: 20_000 }),
+  ]);
+  process.kill(pid, 'SIGKILL');
+  await done;
+  expect(readNodeProcess(home, 'default', GATEWAY)).not.toMatchObject({ pid });
 });
 
 it.runIf(isLinux)('a node that is stopping is started again once it has stopped', async () => {

@@ -2,7 +2,7 @@
 
 import { connect } from 'node:net';
 import { UserError } from '../../../base/errors/user-error.js';
-import { stateOf } from '../../../base/process/process-identity.js';
+import { isEnding, stateOf } from '../../../base/process/process-identity.js';
 import { pollUntil } from '../../../base/system/poll.js';
 import type { EtcdReport } from '../../../contracts/report/etcd-report.js';
 import { readNodeProcess } from '../processes/node-files.js';
@@ -93,7 +93,9 @@ async function awaitMembers(home: Home, cluster: string): Promise<void> {
 
 function isRunning(home: Home, cluster: string): boolean {
   const process = readNodeProcess(home, cluster, GATEWAY);
-  return process !== null && process.isStopping !== true && stateOf(process) === 'running';
+  return (
+    process !== null && process.isStopping !== true && !isEnding(process) && stateOf(process) === 'running'
+  );
 }
 
 /** A connection keeps the gateway from stopping for a while, unless it has already begun to stop. */
