@@ -1,5 +1,5 @@
 /** A single real etcd, a proxy before it, and attachments to them. Everything ends with the test. */
-import { cpSync, mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:http2';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -15,6 +15,7 @@ import { type ReceivedCall, respond, startServer } from './client/grpc-server.js
 import { RestartableProcess } from './etcd-cluster.js';
 
 const ANSWER_MS_MAX = 20_000;
+const LOG_END_LENGTH = 3000;
 
 export const freeUrl = async (): Promise<string> => `http://127.0.0.1:${await freePort()}`;
 const base64 = (text: string): string => Buffer.from(text).toString('base64');
@@ -66,6 +67,8 @@ export class Etcd {
   }
 
   async addMember(role: 'learner' | 'voter', ...options: string[]): Promise<Etcd> {
+    // A new etcd may take some seconds to decide its version, and a member that joins before then exits.
+    await expect.poll(async () => (await fetch(`${this.url}/version`)).text()).toMatch(/"etcdcluster":"\d/);
     const peerUrl = await freeUrl();
     const { member } = await this.call('cluster/member/add', { peerURLs: [peerUrl], isLearner: true });
     const joining = [
@@ -79,7 +82,13 @@ export class Etcd {
   }
 
   async call(method: string, body: object = {}): Promise<JsonAnswer> {
-    const response = await fetch(`${this.url}/v3/${method}`, { method: 'POST', body: JSON.stringify(body) });
+    const response = await fetch(`${this.url}/v3/${method}`, {
+      method: 'POST',
+      body: JSON.stringify(body),
+    }).catch((cause) => {
+      const log = readFileSync(join(this.folder, 'log'), 'utf8').slice(-LOG_END_LENGTH);
+      throw new Error(`etcd does not answer ${method}. Its log ends with:\n${log}`, { cause });
+    });
     if (!response.ok) throw new Error(await response.text());
     return (await response.json()) as JsonAnswer;
   }
