@@ -52,8 +52,8 @@ describe.skipIf(!hasEtcd)('leases (needs etcd)', () => {
     const proxy = await startProxy(etcd);
     const { ask } = await attach(proxy);
     let deliver: (() => Promise<Buffer>) | undefined;
-    proxy.intercept = (path, _request, forward) => {
-      if (path !== METHODS.transaction.path || deliver) return forward();
+    proxy.intercept = (path, request, forward) => {
+      if (path !== METHODS.transaction.path || !request.includes('conclave/0/a') || deliver) return forward();
       deliver = forward;
       return Promise.reject(new Error('delayed'));
     };

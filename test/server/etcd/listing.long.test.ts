@@ -25,9 +25,10 @@ describe.skipIf(!hasEtcd)('listing keys (needs etcd)', () => {
     const keys = await fill(gateway, 10_100);
     const pages: number[] = [];
     let compactions = 0;
-    proxy.intercept = async (path, _request, forward) => {
+    proxy.intercept = async (path, request, forward) => {
       const answer = await forward();
-      if (path !== range.path) return answer;
+      // The gateway also looks for unused parts of collections from time to time.
+      if (path !== range.path || request.includes('conclave/parts/')) return answer;
       pages.push(range.answer.decode(answer).keyValues.length);
       if (compactions-- > 0) await etcd.compact();
       return answer;

@@ -75,6 +75,8 @@ export class Gateway {
     });
     const gateway = new Gateway(engine);
     await eventually(async () => expect(await gateway.send('LOCK FLOOR')).toBeTypeOf('number'));
+    // A new gateway marks an empty prefix, and that write must not get a test's disturbance.
+    await eventually(() => expect(engine.status().collections).toMatch(/parts|whole/));
     return gateway;
   }
 
