@@ -165,7 +165,8 @@ export class PseudoTerminal {
   until(holds: () => boolean, what: string): Promise<void> {
     return new Promise((resolve, reject) => {
       const check = (): void => {
-        if (!holds()) return;
+        // The rest of a frame, and the cursor at its end, may come in the next piece of output.
+        if (this.isDrawing || !holds()) return;
         clearTimeout(timer);
         this.checks.delete(check);
         resolve();
