@@ -1,8 +1,9 @@
-import { afterEach, describe, expect, it } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { ErrorReply, OK, PushReply } from '../../../src/base/resp/reply.js';
 import { connectToNode } from '../../../src/cluster/client/connect-to-node.js';
 import type { NodeConnection } from '../../../src/cluster/client/node-connection.js';
 import { eventually } from '../../eventually.js';
+import { useSteadyClock } from '../../steady-clock.js';
 import { type Behaviour, deadAddress, greeting, ListeningNode } from './listening-node.js';
 
 const OPTIONS = { password: null, timeoutMs: 2000 };
@@ -23,6 +24,9 @@ async function connect(
   connections.push(connection);
   return connection;
 }
+
+// After a stall, a call would run out of time although its answer has arrived.
+beforeEach(() => useSteadyClock());
 
 afterEach(async () => {
   for (const connection of connections.splice(0)) connection.close();

@@ -2,9 +2,10 @@
  * If the disk has no room for another segment, no data is lost, the log keeps running, and new space is
  * detected.
  */
-import { expect, onTestFinished, test, vi } from 'vitest';
+import { expect, test } from 'vitest';
 import { EntryKind, LogEntry } from '../../../src/protocols/consensus/types.js';
-import type { WriteAheadLog } from '../../../src/server/wal/log/write-ahead-log.js';
+import { nodeClock } from '../../../src/server/wal/clock.js';
+import { WriteAheadLog } from '../../../src/server/wal/log/write-ahead-log.js';
 import { openOn } from './log-model.js';
 import { SimulatedDisk } from './simulated-disk.js';
 
@@ -136,14 +137,26 @@ test('any other failure of the spare segment stops the log', async () => {
 });
 
 test('a check finds new room without waiting for the next retry', async () => {
-  const { disk, wal } = await openFull();
-  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
-  onTestFinished(() => void vi.useRealTimers());
+  const disk = new SimulatedDisk();
+  const timers = new Set<() => void>();
+  const after = (_: number, action: () => void) => {
+    timers.add(action);
+    return () => timers.delete(action);
+  };
+  const { wal } = await WriteAheadLog.open('/data/log', {
+    groupId: 1,
+    snapshot: null,
+    fileSystem: disk,
+    segmentBytes: SEGMENT_BYTES,
+    clock: { ...nodeClock, after },
+  });
+  await append(wal, 1);
+  fill(disk);
   for (const freeBytes of [0, 2 * SEGMENT_BYTES]) {
     disk.freeBytesLeft = freeBytes;
     wal.checkDisk();
     while (wal.isShortOfRoom !== (freeBytes === 0)) await new Promise((resolve) => setImmediate(resolve));
   }
-  expect(vi.getTimerCount(), 'the retry is still pending').toBe(1);
+  expect(timers.size, 'the retry is still pending').toBe(1);
   await wal.close();
 });

@@ -242,7 +242,7 @@ test.each<[string, (node: Node) => Promise<unknown>]>([
     'the check at a start',
     (node) => {
       node.wal.checkDisk();
-      return vi.waitFor(() => expect(node.logged).toContain(GIVEN_UP));
+      return expect.poll(() => node.logged).toContain(GIVEN_UP);
     },
   ],
 ])('the past makes room for %s, and no write is rejected', async (_, work) => {

@@ -113,11 +113,13 @@ it('a slow disk delays each write and each sync, but no read', async () => {
 it('healing a slow disk completes the writes and syncs that it was delaying', async () => {
   const { faults, file } = await openFile();
   faults.set([{ type: 'slow', delayMs: 3_600_000 }]);
-  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
-  onTestFinished(() => void vi.useRealTimers());
+  const [started, cleared] = [vi.spyOn(globalThis, 'setTimeout'), vi.spyOn(globalThis, 'clearTimeout')];
+  onTestFinished(() => void vi.restoreAllMocks());
+  // Other code in this process may start timers too.
+  const timers = () => started.mock.results.filter((_, at) => started.mock.calls[at]?.[1] === 3_600_000);
   const delayed = [outcome((done) => file.writeDurably(PAGE, 0, done)), file.sync()];
-  while (vi.getTimerCount() < 2) await new Promise((resolve) => setImmediate(resolve));
+  while (timers().length < 2) await new Promise((resolve) => setImmediate(resolve));
   faults.set([]);
   expect(await Promise.all(delayed)).toEqual([null, undefined]);
-  expect(vi.getTimerCount()).toBe(0);
+  for (const { value } of timers()) expect(cleared.mock.calls.flat()).toContain(value);
 });

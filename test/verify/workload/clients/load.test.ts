@@ -7,6 +7,7 @@ import { RoamingClient } from '../../../../src/verify/workload/clients/roaming-c
 import { OperationLog, single } from '../../../../src/verify/workload/operation-log.js';
 import type { ListeningNode } from '../../../cluster/client/listening-node.js';
 import { targetOf } from '../../../process/target.js';
+import { useSteadyClock } from '../../../steady-clock.js';
 import { listen } from './listening-cluster.js';
 
 /** Pipelines the commands, and returns the outcome and the response of each. */
@@ -64,6 +65,8 @@ it('each command of a pipeline has its own outcome', async () => {
 });
 
 it('a write without an answer has an unknown outcome, and is not sent again', async () => {
+  // After a stall, the client would give up before the node has read the write.
+  useSteadyClock();
   const node = await listen('n1', () => undefined);
   expect(await record(node, [single('INCR', 'a')], 50)).toEqual(['unknown TIMEOUT']);
   expect(node.commands.filter((name) => name === 'INCR')).toHaveLength(1);

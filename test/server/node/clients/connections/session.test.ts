@@ -1,4 +1,4 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { startHost, turns, until } from '../harness.js';
 import { LocalEngine } from '../local-engine.js';
 
@@ -175,6 +175,9 @@ describe('order', () => {
 
   it('sends the replies of one turn in one write', async () => {
     const client = await (await startHost()).connect();
+    // On a busy machine, the requests would use up the time of several turns.
+    const clock = vi.spyOn(performance, 'now').mockReturnValue(performance.now());
+    onTestFinished(() => clock.mockRestore());
     let chunks = 0;
     client.socket.on('data', () => {
       chunks += 1;

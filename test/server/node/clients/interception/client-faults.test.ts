@@ -1,6 +1,6 @@
 /** Injected faults of the connections between a node and its clients. */
 import { createServer } from 'node:net';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import type { ClientRule } from '../../../../../src/contracts/faults/client-rule.js';
 import { type Host, startHost, TestClient, turns, until } from '../harness.js';
 
@@ -22,9 +22,13 @@ it('delays every reply, but not the requests', async () => {
   const client = await host.connect();
   begin(host, { type: 'delay', delayMs: 60 });
   const sentMs = performance.now();
+  // The clock stands until the requests have run, which can take longer than the delay on a busy machine.
+  const clock = vi.spyOn(performance, 'now').mockReturnValue(sentMs);
+  onTestFinished(() => clock.mockRestore());
   client.send('SET k 1', 'GET k', 'NONSENSE');
   await until(() => host.engine.asked.length === 2);
   expect(client.replies).toEqual([]);
+  clock.mockRestore();
   expect(await client.next(3)).toEqual(['OK', '1', expect.stringMatching(/^-ERR unknown command/)]);
   expect(performance.now() - sentMs).toBeGreaterThanOrEqual(60);
   begin(host, { type: 'delay', delayMs: 60_000 });
@@ -91,6 +95,8 @@ it('resets open connections at once, and new ones with their first request', asy
 it('refuses new connections, continues to serve open ones, and accepts again at the end', async () => {
   const host = await startHost();
   const open = await host.connect();
+  // A client is connected before the server has accepted it.
+  await open.call('PING');
   begin(host, { type: 'refuse' });
   await expect(TestClient.open(host.port)).rejects.toMatchObject({ code: 'ECONNREFUSED' });
   expect(await open.call('SET k 1')).toBe('OK');
