@@ -80,7 +80,10 @@ test('signals reach the command, which decides when to end', async () => {
 });
 
 test('an interruption during the start deletes the cluster', async () => {
-  const { child, outcome } = conclave.start(['run', '--', process.execPath, '-e', "console.log('ran')"]);
+  // The nodes take a minute to load, so the signal cannot come too late.
+  const hang = 'await new Promise((resolve) => setTimeout(resolve, 60_000))';
+  const env = { CONCLAVE_NODE_OPTIONS: `--import=data:text/javascript,${encodeURIComponent(hang)}` };
+  const { child, outcome } = conclave.start(['run', '--', 'echo', 'ran'], { env });
   await expect.poll(() => conclave.pids().length).toBeGreaterThan(0);
   child.kill('SIGINT');
   expect(await outcome).toMatchObject({ code: 130, stdout: '' });
@@ -95,7 +98,7 @@ test('a killed conclave takes its cluster along', async () => {
     '--',
     'sh',
     '-c',
-    'echo ready; read line',
+    'echo ready; exec sleep 600',
   ]);
   if (child.stdout !== null) await once(child.stdout, 'data');
   child.kill('SIGKILL');
