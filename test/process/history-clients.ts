@@ -15,9 +15,24 @@ const KEYS = 3;
 /** Longer than a node needs to report that an outcome is unknown. */
 const ANSWER_MS_MAX = 8000;
 const CHECK_MS_MAX = 120_000;
+const STEP_MS_MAX = 100;
+
+/** While this process stalls, its clients send nothing. That is no gap in the service, so a stall counts only as one step. */
+function clockWithoutStalls(): () => number {
+  let [lastMs, elapsedMs] = [performance.now(), 0];
+  const read = (): number => {
+    const nowMs = performance.now();
+    elapsedMs += Math.min(nowMs - lastMs, STEP_MS_MAX);
+    lastMs = nowMs;
+    return elapsedMs;
+  };
+  const steps = setInterval(read, STEP_MS_MAX / 4);
+  onTestFinished(() => clearInterval(steps));
+  return read;
+}
 
 export class HistoryClients {
-  private readonly log = new OperationLog(() => performance.now());
+  private readonly log = new OperationLog(clockWithoutStalls());
   private readonly load: Load;
 
   /** Without a pause between their operations, the clients use all the processor time that they can get. */
