@@ -24,6 +24,20 @@ test.skipIf(!HAS_CLIENTS).each([
     const timing = ['--election-timeout', '1500'];
     const cluster = await Cluster.up({ nodes: 3, flags: ['--shards', String(SHARDS), ...timing, ...flags] });
     const shards = async () => JSON.parse(await cluster.command('status', '--json')).shards;
+    const isInPlace = ({
+      isSettled,
+      leader,
+      planned,
+    }: {
+      isSettled: boolean;
+      leader: string;
+      planned: string[];
+    }) => isSettled && leader === planned[0];
+    const awaitPlannedLeaders = async (): Promise<void> => {
+      await expect.poll(async () => (await shards()).every(isInPlace), PATIENCE).toBe(true);
+    };
+    // The first leader of a shard may be another replica, which soon hands over.
+    await awaitPlannedLeaders();
     const victim = (await shards())[0].leader;
     const { clientPort } = cluster.member(cluster.others(victim)[0]!);
     const cli = async (...words: string[]) =>
@@ -45,16 +59,7 @@ test.skipIf(!HAS_CLIENTS).each([
     await allWork('after the failover');
     await cluster.start(victim);
     await cluster.command('node', 'add');
-    const isInPlace = ({
-      isSettled,
-      leader,
-      planned,
-    }: {
-      isSettled: boolean;
-      leader: string;
-      planned: string[];
-    }) => isSettled && leader === planned[0];
-    await expect.poll(async () => (await shards()).every(isInPlace), PATIENCE).toBe(true);
+    await awaitPlannedLeaders();
     await allWork('with a new node');
 
     const masters = new Set((await shards()).map(({ leader }: { leader: string }) => leader)).size;

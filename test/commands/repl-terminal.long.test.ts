@@ -175,7 +175,8 @@ terminalTest('pasted lines run in order', async () => {
 });
 
 terminalTest('losing the leader during a write reports an unknown outcome', async () => {
-  const terminal = await open();
+  // An election takes up to 6 s here, and a split vote as long again.
+  const terminal = await open({}, '--timeout', '60s');
   await ask(terminal, '.timer on', 'timer on');
   const { leader, nodes }: ClusterStatus = await conclave.json('status');
   const others = nodes.map(({ id }) => id).filter((id) => id !== leader);

@@ -20,6 +20,11 @@ let status: ClusterStatus;
 
 beforeAll(async () => {
   status = await conclave.json('up', '--nodes', '4', '--shards', `${SHARDS}`, '--election-timeout', '1000');
+  // Leaders may still hand over after the start, but the first tests expect each message exactly once.
+  await eventually(async () => {
+    const { shards }: ClusterStatus = await conclave.json('status');
+    expect(shards.filter(({ leader, planned }) => leader !== planned[0])).toEqual([]);
+  });
 });
 afterAll(() => conclave.remove());
 

@@ -3,6 +3,7 @@ import { afterEach, beforeEach, expect, test } from 'vitest';
 import type { Reply } from '../../src/base/resp/reply.js';
 import type { ClusterStatus, NodeStatus } from '../../src/cluster/api/status.js';
 import { connectToNode } from '../../src/cluster/client/connect-to-node.js';
+import { eventually } from '../eventually.js';
 import { IS_CAMPAIGN } from '../seed.js';
 import { Conclave } from './conclave.js';
 
@@ -55,7 +56,8 @@ test.for([
         String((place * 7919 + entry) % 10_007),
         `${entry}:${place}`,
       ]);
-      await conclave.output('exec', ...LONG, '--', 'ZADD', 'ranks', ...members.flat());
+      // An election leaves the outcome of a write open. This one is safe to repeat.
+      await eventually(() => conclave.output('exec', ...LONG, '--', 'ZADD', 'ranks', ...members.flat()));
     }
     const commands = [['up'], ...(IS_CAMPAIGN || flags.length === 0 ? [['node', 'start', 'all']] : [])];
     for (const command of commands) {

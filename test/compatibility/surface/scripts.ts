@@ -109,7 +109,7 @@ export const QUICK_SCRIPTS: Readonly<Record<string, readonly string[]>> = {
 
 export const LONG_SCRIPTS: Readonly<Record<string, readonly string[]>> = {
   raft: [
-    '? up',
+    '? up --election-timeout 1s',
     SETTLE,
     'status',
     'trace -- put k v',
