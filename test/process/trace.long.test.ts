@@ -2,6 +2,7 @@
  * `conclave trace` on real clusters of both engines: the steps happen in the order that the protocols
  * require. All processes share one clock, so times can be compared.
  */
+import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, test, vi } from 'vitest';
@@ -140,6 +141,16 @@ describe('under Raft', () => {
     expect(messages(result, 'reply')).toHaveLength(1);
     expect(new Set(notes(result, 'proposed').map(({ index }) => index)).size).toBe(1);
     expectWritten(result);
+  });
+
+  test('every node is followed although the machine stalls while the command connects', async () => {
+    const stall = (): void => {
+      unsubscribe('net.client.socket', stall);
+      process.nextTick(() => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 600));
+    };
+    subscribe('net.client.socket', stall);
+    const { nodes } = await trace(cluster, '--at', leader, '--', 'put', 'k', 'stalled');
+    expect(nodes).toEqual(cluster.ids.map((id) => ({ id, presence: 'followed' })));
   });
 
   test('the trace shows paused and crashed nodes, even without a quorum', async () => {

@@ -19,6 +19,8 @@ export interface StepOptions {
   readonly password: string | null;
   /** For each node. Nodes that have not answered by then are not followed. */
   readonly timeoutMs: number;
+  /** A paused node accepts connections but never answers, so it is not asked. */
+  readonly isPaused?: (node: string) => boolean;
   /** A program with another cluster id at the same address is ignored. */
   readonly clusterId: string;
   readonly engine: EngineName;
@@ -66,7 +68,7 @@ export class StepStream {
   }
 
   private async followAll(members: readonly NodeAddress[], options: StepOptions): Promise<void> {
-    const unknown = members.filter(({ id }) => !this.asked.has(id));
+    const unknown = members.filter(({ id }) => !this.asked.has(id) && !options.isPaused?.(id));
     for (const { id } of unknown) this.asked.add(id);
     await Promise.all(unknown.map((member) => this.follow(member, options)));
   }

@@ -7,8 +7,6 @@ import type { CommandTable } from '../command-table.js';
 import type { InnerCommand } from './inner-command.js';
 import { WatchedContext } from './watched-context.js';
 
-/** A node that has not answered by then is down or paused, and is skipped. */
-const FOLLOW_MS_MAX = 500;
 /** How long to wait, after the reply, for the last acknowledgements and commit announcements. */
 const SETTLE_MS_MAX = 1000;
 const LOOK_EVERY_MS = 5;
@@ -28,7 +26,7 @@ export async function runTraced(
   table: CommandTable,
   context: CommandContext,
 ): Promise<TracedRun> {
-  const stream = await backend.observer.steps(FOLLOW_MS_MAX);
+  const stream = await backend.observer.steps(backend.answerTimeoutMs);
   const outcome = new WatchedContext(context);
   const look = (): CommandTrace | null =>
     traceCommand(

@@ -115,8 +115,12 @@ export class LocalObserver implements Observer {
 
   async steps(timeoutMs: number): Promise<Steps> {
     const { StepStream } = await import('../../../client/follow-steps.js');
-    const { clusterId, engine } = this.record;
-    return StepStream.open({ ...this.access(null), clusterId, engine, timeoutMs });
+    const { readIfAllowed } = await import('../../processes/stop-nodes.js');
+    const { nodeProcessState } = await import('../../state/status.js');
+    const { clusterId, engine, name } = this.record;
+    const isPaused = (id: string): boolean =>
+      nodeProcessState(readIfAllowed(this.home, name, id)) === 'paused';
+    return StepStream.open({ ...this.access(null), clusterId, engine, isPaused, timeoutMs });
   }
 
   private get record(): ClusterRecord {
