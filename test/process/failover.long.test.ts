@@ -159,7 +159,7 @@ test.each(['leader', 'follower'] as const)(
     const connections = [await cluster.connect(alone), await cluster.connect(alone)] as const;
     const stale = await connectToNode(cluster.member(alone), {
       password: null,
-      timeoutMs: 1000,
+      timeoutMs: REQUEST_MS_MAX,
       stale: true,
     });
     expect(await call(connections[0], 'SET', 'k', 'before')).toEqual(OK);

@@ -1,6 +1,6 @@
 /** Members of a cluster of real Paxos nodes change while clients write. */
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
-import { dirname } from 'node:path';
+import { dirname, join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { type MapReply, OK, type Reply } from '../../src/base/resp/reply.js';
 import { connectToNode } from '../../src/cluster/client/connect-to-node.js';
@@ -19,7 +19,7 @@ async function startSpare(cluster: Cluster, id: string): Promise<MemberAddress> 
   const address = { id, host: '127.0.0.1', clientPort, peerPort: clientPort + 100 };
   const file = cluster.home.nodeConfigurationFile('default', id);
   const model = cluster.configuration('n1');
-  const dataFolder = model.dataFolder.replace('n1', id);
+  const dataFolder = join(dirname(file), 'data');
   mkdirSync(dirname(file), { recursive: true });
   const configuration = { ...model, nodeId: id, members: [...model.members, address], dataFolder };
   writeFileSync(file, JSON.stringify(configuration));
@@ -77,6 +77,8 @@ test('if the node that adds a voter is killed, another one completes the change'
   await Promise.all(keys.map((key) => call(n1, 'SET', key, key)));
   const { clientPort, host, id, peerPort } = await startSpare(cluster, 'n4');
   expect(await call(n1, 'PAXOS', 'ADD', id, host, String(clientPort), String(peerPort))).toEqual(OK);
+  // The scan needs dozens of round trips. Slow ones keep it from ending before the kill.
+  await cluster.command('fault', 'delay', '80ms', '--from', 'n1');
   const promoted = call(n1, 'PAXOS', 'PROMOTE', 'n4').catch(() => 'lost');
   await expect.poll(() => rolesSeenBy(n2), { interval: 2, timeout: 20_000 }).toMatchObject({ n4: 'joining' });
   await cluster.signal('n1', 'SIGKILL');

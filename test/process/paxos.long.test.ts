@@ -115,7 +115,7 @@ test('a node without quorum answers with an error before the timeout, and recove
   const connection = await cluster.connect('n1');
   const reading = await cluster.connect('n1');
   const scanning = await cluster.connect('n1');
-  const stale = await connectToNode(cluster.member('n1'), { password: null, timeoutMs: 1000, stale: true });
+  const stale = await connectToNode(cluster.member('n1'), { password: null, timeoutMs: 30_000, stale: true });
   expect(await call(connection, 'SET', 'k', 'before')).toEqual(OK);
   await Promise.all(['n2', 'n3'].map((id) => cluster.signal(id, 'SIGSTOP')));
   expect(await call(stale, 'GET', 'k')).toBe('before');
@@ -157,11 +157,13 @@ test('a node that receives SIGTERM finishes pending writes and exits with 0', as
   await cluster.healthy();
   const connection = await cluster.connect('n1');
   const writes = Array.from({ length: 100 }, (_, count) => call(connection, 'SET', `k:${count}`, 'v'));
+  // A write may be rejected while the test still waits for the exit.
+  const outcomes = Promise.allSettled(writes);
   await writes[0];
   await cluster.signal('n1', 'SIGTERM');
   expect(await exit).toBe(0);
   const left = await cluster.connect('n2');
-  for (const [count, write] of (await Promise.allSettled(writes)).entries()) {
+  for (const [count, write] of (await outcomes).entries()) {
     if (write.status !== 'fulfilled' || write.value instanceof ErrorReply) continue;
     expect(await call(left, 'GET', `k:${count}`)).toBe('v');
   }

@@ -7,7 +7,7 @@ const ANSWER_MS_MAX = 60_000;
 
 describe('WAIT', () => {
   test('counts both other nodes through any node, and only the reachable one if one is isolated', async () => {
-    const cluster = await Cluster.up({ timing: 'default', nodes: 3 });
+    const cluster = await Cluster.up({ nodes: 3 });
     await cluster.healthy();
     const leader = await cluster.leader();
     const [follower, other] = cluster.others(leader.id) as [string, string];
