@@ -220,7 +220,9 @@ function possibleOrphans(all: readonly ListedProcess[]): readonly ListedProcess[
 export async function retitledOrphans(): Promise<readonly ListedProcess[]> {
   if (process.platform !== 'linux') return [];
   const mayInspect = ({ pid }: ListedProcess): boolean => namespaceOf(pid, 'pid') !== undefined;
+  // A process also loses its environment while it ends, which may have begun after the listing.
+  const goesOn = ({ pid }: ListedProcess): boolean => systemTable().rowOf(pid)?.isEnding === false;
   return possibleOrphans(await systemTable().list()).filter(
-    (one) => mayInspect(one) && !one.environment().includes('PATH='),
+    (one) => mayInspect(one) && !one.environment().includes('PATH=') && goesOn(one),
   );
 }

@@ -3,9 +3,10 @@
 import { spawn } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
-import { describe, expect, it, onTestFinished } from 'vitest';
-import { ProcessFamily } from '../../../src/base/process/process-family.js';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { ProcessFamily, retitledOrphans } from '../../../src/base/process/process-family.js';
 import { identityOf, stateOf } from '../../../src/base/process/process-identity.js';
+import { procTable } from '../../../src/base/process/table/proc-table.js';
 import { eventually } from '../../eventually.js';
 import { temporaryFolder } from '../../temporary-folder.js';
 import { whileStarting } from './starting-process.js';
@@ -21,6 +22,19 @@ it.runIf(process.platform === 'linux')('kills an orphan whose environment is not
   expect(await whileStarting(orphan.pid, () => new ProcessFamily(mark).kill())).toBe(true);
   expect(await once(orphan, 'exit')).toEqual([null, 'SIGKILL']);
 });
+
+it.runIf(process.platform === 'linux')(
+  'takes an orphan without an environment for a daemon, unless it is ending',
+  async () => {
+    const { pid } = (await startShell('echo $(env -i sleep 600 >&- & echo $!)')).others[0]!;
+    const daemons = async () => (await retitledOrphans()).map((one) => one.pid);
+    await eventually(async () => expect(await daemons()).toContain(pid));
+    // The listing still shows it as running.
+    const ending = { ...procTable.rowOf(pid)!, isEnding: true };
+    const rowOf = vi.spyOn(procTable, 'rowOf').mockReturnValue(ending);
+    expect(await daemons().finally(() => rowOf.mockRestore())).not.toContain(pid);
+  },
+);
 
 const WITH_CHILD = 'sleep 600 & echo $!; wait';
 const orphanWith = (file: string): string => `(sleep 600 99>"${file}" & echo $!)`;
