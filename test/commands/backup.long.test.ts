@@ -18,8 +18,10 @@ const CALL_MS_MAX = 30_000;
 const PAIRS = 50;
 let conclave: Conclave;
 
-beforeAll(() => {
+beforeAll(async () => {
   conclave = new Conclave({ timing: 'default' });
+  // The first test needs one leader under its load, and deletes this cluster. The others wait for elections.
+  await conclave.output('up', '--election-timeout', '3000');
 });
 
 /** Starts the nodes that the test before has ended. */
@@ -88,6 +90,7 @@ test('a backup under load shows one moment, and outlives its cluster on another 
   expect(saved.index).toBeGreaterThan(before.length);
   conclave.kill();
   await writer.ended;
+  await conclave.output('down', '--wipe', '--yes');
   await eventually(() => expect(Date.now()).toBeGreaterThan(goneAtMs));
 
   const output = await conclave.output('restore', file, '-c', 'copy', '--engine', 'paxos', '--nodes', '1');

@@ -37,6 +37,17 @@ async function withDashboard(
   }
 }
 
+/** On a cluster of its own, in which a busy machine causes no election. */
+async function withSteadyDashboard(
+  nodes: number,
+  work: (terminal: PseudoTerminal, steady: Conclave) => Promise<void>,
+): Promise<void> {
+  const steady = new Conclave();
+  onTestFinished(() => steady.remove());
+  await steady.output('up', '--nodes', String(nodes));
+  await withDashboard((terminal) => work(terminal, steady), { env: { CONCLAVE_HOME: steady.home.folder } });
+}
+
 /** The leader that the header shows. */
 async function leader(terminal: PseudoTerminal): Promise<string> {
   const screen = await terminal.waitFor(/^default raft +★ n\d leads/m);
@@ -87,7 +98,8 @@ terminalTest('kills the leader, shows the new one, runs commands, and leaves the
 );
 
 terminalTest('pauses, resumes, stops, starts, restarts, isolates, transfers leadership and writes', () =>
-  withDashboard(async (terminal) => {
+  // A transfer is given up after one election timeout, and the node must stay the leader afterwards.
+  withSteadyDashboard(3, async (terminal) => {
     const chosen = (await leader(terminal)) === 'n1' ? 'n2' : 'n1';
     await choose(terminal, chosen);
     const steps: readonly (readonly [string, string | RegExp])[] = [
@@ -115,36 +127,27 @@ terminalTest('pauses, resumes, stops, starts, restarts, isolates, transfers lead
   }),
 );
 
-terminalTest(
-  'shows keys, their changes and values, deletes one, and shows that entry of the log',
-  async () => {
-    // An election would put its own entry between those of the test, so this cluster has the steady timing.
-    const steady = new Conclave();
-    onTestFinished(() => steady.remove());
-    await steady.output('up', '--nodes', '1');
-    await withDashboard(
-      async (terminal) => {
-        await leader(terminal);
-        terminal.send('8/seen:\r');
-        await terminal.waitFor('No key matches');
-        await steady.output('put', 'seen:1', 'hello');
-        await terminal.waitFor(/^▸ +seen:1 +string +5 bytes/m);
-        terminal.send('\r');
-        await terminal.waitFor(/^▸ hello/m);
-        terminal.send('d');
-        await terminal.waitFor('Delete seen:1 from database 0?');
-        terminal.send('y');
-        await terminal.waitFor('deleted seen:1');
-        terminal.send('2');
-        await terminal.waitFor(/^▸ \d+ +\d+ +DEL seen:1/m);
-        const index = /^▸ (\d+) +\d+ +DEL/m.exec(terminal.screen)?.[1];
-        await terminal.waitFor(new RegExp(`^▸ n1 .*ends at ${index}$`, 'm'));
-        terminal.send('b');
-        await terminal.waitFor(/^▸ \d+ +\d+ +SET seen:1 hello/m);
-      },
-      { env: { CONCLAVE_HOME: steady.home.folder } },
-    );
-  },
+terminalTest('shows keys, their changes and values, deletes one, and shows that entry of the log', () =>
+  // An election would put its own entry between those of the test.
+  withSteadyDashboard(1, async (terminal, steady) => {
+    await leader(terminal);
+    terminal.send('8/seen:\r');
+    await terminal.waitFor('No key matches');
+    await steady.output('put', 'seen:1', 'hello');
+    await terminal.waitFor(/^▸ +seen:1 +string +5 bytes/m);
+    terminal.send('\r');
+    await terminal.waitFor(/^▸ hello/m);
+    terminal.send('d');
+    await terminal.waitFor('Delete seen:1 from database 0?');
+    terminal.send('y');
+    await terminal.waitFor('deleted seen:1');
+    terminal.send('2');
+    await terminal.waitFor(/^▸ \d+ +\d+ +DEL seen:1/m);
+    const index = /^▸ (\d+) +\d+ +DEL/m.exec(terminal.screen)?.[1];
+    await terminal.waitFor(new RegExp(`^▸ n1 .*ends at ${index}$`, 'm'));
+    terminal.send('b');
+    await terminal.waitFor(/^▸ \d+ +\d+ +SET seen:1 hello/m);
+  }),
 );
 
 terminalTest('keeps running while the whole cluster is down', () =>

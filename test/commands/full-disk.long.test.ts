@@ -3,10 +3,14 @@ import { spawnSync } from 'node:child_process';
 import { readdirSync, readFileSync, rmSync, statfsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { systemErrorCode } from '../../src/base/errors/user-error.js';
 import { ErrorReply } from '../../src/base/resp/reply.js';
 import { connectToNode } from '../../src/cluster/client/connect-to-node.js';
 import { requireClusterRecord } from '../../src/cluster/local/registry/cluster-record.js';
 import { Conclave } from './conclave.js';
+
+/** Filling memory holds nodes up, and an election would reject a write for another reason than the disk. */
+const ONE_LEADER = ['--election-timeout', '1500'];
 
 let conclave: Conclave;
 
@@ -35,7 +39,12 @@ const filler = () => join(conclave.home.folder, 'filler');
 /** Fills the disk except for `freeBytes`. */
 function fill(freeBytes: number, name = 'filler'): void {
   const { bavail, bsize } = statfsSync(conclave.home.folder);
-  writeFileSync(join(conclave.home.folder, name), Buffer.alloc(Math.max(0, bavail * bsize - freeBytes)));
+  try {
+    writeFileSync(join(conclave.home.folder, name), Buffer.alloc(Math.max(0, bavail * bsize - freeBytes)));
+  } catch (error) {
+    // A node that prepares its next segment has taken some of the room meanwhile.
+    if (systemErrorCode(error) !== 'ENOSPC') throw error;
+  }
 }
 
 /** Writes values of 64 KiB to n1 until one is rejected. Returns the error, or null after `count` values. */
@@ -57,7 +66,7 @@ async function writeUntilRefused(count: number): Promise<string | null> {
 describe.runIf(canMount)('on a small disk (needs to mount one)', () => {
   test.each(['raft', 'paxos'])('%s rejects writes, answers reads, and keeps running', async (engine) => {
     expect(mountDisk()).toBe(true);
-    await conclave.output('up', '--engine', engine);
+    await conclave.output('up', '--engine', engine, ...ONE_LEADER);
     await conclave.output('put', 'kept', 'safe');
     const pids = conclave.pids().sort();
     fill(12 * 1024 * 1024);
@@ -83,7 +92,7 @@ describe.runIf(canMount)('on a small disk (needs to mount one)', () => {
         .poll(() => ['n1', 'n2', 'n3'].map((id) => readdirSync(pastOf(id)).length >= 2))
         .not.toContain(false);
     };
-    await conclave.output('up');
+    await conclave.output('up', ...ONE_LEADER);
     await makePast();
     await conclave.output('down');
     fill(0);
