@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect } from 'vitest';
 import { signalProcess } from '../../src/base/process/process-identity.js';
+import { systemTable } from '../../src/base/process/table/system-table.js';
 import { findNodeProcesses } from '../../src/cluster/local/processes/process-table.js';
 import { Home } from '../../src/cluster/local/registry/home.js';
 import { eventually } from '../eventually.js';
@@ -77,7 +78,8 @@ describe('demo', () => {
   terminalTest('stops its nodes if it is interrupted while they start', () =>
     withDemo(async (terminal) => {
       await eventually(() => expect(findNodeProcesses(home)).toHaveLength(3));
-      terminal.send(ctrl('C'));
+      // Ctrl-C sends this signal, but it would be an ordinary key if the dashboard had opened meanwhile.
+      process.kill(-systemTable().rowOf(terminal.pid)!.group, 'SIGINT');
       expect(await terminal.exited).toBe(130);
       expectNothingLeft(terminal);
     }),
@@ -87,9 +89,11 @@ describe('demo', () => {
     withDemo(
       async (terminal) => {
         await terminal.waitFor('1 of 7: Three nodes, no leader.');
-        terminal.send('1w');
-        await terminal.waitFor('2 of 7: A duel');
+        terminal.send('1');
+        // The tour opens before its nodes listen, and does not repeat a write.
         await terminal.waitFor(/(● running.*?){3}/s);
+        terminal.send('w');
+        await terminal.waitFor('2 of 7: A duel');
         for (const text of ['"A" was chosen', 'Why adopt?', 'Why not "AC"?']) {
           terminal.send('n');
           await terminal.waitFor(text);

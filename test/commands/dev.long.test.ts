@@ -379,7 +379,8 @@ test('init maps the variables of a project, and later says what its file lacks',
 });
 
 test('dev notes that it is bypassed, unless its notes are off', async () => {
-  const checkout = new Checkout({ nodes: 1 }, conclave.home);
+  // Without "sync", a busy disk would add a note of its own.
+  const checkout = new Checkout({ nodes: 1, sync: true }, conclave.home);
   writeFileSync(join(checkout.folder, '.env'), 'JOBS_URL=redis://localhost/1');
   const run = async () =>
     (await conclave.run(['dev', '--', ...SELF, 'put', 'own', 'connection'], { cwd: checkout.folder })).stderr;
@@ -417,7 +418,7 @@ test.runIf(process.platform === 'linux' && findProgram('perl', process.env) !== 
 ])('a daemon named %s that another shell starts is not blamed on the command', async (title, ending) => {
   const dev = await startDev(
     new Checkout({ nodes: 1 }, conclave.home),
-    ['--', 'sh', '-c', 'echo "pid $$ " >&2; trap "exit 0" USR1; while sleep 0.1; do :; done'],
+    ['--', 'sh', '-c', 'trap "exit 0" USR1; echo "pid $$ " >&2; while sleep 0.1; do :; done'],
     /pid \d+ /,
   );
   const script = `exit if fork; setpgrp; $0 = "${title}"; print "pid $$ "; close STDOUT; close STDERR; sleep 600`;

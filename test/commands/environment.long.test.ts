@@ -55,6 +55,8 @@ test.each(['with its folder', 'file by file'])(
   'a node exits with the reason when its log is deleted %s',
   async (how) => {
     await conclave.output('up');
+    // `up` waits only for a majority, so n2 may not have looked at its files yet.
+    await conclave.output('wait', '--for', 'converged');
     const folder = join(conclave.home.nodeFolder('default', 'n2'), 'data', 'log');
     const segments = readdirSync(folder).filter((name) => name.endsWith('.wal'));
     const gone = how === 'file by file' ? segments.map((name) => join(folder, name)) : [folder];
