@@ -184,6 +184,8 @@ test('the past is what was exported then, and a rewind and its undoing bring it 
     expect(differing(before, pasts[3]!)).toEqual([]);
     await expectRewind(undo, before);
     expect(await holder()).toBe(token);
+    // After an election, a held lock adds entries to the log. Nodes would then take their snapshots at different revisions.
+    await conclave.output('exec', 'LOCK', 'RELEASE', `lock-${round}`, 'owner');
   }
 });
 
