@@ -103,7 +103,6 @@ export class EtcdEngine implements EtcdNodeEngine {
     this.scripts = new SharedScripts(host, { share: (_key, command, answer) => run(command, answer), run });
     this.client = new EtcdClient(access, settings.pin, host);
     this.changes = new ChangeWatch(this.client, this.names, host);
-    this.locks = new EtcdLocks({ client: this.client, host, timeoutMs }, this.names, this.changes);
     this.skew = new ClockSkew(() => access.certificates, host);
     const leases = new ExpiryLeases(this.client, host, timeoutMs, (lease) =>
       this.collector.add(lease, timeoutMs),
@@ -128,7 +127,8 @@ export class EtcdEngine implements EtcdNodeEngine {
     const pages = new RangePages(client, host, timeoutMs);
     const common = { cache, client, host, names, timeoutMs, wake };
     this.large = new LargeCollections({ ...common, pages }, settings.parts);
-    const { loader } = this.large;
+    const { layout, loader } = this.large;
+    this.locks = new EtcdLocks({ client, host, layout, timeoutMs }, names, this.changes);
     const trialReader = (consistency: Consistency): TrialReader =>
       new TrialReader(this.readers[consistency], loader, cache, host, { consistency, timeoutMs });
     this.trialReaders = { linearizable: trialReader('linearizable'), stale: trialReader('stale') };

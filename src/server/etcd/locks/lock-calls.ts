@@ -20,6 +20,7 @@ const MS_PER_SECOND = 1000;
 export interface CallParts {
   readonly client: Pick<EtcdClient, 'call' | 'certificates'>;
   readonly host: Pick<Host, 'after' | 'nowMs' | 'random' | 'wallMs'>;
+  readonly layout: { readonly isSettled: boolean };
   readonly timeoutMs: number;
 }
 
@@ -84,6 +85,8 @@ export class LockCalls {
     method: Method<Request, Answer>,
     request: () => Request,
   ): Promise<Answer> {
+    // The keys of a lock would make an empty prefix look used.
+    while (!this.parts.layout.isSettled) await this.pause();
     for (;;) {
       const result = await this.call(method, request(), Math.min(this.parts.timeoutMs, ATTEMPT_MS_MAX));
       if (result.type === 'done') return result.answer;

@@ -195,6 +195,20 @@ describe.skipIf(!hasEtcd)('large collections (needs etcd)', () => {
     expect(await other.ask('LRANGE l 0 -1')).toEqual([...LIST, ...items(3000)]);
   });
 
+  test('locks wait until a new gateway has marked an empty prefix', async () => {
+    const gateway = new SmallGateway(await Etcd.start());
+    const raiseFloor = () =>
+      new Promise((answer) => gateway.engine.locks.run({ type: 'floor', token: 7 }, answer));
+    const lookForMark = await gateway.hold(/p\/parts\//);
+    expect(await gateway.ask('EXISTS a')).toBe(0);
+    const overdue = raiseFloor();
+    gateway.aheadMs = 60_000;
+    expect(await overdue).toMatchObject({ code: 'CLUSTERDOWN' });
+    const waiting = raiseFloor();
+    lookForMark();
+    expect([await waiting, gateway.engine.status().collections]).toEqual([7, 'parts']);
+  });
+
   test.each([128, 1000])(
     'etcd alone limits the keys of a script, here to %i, and parts take none of them',
     async (limit) => {
