@@ -84,7 +84,7 @@ describe.skipIf(!hasEtcd)('the feed of changes on etcd', () => {
     await post(first, 'txn', { success });
     const expected = ['0/a=1, 15/b=2, note message=4'];
     await eventually(() => expect(lines).toEqual(expected));
-    first.member.pause();
+    await first.member.pause();
     await untilServing(second);
     await post(second, 'deleterange', { key: 'p/0/a' });
     expected.push('delete 0/a');

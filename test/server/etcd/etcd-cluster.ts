@@ -4,7 +4,9 @@ import { once } from 'node:events';
 import { mkdirSync, mkdtempSync, openSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
+import { identityOf, stateOf } from '../../../src/base/process/process-identity.js';
 import { findProgram } from '../../../src/base/system/programs.js';
 import type { EtcdAccess, NodeConfiguration } from '../../../src/contracts/configuration/configuration.js';
 
@@ -22,7 +24,6 @@ const LIMITS = {
   inputBytesTotalMax: 256 * MEBIBYTE,
   outputBytesTotalMax: 256 * MEBIBYTE,
   halfRequestMs: 60_000,
-  requestTimeoutMs: 3000,
   snapshotLogBytes: 64 * MEBIBYTE,
 };
 
@@ -42,8 +43,11 @@ export class RestartableProcess {
     this.child = spawn(this.program, this.options, { stdio: ['ignore', log, log], detached: true });
   }
 
-  pause(): void {
+  /** One thread takes the signal, and the others keep answering until that one gets a processor. */
+  async pause(): Promise<void> {
+    const identity = this.child?.pid === undefined ? null : identityOf(this.child.pid);
     this.child?.kill('SIGSTOP');
+    while (identity !== null && stateOf(identity) === 'running') await sleep(1);
   }
 
   resume(): void {
@@ -76,7 +80,13 @@ interface StartOptions {
   readonly access?: Partial<EtcdAccess>;
   /** The members then need a certificate in `options`. */
   readonly isSecure?: boolean;
+  readonly requestTimeoutMs?: number;
 }
+
+/** For tests without faults: a stall of the machine fails no request. */
+export const PATIENT: StartOptions = { requestTimeoutMs: 15_000 };
+/** Nor does it cause an election among several members, which would lose writes. */
+export const STEADY: StartOptions = { ...PATIENT, options: ['--election-timeout', '3000'] };
 
 export class EtcdCluster {
   private constructor(
@@ -87,7 +97,7 @@ export class EtcdCluster {
   /** `ports`: four for each node. */
   static start(
     ports: readonly number[],
-    { access = {}, isSecure = false, options = [] }: StartOptions = {},
+    { access = {}, isSecure = false, options = [], requestTimeoutMs = 3000 }: StartOptions = {},
   ): EtcdCluster {
     const urlOf = (port: number): string => `${isSecure ? 'https' : 'http'}://${HOST}:${port}`;
     const folder = mkdtempSync(join(tmpdir(), 'conclave-etcd-'));
@@ -110,7 +120,13 @@ export class EtcdCluster {
       writeFileSync(
         file,
         JSON.stringify(
-          gatewayConfiguration(id, members, { ...accessTo([endpoint, ...others]), ...access }, folder),
+          gatewayConfiguration(
+            id,
+            members,
+            { ...accessTo([endpoint, ...others]), ...access },
+            folder,
+            requestTimeoutMs,
+          ),
         ),
       );
       const command = [
@@ -118,6 +134,8 @@ export class EtcdCluster {
         ...['--listen-client-urls', endpoint, '--advertise-client-urls', endpoint],
         ...['--listen-peer-urls', `http://${HOST}:${peer}`],
         ...['--initial-advertise-peer-urls', `http://${HOST}:${peer}`, '--initial-cluster', initial],
+        // A member that comes back does not depose the leader. This is the default from etcd 3.5 on.
+        '--pre-vote',
         ...options,
       ];
       return {
@@ -147,6 +165,7 @@ function gatewayConfiguration(
   members: NodeConfiguration['members'],
   etcd: EtcdAccess,
   folder: string,
+  requestTimeoutMs: number,
 ): NodeConfiguration {
   return {
     version: 1,
@@ -162,7 +181,7 @@ function gatewayConfiguration(
     electionTimeoutMs: 300,
     messageDelayMs: 0,
     password: null,
-    limits: LIMITS,
+    limits: { ...LIMITS, requestTimeoutMs },
     etcd,
   };
 }

@@ -65,7 +65,7 @@ describe.skipIf(!hasEtcd)('gateways under faults (needs etcd)', () => {
         const { gateway, member } = generator.pick(cluster.nodes);
         const victim = generator.chance(0.2) ? gateway : member;
         const isPaused = generator.chance(0.5);
-        if (isPaused) victim.pause();
+        if (isPaused) await victim.pause();
         else await victim.kill();
         await clients.progress(3 * PROGRESS);
         if (isPaused) victim.resume();

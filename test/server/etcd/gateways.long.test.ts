@@ -6,7 +6,7 @@ import { followCommand } from '../../../src/cluster/client/follow-command.js';
 import type { NodeConnection } from '../../../src/cluster/client/node-connection.js';
 import { eventually } from '../../eventually.js';
 import { plain } from '../store/machine.js';
-import { EtcdCluster, type EtcdNode, hasEtcd } from './etcd-cluster.js';
+import { EtcdCluster, type EtcdNode, hasEtcd, STEADY } from './etcd-cluster.js';
 import { connectTo, portsFor, ready } from './ready-gateways.js';
 
 const ANSWER_MS_MAX = 20_000;
@@ -17,7 +17,7 @@ describe.skipIf(!hasEtcd)('gateways of one etcd cluster (needs etcd)', () => {
   let second: NodeConnection;
 
   beforeAll(async () => {
-    cluster = EtcdCluster.start(await portsFor(3));
+    cluster = EtcdCluster.start(await portsFor(3), STEADY);
     cluster.startGateways();
     await ready(cluster);
     [first, second] = (await Promise.all(cluster.nodes.map(connectTo))) as [NodeConnection, NodeConnection];

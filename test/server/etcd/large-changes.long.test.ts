@@ -4,7 +4,7 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vites
 import { PushReply, type Reply } from '../../../src/base/resp/reply.js';
 import { followCommand } from '../../../src/cluster/client/follow-command.js';
 import type { NodeConnection } from '../../../src/cluster/client/node-connection.js';
-import { EtcdCluster, type EtcdNode, hasEtcd } from './etcd-cluster.js';
+import { EtcdCluster, type EtcdNode, hasEtcd, PATIENT } from './etcd-cluster.js';
 import { connectTo, portsFor, ready } from './ready-gateways.js';
 
 const ANSWER_MS_MAX = 60_000;
@@ -15,7 +15,7 @@ describe.skipIf(!hasEtcd)('large answers of etcd (needs etcd)', () => {
   let writer: NodeConnection;
 
   beforeAll(async () => {
-    cluster = EtcdCluster.start(await portsFor(1));
+    cluster = EtcdCluster.start(await portsFor(1), PATIENT);
     cluster.startGateways();
     await ready(cluster);
     writer = await connectTo(cluster.nodes[0] as EtcdNode);

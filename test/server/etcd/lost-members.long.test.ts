@@ -40,7 +40,7 @@ describe.skipIf(!hasEtcd)('a gateway whose etcd members are lost (needs etcd)', 
   }
 
   it('uses another member while its own is paused', async () => {
-    cluster.nodes[0]!.member.pause();
+    await cluster.nodes[0]!.member.pause();
     await eventually(async () => expect(await ask('GET a')).toBe('1'));
     await eventually(async () => expect(await ask('SET a 2')).toBe('OK'));
     cluster.nodes[0]!.member.resume();

@@ -5,7 +5,7 @@ import { hasProgram } from '../../process/cluster.js';
 import { differencesIn, startRedis } from '../../process/redis-comparison/comparison.js';
 import type { IntendedDifference } from '../../process/redis-comparison/meant-differences.js';
 import { readThemes, type Script } from '../../process/redis-comparison/script.js';
-import { EtcdCluster, hasEtcd } from './etcd-cluster.js';
+import { EtcdCluster, hasEtcd, PATIENT } from './etcd-cluster.js';
 import { portsFor, ready } from './ready-gateways.js';
 
 const OF_ETCD: readonly IntendedDifference[] = [
@@ -34,7 +34,7 @@ describe.skipIf(!hasEtcd || !hasProgram('redis-server'))(
     let stopRedis: () => Promise<void>;
 
     beforeAll(async () => {
-      cluster = EtcdCluster.start(await portsFor(1));
+      cluster = EtcdCluster.start(await portsFor(1), PATIENT);
       cluster.startGateways();
       gateway = { host: '127.0.0.1', port: cluster.nodes[0]!.port };
       await ready(cluster);

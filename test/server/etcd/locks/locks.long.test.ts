@@ -42,7 +42,7 @@ describe.skipIf(!hasEtcd)('locks on etcd', () => {
     const cutOff = await Gateway.start([leader], { requestTimeoutMs: 1000 });
     const token = await gateway.acquire('kept x 60000');
     await gateway.acquire('abandoned x 3000');
-    for (const { member } of followers) member.pause();
+    for (const { member } of followers) await member.pause();
     expect(await cutOff.send('LOCK RENEW kept x')).toMatch(/^(CLUSTERDOWN|UNKNOWNOUTCOME)$/);
     await leader.member.kill();
     for (const { member } of followers) member.resume();
