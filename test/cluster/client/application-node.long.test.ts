@@ -90,10 +90,12 @@ test('a subscriber is counted by an application that connects after an election'
 test('MONITOR shows an application that connects after an election, and ends when that has to move', async () => {
   await lead('n2');
   const printed = await listen('MONITOR');
-  await lead('n3');
+  // The endpoint takes another node if the leader is slow to answer.
+  const [, node = ''] = /Listening on (n\d)/.exec(printed()) ?? [];
+  await lead(node === 'n3' ? 'n1' : 'n3');
   await (await application()).call('GET seen');
   await eventually(() => expect(printed()).toContain('"GET" "seen"'));
-  await cluster.output('node', 'pause', 'n2');
-  await eventually(() => expect(printed()).toContain('The connection to n2 was lost'));
-  await cluster.output('node', 'resume', 'n2');
+  await cluster.output('node', 'pause', node);
+  await eventually(() => expect(printed()).toContain(`The connection to ${node} was lost`));
+  await cluster.output('node', 'resume', node);
 });

@@ -4,7 +4,8 @@ import { EndpointCluster } from './endpoint-cluster.js';
 
 test('an idle leader announces its interval, and the endpoint serves again after it is killed', async () => {
   const cluster = new EndpointCluster();
-  await cluster.up('--endpoint', '--adaptive-heartbeat', '--heartbeat', '50ms', '--election-timeout', '10m');
+  // The followers campaign half a heartbeat apart. If the first is later than that, they can split the vote.
+  await cluster.up('--endpoint', '--adaptive-heartbeat', '--heartbeat', '500ms', '--election-timeout', '10m');
   const { redis } = await cluster.connect();
   await redis.set('k', 'v');
   const status = async () => JSON.stringify(await redis.call('RAFT', 'STATUS'));

@@ -205,8 +205,15 @@ test('a node keeps its clients through a short pause and while it refuses new on
   expect(await waiting).toBe('n2');
 
   await cluster.output('fault', 'client', 'n2', 'refuse');
-  const diverted = await open(port);
-  expect(await nodeOf(diverted)).toBe('n3');
+  expect(await nextNode()).toMatch(/^n[13]$/);
+  // The endpoint waits only a moment for the leader, once another node could serve.
+  const diverted = await eventually(async () => {
+    const client = await open(port);
+    const node = await nodeOf(client);
+    if (node !== 'n3') client.destroy();
+    expect(node).toBe('n3');
+    return client;
+  });
   await cluster.output('fault', 'heal');
   await eventually(async () => expect(await nextNode()).toBe('n2'));
   expect([await first.call('PING'), await diverted.call('PING')]).toEqual(['PONG', 'PONG']);

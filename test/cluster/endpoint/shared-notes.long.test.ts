@@ -43,7 +43,7 @@ test.for(['raft', 'etcd'])(
     skip(engine === 'etcd' && !hasProgram('etcd'), 'needs etcd');
     const cluster = new EndpointCluster();
     const { port } = await cluster.up('--endpoint', '--engine', engine);
-    const { leader, nodes }: ClusterStatus = await cluster.json('status');
+    const { leader, nodes }: ClusterStatus = await cluster.json('wait', '--for', 'leader');
     const master = nodes.find(({ id }) => id === leader)!;
     const follower = nodes.find(({ id }) => id !== leader)!;
     const [application, listener, asker] = [

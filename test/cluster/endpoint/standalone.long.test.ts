@@ -78,7 +78,9 @@ describe.skipIf(!hasProgram('redis-server'))('beside redis-server', () => {
     'under %s it gives the same answers',
     async (engine, { skip }) => {
       skip(engine === 'etcd' && !hasProgram('etcd'), 'needs etcd');
-      const cluster = await startLocalCluster({ engine, nodes: engine === 'raft' ? 3 : 1, standalone: true });
+      // With this timing, a stall does not make the endpoint close the connection.
+      const shape = engine === 'raft' ? { nodes: 3, electionTimeoutMs: 3000 } : { nodes: 1 };
+      const cluster = await startLocalCluster({ engine, ...shape, standalone: true });
       onTestFinished(() => cluster[Symbol.asyncDispose]());
       const port = Number(new URL(cluster.url).port);
       const transaction =

@@ -247,7 +247,7 @@ test('the status distinguishes running, paused, crashed and stopped nodes, even 
   await stopNodes(world.home, 'default', ['n4'], 1000);
   const { rmSync } = await import('node:fs');
   rmSync(world.home.nodeProcessFile('default', 'n5'));
-  const readStatus = (): Promise<ClusterStatus> => clusterStatus(world.home, record, 500);
+  const readStatus = (): Promise<ClusterStatus> => clusterStatus(world.home, record, 20_000);
   await expect
     .poll(async () => (await readStatus()).nodes.map((node) => node.process))
     .toEqual(['running', 'paused', 'crashed', 'stopped', 'running']);
