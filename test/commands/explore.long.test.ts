@@ -14,6 +14,8 @@ const FIXED = ['env', 'FIXED=1', ...BUGGY];
 const WINDOWS = [process.execPath, join(FIXTURES, 'windows.js')];
 const ON_WRITES = ['--effects', 'lose-reply,lose-request,failover'];
 const SHARING = [process.execPath, join(FIXTURES, 'shared-client.js')];
+/** Dozens of runs take more than a minute, and several on a busy machine. */
+const MANY_RUNS = { timeout: 600_000 };
 
 let conclave: Conclave;
 beforeEach(() => {
@@ -29,7 +31,7 @@ async function explore(flags: readonly string[], command: readonly string[]): Pr
   return { ...JSON.parse(outcome.stdout), ...outcome };
 }
 
-test('each bug gets one entry with its remedy, worst first', async () => {
+test('each bug gets one entry with its remedy, worst first', MANY_RUNS, async () => {
   const { code, findings } = await explore(ON_WRITES, BUGGY);
   const rows = findings.map(({ harm, test }) => `${harm}: ${test?.name}`);
   expect([code, ...rows.slice(0, 2).sort(), ...rows.slice(2).sort()]).toEqual([
@@ -112,39 +114,53 @@ test('a test that needs the one before gets its fault, and the line of its findi
   expect(JSON.parse(stdout)).toMatchObject({ findings, tests: 1, faultsStruck: 1, isComplete: true });
 });
 
-test('tests that cannot be trusted are set aside, and a finding can be repeated and accepted', async () => {
-  const found = await explore(['--effects', 'lose-reply', '--junit', inHome('report.xml')], SHARING);
-  expect(found.setAside.map(({ reason, test }) => `${test.name}: ${reason}`)).toEqual([
-    'fails: fails without faults',
-    'passes once: varies without faults',
-  ]);
-  expect(found).toMatchObject({ code: 1, faultsStruck: 4, findings: [{ commands: 'RPUSH', message: null }] });
-  const xml = readFileSync(inHome('report.xml'), 'utf8');
-  expect(xml).toContain('tests="7" failures="1" errors="0" skipped="3"');
-  expect(xml).toContain('pushes &lt;a> &amp; &quot;b&quot; \\x1b[2J');
-  expect(xml).not.toContain('<jobs>');
+test(
+  'tests that cannot be trusted are set aside, and a finding can be repeated and accepted',
+  MANY_RUNS,
+  async () => {
+    const found = await explore(['--effects', 'lose-reply', '--junit', inHome('report.xml')], SHARING);
+    expect(found.setAside.map(({ reason, test }) => `${test.name}: ${reason}`)).toEqual([
+      'fails: fails without faults',
+      'passes once: varies without faults',
+    ]);
+    expect(found).toMatchObject({
+      code: 1,
+      faultsStruck: 4,
+      findings: [{ commands: 'RPUSH', message: null }],
+    });
+    const xml = readFileSync(inHome('report.xml'), 'utf8');
+    expect(xml).toContain('tests="7" failures="1" errors="0" skipped="3"');
+    expect(xml).toContain('pushes &lt;a> &amp; &quot;b&quot; \\x1b[2J');
+    expect(xml).not.toContain('<jobs>');
 
-  const file = inHome('accepted.json');
-  const other = { harm: 'applied twice', commands: 'RPUSH', keys: ['log'], reason: 'Only a log.', by: 'ada' };
-  writeFileSync(file, JSON.stringify({ accepted: [other] }));
-  const repeat = (flags: string): Promise<Outcome> => {
-    const program = `'${process.execPath}' '${resolve('bin/run.js')}' explore --accepted '${file}' ${flags}`;
-    return conclave.start([], {
-      cwd: FIXTURES,
-      wrapper: ['sh', ['-c', found.findings[0]!.repeat.replace('conclave explore', program)]],
-    }).outcome;
-  };
-  const accepting = await repeat('--accept Harmless.');
-  expect(accepting.stdout).toMatch(
-    /^1\. the client \(ioredis\) resends.*applied twice: RPUSH <jobs>:\*.*1 fault struck in 1 of 1 test/s,
-  );
-  expect(accepting.stdout + accepting.stderr).not.toContain('\u001b');
-  expect(JSON.parse(readFileSync(file, 'utf8')).accepted).toMatchObject([other, { reason: 'Harmless.' }]);
-  expect(await repeat('')).toMatchObject({
-    code: 0,
-    stdout: expect.stringMatching(/not seen.*RPUSH on log.*No findings, besides 1 accepted/s),
-  });
-});
+    const file = inHome('accepted.json');
+    const other = {
+      harm: 'applied twice',
+      commands: 'RPUSH',
+      keys: ['log'],
+      reason: 'Only a log.',
+      by: 'ada',
+    };
+    writeFileSync(file, JSON.stringify({ accepted: [other] }));
+    const repeat = (flags: string): Promise<Outcome> => {
+      const program = `'${process.execPath}' '${resolve('bin/run.js')}' explore --accepted '${file}' ${flags}`;
+      return conclave.start([], {
+        cwd: FIXTURES,
+        wrapper: ['sh', ['-c', found.findings[0]!.repeat.replace('conclave explore', program)]],
+      }).outcome;
+    };
+    const accepting = await repeat('--accept Harmless.');
+    expect(accepting.stdout).toMatch(
+      /^1\. the client \(ioredis\) resends.*applied twice: RPUSH <jobs>:\*.*1 fault struck in 1 of 1 test/s,
+    );
+    expect(accepting.stdout + accepting.stderr).not.toContain('\u001b');
+    expect(JSON.parse(readFileSync(file, 'utf8')).accepted).toMatchObject([other, { reason: 'Harmless.' }]);
+    expect(await repeat('')).toMatchObject({
+      code: 0,
+      stdout: expect.stringMatching(/not seen.*RPUSH on log.*No findings, besides 1 accepted/s),
+    });
+  },
+);
 
 test('with --keep-going, a script behind a failing runner is explored, and its report is that of a plain run', async () => {
   const project = temporaryFolder();
