@@ -87,6 +87,8 @@ describe.runIf(canMount)('on a small disk (needs to mount one)', () => {
     const pastOf = (id: string): string => join(conclave.home.nodeFolder('default', id), 'data', 'past');
     const makePast = async (): Promise<void> => {
       expect(await writeUntilRefused(150)).toBeNull();
+      // A follower that is behind would get the leader's snapshot, and so have no past.
+      await conclave.output('wait', '--for', 'converged');
       await conclave.output('snapshot');
       await expect
         .poll(() => ['n1', 'n2', 'n3'].map((id) => readdirSync(pastOf(id)).length >= 2))

@@ -141,6 +141,8 @@ export class Cluster {
       writeFileSync(this.home.nodeConfigurationFile(CLUSTER, id), JSON.stringify(changed));
       return [id, this.spawnNode(id)] as const;
     });
+    // A majority can elect a leader before the last node listens.
+    await this.untilAnswering(this.ids);
     await this.leader();
     return new Map(exits);
   }
@@ -165,6 +167,10 @@ export class Cluster {
    */
   async revive(...ids: readonly string[]): Promise<void> {
     for (const id of ids) void this.spawnNode(id);
+    await this.untilAnswering(ids);
+  }
+
+  private async untilAnswering(ids: readonly string[]): Promise<void> {
     for (const id of ids) {
       await expect.poll(() => this.answers(id), { interval: 20, timeout: 60_000 }).toBe(true);
     }
