@@ -17,6 +17,7 @@ import type { Conclave, Outcome } from '../commands/conclave.js';
 import { IS_CAMPAIGN } from '../seed.js';
 import { hasEtcd } from '../server/etcd/etcd-cluster.js';
 import { EXPIRY_MS, readAllKeys, SAMPLE_KEYS, withClient } from './sample-keys.js';
+import { LARGE_COLLECTIONS, readLargeCollections } from './sample-parts.js';
 import { dumpKeys } from './sample-past.js';
 import {
   countVisitors,
@@ -35,8 +36,8 @@ const storedAs = (kind: string): readonly string[] =>
 const ONE_NODE = ['--engine', 'raft', '--nodes', '1'];
 const FILES = storedAs('files');
 const PROJECTS = storedAs('project');
-/** These have the same formats as the clusters of 176a9502, so only the campaigns open them. */
-const REPEATED = /^(9db13796|18e7c9e3)-(paxos|etcd|shards)/;
+/** These have the same formats as the clusters of 176a9502 or 7c832f9b, so only the campaigns open them. */
+const REPEATED = /^(9db13796|18e7c9e3)-(paxos|etcd|shards)|^db357d01-(paxos|shards)/;
 const CLUSTERS = storedFolders().filter(
   (name) => /-(raft|paxos|etcd|shards)/.test(name) && (IS_CAMPAIGN || !REPEATED.test(name)),
 );
@@ -47,6 +48,8 @@ const hasScenarios = (name: string): boolean => hasCommandFaults(name) && !name.
 const hasRaces = (name: string): boolean => hasScenarios(name) && !name.startsWith('176a9502');
 const hasProjects = (name: string): boolean => hasRaces(name) && !name.startsWith('9db13796');
 const hasPast = (name: string): boolean => hasProjects(name) && !name.startsWith('18e7c9e3');
+const hasParts = (name: string): boolean =>
+  hasPast(name) && !/^(259053bf|db357d01)/.test(name) && name.endsWith('etcd');
 
 async function expectFaultContinues(conclave: Conclave, name: string): Promise<void> {
   const { faults } = await conclave.json('fault', 'list');
@@ -144,6 +147,7 @@ test.for(CLUSTERS)('the cluster %s starts with all its keys, and works', async (
     for (const { granted, phase, renewed, returned } of await readScriptsAndLocks(conclave.home.folder))
       expect({ renewed, returned }).toEqual({ renewed: granted, returned: phase });
   }
+  if (hasParts(name)) expect(await readLargeCollections(conclave.home.folder)).toEqual(LARGE_COLLECTIONS);
   if (hasCommandFaults(name))
     expect(await countVisitors(conclave.home.folder)).toEqual([VISITORS.length, VISITORS.length]);
   if (hasCommandFaults(name) && name.endsWith('raft')) {
@@ -160,7 +164,7 @@ test.for(CLUSTERS)('the cluster %s starts with all its keys, and works', async (
   if (isEtcd) await conclave.output('down');
 });
 
-test.each(CLUSTERS.filter((name) => isLater(name) && /raft|shards/.test(name)))(
+test.each(CLUSTERS.filter((name) => hasParts(name) || (isLater(name) && /raft|shards/.test(name))))(
   'the backup of %s is restored',
   async (name) => {
     const conclave = await storedHome(name);
@@ -168,6 +172,7 @@ test.each(CLUSTERS.filter((name) => isLater(name) && /raft|shards/.test(name)))(
     await conclave.output('restore', join(conclave.home.folder, 'keys.backup'), '--nodes', '1');
     expect(await readAllKeys(conclave.home.folder)).toEqual(SAMPLE_KEYS);
     if (hasStructures(name)) expect(await readCollections(conclave.home.folder)).toEqual(SAMPLE_COLLECTIONS);
+    if (hasParts(name)) expect(await readLargeCollections(conclave.home.folder)).toEqual(LARGE_COLLECTIONS);
   },
 );
 
@@ -261,6 +266,7 @@ test.each(storedAs('stages'))(
     const conclave = await storedHome(name);
     const { folder } = conclave.home;
     const { later, point, revisions, undo } = readJson(join(folder, 'keys.json'));
+    if (!name.startsWith('db357d01')) expect(filesLike(conclave, /past.pin\.1-/)).not.toEqual([]);
     expect(readJson(filesLike(conclave, /clock-notes/)[0])).not.toEqual([]);
     await conclave.output('up', '--timeout', '60s');
     expect(await dumpKeys(folder)).toEqual(point);

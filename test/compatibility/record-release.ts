@@ -6,6 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { execa } from 'execa';
 import { buildRelease } from './build-release.js';
 import { type Phase, withClient, writeSampleKeys } from './sample-keys.js';
+import { writeLargeCollections } from './sample-parts.js';
 import { dumpKeys, writeKeysOfPoint, writeLaterKeys } from './sample-past.js';
 import {
   COMMAND_FAULT,
@@ -36,6 +37,8 @@ const hasProjects = existsSync(join(release, 'commands/init.ts'));
 const hasPast = existsSync(join(release, 'commands/rewind.ts'));
 /** Clock notes, the adaptive heartbeat and version 2 of trust came with them. */
 const hasStages = existsSync(join(release, 'src/cluster/transfer/data/stage-rewind.ts'));
+/** Pinned history came with them, which the killed rewind of `recordStages` leaves behind. */
+const hasParts = existsSync(join(release, 'src/server/etcd/parts'));
 
 /** The first step of a rewind begins its stage, and the second adds a part. */
 const KILL_AFTER_FIRST_PART = `import { subscribe } from 'node:diagnostics_channel';
@@ -168,6 +171,7 @@ async function recordCluster(home: string, engine: string): Promise<void> {
     await run(home, 'fault delay 1ms --from n3');
   }
   await writeSamples(home, 'late');
+  if (hasParts && engine === 'etcd') await writeLargeCollections(home);
   if (!isFirst) await run(home, 'backup keys.backup');
   if (hasProjects && engine === 'raft') await run(home, 'export keys.redis.gz');
   if (hasCommandFaults && engine === 'raft') {
@@ -186,6 +190,16 @@ async function recordCluster(home: string, engine: string): Promise<void> {
   const next = await buildRelease('7a08f8db');
   for (const line of ['up', 'up', 'down']) await run(home, line, next).catch(() => undefined);
   pack(home, `${commit}-${engine}-touched`);
+}
+
+/** Only 7c832f9b let the release before it open a cluster with parts. The files that it saved through that gateway have only the heads. */
+async function recordHeads(home: string): Promise<void> {
+  await run(home, 'up --engine etcd --nodes 1');
+  await writeLargeCollections(home);
+  for (const line of ['put greeting hello', 'down']) await run(home, line);
+  await run(home, 'up', await buildRelease('db357d01'));
+  for (const line of ['backup keys.backup', 'export keys.redis', 'down --wipe --yes']) await run(home, line);
+  pack(home, `${commit}-heads`);
 }
 
 /** No node has every shard, and replicas have moved. */
@@ -341,6 +355,7 @@ for (const engine of isFirst ? ['raft', 'paxos'] : ['raft', 'paxos', 'etcd']) {
   await inHome((home) => recordCluster(home, engine));
 }
 if (hasStructures) await inHome(recordShards);
+if (commit === '7c832f9b') await inHome(recordHeads);
 if (hasProjects) await inHome(recordProject);
 if (hasPast)
   for (const record of [recordTrust, recordUnsynced, hasStages ? recordStages : recordRewind])

@@ -81,7 +81,7 @@ async function adaptToMachine({ home }: Conclave, cluster: string): Promise<void
   const endpoint = endpointFile(home, cluster);
   if (existsSync(endpoint))
     writeFileSync(endpoint, JSON.stringify({ ...readJson(endpoint), port: await freePort() }));
-  record.etcdProgram &&= findProgram('etcd', process.env);
+  record.etcdProgram &&= findProgram('etcd', process.env) ?? record.etcdProgram;
   writeFileSync(file, `${JSON.stringify(record, null, 2)}\n`);
 }
 

@@ -1,5 +1,4 @@
 /** Upgrades running nodes of earlier releases, which are built from the Git history. */
-import { spawnSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execaNode } from 'execa';
@@ -13,9 +12,8 @@ import { FORMATS } from '../../src/contracts/versions/formats.js';
 import { Conclave } from '../commands/conclave.js';
 import { HistoryClients } from '../process/history-clients.js';
 import { IS_CAMPAIGN } from '../seed.js';
-import { attach, Etcd, newHome, numbered } from '../server/etcd/attached-etcd.js';
 import { hasEtcd } from '../server/etcd/etcd-cluster.js';
-import { buildRelease } from './build-release.js';
+import { BUILDING, buildRelease, hasHistory } from './build-release.js';
 
 const FIRST = '2cb29b9';
 const SECOND = '7a08f8db';
@@ -26,6 +24,7 @@ const SIXTH = '9db13796';
 const SEVENTH = '18e7c9e3';
 const EIGHTH = '259053bf';
 const NINTH = 'db357d01';
+const TENTH = '7c832f9b';
 /** For each release, an effect of a later one. The latest releases have them all. */
 const UNKNOWN_EFFECTS: Readonly<Record<string, string>> = {
   [SECOND]: 'lose-reply',
@@ -41,15 +40,14 @@ const FROM_MIDDLE_RELEASES = [
   [FOURTH, 'raft', []] as const,
   // These lack only some effects of faults, the past, or staged rewinds.
   ...[FIFTH, SIXTH, SEVENTH, EIGHTH].map((commit) => [commit, 'raft', []] as const),
+  // This is the last release without parts.
+  [NINTH, 'etcd', []] as const,
 ];
 const SEED = 1;
 const PAUSE_MS = 15;
 const GAP_MS_MAX = 1000;
 /** Longer than a gap may be, so a leader that stops without handing over fails the test. */
 const ELECTION_TIMEOUT_MS = 2500;
-/** The first test of each release builds it and may have to install it, which takes minutes on a busy machine. */
-const BUILDING = { timeout: 600_000 };
-const hasHistory = spawnSync('git', ['cat-file', '-e', FIRST]).status === 0;
 
 interface OldCluster {
   readonly conclave: Conclave;
@@ -74,7 +72,7 @@ async function expectAdvice(conclave: Conclave): Promise<void> {
     otherVersions: [{ nodes: ['n1', 'n2', 'n3'] }],
   });
   for (const command of ['status', 'doctor']) {
-    expect((await conclave.run([command])).stdout).toMatch(/run conclave 0\.[1-8]\.0.*Run: conclave upgrade/);
+    expect((await conclave.run([command])).stdout).toMatch(/run conclave 0\.[1-9]\.0.*Run: conclave upgrade/);
   }
 }
 
@@ -115,8 +113,8 @@ describe.skipIf(!hasHistory)('an upgrade (needs the Git history)', BUILDING, () 
   it.for([
     // Every kind of cluster comes from the newest release. The tests below also upgrade Paxos and etcd from the second, without clients.
     ...(IS_CAMPAIGN ? ENGINE_NAMES : (['raft'] as const)).map((engine) => [SECOND, engine, []] as const),
-    ...ENGINE_NAMES.map((engine) => [NINTH, engine, []] as const),
-    [NINTH, 'raft', ['--shards', '4']] as const,
+    ...ENGINE_NAMES.map((engine) => [TENTH, engine, []] as const),
+    [TENTH, 'raft', ['--shards', '4']] as const,
     ...(IS_CAMPAIGN ? FROM_MIDDLE_RELEASES : []),
   ])(`from %s keeps serving under %s %j (seed ${SEED})`, async ([commit, engine, flags], { skip }) => {
     skip(engine === 'etcd' && !hasEtcd, 'needs etcd');
@@ -185,7 +183,7 @@ describe.skipIf(!hasHistory)('an upgrade (needs the Git history)', BUILDING, () 
   });
 
   it('does not happen when a command wakes a cluster, so the latest release still opens it', async () => {
-    const { conclave, old } = await oldCluster(NINTH, '--nodes', '1');
+    const { conclave, old } = await oldCluster(TENTH, '--nodes', '1');
     await old('down');
     await old('dev', '--', 'true');
     await conclave.output('snapshot');
@@ -213,36 +211,6 @@ describe.skipIf(!hasHistory)('an upgrade (needs the Git history)', BUILDING, () 
     await conclave.output('upgrade');
     await expectUpgraded(conclave);
   });
-
-  it.skipIf(!hasEtcd)(
-    'alone gives parts to a prefix, of which an old gateway shows none (needs etcd)',
-    async () => {
-      const etcd = await Etcd.start();
-      const old = await attach(etcd, [], newHome(join(await buildRelease(NINTH), 'bin', 'run.js')));
-      const elements = numbered(5000);
-      await old.ask(`RPUSH list ${elements.join(' ')}`);
-      const { ask, conclave, result } = await attach(etcd);
-      const whole = { message: expect.stringMatching(/other machines.*conclave upgrade/s) };
-      const short = { message: expect.stringContaining('--max-txn-ops 16384') };
-      expect(result.advice).toMatchObject([whole, short]);
-      await conclave.output('upgrade', '--keep-layout');
-      expect(await conclave.json('doctor')).toMatchObject({ healthy: true, advice: [whole, short] });
-      await ask('RPUSH list new');
-      await old.ask('RPUSH list old');
-      expect(await old.ask('LRANGE list 0 -1')).toEqual([...elements, 'new', 'old']);
-
-      expect(await conclave.output('upgrade')).toContain('also on other machines, must run conclave 0.9.0');
-      await ask('RPUSH list parts');
-      for (const command of ['LRANGE list 0 -1', 'LLEN list', 'LPOP list', 'RPUSH list lost'])
-        expect(await old.ask(command), command).toMatch(/^WRONGTYPE/);
-      expect(await ask('LRANGE list 0 -1')).toEqual([...elements, 'new', 'old', 'parts']);
-      expect(await conclave.json('doctor')).toMatchObject({ healthy: true, advice: [short] });
-      expect(await conclave.json('upgrade')).toMatchObject({ outcome: 'up to date', collections: 'parts' });
-
-      await etcd.process.kill();
-      expect(await conclave.json('upgrade', '--timeout', '1s')).toMatchObject({ collections: 'unknown' });
-    },
-  );
 
   it.skipIf(!hasEtcd)('restarts only the gateway of an attached cluster (needs etcd)', async () => {
     const { conclave, old } = await oldCluster(SECOND, '--engine', 'etcd', '--nodes', '1');

@@ -261,6 +261,7 @@ export const LONG_SCRIPTS: Readonly<Record<string, readonly string[]>> = {
     'exec -- ETCD STATUS',
     'exec -- ETCD LEADER',
     'exec -- ETCD MEMBERS',
+    'upgrade',
     'fault delay 1ms',
     'detach',
   ],
