@@ -9,6 +9,7 @@ import { formatRestored, restoreWarnings } from '../src/ui/cli/backup/backup-tex
 import { settingFlags } from '../src/ui/cli/clusters/setting-flags.js';
 import { formatUpResult, StartCommand } from '../src/ui/cli/clusters/up-command.js';
 import { tableColumnsOf } from '../src/ui/cli/command-context.js';
+import { EXIT_REFUSED } from '../src/ui/cli/error-report.js';
 import { fileArgument } from '../src/ui/cli/flags/value-flags.js';
 
 export default class Restore extends StartCommand {
@@ -16,7 +17,9 @@ export default class Restore extends StartCommand {
   static override description =
     `Checks the whole file, creates a new cluster and loads all keys with their expiry times. Keys that have expired since the backup are left out. The cluster may have another engine, size or number of shards than the one that was saved; it has shards only with --shards. An existing cluster is refused; "conclave reset --data FILE" replaces its keys with those of a backup.
 
-Returns when the cluster has all keys; connect applications only then. After a failure or an interruption, the new cluster is removed again. If the command is killed, run it again: it adds the missing keys, and keeps those that were written since.`;
+Returns when the cluster has all keys; connect applications only then. After a failure or an interruption, the new cluster is removed again. If the command is killed, run it again: it adds the missing keys, and keeps those that were written since.
+
+If the backup lacks the content of some keys, it names them, restores the others, and exits with code 1.`;
   static override examples = [
     '<%= config.bin %> restore monday.backup --cluster monday',
     '<%= config.bin %> restore monday.backup --cluster monday --standalone',
@@ -69,6 +72,7 @@ Returns when the cluster has all keys; connect applications only then. After a f
     this.remarkOn(wanted, flags, up);
     const warnings = restoreWarnings(restored);
     for (const warning of warnings) this.remark(`Warning: ${warning}\n`);
+    if (restored.bareHeads.length > 0) this.context.setExitCode(EXIT_REFUSED);
     return {
       ...up.status,
       ...(warnings.length === 0 ? {} : { warnings }),

@@ -135,7 +135,7 @@ export const ERROR_CODES: Readonly<Record<string, Readonly<Record<string, string
     BAD_CLUSTER_NAME:
       'The name of a cluster must have up to 63 letters, digits, dots, dashes and underscores, and begin with a letter or digit.',
     BAD_CONDITION: 'The condition to wait for is unknown, or does not exist under this engine.',
-    BAD_DATA: 'A data file has lines that cannot be loaded, or cannot be decompressed.',
+    BAD_DATA: 'A data file has lines or keys that cannot be loaded, or cannot be decompressed.',
     BAD_DURATION: 'A duration cannot be read or is out of range, or a period ends before it begins.',
     BAD_ENDPOINT: 'An address to attach is not the URL of an etcd member.',
     BAD_EXCESS: '`--excess` is not a number above 0.',

@@ -15,13 +15,16 @@ export interface ArchiveDescription {
   readonly shards?: number;
   /** Present if clients needed a password. The password itself is not saved. */
   readonly hadPassword?: true;
+  /** Present if the keys come from etcd, and were checked for collections that an old gateway has read as strings. */
+  readonly hasWholeKeys?: true;
   /** The highest token of any lock, if there was one. The locks themselves are not saved. */
   readonly highestToken?: number;
 }
 
 /** Null if `content` describes no archive. */
 export function parseDescription(content: Buffer): ArchiveDescription | null {
-  const { cluster, engine, hadPassword, highestToken, index, savedAt, shards, term } = parseObject(content);
+  const { cluster, engine, hadPassword, hasWholeKeys, highestToken, index, savedAt, shards, term } =
+    parseObject(content);
   const isDescribed =
     typeof cluster === 'string' && typeof engine === 'string' && typeof savedAt === 'string';
   if (!isDescribed) return null;
@@ -33,6 +36,7 @@ export function parseDescription(content: Buffer): ArchiveDescription | null {
     term: numberOrNull(term),
     ...(typeof shards === 'number' ? { shards } : {}),
     ...(hadPassword === true ? { hadPassword } : {}),
+    ...(hasWholeKeys === true ? { hasWholeKeys } : {}),
     ...(typeof highestToken === 'number' ? { highestToken } : {}),
   };
 }

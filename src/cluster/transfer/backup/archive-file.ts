@@ -11,7 +11,9 @@ import { ArchiveError } from '../../../contracts/archive/archive-error.js';
 import { ArchiveReader } from '../../../contracts/archive/archive-reader.js';
 import type { ArchiveDescription } from '../../../contracts/archive/description.js';
 import type { ArchivedKey } from '../../../contracts/archive/record.js';
+import { isBareHead } from './bare-heads.js';
 import { openUnnamedFile } from './new-file.js';
+import type { KeyName } from './refused-keys.js';
 
 /** What a file that passed the check contains. */
 export interface CheckedArchive extends ArchiveDescription {
@@ -28,6 +30,9 @@ const FAULTS = {
 } as const;
 
 export class ArchiveFile {
+  /** The keys whose content the file lacks. `check` finds them, and `read` leaves them out. */
+  readonly bareHeads: KeyName[] = [];
+
   private constructor(
     readonly name: string,
     private readonly file: FileHandle,
@@ -77,6 +82,8 @@ export class ArchiveFile {
       const description = await reader.open();
       for (let keys = await reader.next(); keys !== null; keys = await reader.next()) {
         signal.throwIfAborted();
+        for (const one of keys)
+          if (isBareHead(description, one)) this.bareHeads.push({ database: one.database, key: one.key });
         onPart(reader.position, keys);
       }
       const { highestToken, keyCount } = reader;
@@ -88,8 +95,9 @@ export class ArchiveFile {
   async read(take: (keys: readonly ArchivedKey[]) => Promise<void>): Promise<void> {
     const reader = this.reader();
     const next = (): Promise<readonly ArchivedKey[] | null> => this.explained(() => reader.next());
-    await this.explained(() => reader.open());
-    for (let keys = await next(); keys !== null; keys = await next()) await take(keys);
+    const description = await this.explained(() => reader.open());
+    for (let keys = await next(); keys !== null; keys = await next())
+      await take(keys.filter((one) => !isBareHead(description, one)));
   }
 
   async close(): Promise<void> {

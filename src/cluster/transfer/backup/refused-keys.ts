@@ -1,15 +1,17 @@
 /** The keys that cannot be copied as they are, however often that is tried. All other keys can still be copied. */
 import { sentence, UserError } from '../../../base/errors/user-error.js';
 import { KEY_BYTES_MAX } from '../../../base/resp/limits.js';
+import { toPrintable } from '../../../base/text/printable.js';
 import type { KeyHead } from '../../../contracts/archive/record.js';
 import { type ClientError, isOperatingError } from '../../api/client-error.js';
 import type { Keys } from '../../api/keys.js';
 
-type KeyName = Pick<KeyHead, 'database' | 'key'>;
+export type KeyName = Pick<KeyHead, 'database' | 'key'>;
 
 export type Refusal = Pick<UserError, 'code' | 'hint' | 'message'>;
 export interface RefusedKey extends KeyName, Refusal {}
 
+const SHOWN_KEY_BYTES = 200;
 /** These replies have only the general code ERR. */
 const OVER_LIMIT = /too large|is too long|can hold at most|exceeds maximum allowed size/;
 const SHRINK = 'Split or shorten the keys that are too large, or use a target with higher limits.';
@@ -53,6 +55,11 @@ export class RefusedKeys {
     const hint = (error instanceof UserError ? error.hint : null) ?? SHRINK;
     this.add(name, { code: error.code, message: sentence(error.message), hint });
   }
+}
+
+export function shownKeyName({ database, key }: KeyName): string {
+  const name = toPrintable(key.slice(0, SHOWN_KEY_BYTES)) + (key.length > SHOWN_KEY_BYTES ? '…' : '');
+  return database === 0 ? name : `${name} (database ${database})`;
 }
 
 function idOf({ database, key }: KeyName): string {

@@ -4,6 +4,7 @@ import type { Progress } from '../../../base/system/progress.js';
 import { formatNumber } from '../../../base/text/count.js';
 import type { Backend } from '../../api/backend.js';
 import { requireRestored } from '../../api/operation.js';
+import { copyCheck } from './bare-heads.js';
 import { clusterClocks } from './clocks.js';
 import { NewFile } from './new-file.js';
 import { withOwnKeys } from './own-keys.js';
@@ -34,6 +35,7 @@ export async function runBackup(
         backend,
         copiesOf(backend, keys, { nodes, timeoutMs, signal }),
         clusterClocks(backend, keys, timeoutMs),
+        copyCheck(backend.name, keys),
         file,
         (saved, about) =>
           progress.update(

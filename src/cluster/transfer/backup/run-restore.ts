@@ -26,6 +26,7 @@ import { KeyLoader, LoadCounts, loadTraitsOf } from './key-loader.js';
 import { WRITE_MS_MIN, withOwnKeys } from './own-keys.js';
 import { PartialKeys } from './partial-keys.js';
 import { raiseTokens } from './raise-tokens.js';
+import type { KeyName } from './refused-keys.js';
 import { syncWrites } from './sync-writes.js';
 
 /** How long the removal of a cluster waits for another command on it. */
@@ -47,6 +48,8 @@ export interface Restored {
   /** Keys that were written, and those left out because they have expired since the backup. */
   readonly keys: number;
   readonly expired: number;
+  /** The keys that were left out because the backup lacks their content. */
+  readonly bareHeads: readonly KeyName[];
 }
 
 export async function runRestore(
@@ -104,7 +107,13 @@ export async function runRestore(
       await sync();
       await backend.markOperation(operation, 'ended', { timeoutMs: WRITE_MS_MIN });
       const status = await backend.describe(request.timeoutMs);
-      return { archive, up: { ...up, status }, keys: counts.written, expired: counts.expired };
+      return {
+        archive,
+        up: { ...up, status },
+        keys: counts.written,
+        expired: counts.expired,
+        bareHeads: file.bareHeads,
+      };
     };
     if (existing !== null)
       return await resume(existing, operation, request, async () => load(existing, await start({})));

@@ -4,6 +4,7 @@ import { OutputBuffer } from '../../../base/bytes/output-buffer.js';
 import { ArchiveWriter } from '../../../contracts/archive/archive-writer.js';
 import { type ArchivedPiece, readRecords, writeRecord } from '../../../contracts/archive/record.js';
 import type { Backend } from '../../api/backend.js';
+import type { CopyCheck } from './bare-heads.js';
 import { fromServerClock, type MeasureClocks } from './clocks.js';
 import type { KeyCopies, ShardMoment } from './copied-keys.js';
 import type { NewFile } from './new-file.js';
@@ -29,6 +30,7 @@ export async function saveKeys(
   { engine, name, password, sharding }: Backend,
   copies: KeyCopies,
   clocks: MeasureClocks,
+  check: CopyCheck,
   file: BackupSink,
   onProgress: (saved: number, about: number) => void,
 ): Promise<SavedKeys> {
@@ -45,10 +47,12 @@ export async function saveKeys(
       term,
       ...(sharding ? { shards: sharding.shards } : {}),
       ...(password === null ? {} : { hadPassword: true }),
+      ...(engine === 'etcd' && { hasWholeKeys: true }),
       ...(highestToken === null ? {} : { highestToken }),
     }),
   );
   for await (const piece of copy.pieces) {
+    if (engine === 'etcd') await check(readRecords(piece.bytes));
     await file.write(writer.add(await onOwnClock(piece, clocks)));
     onProgress(writer.keyCount, keyCount);
   }

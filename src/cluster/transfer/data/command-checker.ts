@@ -22,6 +22,8 @@ import { toBinary } from '../../../base/text/binary-text.js';
 import { formatNumber } from '../../../base/text/count.js';
 import { sizeText } from '../../../base/text/figures.js';
 import { quoteBytes } from '../../../base/text/printable.js';
+import { looksLikeHead } from '../../../contracts/etcd/value-marks.js';
+import { SAVE_AGAIN } from '../backup/bare-heads.js';
 import { stateCommands } from '../backup/collection-commands.js';
 import { BadLines, EXCERPT_BYTES, excerptOf, Flaw } from './bad-lines.js';
 import { CollectionGrowth } from './collection-growth.js';
@@ -195,6 +197,11 @@ export class CommandChecker {
       if (command.kind === 'node' || command.group === 'pubsub') this.checkControl(command.name, words);
       this.checkSize(command, words);
       this.checkArguments(command, words);
+      if (command.name === 'SET' && looksLikeHead(words[2] ?? ''))
+        this.fail(
+          `a gateway before 0.9.0 has exported the collection ${shown(words[1] ?? '')} without its content`,
+          SAVE_AGAIN,
+        );
       if (command.flags.includes('blocking') && blockingMsOf(words) > 0)
         this.fail(`${command.name} would wait for other clients`, 'Use a command that does not block.');
       return refusalOfCommand(this.target, command, words);

@@ -11,6 +11,7 @@ import type { Backend } from '../../api/backend.js';
 import { deleteAllKeys } from '../../api/key-deletion.js';
 import type { Keys } from '../../api/keys.js';
 import { ArchiveFile } from '../backup/archive-file.js';
+import { describeBareHeads, SAVE_AGAIN } from '../backup/bare-heads.js';
 import { clusterClocks } from '../backup/clocks.js';
 import { KeyLoader, LoadCounts, loadTraitsOf } from '../backup/key-loader.js';
 import { WRITE_MS_MIN, withOwnKeys } from '../backup/own-keys.js';
@@ -214,22 +215,32 @@ function skippingAdvice(
     return skipsInvalid
       ? ['--skip-invalid does not help here, because the other lines would load wrong data.']
       : [];
+  return [howToSkip('lines', file, skipsInvalid)];
+}
+
+function howToSkip(items: 'keys' | 'lines', file: string, skipsInvalid: boolean | undefined): string {
   return skipsInvalid === undefined
-    ? [`To load the other lines into a running cluster: conclave import ${shellWord(file)} --skip-invalid`]
-    : ['To load the other lines, add --skip-invalid.'];
+    ? `To load the other ${items} into a running cluster: conclave import ${shellWord(file)} --skip-invalid`
+    : `To load the other ${items}, add --skip-invalid.`;
 }
 
 async function checkBackup(
   file: string,
   archive: ArchiveFile,
   { engine }: DataTarget,
-  { onProgress, onWarning, signal, timeoutMs }: LoadingOptions,
+  { onProgress, onWarning, signal, skipsInvalid, timeoutMs }: LoadingOptions,
 ): Promise<LoadFile> {
   const growth = CollectionGrowth.under(engine);
   const content = await archive.check(signal, (bytes, records) => {
     growth?.addRecords(records, archive.name);
     onProgress?.(`Checked ${sizeText(bytes)} of ${sizeText(archive.length)}`);
   });
+  if (archive.bareHeads.length > 0) {
+    const lack = describeBareHeads(archive.name, archive.bareHeads, skipsInvalid ? undefined : LISTED_MAX);
+    if (!skipsInvalid)
+      throw usageError('BAD_DATA', lack, `${SAVE_AGAIN}\n${howToSkip('keys', file, skipsInvalid)}`);
+    onWarning?.(`${lack}\nThese keys are skipped.`);
+  }
   if (growth?.warning) onWarning?.(growth.warning);
   return async (backend, keys) => {
     await raiseTokens(keys, content.highestToken ?? null);

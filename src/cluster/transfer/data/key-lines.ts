@@ -5,6 +5,7 @@ import { toText } from '../../../base/text/binary-text.js';
 import { quote, quoteBytes } from '../../../base/text/printable.js';
 import type { Element } from '../../../contracts/archive/elements.js';
 import type { ArchivedKey } from '../../../contracts/archive/record.js';
+import { looksLikeHead } from '../../../contracts/etcd/value-marks.js';
 import { contentCommands } from '../backup/collection-commands.js';
 import { COMMAND_BYTES } from '../backup/load-commands.js';
 
@@ -24,8 +25,12 @@ export function keyLines(
   elements: readonly Element[],
   ttlMs: number | null,
 ): readonly string[] {
-  if (part === undefined)
-    return [lineOf(['SET', key, value, ...(ttlMs === null ? [] : ['PX', String(ttlMs)])])];
+  if (part === undefined) {
+    const expiry = ttlMs === null ? [] : ['PX', String(ttlMs)];
+    // With these bytes in a SET, `import` would take a real string for a collection that has lost its content.
+    if (looksLikeHead(value)) return [lineOf(['SET', key, '', ...expiry]), lineOf(['APPEND', key, value])];
+    return [lineOf(['SET', key, value, ...expiry])];
+  }
   const at = SORTED_WORD[part.type];
   const sorted =
     at === null ? elements : elements.toSorted((one, other) => compareBytes(one[at] ?? '', other[at] ?? ''));

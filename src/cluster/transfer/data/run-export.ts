@@ -19,6 +19,7 @@ import type { Backend } from '../../api/backend.js';
 import type { KeyChoice } from '../../api/keys.js';
 import { requireRestored } from '../../api/operation.js';
 import { withPast } from '../../api/past.js';
+import { copyCheck } from '../backup/bare-heads.js';
 import { clusterClocks } from '../backup/clocks.js';
 import { NewFile, openUnnamedFile } from '../backup/new-file.js';
 import { withOwnKeys } from '../backup/own-keys.js';
@@ -100,7 +101,11 @@ function readPresent(
       ({ key }) => matches(key),
       (read, about) => onProgress?.(readingText(read, about)),
     );
-    for await (const records of reading) await sorter.add(records, Date.now());
+    const check = copyCheck(backend.name, keys);
+    for await (const records of reading) {
+      await check(records);
+      await sorter.add(records, Date.now());
+    }
     return { locks: (await keys.locks.list()).map(({ name }) => name).filter(matches) };
   });
 }

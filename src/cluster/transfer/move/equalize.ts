@@ -6,6 +6,7 @@
 import { crc32 } from 'node:zlib';
 import type { BinaryString } from '../../../base/resp/reply.js';
 import { beginsKey } from '../../../contracts/archive/record.js';
+import type { CopyCheck } from '../backup/bare-heads.js';
 import type { KeyLoader } from '../backup/key-loader.js';
 import type { RefusedKeys } from '../backup/refused-keys.js';
 import { type Fingerprint, fingerprintOf, KeyDigest } from './fingerprint.js';
@@ -16,6 +17,7 @@ import {
   type KeySource,
   type LiveRecord,
   type Loss,
+  type OnRead,
   readLiveKeys,
   type SourceRecord,
 } from './live-keys.js';
@@ -31,6 +33,7 @@ export interface Sides {
   readonly loader: KeyLoader;
   /** See `move-journal.ts`. */
   readonly journal: string;
+  readonly checkSource?: CopyCheck;
 }
 
 export interface PassOptions {
@@ -193,8 +196,15 @@ class SliceOfKeys {
     await loader.finish();
   }
 
-  private read(side: 'source' | 'target', isWanted = this.isInSlice): AsyncIterable<readonly LiveRecord[]> {
-    return readLiveKeys(this.sides[side], isWanted, (read, about) => this.options.onRead(side, read, about));
+  private async *read(
+    side: 'source' | 'target',
+    isWanted = this.isInSlice,
+  ): AsyncIterable<readonly LiveRecord[]> {
+    const onRead: OnRead = (read, about) => this.options.onRead(side, read, about);
+    for await (const keys of readLiveKeys(this.sides[side], isWanted, onRead)) {
+      if (side === 'source') await this.sides.checkSource?.(keys.map(({ record }) => record));
+      yield keys;
+    }
   }
 
   private readonly isInSlice: KeyChoice = (name) => {

@@ -13,6 +13,7 @@ import { explainClientError, isOperatingError } from '../../api/client-error.js'
 import type { Keys } from '../../api/keys.js';
 import type { Operation } from '../../api/operation.js';
 import { moveCommand } from '../../api/operation-commands.js';
+import { copyCheck } from '../backup/bare-heads.js';
 import { KeyLoader, LoadCounts } from '../backup/key-loader.js';
 import { PartialKeys } from '../backup/partial-keys.js';
 import { raiseTokens } from '../backup/raise-tokens.js';
@@ -181,7 +182,7 @@ class Move {
     const { request } = this;
     const { from, to } = request;
     const journal = to.moveJournalFile;
-    return withSide(from, request, this.signal, ({ source }) =>
+    return withSide(from, request, this.signal, ({ send, source }) =>
       withSide(to, request, this.signal, ({ source: target }) =>
         withSide(to, request, this.signal, async (writer) => {
           this.hasSlots = writer.traits.hasSlots === true;
@@ -190,7 +191,13 @@ class Move {
             partial: this.partial,
             refused: this.refused,
           });
-          const result = await work({ source, target, journal, loader });
+          const result = await work({
+            source,
+            target,
+            journal,
+            loader,
+            checkSource: copyCheck(from.name, { send }),
+          });
           if (to.engine !== 'redis') await raiseTokens(writer, source.highestToken?.() ?? null);
           return result;
         }),

@@ -5,6 +5,7 @@ import { sizeText } from '../../../base/text/figures.js';
 import { shellWord } from '../../../base/text/shell-word.js';
 import { type Column, formatTable } from '../../../base/text/table.js';
 import type { Backend } from '../../../cluster/api/backend.js';
+import { describeBareHeads, SAVE_AGAIN } from '../../../cluster/transfer/backup/bare-heads.js';
 import type { Restored } from '../../../cluster/transfer/backup/run-restore.js';
 import type { SavedKeys } from '../../../cluster/transfer/backup/save-keys.js';
 import type { TakenSnapshots } from '../../../cluster/transfer/backup/take-snapshots.js';
@@ -34,9 +35,14 @@ export function formatRestored({ archive, expired, keys, up }: Restored): string
 }
 
 /** Whole sentences. */
-export function restoreWarnings({ archive, up: { status } }: Restored): readonly string[] {
-  if (!archive.hadPassword || status.password) return [];
+export function restoreWarnings({ archive, bareHeads, up: { status } }: Restored): readonly string[] {
+  const lost =
+    bareHeads.length === 0
+      ? []
+      : [`${describeBareHeads('The backup', bareHeads)}\nThese keys were not restored.\n${SAVE_AGAIN}`];
+  if (!archive.hadPassword || status.password) return lost;
   return [
+    ...lost,
     `"${archive.cluster}" had a password, but "${status.cluster}" has none: every program on this machine can read its keys. A backup does not hold the password; give one with --password-file, to "restore", or to "up" while the cluster is stopped.`,
   ];
 }

@@ -12,7 +12,9 @@ import { BaseCommand, type GlobalFlags } from '../base-command.js';
 const LINE_MS = 5000;
 
 export const skipInvalidFlag = {
-  'skip-invalid': boolean({ description: 'Leave out the lines that fail the check, and load the others.' }),
+  'skip-invalid': boolean({
+    description: 'Leave out the lines or keys that fail the check, and load the others.',
+  }),
 };
 
 export abstract class DataCommand extends BaseCommand {

@@ -1,17 +1,15 @@
 /** The error with which `move` ends if it had to leave keys out. */
 import { UserError } from '../../../base/errors/user-error.js';
 import { formatCount } from '../../../base/text/count.js';
-import { toPrintable } from '../../../base/text/printable.js';
-import type { RefusedKey } from '../../../cluster/transfer/backup/refused-keys.js';
-
-const SHOWN_KEY_BYTES = 200;
+import { type RefusedKey, shownKeyName } from '../../../cluster/transfer/backup/refused-keys.js';
 
 /** Names every key, under its reason. Null if there is none. */
 export function refusedError(refused: readonly RefusedKey[]): UserError | null {
   const [first] = refused;
   if (first === undefined) return null;
   const lists = new Map<string, string>();
-  for (const one of refused) lists.set(one.message, `${lists.get(one.message) ?? ''}\n  ${nameOf(one)}`);
+  for (const one of refused)
+    lists.set(one.message, `${lists.get(one.message) ?? ''}\n  ${shownKeyName(one)}`);
   const hints = new Set(refused.flatMap(({ hint }) => hint ?? []));
   const error = new UserError(
     first.code,
@@ -21,9 +19,4 @@ export function refusedError(refused: readonly RefusedKey[]): UserError | null {
   // The constructor would cut a long list short.
   for (const [reason, list] of lists) error.message += `\n${reason}${list}`;
   return error;
-}
-
-function nameOf({ database, key }: RefusedKey): string {
-  const name = toPrintable(key.slice(0, SHOWN_KEY_BYTES)) + (key.length > SHOWN_KEY_BYTES ? '…' : '');
-  return database === 0 ? name : `${name} (database ${database})`;
 }
