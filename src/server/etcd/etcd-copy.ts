@@ -15,7 +15,7 @@ import type { ExpiryClock } from './keys/expiry-clock.js';
 import { heldKeyOf, type States } from './keys/held-key.js';
 import type { KeyNames, NameRange } from './keys/key-names.js';
 import { PartedRecord } from './keys/parted-record.js';
-import type { PartLoader } from './parts/part-loader.js';
+import { PAGE_BYTES, type PartLoader } from './parts/part-loader.js';
 import type { ForeignLeases } from './reads/foreign-leases.js';
 import { piecesOf, type RangePages, resultOf } from './reads/range-pages.js';
 
@@ -39,7 +39,7 @@ interface Part {
 
 export class EtcdCopy implements KeyCopy {
   private readonly archiver = new KeyArchiver();
-  /** The large collections of the last range. They are loaded one at a time. */
+  /** The large collections of the last range. To bound the memory, only as many are loaded at a time as one call fetches. */
   private readonly unloaded: (readonly [database: number, record: PartedRecord])[] = [];
 
   private constructor(
@@ -79,8 +79,7 @@ export class EtcdCopy implements KeyCopy {
 
   private async nextPiece(): Promise<ArchivedPiece | ErrorReply | null> {
     if (!this.archiver.isIdle) return this.archiver.take();
-    const [large] = this.unloaded;
-    if (large !== undefined) return this.beginLarge(...large);
+    if (this.unloaded.length > 0) return this.beginLarge();
     const { foreign, pages } = this.parts;
     const [part] = this.left;
     if (part === undefined) return null;
@@ -102,17 +101,25 @@ export class EtcdCopy implements KeyCopy {
     return this.pieceOf(database, states);
   }
 
-  private async beginLarge(database: number, record: PartedRecord): Promise<ArchivedPiece | ErrorReply> {
+  private async beginLarge(): Promise<ArchivedPiece | ErrorReply> {
     const { loader, names } = this.parts;
-    const { encoding, expiresAtMs, name } = record;
-    await loader.load(record, { consistency, revision: this.revision });
-    if (!record.isLoaded) return partsMissing(name);
-    this.unloaded.shift();
-    this.archiver.add(
-      database,
-      names.keyIn(database, name),
-      new SingleRecord(record.copy(), encoding, expiresAtMs),
+    let bytes = 0;
+    const batch = this.unloaded.filter(([, { head }], at) => {
+      bytes += head.logBytes;
+      return at === 0 || bytes <= PAGE_BYTES;
+    });
+    await Promise.all(
+      batch.map(([, record]) => loader.load(record, { consistency, revision: this.revision })),
     );
+    for (const [, record] of batch) if (!record.isLoaded) return partsMissing(record.name);
+    for (const [database, record] of this.unloaded.splice(0, batch.length)) {
+      const { encoding, expiresAtMs, name } = record;
+      this.archiver.add(
+        database,
+        names.keyIn(database, name),
+        new SingleRecord(record.copy(), encoding, expiresAtMs),
+      );
+    }
     return this.archiver.take();
   }
 

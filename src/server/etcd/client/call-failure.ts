@@ -63,6 +63,9 @@ export const DENIED = new ErrorReply(
 export const TOO_LARGE = new ErrorReply(
   'ERR the value is too large for etcd; nothing was done. The limit is --max-request-bytes of etcd, by default 1.5 MiB',
 );
+export const TOO_LONG = new ErrorReply(
+  'NOTSUPPORTED etcd is configured to change fewer keys at once; nothing was done. The limit is its --max-txn-ops',
+);
 
 const REFUSED: readonly (readonly [text: string, refusal: Omit<Refused, 'type'>])[] = [
   [
@@ -97,13 +100,7 @@ const REFUSED: readonly (readonly [text: string, refusal: Omit<Refused, 'type'>]
   ['permission denied', refusal(DENIED, true)],
   ['request is too large', refusal(TOO_LARGE, true)],
   ['received message larger than max', refusal(TOO_LARGE, true)],
-  [
-    'too many operations in txn',
-    refusal(
-      'NOTSUPPORTED etcd is configured to change fewer keys at once; nothing was done. The limit is its --max-txn-ops',
-      true,
-    ),
-  ],
+  ['too many operations in txn', refusal(TOO_LONG, true)],
 ];
 
 export function failureOf({ isUnsent, status, text }: CallError): CallFailure {

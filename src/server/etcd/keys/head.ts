@@ -9,10 +9,9 @@ import { createHash, randomBytes } from 'node:crypto';
 import { PayloadReader } from '../../../base/bytes/payload-reader.js';
 import { PayloadWriter } from '../../../base/bytes/payload-writer.js';
 import type { BinaryString } from '../../../base/resp/reply.js';
+import { HEAD_ID_LENGTH, HEAD_MARK } from '../../../contracts/etcd/value-marks.js';
 import { type CollectionEncoding, Encoding, isCollection } from '../../store/keyspace/key-record.js';
 
-export const HEAD_MARK = '\xffconclave3';
-const ID_LENGTH = 24;
 const DIGEST_BYTES = 16;
 export const FIRST_DIGEST: BinaryString = '\0'.repeat(DIGEST_BYTES);
 const COUNTS = ['encoding', 'layout', 'packedBytes', 'partCount', 'logBytes', 'baseBytes'] as const;
@@ -35,7 +34,7 @@ export interface Head {
 }
 
 export function newId(): string {
-  return randomBytes(ID_LENGTH / 2).toString('hex');
+  return randomBytes(HEAD_ID_LENGTH / 2).toString('hex');
 }
 
 export function digestWith(digest: BinaryString, part: BinaryString): BinaryString {
@@ -54,7 +53,7 @@ export function encodeHead(head: Head): BinaryString {
 /** Throws `MalformedBytesError`. */
 export function decodeHead(text: BinaryString): Head {
   const reader: PayloadReader = new PayloadReader(Buffer.from(text, 'latin1'), HEAD_MARK.length);
-  const id = text.slice(reader.pass(ID_LENGTH), reader.position);
+  const id = text.slice(reader.pass(HEAD_ID_LENGTH), reader.position);
   const digest = text.slice(reader.pass(DIGEST_BYTES), reader.position);
   const counts = Object.fromEntries(COUNTS.map((name) => [name, reader.readCount()])) as Record<
     (typeof COUNTS)[number],

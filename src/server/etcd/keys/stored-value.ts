@@ -9,13 +9,12 @@
 import { createHash } from 'node:crypto';
 import { MalformedBytesError } from '../../../base/bytes/payload-reader.js';
 import type { BinaryString } from '../../../base/resp/reply.js';
+import { HEAD_MARK, WHOLE_MARK } from '../../../contracts/etcd/value-marks.js';
 import { Encoding, isCollection } from '../../store/keyspace/key-record.js';
 import { SingleRecord } from '../../store/keyspace/single-record.js';
-import { decodeHead, encodeHead, HEAD_MARK, type Head } from './head.js';
+import { decodeHead, encodeHead, type Head } from './head.js';
 import { PartedRecord } from './parted-record.js';
 
-/** No text in UTF-8 begins like this. */
-const MARK = '\xffconclave2';
 const SEAL_BYTES = 32;
 
 /** `name` is that of the key in etcd. */
@@ -47,16 +46,16 @@ export function sealHead(name: string, head: Head): BinaryString {
 }
 
 function isMarked(value: BinaryString): boolean {
-  return value.startsWith(MARK) || value.startsWith(HEAD_MARK);
+  return value.startsWith(WHOLE_MARK) || value.startsWith(HEAD_MARK);
 }
 
 function seal(name: string, encoding: Encoding, content: BinaryString): BinaryString {
-  const body = MARK + String.fromCharCode(encoding) + content;
+  const body = WHOLE_MARK + String.fromCharCode(encoding) + content;
   return body + sealOf(name, body);
 }
 
 function isSealed(name: string, stored: BinaryString): boolean {
-  if (stored.length <= MARK.length + SEAL_BYTES || !isMarked(stored)) return false;
+  if (stored.length <= WHOLE_MARK.length + SEAL_BYTES || !isMarked(stored)) return false;
   return stored.endsWith(sealOf(name, stored.slice(0, -SEAL_BYTES)));
 }
 
@@ -64,8 +63,8 @@ function isSealed(name: string, stored: BinaryString): boolean {
 function unseal(name: string, stored: BinaryString, expiresAtMs: number | null): SingleRecord | null {
   if (stored.startsWith(HEAD_MARK))
     return new PartedRecord(name, stored, decodeHead(stored.slice(0, -SEAL_BYTES)), expiresAtMs);
-  const encoding = stored.charCodeAt(MARK.length);
-  const content = stored.slice(MARK.length + 1, -SEAL_BYTES);
+  const encoding = stored.charCodeAt(WHOLE_MARK.length);
+  const content = stored.slice(WHOLE_MARK.length + 1, -SEAL_BYTES);
   if (encoding === Encoding.Automatic) {
     return isSealed(name, content) ? new SingleRecord(content, encoding, expiresAtMs) : null;
   }

@@ -16,7 +16,7 @@ interface Dependencies {
   readonly pages: RangePages;
   readonly names: KeyNames;
   readonly cache: KeyCache;
-  readonly host: Pick<Host, 'log' | 'nowMs'>;
+  readonly host: Pick<Host, 'defer' | 'log' | 'nowMs'>;
   readonly timeoutMs: number;
   readonly wake: () => void;
 }
@@ -40,7 +40,7 @@ export class LargeCollections {
     };
     this.names = new PartNames(names);
     this.layout = new PrefixLayout(pages, names.all, this.names.enabled, host, wake);
-    this.loader = new PartLoader(pages, this.names, cache, onProgress);
+    this.loader = new PartLoader(pages, host, this.names, cache, onProgress);
     this.planner = new PartPlanner(names, this.names, settings, () => this.areEnabled);
     this.drafts = new DraftWriter(client, pages, this.names, { ...settings, timeoutMs, onProgress });
     this.collector = new PartCollector(pages, this.names, host, settings.sweepMs);

@@ -9,11 +9,12 @@ import {
   LESS,
   METHODS,
   MOD_REVISION,
+  type SentTransaction,
   VALUE,
 } from '../../../contracts/etcd/messages.js';
+import { HEAD_MARK } from '../../../contracts/etcd/value-marks.js';
 import type { Host } from '../../replica/contract/host.js';
-import { FULL } from '../client/call-failure.js';
-import { HEAD_MARK } from '../keys/head.js';
+import { FULL, TOO_LARGE, TOO_LONG } from '../client/call-failure.js';
 import type { NameRange } from '../keys/key-names.js';
 import { type RangePages, resultOf } from '../reads/range-pages.js';
 import type { PartNames } from './part-layout.js';
@@ -98,32 +99,32 @@ export class PartCollector {
     const { keyValues, more, revision } = await this.pages.read(range, { consistency });
     for (let start = 0; start < keyValues.length; start += KEYS_AT_ONCE) {
       const owners = keyValues.slice(start, start + KEYS_AT_ONCE);
-      const values = await this.valuesAt(
-        owners.map(({ value }) => value),
-        revision,
-      );
-      const dead = owners.filter((owner, at) => !values[at]?.startsWith(this.headBeginning(owner)));
-      await Promise.all(dead.map((owner) => this.deleteUnlessNamed(owner)));
+      const keys = owners.map(({ value }) => ({ key: value, rangeEnd: '' }));
+      const found = await this.pages.readAll(keys, { consistency, revision });
+      const dead = owners.filter((owner, at) => !found[at]?.[0]?.value.startsWith(this.headBeginning(owner)));
+      if (dead.length > 0) await this.deleteUnlessNamed(dead);
     }
     if (more) await this.sweepOwners({ ...range, key: `${keyValues.at(-1)?.key}\0` });
   }
 
-  /** Reads the keys one by one if etcd does not allow so long a transaction. */
-  private async valuesAt(
-    keys: readonly string[],
-    revision: number,
-  ): Promise<readonly (string | undefined)[]> {
-    const success = keys.map((key) => ({ range: { key, revision } }));
-    const found = await this.pages.call(METHODS.transaction, { success }).then(
-      ({ answers }) => answers.map(({ range }) => range),
-      () => Promise.all(success.map(({ range }) => this.pages.call(METHODS.range, range))),
-    );
-    return found.map((range) => range?.keyValues[0]?.value);
+  private async deleteUnlessNamed(owners: readonly KeyValue[]): Promise<void> {
+    const [first = {}, ...others] = owners.map((owner) => this.guardedDeletionOf(owner));
+    const success = [first, ...others].map((transaction) => ({ transaction }));
+    try {
+      await this.pages.call(METHODS.transaction, others.length === 0 ? first : { success });
+    } catch (error) {
+      if (error === FULL) await Promise.all(owners.map((owner) => this.deletePlainly(owner)));
+      else if (others.length === 0 || (error !== TOO_LONG && error !== TOO_LARGE)) throw error;
+      else {
+        const half = Math.ceil(owners.length / 2);
+        await this.deleteUnlessNamed(owners.slice(0, half));
+        await this.deleteUnlessNamed(owners.slice(half));
+      }
+    }
   }
 
-  private async deleteUnlessNamed(owner: KeyValue): Promise<void> {
+  private guardedDeletionOf(owner: KeyValue): SentTransaction {
     const { key, value: name } = owner;
-    const deletion = this.deletionOf(key, this.names.owners);
     const beginning = this.headBeginning(owner);
     // A value begins with a text if it lies between that text and the next one of the same length.
     const next = beginning.slice(0, -1) + String.fromCharCode(beginning.charCodeAt(beginning.length - 1) + 1);
@@ -131,16 +132,16 @@ export class PartCollector {
       { result: GREATER, target: VALUE, key: name, value: beginning },
       { result: LESS, target: VALUE, key: name, value: next },
     ];
-    try {
-      await this.pages.call(METHODS.transaction, {
-        compare: [{ target: VALUE, key, value: name }],
-        success: [{ transaction: { compare: isNamed, failure: deletion } }],
-      });
-    } catch (error) {
-      if (error !== FULL) throw error;
-      // A full etcd takes only plain deletions. The owner and its key were read at one revision, and an id never comes back.
-      for (const { deleteRange } of deletion) await this.pages.call(METHODS.deleteRange, deleteRange);
-    }
+    return {
+      compare: [{ target: VALUE, key, value: name }],
+      success: [{ transaction: { compare: isNamed, failure: this.deletionOf(key, this.names.owners) } }],
+    };
+  }
+
+  /** A full etcd takes only plain deletions. The owner and its key were read at one revision, and an id never comes back. */
+  private async deletePlainly({ key }: KeyValue): Promise<void> {
+    for (const { deleteRange } of this.deletionOf(key, this.names.owners))
+      await this.pages.call(METHODS.deleteRange, deleteRange);
   }
 
   private headBeginning(owner: KeyValue): string {

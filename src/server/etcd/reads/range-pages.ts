@@ -7,10 +7,11 @@ import {
   METHODS,
   type Method,
   type RangeAnswer,
+  type TransactionAnswer,
 } from '../../../contracts/etcd/messages.js';
 import type { Consistency } from '../../../contracts/report/engines.js';
 import type { Host } from '../../replica/contract/host.js';
-import type { CallFailure } from '../client/call-failure.js';
+import { type CallFailure, isTooLong } from '../client/call-failure.js';
 import type { EtcdClient } from '../client/etcd-client.js';
 import { noMajority, REVISION_GONE, replyTo } from '../error-replies.js';
 import type { NameRange } from '../keys/key-names.js';
@@ -22,11 +23,14 @@ const PAGE_VALUES_MAX = 100;
 const RETRY_MS = 50;
 const RESTARTS_MAX = 3;
 
-interface PageOptions {
+export interface ReadSource {
   readonly consistency: Consistency;
-  readonly keysOnly?: boolean;
   /** Left out or 0: the current one. */
   readonly revision?: number;
+}
+
+interface PageOptions extends ReadSource {
+  readonly keysOnly?: boolean;
   readonly limit?: number;
 }
 
@@ -53,6 +57,16 @@ export class RangePages {
       this.client.call(METHODS.range, request, { timeoutMs: this.timeoutMs, mayBeStale }, done, failed),
     );
     return { ...page, revision: revision || (page.header?.revision ?? 0) };
+  }
+
+  /** All keys of each range, in as few calls as etcd allows. The ranges must be short. */
+  async readAll(ranges: readonly NameRange[], source: ReadSource): Promise<(readonly KeyValue[])[]> {
+    const found: (readonly KeyValue[])[] = [];
+    while (found.length < ranges.length) {
+      const some = ranges.slice(found.length, found.length + this.client.operationsMax);
+      found.push(...(await this.readTogether(some, source)));
+    }
+    return found;
   }
 
   /** The first page of names with their leases. From 3.7 on, etcd sends leases only together with values. */
@@ -103,6 +117,33 @@ export class RangePages {
       };
       call(resolve, failed);
     });
+  }
+
+  private async readTogether(
+    ranges: readonly NameRange[],
+    source: ReadSource,
+  ): Promise<(readonly KeyValue[])[]> {
+    const { consistency, revision = 0 } = source;
+    if (ranges.length > 1) {
+      const mayBeStale = consistency === 'stale';
+      const success = ranges.map((range) => ({ range: { ...range, revision, serializable: mayBeStale } }));
+      const options = { timeoutMs: this.timeoutMs, mayBeStale };
+      const answer = await this.retry<TransactionAnswer | CallFailure>((done, failed) =>
+        this.client.call(METHODS.transaction, { success }, options, done, (failure) =>
+          failure.type === 'refused' ? done(failure) : failed(failure),
+        ),
+      );
+      if ('answers' in answer) return answer.answers.map(({ range }) => range?.keyValues ?? []);
+      if (isTooLong(answer)) {
+        this.client.shortenBelow(ranges.length);
+        return this.readAll(ranges, source);
+      }
+    }
+    // A full etcd may refuse every transaction, and still serves plain reads.
+    const pages = await Promise.all(
+      ranges.map((range) => this.read(range, { consistency, revision, limit: 0 })),
+    );
+    return pages.map(({ keyValues }) => keyValues);
   }
 
   /** False also if etcd does not say. */

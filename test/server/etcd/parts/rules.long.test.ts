@@ -134,12 +134,10 @@ describe.skipIf(!hasEtcd)('large collections (needs etcd)', () => {
     expect(await write(gateway, 'a')).toEqual([61, 61, 61]);
     for (const line of ['RENAME renamed other', 'DEL l other']) await gateway.ask(line);
     const collector = new SmallGateway(etcd, { sweepMs: 50 });
-    const late: (() => void)[] = [];
-    collector.intercept = (request, send) => (DELETION.test(request) ? late.push(send) : send());
-    await expect.poll(() => late).toHaveLength(2);
+    const late = await collector.hold(/(deleteRange[^}]*~parts.*){2}/);
     await restore();
     const swept = collector.next(SWEEP);
-    for (const send of late) send();
+    late();
     await swept;
     await write(collector, 'b');
     await collector.ask(`RPUSH moved ${'c'.repeat(20)}`);
@@ -151,11 +149,13 @@ describe.skipIf(!hasEtcd)('large collections (needs etcd)', () => {
     expect([await cold(), await cold('LRANGE renamed 0 -1')]).toEqual([LIST, LIST]);
   });
 
-  test('a full etcd loses its garbage too', async () => {
+  test('a full etcd serves its collections, and loses its garbage too', async () => {
     const etcd = await Etcd.start('--quota-backend-bytes=1000000');
     const writer = new SmallGateway(etcd, { chunkBytes: 100_000 });
-    await writer.ask(['RPUSH', 'l', ...LIST]);
+    for (const key of ['l', 'a', 'b']) await writer.ask(['RPUSH', key, ...LIST]);
     await expect.poll(() => writer.ask(['RPUSH', 'l', 'x'.repeat(2_000_000)])).toMatch(/^MISCONF/);
+    const reader = new SmallGateway(etcd);
+    expect(await reader.ask('LRANGE a 0 -1', 'LRANGE b 0 -1')).toEqual([LIST, LIST]);
     expect(await new SmallGateway(etcd, { sweepMs: 50 }).ask('FLUSHALL')).toBe('OK');
     await expect.poll(() => storedParts(etcd)).toEqual([]);
   });
