@@ -1,6 +1,11 @@
 /** The Lua interpreter of a node. It keeps recent scripts compiled, and replaces a sandbox that a script has spoiled. */
 import { type BinaryString, ErrorReply, type Reply } from '../../base/resp/reply.js';
-import type { CompiledScript, Interpreter, Invocation } from '../store/commands/scripts/interpreter.js';
+import {
+  type CompiledScript,
+  type Interpreter,
+  type Invocation,
+  ScriptAborted,
+} from '../store/commands/scripts/interpreter.js';
 import { Deadline } from './deadline.js';
 import { sha1Of } from './libraries/redis.js';
 import { CACHED_SCRIPTS_MAX, CACHED_TEXT_BYTES_MAX, interpreterFailed, outOfStack } from './limits.js';
@@ -68,6 +73,7 @@ class LuaInterpreter implements Interpreter {
     const run = (invocation: Invocation): Reply => {
       if (isLight !== true || !this.idle?.references.has(name)) this.deadline.requireWatchdog();
       const reply = this.run(name, text, invocation, isLight === false ? null : exceeded);
+      if (reply instanceof ScriptAborted) throw reply;
       isLight ??= true;
       return reply;
     };
@@ -79,7 +85,7 @@ class LuaInterpreter implements Interpreter {
     text: BinaryString,
     invocation: Invocation,
     exceeded: (() => void) | null,
-  ): Reply {
+  ): Reply | ScriptAborted {
     return this.use(({ sandbox, references }) => {
       const known = references.get(name);
       if (known !== undefined) return sandbox.run(known, name, invocation, exceeded);

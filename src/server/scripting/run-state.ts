@@ -1,6 +1,6 @@
 /** Everything that a script can change outside Lua. It is reset for each run, so that no script affects the next. */
 import type { BinaryString, ErrorReply } from '../../base/resp/reply.js';
-import type { Invocation } from '../store/commands/scripts/interpreter.js';
+import type { Invocation, ScriptAborted } from '../store/commands/scripts/interpreter.js';
 import { DEFAULT_JSON_SETTINGS, type JsonSettings } from './libraries/json-settings.js';
 
 /** What scripts get from the process that runs them. */
@@ -21,6 +21,8 @@ export class RunState {
   /** Null until the script calls `math.randomseed`. */
   randomState: bigint | null = null;
   loggedLineCount = 0;
+  /** A command has thrown this, so it is the outcome of the run whatever the script returns. */
+  aborted: ScriptAborted | null = null;
   /** The script has changed something in Lua that outlasts it, so the interpreter must be replaced. */
   hasLeftTraces = false;
 
@@ -32,5 +34,6 @@ export class RunState {
     this.json = DEFAULT_JSON_SETTINGS;
     this.randomState = null;
     this.loggedLineCount = 0;
+    this.aborted = null;
   }
 }

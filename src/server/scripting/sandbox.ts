@@ -1,6 +1,6 @@
 /** A Lua state that compiles and runs scripts. After an exception it must not be used again. */
 import { type BinaryString, ErrorReply, type Reply } from '../../base/resp/reply.js';
-import type { Invocation } from '../store/commands/scripts/interpreter.js';
+import type { Invocation, ScriptAborted } from '../store/commands/scripts/interpreter.js';
 import { pushEnvironment } from './environment.js';
 import { LightRuns } from './light-runs.js';
 import { KEPT_MEMORY_BYTES_MAX } from './limits.js';
@@ -58,7 +58,12 @@ export class Sandbox {
   }
 
   /** `exceeded` is called before the run stops being light; null if that is of no interest. */
-  run(reference: number, name: string, invocation: Invocation, exceeded: (() => void) | null): Reply {
+  run(
+    reference: number,
+    name: string,
+    invocation: Invocation,
+    exceeded: (() => void) | null,
+  ): Reply | ScriptAborted {
     const { lua, state } = this;
     const { commandArguments, keyCount } = invocation;
     state.reset(invocation);
@@ -74,7 +79,8 @@ export class Sandbox {
     if (exceeded !== null) this.lightRuns.begin(exceeded);
     const hasFailed = lua.api.lua_pcall(lua.state, 0, 1, Slot.ErrorHandler) !== 0;
     this.lightRuns.end();
-    const reply = hasFailed ? this.readError(name) : new ReplyReader(lua, state.protocol).pop(0);
+    const reply =
+      state.aborted ?? (hasFailed ? this.readError(name) : new ReplyReader(lua, state.protocol).pop(0));
     lua.top = Slot.ArgumentsName;
     state.reset(null);
     return reply;

@@ -1,4 +1,4 @@
-import { describe, expect, test } from 'vitest';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { countStep } from '../../../src/base/progress/work-meter.js';
 import {
   BytesReply,
@@ -15,6 +15,7 @@ import {
 } from '../../../src/base/resp/reply.js';
 import { createInterpreter } from '../../../src/server/scripting/interpreter.js';
 import { CACHED_SCRIPTS_MAX, REPLY_NESTING_MAX } from '../../../src/server/scripting/limits.js';
+import { Sandbox } from '../../../src/server/scripting/sandbox.js';
 import { ScriptAborted } from '../../../src/server/store/commands/scripts/interpreter.js';
 import { evaluate } from './evaluate.js';
 
@@ -214,6 +215,27 @@ describe('limits hold inside pcall and built-in functions', () => {
     expect(() => evaluate(interpreter, "pcall(redis.pcall, 'ANY')", [], call)).toThrow(thrown);
     expect(run('return 1')).toBe(1);
   });
+
+  test.each([
+    ["redis.call('ANY')", 0],
+    ["redis.pcall('ANY'); redis.call('NEXT')", 0],
+    ["pcall(redis.call, 'ANY'); return 1", 0],
+    ["coroutine.resume(coroutine.create(function() redis.call('ANY') end)); return 1", 0],
+    ["while true do pcall(redis.call, 'ANY') end", 1],
+  ])(
+    'an abort is the outcome of %s, lets no further command run, and spoils %i sandboxes',
+    (text, spoiled) => {
+      const aborted = new ScriptAborted(new ErrorReply('ERR from the store'));
+      const call = vi.fn((): never => {
+        throw aborted;
+      });
+      const runs = vi.spyOn(Sandbox.prototype, 'run');
+      onTestFinished(() => runs.mockRestore());
+      expect(() => evaluate(interpreter, text, [], call)).toThrow(aborted);
+      expect([call.mock.calls.length, run('return 1')]).toEqual([1, 1]);
+      expect(new Set(runs.mock.contexts).size - 1).toBe(spoiled);
+    },
+  );
 
   test('a command cannot be longer than a request', () => {
     const text =

@@ -3,7 +3,8 @@ import { createHash } from 'node:crypto';
 import { formatDouble } from '../../../base/resp/double.js';
 import { REQUEST_BYTES_MAX, STRING_TOO_LONG, VALUE_BYTES_MAX } from '../../../base/resp/limits.js';
 import { REDIS_VERSION } from '../../../base/resp/redis-version.js';
-import { type BinaryString, ErrorReply } from '../../../base/resp/reply.js';
+import { type BinaryString, ErrorReply, type Reply } from '../../../base/resp/reply.js';
+import { ScriptAborted } from '../../store/commands/scripts/interpreter.js';
 import { LuaType } from '../machine/c-api.js';
 import type { Library, Stack } from '../machine/stack.js';
 import { pushReply, pushWrapped } from '../reply-to-lua.js';
@@ -45,10 +46,26 @@ function commandOnStack(lua: Stack): BinaryString[] | ErrorReply {
   return command;
 }
 
-function call(lua: Stack, run: RunState, raisesErrors: boolean): number {
+/**
+ * An exception spoils the sandbox, and a gateway aborts a script for each large collection that it has yet to load. So an abort
+ * first unwinds the script as an error of Lua. Only a script that catches that error and sends another command gets the exception.
+ */
+function runCommand(lua: Stack, run: RunState, command: BinaryString[]): Reply {
   if (run.invocation === null) throw new Error('A command was called outside a script.');
+  if (run.aborted !== null) throw run.aborted;
+  try {
+    return run.invocation.call(command);
+  } catch (error) {
+    if (!(error instanceof ScriptAborted)) throw error;
+    run.aborted = error;
+    lua.top = 0;
+    return raise(lua, 'the script was stopped');
+  }
+}
+
+function call(lua: Stack, run: RunState, raisesErrors: boolean): number {
   const command = commandOnStack(lua);
-  const reply = command instanceof ErrorReply ? command : run.invocation.call(command);
+  const reply = command instanceof ErrorReply ? command : runCommand(lua, run, command);
   lua.top = 0;
   pushReply(lua, reply, run.protocol);
   if (!(reply instanceof ErrorReply)) return 1;

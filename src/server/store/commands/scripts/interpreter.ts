@@ -13,7 +13,7 @@ export interface Invocation {
   /** The whole EVAL command: keys begin at position 3, and the other arguments follow them. */
   readonly commandArguments: readonly BinaryString[];
   readonly keyCount: number;
-  /** Runs a command for `redis.call`. Whatever it throws ends the script, even inside `pcall`, and is thrown on. */
+  /** Runs a command for `redis.call`. Whatever it throws is thrown on, even from inside `pcall`, and no further command runs. */
   call(commandArguments: BinaryString[]): Reply;
 }
 
