@@ -1,41 +1,76 @@
 /** `conclave upgrade`. */
 import { boolean } from '@oclif/core/flags';
+import { UserError } from '../src/base/errors/user-error.js';
 import { controlOf } from '../src/cluster/api/backend.js';
-import type { UpgradeResult } from '../src/cluster/api/upgrade.js';
+import { clusterOption } from '../src/cluster/api/clusters.js';
+import { PARTS_REQUIREMENT, type UpgradeResult } from '../src/cluster/api/upgrade.js';
 import { BaseCommand } from '../src/ui/cli/base-command.js';
+import { ignored, withAny } from '../src/ui/cli/flags/ignored-flags.js';
+import { confirm } from '../src/ui/terminal/confirm.js';
 
 export default class Upgrade extends BaseCommand {
   static override summary = 'Move a running cluster to the installed version.';
   static override description =
     `Starts the nodes that are down, then restarts the outdated ones one at a time, the leader last. Before each, it waits up to --timeout for a healthy cluster. With three or more voters, the cluster keeps serving, unless its nodes are too old to connect to new ones. For an attached cluster, only the gateway restarts.
 
-On etcd, it then lets the prefix store large collections in parts, which gateways before 0.9.0 cannot read. If other machines use the same prefix, first upgrade each of them with --keep-layout.
+On etcd, it then lets the prefix store large collections in parts, which gateways before 0.9.0 cannot read. Other machines may use the prefix of an attached cluster, so there it asks first. Without a terminal or --yes, it leaves that prefix as it is, names the remaining step, and exits with code 0.
 
 Safe to interrupt: run it again to finish. An upgraded cluster cannot go back to an earlier version.`;
   static override examples = [
     '<%= config.bin %> upgrade',
     '<%= config.bin %> upgrade -c staging --timeout 2m',
+    '<%= config.bin %> upgrade -c prod --yes',
   ];
 
   static override flags = {
     'keep-layout': boolean({
       description: 'On etcd, keep the data readable by gateways of earlier releases.',
     }),
+    yes: boolean({
+      char: 'y',
+      description: 'Confirm that all gateways of an attached prefix run 0.9.0 or later.',
+      ...ignored(['with --keep-layout, there is nothing to confirm.', withAny('keep-layout')]),
+    }),
   };
 
   async run(): Promise<UpgradeResult> {
     const { flags } = await this.parse(Upgrade);
-    const control = controlOf(this.backend(flags));
-    const timeoutMs = this.timeoutMs(flags);
-    const result = await this.context.interruptible((signal) =>
-      control.upgrade({ timeoutMs, signal, keepsLayout: flags['keep-layout'] }, (step) =>
-        this.print(`${step}\n`),
-      ),
-    );
+    const backend = this.backend(flags);
+    const options = { timeoutMs: this.timeoutMs(flags), keepsLayout: flags['keep-layout'] };
+    const upgrade = (isConfirmed: boolean): Promise<UpgradeResult> =>
+      this.context.interruptible((signal) =>
+        controlOf(backend).upgrade({ ...options, isConfirmed, signal }, (step) => this.print(`${step}\n`)),
+      );
+    const result = await upgrade(flags.yes);
     this.print(`Cluster "${result.cluster}" ${OUTCOMES[result.outcome]} conclave ${result.version}.\n`);
-    return result;
+    if (result.collections !== 'whole') return result;
+    this.print(REMAINING_STEP);
+    if (await this.isConfirmed()) return upgrade(true);
+    const remaining = `conclave upgrade --yes${clusterOption(backend)}`;
+    this.print(`The prefix is unchanged. Once all gateways are upgraded, run:\n  ${remaining}\n`);
+    return { ...result, remaining };
+  }
+
+  /** The gateway is upgraded by now, so neither a no nor a missing terminal is a failure. */
+  private async isConfirmed(): Promise<boolean> {
+    if (this.jsonEnabled()) return false;
+    try {
+      await (this.context.confirm?.(QUESTION) ?? confirm(QUESTION, '--yes', false));
+      return true;
+    } catch (error) {
+      if (error instanceof UserError && ['NOT_CONFIRMED', 'CONFIRMATION_NEEDED'].includes(error.code))
+        return false;
+      throw error;
+    }
   }
 }
+
+const REMAINING_STEP = `
+One step remains: storing large collections in parts. It cannot be undone.
+${PARTS_REQUIREMENT}
+An application behind an earlier gateway would get errors and could lose data.
+`;
+const QUESTION = 'Do all gateways run 0.9.0 or later? If so, change the prefix for good?';
 
 const OUTCOMES: Readonly<Record<UpgradeResult['outcome'], string>> = {
   upgraded: 'now runs',

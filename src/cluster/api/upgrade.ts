@@ -26,13 +26,20 @@ export interface UpgradeResult {
   /** In the order in which they were started. */
   readonly nodes: readonly UpgradedNode[];
   /** How etcd now stores large collections. Left out for other engines, and if the layout was to be kept. */
-  readonly collections?: 'parts' | 'unknown';
+  readonly collections?: 'parts' | 'whole' | 'unknown';
+  /** The command that gives parts to a shared prefix, if that step was not confirmed. */
+  readonly remaining?: string;
 }
 
 export interface UpgradeOptions {
   /** On etcd, upgrades only the gateways, because those of other machines may still be older. */
   readonly keepsLayout?: boolean | undefined;
+  /** The user has confirmed `PARTS_REQUIREMENT`. Without that, the prefix of an attached cluster keeps its layout. */
+  readonly isConfirmed?: boolean | undefined;
 }
+
+export const PARTS_REQUIREMENT =
+  'Every gateway that uses this prefix, also on other machines, must run conclave 0.9.0 or later.';
 
 /** Receives a sentence before each step. */
 export type OnUpgradeStep = (text: string) => void;

@@ -33,7 +33,8 @@ export const FORMATS = {
   moveJournal: { version: 1, title: 'move journal', code: 'HOME_TOO_NEW' },
   /** The version is in the name of the folder. A release ignores a pin that it does not know. */
   pin: { version: 1, title: 'pinned history', code: 'DATA_TOO_NEW' },
-  node: { version: 2, title: 'node configuration', code: 'HOME_TOO_NEW' },
+  /** Only the nodes of a cluster with parts on etcd have version 3. */
+  node: { version: 3, title: 'node configuration', code: 'HOME_TOO_NEW' },
   /** Only an endpoint with an address to bind has version 3. Otherwise, only a standalone one has version 2. */
   endpoint: { version: 3, title: 'endpoint', code: 'HOME_TOO_NEW' },
   /** A fault is written in the oldest version that has it: see `formatOf`. */
@@ -68,12 +69,15 @@ export const FORMATS = {
 export type FormatName = keyof typeof FORMATS;
 export type BinaryFormat = 'log' | 'durableMark' | 'snapshot' | 'store' | 'sharedLog' | 'registers';
 
-/** The version to write. Earlier releases would ignore the shards of a cluster, and find no keys. */
-export function versionFor(format: 'cluster' | 'node', cluster: { readonly sharding?: unknown }): number {
-  return cluster.sharding === undefined ? VERSIONS_WITHOUT_SHARDS[format] : FORMATS[format].version;
+/** The oldest version that keeps out the releases that would misread the shards of a cluster, or its parts on etcd. */
+export function versionFor(
+  format: 'cluster' | 'node',
+  { hasParts, sharding }: { readonly hasParts?: unknown; readonly sharding?: unknown },
+): number {
+  if (format === 'cluster') return sharding === undefined ? 2 : 3;
+  if (hasParts) return 3;
+  return sharding === undefined ? 1 : 2;
 }
-
-const VERSIONS_WITHOUT_SHARDS = { cluster: 2, node: 1 } as const;
 
 /** The magic with the current version. */
 export function magicOf(format: BinaryFormat): string {

@@ -126,7 +126,7 @@ export class EtcdEngine implements EtcdNodeEngine {
     this.messages = new WatchedMessages({ changes: this.changes, reader, names, host, timeoutMs });
     const pages = new RangePages(client, host, timeoutMs);
     const common = { cache, client, host, names, timeoutMs, wake };
-    this.large = new LargeCollections({ ...common, pages }, settings.parts);
+    this.large = new LargeCollections({ ...common, pages }, settings);
     const { layout, loader } = this.large;
     this.locks = new EtcdLocks({ client, host, layout, timeoutMs }, names, this.changes);
     const trialReader = (consistency: Consistency): TrialReader =>

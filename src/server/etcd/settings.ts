@@ -13,6 +13,8 @@ export interface EtcdSettings {
   readonly pin: ClusterPin;
   /** Only for an etcd that conclave has started. The history of any other belongs to its operator. */
   readonly quotaBytes?: number | undefined;
+  /** Even an empty prefix gets parts only on request, because earlier releases may use it. */
+  readonly keepsLayout?: boolean;
   /** Left out: `PART_SETTINGS`. */
   readonly parts?: PartSettings | undefined;
 }

@@ -183,6 +183,7 @@ function gatewayConfiguration(
     password: null,
     limits: { ...LIMITS, requestTimeoutMs },
     etcd,
+    hasParts: true,
   };
 }
 

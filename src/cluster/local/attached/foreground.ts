@@ -26,6 +26,7 @@ import {
   checkEndpoints,
   checkUser,
   detach,
+  noteUsedPrefix,
   prefixWarning,
   recordOf,
   refuseOverlap,
@@ -151,6 +152,7 @@ class ForegroundGateway {
     await pollUntil({ timeoutMs: Infinity, signal }, () => isListening(home, record));
     await this.awaitEtcd(() => checkUser(home, request, options), signal);
     refuseOverlap(home, record.name);
+    await noteUsedPrefix(home, record.name, { ...options, signal });
     const warning = prefixWarning(request.etcd.prefix ?? PREFIX);
     if (warning !== null) this.log('warn', warning);
     for (const { message } of await findEtcdAdvice(home, record.name)) this.log('warn', message);

@@ -2,60 +2,67 @@
 
 import { errorMessage } from '../../../base/errors/user-error.js';
 import { ErrorReply } from '../../../base/resp/reply.js';
-import { poll } from '../../../base/system/poll.js';
 import { clusterOption } from '../../api/clusters.js';
 import type { Patience } from '../../api/control.js';
-import type { OnUpgradeStep, UpgradeResult } from '../../api/upgrade.js';
+import {
+  describeDataUpgrade,
+  type OnUpgradeStep,
+  type UpgradeOptions,
+  type UpgradeResult,
+} from '../../api/upgrade.js';
 import { requireClusterRecord } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
-import { askGateway, connectedGateways, PARTS_REQUIREMENT } from '../state/etcd-gateways.js';
+import { markParts } from '../registry/parts-mark.js';
+import { askGateway, informedGateways } from '../state/etcd-gateways.js';
 
-/** Gateways can be upgraded while etcd is down, so a failure here is reported, but not thrown. */
+/** The caller holds the operation lock. Gateways can be upgraded while etcd is down, so a failure here is reported, but not thrown. */
 export async function upgradeLayout(
   home: Home,
   result: UpgradeResult,
-  patience: Patience,
+  options: Patience & UpgradeOptions,
   onStep: OnUpgradeStep,
 ): Promise<UpgradeResult> {
   const record = requireClusterRecord(home, result.cluster);
   try {
     if (result.outcome === 'not running') throw new Error('no gateway is running');
-    const hasChanged =
-      (await enableParts(home, record.name, patience, onStep)) || result.outcome === 'upgraded';
-    return { ...result, outcome: hasChanged ? 'upgraded' : 'up to date', collections: 'parts' };
+    return await enableParts(home, result, options, onStep);
   } catch (error) {
-    patience.signal?.throwIfAborted();
+    options.signal?.throwIfAborted();
     onStep(
-      `Could not make sure that large collections are stored in parts: ${errorMessage(error).replace(/\.$/, '')}.\nOnce the cluster accepts writes, run: conclave upgrade${clusterOption(record)}`,
+      `Could not make sure that large collections are stored in parts: ${errorMessage(error).replace(/\.$/, '')}.\nOnce the cluster accepts writes, run: conclave upgrade${options.isConfirmed ? ' --yes' : ''}${clusterOption(record)}`,
     );
     return { ...result, collections: 'unknown' };
   }
 }
 
-/** Resolves with false if the prefix has them already. */
 async function enableParts(
   home: Home,
-  cluster: string,
-  patience: Patience,
+  result: UpgradeResult,
+  options: Patience & UpgradeOptions,
   onStep: OnUpgradeStep,
-): Promise<boolean> {
-  const record = requireClusterRecord(home, cluster);
-  const gateways = await poll(patience, async (deadline) => {
-    const connected = await connectedGateways(home, record);
-    const informed = connected.filter(({ report }) => report.collections !== 'unknown');
-    if (informed.length > 0) return informed;
-    if (deadline.isOver) throw new Error('no gateway can read from etcd');
-    return undefined;
-  });
-  if (gateways.every(({ report }) => report.collections === 'parts')) return false;
-  patience.signal?.throwIfAborted();
+): Promise<UpgradeResult> {
+  const record = requireClusterRecord(home, result.cluster);
+  const gateways = await informedGateways(home, record, options);
+  if (gateways.length === 0) throw new Error('no gateway can read from etcd');
+  const hasParts = gateways.every(({ report }) => report.collections === 'parts');
+  const isShared = record.attached !== undefined;
+  if (!hasParts && isShared && !options.isConfirmed) return { ...result, collections: 'whole' };
+  options.signal?.throwIfAborted();
+  // Earlier releases must be shut out before the first part is stored.
+  if (!record.hasParts) {
+    markParts(home, record.name, true);
+    onStep(
+      isShared
+        ? 'Earlier releases can no longer start the gateway on this machine.'
+        : describeDataUpgrade(record.name, result.version),
+    );
+  }
+  if (hasParts) return { ...result, collections: 'parts' };
   // One would do, but the others would notice only after this command has ended.
   for (const gateway of gateways) {
-    const reply = await askGateway(record, gateway, 'UPGRADE', patience.timeoutMs);
+    const reply = await askGateway(record, gateway, 'UPGRADE', options.timeoutMs);
     if (reply instanceof ErrorReply) throw new Error(reply.message);
   }
-  onStep(
-    `Large collections under "${gateways[0]?.report.prefix}" are stored in parts from now on.\n${PARTS_REQUIREMENT}\nAn earlier one cannot read them, and loses those that it renames or backs up.`,
-  );
-  return true;
+  onStep(`Large collections under "${gateways[0]?.report.prefix}" are stored in parts from now on.`);
+  return { ...result, outcome: 'upgraded', collections: 'parts' };
 }

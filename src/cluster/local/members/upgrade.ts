@@ -65,10 +65,10 @@ export async function upgradeCluster(
   onStep: OnUpgradeStep,
 ): Promise<UpgradeResult> {
   const { engine } = requireClusterRecord(home, cluster);
-  const result = await withNodesInSight(home, cluster, 'upgrade', options, () =>
-    new Upgrade(home, cluster, options, onStep).run(),
-  );
-  return engine === 'etcd' && !options.keepsLayout ? upgradeLayout(home, result, options, onStep) : result;
+  return withNodesInSight(home, cluster, 'upgrade', options, async () => {
+    const result = await new Upgrade(home, cluster, options, onStep).run();
+    return engine === 'etcd' && !options.keepsLayout ? upgradeLayout(home, result, options, onStep) : result;
+  });
 }
 
 class Upgrade {

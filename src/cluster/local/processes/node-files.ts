@@ -41,6 +41,7 @@ export function writeNodeConfiguration(home: Home, record: ClusterRecord, node: 
     skipsSync: record.skipsSync,
     ephemeral: record.ephemeral || undefined,
     pastBeginning: record.pastBeginning,
+    hasParts: record.hasParts,
     limits: nodeLimits(record.electionTimeoutMs),
     ...etcdPart(record, node),
   };

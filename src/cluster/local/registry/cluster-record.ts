@@ -77,6 +77,8 @@ export interface ClusterRecord extends NamedCluster, StoredSettings {
   readonly etcdProgram?: string;
   /** Only for a cluster that conclave did not start: its single member here is a gateway to that. */
   readonly attached?: AttachedEtcd;
+  /** Its prefix in etcd is known to have parts, or the cluster is so new that it gives them to an empty prefix. See `parts-mark.ts`. */
+  readonly hasParts?: true | undefined;
   /** `down` removes the cluster with its data. */
   readonly ephemeral: boolean;
   /** The nodes of this temporary cluster never sync their files. With `sync: false`, they do so in the background. */
@@ -329,6 +331,7 @@ const RECORD = v.object({
   project: v.optional(v.object({ folder: v.string(), keys: texts, data: texts })),
   dev: v.optional(v.object({ users: v.array(v.custom(isProcessIdentity)), stopsAfterLast: v.boolean() })),
   ...v.entriesFromList(['hasProjectPassword', 'isOpenedByProject'], v.optional(v.boolean())),
+  hasParts: v.optional(v.literal(true)),
   isResting: v.optional(v.literal(true)),
   hasLostPower: v.optional(v.literal(true)),
   pastBeginning: v.optional(v.object({ revision: v.number(), after: v.string() })),

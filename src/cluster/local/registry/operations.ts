@@ -17,7 +17,7 @@ import { busyError, type LockWait, ownIdentity, readLock, withOperationLock } fr
 import { isSameCluster, presentRecord } from './present-record.js';
 import { saveClusterRecord } from './registry.js';
 import { remove } from './remove.js';
-import { copyPastBeginning } from './restore-record.js';
+import { copyToNodes } from './restore-record.js';
 
 export { operationOf } from '../../api/operation.js';
 
@@ -111,7 +111,7 @@ export function markOperation(
       ...(loaded && { loaded: await digestsAfter(record, operation, loaded) }),
       ...(pastBeginning && { pastBeginning }),
     });
-    if (pastBeginning) copyPastBeginning(home, ended);
+    if (pastBeginning) copyToNodes(home, ended, { pastBeginning });
     if (operationOf(ended, 'move') === undefined) remove(home.moveJournalFile(known.name));
   });
 }

@@ -5,6 +5,7 @@ import { lstatSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { UserError, withFileErrors } from '../../../base/errors/user-error.js';
 import { isObject } from '../../../base/text/json.js';
+import type { NodeConfiguration } from '../../../contracts/configuration/configuration.js';
 import { storedSettingsOf } from '../../../contracts/settings/cluster-settings.js';
 import { checkFormat } from '../../../contracts/versions/file-format.js';
 import { versionFor } from '../../../contracts/versions/formats.js';
@@ -28,14 +29,19 @@ export function recordFromNodes(home: Home, name: string): ClusterRecord | null 
   return null;
 }
 
-/** For nodes that are running, whose configuration would otherwise get it only at their next start. */
-export function copyPastBeginning(home: Home, { members, name, pastBeginning }: ClusterRecord): void {
+/** For nodes that are running, whose configuration would otherwise get the fields only at their next start. */
+export function copyToNodes(
+  home: Home,
+  { members, name }: ClusterRecord,
+  fields: Partial<NodeConfiguration>,
+): void {
   for (const { id } of members) {
     const file = home.nodeConfigurationFile(name, id);
     const configuration = readIfSound(file);
     if (!isObject(configuration)) continue;
+    checkFormat('node', file, configuration);
     withFileErrors(file, () =>
-      writeWhole(file, JSON.stringify({ ...configuration, pastBeginning }, null, 2), 0o600),
+      writeWhole(file, JSON.stringify({ ...configuration, ...fields }, null, 2), 0o600),
     );
   }
 }
@@ -71,6 +77,7 @@ function parseConfiguration(home: Home, name: string, file: string): ClusterReco
     ...(isObject(etcd) && etcdProgram === null
       ? { attached: { access: etcd, isGatewayKept: idleMsMax === null } }
       : {}),
+    ...(configuration.hasParts ? { hasParts: true } : {}),
     ...(configuration.skipsSync ? { skipsSync: true } : {}),
     ...(configuration.pastBeginning ? { pastBeginning: configuration.pastBeginning } : {}),
     ephemeral: dirname(configuration.dataFolder) === home.ephemeralFolder(name),

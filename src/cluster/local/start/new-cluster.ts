@@ -48,7 +48,7 @@ export async function newRecord(home: Home, request: UpRequest, plan: StartPlan)
     // etcd makes no promise about its data without syncs, so it keeps them.
     ...(request.skipsSync && hasOwnData && { skipsSync: true }),
     ...(password !== undefined && { password }),
-    ...(etcdProgram && { etcdProgram }),
+    ...(etcdProgram && { etcdProgram, hasParts: true }),
     ...(plan.data && { data: plan.data }),
     ...(project && { project: project.summary }),
     ...(operation && { operations: [{ ...operation, worker: ownWorker() }] }),

@@ -36,9 +36,11 @@ import type { Home } from '../registry/home.js';
 import { changedFiles } from '../registry/loaded-files.js';
 import { type LockOwner, RESTING_OPERATION } from '../registry/operation-lock.js';
 import { endOperation, workerOn } from '../registry/operations.js';
+import { markParts } from '../registry/parts-mark.js';
 import { removeCluster, saveClusterRecord } from '../registry/registry.js';
 import { hasEarlierData, holdVersion, releaseVersion } from '../registry/version-hold.js';
 import { withEndpoint } from '../state/endpoint-status.js';
+import { informedGateways } from '../state/etcd-gateways.js';
 import { clusterStatus, withUnfinished } from '../state/status.js';
 import { endReservation, withAddress } from './address.js';
 import {
@@ -109,6 +111,9 @@ export async function startLocked(
       const endpoint = await (purpose === 'wake'
         ? resumeEndpoint(home, nodes.record)
         : changeEndpoint(home, nodes.record, plan.endpoint, isNew));
+      const mayUpgrade = purpose !== 'wake' && !status.otherVersions?.length;
+      const hasMarkedParts =
+        mayUpgrade && waiting.wait && (await markFoundParts(home, nodes.record, options));
       const record = saveOutcome(home, request, { ...plan.changes, etcdProgram: planned.etcdProgram });
       const promisedPort = isNew ? endReservation(home, request) : undefined;
       return {
@@ -122,7 +127,7 @@ export async function startLocked(
         changedData: await changedFiles(record, request.project?.summary.data ?? record.data ?? []),
         unapplied: plan.unapplied,
         hasLostPower: nodes.record.hasLostPower,
-        isUpgraded: observed.hasEarlierData && purpose !== 'wake' && !status.otherVersions?.length,
+        isUpgraded: (mayUpgrade && observed.hasEarlierData) || hasMarkedParts,
         ignored: plan.ignored,
       };
     } catch (error) {
@@ -134,6 +139,15 @@ export async function startLocked(
       throw isNew && error instanceof NodeEndedError ? error.afterRollback() : error;
     }
   });
+}
+
+/** 0.9.0 has stored parts on etcd without a mark, and only running gateways can tell. Returns whether it has added the mark. */
+async function markFoundParts(home: Home, record: ClusterRecord, options: UpOptions): Promise<boolean> {
+  if (record.engine !== 'etcd' || record.hasParts) return false;
+  const gateways = await informedGateways(home, record, options);
+  const hasParts = gateways.some(({ report }) => report.collections === 'parts');
+  if (hasParts) markParts(home, record.name, true);
+  return hasParts;
 }
 
 function outcomeOf({ down, isStopped, record }: Observed): UpResult['outcome'] {

@@ -5,9 +5,10 @@ import { poll } from '../../../base/system/poll.js';
 import { OPERATIONS_ADVISED } from '../../../contracts/etcd/messages.js';
 import { describeUnknownStorage } from '../../../contracts/report/etcd-storage.js';
 import { type Advice, clusterOption } from '../../api/clusters.js';
+import { PARTS_REQUIREMENT } from '../../api/upgrade.js';
 import { type ClusterRecord, readableRecords } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
-import { askGateway, connectedGateways, PARTS_REQUIREMENT } from './etcd-gateways.js';
+import { askGateway, connectedGateways } from './etcd-gateways.js';
 import { otherVersionsOf } from './other-versions.js';
 
 const PROBE_MS_MAX = 5000;

@@ -1,7 +1,9 @@
 /** Asks the gateways of a cluster on this machine about the etcd behind them. */
 
 import type { Reply } from '../../../base/resp/reply.js';
+import { poll } from '../../../base/system/poll.js';
 import type { EtcdReport } from '../../../contracts/report/etcd-report.js';
+import type { Patience } from '../../api/control.js';
 import { connectToNode } from '../../client/connect-to-node.js';
 import type { ClusterRecord, MemberAddress } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
@@ -13,14 +15,24 @@ interface Gateway {
   readonly report: EtcdReport;
 }
 
-export const PARTS_REQUIREMENT =
-  'Every gateway that uses this prefix, also on other machines, must run conclave 0.9.0 or later.';
-
 /** Those that answer, and are connected to etcd. */
 export async function connectedGateways(home: Home, record: ClusterRecord): Promise<readonly Gateway[]> {
   return (await observeLocalNodes(home, record)).flatMap(({ member, report }) =>
     report?.engine === 'etcd' && report.endpoint !== null ? { member, report } : [],
   );
+}
+
+/** Waits for gateways that know how the prefix stores large collections. Empty if none does in time. */
+export function informedGateways(
+  home: Home,
+  record: ClusterRecord,
+  patience: Patience,
+): Promise<readonly Gateway[]> {
+  return poll(patience, async (deadline) => {
+    const connected = await connectedGateways(home, record);
+    const informed = connected.filter(({ report }) => report.collections !== 'unknown');
+    return informed.length > 0 || deadline.isOver ? informed : undefined;
+  });
 }
 
 export async function askGateway(

@@ -4,9 +4,10 @@ import type { EtcdClient } from '../client/etcd-client.js';
 import type { KeyCache } from '../keys/key-cache.js';
 import type { KeyNames } from '../keys/key-names.js';
 import type { RangePages } from '../reads/range-pages.js';
+import type { EtcdSettings } from '../settings.js';
 import { DraftWriter } from './drafts.js';
 import { PartCollector } from './part-collector.js';
-import { PART_SETTINGS, PartNames, type PartSettings } from './part-layout.js';
+import { PART_SETTINGS, PartNames } from './part-layout.js';
 import { PartLoader } from './part-loader.js';
 import { PartPlanner } from './part-planner.js';
 import { PrefixLayout } from './prefix-layout.js';
@@ -33,13 +34,13 @@ export class LargeCollections {
 
   constructor(
     { cache, client, host, names, pages, timeoutMs, wake }: Dependencies,
-    settings: PartSettings = PART_SETTINGS,
+    { keepsLayout = false, parts: settings = PART_SETTINGS }: Pick<EtcdSettings, 'keepsLayout' | 'parts'>,
   ) {
     const onProgress = (): void => {
       this.progressMs = host.nowMs();
     };
     this.names = new PartNames(names);
-    this.layout = new PrefixLayout(pages, names.all, this.names.enabled, host, wake);
+    this.layout = new PrefixLayout(pages, names.all, this.names.enabled, host, wake, keepsLayout);
     this.loader = new PartLoader(pages, host, this.names, cache, onProgress);
     this.planner = new PartPlanner(names, this.names, settings, () => this.areEnabled);
     this.drafts = new DraftWriter(client, pages, this.names, { ...settings, timeoutMs, onProgress });

@@ -1,6 +1,7 @@
 /**
  * Whether collections may be stored in parts. A prefix that has keys may also have gateways of an earlier release, which cannot read
- * parts, so only its user can allow them. An empty prefix gets them at once.
+ * parts, so only its user can allow them. An empty prefix gets them at once, but only from a new cluster or attachment: the
+ * queue that two machines share may be empty just when one of them restarts its gateway.
  */
 import { ErrorReply, OK, type Reply } from '../../../base/resp/reply.js';
 import { CREATE_REVISION, METHODS } from '../../../contracts/etcd/messages.js';
@@ -27,6 +28,7 @@ export class PrefixLayout {
     private readonly key: string,
     private readonly host: Pick<Host, 'nowMs'>,
     private readonly wake: () => void,
+    private readonly keepsLayout: boolean,
   ) {}
 
   /** Call it regularly. It resolves when no check is running. */
@@ -52,7 +54,7 @@ export class PrefixLayout {
   private async find(): Promise<void> {
     const found = await resultOf(async () => {
       if (await this.hasKeys({ key: this.key, rangeEnd: '' })) return true;
-      if (this.collections === 'whole') return false;
+      if (this.keepsLayout || this.collections === 'whole') return false;
       if (!(await this.hasKeys(this.prefix))) await this.mark();
       // Another new gateway may have been faster.
       return this.hasKeys({ key: this.key, rangeEnd: '' });

@@ -29,6 +29,7 @@ export async function etcdSettings(configuration: NodeConfiguration): Promise<Et
     requestTimeoutMs: limits.requestTimeoutMs,
     pin: readPin(configuration),
     quotaBytes: configuration.etcdProgram ? ETCD_QUOTA_BYTES : undefined,
+    keepsLayout: !configuration.hasParts,
     access: new AccessFiles(etcd),
   };
 }
