@@ -45,6 +45,7 @@ const LAYERS = {
     past: NODE,
     etcd: nodeWith('@grpc/grpc-js'),
     node: nodeWith('pino', 'valibot'),
+    library: NODE,
   },
   cluster: {
     api: PURE,

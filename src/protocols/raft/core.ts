@@ -183,7 +183,7 @@ export class RaftCore extends CoreView {
     if (metadata.index > (state.snapshot?.index ?? 0)) state.snapshot = metadata;
   }
 
-  /** Drops the log up to `metadata.index`, which a durable snapshot covers. */
+  /** Drops the log up to `metadata.index`, which a durable snapshot covers. Followers get it through the option `readSnapshotChunk`. */
   compact(metadata: SnapshotMetadata): void {
     const { state } = this;
     this.snapshotTaken(metadata);

@@ -13,7 +13,8 @@ import {
   type HardState,
   LogEntry,
 } from '../../../../protocols/consensus/types.js';
-import { createRaftCore } from '../../../../protocols/raft/create-core.js';
+import { RaftCore } from '../../../../protocols/raft/core.js';
+import { withDefaults } from '../../../../protocols/raft/defaults.js';
 import type { LogPosition } from '../../../wal/log/log-checks.js';
 import type { Host } from '../../contract/host.js';
 import { appendDurably, soleMembers } from '../../shared/data-folder.js';
@@ -28,7 +29,9 @@ import { recoverMachine } from './recover-machine.js';
 export async function becomeSoleVoter(settings: RaftReplicaSettings, host: Host): Promise<void> {
   const { wal, snapshots, state } = await recoverMachine(settings, host);
   const { id, bootstrap } = settings;
-  const core = createRaftCore({ id, voters: bootstrap.voters, random: host.random, recovered: state });
+  const core = new RaftCore(
+    ...withDefaults({ id, voters: bootstrap.voters, random: host.random, recovered: state }),
+  );
   const { configuration, lastLogIndex, lastLogTerm, term } = core;
   const end = { index: lastLogIndex, term: lastLogTerm };
   const change = soleVoterChange(settings, configuration, { end, hardState: { currentTerm: term } });

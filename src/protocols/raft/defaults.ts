@@ -1,13 +1,12 @@
-/** Creates a core from a name, the voters and a source of randomness; everything else has a default. */
+/** A core needs a name, the voters and a source of randomness; everything else has a default. */
 import { newConfiguration } from '../consensus/configuration.js';
 import { GROUP_ID, type NodeId } from '../consensus/types.js';
-import { RaftCore } from './core.js';
 import type { RaftOptions, RecoveredState } from './options.js';
 
 /**
  * What `createRaftCore` takes. Any other field of `RaftOptions` may be set, too. The defaults: an election timeout of 10 to
  * 20 ticks, a heartbeat every 2 ticks, messages of up to 1 MiB of entries, 8 of them in flight to each follower,
- * 64 MiB of uncommitted entries, and no snapshots.
+ * 64 MiB of uncommitted entries, and the whole log in memory. A program that calls `compact` also needs `readSnapshotChunk`.
  */
 export interface RaftCoreSettings extends Partial<RaftOptions> {
   /** Name of this node. */
@@ -23,7 +22,7 @@ export interface RaftCoreSettings extends Partial<RaftOptions> {
 const MEBIBYTE = 2 ** 20;
 const INCARNATIONS = 2 ** 47;
 
-const DEFAULTS = {
+export const DEFAULTS = {
   groupId: GROUP_ID,
   electionTimeoutTicksMin: 10,
   electionTimeoutTicksMax: 20,
@@ -45,15 +44,17 @@ const FIRST_START: Omit<RecoveredState, 'bootstrap'> = {
   lost: null,
 };
 
-/**
- * Creates the core of one node. It starts as a follower, and starts elections only if it is among the voters.
- * Throws `InvariantError` if `recovered` has a log with gaps.
- */
-export function createRaftCore(settings: RaftCoreSettings): RaftCore {
-  const { voters, recovered, ...options } = settings;
-  const incarnation = 1 + Math.floor(options.random() * INCARNATIONS);
-  return new RaftCore(
-    { ...DEFAULTS, incarnation, ...options },
-    { ...FIRST_START, ...recovered, bootstrap: newConfiguration(voters) },
-  );
+/** The arguments of `RaftCore`. A setting that is undefined or null counts as left out. */
+export function withDefaults(settings: RaftCoreSettings): [RaftOptions, RecoveredState] {
+  const { id, random, voters, recovered, ...options } = settings;
+  const incarnation = 1 + Math.floor(random() * INCARNATIONS);
+  return [
+    { ...DEFAULTS, incarnation, id, random, ...given(options) },
+    { ...FIRST_START, ...given(recovered ?? {}), bootstrap: newConfiguration(voters) },
+  ];
+}
+
+function given<Fields extends object>(fields: Fields): Partial<Fields> {
+  const pairs = Object.entries(fields).filter(([, value]) => value !== undefined && value !== null);
+  return Object.fromEntries(pairs) as Partial<Fields>;
 }

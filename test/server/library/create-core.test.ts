@@ -6,7 +6,7 @@ import {
   InvariantError,
   LogEntry,
   type RaftCore,
-} from '../../../src/protocols/raft/index.js';
+} from '../../../src/server/library/index.js';
 
 const random = (): number => 0.5;
 
