@@ -14,7 +14,7 @@ const COMPILER = createRequire(import.meta.url)
 
 const PROGRAM = `
 import { startCluster, UserError, type TestCluster } from 'conclave';
-import { createRaftCore } from 'conclave/raft';
+import { createRaftCore, decodeEntries, encodeEntries, LogEntry } from 'conclave/raft';
 import { Ring } from 'conclave/ring';
 
 export async function use(): Promise<string | null> {
@@ -29,6 +29,7 @@ export async function use(): Promise<string | null> {
   return cluster.get('key');
 }
 export const isOurs = (error: unknown): boolean => error instanceof UserError && error.code !== '';
+export const entries: LogEntry[] = decodeEntries(encodeEntries([new LogEntry(1, 1, 1, new Uint8Array())]));
 export const others = [createRaftCore, Ring];
 `;
 

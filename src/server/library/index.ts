@@ -47,5 +47,6 @@ export type {
 export type { FollowerProgress } from '../../protocols/raft/replication/progress.js';
 export type { Proposed } from '../../protocols/raft/replication/proposals.js';
 export { createRaftCore, RaftCore } from './core.js';
+export { decodeEntries, decodeMessage, encodeEntries, encodeMessage } from './encoding.js';
 export { LogEntry } from './entries.js';
 export { EncodingError, MissingOptionError } from './errors.js';
