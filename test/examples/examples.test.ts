@@ -1,8 +1,9 @@
 /** The programs in examples/ run as they are, and print what the documents show. */
 import { execFileSync } from 'node:child_process';
-import { readFileSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
+import { temporaryFolder } from '../temporary-folder.js';
 
 const ROOT = fileURLToPath(new URL('../..', import.meta.url));
 
@@ -14,10 +15,18 @@ function shownOutput(document: string, command: string): string | undefined {
 
 test.each([
   ['raft-in-60-lines.js', 'docs/reference/raft-library.md'],
+  ['raft-over-tcp/main.js', 'docs/reference/raft-library.md'],
   ['ring.js', 'docs/reference/javascript-api.md'],
-])('%s prints what %s shows', (example, document) => {
-  const output = execFileSync(process.execPath, [`examples/${example}`], { cwd: ROOT, encoding: 'utf8' });
+])('%s prints what %s shows, and leaves no files', (example, document) => {
+  const env = { ...process.env, TMPDIR: temporaryFolder() };
+  const output = execFileSync(process.execPath, [`examples/${example}`], {
+    cwd: ROOT,
+    encoding: 'utf8',
+    env,
+    timeout: 120_000,
+  });
   expect(output).toBe(shownOutput(document, `node examples/${example}`));
+  expect(readdirSync(env.TMPDIR)).toEqual([]);
 });
 
 test('raft-in-60-lines.js has at most 60 lines', () => {
