@@ -1,11 +1,16 @@
 /** The core as other programs get it. conclave's own nodes use the plain core, so they do not pay for these checks and conversions. */
-import type { Effects } from '../../protocols/consensus/effects.js';
+
+import type { Effects, RefusalReason } from '../../protocols/consensus/effects.js';
+import type { MemberChange } from '../../protocols/consensus/member-change.js';
 import type { LogIndex } from '../../protocols/consensus/types.js';
 import { RaftCore as PlainCore } from '../../protocols/raft/core.js';
 import { DEFAULTS, type RaftCoreSettings, withDefaults } from '../../protocols/raft/defaults.js';
+import type { ChangeRefused } from '../../protocols/raft/membership/changing.js';
 import type { RaftMessage } from '../../protocols/raft/messages.js';
 import type { RaftOptions, RecoveredState } from '../../protocols/raft/options.js';
+import type { Proposed, ProposedKind } from '../../protocols/raft/replication/proposals.js';
 import { exposeEntries, type LogEntry, restoreEntry, restoreMessage } from './entries.js';
+import { EncodingError } from './errors.js';
 import { checkFollower } from './stuck-followers.js';
 
 /**
@@ -26,6 +31,21 @@ export class RaftCore extends PlainCore {
   override step(message: RaftMessage): void {
     super.step(restoreMessage(message));
     if (message.type === 'appendEntriesResponse') checkFollower(this.state, message);
+  }
+
+  override propose(kind: ProposedKind, data: Uint8Array): Proposed | { readonly refused: RefusalReason } {
+    // The core needs only a length, and programs without types may rely on that to propose text.
+    if (typeof data?.length !== 'number')
+      throw new EncodingError(
+        'The data of a proposal must be bytes. Example: Buffer.from(JSON.stringify(command))',
+      );
+    return super.propose(kind, data);
+  }
+
+  override changeMembers(change: MemberChange): Proposed | ChangeRefused {
+    if (this.role === 'leader') return super.changeMembers(change);
+    const advice = this.leader === null ? 'wait for an election' : `ask ${this.leader}`;
+    return { refused: `only the leader can change the members; ${advice}`, isTemporary: true };
   }
 
   override takeEffects(): Effects<RaftMessage> {

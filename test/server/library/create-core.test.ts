@@ -7,6 +7,7 @@ import {
   LogEntry,
   type RaftCore,
 } from '../../../src/server/library/index.js';
+import { Group } from './group.js';
 
 const random = (): number => 0.5;
 
@@ -52,4 +53,18 @@ it('a log with a gap is an InvariantError', () => {
   const entries = [new LogEntry(2, 1, EntryKind.Command, new Uint8Array())];
   const create = (): unknown => createRaftCore({ id: 'n1', voters: ['n1'], random, recovered: { entries } });
   expect(create).toThrow(InvariantError);
+});
+
+it('a follower that is asked to change the members names the leader', () => {
+  const change = { add: [], promote: [], demote: ['b'], remove: [] };
+  expect(new Group().last.changeMembers(change)).toEqual({
+    refused: 'only the leader can change the members; ask a',
+    isTemporary: true,
+  });
+});
+
+it('an object that is proposed in place of bytes never enters the log', () => {
+  const { leader } = new Group();
+  expect(() => leader.propose(EntryKind.Command, { key: 1 } as never)).toThrow('must be bytes');
+  expect(leader.lastLogIndex).toBe(1);
 });
