@@ -51,6 +51,8 @@ export interface RequestLimits {
 export class RequestDecoder {
   /** Until this is true, only small requests are accepted. Applies from the next request on. */
   authenticated: boolean;
+  /** Whether any request has been a line typed by hand. */
+  hasInlineRequests = false;
 
   private readonly input = new InputBuffer();
   /** Of the current request; the first `argumentCount` are filled. */
@@ -292,6 +294,7 @@ export class RequestDecoder {
     this.input.start = lineFeed + 1;
     this.givenRefusal = null;
     this.given = line.length;
+    this.hasInlineRequests = true;
     if (HTTP_LINE.test(line)) this.fail('this port speaks RESP, not HTTP');
     return splitArguments(line) ?? this.fail('unbalanced quotes in request');
   }

@@ -302,6 +302,47 @@ describe('after a refused MULTI', () => {
     expect(await client.ask('INCR k', 'EXEC', 'GET k')).toEqual([NOT_RUN, aborted, null]);
   });
 
+  it.each([
+    [['INCR k', 'UNKNOWN'], 'EXEC', [NOT_SUPPORTED, NOT_SUPPORTED]],
+    [[], 'EXEC', NOT_SUPPORTED],
+    [['INCR k'], 'DISCARD', 'OK'],
+    [['INCR k'], 'RESET', 'RESET'],
+  ])('a client that waits for each reply gets no error for %j before %s', async (commands, end, reply) => {
+    const engine = Object.assign(new LocalEngine(), { hasTransactions: false as boolean });
+    const client = await (await startHost({ engine })).connect();
+    expect(await client.call('MULTI')).toBe('OK');
+    for (const command of commands) expect(await client.call(command)).toBe('QUEUED');
+    expect(await client.ask(end, 'INCR k')).toEqual([reply, 1]);
+  });
+
+  it.each(['names its library', 'sends inline commands'])(
+    'a client that %s gets a single error at EXEC',
+    async (kind) => {
+      const engine = Object.assign(new LocalEngine(), { hasTransactions: false as boolean });
+      const client = await (await startHost({ engine })).connect();
+      if (kind === 'names its library') client.send('CLIENT SETINFO LIB-NAME ioredis');
+      else client.socket.write('PING\r\n');
+      await client.next(1);
+      await client.call('MULTI');
+      expect(await client.ask('INCR k', 'EXEC', 'INCR k')).toEqual(['QUEUED', NOT_SUPPORTED, 1]);
+    },
+  );
+
+  it('a client that has waited for an error that Redis gives too can continue', async () => {
+    const client = await (await startHost({ password: 'secret' })).connect();
+    expect(await client.call('MULTI')).toMatch(/^-NOAUTH/);
+    expect(await client.ask('INCR k', 'AUTH secret', 'INCR k')).toEqual([
+      expect.stringMatching(/^-NOAUTH/),
+      'OK',
+      1,
+    ]);
+    expect(await client.call('MULTI now')).toMatch(/wrong number/);
+    expect(await client.call('GET k')).toBe('1');
+    await client.call('SUBSCRIBE a');
+    expect(await client.call('MULTI')).toMatch(/Can't execute/);
+    expect((await client.ask('UNSUBSCRIBE', 'GET k')).at(-1)).toBe('1');
+  });
+
   it('a subscriber cannot leave its mode and write', async () => {
     const host = await startHost();
     const client = await host.connect();

@@ -11,9 +11,11 @@ export const NO_REPLY: Reply = new SimpleString('');
 const QUICK_BYTES_MAX = 4096;
 
 /** The answer is already known. */
-interface AnsweredRequest {
+export interface AnsweredRequest {
   readonly type: 'answered';
   readonly reply: Reply;
+  /** The client gets this instead, while statistics and reports still see `reply`. See `RefusedTransaction`. */
+  readonly substitute?: Reply | undefined;
 }
 
 /** Runs at any time, in parallel with anything. */

@@ -179,7 +179,11 @@ export interface Client extends CachingClient {
   readonly inputRoomBytes: number;
   /** Bytes of replies that are not sent yet. */
   readonly outputBytes: number;
-  readonly input: { upcoming(): Iterable<readonly BinaryString[]> };
+  readonly input: {
+    readonly pendingBytes: number;
+    readonly hasInlineRequests: boolean;
+    upcoming(): Iterable<readonly BinaryString[]>;
+  };
   readonly output: ClientOutput;
   /** Bytes of the commands that MULTI has queued. */
   readonly queuedBytes: number;

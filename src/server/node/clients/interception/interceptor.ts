@@ -16,7 +16,7 @@ import { READ_ONLY_REPLICA } from '../../../store/errors.js';
 import { type SentCommand, sentCommand } from '../../faults/command-match.js';
 import { knownCommand } from '../catalog/command-catalog.js';
 import { CONTROL_COMMANDS } from '../catalog/transaction-commands.js';
-import { answered, isBlocking, type Request } from '../context/request.js';
+import { type AnsweredRequest, isBlocking, type Request } from '../context/request.js';
 import type { Client, ClientInterceptor } from '../context/server-context.js';
 import { isStandalone } from '../endpoint/identity.js';
 import type { PushOrder } from '../replies/client-output.js';
@@ -108,10 +108,10 @@ export class Interceptor implements ClientInterceptor {
     const isNoted = isRecorded && !transaction?.isAborted;
     if (client.server.commandFaults.hasCutOff(client) && name !== 'QUIT' && !isToolCommand(name)) {
       const isValid = interpreter.check(record, CUT_OFF) === CUT_OFF;
-      interpreter.refuse(record, CUT_OFF);
+      const refused = interpreter.refuse(record, CUT_OFF);
       if (isNoted && isValid && specification !== null)
         recorder.note(client, sentCommand(specification, record.arguments), [])?.(CUT_OFF);
-      return answered(CUT_OFF);
+      return { ...refused, reply: CUT_OFF };
     }
     if (specification === null) return interpreter.interpret(record, unfit);
     const queued = name === 'EXEC' ? (transaction?.commands ?? []) : [];
@@ -135,7 +135,7 @@ export class Interceptor implements ClientInterceptor {
       client.server.commandFaults.isActive && !client.isTool && !isToolRequest(valid.arguments);
     if (name === 'MULTI' && transaction === null) this.isForeseen = mayBeStruck && this.foreseeFailover();
     const command = withKeysOf(queued, sentCommand(valid.specification, valid.arguments));
-    const refuse = (error: ErrorReply): Request => interpreter.refuse(valid, error);
+    const refuse = (error: ErrorReply): AnsweredRequest => interpreter.refuse(valid, error);
     const target = { client, command, queued, transaction, refuse, proceed: () => interpreter.accept(valid) };
     if (transaction?.queues(name)) return mayBeStruck ? strikeQueued(target, transaction) : target.proceed();
     const observe = isNoted ? recorder.note(client, command, queued) : null;

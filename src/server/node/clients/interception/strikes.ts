@@ -13,7 +13,7 @@ import {
 import { isEmptyPoll } from '../../../replica/services/blocking/wait.js';
 import type { CommandFault } from '../../faults/command-faults.js';
 import { runsScript, type SentCommand } from '../../faults/command-match.js';
-import { answered, NO_REPLY, type Request } from '../context/request.js';
+import { type AnsweredRequest, answered, NO_REPLY, type Request } from '../context/request.js';
 import type { Client } from '../context/server-context.js';
 import type { ReplySlot } from '../replies/reply-queue.js';
 import type { Transaction } from '../requests/transaction.js';
@@ -34,7 +34,7 @@ export interface Target {
   /** The request as it is without faults. Call it at most once. */
   proceed(): Request;
   /** Rejects it as Redis rejects a command: EXEC gets EXECABORT. */
-  refuse(error: ErrorReply): Request;
+  refuse(error: ErrorReply): AnsweredRequest;
 }
 
 export type FollowedRequest = Request & {
@@ -196,9 +196,8 @@ function struck(fault: CommandFault, target: Target): Request {
 function cutOff({ client, command, proceed, refuse, transaction }: Target): Request {
   const { name } = command.specification;
   if (name === 'QUIT') return proceed();
-  if (transaction === null || name === 'DISCARD' || name === 'RESET') client.discardTransaction();
-  refuse(CUT_OFF);
-  return answered(CUT_OFF);
+  if (transaction === null || name === 'RESET') client.discardTransaction();
+  return { ...refuse(CUT_OFF), reply: CUT_OFF };
 }
 
 function withError({ client, command, refuse }: Target, error: ErrorReply): Request {

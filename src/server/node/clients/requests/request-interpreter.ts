@@ -16,15 +16,16 @@ import { checkArity, unknownCommand } from '../../../store/commands/arity.js';
 import { checkSizes, checkVersion } from '../../../store/commands/command-checks.js';
 import { EXACT_VERSION, VERSION_READ } from '../../../store/commands/internal-reads.js';
 import { NO_MESSAGES } from '../../../store/commands/publish.js';
-import { CONTROL_COMMANDS, transactionCommands } from '../catalog/transaction-commands.js';
+import { transactionCommands } from '../catalog/transaction-commands.js';
 import type { NodeCommand } from '../context/node-command.js';
-import { answered, type Request, type TransactionWrite } from '../context/request.js';
+import { type AnsweredRequest, answered, type Request, type TransactionWrite } from '../context/request.js';
 import type { Client } from '../context/server-context.js';
 import { NO_AUTHENTICATION } from '../node-commands/auth.js';
 import { isPublishing } from '../pubsub/publishing.js';
 import { checkSubscriberMode } from '../pubsub/subscriber-mode.js';
 import { ShardRequests } from '../shards/shard-requests.js';
 import { BlockingRequests } from './blocking-requests.js';
+import { RefusedTransaction } from './refused-transaction.js';
 import { askingForCalls, isKnown, type KnownRecord, type RequestRecord } from './request-record.js';
 import { changesSubscriptions, SubscribingTransaction } from './subscribing-transaction.js';
 import { Transaction } from './transaction.js';
@@ -34,10 +35,6 @@ const WATCHED_KEYS_MAX = 1024;
 const WATCHED_BYTES_MAX = 1024 * 1024;
 const TOO_MANY_WATCHED = new ErrorReply(
   `ERR a connection may watch at most ${WATCHED_KEYS_MAX} keys, with ${WATCHED_BYTES_MAX} bytes in total`,
-);
-
-const AFTER_REFUSED_MULTI = new ErrorReply(
-  'ERR MULTI was refused, so this command was not run; end the transaction with DISCARD',
 );
 
 /** Under Paxos each register is decided separately, so several cannot change together. */
@@ -59,8 +56,7 @@ export class RequestInterpreter {
   /** Null in a cluster without shards. */
   private readonly sharded: ShardRequests | null;
   transaction: Transaction | null = null;
-  /** Why MULTI was refused. Clients send the rest without waiting for that reply, so nothing runs until they end the transaction. */
-  private multiRefusal: ErrorReply | null = null;
+  private refused: RefusedTransaction | null = null;
   private watched: WatchedKey[] = [];
   private watchedBytes = 0;
 
@@ -104,7 +100,7 @@ export class RequestInterpreter {
   /** Leaves MULTI and forgets the watched keys. */
   discardTransaction(): void {
     this.transaction = null;
-    this.multiRefusal = null;
+    this.refused = null;
     this.watched = [];
     this.watchedBytes = 0;
   }
@@ -121,7 +117,7 @@ export class RequestInterpreter {
     const refusal =
       this.refusalOf(record) ??
       unfit ??
-      this.refusalAfterMulti(record.specification.name) ??
+      (this.client.authenticated ? this.refused?.refusalOf(record.specification.name) : null) ??
       this.sharded?.refusalOf(record.route, record.arguments, this.transaction !== null) ??
       null;
     if (refusal !== null) return refusal;
@@ -146,29 +142,21 @@ export class RequestInterpreter {
   }
 
   /**
-   * If a command is rejected while MULTI queues, EXEC will fail. If EXEC itself is rejected, the transaction
-   * ends at once.
+   * If a command is rejected while MULTI queues, EXEC will fail. If EXEC or DISCARD is rejected, the transaction ends at once,
+   * because no client sends them twice.
    */
-  refuse(record: RequestRecord, refusal: ErrorReply): Request {
+  refuse(record: RequestRecord, refusal: ErrorReply): AnsweredRequest {
     record.stage = 'rejected';
     const name = record.specification?.name;
-    if (name === 'EXEC') {
-      this.discardTransaction();
-      return answered(this.hasTransactions ? discarded(refusal) : refusal);
-    }
     if (this.transaction !== null) this.transaction.isAborted = true;
-    else if (name === 'MULTI') this.multiRefusal = refusal;
-    // The cause that refused MULTI may refuse DISCARD too, which still ends the transaction.
-    else if (name === 'DISCARD' && record.words.length === 1 && this.multiRefusal !== null)
+    else if (name === 'MULTI' && !this.refused?.isDeferred)
+      this.refused = RefusedTransaction.begin(this.client, record, refusal) ?? this.refused;
+    const substitute = this.refused?.substituteFor(name);
+    const isOpen = this.transaction !== null || this.refused !== null;
+    if (name === 'EXEC' || (name === 'DISCARD' && record.words.length === 1 && isOpen))
       this.discardTransaction();
-    return answered(refusal);
-  }
-
-  /** A client may still log in, try MULTI again, or give up. */
-  private refusalAfterMulti(name: string): ErrorReply | null {
-    if (this.multiRefusal === null || !this.client.authenticated) return null;
-    if (name === 'EXEC') return this.multiRefusal;
-    return CONTROL_COMMANDS.has(name) && name !== 'WATCH' ? null : AFTER_REFUSED_MULTI;
+    const reply = name === 'EXEC' && this.hasTransactions ? discarded(refusal) : refusal;
+    return { type: 'answered', reply, substitute };
   }
 
   private refusalOf({ command, specification, words }: KnownRecord): ErrorReply | null {
@@ -177,7 +165,7 @@ export class RequestInterpreter {
     const refusal = checkArity(specification, words);
     if (refusal !== null) return refusal;
     if (!authenticated && command?.beforeAuthentication !== true) return NO_AUTHENTICATION;
-    if (name === 'DISCARD' && this.multiRefusal !== null) return null;
+    if (name === 'DISCARD' && this.refused !== null) return null;
     if (!this.hasTransactions && isAboutTransactions(name)) return noTransactions(name);
     if (specification.description.group === 'pubsub' && server.engine.messages === null) return NO_MESSAGES;
     return (
@@ -225,13 +213,13 @@ export class RequestInterpreter {
 
   private begin(): Reply {
     if (this.transaction !== null) return new ErrorReply('ERR MULTI calls can not be nested');
-    this.multiRefusal = null;
+    this.refused = null;
     this.transaction = new Transaction(this.client.server.configuration.limits.requestBytesMax);
     return OK;
   }
 
   private discard(): Reply {
-    if (this.transaction === null && this.multiRefusal === null)
+    if (this.transaction === null && this.refused === null)
       return new ErrorReply('ERR DISCARD without MULTI');
     this.discardTransaction();
     return OK;

@@ -67,7 +67,7 @@ export class RequestRunner {
     if (request.type === 'answered') {
       this.client.cache.passRequest();
       server.observers.answered(record, request.reply, 0, 0);
-      if (!this.replyMode.isSilent) this.answerNow(record, request.reply);
+      if (!this.replyMode.isSilent) this.answerNow(record, request.substitute ?? request.reply);
       return;
     }
     // Long values would otherwise stay in memory until the cluster has decided the write.

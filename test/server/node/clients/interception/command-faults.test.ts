@@ -285,6 +285,26 @@ it.each([
   expect(replies).toEqual([expect.stringMatching(/^-EXECABORT/), null]);
 });
 
+it.each([
+  ['MULTI error BUSY', /^-BUSY/],
+  ['MULTI cut-off', CUT_OFF],
+  ['GET cut-off', CUT_OFF],
+])('a client that waits for each reply learns of "%s" at EXEC, and can continue', async (fault, reason) => {
+  const [host, client] = await hostWith(fault);
+  await client.call('GET k');
+  expect([await client.call('MULTI'), await client.call('INCR k')]).toEqual(['OK', 'QUEUED']);
+  host.faults.end(() => true);
+  // A second MULTI must not let the second half run.
+  await client.ask('MULTI', 'INCR k');
+  expect(await client.ask('EXEC', 'INCR k')).toEqual([Array(2).fill(expect.stringMatching(reason)), 1]);
+});
+
+it('a refused DISCARD ends its transaction', async () => {
+  const [, client] = await hostWith('DISCARD error BUSY');
+  await client.ask('MULTI', 'INCR k');
+  expect(await client.ask('DISCARD', 'INCR k')).toEqual([expect.stringMatching(/^-BUSY/), 1]);
+});
+
 it('cut-off drops a transaction, and lets the client quit', async () => {
   const [host, client] = await hostWith('EXPIRE cut-off');
   const other = await host.connect();
