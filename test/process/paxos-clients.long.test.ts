@@ -4,6 +4,7 @@ import { promisify } from 'node:util';
 import { Cluster as ClusterOfIoredis, Redis } from 'ioredis';
 import { createClient, createCluster, RESP_TYPES } from 'redis';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { connect } from '../../src/cluster/library/index.js';
 import { IS_CAMPAIGN } from '../seed.js';
 import { Cluster, hasProgram } from './cluster.js';
 
@@ -111,4 +112,10 @@ it('CLUSTER and INFO report every node as a master that serves all slots', async
     expect(await client.info('raft')).toBe('');
     expect(await client.wait(1, 100)).toBe(1);
   }
+});
+
+it("conclave's library reports a refused MULTI at once, and can continue", async () => {
+  await using client = await connect([`127.0.0.1:${cluster.member('n1').clientPort}`]);
+  await expect(client.exec('MULTI')).rejects.toMatchObject({ code: 'NOT_SUPPORTED' });
+  expect(await client.exec('INCR', 'after-multi')).toBe(1);
 });

@@ -4,10 +4,12 @@
  */
 
 import { UserError, usageError } from '../../base/errors/user-error.js';
+import type { BinaryString, Reply } from '../../base/resp/reply.js';
 import { toBytes, toJsonField, toText } from '../../base/text/binary-text.js';
 import { replyToJson } from '../../base/text/reply-text.js';
 import type { Backend } from '../api/backend.js';
-import { ConnectionSettings, refuseFollowed } from '../api/connection-commands.js';
+import { ClientError } from '../api/client-error.js';
+import { ConnectionSettings, nameOf, refuseFollowed } from '../api/connection-commands.js';
 import type { Keys } from '../api/keys.js';
 import { checkLease, lockBusy, lockNameOf, lockValueOf } from '../api/lock-checks.js';
 import { type HeldLock, LEASE_MS_DEFAULT } from '../api/locks.js';
@@ -66,7 +68,7 @@ export class LocalAccess {
   async exec(...command: string[]): Promise<unknown> {
     const words = encodedCommand(command);
     refuseFollowed(words, 'Use a Redis client, or watch() for the changes of keys.');
-    return replyToJson(await this.withKeys((keys) => keys.send(words)));
+    return replyToJson(await this.withKeys((keys) => sendAlone(keys, words)));
   }
 
   async execFenced(fence: Fence, ...command: string[]): Promise<unknown> {
@@ -230,5 +232,18 @@ export class LocalAccess {
 
   private requireOpen(): void {
     if (this.ended !== null) throw this.ended;
+  }
+}
+
+/** After a refused MULTI, a node runs nothing until the transaction ends, and the other calls of the client share the connection. */
+async function sendAlone(keys: Keys, words: readonly BinaryString[]): Promise<Reply> {
+  try {
+    return await keys.send(words);
+  } catch (error) {
+    const isRefused =
+      nameOf(words) === 'MULTI' && error instanceof ClientError && error.code === 'NOT_SUPPORTED';
+    // DISCARD fails if the caller has already sent EXEC.
+    if (isRefused) await keys.send(['DISCARD']).catch(() => undefined);
+    throw error;
   }
 }
