@@ -45,7 +45,7 @@ const LAYERS = {
     past: NODE,
     etcd: nodeWith('@grpc/grpc-js'),
     node: nodeWith('pino', 'valibot'),
-    library: NODE,
+    library: PURE,
   },
   cluster: {
     api: PURE,

@@ -1,32 +1,24 @@
 /**
- * Messages and entries as bytes, for a program's own network and disk. The layouts are those of conclave's nodes. This file adds what
- * a node gets from its connections and files: a first byte that names the content, the sender and the receiver, and a CRC-32 at the end.
+ * Messages and entries as bytes, for a program's own network and disk. The codecs of conclave's nodes need Node.js and change with
+ * the peer protocol, so this layout is a separate one. Programs store it: never change it.
+ *
+ *     a byte from `TAGS`
+ *     the length of the description, in four bytes, little-endian
+ *     the description: JSON in which each field `data` has the length of its bytes
+ *     the bytes of those fields, in their order
+ *     the CRC-32 of all that, in four bytes, little-endian
  */
-import { types } from 'node:util';
-import { crc32 } from 'node:zlib';
-import { asBuffer } from '../../base/bytes/as-buffer.js';
-import { OutputBuffer } from '../../base/bytes/output-buffer.js';
-import { MalformedBytesError, PayloadReader } from '../../base/bytes/payload-reader.js';
-import { FORMATS } from '../../contracts/versions/formats.js';
-import { LogEntry as CoreEntry, type NodeId } from '../../protocols/consensus/types.js';
 import type { RaftMessage } from '../../protocols/raft/messages.js';
-import { MalformedFrameError } from '../node/peers/frames/malformed-frame-error.js';
-import {
-  decodeMessage as readMessage,
-  encodeMessage as writeMessage,
-} from '../node/peers/frames/message-codec.js';
-import { DamagedRecordError } from '../wal/errors.js';
-import { decodeRuns, forEachPiece } from '../wal/log/entry-runs.js';
-import { dataOf, LogEntry, pieceOf } from './entries.js';
+import { crc32 } from '../../protocols/ring/hashes/crc32.js';
+import { copyBytes, isBytes } from './copied-bytes.js';
+import { dataOf, type LogEntry, pieceOf, restoreEntry, restoreMessage } from './entries.js';
 import { EncodingError } from './errors.js';
 
-/** The first byte, by the function that writes it. Programs store these numbers, so a new layout needs a new one. */
+/** The first byte, by the function that writes it. */
 const TAGS = { encodeMessage: 1, encodeEntries: 2 } as const;
 type Encoder = keyof typeof TAGS;
+const HEADER_BYTES = 5;
 const CHECKSUM_BYTES = 4;
-
-/** All calls share this buffer, because a new one would allocate far more than a heartbeat needs. */
-const output = new OutputBuffer();
 
 /** A message of any type as bytes, with its sender and receiver. Throws `EncodingError` if its data is not bytes. */
 export function encodeMessage(message: RaftMessage): Uint8Array {
@@ -34,84 +26,77 @@ export function encodeMessage(message: RaftMessage): Uint8Array {
     throw new EncodingError(
       'Expected a message whose "from" and "to" are strings. Pass one item of effects.messages.',
     );
-  return encode('encodeMessage', () => {
-    for (const id of [message.from, message.to]) output.writeString(Buffer.from(id).toString('latin1'));
-    writeMessage(output, messageToWrite(message), FORMATS.peerProtocol.version);
-  });
+  if (message.type === 'appendEntries')
+    return encode(
+      'encodeMessage',
+      { ...message, entries: message.entries.map(describeEntry) },
+      message.entries.map(dataOf),
+    );
+  if (message.type !== 'installSnapshot') return encode('encodeMessage', message, []);
+  const piece = pieceOf(message);
+  return encode('encodeMessage', { ...message, data: piece.length }, [piece]);
 }
 
 /** Throws `EncodingError` unless `bytes` is exactly one result of `encodeMessage`. The caller may reuse `bytes` afterwards. */
 export function decodeMessage(bytes: Uint8Array): RaftMessage {
-  return decode('encodeMessage', bytes, (content) => {
-    const reader = new PayloadReader(content);
-    const readId = (): NodeId => Buffer.from(reader.readString(), 'latin1').toString();
-    const message = readMessage(reader, readId(), readId());
-    return message.type === 'appendEntries'
-      ? { ...message, entries: message.entries.map(entryToReturn) }
-      : message;
-  });
+  return restoreMessage(decode('encodeMessage', bytes) as RaftMessage);
 }
 
 /** Entries as bytes, such as those of `persist`. Throws `EncodingError` if the data of one is not bytes. */
 export function encodeEntries(entries: readonly LogEntry[]): Uint8Array {
-  return encode('encodeEntries', () =>
-    forEachPiece(entries.map(entryToWrite), (piece) => output.writeLastingBytes(piece)),
-  );
+  return encode('encodeEntries', entries.map(describeEntry), entries.map(dataOf));
 }
 
 /** Throws `EncodingError` unless `bytes` is exactly one result of `encodeEntries`. The caller may reuse `bytes` afterwards. */
 export function decodeEntries(bytes: Uint8Array): LogEntry[] {
-  return decode('encodeEntries', bytes, (content) =>
-    decodeRuns(content, 0, content.length).map(entryToReturn),
+  return (decode('encodeEntries', bytes) as LogEntry[]).map(restoreEntry);
+}
+
+function describeEntry(entry: LogEntry): object {
+  const { length } = dataOf(entry);
+  return { index: entry.index, term: entry.term, kind: entry.kind, data: length };
+}
+
+function encode(encoder: Encoder, description: object, fields: readonly Uint8Array[]): Uint8Array {
+  const text = new TextEncoder().encode(JSON.stringify(description));
+  const pieces = [text, ...fields];
+  const bytes = new Uint8Array(
+    pieces.reduce((sum, { length }) => sum + length, HEADER_BYTES + CHECKSUM_BYTES),
   );
-}
-
-function messageToWrite(message: RaftMessage): RaftMessage {
-  if (message.type === 'installSnapshot') return { ...message, data: pieceOf(message) };
-  return message.type === 'appendEntries'
-    ? { ...message, entries: message.entries.map(entryToWrite) }
-    : message;
-}
-
-/** The codec moves the entries that it writes into shared memory, which must not appear in a program's own entries. */
-function entryToWrite(entry: LogEntry): CoreEntry {
-  const data = dataOf(entry);
-  return new CoreEntry(entry.index, entry.term, entry.kind, data);
-}
-
-function entryToReturn({ data, index, kind, term }: CoreEntry): LogEntry {
-  return new LogEntry(index, term, kind, Buffer.from(data));
-}
-
-function encode(encoder: Encoder, write: () => void): Uint8Array {
-  // An earlier call may have thrown halfway.
-  output.truncate(0);
-  output.reuse();
-  output.writeByte(TAGS[encoder]);
-  write();
-  const end = output.length;
-  const bytes = Buffer.concat(output.take(), end + CHECKSUM_BYTES);
-  bytes.writeUInt32LE(crc32(bytes.subarray(0, end)), end);
+  const view = new DataView(bytes.buffer);
+  view.setUint8(0, TAGS[encoder]);
+  view.setUint32(1, text.length, true);
+  let end = HEADER_BYTES;
+  for (const piece of pieces) {
+    bytes.set(piece, end);
+    end += piece.length;
+  }
+  view.setUint32(end, crc32(bytes.subarray(0, end)), true);
   return bytes;
 }
 
-function decode<Result>(encoder: Encoder, input: Uint8Array, read: (content: Buffer) => Result): Result {
+function decode(encoder: Encoder, bytes: Uint8Array): unknown {
   const failure = (reason: string): EncodingError =>
     new EncodingError(
       `Cannot decode the input: ${reason}. Pass exactly the bytes that one call of ${encoder} returned.`,
     );
-  if (!types.isUint8Array(input)) throw failure('it is not a Uint8Array or a Buffer');
-  const bytes = asBuffer(input);
+  if (!isBytes(bytes)) throw failure('it is not a Uint8Array or a Buffer');
   const end = bytes.length - CHECKSUM_BYTES;
-  if (end < 1) throw failure('it is too short');
+  if (end < HEADER_BYTES) throw failure('it is too short');
   if (bytes[0] !== TAGS[encoder]) throw failure('it has another format');
-  if (crc32(bytes.subarray(0, end)) !== bytes.readUInt32LE(end))
+  const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
+  if (crc32(bytes.subarray(0, end)) !== view.getUint32(end, true))
     throw failure('its checksum is wrong, so it is damaged, incomplete, or followed by other bytes');
+  let position = HEADER_BYTES;
+  const take = (length: number): Uint8Array => {
+    position += length;
+    if (position > end) throw failure('it ends too early');
+    return bytes.subarray(position - length, position);
+  };
   try {
-    return read(bytes.subarray(1, end));
+    const text = new TextDecoder().decode(take(view.getUint32(1, true)));
+    return JSON.parse(text, (name, value) => (name === 'data' ? copyBytes(take(value)) : value));
   } catch (error) {
-    if (error instanceof MalformedBytesError || error instanceof DamagedRecordError)
-      throw failure(error.reason);
-    throw error instanceof MalformedFrameError ? failure(error.message) : error;
+    throw error instanceof SyntaxError ? failure('it has another format') : error;
   }
 }

@@ -1,4 +1,6 @@
 /** The encoders of the public library return what they were given, and reject all other bytes. */
+import { readFileSync } from 'node:fs';
+import { runInNewContext } from 'node:vm';
 import { crc32 } from 'node:zlib';
 import { expect, it } from 'vitest';
 import {
@@ -43,11 +45,18 @@ it('entries of any size are decoded as they were, also after a call that failed'
   expect(decodeEntries(none)).toEqual([]);
 });
 
+it('the built library loads and encodes without the modules and globals of Node.js', () => {
+  const source = readFileSync(new URL('../../../dist/library/raft.cjs', import.meta.url), 'utf8');
+  const program = `const entry = new exports.LogEntry(1, 1, exports.EntryKind.Command, Uint8Array.of(7));
+exports.decodeEntries(exports.encodeEntries([entry]))[0].data.join()`;
+  expect(runInNewContext(`${source}\n${program}`, { exports: {}, TextDecoder, TextEncoder })).toBe('7');
+});
+
 it('the bytes that programs have stored keep their layout', () => {
   expect(hex(encodeEntries([ENTRY]))).toMatchInlineSnapshot(
-    `"02010000000000000002000000000000000100000001010000007800c18b62"`,
+    `"02280000005b7b22696e646578223a312c227465726d223a322c226b696e64223a312c2264617461223a317d5d783d435a20"`,
   );
-  expect(hex(encodeMessage(MESSAGE))).toMatchInlineSnapshot(`"010161016206014000000000000000ddffa780"`);
+  expect(hex(encodeMessage(MESSAGE))).toMatchInlineSnapshot(`"013e0000007b2274797065223a2274696d656f75744e6f77222c2267726f75704964223a312c2266726f6d223a2261222c22746f223a2262222c227465726d223a327dfe1e147a"`);
 });
 
 it.each([
