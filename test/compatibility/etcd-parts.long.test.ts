@@ -2,7 +2,8 @@
 import { existsSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execaNode } from 'execa';
-import { describe, expect, test } from 'vitest';
+import { Redis } from 'ioredis';
+import { describe, expect, onTestFinished, test } from 'vitest';
 import type { Conclave } from '../commands/conclave.js';
 import { attach, Etcd, newHome, numbered } from '../server/etcd/attached-etcd.js';
 import { hasEtcd } from '../server/etcd/etcd-cluster.js';
@@ -85,6 +86,37 @@ describe.skipIf(!hasHistory || !hasEtcd)('beside 0.8.0 (needs etcd and the Git h
     for (const pid of later.conclave.pids()) process.kill(pid, 'SIGKILL');
     await expect.poll(() => later.conclave.pids()).toEqual([]);
     expect(await later.conclave.json('upgrade')).toMatchObject(unchanged);
+  });
+
+  test('neither the upgrade of a gateway nor its next restart refuses a write because it stops', async () => {
+    const [etcd, conclave] = [await Etcd.start(), newHome()];
+    await runOld(conclave, 'attach', '--etcd', etcd.url, '--gateway');
+    const [{ clientPort: port }] = readJson(conclave.home.recordFile('default')).members;
+    const replies: string[] = [];
+    let isOver = false;
+    const writers = numbered(8).map(async (key) => {
+      const client = new Redis({ host: '127.0.0.1', port, maxRetriesPerRequest: null }).on(
+        'error',
+        () => undefined,
+      );
+      onTestFinished(() => {
+        isOver = true;
+        client.disconnect();
+      });
+      while (!isOver) replies.push(await client.set(key, '1').catch(String));
+    });
+    const progress = (count = replies.length) =>
+      expect.poll(() => replies.slice(count + 100)).toContain('OK');
+    await progress();
+    await conclave.output('upgrade', ...PATIENT);
+    await progress();
+    for (const pid of conclave.pids()) process.kill(pid, 'SIGTERM');
+    await expect.poll(() => conclave.pids()).toEqual([]);
+    await conclave.output('up', ...PATIENT);
+    await progress();
+    isOver = true;
+    await Promise.all(writers);
+    expect(replies.filter((reply) => reply.includes('stopping'))).toEqual([]);
   });
 
   test('0.8.0 uses a new local cluster while it runs, but does not start it, also after a repair of its record', async () => {

@@ -31,7 +31,7 @@ import { countSyncs } from '../wal/files/counted-syncs.js';
 import type { FileSystem } from '../wal/files/file-system.js';
 import { type FolderLock, lockFolder } from '../wal/files/folder-lock.js';
 import { directFileSystem, nodeFileSystem, unsyncedFileSystem } from '../wal/files/node-file-system.js';
-import { ClientServer } from './clients/connections/client-server.js';
+import { ClientServer, isAttached } from './clients/connections/client-server.js';
 import { Idleness } from './clients/connections/idleness.js';
 import { UnsupportedCommands } from './clients/monitoring/unsupported-commands.js';
 import { MemberNames } from './etcd/election-events.js';
@@ -201,6 +201,8 @@ export class ClusterNode {
       const { clients, replica } = parts;
       this.events.record({ type: 'nodeStopping', term: replica.term });
       clients.stopListening();
+      // Its clients have no other node to try. A refused write would fail, while one that was never read is sent to the next process.
+      if (isAttached(configuration)) await clients.close();
       replica.engine.stopTakingWork();
       await replica.handOver((peer) => transport.connected(peer), configuration.electionTimeoutMs);
       await clients.close();

@@ -9,7 +9,7 @@ import { poll } from '../../../base/system/poll.js';
 import { ENGINES } from '../../../contracts/report/engines.js';
 import { FORMATS } from '../../../contracts/versions/formats.js';
 import { clusterOption } from '../../api/clusters.js';
-import { NodesFailedError, type Patience } from '../../api/control.js';
+import { type NodeActionResult, NodesFailedError, type Patience } from '../../api/control.js';
 import type { Operation } from '../../api/operation.js';
 import { electionMsMax } from '../../api/timeouts.js';
 import {
@@ -44,6 +44,7 @@ import { otherVersionsOf } from '../state/other-versions.js';
 import { membersAmong, type ObservedNode, observeLocalNodes, reportsOf } from '../state/status.js';
 import { describeProblem, groupTroubles } from '../state/trouble.js';
 import { requirementOf, waitFor } from '../state/wait-for.js';
+import { withWritesHeld } from './hold-writes.js';
 import { upgradeLayout } from './upgrade-layout.js';
 
 /** With fewer, no majority is left while one restarts. */
@@ -163,7 +164,11 @@ class Upgrade {
     this.onStep(`${step}.`);
     const processes = processesOf(home, cluster, neededMembersOf(record));
     const context = { home, entryFile: nodeEntryFile() };
-    const results = await restart({ ...context, record, processes, wait: options }, ids);
+    const restartNodes = (): Promise<readonly NodeActionResult[]> =>
+      restart({ ...context, record, processes, wait: options }, ids);
+    const results = await (record.attached === undefined
+      ? restartNodes()
+      : withWritesHeld(record, restartNodes));
     const failures = results.flatMap(({ failure }) => failure ?? []);
     const [first] = failures;
     if (first !== undefined) throw new NodesFailedError(first.code, first.message, first.hint, failures);

@@ -13,7 +13,7 @@ const KEYS = items(300);
 const VALUES = KEYS.map((key) => key.padEnd(5000, '.'));
 
 async function copyOf({ engine }: SmallGateway, afterOpening: () => Promise<unknown>) {
-  const copy = (await new Promise((answer) => engine.copyKeys(answer))) as KeyCopy;
+  const copy = (await new Promise<unknown>((answer) => engine.copyKeys(answer))) as KeyCopy;
   await afterOpening();
   const values = new Map<string, unknown>();
   for (;;) {

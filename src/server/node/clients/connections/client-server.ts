@@ -55,7 +55,7 @@ const TIMERS = {
   },
 };
 
-function isAttached({ engine, etcdProgram }: ClientServerOptions['configuration']): boolean {
+export function isAttached({ engine, etcdProgram }: ClientServerOptions['configuration']): boolean {
   return engine === 'etcd' && !etcdProgram;
 }
 
