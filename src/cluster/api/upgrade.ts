@@ -39,7 +39,7 @@ export interface UpgradeOptions {
 }
 
 export const PARTS_REQUIREMENT =
-  'Every gateway that uses this prefix, also on other machines, must run conclave 0.9.0 or later.';
+  'Every gateway that uses this prefix, also on other machines,\nmust run conclave 0.9.0 or later.';
 
 /** Receives a sentence before each step. */
 export type OnUpgradeStep = (text: string) => void;

@@ -12,7 +12,7 @@ import type { Keys } from '../../api/keys.js';
 import { type KeyName, shownKeyName } from './refused-keys.js';
 
 export const SAVE_AGAIN =
-  'The content may still be in etcd. To save it, upgrade the gateway and make a new backup.';
+  'The content may still be in etcd.\nTo save it, upgrade the gateway and make a new backup.';
 
 const BEFORE_PARTS = /^0\.[0-8]\./;
 /** These releases take every collection for a string. */
@@ -58,5 +58,5 @@ export function describeBareHeads(file: string, heads: readonly KeyName[], liste
     .map((head) => `\n  ${shownKeyName(head)}`)
     .join('');
   const rest = heads.length > listedMax ? `\nOnly the first ${listedMax} are listed.` : '';
-  return `${file} lacks the content of ${formatCount(heads.length, 'large collection')}, because it was saved through a gateway before 0.9.0.${list}${rest}`;
+  return `${file} lacks the content of ${formatCount(heads.length, 'large collection')}.\nIt was saved through a gateway before 0.9.0, which could not read:${list}${rest}`;
 }
