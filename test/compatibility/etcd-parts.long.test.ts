@@ -1,11 +1,12 @@
 /** Parts on etcd beside 0.8.0, the last release that cannot read them. */
 import { existsSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { execaNode } from 'execa';
 import { Redis } from 'ioredis';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import type { Conclave } from '../commands/conclave.js';
-import { attach, Etcd, newHome, numbered } from '../server/etcd/attached-etcd.js';
+import { attach, Etcd, newHome, numbered, startProxy } from '../server/etcd/attached-etcd.js';
 import { hasEtcd } from '../server/etcd/etcd-cluster.js';
 import { BUILDING, buildRelease, hasHistory } from './build-release.js';
 import { STRUCTURES_DATABASE, withClient } from './sample-keys.js';
@@ -89,12 +90,14 @@ describe.skipIf(!hasHistory || !hasEtcd)('beside 0.8.0 (needs etcd and the Git h
   });
 
   test('neither the upgrade of a gateway nor its next restart refuses a write because it stops', async () => {
-    const [etcd, conclave] = [await Etcd.start(), newHome()];
+    const [etcd, conclave] = [await startProxy(await Etcd.start()), newHome()];
+    // A gateway without running writes stops at once, so some must always be under way.
+    etcd.intercept = (path, _, forward) => sleep(path.endsWith('Txn') ? 60 : 0).then(forward);
     await runOld(conclave, 'attach', '--etcd', etcd.url, '--gateway');
     const [{ clientPort: port }] = readJson(conclave.home.recordFile('default')).members;
     const replies: string[] = [];
     let isOver = false;
-    const writers = numbered(8).map(async (key) => {
+    const writers = numbered(16).map(async (key, at) => {
       const client = new Redis({ host: '127.0.0.1', port, maxRetriesPerRequest: null }).on(
         'error',
         () => undefined,
@@ -103,7 +106,7 @@ describe.skipIf(!hasHistory || !hasEtcd)('beside 0.8.0 (needs etcd and the Git h
         isOver = true;
         client.disconnect();
       });
-      while (!isOver) replies.push(await client.set(key, '1').catch(String));
+      for (; !isOver; await sleep(3 * at)) replies.push(await client.set(key, '1').catch(String));
     });
     const progress = (count = replies.length) =>
       expect.poll(() => replies.slice(count + 100)).toContain('OK');
