@@ -220,7 +220,7 @@ describe.skipIf(!hasHistory)('an upgrade (needs the Git history)', BUILDING, () 
     expect(await conclave.output('status', '-c', 'far')).toMatch(
       /gateway of "far" runs .* conclave upgrade --keep-layout .*far/,
     );
-    const { nodes }: UpgradeResult = await conclave.json('upgrade', '-c', 'far');
+    const { nodes }: UpgradeResult = await conclave.json('upgrade', '--yes', '-c', 'far');
     expect(nodes).toMatchObject([{ id: 'gateway', outcome: 'upgraded' }]);
     expect(await conclave.output('get', 'a', '-c', 'far')).toBe('1');
     expect(await conclave.json('status', '-c', 'far')).not.toHaveProperty('otherVersions');
