@@ -1,6 +1,8 @@
 /** `conclave ring show`. */
+
 import { string } from '@oclif/core/flags';
 import type { ShardStatus } from '../../src/cluster/api/status.js';
+import { tableColumnsOf } from '../../src/ui/cli/command-context.js';
 import { RingCommand, ringFlags, ringGlobalFlags } from '../../src/ui/cli/ring/ring-command.js';
 import { shardRing } from '../../src/ui/cli/ring/shard-lookup.js';
 import {
@@ -40,8 +42,9 @@ export default class RingShow extends RingCommand {
     const ring = status === null ? this.ring(flags) : shardRing(status);
     const { key } = flags;
     const shards = status?.shards;
+    const columns = tableColumnsOf(this.context);
     const shown = showRing(ring);
-    this.print(formatRing(ring, shown, glyphsFor(process.env), this.paint, { key, shards }));
+    this.print(formatRing(ring, shown, glyphsFor(process.env), this.paint, { key, shards, columns }));
     return {
       ...shown,
       ...(key === undefined ? {} : { marked: markKey(ring, key, shards) }),

@@ -44,9 +44,11 @@ export function sceneLines(scene: RingScene, view: SceneView): readonly Line[] {
   const key = view.key === '' ? EXAMPLE_KEY : view.key;
   const mark = { label: cut(toPrintableText(key), 24, glyphs.ellipsis), hash: ring.hashOf(key) };
   const drawing: RingDrawing = { ring, before, names, mark, glyphs };
+  const radiusAbove = (rows: number): number => Math.floor((height - rows - 3) / 2);
   const radius = Math.min(
     RADIUS_MAX,
-    Math.floor((height - WAY_ROWS - 3) / 2),
+    // The smallest circle matters more than the magnified piece.
+    Math.max(radiusAbove(WAY_ROWS), Math.min(RADIUS_MIN, radiusAbove(1))),
     Math.floor((width - TEXT_COLUMNS_MIN - circleColumns(0) - 1) / 4),
   );
   const textAt = radius < RADIUS_MIN ? 0 : circleColumns(radius) + 1;
@@ -55,10 +57,12 @@ export function sceneLines(scene: RingScene, view: SceneView): readonly Line[] {
   const magnified = isCrowded(ring) ? magnifiedLines(drawing, Math.min(width, MAGNIFIED_COLUMNS_MAX)) : [];
   const way = [...magnified, waySentence(drawing, key)];
   // The figures for all keys matter more than the magnified piece, and that more than the sample keys.
-  const essential = shares.length + 2;
-  const below = way.slice(-Math.max(1, height - essential));
+  const circle = textAt === 0 ? [] : circleLines(drawing, radius);
+  const room = height - Math.max(shares.length + 2, circle.length);
+  // The magnified piece can do without its title, but its labels say nothing without its line.
+  const below = way.slice(room < WAY_ROWS - 1 ? -1 : -room);
   const text = [...shares, ...moves].slice(0, Math.max(1, height - below.length));
-  return [...(textAt === 0 ? text : beside(circleLines(drawing, radius), text, textAt)), ...below];
+  return [...(textAt === 0 ? text : beside(circle, text, textAt)), ...below];
 }
 
 function waySentence({ before, glyphs, mark, names, ring }: RingDrawing, key: string): Line {

@@ -5,7 +5,7 @@ import { factor, percent } from '../../../base/text/figures.js';
 import type { Paint } from '../../../base/text/paint.js';
 import { toPrintableText } from '../../../base/text/printable.js';
 import { BLANK, beside, type Line, printedLines } from '../../../base/text/span.js';
-import { formatTable } from '../../../base/text/table.js';
+import { formatFittingTable, formatTable } from '../../../base/text/table.js';
 import { wrapWords } from '../../../base/text/text-width.js';
 import type { ShardStatus } from '../../../cluster/api/status.js';
 import { ringKeyOf } from '../../../contracts/shards/placement.js';
@@ -81,17 +81,20 @@ export function formatRing(
   {
     key = EXAMPLE_KEY,
     shards,
-  }: { key?: string | undefined; shards?: readonly ShardStatus[] | undefined } = {},
+    columns = Number.POSITIVE_INFINITY,
+  }: { columns?: number; key?: string | undefined; shards?: readonly ShardStatus[] | undefined } = {},
 ): string {
   const marked = markKey(ring, key, shards);
   const label = marked.shard === undefined ? toPrintableText(key) : `shard ${marked.shard}`;
   const names = shown.nodes.map(({ name }) => name);
   const drawing: RingDrawing = { ring, before: null, names, mark: { label, hash: marked.hash }, glyphs };
   const textAt = circleColumns(RADIUS) + 2;
-  const text = explanationLines(shown, marked, shards, COLUMNS - textAt);
+  const isWide = columns >= COLUMNS;
+  const circle = circleLines(drawing, RADIUS);
+  const text = explanationLines(shown, marked, shards, isWide ? COLUMNS - textAt : columns);
   const lines = [
-    ...beside(circleLines(drawing, RADIUS), text, textAt),
-    ...(isCrowded(ring) ? magnifiedLines(drawing, COLUMNS) : []),
+    ...(isWide ? beside(circle, text, textAt) : [...circle, ...text]),
+    ...(isCrowded(ring) ? magnifiedLines(drawing, Math.min(columns, COLUMNS)) : []),
   ];
   const picture = printedLines(lines, paint).join('\n');
   const coloured: Coloured = (name, text) => paint(colourOfNode(names, name) ?? 'bold', text);
@@ -99,7 +102,7 @@ export function formatRing(
     return `${picture}\n\n${formatHolders(shown, shards, coloured)}\n${formatSlots(shards)}`;
   const hidden = shown.nodes.length - LISTED_MAX;
   const rest = hidden > 0 ? `and ${hidden} more nodes\n` : '';
-  return `${picture}\n\n${formatShares(shown, glyphs, coloured)}${rest}${formatBalance(shown).replace(', ', ',\n')}\n`;
+  return `${picture}\n\n${formatShares(shown, glyphs, coloured, columns)}${rest}${formatBalance(shown).replace(', ', ',\n')}\n`;
 }
 
 /** Gives a text the colour that a node has in the picture. */
@@ -167,7 +170,7 @@ function formatSlots(shards: readonly ShardStatus[]): string {
   return formatTable(columns, rows);
 }
 
-function formatShares(shown: ShownRing, glyphs: Glyphs, coloured: Coloured): string {
+function formatShares(shown: ShownRing, glyphs: Glyphs, coloured: Coloured, width: number): string {
   const columns = [
     { title: 'NODE' },
     { title: 'WEIGHT', alignRight: true },
@@ -187,7 +190,8 @@ function formatShares(shown: ShownRing, glyphs: Glyphs, coloured: Coloured): str
       factor(node.load),
       coloured(node.name, glyphs.block.repeat(Math.round((node.share / largest) * BAR_COLUMNS_MAX))),
     ]);
-  return formatTable(columns, rows);
+  // The column without a title has the bars.
+  return formatFittingTable(columns, rows, width, ['']);
 }
 
 /** One sentence, without a line break. */
