@@ -3,10 +3,12 @@
  * replayed simulations produce the same observations; the model has no clock of its own.
  */
 
+import type { BinaryString } from '../../base/resp/reply.js';
 import type { EngineName } from '../../contracts/report/engines.js';
 import type { ObservedEtcd, ObservedPaxos, ObservedRaft } from '../../contracts/report/node-report.js';
 import type { HeldRegister } from '../../contracts/report/paxos-report.js';
 import type { UsageReport } from '../../contracts/report/usage-report.js';
+import type { ShardId } from '../../contracts/shards/slots.js';
 import type { ClusterEvent } from '../../contracts/trace/events.js';
 import type { SentMessage } from '../../contracts/trace/peer-message.js';
 import type { EndpointStatus, Mode } from './status.js';
@@ -82,4 +84,18 @@ export interface Inspection {
   readonly entries: readonly { readonly index: number; readonly term: number; readonly text: string }[];
   /** The last lines of its log file, oldest first. */
   readonly lines: readonly { readonly timeMs: number; readonly text: string; readonly isBad: boolean }[];
+}
+
+/** A write whose entry is looked for in a Raft log. */
+export interface SoughtWrite {
+  readonly command: readonly BinaryString[];
+  /** The first index that its entry can have. */
+  readonly fromIndex: number;
+  readonly shard: ShardId | undefined;
+}
+
+/** By Log Matching, the two identify an entry in every log. */
+export interface EntryPosition {
+  readonly index: number;
+  readonly term: number;
 }

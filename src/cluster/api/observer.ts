@@ -1,4 +1,5 @@
 /** Ways to observe a cluster: events, log files of its nodes, and the steps of single commands. */
+
 import type { ClientsReport } from '../../contracts/report/client-report.js';
 import type { Unsupported } from '../../contracts/report/unsupported.js';
 import type { ShardId } from '../../contracts/shards/slots.js';
@@ -6,7 +7,13 @@ import type { NodePresence } from '../../contracts/trace/command/command-trace.j
 import type { ClusterEvent } from '../../contracts/trace/events.js';
 import type { MissedCommands, SeenCommand } from '../../contracts/trace/seen-commands.js';
 import type { PlacedStep } from '../../contracts/trace/steps.js';
-import type { Inspection, Observation, RegisterInspection } from './observation.js';
+import type {
+  EntryPosition,
+  Inspection,
+  Observation,
+  RegisterInspection,
+  SoughtWrite,
+} from './observation.js';
 
 export type LogLevel = 'trace' | 'debug' | 'info' | 'warn' | 'error' | 'fatal';
 
@@ -170,6 +177,8 @@ export interface Observer {
   inspectNode(node: string, shard?: ShardId): Promise<Inspection>;
   /** Ten entries of a node's Raft log from an index on, or the newest ones (null). Rejects if the node does not answer. */
   inspectLog(node: string, from: number | null, shard?: ShardId): Promise<Inspection['entries']>;
+  /** The newest entry of a node's Raft log that has the command; null if there is none. Rejects if the node does not answer. */
+  findWrite(node: string, write: SoughtWrite): Promise<EntryPosition | null>;
   /** The register of `key` first, unless it is empty, then some others. Rejects if no node answers. */
   inspectRegisters(key: string): Promise<readonly RegisterInspection[]>;
   /** The applications' connections to each member. */

@@ -4,10 +4,11 @@ import { MapReply, type Reply } from '../../../../base/resp/reply.js';
 import { toBinary } from '../../../../base/text/binary-text.js';
 import { toPrintable } from '../../../../base/text/printable.js';
 import { ENGINES, hasOwnLog } from '../../../../contracts/report/engines.js';
+import { entryMatcher } from '../../../../contracts/report/entry-text.js';
 import { listOf, readFields, text } from '../../../../contracts/report/fields.js';
 import { type HeldRegister, REGISTER_FIELDS } from '../../../../contracts/report/paxos-report.js';
 import type { ShardId } from '../../../../contracts/shards/slots.js';
-import type { Inspection, RegisterInspection } from '../../../api/observation.js';
+import type { EntryPosition, Inspection, RegisterInspection, SoughtWrite } from '../../../api/observation.js';
 import { answerTimeoutMs } from '../../../api/timeouts.js';
 import { connectToAny } from '../../../client/connect-to-any.js';
 import { connectToNode } from '../../../client/connect-to-node.js';
@@ -18,6 +19,10 @@ import { lastLines } from '../../registry/intact-data.js';
 import { clientPassword } from '../../registry/password.js';
 
 const LINES_MAX = 50;
+/** A node describes so many entries without missing a heartbeat. */
+const SEARCHED_PAGE_ENTRIES = 200;
+/** Under heavy load, the log grows faster than it is searched. */
+const SEARCHED_PAGES_MAX = 250;
 
 /** Leaves out what is not available, for example because the node is down. */
 export async function inspectNode(
@@ -39,19 +44,50 @@ export async function inspectLog(
   from: number | null,
   shard?: ShardId,
 ): Promise<Inspection['entries']> {
+  const entries = await withLog(record, node, shard, (read) => read(from === null ? [] : [from]));
+  return (entries ?? []).map((entry) => ({ ...entry, text: toPrintable(entry.text) }));
+}
+
+/** See `Observer.findWrite`. */
+export function findWrite(
+  record: ClusterRecord,
+  node: string,
+  { command, fromIndex, shard }: SoughtWrite,
+): Promise<EntryPosition | null> {
+  const isMatch = entryMatcher(command);
+  return withLog(record, node, shard, async (read) => {
+    let found: EntryPosition | undefined;
+    let next = fromIndex;
+    for (let page = 0; page < SEARCHED_PAGES_MAX; page += 1) {
+      const entries = await read([next, SEARCHED_PAGE_ENTRIES]);
+      found = entries.findLast(({ text }) => isMatch(text)) ?? found;
+      const last = entries.at(-1);
+      if (last === undefined || (found !== undefined && entries.length < SEARCHED_PAGE_ENTRIES)) break;
+      next = last.index + 1;
+    }
+    return found === undefined ? null : { index: found.index, term: found.term };
+  });
+}
+
+/** `read` takes the arguments of RAFT LOG, and its texts are bytes. Returns null if the node is no member. */
+async function withLog<T>(
+  record: ClusterRecord,
+  node: string,
+  shard: ShardId | undefined,
+  work: (read: (range: readonly number[]) => Promise<Inspection['entries']>) => Promise<T>,
+): Promise<T | null> {
   const member = record.members.find(({ id }) => id === node);
-  if (member === undefined) return [];
+  if (member === undefined) return null;
   const connection = await connectToNode(member, {
     password: clientPassword(record),
     shard,
     timeoutMs: answerTimeoutMs(record),
   });
   try {
-    const reply = await connection.call(
-      ['RAFT', 'LOG', ...(from === null ? [] : [String(from)])],
-      answerTimeoutMs(record),
-    );
-    return Array.isArray(reply) ? reply.flatMap(parseEntry) : [];
+    return await work(async (range) => {
+      const reply = await connection.call(['RAFT', 'LOG', ...range.map(String)], answerTimeoutMs(record));
+      return Array.isArray(reply) ? reply.flatMap(parseEntry) : [];
+    });
   } finally {
     connection.close();
   }
@@ -62,7 +98,7 @@ function parseEntry(reply: Reply): Inspection['entries'] {
   const fields = new Map(reply.entries);
   const [index, term, kind, command] = ['index', 'term', 'kind', 'command'].map((name) => fields.get(name));
   if (typeof index !== 'number' || typeof term !== 'number') return [];
-  const text = typeof command === 'string' && command !== '' ? toPrintable(command) : `(${String(kind)})`;
+  const text = typeof command === 'string' && command !== '' ? command : `(${String(kind)})`;
   return [{ index, term, text }];
 }
 

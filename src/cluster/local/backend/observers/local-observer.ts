@@ -1,10 +1,17 @@
 /** Observes the nodes of a cluster on this machine, through their client ports and their log files. */
+
 import { join } from 'node:path';
 import { UNSUPPORTED_FILE, type Unsupported } from '../../../../contracts/report/unsupported.js';
 import type { ShardId } from '../../../../contracts/shards/slots.js';
 import type { ClusterEvent } from '../../../../contracts/trace/events.js';
 import type { NodeAddress } from '../../../api/backend.js';
-import type { Inspection, Observation, RegisterInspection } from '../../../api/observation.js';
+import type {
+  EntryPosition,
+  Inspection,
+  Observation,
+  RegisterInspection,
+  SoughtWrite,
+} from '../../../api/observation.js';
 import type {
   CountersReader,
   EventStream,
@@ -89,6 +96,11 @@ export class LocalObserver implements Observer {
   async inspectNode(node: string, shard?: ShardId): Promise<Inspection> {
     const { inspectNode } = await import('./inspect-node.js');
     return inspectNode(this.home, this.currentRecord(), node, shard);
+  }
+
+  async findWrite(node: string, write: SoughtWrite): Promise<EntryPosition | null> {
+    const { findWrite } = await import('./inspect-node.js');
+    return findWrite(this.currentRecord(), node, write);
   }
 
   async inspectLog(node: string, from: number | null, shard?: ShardId): Promise<Inspection['entries']> {

@@ -8,6 +8,7 @@ import {
   SimpleString,
 } from '../../../../base/resp/reply.js';
 import { upperCase } from '../../../../base/resp/upper-case.js';
+import { describeWords, ELLIPSIS } from '../../../../contracts/report/entry-text.js';
 import { writeFields } from '../../../../contracts/report/fields.js';
 import { RAFT_FIELDS, type RaftStatus } from '../../../../contracts/report/raft-report.js';
 import { EntryKind, type LogEntry } from '../../../../protocols/consensus/types.js';
@@ -21,15 +22,8 @@ import { processReport } from './process-report.js';
 
 const LOG_COUNT = 10;
 const LOG_COUNT_MAX = 10_000;
-const SHOWN_ARGUMENT_LENGTH_MAX = 128;
 /** The dashboard polls the log, and describing all of a few huge entries would make the node miss its heartbeats. */
 const SHOWN_WORDS_MAX = 1000;
-/**
- * The shown part of a longer argument. It ends at a UTF-8 character boundary; a character has at most three
- * continuation bytes.
- */
-const SHOWN_TEXT = /^.{125,128}(?![\x80-\xbf])/s;
-const ELLIPSIS: BinaryString = Buffer.from('…').toString('latin1');
 
 const HELP: readonly string[] = [
   'RAFT STATUS [NODIGEST]: the state of this node and its cluster. NODIGEST skips the digest, which reads all keys.',
@@ -131,19 +125,6 @@ function describeCommand(payload: Uint8Array): string {
   const texts = commands.map(describeWords);
   const end = isWhole ? '' : ` ${ELLIPSIS} (${payload.length} bytes in all)`;
   return kind === 'single' ? `${texts[0]}${end}` : `${['MULTI', ...texts].join('; ')}${end}; EXEC`;
-}
-
-function describeWords(words: readonly BinaryString[]): string {
-  return words
-    .map(shortened)
-    .map((argument) => (/^[!#-~]+$/.test(argument) ? argument : JSON.stringify(argument)))
-    .join(' ');
-}
-
-function shortened(argument: BinaryString): BinaryString {
-  if (argument.length <= SHOWN_ARGUMENT_LENGTH_MAX) return argument;
-  const [beginning] = SHOWN_TEXT.exec(argument) ?? [argument.slice(0, SHOWN_ARGUMENT_LENGTH_MAX)];
-  return `${beginning}${ELLIPSIS} (${argument.length} bytes)`;
 }
 
 function wholeNumber(text: BinaryString): number | null {
