@@ -7,6 +7,7 @@ import { requireStandardInput } from '../../src/base/input/standard-input.js';
 import { toBinary } from '../../src/base/text/binary-text.js';
 import { formatCount } from '../../src/base/text/count.js';
 import type { Ring } from '../../src/protocols/ring/index.js';
+import { tableColumnsOf } from '../../src/ui/cli/command-context.js';
 import { givenFlags } from '../../src/ui/cli/flags/given-flags.js';
 import { clusterOf, type Invocation, ignored, without } from '../../src/ui/cli/flags/ignored-flags.js';
 import { wholeFlag } from '../../src/ui/cli/flags/value-flags.js';
@@ -75,6 +76,8 @@ With -, reads keys from standard input, one per line, and prints one line for ea
       status === null ? this.ring(flags) : new ShardLookup(status, givenFlags(flags, raw).replicas);
     if (!args.keys.includes(STANDARD_INPUT)) {
       this.lookUp(source, args.keys.map(toBinary), flags.replicas);
+      if (flags.nodes === undefined)
+        this.context.onKeyUse?.({ kind: 'lookup', key: toBinary(args.keys[0] ?? '') });
       if (status === null) for (const key of args.keys) this.checkHashTag(key);
       return;
     }
@@ -112,12 +115,12 @@ With -, reads keys from standard input, one per line, and prints one line for ea
     const write = (lines: readonly string[]): void => this.context.write(`${lines.join('\n')}\n`);
     if (source instanceof ShardLookup) {
       if (this.jsonEnabled()) write(keys.map((key) => source.toJson(key)));
-      else this.print(source.formatTable(keys, this.paint));
+      else this.print(source.formatTable(keys, this.paint, tableColumnsOf(this.context)));
       return;
     }
     const placed = keys.map((key) => place(source, key, replicas));
     if (this.jsonEnabled()) write(placed.map(placedToJson));
-    else this.print(formatPlaced(placed, this.paint));
+    else this.print(formatPlaced(placed, this.paint, tableColumnsOf(this.context)));
     if (!this.context.showsTables) return;
     const tokens = formatCount(source.virtualNodes, 'virtual node');
     this.remark(`The hash is ${source.hash}, with ${tokens} for a node of weight 1.\n`);

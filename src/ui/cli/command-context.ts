@@ -8,6 +8,7 @@ import { type Paint, painterFor } from '../../base/text/paint.js';
 import { formatJson } from '../../base/text/printable.js';
 import type { Backend } from '../../cluster/api/backend.js';
 import type { Clusters } from '../../cluster/api/clusters.js';
+import type { KeyUse } from '../../cluster/api/key-use.js';
 import type { Keys, KeysOptions } from '../../cluster/api/keys.js';
 import { readSwitch } from '../../cluster/api/settings.js';
 import { LocalClusters } from '../../cluster/local/local-clusters.js';
@@ -69,6 +70,10 @@ export interface CommandContext {
   readonly database: number;
   /** Present in the REPL. */
   readonly lastDiffs?: LastDiffs | undefined;
+  /** Present in the dashboard. `withKeys` calls it for each command that it sends. */
+  readonly onKeyUse?: ((use: KeyUse) => void) | undefined;
+  /** Present in the REPL. Writes a message, unless the session has already written it about this cluster. */
+  readonly writeOnce?: (cluster: string, text: string) => void;
   /** Runs work with the keys of a cluster, and closes the connections afterwards. */
   withKeys<T>(backend: Backend, options: KeysOptions, work: (keys: Keys) => Promise<T>): Promise<T>;
 }

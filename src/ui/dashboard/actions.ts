@@ -1,9 +1,13 @@
 /** The actions that a dashboard can take on its cluster. A replay has none. */
+import type { BinaryString } from '../../base/resp/reply.js';
 import type { Keys } from '../../cluster/api/keys.js';
 import type { ShardId } from '../../contracts/shards/slots.js';
 
 export type NodeAction =
   'kill' | 'pause' | 'resume' | 'start' | 'stop' | 'restart' | 'transfer' | 'isolate' | 'heal' | 'remove';
+
+/** Called just before a write is sent. */
+export type WriteListener = (command: readonly BinaryString[], key: BinaryString) => void;
 
 export interface DashboardActions {
   /** Whether nodes can be started, stopped and disturbed. */
@@ -17,7 +21,7 @@ export interface DashboardActions {
   /** Adds a node to the cluster. `onProgress`: how far it has come, in a few words. */
   addNode(onProgress: (text: string) => void): Promise<string>;
   /** Writes one key, of `shard` if given, through the node, or through the others if it does not run; resolves with the result as a sentence. */
-  write(node: string, shard?: ShardId): Promise<string>;
+  write(node: string, shard?: ShardId, onSent?: WriteListener): Promise<string>;
   /** Lends `work` a client that may change the keys of a database. */
   withKeys<T>(database: number, work: (keys: Keys) => Promise<T>): Promise<T>;
   /** Starts continuous writes, or stops them (null). `notify` reports failures and recoveries. By default, they go to every shard. */

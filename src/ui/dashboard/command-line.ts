@@ -1,9 +1,14 @@
 /** Runs the commands typed at the bottom of the dashboard. The REPL provides the implementation. */
+import type { KeyUse } from '../../cluster/api/key-use.js';
 import type { Completion } from '../repl/prompt/candidates.js';
 import type { RunsLines } from '../repl/prompt/loop.js';
 import type { Quoting } from '../repl/session/parse-line.js';
 
 export interface CommandLine extends RunsLines {
+  /** The words with which a line can begin, in lower case. */
+  readonly names: readonly string[];
+  /** A line to show while the prompt is empty. */
+  readonly example: string;
   /** Where typed lines are saved; omitted if they last only as long as the screen. */
   readonly historyFile?: string;
   /** Whether the line ends within a quote; omitted if the commands have no quotes. */
@@ -13,4 +18,12 @@ export interface CommandLine extends RunsLines {
   /** What could be typed next; null: no hint. */
   hint(line: string, cursor: number): string | null;
   close(): void;
+}
+
+/** A line that has run. */
+export interface AnsweredLine {
+  readonly line: string;
+  readonly ok: boolean;
+  /** Its last write, or else its first use of a key; null if it has neither. */
+  readonly use: KeyUse | null;
 }

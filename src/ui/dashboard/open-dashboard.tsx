@@ -50,7 +50,8 @@ export async function openDashboard(options: DashboardOptions): Promise<NodeJS.S
     const theme = themeFor(process.env);
     const captionText = caption(store);
     const { leave, suspend } = screen;
-    const controller = new Controller({ ...options, store, leave, suspend, terminal: screen });
+    const onAnswer = captionText.onAnswer?.bind(captionText);
+    const controller = new Controller({ ...options, store, leave, onAnswer, suspend, terminal: screen });
     const stopHolding = captionText.subscribe(() => {
       const note = captionText.takeMoment?.() ?? null;
       if (note !== null) controller.freezeAt(note);

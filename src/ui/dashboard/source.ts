@@ -1,8 +1,10 @@
 /** The source of a dashboard's data: a live cluster or a replay. The views do not depend on which. */
+
 import type { BinaryString, Reply } from '../../base/resp/reply.js';
-import type { FollowedCommands, NodeClients } from '../../cluster/api/observer.js';
+import type { FollowedCommands, NodeClients, Observer } from '../../cluster/api/observer.js';
 import type { Past } from '../../cluster/api/past.js';
 import type { ShardId } from '../../contracts/shards/slots.js';
+import type { AnsweredLine } from './command-line.js';
 import type { Coordination } from './model/coordination.js';
 import type { Inspection, Membership, Observation, RegisterInspection } from './model/observation.js';
 
@@ -36,6 +38,8 @@ export interface DashboardSource {
   readonly past?: PastSource;
   /** Fetches ten entries of a node's log from an index on, or the newest ones (null). Left out if the source has no commands. */
   readonly inspectLog?: (node: string, from: number | null) => Promise<Inspection['entries']>;
+  /** Left out if the source has no commands. */
+  readonly findWrite?: Observer['findWrite'];
 }
 
 export interface CommandListener extends Pick<FollowedCommands, 'onNotice' | 'onSeen'> {
@@ -66,8 +70,18 @@ export interface Caption {
   subscribe(listener: () => void): () => void;
   /** The text for a decisive moment at which the screen should freeze; null if there was none since the last call. */
   takeMoment?(): readonly string[] | null;
-  /** Takes a key that the dashboard has no use for, and returns whether it has one. */
-  press?(key: string): boolean;
+  /** What a key does that the dashboard has no use for; null if nothing. */
+  keyOf?(key: string): CaptionKey | null;
+  /** The line that the empty prompt offers, and that Enter alone runs; null if there is none. Listeners hear of a change. */
+  suggestion?(): string | null;
+  /** Called after each line that has run at the prompt. */
+  onAnswer?(answered: AnsweredLine): void;
+}
+
+export interface CaptionKey {
+  /** What the key will do, such as `play the next move`. It is shown while the key may still begin a command. */
+  readonly intent: string;
+  readonly run: () => void;
 }
 
 const NO_LINES: readonly string[] = [];

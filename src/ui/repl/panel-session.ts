@@ -1,9 +1,14 @@
 /** The session for the command line of the dashboard: plain text, without progress lines. */
 
 import { usageError } from '../../base/errors/user-error.js';
+import { COMMAND_NAMES } from '../../base/resp/catalog/catalog.js';
+import { MISSING_COMMANDS } from '../../base/resp/catalog/missing-commands.js';
 import { readSwitch } from '../../cluster/api/settings.js';
+import type { CommandTable } from '../cli/command-table.js';
+import { SESSION_WORDS } from './session/interpret.js';
 import { openSession, type ReplSession } from './session/session.js';
 import type { SessionOptions } from './session/session-options.js';
+import { Verbs } from './session/verbs.js';
 
 interface PanelOptions extends Pick<SessionOptions, 'table' | 'clusters' | 'timeoutMs' | 'wake'> {
   readonly cluster: string;
@@ -18,7 +23,11 @@ export function openPanelSession({
   timeout,
   isTemporary = false,
   ...options
-}: PanelOptions): ReplSession & { readonly historyFile?: string } {
+}: PanelOptions): ReplSession & {
+  readonly historyFile?: string;
+  readonly names: readonly string[];
+  readonly example: string;
+} {
   const { clusters, table } = options;
   const requireShown = (name: string): void => {
     if (name !== cluster)
@@ -64,7 +73,20 @@ export function openPanelSession({
       'confirm-flush': readSwitch(clusters.settings, 'confirm-flush'),
     },
   });
-  return Object.assign(session, isTemporary ? {} : { historyFile: clusters.files.history });
+  const aids = { names: firstWordsOf(table), example: 'put user:1001 kim' };
+  return Object.assign(session, aids, isTemporary ? {} : { historyFile: clusters.files.history });
+}
+
+/** Every word that a user may begin a line with, in lower case. Commands that only get an explanation count too. */
+export function firstWordsOf(table: Pick<CommandTable, 'entries' | 'standalone'>): readonly string[] {
+  const words = [
+    new Verbs(table).firstWords,
+    table.standalone,
+    SESSION_WORDS,
+    COMMAND_NAMES,
+    MISSING_COMMANDS,
+  ];
+  return [...new Set(words.flat().map((word) => word.toLowerCase().replace(/[ |].*/, '')))];
 }
 
 function clustersNamedIn(argv: readonly string[]): readonly string[] {

@@ -29,6 +29,8 @@ export interface Glyphs {
   /** A key on the ring. */
   readonly key: string;
   readonly pointer: string;
+  /** Stands above the log entry of the user's write. */
+  readonly ownEntry: string;
   readonly ellipsis: string;
   /** Separates two facts. */
   readonly separator: string;
@@ -70,6 +72,7 @@ export const UNICODE: Glyphs = {
   recovering: 'r',
   key: '◆',
   pointer: '▲',
+  ownEntry: '▼',
   ellipsis: '…',
   separator: '·',
   block: '█',
@@ -107,6 +110,7 @@ export const ASCII: Glyphs = {
   recovering: 'r',
   key: '@',
   pointer: '^',
+  ownEntry: 'v',
   ellipsis: '...',
   separator: '|',
   block: '#',

@@ -3,8 +3,8 @@ import type { Keys } from '../../../src/cluster/api/keys.js';
 import type { Inspection, RegisterInspection } from '../../../src/cluster/api/observation.js';
 import type { DashboardActions, NodeAction } from '../../../src/ui/dashboard/actions.js';
 import type { CommandLine } from '../../../src/ui/dashboard/command-line.js';
-import { press } from '../../../src/ui/dashboard/control/bindings.js';
 import { Controller } from '../../../src/ui/dashboard/control/controller.js';
+import { press } from '../../../src/ui/dashboard/control/press.js';
 import { History } from '../../../src/ui/dashboard/model/history.js';
 import type { Membership, Observation } from '../../../src/ui/dashboard/model/observation.js';
 import { Recording } from '../../../src/ui/dashboard/replay/recording.js';
@@ -20,6 +20,7 @@ class HandFedSource implements DashboardSource {
   readKeys?: NonNullable<DashboardSource['readKeys']>;
   followCommands?: NonNullable<DashboardSource['followCommands']>;
   past?: NonNullable<DashboardSource['past']>;
+  findWrite?: NonNullable<DashboardSource['findWrite']>;
   inspectLog?: NonNullable<DashboardSource['inspectLog']>;
   /** The source of the shard that was opened last. */
   opened: HandFedSource | null = null;
@@ -114,6 +115,9 @@ class NotedActions implements DashboardActions {
 
 /** Answers every line with itself in uppercase; `wait` runs until it is aborted. */
 class EchoingCommands implements CommandLine {
+  readonly names = ['get', 'pttl', 'put'];
+  readonly example = 'put user:1001 kim';
+
   async run(
     line: string,
     { sink, signal, terminal }: Parameters<CommandLine['run']>[1],
@@ -202,7 +206,11 @@ export class Desk {
     await isReported;
   }
 
+  /** Presses each key alone, as if a pause followed it. */
   press(...keys: readonly string[]): void {
-    for (const key of keys) press(this.controller, key);
+    for (const key of keys) {
+      press(this.controller, key);
+      this.controller.letters?.settle();
+    }
   }
 }

@@ -3,7 +3,7 @@ import type { BinaryString } from '../../../base/resp/reply.js';
 import { toBytes, toJsonField } from '../../../base/text/binary-text.js';
 import type { Paint } from '../../../base/text/paint.js';
 import { formatJson, toPrintable, toPrintableText } from '../../../base/text/printable.js';
-import { formatTable } from '../../../base/text/table.js';
+import { formatFittingTable } from '../../../base/text/table.js';
 import type { Location, Ring } from '../../../protocols/ring/index.js';
 import { withRingErrors } from './ring-errors.js';
 
@@ -26,7 +26,11 @@ export function placedToJson({ key, hash, token, owner, preferenceList }: Placed
   return formatJson({ ...toJsonField('key', key), hash, token, owner, preferenceList });
 }
 
-export function formatPlaced(placed: readonly Placed[], paint: Paint): string {
+export function formatPlaced(
+  placed: readonly Placed[],
+  paint: Paint,
+  width = Number.POSITIVE_INFINITY,
+): string {
   const columns = [
     { title: 'KEY' },
     { title: 'HASH', alignRight: true },
@@ -34,7 +38,7 @@ export function formatPlaced(placed: readonly Placed[], paint: Paint): string {
     { title: 'OWNER' },
     { title: 'PREFERENCE LIST' },
   ];
-  return formatTable(
+  return formatFittingTable(
     columns,
     placed.map(({ key, hash, token, owner, preferenceList }) => [
       toPrintable(key),
@@ -43,5 +47,7 @@ export function formatPlaced(placed: readonly Placed[], paint: Paint): string {
       paint('bold', toPrintableText(owner)),
       preferenceList.map(toPrintableText).join(', '),
     ]),
+    width,
+    ['TOKEN', 'HASH'],
   );
 }

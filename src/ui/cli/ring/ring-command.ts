@@ -76,10 +76,7 @@ export abstract class RingCommand extends BaseCommand {
   /** Uses `--nodes`, or the nodes of the cluster, which does not have to run. Throws a `UserError`. */
   protected ring(flags: RingFlags): Ring {
     const nodes = flags.nodes ?? this.cluster(flags).nodes.map(({ id }) => id);
-    if (flags.nodes === undefined && this.cluster(flags).sharding === null)
-      this.context.writeMessage(
-        'This cluster has no shards, so every node stores every key. The ring only shows where a key would go, and ignores hash tags.\n',
-      );
+    if (flags.nodes === undefined && this.cluster(flags).sharding === null) this.remarkNoShards(flags);
     return withRingErrors(() => Ring.of(nodes, ringOptions(flags)));
   }
 
@@ -101,6 +98,15 @@ export abstract class RingCommand extends BaseCommand {
       );
     }
     return status;
+  }
+
+  /** At a prompt the remark has one line, so that the dashboard has room for it beside the answer. */
+  private remarkNoShards(flags: RingFlags): void {
+    const { context } = this;
+    const fact = 'This cluster has no shards, so every node stores every key';
+    if (context.writeOnce === undefined)
+      context.writeMessage(`${fact}. The ring only shows where a key would go, and ignores hash tags.\n`);
+    else context.writeOnce(this.clusterName(flags), `${fact}, whoever owns it.\n`);
   }
 
   private cluster(flags: RingFlags): Backend {

@@ -4,7 +4,7 @@ import type { BinaryString } from '../../../base/resp/reply.js';
 import { toBinary, toJsonField } from '../../../base/text/binary-text.js';
 import type { Paint } from '../../../base/text/paint.js';
 import { formatJson, toPrintable } from '../../../base/text/printable.js';
-import { formatTable } from '../../../base/text/table.js';
+import { formatFittingTable } from '../../../base/text/table.js';
 import type { ClusterStatus, ShardStatus } from '../../../cluster/api/status.js';
 import { ringKeyOf } from '../../../contracts/shards/placement.js';
 import { shardOfSlot } from '../../../contracts/shards/slots.js';
@@ -43,13 +43,13 @@ export class ShardLookup {
     this.places = status.shards.map((shard) => placeOf(shard, ring, listed));
   }
 
-  formatTable(keys: readonly BinaryString[], paint: Paint): string {
+  formatTable(keys: readonly BinaryString[], paint: Paint, width: number): string {
     const rows = keys.map((key) => {
       const { leader, replicas, shard } = this.placeOf(key);
       const shown = leader === null ? paint('red', 'none') : paint('bold', leader);
       return [toPrintable(key), String(keySlot(key)), String(shard), replicas.join(', '), shown];
     });
-    return formatTable(COLUMNS, rows);
+    return formatFittingTable(COLUMNS, rows, width, ['SLOT']);
   }
 
   toJson(key: BinaryString): string {

@@ -62,7 +62,11 @@ export class WatchedContext implements CommandContext {
 
   readonly withKeys: CommandContext['withKeys'] = (backend, options, work) =>
     this.outer.withKeys(backend, options, async (keys) => {
-      keys.watcher = this.watch;
+      const outerWatcher = keys.watcher;
+      keys.watcher = (call) => {
+        outerWatcher?.(call);
+        return this.watch(call);
+      };
       try {
         return await work(keys);
       } finally {

@@ -1,6 +1,15 @@
 /** The keys that act on the cluster. Most act on the selected node. */
+import type { KeyAction } from './acting.js';
 import type { Binding } from './binding.js';
 
+function onSelectedNode(action: KeyAction): Pick<Binding, 'intent' | 'run'> {
+  return {
+    intent: ({ acting }) => acting?.intentOf(action) ?? action,
+    run: ({ acting }) => acting?.perform(action),
+  };
+}
+
+/** Those that ask first have no intent, since a question can be taken back. */
 export const ACTING_BINDINGS: readonly Binding[] = [
   {
     keys: ['K'],
@@ -10,7 +19,7 @@ export const ACTING_BINDINGS: readonly Binding[] = [
     help: 'kill it (SIGKILL)',
     withShards: { opened: { help: 'kill it (SIGKILL), with its replicas of other shards' } },
     needsProcesses: true,
-    run: ({ acting }) => acting?.perform('kill'),
+    ...onSelectedNode('kill'),
   },
   {
     keys: ['p'],
@@ -19,7 +28,7 @@ export const ACTING_BINDINGS: readonly Binding[] = [
     group: 'act',
     help: 'pause it (SIGSTOP), or resume it',
     needsProcesses: true,
-    run: ({ acting }) => acting?.perform('pause or resume'),
+    ...onSelectedNode('pause or resume'),
   },
   {
     keys: ['s'],
@@ -29,7 +38,7 @@ export const ACTING_BINDINGS: readonly Binding[] = [
     help: 'start it, or stop it cleanly',
     inferred: { help: 'start it, or kill it' },
     needsProcesses: true,
-    run: ({ acting }) => acting?.perform('start or stop'),
+    ...onSelectedNode('start or stop'),
   },
   {
     keys: ['R'],
@@ -38,7 +47,7 @@ export const ACTING_BINDINGS: readonly Binding[] = [
     group: 'act',
     help: 'restart it',
     needsProcesses: true,
-    run: ({ acting }) => acting?.perform('restart'),
+    ...onSelectedNode('restart'),
   },
   {
     keys: ['L'],
@@ -53,7 +62,7 @@ export const ACTING_BINDINGS: readonly Binding[] = [
       opened: { help: 'transfer leadership of this shard to it' },
     },
     leaderless: { help: 'no effect: Paxos has no leader', hint: null },
-    run: ({ acting }) => acting?.perform('transfer'),
+    ...onSelectedNode('transfer'),
   },
   {
     keys: ['x'],
@@ -62,7 +71,7 @@ export const ACTING_BINDINGS: readonly Binding[] = [
     group: 'act',
     help: 'isolate it: drop all messages between it and the other nodes',
     needsOwnData: true,
-    run: ({ acting }) => acting?.perform('isolate'),
+    ...onSelectedNode('isolate'),
   },
   {
     keys: ['h'],
@@ -71,7 +80,7 @@ export const ACTING_BINDINGS: readonly Binding[] = [
     group: 'act',
     help: 'heal it: end the injected faults that it takes part in',
     needsProcesses: true,
-    run: ({ acting }) => acting?.perform('heal'),
+    ...onSelectedNode('heal'),
   },
   {
     keys: ['P'],
@@ -89,6 +98,7 @@ export const ACTING_BINDINGS: readonly Binding[] = [
     group: 'act',
     help: 'heal all nodes: end every injected fault',
     needsProcesses: true,
+    intent: () => 'heal all nodes',
     run: ({ acting }) => acting?.healAll(),
   },
   {
@@ -101,7 +111,8 @@ export const ACTING_BINDINGS: readonly Binding[] = [
       closed: { help: 'write a key of the selected shard through it' },
       opened: { help: 'write a key of this shard through it' },
     },
-    run: ({ acting }) => acting?.write(),
+    intent: ({ current }) => `write a key through ${current().selected}`,
+    run: ({ acting, ownWrite }) => acting?.write(ownWrite),
   },
   {
     keys: ['W'],
@@ -114,6 +125,7 @@ export const ACTING_BINDINGS: readonly Binding[] = [
       closed: { help: 'start or stop continuous writes to every shard through it' },
       opened: { help: 'start or stop continuous writes to this shard through it' },
     },
+    intent: ({ current }) => `${current().writingThrough === null ? 'start' : 'stop'} continuous writes`,
     run: ({ acting }) => acting?.toggleWrites(),
   },
   {

@@ -4,10 +4,9 @@ import { errorMessage, UserError } from '../../../base/errors/user-error.js';
 import type { Keys } from '../../../cluster/api/keys.js';
 import { ENGINES } from '../../../contracts/report/engines.js';
 import type { ShardId } from '../../../contracts/shards/slots.js';
-import type { DashboardActions, NodeAction } from '../actions.js';
+import type { DashboardActions, NodeAction, WriteListener } from '../actions.js';
 import type { NodeState } from '../model/cluster-state.js';
 import type { DashboardStore } from '../store.js';
-import { TYPING_PAUSE_MS } from './stray-text.js';
 import { selectsShards, type ViewState } from './view-state.js';
 
 const NO_LEADERSHIP = 'Paxos has no leader: any node can propose.';
@@ -28,12 +27,14 @@ export interface ActingView {
 /** Resolves with the result as a sentence. It may replace the text on the screen with its progress. */
 type Work = (onProgress: (text: string) => void) => Promise<string>;
 
+/** What a key does to the selected node. */
+export type KeyAction = NodeAction | 'pause or resume' | 'start or stop';
+
 export type WithKeys = <T>(work: (keys: Keys) => Promise<T>) => Promise<T>;
 
 export class Acting {
   /** What to do after a yes to the question on the screen. */
   private whenYes = (): void => undefined;
-  private lastFault = { text: '', untilMs: 0 };
 
   constructor(
     private readonly actions: DashboardActions,
@@ -41,13 +42,15 @@ export class Acting {
     private readonly view: ActingView,
   ) {}
 
-  /** The fault that a key has just begun, and how to undo it. */
-  get recentFault(): string | null {
-    return performance.now() < this.lastFault.untilMs ? this.lastFault.text : null;
+  /** What `perform` would do, such as `pause n1`. */
+  intentOf(action: KeyAction): string {
+    const node = this.selectedNode();
+    const isPossible = action !== 'transfer' || ENGINES[this.store.current().engine].hasLeader;
+    return node !== undefined && isPossible ? this.describe(actionFor(action, node), node.id) : 'do nothing';
   }
 
   /** Performs an action on the selected node. */
-  perform(action: NodeAction | 'pause or resume' | 'start or stop'): void {
+  perform(action: KeyAction): void {
     const node = this.selectedNode();
     if (node === undefined) return;
     if (action === 'transfer' && !ENGINES[this.store.current().engine].hasLeader) {
@@ -95,9 +98,14 @@ export class Acting {
     );
   }
 
-  write(): void {
+  write(listener: { readonly sent: WriteListener; answered(): void }): void {
     const node = this.selectedNode();
-    if (node !== undefined) this.attempt('write', () => this.actions.write(node.id, this.selectedShard()));
+    if (node === undefined) return;
+    this.attempt('write', () =>
+      this.actions
+        .write(node.id, this.selectedShard(), (command, key) => listener.sent(command, key))
+        .finally(() => listener.answered()),
+    );
   }
 
   toggleWrites(): void {
@@ -134,17 +142,19 @@ export class Acting {
     return selectsShards(state, ui) ? ui.shard : state.opened?.shard?.id;
   }
 
-  private act(action: NodeAction, node: string): void {
+  private describe(action: NodeAction, node: string): string {
     const shard = this.selectedShard();
     const place = shard === undefined ? '' : ` of shard ${shard}`;
-    const text = action === 'transfer' ? `transfer leadership${place} to ${node}` : `${action} ${node}`;
+    return action === 'transfer' ? `transfer leadership${place} to ${node}` : `${action} ${node}`;
+  }
+
+  private act(action: NodeAction, node: string): void {
+    const shard = this.selectedShard();
     const undoing = action in UNDOING ? `; ${UNDOING[action]}` : '';
-    if (undoing !== '')
-      this.lastFault = {
-        text: `A key ran "${text}"${undoing}.`,
-        untilMs: performance.now() + TYPING_PAUSE_MS,
-      };
-    this.begin(text, async () => (await this.actions.perform(action, node, shard)) + undoing);
+    this.begin(
+      this.describe(action, node),
+      async () => (await this.actions.perform(action, node, shard)) + undoing,
+    );
   }
 
   /** Logged when it begins and again when it is done, so that its effects appear below the first entry. */
@@ -174,10 +184,7 @@ export class Acting {
 }
 
 /** Resolves a toggle by the state of the process. */
-function actionFor(
-  action: NodeAction | 'pause or resume' | 'start or stop',
-  { process }: NodeState,
-): NodeAction {
+function actionFor(action: KeyAction, { process }: NodeState): NodeAction {
   if (action === 'pause or resume') return process === 'paused' ? 'resume' : 'pause';
   if (action !== 'start or stop') return action;
   return process === 'running' || process === 'paused' ? 'stop' : 'start';

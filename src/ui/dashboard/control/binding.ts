@@ -11,6 +11,10 @@ export interface ViewBinding {
   /** Shown in the bottom line; null: only in the help. */
   readonly hint: string | null;
   readonly run: (controller: Controller, key: string) => void;
+  /** What the key will do, such as `pause n1`. A letter whose effect cannot be taken back must have one, since it may begin a command. */
+  readonly intent?: (controller: Controller, key: string) => string;
+  /** Takes back what the key has changed outside of the `ViewState`, if it turns out to begin a command. */
+  readonly undo?: (controller: Controller, key: string) => void;
 }
 
 /** A key that works in most views. */

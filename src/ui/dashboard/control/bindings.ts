@@ -1,13 +1,11 @@
 /** Every key of the dashboard with its action, help text and hint. */
 
 import { ENGINES } from '../../../contracts/report/engines.js';
-import type { Caption } from '../source.js';
 import { VIEW_NAMES, VIEWS, type ViewPlace, viewsOf, viewTitles } from '../view/view-table.js';
 import { ACTING_BINDINGS } from './acting-bindings.js';
 import type { Binding, ViewBinding } from './binding.js';
 import type { Abilities, Controller } from './controller.js';
 import { PROMPT_KEYS } from './key-names.js';
-import { PARTITION_BINDINGS } from './partition-bindings.js';
 import { PAGE } from './view-bindings.js';
 
 /** The help of a key while the grid is the first view. */
@@ -201,9 +199,9 @@ const BINDINGS: readonly Binding[] = [
     label: ':',
     hint: 'command',
     group: 'command',
-    help: 'run a conclave or Redis command; Tab completes, Esc closes',
+    help: 'open the prompt, or just type a command; Esc closes it',
     inferred: { help: 'put or get a key; Tab completes, Esc closes' },
-    run: (controller) => controller.commands?.open(),
+    run: (controller) => controller.openPrompt(),
   },
   {
     keys: ['?'],
@@ -265,25 +263,8 @@ function showNext(controller: Controller, step: 1 | -1): void {
   controller.show(views.at(position % views.length) ?? 'overview');
 }
 
-/** Passes the key to the line being typed, or else runs its binding. A key without one goes to the caption. */
-export function press(controller: Controller, key: string, caption?: Caption): void {
-  if (controller.takeKey(key)) return;
-  const isChoosing = controller.current().group !== null;
-  const available = isChoosing ? PARTITION_BINDINGS : activeBindings(controller);
-  const binding = available.find(({ keys }) => keys.includes(key));
-  controller.remark(binding === undefined ? whyNot(key, controller.can) : null);
-  if (binding !== undefined) binding.run(controller, key);
-  else if (!isChoosing && caption?.press?.(key) !== true)
-    controller.remark(controller.current().remark ?? textAdvice(controller, key));
-}
-
-/** The first letter of the text may have been the key of a fault. */
-function textAdvice({ acting, commands, strayText }: Controller, key: string): string | null {
-  if (commands === null || !strayText.beginsWith(key)) return null;
-  return `To type a command, press : first. ${acting?.recentFault ?? 'Esc returns to the keys.'}`;
-}
-
-function whyNot(key: string, can: Abilities): string | null {
+/** Explains why a key without a binding does nothing here; null if it is no key elsewhere either. */
+export function whyNot(key: string, can: Abilities): string | null {
   if (can.replay) return whyNotInReplay(key);
   const has = ({ keys }: Binding): boolean => keys.includes(key);
   return can.isInferred && !bindings(can).some(has) && bindings({ ...can, isInferred: false }).some(has)

@@ -1,23 +1,27 @@
 /** The panel of the dashboard that holds the prompt of the REPL, with its scrollback. */
 
+import type { KeyUse } from '../../../cluster/api/key-use.js';
 import { History } from '../../repl/prompt/history.js';
 import { runLines } from '../../repl/prompt/loop.js';
 import { PanelEditor, type PromptState } from '../../repl/prompt/panel-editor.js';
 import type { Sink } from '../../repl/session/run.js';
-import type { CommandLine } from '../command-line.js';
-import { type ConsoleLine, rowsOf } from '../model/console-line.js';
+import type { AnsweredLine, CommandLine } from '../command-line.js';
+import { type ConsoleLine, Scrollback } from '../model/scrollback.js';
 import { Observable } from '../observable.js';
 import { inputOf, pastedBy } from './key-names.js';
 
 export interface ConsoleState extends PromptState {
   readonly isOpen: boolean;
-  /** The scrollback, oldest first. */
-  readonly lines: readonly ConsoleLine[];
-  /** How many lines of the scrollback are below the screen. */
-  readonly scroll: number;
 }
 
-const LINES_MAX = 2000;
+interface ConsoleListener {
+  /** The user has typed a command to quit. */
+  readonly leave: () => void;
+  /** Called before each write of a line, and for its first other use of a key. */
+  onKeyUse?(use: KeyUse): void;
+  onAnswer?(answered: AnsweredLine): void;
+}
+
 /** Limits redrawing while a command prints a lot. */
 const OUTPUT_PAUSE_MS = 30;
 
@@ -26,6 +30,7 @@ export class Console extends Observable {
   columns = 80;
   /** The rows that the panel has for the scrollback. */
   rows = 8;
+  scrollback = new Scrollback();
   private state: ConsoleState;
   private readonly editor: PanelEditor;
   private onFinished = (): void => undefined;
@@ -33,7 +38,10 @@ export class Console extends Observable {
   private unfinished = '';
   private timer: NodeJS.Timeout | undefined;
 
-  constructor(commandLine: CommandLine, leave: () => void) {
+  constructor(
+    private readonly commandLine: CommandLine,
+    private readonly listener: ConsoleListener,
+  ) {
     super();
     this.editor = new PanelEditor(
       {
@@ -45,11 +53,19 @@ export class Console extends Observable {
       },
       {
         columns: () => this.columns,
-        print: (kind, text) => this.append(kind, text),
+        print: (kind, text) => {
+          if (kind === 'typed') this.scrollback.beginAnswer();
+          this.append(kind, text);
+        },
+        list: (text) => {
+          this.scrollback.beginAnswer();
+          this.append('message', text);
+          this.scrollback.showAnswer();
+        },
         redraw: () => this.change({}),
       },
     );
-    this.state = { ...this.editor.state, isOpen: false, lines: [], scroll: 0 };
+    this.state = { ...this.editor.state, isOpen: false };
     const decoder = new TextDecoder();
     const sink: Sink = {
       write: (chunk) =>
@@ -57,87 +73,109 @@ export class Console extends Observable {
       writeMessage: (message) => this.append('message', message),
       clear: () => this.press('ctrl-l'),
     };
-    void runLines(commandLine, this.editor, sink, () => this.nextLine()).then(leave);
+    void runLines({ run: this.run }, this.editor, sink, () => this.nextLine()).then(listener.leave);
   }
 
   readonly current = (): ConsoleState => this.state;
 
-  open(): void {
+  get example(): string {
+    return this.commandLine.example;
+  }
+
+  /** Whether no command runs, and no text is in sight. */
+  get isEmpty(): boolean {
+    return this.state.isOpen ? this.editor.isIdle : !this.state.isRunning;
+  }
+
+  /** With a `key`, that text begins a new line, since it must not be joined to text that is out of sight. A paste then waits for Enter. */
+  open(key?: string): void {
+    if (key !== undefined) {
+      const pasted = pastedBy(key);
+      this.editor.dropUnfinished();
+      if (pasted === null) this.editor.press(inputOf(key));
+      else this.editor.paste(pasted, true);
+    }
     this.change({ isOpen: true });
   }
 
   /** Opens it, and runs a line as if it had been typed. While another command runs, the line is not run. */
   async enter(text: string): Promise<void> {
     const isStarted = this.editor.submit(text);
-    this.change({ isOpen: true, scroll: 0 });
+    this.change({ isOpen: true });
     if (isStarted)
       await new Promise<void>((resolve) => {
         this.onFinished = resolve;
       });
   }
 
-  /** A paste opens the panel, and then waits for Enter. */
+  /** Takes a key while the panel is open. */
   press(key: string): void {
     const { editor } = this;
     const pasted = pastedBy(key);
-    if (pasted !== null) {
-      // The paste must not be joined to text that is out of sight.
-      if (!this.state.isOpen) editor.dropUnfinished();
-      editor.paste(pasted, !this.state.isOpen);
-      this.open();
-    } else if (key === 'ctrl-l') this.change({ lines: [], scroll: 0 });
-    else if (key === 'pageup' || key === 'pagedown') this.turnPage(key === 'pageup');
+    if (pasted !== null) editor.paste(pasted, false);
+    else if (key === 'ctrl-l') this.scrollback = new Scrollback();
+    else if (key === 'pageup' || key === 'pagedown')
+      this.scrollback.turnPage(key === 'pageup' ? -1 : 1, this.columns, this.rows);
     else if (key === 'escape' && this.state.isAsking) this.press('ctrl-c');
-    else if (key === 'escape' ? !editor.isSearching : key === 'ctrl-c' && editor.isIdle) {
-      editor.dropHeld();
-      this.change({ isOpen: false });
-    } else {
+    else if (key === 'escape' ? !editor.isSearching : key === 'ctrl-c' && editor.isIdle) this.hide();
+    else {
+      if (key === 'return' && editor.isIdle) this.readOn();
       editor.press(inputOf(key));
-      if (this.state.isRunning) this.change(key === 'return' ? { scroll: 0 } : {});
     }
+    this.change({});
   }
 
   close(): void {
     this.editor.close();
   }
 
-  private nextLine(): Promise<string | null> {
+  /** A long answer must not take the screen again when the prompt opens next. */
+  private hide(): void {
+    this.editor.dropHeld();
+    if (!this.state.isRunning) this.scrollback.beginAnswer();
+    this.change({ isOpen: false });
+  }
+
+  /** As in a pager, Enter shows more, since many keyboards lack PgDn. After the last page, the view gets its room back. */
+  private readOn(): void {
+    const { columns, rows, scrollback } = this;
+    if (scrollback.page(columns, rows).below > 0) scrollback.turnPage(1, columns, rows);
+    else scrollback.beginAnswer();
+  }
+
+  private readonly run: CommandLine['run'] = async (line, options) => {
+    let use: KeyUse | null = null;
+    const onKeyUse = (next: KeyUse): void => {
+      if (use !== null && next.kind !== 'write') return;
+      use = next;
+      this.listener.onKeyUse?.(next);
+    };
+    let hasAsked = false;
+    const confirm = (question: string): Promise<boolean> => {
+      hasAsked = true;
+      return options.terminal.confirm(question);
+    };
+    const answer = await this.commandLine.run(line, { ...options, terminal: { confirm, onKeyUse } });
     if (this.unfinished !== '') this.append('answer', '\n');
+    if (line === '') return answer;
+    // Whoever has stopped a stream, or answered a question, is reading the end.
+    if (!options.signal.aborted && !hasAsked) this.scrollback.showAnswer();
+    this.listener.onAnswer?.({ line, ok: answer.ok === true, use });
+    return answer;
+  };
+
+  private nextLine(): Promise<string | null> {
     this.onFinished();
     const line = this.editor.readLine(': ');
     this.change({});
     return line;
   }
 
-  /** Moves by the lines that fit the panel once they are wrapped, so that none is skipped. */
-  private turnPage(isUp: boolean): void {
-    const { lines, scroll } = this.state;
-    const end = lines.length - scroll;
-    const passed = isUp ? lines.slice(1, end).reverse() : lines.slice(end);
-    let [count, room] = [0, this.rows];
-    for (const line of passed) {
-      room -= rowsOf(line, this.columns, this.rows).length;
-      if (room < 0 && count > 0) break;
-      count += 1;
-    }
-    this.change({ scroll: scroll + (isUp ? count : -count) });
-  }
-
   /** Shows whole lines; the rest waits for its line break. */
   private append(kind: ConsoleLine['kind'], output: string): void {
     const lines = (this.unfinished + output).split('\n');
     this.unfinished = lines.pop() ?? '';
-    for (const text of lines) this.say({ kind, text });
-  }
-
-  private say(line: ConsoleLine): void {
-    const { lines, scroll } = this.state;
-    // Keeps the same lines on the screen after scrolling back.
-    this.state = {
-      ...this.state,
-      lines: [...lines, line].slice(-LINES_MAX),
-      scroll: scroll === 0 ? 0 : scroll + 1,
-    };
+    for (const text of lines) this.scrollback.add({ kind, text });
     this.timer ??= setTimeout(() => this.change({}), OUTPUT_PAUSE_MS);
   }
 
@@ -146,7 +184,8 @@ export class Console extends Observable {
     this.timer = undefined;
     const prompt = this.editor.state;
     const isNewQuestion = prompt.isAsking && !this.state.isAsking;
-    this.state = { ...this.state, ...prompt, ...changes, ...(isNewQuestion && { isOpen: true, scroll: 0 }) };
+    if (isNewQuestion) this.scrollback.showEnd();
+    this.state = { ...this.state, ...prompt, ...changes, ...(isNewQuestion && { isOpen: true }) };
     this.notifyListeners();
   }
 }

@@ -1,9 +1,11 @@
 /** Turns keys into changes of the view and actions on the cluster. Drawing happens elsewhere. */
 
+import { toText } from '../../../base/text/binary-text.js';
+import type { KeyUse } from '../../../cluster/api/key-use.js';
 import type { EngineName } from '../../../contracts/report/engines.js';
 import { UNCHANGED, whatIfAfter } from '../../ring/what-if.js';
 import type { DashboardActions } from '../actions.js';
-import type { CommandLine } from '../command-line.js';
+import type { AnsweredLine, CommandLine } from '../command-line.js';
 import { type ClusterState, focusOf, raftReport, ringMembersOf } from '../model/cluster-state.js';
 import { Observable } from '../observable.js';
 import { Player } from '../replay/player.js';
@@ -13,14 +15,15 @@ import { Acting } from './acting.js';
 import { ChangeChoice } from './change-choice.js';
 import { CommandBrowser } from './commands/command-browser.js';
 import { Console } from './console.js';
+import { FirstLetters } from './first-letters.js';
 import { pastedBy } from './key-names.js';
 import type { KeyTerminal } from './keys/key-actions.js';
 import { KeyBrowser } from './keys/key-browser.js';
 import { EMPTY_LINE, edit } from './line-editor.js';
+import { OwnWrite } from './own-write.js';
 import { Partitioning } from './partitioning.js';
 import { ShardChoice, type ShardPlace } from './shard-choice.js';
-import { StrayText } from './stray-text.js';
-import { subjectOf, type View, type ViewState } from './view-state.js';
+import { FIRST_STATE, subjectOf, takesSuggestions, type View, type ViewState } from './view-state.js';
 
 export interface ControllerParts {
   readonly store: DashboardStore;
@@ -39,6 +42,8 @@ export interface ControllerParts {
   /** What quitting does, for the help. */
   readonly leaving?: string;
   readonly leave: () => void;
+  /** Called after each line that has run at the prompt. */
+  readonly onAnswer?: ((answered: AnsweredLine) => void) | undefined;
   readonly terminal: KeyTerminal;
   /** Suspends the process; omitted if there is no shell to resume it. */
   readonly suspend?: () => void;
@@ -77,13 +82,16 @@ export class Controller extends Observable {
   /** Plays a replay; null for a live cluster. */
   readonly player: Player | null;
   readonly shards: ShardChoice;
-  readonly strayText = new StrayText();
+  /** Null without a command line, where every letter is a key. */
+  readonly letters: FirstLetters | null;
+  readonly ownWrite: OwnWrite;
   readonly changes = new ChangeChoice(() => this.change({}));
   /** The view of keys; null if the source has none. */
   readonly keys: KeyBrowser | null;
   /** The view of the application; null if the source has none. */
   readonly application: CommandBrowser | null;
   private state: ViewState;
+  private identity: ClusterState['identity'];
   /** Takes the line being typed; null if that is a filter or a key. */
   private onAnswer: ((text: string) => void) | null = null;
   /** What the line being typed filters; null for the timeline, and for a key to look up. */
@@ -118,27 +126,19 @@ export class Controller extends Observable {
     const { followCommands } = store.source;
     this.application =
       followCommands === undefined ? null : new CommandBrowser(followCommands, () => this.change({}));
-    this.commands = commandLine === null ? null : new Console(commandLine, parts.leave);
+    this.ownWrite = new OwnWrite(store, view);
+    this.commands = commandLine && this.consoleFor(commandLine);
+    this.letters =
+      commandLine &&
+      new FirstLetters({
+        names: commandLine.names,
+        begin: (key) => this.openPrompt(key),
+        showPending: (pending) => this.change({ pending }),
+      });
     this.player = replay === null ? null : new Player(replay, view);
-    this.state = {
-      view: parts.view ?? 'overview',
-      shard: 0,
-      overlay: null,
-      explainsRule: false,
-      selected: store.source.membership.nodes[0]?.id ?? '',
-      scroll: 0,
-      entry: null,
-      frozen: null,
-      playback: null,
-      typedLine: null,
-      question: null,
-      group: null,
-      filter: '',
-      key: '',
-      whatIf: null,
-      writingThrough: null,
-      busy: null,
-    };
+    const selected = store.source.membership.nodes[0]?.id ?? '';
+    this.state = { ...FIRST_STATE, view: parts.view ?? 'overview', selected };
+    this.identity = store.current().identity;
     this.stopKeepingSelection = store.subscribe(this.keepSelection);
   }
 
@@ -162,11 +162,39 @@ export class Controller extends Observable {
     if (key === 'ctrl-z') this.parts.suspend?.();
     else if (this.state.question !== null) this.acting?.answer(key);
     else if (this.commands?.current().isOpen === true) this.commands.press(key);
+    else if (this.state.typedLine !== null) this.type(key === 'ctrl-c' ? 'escape' : key);
     else if (key === 'ctrl-c') this.leave();
-    else if (this.state.typedLine !== null) this.type(key);
-    else if (pastedBy(key) !== null) this.commands?.press(key);
-    else return this.strayText.takes(key);
+    else if (pastedBy(key) !== null) this.openPrompt(key);
+    else return false;
     return true;
+  }
+
+  /** With a `key`, that text or paste begins a new line. The help closes, since it would scroll with the typed letters. */
+  openPrompt(key?: string): void {
+    if (this.commands !== null && this.state.overlay === 'help') this.toggle('help');
+    this.commands?.open(key);
+  }
+
+  /** Runs the line that a tour suggests, or continues a tour that has frozen the screen. Returns false if Enter has another meaning now. */
+  continueTour(suggestion: string | null): boolean {
+    const { commands, state } = this;
+    if (commands === null || !commands.isEmpty || !takesSuggestions(state, commands.current().isOpen))
+      return false;
+    if (state.frozen?.note) this.change({ frozen: null });
+    else if (suggestion === null) return false;
+    else {
+      this.change({ overlay: null });
+      void commands.enter(suggestion);
+    }
+    return true;
+  }
+
+  /** Runs `action`, and returns a function that restores the fields of the state that it has changed. */
+  reversibly(action: () => void): () => void {
+    const before = this.state;
+    action();
+    const changed = Object.entries(before).filter(([name, value]) => value !== Reflect.get(this.state, name));
+    return () => this.change(Object.fromEntries(changed));
   }
 
   /** Whether characters go into a line of text. */
@@ -188,6 +216,8 @@ export class Controller extends Observable {
 
   close(): void {
     this.stopKeepingSelection();
+    this.letters?.forget();
+    this.ownWrite.close();
     this.application?.close();
     this.player?.close();
     this.commands?.close();
@@ -317,7 +347,27 @@ export class Controller extends Observable {
     const { filter, key } = this.state;
     const text = filtered?.filter ?? (this.showsKeys ? key : filter);
     this.filtered = filtered;
+    this.onAnswer = null;
     this.change({ typedLine: { text, cursor: text.length } });
+  }
+
+  private consoleFor(commandLine: CommandLine): Console {
+    return new Console(commandLine, {
+      leave: this.parts.leave,
+      onKeyUse: (use) => this.mark(use),
+      onAnswer: (answered) => {
+        this.ownWrite.answered();
+        if (this.state.frozen?.note) this.change({ frozen: null });
+        this.parts.onAnswer?.(answered);
+      },
+    });
+  }
+
+  /** Points the logs, the ring, the grid and the registers at what a command does. */
+  private mark(use: KeyUse): void {
+    if (use.kind === 'write') this.ownWrite.sent(use.command, use.key);
+    const key = toText(use.key ?? '') ?? '';
+    if (key !== this.state.key) this.change({ key, ...this.shards.ofKey(key) });
   }
 
   private get showsKeys(): boolean {
@@ -333,10 +383,15 @@ export class Controller extends Observable {
   /** Keeps an existing node selected when nodes are removed, or a new cluster has others. */
   private readonly keepSelection = (): void => {
     this.shards.keepSelection();
-    this.application?.setCluster(this.parts.store.current().identity);
+    const { identity } = this.parts.store.current();
+    this.application?.setCluster(identity);
+    // A key that waits was meant for the node that was selected, and for no other.
+    if (identity !== this.identity) this.letters?.forget();
+    this.identity = identity;
     const { nodes } = focusOf(this.parts.store.current());
     const [first] = nodes;
     if (first === undefined || nodes.some(({ id }) => id === this.state.selected)) return;
+    this.letters?.forget();
     this.change({ selected: first.id });
   };
 

@@ -4,6 +4,8 @@ import { ENGINES, type EngineName } from '../../../contracts/report/engines.js';
 import type { ShardId } from '../../../contracts/shards/slots.js';
 import type { WhatIf } from '../../ring/what-if.js';
 import type { ClusterState } from '../model/cluster-state.js';
+import type { OwnEntry } from '../model/log-lanes.js';
+import type { PendingKeys } from './first-letters.js';
 import type { EditedLine } from './line-editor.js';
 
 /** `view/view-table.tsx` says what each of them is. */
@@ -71,6 +73,10 @@ export interface ViewState extends Selection {
   readonly question: string | null;
   /** Why the last key did nothing; it replaces the key hints until the next key. */
   readonly remark?: string | null;
+  /** The letters that wait to be keys or text; null if none does. */
+  readonly pending: PendingKeys | null;
+  /** The entry of the user's latest write; null if it is not known. */
+  readonly written: OwnEntry | null;
   readonly filter: string;
   /** The key to look up on the ring and in the Paxos registers; empty: no key. */
   readonly key: string;
@@ -80,4 +86,35 @@ export interface ViewState extends Selection {
   readonly writingThrough: string | null;
   /** The action in progress, such as `restart n1`. */
   readonly busy: string | null;
+}
+
+export const FIRST_STATE: Omit<ViewState, 'selected' | 'view'> = {
+  shard: 0,
+  overlay: null,
+  explainsRule: false,
+  scroll: 0,
+  entry: null,
+  frozen: null,
+  playback: null,
+  typedLine: null,
+  linePrompt: null,
+  question: null,
+  remark: null,
+  pending: null,
+  written: null,
+  group: null,
+  filter: '',
+  key: '',
+  whatIf: null,
+  writingThrough: null,
+  busy: null,
+};
+
+/** Whether Enter is free for the line that a tour suggests. Fields, questions and the views with rows of their own need it themselves. */
+export function takesSuggestions(
+  { group, question, typedLine, view }: ViewState,
+  isPromptOpen: boolean,
+): boolean {
+  if ((group ?? question ?? typedLine) !== null) return false;
+  return isPromptOpen || (view !== 'locks' && view !== 'keys' && view !== 'application');
 }

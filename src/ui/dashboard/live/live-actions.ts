@@ -11,7 +11,7 @@ import type { HistoryCommand } from '../../../verify/check/history.js';
 import { type ClientPlan, Load } from '../../../verify/workload/clients/load.js';
 import { RoamingClient, type Target } from '../../../verify/workload/clients/roaming-client.js';
 import { type Answer, single } from '../../../verify/workload/operation-log.js';
-import type { DashboardActions, NodeAction } from '../actions.js';
+import type { DashboardActions, NodeAction, WriteListener } from '../actions.js';
 import { WriteNotices } from './write-notices.js';
 
 /** Writes cycle through this many keys, so that they never fill the store. */
@@ -81,7 +81,7 @@ export class LiveActions implements DashboardActions {
     return outcomesText(results);
   }
 
-  async write(node: string, shard?: ShardId): Promise<string> {
+  async write(node: string, shard?: ShardId, onSent?: WriteListener): Promise<string> {
     const backend = this.clusters.open(this.cluster);
     const writer = new RoamingClient(backend, { node, answerMsMax: backend.patienceMs + MARGIN_MS });
     const { command, key } = this.nextWrite(shard, backend.sharding?.shards ?? 1);
@@ -89,6 +89,7 @@ export class LiveActions implements DashboardActions {
     try {
       const by = await writer.connect();
       const startedMs = performance.now();
+      if (command.kind === 'single') onSent?.(command.words, key);
       const { error } = await writer.send(command);
       if (error !== undefined) throw error;
       const tookMs = Math.round(performance.now() - startedMs);

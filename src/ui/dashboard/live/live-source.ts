@@ -8,7 +8,7 @@ import type {
   Observation,
   RegisterInspection,
 } from '../../../cluster/api/observation.js';
-import type { Observing } from '../../../cluster/api/observer.js';
+import type { Observer, Observing } from '../../../cluster/api/observer.js';
 import type { ShardId } from '../../../contracts/shards/slots.js';
 import type { DashboardSource } from '../source.js';
 import { followCommands } from './live-commands.js';
@@ -74,6 +74,8 @@ export class LiveSource implements DashboardSource {
 
   readonly inspectLog = (node: string, from: number | null): Promise<Inspection['entries']> =>
     this.backend.observer.inspectLog(node, from, this.shard);
+
+  readonly findWrite: Observer['findWrite'] = (node, write) => this.backend.observer.findWrite(node, write);
 
   readonly readKeys = (database: number, command: readonly BinaryString[]): Promise<Reply> =>
     this.keys.read(database, command);

@@ -1,4 +1,6 @@
 /** The newest entries of every log as a grid: one lane per node, one column per index. */
+import type { EntryPosition } from '../../../cluster/api/observation.js';
+import type { ShardId } from '../../../contracts/shards/slots.js';
 import { type ClusterState, isUnknown, type NodeState, raftReport } from './cluster-state.js';
 import type { RaftReport } from './observation.js';
 
@@ -31,6 +33,23 @@ export interface LogLanes {
   /** The index of the first column. */
   readonly firstIndex: number;
   readonly lanes: readonly Lane[];
+}
+
+/** The entry of a write that the user has made, and the log that it belongs to. */
+export interface OwnEntry extends EntryPosition {
+  readonly identity: ClusterState['identity'];
+  readonly shard: ShardId | undefined;
+}
+
+/** Null unless the entry belongs to the logs of `state`, and a node has reported a log of that length. */
+export function entryIn(state: ClusterState, entry: OwnEntry | null): OwnEntry | null {
+  if (entry === null || entry.identity !== state.identity || entry.shard !== state.shard?.id) return null;
+  return state.nodes.some((node) => (raftReport(node)?.lastLogIndex ?? 0) >= entry.index) ? entry : null;
+}
+
+/** Whether the log ends before the entry, or has another one in its place. */
+export function lacksEntry(report: RaftReport, { index, term }: EntryPosition): boolean {
+  return index > report.lastLogIndex || (termAt(report, index) ?? term) !== term;
 }
 
 /** How long an overwritten suffix stays marked. */

@@ -1,12 +1,11 @@
-/** The whole screen: header, banner, one view, and the bottom line. */
+/** The whole screen: header, banner, one view, the prompt, and the bottom line. */
 
 import { Box } from 'ink';
 import { type ReactElement, useSyncExternalStore } from 'react';
-import type { Line } from '../../../base/text/span.js';
-import { activeBindings, press } from '../control/bindings.js';
-import type { Console } from '../control/console.js';
+import { BLANK, type Line } from '../../../base/text/span.js';
+import { activeBindings } from '../control/bindings.js';
 import type { Controller } from '../control/controller.js';
-import { withTextJoined } from '../control/key-names.js';
+import { pressAll } from '../control/press.js';
 import type { ViewState } from '../control/view-state.js';
 import { type ClusterState, focusOf } from '../model/cluster-state.js';
 import type { Caption } from '../source.js';
@@ -15,6 +14,7 @@ import { appearanceOf } from './appearance.js';
 import { Help } from './help.js';
 import { Lines } from './lines.js';
 import { bannerLines } from './panels/banner-lines.js';
+import { pendingLine } from './panels/console-lines.js';
 import { footerLine } from './panels/footer-lines.js';
 import { headerLines } from './panels/header-lines.js';
 import { partitionLines } from './panels/partition-lines.js';
@@ -24,9 +24,10 @@ import { viewNamesLine } from './panels/view-names.js';
 import { GROUP_NOTE, REPLAY_NOTE } from './shards/shard-sentences.js';
 import { useTheme } from './theme.js';
 import { useKeys } from './use-keys.js';
+import { usePromptLines } from './use-prompt-lines.js';
 import { useTerminalSize } from './use-terminal-size.js';
 import { type Drawing, VIEW_NAMES, VIEWS, viewTitles } from './view-table.js';
-import { CommandPanel, Details } from './views.js';
+import { Details } from './views.js';
 
 interface DashboardProps {
   readonly store: DashboardStore;
@@ -35,8 +36,10 @@ interface DashboardProps {
   readonly caption: Caption;
 }
 
-/** The command line also takes at most half of the view. */
-const COMMAND_ROWS_MAX = 14;
+/** However long the header and the caption are, the view and the prompt share at least this part of the screen. */
+const BODY_SHARE_MIN = 0.4;
+/** On a lower screen, empty lines and the names of the views give way to a caption. */
+const SPACIOUS_ROWS_MIN = 18;
 
 export function Dashboard({ store, controller, caption }: DashboardProps): ReactElement {
   const theme = useTheme();
@@ -56,50 +59,65 @@ export function Dashboard({ store, controller, caption }: DashboardProps): React
     if (isAlwaysMoving(ui)) return newest;
     return JSON.stringify(headerOf(newest)) + appearanceOf(newest);
   });
-  useKeys((names) => {
-    for (const name of withTextJoined(names, () => controller.isTyping)) {
-      const wasAsked = controller.current().linePrompt;
-      press(controller, name, caption);
-      const { linePrompt, question } = controller.current();
-      // The rest of a paste must not answer a question that no one has seen.
-      if (question !== null || (linePrompt && !wasAsked)) break;
-    }
-  });
+  useKeys((names) => pressAll(controller, names, caption));
   const cluster = controller.shown();
   const state = focusOf(cluster);
   const names = viewNamesLine(viewTitles(controller.can), VIEW_NAMES.indexOf(ui.view), columns);
-  const top = [
-    ...headerOf(cluster),
-    ...bannerLines(state, ui.frozen?.note ?? captionText, theme, columns, noteOf(cluster, controller), names),
-  ];
-  const scrubber = scrubberLine(ui, theme, columns);
-  const explanation = [...explanationOf(state, ui, columns), ...partitionLines(cluster, ui)];
+  const banner = bannerLines(
+    state,
+    ui.frozen?.note ?? captionText,
+    theme,
+    columns,
+    noteOf(cluster, controller),
+    names,
+  );
+  const isCrowded = rows < SPACIOUS_ROWS_MIN && banner.length > 1;
   // One row less than the terminal: at full height, Ink clears the terminal for every frame.
-  const height = Math.max(0, rows - 2 - top.length - explanation.length - (scrubber === null ? 0 : 1));
-  const { commands } = controller;
-  const isTyping = useConsoleIsOpen(commands);
-  const commandRows = isTyping
-    ? Math.min(height, Math.max(3, Math.min(COMMAND_ROWS_MAX, Math.floor(height / 2))))
-    : 0;
-  const view = { state, ui, source: store.focusedSource, width: columns, height: height - commandRows };
-  const footer = footerLine(ui, isTyping, activeBindings(controller), theme, columns);
+  const { body, explanation, scrubber, top } = shareRows(rows - 2, {
+    top: [...headerOf(cluster), ...banner.filter((line) => !isCrowded || (line !== BLANK && line !== names))],
+    scrubber: [scrubberLine(ui, theme, columns)].filter((line) => line !== null),
+    explanation: [...explanationOf(state, ui, columns), ...partitionLines(cluster, ui)],
+  });
+  const viewRows = VIEWS[ui.view].rowsNeeded?.(state.nodes.length) ?? 0;
+  const prompt = usePromptLines(controller.commands, caption, ui, { width: columns, room: body, viewRows });
+  const view = { state, ui, source: store.focusedSource, width: columns, height: body - prompt.length };
+  const isTyping = controller.commands?.current().isOpen === true;
+  const footer =
+    ui.pending !== null && prompt.length === 0
+      ? pendingLine(ui.pending, columns)
+      : footerLine(ui, isTyping, activeBindings(controller), theme, columns);
   return (
     <Box flexDirection="column" width={columns} height={rows - 1}>
       <Lines lines={top} width={columns} />
-      <Box height={height - commandRows} flexShrink={0}>
-        <Content
-          controller={controller}
-          view={view}
-          whole={{ ...view, state: cluster, source: store.source }}
-        />
+      {/* A view that has too little room is cut off. If it were squeezed, its rows would cover each other. */}
+      <Box height={view.height} flexShrink={0} flexDirection="column" overflowY="hidden">
+        <Box flexShrink={0} display={view.height > 0 ? 'flex' : 'none'}>
+          <Content
+            controller={controller}
+            view={view}
+            whole={{ ...view, state: cluster, source: store.source }}
+          />
+        </Box>
       </Box>
-      <Lines lines={explanation} width={columns} />
-      {commands !== null && isTyping && (
-        <CommandPanel commands={commands} width={columns} height={commandRows} />
-      )}
-      <Lines lines={scrubber === null ? [footer] : [scrubber, footer]} width={columns} />
+      <Lines lines={[...explanation, ...prompt, ...scrubber, footer]} width={columns} />
     </Box>
   );
+}
+
+type Surroundings = Readonly<Record<'explanation' | 'scrubber' | 'top', readonly Line[]>>;
+
+/** Cuts the lines around the view to the `rows` above the footer. `body` is what remains for the view and the prompt. */
+function shareRows(rows: number, wanted: Surroundings): Surroundings & { readonly body: number } {
+  let left = Math.max(0, rows);
+  const take = (lines: readonly Line[], kept: number): readonly Line[] => {
+    const taken = lines.slice(0, Math.max(0, left - kept));
+    left -= taken.length;
+    return taken;
+  };
+  const top = take(wanted.top, Math.floor(left * BODY_SHARE_MIN));
+  const scrubber = take(wanted.scrubber, 0);
+  const explanation = take(wanted.explanation, 1);
+  return { top, scrubber, explanation, body: left };
 }
 
 function isAlwaysMoving({ explainsRule, overlay, view }: ViewState): boolean {
@@ -123,12 +141,6 @@ function noteOf(cluster: ClusterState, controller: Controller): string | null {
 function explanationOf(state: ClusterState, ui: ViewState, columns: number): readonly Line[] {
   const { rule } = state.traffic;
   return ui.explainsRule && rule !== null ? explanationLines(rule, columns) : [];
-}
-
-const NEVER = (): (() => void) => () => undefined;
-
-function useConsoleIsOpen(commands: Console | null): boolean {
-  return useSyncExternalStore(commands?.subscribe ?? NEVER, () => commands?.current().isOpen === true);
 }
 
 function Content(drawing: Drawing): ReactElement {

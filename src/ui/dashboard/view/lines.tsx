@@ -12,7 +12,9 @@ interface LinesProps {
   readonly height?: number;
 }
 
-export function Lines({ lines, width, height = lines.length }: LinesProps): ReactElement {
+export function Lines({ lines, width, height: rowsLeft = lines.length }: LinesProps): ReactElement {
+  // On a small screen, what is left for a panel can be negative, and `slice` would count that from the end.
+  const height = Math.max(0, rowsLeft);
   const { glyphs, hasColours } = useTheme();
   const rows = lines.slice(0, height).map((line) => {
     const shown = fitted(line, width, glyphs.ellipsis);

@@ -1,8 +1,10 @@
 /** The first view: everything at a glance, as far as it fits. */
+
 import { Box } from 'ink';
 import { type ReactElement, useMemo } from 'react';
+import { formatCount } from '../../../base/text/count.js';
 import { BLANK, type Line } from '../../../base/text/span.js';
-import { subjectOf } from '../control/view-state.js';
+import { subjectOf, type ViewState } from '../control/view-state.js';
 import type { ClusterState } from '../model/cluster-state.js';
 import { Lines } from './lines.js';
 import { laneLines } from './panels/lane-lines.js';
@@ -27,18 +29,22 @@ export function Overview(view: ViewProps): ReactElement {
   const layout = useMemo(() => overviewLayout(height, width, nodes), [height, width, nodes]);
   const gap: readonly Line[] = layout.isSpaced ? [BLANK] : [];
   const table = [...nodeLines(state, ui, theme, width), ...gap];
-  const logs = (columns: number): readonly Line[] =>
-    layout.hasLanes ? [...lanes(state, ui.selected, theme, columns), ...gap] : [];
-  const timelineHeight = layout.timelineRows + 1;
+  if (height <= nodes)
+    return <Lines lines={shortTable(table, height, theme)} width={width} height={height} />;
+  const restWidth = layout.picture === null ? width : width - layout.picture.width - PICTURE_GAP;
+  // An etcd may have more members than there are gateways.
+  const logs = layout.hasLanes
+    ? [...lanes(state, ui, theme, restWidth), ...gap].slice(0, height - table.length)
+    : [];
+  const timelineHeight = height - table.length - logs.length;
   if (layout.picture !== null) {
-    const restWidth = width - layout.picture.width - PICTURE_GAP;
     return (
       <Box flexDirection="column">
         <Lines lines={table} width={width} />
         <Box>
           <Picture {...view} {...layout.picture} isCalm />
           <Box flexDirection="column" marginLeft={PICTURE_GAP}>
-            <Lines lines={logs(restWidth)} width={restWidth} />
+            <Lines lines={logs} width={restWidth} />
             <TimelinePanel state={state} ui={ui} width={restWidth} height={timelineHeight} />
           </Box>
         </Box>
@@ -48,20 +54,35 @@ export function Overview(view: ViewProps): ReactElement {
   const linksWidth = layout.hasLinks ? compactLinksWidth(nodes) + 2 : 0;
   return (
     <Box flexDirection="column">
-      <Lines lines={[...table, ...logs(width)]} width={width} />
+      <Lines lines={[...table, ...logs]} width={width} />
       <Box>
-        {layout.hasLinks && <Lines lines={compactLinkLines(state, theme)} width={linksWidth} />}
+        {layout.hasLinks && (
+          <Lines lines={compactLinkLines(state, theme)} width={linksWidth} height={timelineHeight} />
+        )}
         <TimelinePanel state={state} ui={ui} width={width - linksWidth} height={timelineHeight} />
       </Box>
     </Box>
   );
 }
 
+/** The titles give way first. If nodes are left out too, the last row says so. */
+function shortTable([, ...rows]: readonly Line[], height: number, { glyphs }: Theme): readonly Line[] {
+  if (rows.length <= height) return rows;
+  const shown = rows.slice(0, height - 1);
+  const text = `  ${glyphs.ellipsis} no room for ${formatCount(rows.length - shown.length, 'node')}`;
+  return [...shown, [{ text, dim: true }]];
+}
+
 /** The data of each node, or of each member of etcd. */
-function lanes(state: ClusterState, selected: string, theme: Theme, width: number): readonly Line[] {
+function lanes(
+  state: ClusterState,
+  { selected, written }: ViewState,
+  theme: Theme,
+  width: number,
+): readonly Line[] {
   switch (subjectOf(state.engine)) {
     case 'log':
-      return laneLines(state, selected, theme, width, false);
+      return laneLines(state, selected, theme, width, false, written);
     case 'registers':
       return proposalLines(state, selected, theme, width);
     case 'members':
@@ -71,15 +92,10 @@ function lanes(state: ClusterState, selected: string, theme: Theme, width: numbe
 
 function TimelinePanel({ state, ui, width, height }: Omit<ViewProps, 'source'>): ReactElement {
   const theme = useTheme();
-  const rows = timelineLines(
-    filteredEntries(state, ui.filter),
-    theme,
-    { width, rows: height - 1 },
-    ui.scroll,
-  );
-  return (
-    <Lines lines={[[{ text: 'TIMELINE', dim: true }], ...rows]} width={width} height={Math.max(0, height)} />
-  );
+  const title: readonly Line[] = height > 2 ? [[{ text: 'TIMELINE', dim: true }]] : [];
+  const size = { width, rows: height - title.length };
+  const rows = timelineLines(filteredEntries(state, ui.filter), theme, size, ui.scroll);
+  return <Lines lines={[...title, ...rows]} width={width} height={height} />;
 }
 
 /** The results of actions appear in the timeline, so it keeps this share of the height, however many shards there are. */

@@ -18,6 +18,7 @@ import {
   LogView,
   MembersView,
   MessagesView,
+  PICTURE_ROWS_MIN,
   RegistersView,
   RingView,
   ShardRingView,
@@ -52,6 +53,8 @@ interface ViewEntry {
   readonly isAlwaysMoving?: true;
   /** It shows what only conclave's own nodes can be asked for. Such views come last, so the others keep their numbers without them. */
   readonly asksNodes?: true;
+  /** The rows that it keeps beside earlier answers of the prompt. Left out if it makes do with any number. */
+  rowsNeeded?(nodes: number): number;
   draw(drawing: Drawing): ReactElement;
 }
 
@@ -60,6 +63,7 @@ const SUBJECT_VIEWS = { log: LogView, registers: RegistersView, members: Members
 export const VIEWS: Readonly<Record<View, ViewEntry>> = {
   overview: {
     title: ({ shards }) => (shards === undefined ? 'overview' : 'grid'),
+    rowsNeeded: (nodes) => 2 * (nodes + 1),
     draw: ({ view }) => (view.state.shards === null ? <Overview {...view} /> : <GridView {...view} />),
   },
   log: {
@@ -78,6 +82,7 @@ export const VIEWS: Readonly<Record<View, ViewEntry>> = {
   timeline: { draw: ({ view }) => <TimelineView {...view} /> },
   ring: {
     keys: { heading: 'IN THE RING', all: () => RING_BINDINGS },
+    rowsNeeded: () => PICTURE_ROWS_MIN + 1,
     draw: ({ whole }) =>
       whole.state.shards !== null && whole.ui.whatIf === null ? (
         <ShardRingView {...whole} />
@@ -85,7 +90,12 @@ export const VIEWS: Readonly<Record<View, ViewEntry>> = {
         <RingView {...whole} />
       ),
   },
-  messages: { showsGroup: true, isAlwaysMoving: true, draw: ({ view }) => <MessagesView {...view} /> },
+  messages: {
+    rowsNeeded: () => PICTURE_ROWS_MIN + 1,
+    showsGroup: true,
+    isAlwaysMoving: true,
+    draw: ({ view }) => <MessagesView {...view} />,
+  },
   locks: {
     title: ({ engine }) => (ENGINES[engine].hasSharedLog ? 'changes' : 'locks'),
     asksNodes: true,

@@ -1,14 +1,12 @@
-/** All views but the overview, the details of a node, and the command line. `panels` builds their lines. */
+/** All views but the overview, and the details of a node. `panels` builds their lines. */
 import { Box } from 'ink';
-import { type ReactElement, useEffect, useMemo, useSyncExternalStore } from 'react';
+import { type ReactElement, useMemo } from 'react';
 import { BLANK, type Line } from '../../../base/text/span.js';
 import { hintsOf, sceneLines, WHAT_IF_HINTS } from '../../ring/scene-lines.js';
 import { sceneOf, UNCHANGED } from '../../ring/what-if.js';
-import type { Console } from '../control/console.js';
 import { ringMembersOf } from '../model/cluster-state.js';
 import { Lines } from './lines.js';
 import { LogEntries } from './log-entries.js';
-import { CONSOLE_FRAME_ROWS, consoleLines } from './panels/console-lines.js';
 import { detailsLines } from './panels/details-lines.js';
 import { laneLines } from './panels/lane-lines.js';
 import { linkLines } from './panels/link-lines.js';
@@ -32,7 +30,7 @@ export function LogView(view: ViewProps): ReactElement {
   const theme = useTheme();
   const withMarkers =
     height >= 2 * state.nodes.length + 1 + (view.source.inspectLog === undefined ? 0 : BELOW_LANES_ROWS);
-  const lanes = laneLines(state, ui.selected, theme, width, withMarkers);
+  const lanes = laneLines(state, ui.selected, theme, width, withMarkers, ui.written);
   const { absent, compacted, overwritten } = theme.glyphs;
   const legend: readonly Line[] = [
     BLANK,
@@ -100,22 +98,6 @@ export function Details({ state, ui, width, height, source }: ViewProps): ReactE
   return <Lines lines={lines} width={width} height={height} />;
 }
 
-interface CommandPanelProps {
-  readonly commands: Console;
-  readonly width: number;
-  readonly height: number;
-}
-
-/** The command line at the bottom, with its scrollback. */
-export function CommandPanel({ commands, width, height }: CommandPanelProps): ReactElement {
-  const state = useSyncExternalStore(commands.subscribe, commands.current);
-  useEffect(() => {
-    commands.columns = width;
-    commands.rows = Math.max(1, height - CONSOLE_FRAME_ROWS);
-  }, [commands, width, height]);
-  return <Lines lines={consoleLines(state, useTheme(), width, height)} width={width} height={height} />;
-}
-
 const RING_TITLE: Line = [
   { text: 'How a ring would split the keys. In this cluster, every node stores every key.', dim: true },
 ];
@@ -156,7 +138,7 @@ const TIMELINE_COLUMNS = 56;
 /** Below the picture. */
 const TIMELINE_ROWS_MAX = 6;
 /** In which three nodes and their messages can be drawn well. */
-const PICTURE_ROWS_MIN = 14;
+export const PICTURE_ROWS_MIN = 14;
 
 /** The sixth view: messages on their way between nodes, the rule they follow, and what happened. */
 export function MessagesView(view: ViewProps): ReactElement {

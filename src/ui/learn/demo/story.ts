@@ -2,7 +2,9 @@
  * What a story of `conclave demo` consists of. There are two ways to show one: `run-demo.ts` performs the steps and prints
  * what happens, and `tour.ts` asks the viewer to perform them in the dashboard.
  */
+
 import type { ClusterState } from '../../dashboard/model/cluster-state.js';
+import type { CaptionKey } from '../../dashboard/source.js';
 import type { DemoCluster } from './demo-cluster.js';
 import type { Instructions } from './instructions.js';
 
@@ -26,8 +28,8 @@ interface Step<P extends Progress, Result> {
   readonly awaits?: string;
   /** The text with which the screen freezes when the step is complete. */
   moment?(state: ClusterState): readonly string[] | null;
-  /** Takes a key that the dashboard has no use for. */
-  press?(key: string): void;
+  /** What a key does that the dashboard has no use for; null if nothing. */
+  keyOf?(key: string): CaptionKey | null;
 }
 
 export interface Story<P extends Progress = Progress, Result = object> {

@@ -5,7 +5,7 @@ import type { CommandLine } from '../../dashboard/command-line.js';
 import { LiveActions } from '../../dashboard/live/live-actions.js';
 import { LiveSource } from '../../dashboard/live/live-source.js';
 import { type ClusterState, faultsOf, isDown } from '../../dashboard/model/cluster-state.js';
-import type { Caption } from '../../dashboard/source.js';
+import type { Caption, CaptionKey } from '../../dashboard/source.js';
 import type { DashboardStore } from '../../dashboard/store.js';
 import { TIMEOUT_MS } from './demo-cluster.js';
 import { commandsFor, type Instructions, keysFor } from './instructions.js';
@@ -79,10 +79,8 @@ export class Tour implements Caption {
     };
   };
 
-  press(key: string): boolean {
-    const step = this.story.steps[this.progress.step];
-    step?.press?.(key);
-    return step?.press !== undefined;
+  keyOf(key: string): CaptionKey | null {
+    return this.story.steps[this.progress.step]?.keyOf?.(key) ?? null;
   }
 
   takeMoment(): readonly string[] | null {

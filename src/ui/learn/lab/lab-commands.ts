@@ -15,6 +15,9 @@ const HELP = `${USAGES.put}\n${USAGES.get}\nKeys and values are whole numbers. W
 const NUMBER_MAX = 2 ** 31 - 1;
 
 export class LabCommands implements CommandLine {
+  readonly names = COMMANDS;
+  readonly example = 'put 1 42';
+
   constructor(private readonly lab: LabRun) {}
 
   async run(line: string, { signal, sink }: Parameters<CommandLine['run']>[1]): Promise<{ leaves: boolean }> {

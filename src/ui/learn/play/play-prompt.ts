@@ -15,7 +15,7 @@ export class PlayPrompt {
       dim: (text) => text,
     },
     // The screen is drawn after every key, and has a transcript of its own.
-    { columns: () => 0, print: () => undefined, redraw: () => undefined },
+    { columns: () => 0, print: () => undefined, list: () => undefined, redraw: () => undefined },
   );
   private entered = this.editor.readLine('');
   private task: { readonly asks: string; readonly run: (line: string) => unknown } | null = null;

@@ -3,11 +3,11 @@ import type { Sink, UserTerminal } from '../session/run.js';
 import type { Editor } from './editor.js';
 
 export interface RunsLines {
-  /** Never rejects: errors are written as messages. `leaves`: the line was a command to quit. */
+  /** Never rejects: errors are written as messages. `leaves`: the line was a command to quit. `ok`: it has succeeded. */
   run(
     line: string,
     options: { readonly sink: Sink; readonly signal: AbortSignal; readonly terminal: UserTerminal },
-  ): Promise<{ readonly leaves: boolean }>;
+  ): Promise<{ readonly leaves: boolean; readonly ok?: boolean }>;
 }
 
 /** As in vi. The editor has dropped the colon. */

@@ -17,6 +17,8 @@ export interface PromptState {
 interface Panel {
   readonly columns: () => number;
   readonly print: (kind: 'typed' | 'message', text: string) => void;
+  /** Shows lines that no command has printed, such as the candidates for Tab. */
+  readonly list: (text: string) => void;
   readonly redraw: () => void;
 }
 
@@ -120,7 +122,7 @@ export class PanelEditor extends Editor {
   }
 
   protected printBelow(_mark: string, text: string): void {
-    this.print(text);
+    if (text !== '') this.panel.list(text);
   }
 
   protected draw(): void {

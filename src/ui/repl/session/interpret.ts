@@ -29,6 +29,8 @@ const FOLDED_WORDS_MAX = 3000;
 const LEAVING = ['exit', 'quit', '.exit', '.quit', '\\q'];
 const HELP_FLAGS = ['--help', '-h'];
 const HELP_WORDS = ['help', '?', '.help', '\\?', ...HELP_FLAGS];
+/** First words that belong to the session, and so are in no table of commands. */
+export const SESSION_WORDS: readonly string[] = [...LEAVING, 'clear', 'conclave', 'help'];
 
 /**
  * What is no conclave command is sent to a node unchanged. Between MULTI and EXEC, names

@@ -7,7 +7,8 @@ import { seconds } from '../../../base/text/figures.js';
 import { replyToJson, withLines } from '../../../base/text/reply-text.js';
 import { resolveOne } from '../../../cluster/api/backend.js';
 import { ClientError } from '../../../cluster/api/client-error.js';
-import { isFollowed } from '../../../cluster/api/connection-commands.js';
+import { isFollowed, nameOf } from '../../../cluster/api/connection-commands.js';
+import { type KeyUse, keyUseOf } from '../../../cluster/api/key-use.js';
 import type { Access } from '../../cli/cluster-access.js';
 import type { LastDiffs } from '../../cli/command-context.js';
 import { worksOnKeys } from '../../cli/command-table.js';
@@ -57,6 +58,9 @@ export class LineRunner {
   readonly redis = new RedisLine();
   private readonly openKeys = new OpenKeys();
   private readonly lastDiffs: LastDiffs = { startedMs: Date.now(), revisions: new Map() };
+  private readonly writtenOnce = new Set<string>();
+  /** The first write of the open transaction. */
+  private queuedWrite: KeyUse | null = null;
   /** The previous line, if repeating it confirms it. */
   private unconfirmed: string | null = null;
 
@@ -130,6 +134,7 @@ export class LineRunner {
       openKeys: this.openKeys,
       database: this.redis.database,
       lastDiffs: this.lastDiffs,
+      writtenOnce: this.writtenOnce,
       look: () => lookForLeader(clusters, settings.cluster),
     });
   }
@@ -174,6 +179,7 @@ export class LineRunner {
     const route = this.redis.boundTo ?? (await this.route(run));
     if (isFollowed(words) && !this.redis.inTransaction) return this.follow(run, route, words);
     await run.confirmCommand(route.backend, words, route.options.timeoutMs);
+    this.reportKeyUse(run, words);
     const startedMs = performance.now();
     const reply = await run
       .whileQuerying(
@@ -193,6 +199,17 @@ export class LineRunner {
     const table = run.showsTables ? replyTable(words, reply, run.formatValue) : null;
     if (table === null) this.show(run, withLines(words, reply));
     else run.write(table);
+  }
+
+  /** The writes of a transaction enter the log together, with EXEC. */
+  private reportKeyUse({ onKeyUse }: Run, words: readonly BinaryString[]): void {
+    if (onKeyUse === undefined) return;
+    const use = keyUseOf(words);
+    if (!this.redis.inTransaction) {
+      this.queuedWrite = null;
+      if (use !== null) onKeyUse(use);
+    } else if (nameOf(words) === 'EXEC' && this.queuedWrite !== null) onKeyUse(this.queuedWrite);
+    else if (use?.kind === 'write') this.queuedWrite ??= use;
   }
 
   private follow(run: Run, { backend, options }: Route, words: readonly BinaryString[]): Promise<void> {

@@ -8,6 +8,7 @@ import { type FormatValue, formatJson } from '../../../base/text/printable.js';
 import type { Backend } from '../../../cluster/api/backend.js';
 import { ClientError } from '../../../cluster/api/client-error.js';
 import type { Clusters } from '../../../cluster/api/clusters.js';
+import { type KeyUse, watchKeyUses } from '../../../cluster/api/key-use.js';
 import type { CommandContext, LastDiffs } from '../../cli/command-context.js';
 import { describeError, formatReport, reportToJson } from '../../cli/error-report.js';
 import { valueFormat } from '../../cli/value-format.js';
@@ -31,6 +32,8 @@ export interface UserTerminal {
   readonly lend?: LendTerminal;
   /** Shows the prompt, and returns whether the answer is yes. */
   confirm(prompt: string): Promise<boolean>;
+  /** The dashboard marks what a line does with keys. */
+  readonly onKeyUse?: (use: KeyUse) => void;
   /** Null if no pager should start now. */
   pageSize?(): { readonly columns: number; readonly rows: number } | null;
 }
@@ -51,6 +54,8 @@ export interface RunContext {
   readonly openKeys: OpenKeys;
   readonly database: number;
   readonly lastDiffs: LastDiffs;
+  /** What `writeOnce` has written in this session. */
+  readonly writtenOnce: Set<string>;
   readonly look: () => Promise<SeenLeader | null>;
 }
 
@@ -131,6 +136,10 @@ export class Run implements CommandContext {
     return this.scene.lastDiffs;
   }
 
+  get onKeyUse(): CommandContext['onKeyUse'] {
+    return this.scene.terminal?.onKeyUse;
+  }
+
   get signal(): AbortSignal {
     return this.scene.signal;
   }
@@ -142,6 +151,12 @@ export class Run implements CommandContext {
 
   readonly writeMessage = (text: string): void => {
     if (!this.isOver) this.scene.sink.writeMessage(text);
+  };
+
+  readonly writeOnce = (cluster: string, text: string): void => {
+    const { writtenOnce } = this.scene;
+    if (!writtenOnce.has(`${cluster} ${text}`)) this.writeMessage(text);
+    writtenOnce.add(`${cluster} ${text}`);
   };
 
   /** One line in JSON mode; otherwise indented, for commands with `--json`. */
@@ -192,6 +207,7 @@ export class Run implements CommandContext {
   readonly withKeys: CommandContext['withKeys'] = async (backend, options, work) => {
     const { database, openKeys } = this.scene;
     const keys = await openKeys.of(backend, { ...options, database: options.database ?? database });
+    keys.watcher = watchKeyUses(this.onKeyUse);
     return this.whileQuerying(
       () => work(keys),
       () => openKeys.drop(keys),

@@ -15,7 +15,7 @@ function open(): { desk: Desk; type: (text: string) => void; said: () => string[
           .split('')
           .map((key) => (key === '\r' ? 'return' : key)),
       ),
-    said: () => commands!.current().lines.map(({ kind, text }) => `${kind} ${text}`),
+    said: () => commands!.scrollback.lines.map(({ kind, text }) => `${kind} ${text}`),
     line: () => {
       const { text, cursor } = commands!.current().line;
       return `${text.slice(0, cursor)}|${text.slice(cursor)}`;
@@ -99,11 +99,11 @@ it('keeps at most 2000 lines of scrollback, and the position in it', async () =>
     type(`${count}\n`);
     await expect.poll(() => commands!.current().isRunning, { interval: 0 }).toBe(false);
   }
-  expect(commands!.current().lines).toHaveLength(2000);
+  expect(commands!.scrollback.lines).toHaveLength(2000);
   desk.press('pageup');
-  expect(commands!.current().scroll).toBe(8);
+  expect(commands!.scrollback.page(80, 8).below).toBe(8);
   desk.press('ctrl-l');
-  expect(commands!.current().lines).toHaveLength(0);
+  expect(commands!.scrollback.lines).toHaveLength(0);
 });
 
 it.each([

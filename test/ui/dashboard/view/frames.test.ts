@@ -41,7 +41,7 @@ describe('the overview', () => {
       '',
       '',
       '',
-      '',
+      ': type a command, such as "put user:1001 kim" or "help"',
       '? help  q quit  : command  1-9 views  K kill  p pause  s start/stop  L make leader  w write',
     ]);
   });
@@ -237,7 +237,7 @@ describe('other views', () => {
   it('the links of ten nodes have full names above them', async () => {
     const desk = new Desk({ nodes: 10 });
     await desk.feed(...HEALTHY);
-    const { text } = await Shown.open(desk, { columns: 140, rows: 28 });
+    const { text } = await Shown.open(desk, { columns: 110, rows: 40 });
     expect(text).toMatch(/^LINKS +n1 +n2 +n3 +n4 +n5 +n6 +n7 +n8 +n9 +n10 /m);
   });
 
@@ -293,7 +293,7 @@ describe('other views', () => {
   it('a what-if on the ring is marked as one until Esc', async () => {
     const desk = await healthy();
     const shown = await Shown.open(desk, { columns: 80 });
-    await shown.type('v\r5');
+    for (const key of 'v\u001b5') await shown.type(key);
     expect(shown.text).not.toContain('WHAT IF');
     await shown.type('v');
     expect(shown.text).toMatch(/WHAT IF.*1 virtual node each.*spread 1 % to 75 %/s);

@@ -190,7 +190,7 @@ test('it deletes the key that the question named, although the list has moved, a
   const data = new Data().run('MSET key0 0 key1 1 key2 2');
   const { desk, refresh, sees } = await open(data);
   await sees('▸   key0');
-  desk.press('d', 'n', 'D', 'y', 'return', 'd');
+  desk.press('d', 'n', 'D', 'y', 'escape', 'd');
   await sees('Delete key0 from database 0?');
   data.machine.run('DEL key0');
   refresh();

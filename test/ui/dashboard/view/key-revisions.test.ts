@@ -36,7 +36,8 @@ test('a key that vanishes while it is open shows its revisions and earlier value
   expect(desk.copied).toEqual(['Ann']);
   for (const place of ['ELEMENT', '/A', '▸ city', 'REVISIONS']) {
     await sees(place);
-    desk.press('e', 't', 'd', 'y');
+    // No question takes the y, so it opens the prompt.
+    desk.press('e', 't', 'd', 'y', 'escape');
     await sees('The history cannot be changed.');
     expect(screen.text).not.toMatch(/e edit|d delete/);
     desk.press('escape');
@@ -111,7 +112,7 @@ test('z rewinds the key to the selected revision, or to just before its removal,
     .write('deleted', 'DEL k*');
   const { desk, sees } = await openWith(played, new Data().run('SET k* 3'));
   const typed = (): string | undefined =>
-    desk.controller.commands!.current().lines.findLast(({ kind }) => kind === 'typed')?.text;
+    desk.controller.commands!.scrollback.lines.findLast(({ kind }) => kind === 'typed')?.text;
   desk.press('z');
   await sees('Press v first');
   desk.press('v');

@@ -204,8 +204,8 @@ test('a key that is pressed during the count prevents the question, and Esc stop
   await sees('3,000 keys in all');
   desk.press('d', 'y');
   await sees('Nothing was deleted');
-  // Enter ends what the stray y began as text.
-  desk.press('return', 'd');
+  // The stray y has opened the prompt.
+  desk.press('escape', 'd');
   await sees('Delete 3,000 keys');
   desk.press('y', 'escape');
   await sees('did not finish');

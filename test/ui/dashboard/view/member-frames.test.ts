@@ -68,7 +68,7 @@ it('four nodes in a picture leave a gap to the timeline', async () => {
   const { lines } = await Shown.open(desk, { columns: 120, rows: 36 });
   const timeline = lines.findIndex((line) => line.includes('TIMELINE'));
   const start = lines[timeline]?.indexOf('TIMELINE') ?? 0;
-  const beside = lines.slice(timeline + 1, -1).filter((line) => line.length > start);
+  const beside = lines.slice(timeline + 1, -2).filter((line) => line.length > start);
   expect(beside.length).toBeGreaterThan(0);
   expect(beside.filter((line) => line[start - 1] !== ' ')).toEqual([]);
 });

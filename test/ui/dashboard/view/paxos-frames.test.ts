@@ -59,7 +59,7 @@ describe('the overview', () => {
       '',
       '',
       '',
-      '',
+      ': type a command, such as "put user:1001 kim" or "help"',
       '? help  q quit  : command  1-9 views  K kill  p pause  s start/stop  w write  P partition  a add node',
     ]);
     expect(text).not.toMatch(/leader|term|LOG|ROLE/);

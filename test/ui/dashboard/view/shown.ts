@@ -20,7 +20,10 @@ interface Screen {
 
 /** The screen of the dashboard. */
 export class Shown {
-  private constructor(private readonly rendered: ReturnType<typeof render>) {}
+  private constructor(
+    private readonly rendered: ReturnType<typeof render>,
+    private readonly desk: Desk,
+  ) {}
 
   static async open(desk: Desk, screen: Screen = {}): Promise<Shown> {
     const { columns = 100, rows = 24, isUnicode = true, env = {}, caption = [] } = screen;
@@ -40,7 +43,7 @@ export class Shown {
     rendered.rerender(sized);
     // Ink starts listening for keys in an effect; earlier keys would be lost.
     await expect.poll(() => rendered.stdin.listenerCount('readable')).toBeGreaterThan(0);
-    return new Shown(rendered);
+    return new Shown(rendered, desk);
   }
 
   get raw(): string {
@@ -60,11 +63,12 @@ export class Shown {
     return this.lines.join('\n');
   }
 
-  /** Resolves once the effect of the keys is drawn, which React does in a microtask. */
+  /** Types as if a pause followed. Resolves once the effect of the keys is drawn, which React does in a microtask. */
   async type(keys: string): Promise<void> {
     this.rendered.stdin.write(keys);
     // Timers of one length fire in order, so this one follows that of the reader.
     if (keys === '\u001b') await sleep(ESCAPE_MS);
+    this.desk.controller.letters?.settle();
     await nextTurn();
   }
 }

@@ -32,6 +32,8 @@ function piecesOf(text: string, random: Random): string[] {
 
 function slowCommands(ran: string[], random: Random): Required<Omit<CommandLine, 'historyFile'>> {
   return {
+    names: [],
+    example: '',
     run: async (line) => {
       ran.push(line);
       while (random.chance(0.7)) await nextTurn();
@@ -70,7 +72,7 @@ it('both prompts run the same lines for random keys and pastes, once each and in
     send((piece) => terminal.type(piece)),
   ]);
   await new Promise<void>((leave) => {
-    const panel = new Console(slowCommands(inPanel, random), leave);
+    const panel = new Console(slowCommands(inPanel, random), { leave });
     panel.open();
     const reader = new KeyReader((names) => {
       for (const name of withTextJoined(names, () => true)) panel.press(name);
@@ -122,17 +124,6 @@ it.for([pasted('put name Kim\nget name\n'), 'put name Kim\rget name\r'])(
   },
 );
 
-it.for([
-  ['put day Kim', ['pause n1'], 'p resumes it'],
-  ['status', ['stop n1'], 's starts it'],
-  ['add Dy', [], 'Esc'],
-] as const)('"%s" without the colon keeps the members, and gets advice', async ([text, asked, advice]) => {
-  const { desk } = await open();
-  desk.press(...text, 'return');
-  expect(desk.actions.asked).toEqual(asked);
-  expect(desk.controller.current().remark).toMatch(new RegExp(`press : first.*${advice}`));
-});
-
 it('a narrow panel wraps answers between words, and paging skips none of them', async () => {
   const desk = new Desk();
   const shown = await Shown.open(desk, { columns: 40 });
@@ -154,19 +145,22 @@ it.for([
   ['an open quote', [pasteKey('put b "one\ntwo')]],
 ] as const)('a paste that opens the prompt replaces %s that Esc has hidden', async ([, keys]) => {
   const ran: string[] = [];
-  const panel = new Console(slowCommands(ran, new Random(TEST_SEED, 'hidden')), () => undefined);
+  const panel = new Console(slowCommands(ran, new Random(TEST_SEED, 'hidden')), { leave: () => undefined });
   onTestFinished(() => panel.close());
   panel.open();
-  for (const key of [...keys, 'escape', pasteKey('put a'), pasteKey(' 1'), 'return']) panel.press(key);
+  for (const key of [...keys, 'escape']) panel.press(key);
+  panel.open(pasteKey('put a'));
+  for (const key of [pasteKey(' 1'), 'return']) panel.press(key);
   await expect.poll(() => ran).toEqual(['put a 1']);
 });
 
 it('a paste that opens the prompt replaces only the unfinished line of what was typed ahead', async () => {
   const ran: string[] = [];
-  const panel = new Console(slowCommands(ran, new Random(TEST_SEED, 'ahead')), () => undefined);
+  const panel = new Console(slowCommands(ran, new Random(TEST_SEED, 'ahead')), { leave: () => undefined });
   onTestFinished(() => panel.close());
   panel.open();
-  for (const key of [pasteKey('get a\nget b\nget c'), 'escape', pasteKey('put a 1'), 'return'])
-    panel.press(key);
+  for (const key of [pasteKey('get a\nget b\nget c'), 'escape']) panel.press(key);
+  panel.open(pasteKey('put a 1'));
+  panel.press('return');
   await expect.poll(() => ran).toEqual(['get a', 'get b', 'put a 1']);
 });

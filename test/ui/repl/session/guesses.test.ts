@@ -7,6 +7,9 @@ test('commands work in any letter case, and those of Redis stay with Redis', asy
   const { ask } = await openTestSession();
   expect(await ask('PUT Key Value')).toBe('OK\n');
   expect(await ask('get Key')).toBe('Value\n');
+  // The remark comes once in a session.
+  expect(await ask('ring lookup a')).toContain('no shards');
+  expect(await ask('ring show')).not.toContain('no shards');
   for (const line of [
     'RING LOOKUP a',
     'ring Lookup a',

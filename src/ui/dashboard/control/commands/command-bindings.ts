@@ -65,6 +65,7 @@ export const APPLICATION_BINDINGS: readonly ViewBinding[] = [
     label: 'c',
     hint: 'calls',
     help: 'show or hide the calls of scripts and transactions',
+    undo: ({ application }) => application?.toggleCalls(),
     run: ({ application }) => application?.toggleCalls(),
   },
   {
@@ -72,6 +73,7 @@ export const APPLICATION_BINDINGS: readonly ViewBinding[] = [
     label: 'r',
     hint: 'reset',
     help: 'forget the commands so far, and count from zero',
+    intent: () => 'forget the commands so far',
     run: ({ application }) => application?.clear(),
   },
   BACK,

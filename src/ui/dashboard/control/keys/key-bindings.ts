@@ -39,6 +39,7 @@ const REWIND: ViewBinding = {
   label: 'z',
   hint: 'rewind key',
   help: 'rewind the key to a revision, or undo its removal; Z all keys',
+  intent: () => 'rewind',
   run: ({ commands, keys }, key) => {
     if (keys !== null && commands !== null) rewindToSelected(keys, commands, key === 'Z');
   },
@@ -50,6 +51,7 @@ const CHANGING: readonly ViewBinding[] = [
     label: 'e',
     hint: 'edit',
     help: 'edit a string or a field in $EDITOR; the time to live stays',
+    intent: () => 'open your editor',
     run: ({ keys }) => keys?.act('edit'),
   },
   {
@@ -64,6 +66,7 @@ const CHANGING: readonly ViewBinding[] = [
     label: 'd',
     hint: 'delete',
     help: 'delete the whole key, or all keys of a branch; counts and asks',
+    undo: ({ keys }, key) => keys?.actions.interrupt(key),
     run: ({ keys }) => keys?.act('delete'),
   },
 ];
@@ -113,6 +116,7 @@ const BROWSING: readonly ViewBinding[] = [
     label: 'c C',
     hint: 'copy',
     help: 'copy the name (c), or the value or selected element (C)',
+    intent: (_, key) => `copy the ${key === 'c' ? 'name' : 'value'}`,
     run: ({ keys }, key) => keys?.act(key === 'c' ? 'copyName' : 'copyValue'),
   },
   {
@@ -120,6 +124,7 @@ const BROWSING: readonly ViewBinding[] = [
     label: 'u',
     hint: null,
     help: 'show values undecoded, as they are stored, or decoded again',
+    undo: ({ keys }) => keys?.togglePretty(),
     run: ({ keys }) => keys?.togglePretty(),
   },
   {
@@ -127,6 +132,7 @@ const BROWSING: readonly ViewBinding[] = [
     label: 'o',
     hint: 'order',
     help: 'order the tree by memory, the largest first, or by name again',
+    undo: ({ keys }) => keys?.tree.toggleOrder(),
     run: ({ keys }) => keys?.tree.toggleOrder(),
   },
   {
@@ -141,6 +147,7 @@ const BROWSING: readonly ViewBinding[] = [
     label: 'b',
     hint: 'database',
     help: 'next database that has keys; B for the previous one',
+    undo: ({ keys }, key) => keys?.nextDatabase(key === 'b' ? -1 : 1),
     run: ({ keys }, key) => keys?.nextDatabase(key === 'b' ? 1 : -1),
   },
 ];

@@ -1,6 +1,7 @@
 /** The lines under the header: a warning, such as no leader or no quorum, and the caption of a tour. */
 
 import { BLANK, cut, type Line } from '../../../../base/text/span.js';
+import { wrapWords } from '../../../../base/text/text-width.js';
 import { describeEndpoint } from '../../../../cluster/api/status.js';
 import { ENGINES } from '../../../../contracts/report/engines.js';
 import {
@@ -34,9 +35,9 @@ export function bannerLines(
           : BLANK
         : [{ text: note, dim: true }]
       : [{ text: cut(` ${trouble} `, width, glyphs.ellipsis), inverse: true, bold: true, colour: 'red' }];
-  const captionLines = caption.map(
-    (text): Line => [{ text: cut(text, width, glyphs.ellipsis), bold: true, colour: 'cyan' }],
-  );
+  const captionLines = caption
+    .flatMap((text) => wrapWords(text, width))
+    .map((text): Line => [{ text: cut(text, width, glyphs.ellipsis), bold: true, colour: 'cyan' }]);
   return captionLines.length === 0 ? [banner] : [banner, ...captionLines, names];
 }
 

@@ -1,5 +1,6 @@
 /** The command line: its output, wrapped to the width, and the line being typed. */
-import { BLANK, type Line, plainText, type Span } from '../../../../base/text/span.js';
+import { formatCount } from '../../../../base/text/count.js';
+import { BLANK, type Line, plainText, type Span, widthOf } from '../../../../base/text/span.js';
 import {
   CHARACTER_LENGTH_MAX,
   charactersOf,
@@ -7,35 +8,60 @@ import {
   textWidth,
 } from '../../../../base/text/text-width.js';
 import type { ConsoleState } from '../../control/console.js';
-import { type ConsoleLine, rowsOf } from '../../model/console-line.js';
+import type { PendingKeys } from '../../control/first-letters.js';
+import type { ConsoleLine, Scrollback } from '../../model/scrollback.js';
 import type { Theme } from '../theme.js';
 
-/** The title and the prompt. */
+/** The prompt, and the line that is the title or says how many rows are hidden. */
 export const CONSOLE_FRAME_ROWS = 2;
+/** Earlier answers take at most this share of the room, and this many rows. */
+const EARLIER_SHARE = 0.4;
+const EARLIER_ROWS_MAX = 14;
+/** What a running command gets at least, so that its newest row is in sight. */
+const RUNNING_ROWS_MIN = 3;
 
-/** Exactly `rows` lines: title, scrollback and prompt. */
-export function consoleLines(
-  state: ConsoleState,
-  theme: Theme,
+/** What the empty prompt offers. */
+export interface Offer {
+  readonly example: string;
+  /** The line that Enter alone runs; null outside of a tour. */
+  readonly suggestion: string | null;
+}
+
+/**
+ * The height of the open panel, which shares `room` rows with a view that needs `viewRows`. The latest answer takes what it needs. Earlier
+ * ones take only what the view can spare, and so does a running command, whose output may never end.
+ */
+export function consoleHeight(
+  { isRunning }: ConsoleState,
+  { all, answer }: ReturnType<Scrollback['measure']>,
+  room: number,
+  viewRows: number,
+): number {
+  const spare = Math.min(room - viewRows, Math.floor(room * EARLIER_SHARE), EARLIER_ROWS_MAX);
+  const usual = Math.min(spare, all + CONSOLE_FRAME_ROWS);
+  return Math.min(room, Math.max(usual, isRunning ? Math.min(answer + 1, RUNNING_ROWS_MIN) : answer + 1));
+}
+
+/** Exactly `rows` lines, for the place above the prompt. */
+export function scrollbackLines(
+  scrollback: Scrollback,
+  { glyphs }: Theme,
   width: number,
   rows: number,
 ): readonly Line[] {
-  const room = Math.max(0, rows - CONSOLE_FRAME_ROWS);
-  const end = state.lines.length - state.scroll;
-  const wrapped: Line[] = [];
-  for (const line of state.lines.slice(Math.max(0, end - room), end).reverse()) {
-    if (wrapped.length < room) wrapped.unshift(...wrap(line, width, room));
-  }
-  const title = state.scroll === 0 ? 'COMMANDS' : `COMMANDS, ${state.scroll} newer below`;
-  const shown = room === 0 ? [] : wrapped.slice(-room);
-  const empty = Array.from({ length: room - shown.length }, () => BLANK);
-  return [[{ text: title, dim: true }], ...empty, ...shown, promptLine(state, theme, width)];
+  if (rows <= 0) return [];
+  const whole = scrollback.page(width, rows);
+  if (whole.below === 0 && scrollback.measure(width).answer === rows) return whole.rows.map(rowLine);
+  const { above, below, rows: shown } = scrollback.page(width, rows - 1);
+  const lines = [...Array.from({ length: rows - 1 - shown.length }, () => BLANK), ...shown.map(rowLine)];
+  const earlier = above === 0 ? '' : `, ${formatCount(above, 'row')} above (PgUp)`;
+  if (below === 0) return [[{ text: `COMMANDS${earlier}`, dim: true }], ...lines];
+  const more: Span = { text: `${glyphs.ellipsis} ${formatCount(below, 'more row')} (PgDn)`, bold: true };
+  return [...lines, firstThatFits(width, [more, { text: earlier, dim: true }], [more])];
 }
 
-function wrap({ kind, text }: ConsoleLine, width: number, rows: number): readonly Line[] {
-  return rowsOf({ kind, text }, width, rows).map((piece) => [
-    { text: piece === '' ? ' ' : piece, bold: kind === 'typed', colour: colourOf(kind) },
-  ]);
+function rowLine({ kind, text }: ConsoleLine): Line {
+  return [{ text: text === '' ? ' ' : text, bold: kind === 'typed', colour: colourOf(kind) }];
 }
 
 function colourOf(kind: ConsoleLine['kind']): Span['colour'] {
@@ -43,16 +69,44 @@ function colourOf(kind: ConsoleLine['kind']): Span['colour'] {
   return kind === 'message' ? 'yellow' : undefined;
 }
 
-function promptLine({ line, hint, prompt, isRunning }: ConsoleState, { glyphs }: Theme, width: number): Line {
-  if (isRunning)
-    return [
-      ...editedLine(glyphs.ellipsis, line.text, line.cursor, width),
-      { text: 'running; Ctrl-C stops it', dim: true },
-    ];
+/** `offer` is null unless the prompt is empty. */
+export function promptLine(state: ConsoleState, offer: Offer | null, { glyphs }: Theme, width: number): Line {
+  const { hint, isOpen, isRunning, line, prompt } = state;
+  if (offer !== null) return offerLine(offer, isOpen, width);
+  if (!isOpen) return [COLON, { text: 'a command is running; press : to see it', dim: true }];
+  const remark = isRunning ? 'running; Ctrl-C stops it' : (hint ?? '');
   return [
-    ...editedLine(prompt, line.text, line.cursor, width),
-    ...(hint === null ? [] : [{ text: hint, dim: true }]),
+    ...editedLine(isRunning ? glyphs.ellipsis : prompt, line.text, line.cursor, width),
+    { text: remark, dim: true },
   ];
+}
+
+const COLON: Span = { text: ': ', bold: true, colour: 'cyan' };
+
+function offerLine({ example, suggestion }: Offer, isOpen: boolean, width: number): Line {
+  const start: Line = [COLON, ...(isOpen ? [{ text: ' ', hasCursor: true }] : [])];
+  const dim = (text: string): Span => ({ text, dim: true });
+  if (suggestion === null)
+    return firstThatFits(
+      width,
+      [...start, dim(`type a command, such as "${example}" or "help"`)],
+      [...start, dim(`try "${example}"`)],
+    );
+  const line: Line = [...start, { text: suggestion, colour: 'cyan' }, { text: '   Enter', bold: true }];
+  return firstThatFits(width, [...line, dim(' runs this, or type your own')], line);
+}
+
+/** A key that waits, in place of the prompt. */
+export function pendingLine({ intent, letters }: PendingKeys, width: number): Line {
+  const line: Line = [
+    ...editedLine(':', letters, letters.length, width),
+    { text: ` will ${intent}`, bold: true, colour: 'yellow' },
+  ];
+  return firstThatFits(width, [...line, { text: ', unless you keep typing', dim: true }], line);
+}
+
+function firstThatFits(width: number, long: Line, short: Line): Line {
+  return widthOf(long) <= width ? long : short;
 }
 
 /** Of a long line, only the part around the cursor is shown. */

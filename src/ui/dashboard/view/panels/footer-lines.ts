@@ -53,17 +53,13 @@ const HINT_ORDER = [
   'isolate',
 ];
 
-const COMMAND_HINTS: Line = [
-  { text: 'Esc', bold: true },
-  { text: ' close  ', dim: true },
-  { text: 'Tab', bold: true },
-  { text: ' complete  ', dim: true },
-  { text: 'Up', bold: true },
-  { text: ' history  ', dim: true },
-  { text: 'PgUp', bold: true },
-  { text: ' scroll  ', dim: true },
-  { text: 'help', bold: true },
-  { text: ' list commands', dim: true },
+const COMMAND_HINTS: readonly Hint[] = [
+  { label: 'Esc', hint: 'close, to use keys' },
+  { label: 'quit', hint: 'leave' },
+  { label: 'help', hint: 'commands' },
+  { label: 'Tab', hint: 'complete' },
+  { label: 'Up', hint: 'history' },
+  { label: 'PgUp', hint: 'scroll' },
 ];
 
 export function footerLine(
@@ -73,7 +69,7 @@ export function footerLine(
   theme: Theme,
   width: number,
 ): Line {
-  if (isTypingCommand) return COMMAND_HINTS;
+  if (isTypingCommand) return keyHints(COMMAND_HINTS, width);
   if (ui.question !== null) return questionLine(ui.question);
   if (ui.remark) return [{ text: ui.remark, colour: 'yellow' }];
   if (ui.group !== null) return keyHints(PARTITION_BINDINGS, width);

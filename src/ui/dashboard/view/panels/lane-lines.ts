@@ -8,7 +8,7 @@ import type { Colour } from '../../../../base/text/paint.js';
 import type { Span } from '../../../../base/text/span.js';
 import { BLANK, type Line, merged, spread } from '../../../../base/text/span.js';
 import type { ClusterState } from '../../model/cluster-state.js';
-import { type Cell, type Lane, logLanes } from '../../model/log-lanes.js';
+import { type Cell, entryIn, type Lane, lacksEntry, logLanes, type OwnEntry } from '../../model/log-lanes.js';
 import type { Theme } from '../theme.js';
 import { figureText } from './figure-text.js';
 
@@ -23,28 +23,55 @@ export function laneLines(
   theme: Theme,
   width: number,
   withMarkers: boolean,
+  written: OwnEntry | null = null,
 ): readonly Line[] {
+  const own = entryIn(state, written);
   const noteColumns = laneNoteColumns(width);
   const { firstIndex, lanes } = logLanes(state, Math.max(1, width - LANE_NAME_COLUMNS - noteColumns));
   const columns = Math.max(...lanes.map((lane) => lane.cells.length), 0);
   const rows = lanes.flatMap((lane): readonly Line[] => {
-    const line = laneLine(lane, selected, theme, noteColumns === 0 ? null : width);
+    const line = laneLine(lane, selected, theme, noteColumns === 0 ? null : width, own);
     return withMarkers ? [line, markerLine(lane, firstIndex, theme, width)] : [line];
   });
-  return [[{ text: 'LOG'.padEnd(LANE_NAME_COLUMNS), dim: true }, ruler(firstIndex, columns)], ...rows];
+  const labels =
+    own === null
+      ? [ruler(firstIndex, columns)]
+      : markedRuler(own, firstIndex, theme, width - LANE_NAME_COLUMNS);
+  return [[{ text: 'LOG'.padEnd(LANE_NAME_COLUMNS), dim: true }, ...labels], ...rows];
 }
 
-function laneLine(lane: Lane, selected: string, theme: Theme, width: number | null): Line {
+/** Points at the column of the user's write, or to the left once later entries have pushed it out of sight. */
+function markedRuler({ index }: OwnEntry, firstIndex: number, { glyphs }: Theme, width: number): Line {
+  const column = index - firstIndex;
+  const name = `your write (${formatNumber(index)})`;
+  const sign = column < 0 ? glyphs.arrows[4] : glyphs.ownEntry;
+  const fitsOnTheRight = column + name.length + 2 <= width || column <= name.length;
+  const start = Math.max(0, fitsOnTheRight ? column : column - name.length - 1);
+  return [
+    { text: ruler(firstIndex, start - 1).text.padEnd(start), dim: true },
+    { text: fitsOnTheRight ? `${sign} ${name}` : `${name} ${sign}`, bold: true, colour: 'cyan' },
+  ];
+}
+
+function laneLine(
+  lane: Lane,
+  selected: string,
+  theme: Theme,
+  width: number | null,
+  own: OwnEntry | null,
+): Line {
   const name = laneName(lane.node, selected, lane.isPast, theme);
   const line: Line = [name, ...merged(lane.cells.map((cell) => cellSpan(cell, lane, theme)))];
-  return width === null ? line : spread(line, [noteOf(lane)], width);
+  return width === null ? line : spread(line, [noteOf(lane, own)], width);
 }
 
 /** The end of the log, or what the lane cannot show. */
-function noteOf({ report, missing, isPast, cells }: Lane): Span {
+function noteOf({ report, missing, isPast, cells }: Lane, own: OwnEntry | null): Span {
   if (report === null) return { text: 'no report yet', dim: true };
   if (report.unknown?.includes('lastLogIndex')) return { text: 'unknown', dim: true };
   if (missing > cells.length) return { text: `${formatNumber(missing)} behind`, colour: 'yellow' };
+  if (own !== null && lacksEntry(report, own))
+    return { text: 'lacks your write', colour: 'yellow', bold: true };
   const uncommitted = report.lastLogIndex - report.commitIndex;
   if (uncommitted > 0 && !isPast && !report.unknown?.includes('commitIndex'))
     return { text: `${formatNumber(uncommitted)} uncommitted`, colour: 'yellow' };

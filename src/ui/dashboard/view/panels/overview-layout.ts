@@ -9,8 +9,6 @@ export interface OverviewLayout {
   readonly hasLinks: boolean;
   /** The size of the picture to the left of logs and timeline; null if it does not fit. It shows the links, too. */
   readonly picture: { readonly width: number; readonly height: number } | null;
-  /** Without the title; 0 if the timeline does not fit. */
-  readonly timelineRows: number;
 }
 
 const TIMELINE_ROWS_MIN = 3;
@@ -24,16 +22,14 @@ const PICTURE_ROWS_MIN = 18;
 export function overviewLayout(rows: number, columns: number, nodes: number): OverviewLayout {
   const table = nodes + 1;
   const timeline = TIMELINE_ROWS_MIN + 1;
-  const hasLanes = rows >= 2 * table + timeline;
+  const hasLanes = rows >= 2 * table;
   const panels = table * (hasLanes ? 2 : 1);
   const gaps = hasLanes ? 2 : 1;
   const hasMatrix = columns >= compactLinksWidth(nodes) + TIMELINE_COLUMNS_MIN && rows - panels >= table;
   const bottom = Math.max(timeline, hasMatrix ? table : 0);
   const isSpaced = rows >= panels + gaps + bottom;
-  const left = rows - panels - (isSpaced ? gaps : 0);
   const picture = pictureSize(rows - table - 1, columns, nodes);
-  const timelineRows = Math.max(0, left - 1);
-  return { isSpaced, hasLanes, hasLinks: hasMatrix && picture === null, picture, timelineRows };
+  return { isSpaced, hasLanes, hasLinks: hasMatrix && picture === null, picture };
 }
 
 /** At most half of the width. `height`: below the table of nodes. */

@@ -1,7 +1,9 @@
 /** The grid: a row for each shard, a column for each node, and the condition of each replica. */
+
+import { toBinary } from '../../../../base/text/binary-text.js';
 import { formatNumber } from '../../../../base/text/count.js';
-import { type Line, merged, padded, type Span } from '../../../../base/text/span.js';
-import type { ShardId } from '../../../../contracts/shards/slots.js';
+import { cut, type Line, merged, padded, plainText, type Span } from '../../../../base/text/span.js';
+import { type ShardId, shardOfKey } from '../../../../contracts/shards/slots.js';
 import type { Glyphs } from '../../../terminal/glyphs.js';
 import { type ClusterState, isDown, isPresent, type NodeState } from '../../model/cluster-state.js';
 import {
@@ -17,6 +19,8 @@ export interface GridSelection {
   /** Null: no row is marked. */
   readonly shard: ShardId | null;
   readonly selected: string;
+  /** The key whose shard is marked; empty or left out if there is none. */
+  readonly key?: string;
 }
 
 /** The titles above the shards, and the totals and the legend below them. */
@@ -24,6 +28,7 @@ const GRID_FRAME_ROWS = 3;
 
 const [SHARD_COLUMNS, SLOTS_COLUMNS, TERM_COLUMNS, COMMIT_COLUMNS] = [7, 13, 5, 11];
 const LEADER_COLUMNS = 8;
+const KEY_COLUMNS_MAX = 24;
 /** The width of `no majority`, and a gap. */
 const STATE_COLUMNS = 13;
 /** A sign between the brackets of the selection. */
@@ -123,7 +128,7 @@ function rowLine(grid: Grid, row: ShardRow): Line {
     text: value === null ? '-' : formatNumber(value),
     dim: row.reports.size === 0,
   });
-  const id = String(row.id);
+  const id = `${row.id === markedShard(grid) ? `${glyphs.key} ` : ''}${row.id}`;
   const facts = {
     shard: isSelected
       ? { text: `${glyphs.selected} ${id.padStart(SHARD_COLUMNS - 2)}`, bold: true, colour: 'cyan' as const }
@@ -156,11 +161,20 @@ function totalsLine(grid: Grid, rows: readonly ShardRow[], place: string): Line 
 }
 
 /** Only the signs on the screen, since all of them do not fit a line. */
-function legendLine({ glyphs, state }: Grid, rows: readonly ShardRow[]): Line {
+function legendLine(grid: Grid, rows: readonly ShardRow[]): Line {
+  const { glyphs, selection, state } = grid;
   const shown = rows.flatMap((row) => state.nodes.map((node) => conditionIn(state, row, node)));
   const conditions = new Set<ReplicaCondition>(['leader', 'follower', ...shown.sort()]);
   conditions.delete('none');
-  return [{ text: `  ${signsText([...conditions], glyphs)}`, dim: true }];
+  const key = cut(plainText(selection.key ?? ''), KEY_COLUMNS_MAX, glyphs.ellipsis);
+  return [
+    ...(key === '' ? [] : [{ text: `  ${glyphs.key} shard of ${key} `, bold: true }]),
+    { text: `  ${signsText([...conditions], glyphs)}`, dim: true },
+  ];
+}
+
+function markedShard({ selection: { key }, state: { shards } }: Grid): ShardId | null {
+  return key && shards !== null ? shardOfKey(toBinary(key), shards) : null;
 }
 
 function cellOf({ cellColumns, glyphs }: Grid, content: Span, isSelected: boolean): readonly Span[] {

@@ -118,7 +118,10 @@ export function paxosStoryWith(duel: GuidedDuel): typeof PAXOS_STORY {
     ...PAXOS_STORY.steps,
     duel: {
       caption: () => duel.lines(),
-      press: (key) => duel.press(key),
+      keyOf: (key) =>
+        key === 'n' || key === 'N'
+          ? { intent: key === 'n' ? 'continue the duel' : 'end the duel', run: () => duel.press(key) }
+          : null,
       advance: (progress, state) => (duel.isOver ? enter('kill', progress, state) : null),
     },
     done: { caption: (progress, how) => closingLines(progress, how) },

@@ -1,0 +1,57 @@
+/** The rows of the prompt: a panel with answers while it is open, and otherwise one line in the overview and in a tour. */
+import { useEffect, useSyncExternalStore } from 'react';
+import type { Line } from '../../../base/text/span.js';
+import type { Console } from '../control/console.js';
+import { takesSuggestions, type ViewState } from '../control/view-state.js';
+import type { Caption } from '../source.js';
+import {
+  CONSOLE_FRAME_ROWS,
+  consoleHeight,
+  pendingLine,
+  promptLine,
+  scrollbackLines,
+} from './panels/console-lines.js';
+import { useTheme } from './theme.js';
+
+interface PromptRoom {
+  readonly width: number;
+  /** The rows that the prompt and the view share. */
+  readonly room: number;
+  /** The rows that the view needs. */
+  readonly viewRows: number;
+}
+
+const NEVER = (): (() => void) => () => undefined;
+
+export function usePromptLines(
+  commands: Console | null,
+  caption: Caption,
+  ui: ViewState,
+  { room, viewRows, width }: PromptRoom,
+): readonly Line[] {
+  const theme = useTheme();
+  // The output of a command is not worth a frame while the panel is closed.
+  useSyncExternalStore(commands?.subscribe ?? NEVER, () =>
+    commands?.current().isOpen ? commands.current() : commands?.isEmpty,
+  );
+  const suggested = useSyncExternalStore(caption.subscribe, () => caption.suggestion?.() ?? null);
+  const isOpen = commands?.current().isOpen === true;
+  const height = isOpen
+    ? consoleHeight(commands.current(), commands.scrollback.measure(width), room, viewRows)
+    : 1;
+  useEffect(() => {
+    if (commands === null) return;
+    commands.columns = width;
+    commands.rows = Math.max(1, height - CONSOLE_FRAME_ROWS);
+  }, [commands, width, height]);
+  const suggestion = takesSuggestions(ui, isOpen) && !ui.frozen?.note ? suggested : null;
+  const isShown =
+    isOpen || suggestion !== null || (ui.view === 'overview' && (ui.overlay ?? ui.group) === null);
+  if (commands === null || room === 0 || !isShown) return [];
+  if (ui.pending !== null) return [pendingLine(ui.pending, width)];
+  const offer = commands.isEmpty ? { example: commands.example, suggestion } : null;
+  return [
+    ...scrollbackLines(commands.scrollback, theme, width, height - 1),
+    promptLine(commands.current(), offer, theme, width),
+  ];
+}
