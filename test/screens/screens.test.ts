@@ -2,6 +2,7 @@
  * What people see first, as the text files in this folder, and the reference of commands. `npm run screens` writes them again. The
  * clusters are fixed data, since the ports, times and leader of a real one vary.
  */
+
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
@@ -9,15 +10,10 @@ import type { ClusterStatus } from '../../src/cluster/api/status.js';
 import { formatClusters } from '../../src/ui/cli/clusters/cluster-list-text.js';
 import { formatStatus } from '../../src/ui/cli/clusters/status-text.js';
 import { formatUpResult } from '../../src/ui/cli/clusters/up-command.js';
-import { NOTHING_KNOWN, RecentChanges } from '../../src/ui/dashboard/model/coordination.js';
-import type { CommandListener } from '../../src/ui/dashboard/source.js';
 import { Conclave } from '../commands/conclave.js';
 import { ROOT } from '../examples/pages.js';
 import { temporaryFolder } from '../temporary-folder.js';
-import { event, HEALTHY, NOON_MS } from '../ui/dashboard/cluster.js';
-import { Desk } from '../ui/dashboard/hand-fed-source.js';
-import { seen } from '../ui/dashboard/seen-command.js';
-import { Data } from '../ui/dashboard/view/key-data.js';
+import { busyDesk } from '../ui/dashboard/busy-desk.js';
 import { Shown } from '../ui/dashboard/view/shown.js';
 import { openTestSession } from '../ui/repl/open-test-session.js';
 import { COMMANDS_PAGE, commandsPage } from './commands-page.js';
@@ -134,48 +130,6 @@ test('init', async () => {
 
 test('the help of the REPL', async () =>
   expectScreen('repl-help', await (await openTestSession()).ask('help')));
-
-async function busyDesk(): Promise<Desk> {
-  const data = new Data().run(
-    'SET greeting hello',
-    'HSET user:1 name Ada',
-    'HSET user:2 name Alan',
-    'RPUSH jobs a b',
-  );
-  const followCommands = ({ onSeen }: CommandListener) => {
-    for (const line of ['SET greeting hello', 'HSET user:1 name Ada']) onSeen(seen(line));
-    return () => {};
-  };
-  const entries = [16, 17].map((index) => ({ index, term: 3, text: `SET greeting ${index}` }));
-  const lines = [{ timeMs: NOON_MS, text: 'became leader in term 3', isBad: false }];
-  const desk = new Desk({
-    readKeys: data.read,
-    readSizes: data.sizes,
-    followCommands,
-    inspection: { entries, lines },
-  });
-  desk.source.inspectLog = async () => entries;
-  const changes = new RecentChanges();
-  changes.add({ revision: 17, type: 'put', key: 'greeting', value: 'hello', last: true }, NOON_MS);
-  const holder = {
-    owner: 'laptop:4711',
-    token: 1_800_000_000_000_000,
-    value: null,
-    ttlMs: 10_000,
-    remainingMs: 6000,
-  };
-  const known = {
-    ...{ ...NOTHING_KNOWN, nowMs: NOON_MS, readMs: NOON_MS, watch: { node: 'n2' } },
-    ...{ locks: [{ name: 'deploy', holder, waiters: [] }], changes: changes.newest },
-  };
-  desk.source.coordination = { current: () => known, follow: () => () => {}, subscribe: () => () => {} };
-  await desk.feed(
-    ...HEALTHY,
-    event({ type: 'electionStarted', node: 'n1', term: 3, preVote: false }),
-    event({ type: 'voteReceived', node: 'n1', term: 3, voter: 'n2', preVote: false, granted: true }),
-  );
-  return desk;
-}
 
 // A view is complete once it shows the text after its key.
 test.each([

@@ -143,7 +143,10 @@ class EchoingCommands implements CommandLine {
   close(): void {}
 }
 
-interface DeskOptions {
+export interface DeskOptions {
+  /** Replaces the commands that echo. */
+  readonly commandLine?: CommandLine;
+  readonly identity?: string;
   readonly nodes?: number;
   readonly engine?: Membership['engine'];
   readonly shards?: number;
@@ -170,7 +173,11 @@ export class Desk {
   hasLeft = false;
 
   constructor(options: DeskOptions = {}) {
-    const members = { ...membership(options.nodes, options.engine), shards: options.shards };
+    const members = {
+      ...membership(options.nodes, options.engine),
+      shards: options.shards,
+      ...(options.identity && { identity: options.identity }),
+    };
     this.source = new HandFedSource(members, options.inspection ?? null, options.registers ?? []);
     if (options.readKeys !== undefined) this.source.readKeys = options.readKeys;
     if (options.followCommands !== undefined) this.source.followCommands = options.followCommands;
@@ -183,7 +190,7 @@ export class Desk {
     this.controller = new Controller({
       store: this.store,
       actions: options.canAct === false ? null : this.actions,
-      commandLine: options.canAct === false ? null : this.commandLine,
+      commandLine: options.canAct === false ? null : (options.commandLine ?? this.commandLine),
       replay,
       isPretty: options.isPretty,
       separator: options.separator,

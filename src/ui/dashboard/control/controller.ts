@@ -15,11 +15,11 @@ import { Acting } from './acting.js';
 import { ChangeChoice } from './change-choice.js';
 import { CommandBrowser } from './commands/command-browser.js';
 import { Console } from './console.js';
+import { Field, type Filtered } from './field.js';
 import { FirstLetters } from './first-letters.js';
 import { pastedBy } from './key-names.js';
 import type { KeyTerminal } from './keys/key-actions.js';
 import { KeyBrowser } from './keys/key-browser.js';
-import { EMPTY_LINE, edit } from './line-editor.js';
 import { OwnWrite } from './own-write.js';
 import { Partitioning } from './partitioning.js';
 import { ShardChoice, type ShardPlace } from './shard-choice.js';
@@ -66,12 +66,6 @@ export interface Abilities {
   readonly leaving: string;
 }
 
-/** A view that filters its rows by itself. */
-interface Filtered {
-  readonly filter: string;
-  setFilter(filter: string): void;
-}
-
 export class Controller extends Observable {
   /** The command line; null if the dashboard has none. */
   readonly commands: Console | null;
@@ -92,10 +86,7 @@ export class Controller extends Observable {
   readonly application: CommandBrowser | null;
   private state: ViewState;
   private identity: ClusterState['identity'];
-  /** Takes the line being typed; null if that is a filter or a key. */
-  private onAnswer: ((text: string) => void) | null = null;
-  /** What the line being typed filters; null for the timeline, and for a key to look up. */
-  private filtered: Filtered | null = null;
+  private readonly field: Field;
   private readonly stopKeepingSelection: () => void;
 
   constructor(private readonly parts: ControllerParts) {
@@ -109,6 +100,7 @@ export class Controller extends Observable {
     this.acting = acting;
     this.partitioning =
       acting === null ? null : new Partitioning(store, view, (group) => acting.partition(group));
+    this.field = new Field(view);
     this.shards = new ShardChoice(store, view);
     this.keys =
       store.source.readKeys === undefined
@@ -120,7 +112,7 @@ export class Controller extends Observable {
             separator: parts.separator,
             readSizes: store.source.readSizes,
             past: store.source.past,
-            askLine: (prompt, onAnswer) => this.askLine(prompt, onAnswer),
+            askLine: (prompt, onAnswer) => this.field.ask(prompt, onAnswer),
             redraw: () => this.change({}),
           });
     const { followCommands } = store.source;
@@ -162,7 +154,7 @@ export class Controller extends Observable {
     if (key === 'ctrl-z') this.parts.suspend?.();
     else if (this.state.question !== null) this.acting?.answer(key);
     else if (this.commands?.current().isOpen === true) this.commands.press(key);
-    else if (this.state.typedLine !== null) this.type(key === 'ctrl-c' ? 'escape' : key);
+    else if (this.state.typedLine !== null) this.field.press(key);
     else if (key === 'ctrl-c') this.leave();
     else if (pastedBy(key) !== null) this.openPrompt(key);
     else return false;
@@ -344,11 +336,14 @@ export class Controller extends Observable {
 
   /** Opens the input line for a filter, or for a key in views that look up keys. */
   openLine(filtered: Filtered | null = null): void {
-    const { filter, key } = this.state;
-    const text = filtered?.filter ?? (this.showsKeys ? key : filter);
-    this.filtered = filtered;
-    this.onAnswer = null;
-    this.change({ typedLine: { text, cursor: text.length } });
+    const ofView: Filtered = this.showsKeys
+      ? { filter: this.state.key, setFilter: (key) => this.showKey(key) }
+      : { filter: this.state.filter, setFilter: (filter) => this.change({ filter, scroll: 0 }) };
+    this.field.open(filtered ?? ofView);
+  }
+
+  private showKey(key: string): void {
+    this.change({ key, ...this.shards.ofKey(key) });
   }
 
   private consoleFor(commandLine: CommandLine): Console {
@@ -367,7 +362,7 @@ export class Controller extends Observable {
   private mark(use: KeyUse): void {
     if (use.kind === 'write') this.ownWrite.sent(use.command, use.key);
     const key = toText(use.key ?? '') ?? '';
-    if (key !== this.state.key) this.change({ key, ...this.shards.ofKey(key) });
+    if (key !== this.state.key) this.showKey(key);
   }
 
   private get showsKeys(): boolean {
@@ -405,36 +400,6 @@ export class Controller extends Observable {
     if (this.player !== null) this.player.pause();
     else if (this.state.frozen === null) this.freeze();
     return this.state.frozen;
-  }
-
-  private askLine(linePrompt: string, onAnswer: (text: string) => void): void {
-    this.onAnswer = onAnswer;
-    this.change({ typedLine: EMPTY_LINE, linePrompt });
-  }
-
-  private type(key: string): void {
-    const line = this.state.typedLine ?? EMPTY_LINE;
-    const { onAnswer } = this;
-    if (onAnswer !== null && (key === 'escape' || key === 'return')) {
-      this.onAnswer = null;
-      this.change({ typedLine: null, linePrompt: null });
-      if (key === 'return') onAnswer(line.text);
-    } else if (key === 'escape') this.change({ typedLine: null, ...this.typed('') });
-    else if (key === 'return') this.change({ typedLine: null });
-    else {
-      const edited = edit(line, key);
-      this.change({ typedLine: edited, ...this.typed(edited.text) });
-    }
-  }
-
-  /** The input takes effect with every key. */
-  private typed(text: string): Partial<ViewState> {
-    if (this.onAnswer !== null) return {};
-    if (this.filtered !== null) {
-      this.filtered.setFilter(text);
-      return {};
-    }
-    return this.showsKeys ? { key: text, ...this.shards.ofKey(text) } : { filter: text, scroll: 0 };
   }
 
   private change(changes: Partial<ViewState>): void {

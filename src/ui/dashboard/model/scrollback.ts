@@ -132,8 +132,9 @@ export class Scrollback {
 /** An indented line continues with an indent, and a description that does not fit beside its name goes below it. */
 function wrap(text: string, columns: number): readonly string[] {
   if (textWidth(text) <= columns) return [text];
-  if (!text.startsWith(' ')) return breakLine(text, columns);
   const room = columns - HANGING_INDENT.length;
+  if (!text.startsWith(' ') || text.split(' ').some((word) => textWidth(word) > room))
+    return breakLine(text, columns);
   const [, name = text, description] = DESCRIBED_ROW.exec(text) ?? [];
   const rows = [...breakLine(name, room), ...(description === undefined ? [] : breakLine(description, room))];
   return rows.map((row, at) => (at === 0 ? row : HANGING_INDENT + row));

@@ -114,7 +114,7 @@ function shareRows(rows: number, wanted: Surroundings): Surroundings & { readonl
     left -= taken.length;
     return taken;
   };
-  const top = take(wanted.top, Math.floor(left * BODY_SHARE_MIN));
+  const top = take(wanted.top, Math.round(left * BODY_SHARE_MIN));
   const scrubber = take(wanted.scrubber, 0);
   const explanation = take(wanted.explanation, 1);
   return { top, scrubber, explanation, body: left };

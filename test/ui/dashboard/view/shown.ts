@@ -1,8 +1,8 @@
 /** A dashboard drawn without a terminal, for tests that read its screen and press keys. */
 import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises';
-import { Box } from 'ink';
+import { Box, type DOMElement } from 'ink';
 import { render } from 'ink-testing-library';
-import { createElement } from 'react';
+import { createElement, createRef } from 'react';
 import { expect, onTestFinished } from 'vitest';
 import type { Caption } from '../../../../src/ui/dashboard/source.js';
 import { ESCAPE_MS } from '../../../../src/ui/dashboard/terminal/key-reader.js';
@@ -23,6 +23,8 @@ export class Shown {
   private constructor(
     private readonly rendered: ReturnType<typeof render>,
     private readonly desk: Desk,
+    /** The tree that Ink has laid out. */
+    readonly root: DOMElement,
   ) {}
 
   static async open(desk: Desk, screen: Screen = {}): Promise<Shown> {
@@ -38,12 +40,21 @@ export class Shown {
     const rendered = render(createElement(Box, null));
     // It would keep asking for data, and disturb the tests of other files.
     onTestFinished(() => rendered.unmount());
-    Object.defineProperties(rendered.stdout, { columns: { value: columns }, rows: { value: rows } });
+    Object.defineProperties(rendered.stdout, {
+      columns: { value: columns, writable: true },
+      rows: { value: rows, writable: true },
+    });
     rendered.stdout.emit('resize');
-    rendered.rerender(sized);
+    const ref = createRef<DOMElement>();
+    rendered.rerender(createElement(Box, { ref, flexDirection: 'column' }, sized));
     // Ink starts listening for keys in an effect; earlier keys would be lost.
     await expect.poll(() => rendered.stdin.listenerCount('readable')).toBeGreaterThan(0);
-    return new Shown(rendered, desk);
+    return new Shown(rendered, desk, ref.current!);
+  }
+
+  async resize(columns: number, rows: number): Promise<void> {
+    Object.assign(this.rendered.stdout, { columns, rows }).emit('resize');
+    await expect.poll(() => this.lines.length, { interval: 1 }).toBe(rows - 1);
   }
 
   get raw(): string {

@@ -6,10 +6,10 @@ import { isPlacedOn, shardRows } from './shard-rows.js';
 
 /** Null if the cluster has no such shard. */
 export function openShard(cluster: ClusterState, id: ShardId | null): ClusterState | null {
-  const { engine, nowMs, shards } = cluster;
+  const { engine, identity, nowMs, shards } = cluster;
   if (id === null || shards === null || id >= shards) return null;
   const empty = emptyState({ cluster: cluster.cluster, engine, nodes: [] });
-  return { ...empty, nowMs, absent: cluster.absent, shard: { id, slots: slotsOf(id, shards) } };
+  return { ...empty, identity, nowMs, absent: cluster.absent, shard: { id, slots: slotsOf(id, shards) } };
 }
 
 /** The nodes of a shard change as its replicas move. */

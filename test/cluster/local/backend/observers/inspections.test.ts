@@ -7,6 +7,7 @@ import { dirname, join } from 'node:path';
 import { afterEach, expect, it } from 'vitest';
 import { MapReply, OK } from '../../../../../src/base/resp/reply.js';
 import {
+  findWrite,
   inspectNode,
   inspectRegisters,
 } from '../../../../../src/cluster/local/backend/observers/inspect-node.js';
@@ -49,6 +50,34 @@ it('returns the newest log entries and the last lines of the log file', async ()
   ]);
   expect(lines[0]).toEqual({ timeMs: 1000, text: 'a disk is slow', isBad: true });
 });
+
+it.for([
+  ['set a 1', 1, 3],
+  ['SET a 1', 4, null],
+  ['SET a 2', 1, 305],
+  ['EVAL script 1 b', 1, 306],
+  ['EVAL script 1 a', 1, null],
+] as const)(
+  'finds the newest entry of %s from index %d on, among the writes of others',
+  async ([line, fromIndex, index]) => {
+    const log = [
+      ...['SET a 1', 'DEL a', 'SET a 1', 'SET a 10', ...Array(300).fill('GETSET a 1')],
+      ...['MULTI; SET a 2; SET b 2; EXEC', 'MULTI; #EFFECTS x; DEL b; EXEC', 'DEL b'],
+    ].map(
+      (command, at) =>
+        new MapReply([
+          ['index', at + 1],
+          ['term', 2],
+          ['command', command],
+        ]),
+    );
+    const record = await cluster('raft', ([, , from, count]) =>
+      log.slice(Number(from) - 1).slice(0, Number(count)),
+    );
+    const found = await findWrite(record, 'n1', { command: line.split(' '), fromIndex, shard: undefined });
+    expect(found).toEqual(index && { index, term: 2 });
+  },
+);
 
 it('returns nothing for a node that is down, and never queries the log of a Paxos node', async () => {
   const members = [await deadAddress('n1')];

@@ -1,0 +1,167 @@
+/** Commands that are typed without the colon, and keys that are pressed alone. */
+import { afterEach, expect, it, onTestFinished, vi } from 'vitest';
+import { Random } from '../../../../src/base/random/random.js';
+import { SECOND_LETTER_MS } from '../../../../src/ui/dashboard/control/first-letters.js';
+import { pressAll } from '../../../../src/ui/dashboard/control/press.js';
+import { NO_CAPTION } from '../../../../src/ui/dashboard/source.js';
+import { VIEW_NAMES } from '../../../../src/ui/dashboard/view/view-table.js';
+import { firstWordsOf } from '../../../../src/ui/repl/panel-session.js';
+import { TEST_SEED } from '../../../seed.js';
+import { commandsInProcess } from '../../cli/commands-in-process.js';
+import { busyDesk } from '../busy-desk.js';
+import { membership, NOON_MS } from '../cluster.js';
+import { Shown } from '../view/shown.js';
+
+afterEach(() => void vi.useRealTimers());
+
+async function open(view = VIEW_NAMES[0]!, caption = NO_CAPTION) {
+  const names = firstWordsOf(await commandsInProcess());
+  const desk = await busyDesk();
+  desk.commandLine.names.push(...names);
+  const { controller } = desk;
+  onTestFinished(() => controller.close());
+  controller.show(view);
+  if (view === 'keys') {
+    // Its keys need a selected row, and only a view that is drawn reads rows.
+    const shown = await Shown.open(desk);
+    await expect.poll(() => shown.text).toMatch(/▸ +greeting +string/);
+  }
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'setImmediate'] });
+  const send = (...keys: string[]) => pressAll(controller, keys, caption);
+  const type = (keys: Iterable<string>, pauseMs = () => 100) => {
+    for (const key of keys) {
+      send(key);
+      vi.advanceTimersByTime(pauseMs());
+    }
+    vi.advanceTimersByTime(SECOND_LETTER_MS);
+  };
+  const line = () =>
+    controller.commands!.current().isOpen ? controller.commands!.current().line.text : null;
+  return { controller, desk, line, names, send, type };
+}
+
+it.for(VIEW_NAMES)(
+  'in the view %s, the name of every command is text, and no letter of it acts',
+  async (view) => {
+    const { controller, desk, line, names, type } = await open(view);
+    expect(names).toEqual(
+      expect.arrayContaining(['put', 'kill', 'ring', 'dash', 'help', 'conclave', 'hset', 'hexpire']),
+    );
+    const random = new Random(TEST_SEED, view);
+    const before = controller.current();
+    // The first letter of quit does what the word would. In the view of keys, v enters a line, and no supported command begins with it.
+    for (const name of names.filter((one) => one !== 'quit' && !(view === 'keys' && one.startsWith('v')))) {
+      const text = `${name.replace(/./g, (letter) => (random.chance(0.5) ? letter.toUpperCase() : letter))} cart:add y`;
+      type(text, () => random.integer(0, 400));
+      expect([line(), desk.actions.asked, desk.copied, controller.current()]).toEqual([text, [], [], before]);
+      type(['escape']);
+    }
+  },
+);
+
+it.for([
+  ['K', 'kill n1', 'kill n1'],
+  ['p', 'pause n1', 'pause n1'],
+  ['s', 'stop n1', 'stop n1'],
+  ['R', 'restart n1', 'restart n1'],
+  ['L', 'transfer leadership to n1', 'transfer n1'],
+  ['x', 'isolate n1', 'isolate n1'],
+  ['h', 'heal n1', 'heal n1'],
+  ['H', 'heal all nodes', 'heal all'],
+  ['w', 'write a key through n1', 'write n1'],
+  ['W', 'start continuous writes', 'steady writes n1'],
+] as const)('%s alone says that it will %s, and then does', async ([key, intent, action]) => {
+  const { controller, desk, line, send } = await open();
+  send(key);
+  vi.advanceTimersByTime(SECOND_LETTER_MS - 1);
+  expect([controller.current().pending, desk.actions.asked]).toEqual([{ letters: key, intent }, []]);
+  vi.advanceTimersByTime(10);
+  expect([controller.current().pending, desk.actions.asked, line()]).toEqual([null, [action], null]);
+});
+
+it.for([
+  ['k', { selected: 'n3' }],
+  ['i', { explainsRule: true }],
+  ['P', { group: ['n1'] }],
+  ['D', { question: 'Remove n1 and its data for good?' }],
+  ['a', { question: 'Add a node to the cluster?' }],
+] as const)('%s acts at once', async ([key, state]) => {
+  const { controller, send } = await open();
+  send(key);
+  expect(controller.current()).toMatchObject(state);
+});
+
+it.for([
+  [[...'jK'], ['kill n2'], null],
+  [[...'KjK'], ['kill n1', 'kill n2'], null],
+  [['K', 'down', 'p'], ['kill n1', 'pause n2'], null],
+  [[...'ay'], ['add'], null],
+  [['K', 'escape'], [], null],
+  [['p', 'backspace'], [], null],
+  [[...'wwget'], ['write n1'], 'wget'],
+  [[...'what'], [], 'what'],
+  [[...'jput'], [], 'put'],
+  [[...'.mode'], [], '.mode'],
+] as const)('the quick keys %j do %j, and type %s', async ([keys, asked, text]) => {
+  const { desk, line, type } = await open();
+  type(keys);
+  expect([desk.actions.asked, line()]).toEqual([asked, text]);
+});
+
+it.for([
+  [['p', 'ut a 1'], 'put a 1'],
+  [['ad', 'd'], 'add'],
+  [['Dy'], null],
+] as const)('the pieces %j of a slow connection do not act', async ([pieces, text]) => {
+  const { desk, line, send, type } = await open();
+  for (const piece of pieces) send(...piece);
+  type('');
+  expect([desk.actions.asked, line()]).toEqual([[], text]);
+});
+
+it('a second letter that has arrived during a stall is read before the key acts', async () => {
+  const { desk, line, send } = await open();
+  vi.useRealTimers();
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
+  send('p');
+  vi.advanceTimersByTime(5000);
+  send('u');
+  await new Promise(setImmediate);
+  expect([desk.actions.asked, line()]).toEqual([[], 'pu']);
+});
+
+it.for([
+  ['its node has left', { nodes: membership().nodes.slice(1) }],
+  ['another cluster has the name', { identity: 'another' }],
+] as const)('a key that waits is dropped if %s', async ([, change]) => {
+  const { desk, send, type } = await open();
+  send('K');
+  desk.source.feed({ type: 'membership', timeMs: NOON_MS, membership: { ...membership(), ...change } });
+  type('');
+  type('');
+  expect(desk.actions.asked).toEqual([]);
+});
+
+it('Ctrl-C leaves a filter, and only then the dashboard', async () => {
+  const { controller, desk, type } = await open();
+  type(['/', 'x', 'ctrl-c']);
+  expect([controller.current(), desk.hasLeft]).toMatchObject([{ typedLine: null, filter: '' }, false]);
+  type(['ctrl-c']);
+  expect(desk.hasLeft).toBe(true);
+});
+
+it.for([
+  ['', ['kill leader']],
+  [':', ['kill leader']],
+  ['get a', ['get a']],
+  ['/', []],
+  ['D', []],
+  ['P', []],
+  ['9', []],
+] as const)('after the keys "%s", Enter in a tour runs %j', async ([keys, lines]) => {
+  const { desk, type } = await open('overview', { ...NO_CAPTION, suggestion: () => 'kill leader' });
+  const run = vi.spyOn(desk.commandLine, 'run');
+  type([...keys, 'return']);
+  await vi.advanceTimersByTimeAsync(1);
+  expect(run.mock.calls.map(([line]) => line)).toEqual(lines);
+});
