@@ -61,7 +61,7 @@ export class TerminalInProcess {
   }
 
   get listenerCount(): number {
-    return this.keyboard.listenerCount('keypress') + this.display.listenerCount('resize');
+    return this.keyboard.listenerCount('data') + this.display.listenerCount('resize');
   }
 
   /** The lines on the screen, without trailing spaces and empty lines at the end. */

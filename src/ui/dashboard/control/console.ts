@@ -5,10 +5,10 @@ import { History } from '../../repl/prompt/history.js';
 import { runLines } from '../../repl/prompt/loop.js';
 import { PanelEditor, type PromptState } from '../../repl/prompt/panel-editor.js';
 import type { Sink } from '../../repl/session/run.js';
+import { inputOf, pastedBy } from '../../terminal/key-input.js';
 import type { AnsweredLine, CommandLine } from '../command-line.js';
 import { type ConsoleLine, Scrollback } from '../model/scrollback.js';
 import { Observable } from '../observable.js';
-import { inputOf, pastedBy } from './key-names.js';
 
 export interface ConsoleState extends PromptState {
   readonly isOpen: boolean;

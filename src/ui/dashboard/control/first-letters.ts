@@ -4,7 +4,7 @@
  * A letter that is no key is text, and so are two quick letters that begin a command's name. A key whose effect could not be taken back
  * waits for that second letter. Any other key acts at once, and is taken back if it turns out to be text.
  */
-import { pastedBy, pasteKey, TEXT, typedBy } from './key-names.js';
+import { pastedBy, pasteKey, TEXT, typedBy } from '../../terminal/key-input.js';
 
 /** How long after a letter the next one still belongs to the same word. */
 export const SECOND_LETTER_MS = 700;

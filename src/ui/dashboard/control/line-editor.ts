@@ -1,7 +1,7 @@
 /** Edits a field such as a filter, as plain data. */
 
 import { CHARACTER_LENGTH_MAX, charactersOf } from '../../../base/text/text-width.js';
-import { typedBy } from './key-names.js';
+import { typedBy } from '../../terminal/key-input.js';
 
 export interface EditedLine {
   readonly text: string;

@@ -3,7 +3,7 @@
 import { type ReactElement, useReducer } from 'react';
 import { BLANK, type Line, spread } from '../../../base/text/span.js';
 import { wrapWords } from '../../../base/text/text-width.js';
-import { pastedBy, withTextJoined } from '../../dashboard/control/key-names.js';
+import { withTextJoined } from '../../dashboard/control/key-names.js';
 import { type EditedLine, EMPTY_LINE, edit } from '../../dashboard/control/line-editor.js';
 import { FullScreen } from '../../dashboard/terminal/full-screen.js';
 import { Lines } from '../../dashboard/view/lines.js';
@@ -13,6 +13,7 @@ import { useKeys } from '../../dashboard/view/use-keys.js';
 import { useTerminalSize } from '../../dashboard/view/use-terminal-size.js';
 import { hintsOf, sceneLines, WHAT_IF_HINTS } from '../../ring/scene-lines.js';
 import { sceneOf, WHAT_IF_KEYS, type WhatIf, whatIfAfter } from '../../ring/what-if.js';
+import { pastedBy } from '../../terminal/key-input.js';
 import { LESSON, LESSON_MEMBERS } from './stories/ring.js';
 
 /** Resolves once the terminal is restored, with the signal that ended the tour or null if the user quit. */

@@ -1,9 +1,10 @@
 /** The keys of `conclave play`, and the state of the screen that they change. */
 import { errorMessage, UserError } from '../../../base/errors/user-error.js';
 import type { Frame } from '../../../verify/sim/scenario/frame.js';
-import { PROMPT_KEYS, pastedBy } from '../../dashboard/control/key-names.js';
+import { PROMPT_KEYS } from '../../dashboard/control/key-names.js';
 import { QUIT } from '../../repl/prompt/loop.js';
 import type { PromptState } from '../../repl/prompt/panel-editor.js';
+import { pastedBy } from '../../terminal/key-input.js';
 import { PlayPrompt } from './play-prompt.js';
 import type { Playing, PlaySession } from './play-session.js';
 

@@ -1,7 +1,8 @@
 /** The prompt of the REPL as the bottom line of `play`. It closes once its lines have run. */
-import { inputOf, pastedBy } from '../../dashboard/control/key-names.js';
+
 import { History } from '../../repl/prompt/history.js';
 import { PanelEditor, type PromptState } from '../../repl/prompt/panel-editor.js';
+import { inputOf, pastedBy } from '../../terminal/key-input.js';
 
 const CANCEL = inputOf('ctrl-c');
 

@@ -7,13 +7,14 @@ import { PassThrough } from 'node:stream';
 import type { WriteStream } from 'node:tty';
 import { CHARACTER_LENGTH_MAX, charactersOf } from '../../../base/text/text-width.js';
 import { isYes } from '../../terminal/confirm.js';
+import type { Input } from '../../terminal/key-input.js';
 import type { Quoting } from '../session/parse-line.js';
 import type { UserTerminal } from '../session/run.js';
 import { type Completion, completedWord, formatCandidates } from './candidates.js';
 import { CONTINUATION_PROMPT, ContinuedLine } from './continued-line.js';
 import type { History } from './history.js';
-import { type Input, KeyQueue } from './key-queue.js';
 import { ReverseSearch } from './reverse-search.js';
+import { TypeAhead } from './type-ahead.js';
 
 export interface EditorAids {
   readonly history: History;
@@ -32,10 +33,7 @@ export abstract class Editor implements UserTerminal {
   /** Called for Ctrl-C while a command runs. */
   onInterrupt: () => void = () => {};
   protected readonly editor: Interface;
-  protected readonly keys = new KeyQueue({
-    onInput: () => this.handleWaiting(),
-    onInterrupt: (key) => this.interrupt(key),
-  });
+  protected readonly keys = new TypeAhead();
   protected readonly continued: ContinuedLine;
   /** The list in which readline keeps the lines for the Up key. */
   private recalled: string[] = [];
@@ -128,12 +126,24 @@ export abstract class Editor implements UserTerminal {
   }
 
   close(): void {
-    this.keys.close();
     this.editor.close();
   }
 
   private get shownPrompt(): string {
     return this.question ?? (this.continued.isOpen ? CONTINUATION_PROMPT : this.prompt);
+  }
+
+  protected get hasMore(): boolean {
+    return this.keys.next !== undefined;
+  }
+
+  /** Ctrl-C does not wait for a running command. */
+  protected receive(inputs: readonly Input[]): void {
+    for (const input of inputs) {
+      if (typeof input !== 'string' && input.ctrl && input.name === 'c') this.interrupt(input);
+      else this.keys.add(input);
+    }
+    this.handleWaiting();
   }
 
   private interrupt(key: Key): void {
@@ -203,7 +213,7 @@ export abstract class Editor implements UserTerminal {
   }
 
   protected endLine(line: string): void {
-    const command = this.question === null ? this.continued.add(line, this.keys.hasMore) : line;
+    const command = this.question === null ? this.continued.add(line, this.hasMore) : line;
     if (command !== null) {
       this.finish(command);
       return;

@@ -2,6 +2,8 @@
 import { clearLine, type Key, moveCursor } from 'node:readline';
 import type { ReadStream, WriteStream } from 'node:tty';
 import { fittingStart, textWidth } from '../../../base/text/text-width.js';
+import { KeyDecoder } from '../../terminal/key-decoder.js';
+import { type Input, inputOf, inputsOf, pastedBy } from '../../terminal/key-input.js';
 import { Suspension } from '../../terminal/suspension.js';
 import { Editor, type EditorAids } from './editor.js';
 import { TerminalModes } from './terminal-modes.js';
@@ -13,6 +15,7 @@ export interface EditorOptions extends EditorAids {
 
 export class LineEditor extends Editor {
   private readonly modes: TerminalModes;
+  private readonly decoder = new KeyDecoder((names) => this.receive(names.flatMap(inputsOfKey)), 'line');
   private suspension = this.watchSuspension();
   private hintWidth = 0;
 
@@ -26,7 +29,7 @@ export class LineEditor extends Editor {
       if (!others.includes(listener)) output.removeListener('resize', listener as () => void);
     }
     output.on('resize', this.redraw);
-    this.keys.listen(input);
+    input.on('data', this.decoder.read);
     for (const event of ['end', 'close', 'error']) input.once(event, this.endOfInput);
     this.modes.set();
     input.resume();
@@ -49,17 +52,23 @@ export class LineEditor extends Editor {
   /** A pager would hold up the lines that wait, and take the rest of a paste for its own keys. */
   pageSize(): WriteStream | null {
     const { output } = this.terminal;
-    return this.keys.hasMore || !output.rows || !output.columns ? null : output;
+    return this.hasMore || !output.rows || !output.columns ? null : output;
   }
 
   /** Restores the terminal. */
   override close(): void {
     const { input } = this.terminal;
     super.close();
+    input.off('data', this.decoder.read);
+    this.decoder.close();
     this.terminal.output.removeListener('resize', this.redraw);
     this.suspension.close();
     this.modes.restore();
     input.pause();
+  }
+
+  protected override get hasMore(): boolean {
+    return super.hasMore || this.decoder.isInPaste;
   }
 
   protected get columns(): number {
@@ -127,4 +136,9 @@ export class LineEditor extends Editor {
   private forgetRows(): void {
     Object.assign(this.editor, { prevRows: 0 });
   }
+}
+
+function inputsOfKey(name: string): Input | readonly Input[] {
+  const pasted = pastedBy(name);
+  return pasted === null ? inputOf(name) : inputsOf(pasted);
 }

@@ -1,7 +1,7 @@
 /** The prompt in a panel of a full screen, which hands it keys and draws its state. */
 import { formatCount } from '../../../base/text/count.js';
+import { type Input, inputsOf } from '../../terminal/key-input.js';
 import { Editor, type EditorAids } from './editor.js';
-import type { Input } from './key-queue.js';
 
 export interface PromptState {
   readonly prompt: string;
@@ -21,8 +21,6 @@ interface Panel {
   readonly list: (text: string) => void;
   readonly redraw: () => void;
 }
-
-const ENTER: Input = { name: 'return' };
 
 export class PanelEditor extends Editor {
   /** A paste that waits for Enter, from its first line break on; null if none waits. */
@@ -62,16 +60,16 @@ export class PanelEditor extends Editor {
     const { ctrl, name } = typeof input === 'string' ? { ctrl: false, name: '' } : input;
     const rest = name === 'return' ? inputsOf((this.held ?? '').replace(/\n$/, '')) : [];
     if (name === 'return' || (ctrl && (name === 'c' || name === 'u'))) this.dropHeld();
-    this.keys.add([...rest, input]);
+    this.receive([...rest, input]);
   }
 
   /** With `waits`, nothing of this paste or a later one runs before Enter. */
   paste(text: string, waits: boolean): void {
-    if (!waits && this.held === null) this.keys.add(inputsOf(text));
+    if (!waits && this.held === null) this.receive(inputsOf(text));
     else {
       const [first = ''] = this.held ? [] : text.split(/[\n\u2028\u2029]/, 1);
       this.held = (this.held ?? '') + text.slice(first.length);
-      this.keys.add(inputsOf(first));
+      this.receive(inputsOf(first));
     }
   }
 
@@ -110,7 +108,6 @@ export class PanelEditor extends Editor {
   /** A command that runs or waits for an answer would keep the process alive. */
   override close(): void {
     this.endOfInput();
-    this.keys.close();
   }
 
   protected get columns(): number {
@@ -133,8 +130,4 @@ export class PanelEditor extends Editor {
     if (this.question === null && line !== '') this.panel.print('typed', `${line}\n`);
     super.endLine(line);
   }
-}
-
-function inputsOf(text: string): readonly Input[] {
-  return text.split(/(\n)/).flatMap((part) => (part === '\n' ? ENTER : part || []));
 }

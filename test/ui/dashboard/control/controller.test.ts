@@ -5,7 +5,6 @@ import { EMPTY_LINE, edit } from '../../../../src/ui/dashboard/control/line-edit
 import { press } from '../../../../src/ui/dashboard/control/press.js';
 import type { Observation } from '../../../../src/ui/dashboard/model/observation.js';
 import { sentenceOf } from '../../../../src/ui/dashboard/model/timeline/timeline.js';
-import { KeyReader } from '../../../../src/ui/dashboard/terminal/key-reader.js';
 import { event, HEALTHY, NOON_MS, raftAt, reported } from '../cluster.js';
 import { Desk } from '../hand-fed-source.js';
 
@@ -247,12 +246,4 @@ describe('the line editor', () => {
   ])('produces %s', (expected, keys) => {
     expect(typed(...keys)).toBe(expected);
   });
-});
-
-it('splits one input into several keys', () => {
-  const names: string[] = [];
-  new KeyReader((read) => names.push(...read)).read(
-    ':a\r\n\u001a\u007f\u001bq\u001b[Z\u0003\u001b[3~\u001bb',
-  );
-  expect(names.join(' ')).toBe(': a return ctrl-z backspace escape q shift-tab ctrl-c delete meta-b');
 });

@@ -5,9 +5,9 @@ import { render } from 'ink-testing-library';
 import { createElement, createRef } from 'react';
 import { expect, onTestFinished } from 'vitest';
 import type { Caption } from '../../../../src/ui/dashboard/source.js';
-import { ESCAPE_MS } from '../../../../src/ui/dashboard/terminal/key-reader.js';
 import { Dashboard } from '../../../../src/ui/dashboard/view/dashboard.js';
 import { ThemeContext, themeFor } from '../../../../src/ui/dashboard/view/theme.js';
+import { ESCAPE_MS } from '../../../../src/ui/terminal/key-decoder.js';
 import type { Desk } from '../hand-fed-source.js';
 
 interface Screen {
@@ -77,7 +77,7 @@ export class Shown {
   /** Types as if a pause followed. Resolves once the effect of the keys is drawn, which React does in a microtask. */
   async type(keys: string): Promise<void> {
     this.rendered.stdin.write(keys);
-    // Timers of one length fire in order, so this one follows that of the reader.
+    // Timers of one length fire in order, so this one follows that of the decoder.
     if (keys === '\u001b') await sleep(ESCAPE_MS);
     this.desk.controller.letters?.settle();
     await nextTurn();

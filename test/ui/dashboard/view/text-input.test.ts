@@ -4,14 +4,15 @@ import { expect, it, onTestFinished, vi } from 'vitest';
 import { Random } from '../../../../src/base/random/random.js';
 import type { CommandLine } from '../../../../src/ui/dashboard/command-line.js';
 import { Console } from '../../../../src/ui/dashboard/control/console.js';
-import { pasteKey, withTextJoined } from '../../../../src/ui/dashboard/control/key-names.js';
-import { KeyReader } from '../../../../src/ui/dashboard/terminal/key-reader.js';
+import { withTextJoined } from '../../../../src/ui/dashboard/control/key-names.js';
 import { VIEW_NAMES } from '../../../../src/ui/dashboard/view/view-table.js';
 import { History } from '../../../../src/ui/repl/prompt/history.js';
 import { LineEditor } from '../../../../src/ui/repl/prompt/line-editor.js';
 import { runLines } from '../../../../src/ui/repl/prompt/loop.js';
 import { Capture } from '../../../../src/ui/repl/session/capture.js';
 import { quotingOf } from '../../../../src/ui/repl/session/parse-line.js';
+import { KeyDecoder } from '../../../../src/ui/terminal/key-decoder.js';
+import { pasteKey } from '../../../../src/ui/terminal/key-input.js';
 import { TEST_SEED } from '../../../seed.js';
 import { verbs } from '../../repl/table.js';
 import { TerminalInProcess } from '../../terminal/terminal-in-process.js';
@@ -74,10 +75,10 @@ it('both prompts run the same lines for random keys and pastes, once each and in
   await new Promise<void>((leave) => {
     const panel = new Console(slowCommands(inPanel, random), { leave });
     panel.open();
-    const reader = new KeyReader((names) => {
+    const decoder = new KeyDecoder((names) => {
       for (const name of withTextJoined(names, () => true)) panel.press(name);
     });
-    void send(reader.read);
+    void send(decoder.read);
   });
   expect(inPanel).toEqual(inRepl);
   expect(inPanel.filter((line) => line.startsWith('put'))).toEqual(numbered);

@@ -54,6 +54,16 @@ test('a line can be edited and is added to the history', async () => {
   expect(await next).toBe('get ac');
 });
 
+test.each([
+  ['Ctrl-_', `ab${ctrl('U')}${ctrl('_')}`, 'ab'],
+  ['Alt-y', `a${ctrl('U')}b${ctrl('U')}${ctrl('Y')}\u001by`, 'a'],
+  ['Ctrl-Shift-Delete', `a b${ctrl('A')}\u001b[3;6~c`, 'c'],
+])('%s works as in readline', async (_, keys, line) => {
+  const { terminal, editor } = open();
+  terminal.type(`${keys}\r`);
+  expect(await editor.readLine('> ')).toBe(line);
+});
+
 test('a line with a password is not added to the history', async () => {
   const { terminal, editor, history } = open({}, ['get a']);
   terminal.type('AUTH secret\r');

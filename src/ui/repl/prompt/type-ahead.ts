@@ -1,0 +1,32 @@
+/** The input that the editor has yet to handle. Text in a row is joined, because readline measures the line for each insertion. */
+import type { Input } from '../../terminal/key-input.js';
+
+export class TypeAhead {
+  private waiting: Input[] = [];
+
+  get next(): Input | undefined {
+    return this.waiting[0];
+  }
+
+  get lastText(): string {
+    const last = this.waiting.at(-1);
+    return typeof last === 'string' ? last : '';
+  }
+
+  add(input: Input): void {
+    const isJoined = typeof input === 'string' && this.lastText !== '';
+    this.waiting.push(isJoined ? this.waiting.pop() + input : input);
+  }
+
+  take(): Input | undefined {
+    return this.waiting.shift();
+  }
+
+  takeAll(): readonly Input[] {
+    return this.waiting.splice(0);
+  }
+
+  putBack(inputs: readonly Input[]): void {
+    this.waiting = [...inputs, ...this.waiting];
+  }
+}
