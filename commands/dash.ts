@@ -72,9 +72,8 @@ In a pipe, prints one event per line; with --json, as JSON.`;
   private async offerToStart(flags: GlobalFlags): Promise<boolean> {
     const name = this.clusterName(flags);
     if (this.clusters.find(name) !== null) return true;
-    const { confirm } = await import('../src/ui/terminal/confirm.js');
     try {
-      await confirm(`The cluster "${name}" does not exist. Start it now?`, '', false);
+      await this.confirm(`The cluster "${name}" does not exist. Start it now?`);
     } catch (error) {
       // Without a yes, the usual error about a missing cluster follows.
       if (error instanceof UserError) return true;

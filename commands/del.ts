@@ -55,7 +55,7 @@ export default class Del extends KeyCommand {
         ? await withKeys(access, (cluster) => cluster.delete(keys.map(toBinary), fence))
         : await deleteByPattern(
             access,
-            { match, fence, isConfirmed: yes, isQuiet: this.jsonEnabled() },
+            { match, fence, confirm: yes ? null : (question) => this.confirm(question) },
             this.progress(),
           );
     this.print(`${deleted}\n`);

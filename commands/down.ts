@@ -8,7 +8,6 @@ import type { DownResult } from '../src/cluster/api/control.js';
 import { BaseCommand, type GlobalFlags } from '../src/ui/cli/base-command.js';
 import { formatDownResult } from '../src/ui/cli/clusters/down-text.js';
 import { describeError, EXIT_REFUSED, formatReport } from '../src/ui/cli/error-report.js';
-import { confirm } from '../src/ui/terminal/confirm.js';
 
 interface DownFlags extends GlobalFlags {
   readonly wipe: boolean;
@@ -112,11 +111,10 @@ export default class Down extends BaseCommand {
 
   private async confirmDeletion(names: readonly string[], flags: DownFlags): Promise<void> {
     if (names.length === 0 || flags.yes) return;
-    const isQuiet = this.jsonEnabled() || !this.context.ownsTerminal;
     const [noun, whose] = names.length === 1 ? ['cluster', 'its'] : ['clusters', 'their'];
     const what = `${flags.wipe ? '' : 'the ephemeral '}${noun} "${names.join('", "')}"`;
     const data = flags['keep-files'] ? `set ${whose} data aside` : `all ${whose} data`;
-    await confirm(`Delete ${what} and ${data}?`, '--yes', isQuiet);
+    await this.confirm(`Delete ${what} and ${data}?`);
   }
 
   private async stop(backend: Backend, flags: DownFlags): Promise<DownResult> {

@@ -12,7 +12,6 @@ import { literalRemark } from '../src/ui/cli/keys/literal-pattern.js';
 import { moveSides, sideFlag } from '../src/ui/cli/move/move-sides.js';
 import { formatMoved, hasCarriedAll, movedToJson } from '../src/ui/cli/move/move-text.js';
 import { refusedError } from '../src/ui/cli/move/refused-error.js';
-import { confirm } from '../src/ui/terminal/confirm.js';
 
 /** How often a log gets a line of progress. */
 const LINE_MS = 5000;
@@ -81,8 +80,7 @@ Either side may be a URL of Redis 7 or later, or of any node of a Redis Cluster:
     const { from, to } = sides;
     this.remark(literalRemark(flags.prefix, 'prefix', () => 'Give only the text with which the keys begin.'));
     if (flags.wipe && !flags.yes) {
-      const isQuiet = this.jsonEnabled() || !this.context.ownsTerminal;
-      await confirm(`Replace the keys of cluster "${to.name}" by those of "${from.name}"?`, '--yes', isQuiet);
+      await this.confirm(`Replace the keys of cluster "${to.name}" by those of "${from.name}"?`);
       for (const { clusterId, engine, name } of [from, to]) {
         if (engine !== 'redis' && this.clusters.open(name).clusterId !== clusterId)
           throw clusterChanged(name);

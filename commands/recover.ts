@@ -5,7 +5,6 @@ import { BaseCommand } from '../src/ui/cli/base-command.js';
 import { lossText, nextStepText } from '../src/ui/cli/clusters/recovery-text.js';
 import { yesFlag } from '../src/ui/cli/flags/ignored-flags.js';
 import { nodeFlag } from '../src/ui/cli/flags/value-flags.js';
-import { confirm } from '../src/ui/terminal/confirm.js';
 
 export default class Recover extends BaseCommand {
   static override summary = 'Continue with one node after a majority was lost.';
@@ -39,9 +38,8 @@ Refused while the cluster and each of its shards has a majority, or could have o
     if (survivor.isConfirmed) this.remark('Finishing the recovery that was interrupted.\n');
     else if (flags.yes) this.remark(`${lossText(survivor, Date.now())}\n`);
     else {
-      const isQuiet = this.jsonEnabled() || !this.context.ownsTerminal;
       const question = `${lossText(survivor, Date.now())}\nContinue "${backend.name}" with ${survivor.id} alone?`;
-      await confirm(question, '--yes', isQuiet);
+      await this.confirm(question);
     }
     const status = await this.context.interruptible((signal) =>
       control.recover(survivor, { timeoutMs, signal }),

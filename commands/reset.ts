@@ -6,7 +6,6 @@ import { runReset } from '../src/cluster/transfer/data/run-import.js';
 import { DataCommand, skipInvalidFlag } from '../src/ui/cli/backup/data-command.js';
 import { settingFlag } from '../src/ui/cli/clusters/setting-flags.js';
 import { yesFlag } from '../src/ui/cli/flags/ignored-flags.js';
-import { confirm } from '../src/ui/terminal/confirm.js';
 
 export default class Reset extends DataCommand {
   static override summary = 'Delete all keys, and load the initial data again.';
@@ -39,13 +38,7 @@ In the REPL, "reset" is Redis's RESET, which resets only the connection.`;
       const ask = async (): Promise<void> => {
         progress.clear();
         if (!flags.yes)
-          await confirm(
-            `Delete all keys of cluster "${backend.name}"${loading}?`,
-            '--yes',
-            this.jsonEnabled(),
-            process,
-            options.signal,
-          );
+          await this.confirm(`Delete all keys of cluster "${backend.name}"${loading}?`, options);
       };
       return runReset(backend, { files, confirm: ask }, options);
     });

@@ -12,7 +12,6 @@ import { yesFlag } from '../src/ui/cli/flags/ignored-flags.js';
 import { matchFlag } from '../src/ui/cli/keys/match-flag.js';
 import { rewindCommand, typedCommand, undoAdvice } from '../src/ui/cli/past/undo-advice.js';
 import { momentToJson, POINT_FORMS, parsePoint } from '../src/ui/cli/points/point.js';
-import { confirm } from '../src/ui/terminal/confirm.js';
 import { momentText } from '../src/ui/terminal/revision-text.js';
 
 export default class Rewind extends DataCommand {
@@ -47,9 +46,7 @@ All keys change in one step, so applications can keep running. What they write b
       const ask = (plan: Comparison): Promise<void> => {
         progress.clear();
         const question = `Rewind "${backend.name}" to ${momentText(plan.since)}? That ${effectOf(plan, 's')}.`;
-        const isQuiet = this.jsonEnabled();
-        if (this.context.confirm !== undefined && !isQuiet) return this.context.confirm(question);
-        return confirm(question, '--yes', isQuiet || !this.context.ownsTerminal, process, options.signal);
+        return this.confirm(question, options);
       };
       const onRemoval = (removals: readonly Revision[]): void => {
         progress.clear();

@@ -7,7 +7,6 @@ import { BaseCommand } from '../src/ui/cli/base-command.js';
 import { WITHOUT_CLUSTER, yesFlag } from '../src/ui/cli/flags/ignored-flags.js';
 import { type Claim, claimsOf } from '../src/ui/cli/project/project-trust.js';
 import { readProject } from '../src/ui/cli/project/read-project.js';
-import { confirm } from '../src/ui/terminal/confirm.js';
 
 interface TrustResult {
   readonly file: string;
@@ -60,8 +59,7 @@ This command shows the values that need trust, and asks. The answer holds in all
       const owner = `${file} belongs to another user. It has these settings:\n${formatJson({ ...content.settings, env: content.env }, 2)}\n`;
       const asks = `${file} asks for more than a clone may decide:\n${formatClaims(claims)}`;
       this.context.writeMessage((isForeign ? owner : '') + (claims.length > 0 ? asks : ''));
-      if (!flags.yes)
-        await confirm('Trust this in all worktrees of this clone?', '--yes', this.jsonEnabled());
+      if (!flags.yes) await this.confirm('Trust this in all worktrees of this clone?');
       settings.trust(project, [
         ...claims.map(({ text }) => text),
         ...(isForeign ? [fileClaim(content.text)] : []),

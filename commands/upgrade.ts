@@ -6,7 +6,6 @@ import { clusterOption } from '../src/cluster/api/clusters.js';
 import { PARTS_REQUIREMENT, type UpgradeResult } from '../src/cluster/api/upgrade.js';
 import { BaseCommand } from '../src/ui/cli/base-command.js';
 import { ignored, withAny } from '../src/ui/cli/flags/ignored-flags.js';
-import { confirm } from '../src/ui/terminal/confirm.js';
 
 export default class Upgrade extends BaseCommand {
   static override summary = 'Move a running cluster to the installed version.';
@@ -53,9 +52,8 @@ Safe to interrupt: run it again to finish. An upgraded cluster cannot go back to
 
   /** The gateway is upgraded by now, so neither a no nor a missing terminal is a failure. */
   private async isConfirmed(): Promise<boolean> {
-    if (this.jsonEnabled()) return false;
     try {
-      await (this.context.confirm?.(QUESTION) ?? confirm(QUESTION, '--yes', false));
+      await this.confirm(QUESTION, { asksInScript: true });
       return true;
     } catch (error) {
       if (error instanceof UserError && ['NOT_CONFIRMED', 'CONFIRMATION_NEEDED'].includes(error.code))

@@ -3,7 +3,6 @@ import { string } from '@oclif/core/args';
 import { controlOf } from '../../src/cluster/api/backend.js';
 import { BaseCommand } from '../../src/ui/cli/base-command.js';
 import { yesFlag } from '../../src/ui/cli/flags/ignored-flags.js';
-import { confirm } from '../../src/ui/terminal/confirm.js';
 
 export default class NodeRebuild extends BaseCommand {
   static override summary = 'Rebuild a node whose data is lost or damaged.';
@@ -33,14 +32,8 @@ Requires a leader and a majority of all nodes without this one. With shards, eac
     const backend = this.backend(flags);
     const control = controlOf(backend);
     await control.checkRebuild(args.node);
-    if (!flags.yes) {
-      const isQuiet = this.jsonEnabled() || !this.context.ownsTerminal;
-      await confirm(
-        `Discard the remaining data of ${args.node} in cluster "${backend.name}"?`,
-        '--yes',
-        isQuiet,
-      );
-    }
+    if (!flags.yes)
+      await this.confirm(`Discard the remaining data of ${args.node} in cluster "${backend.name}"?`);
     const timeoutMs = this.timeoutMs(flags);
     const progress = this.progress();
     const node = await this.context.interruptible((signal) =>

@@ -5,7 +5,6 @@ import { controlOf } from '../../src/cluster/api/backend.js';
 import type { GlobalFlags } from '../../src/ui/cli/base-command.js';
 import { NodeActionCommand, type NodeActionOutput } from '../../src/ui/cli/clusters/node-action-command.js';
 import { yesFlag } from '../../src/ui/cli/flags/ignored-flags.js';
-import { confirm } from '../../src/ui/terminal/confirm.js';
 
 export default class NodeStart extends NodeActionCommand {
   static override summary = 'Start nodes that are down.';
@@ -42,10 +41,7 @@ A node that may have lost the end of its log cannot vote until the others have r
     const losses = await control.losses(selector);
     if (losses.length === 0) return;
     const reasons = losses.map(({ id, reason }) => `${id}: ${reason}.\n`).join('');
-    if (!flags.yes) {
-      const isQuiet = this.jsonEnabled() || !this.context.ownsTerminal;
-      await confirm(`${reasons}Accept this loss?`, '--yes', isQuiet);
-    }
+    if (!flags.yes) await this.confirm(`${reasons}Accept this loss?`);
     for (const loss of losses) await control.acceptLoss(loss, { timeoutMs: this.timeoutMs(flags) });
   }
 }

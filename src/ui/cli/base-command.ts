@@ -30,6 +30,12 @@ export interface GlobalFlags {
   readonly timeout?: number | undefined;
 }
 
+interface QuestionOptions {
+  readonly signal?: AbortSignal | undefined;
+  /** The question is also asked in a script of the REPL, if that runs on a terminal. */
+  readonly asksInScript?: boolean;
+}
+
 export type Parsed = Record<string, unknown>;
 
 export abstract class BaseCommand extends Command {
@@ -172,6 +178,22 @@ export abstract class BaseCommand extends Command {
   /** A timeout of months means no limit, so it becomes the longest that a timer can wait. */
   protected timeoutMs(flags: GlobalFlags): number {
     return Math.min(flags.timeout ?? parseDuration(this.clusters.settings.value('timeout')), WAIT_MS_MAX);
+  }
+
+  /** Whether a person has typed the command at the prompt of the REPL or the dashboard, and can answer there. */
+  protected get asksAtPrompt(): boolean {
+    return this.context.confirm !== undefined && !this.jsonEnabled();
+  }
+
+  /**
+   * Asks wherever the command was typed: at a prompt, or in a shell. Throws NOT_CONFIRMED unless the answer is yes, and
+   * CONFIRMATION_NEEDED, which names `--yes`, in a script, in a pipe and with `--json`.
+   */
+  protected async confirm(question: string, { asksInScript, signal }: QuestionOptions = {}): Promise<void> {
+    if (this.asksAtPrompt) return this.context.confirm?.(question);
+    const { confirm } = await import('../terminal/confirm.js');
+    const isQuiet = this.jsonEnabled() || !(this.context.ownsTerminal || asksInScript);
+    await confirm(question, '--yes', isQuiet, process, signal);
   }
 
   /** Prints text for people; prints nothing with `--json`. */

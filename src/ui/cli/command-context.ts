@@ -49,7 +49,7 @@ export interface CommandContext {
   readonly decodesValues?: boolean;
   /** Present if another program can have the terminal. */
   readonly lendTerminal?: LendTerminal | undefined;
-  /** Present where the REPL can ask a question. Throws unless the answer is yes. */
+  /** Present where the REPL can ask a question. Commands call `BaseCommand.confirm`, which works everywhere. */
   readonly confirm?: ((question: string) => Promise<void>) | undefined;
   /** Present at a prompt. Throws if the user does not confirm a Redis command that deletes everything. */
   readonly confirmCommand?:

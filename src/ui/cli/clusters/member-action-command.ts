@@ -33,14 +33,13 @@ export abstract class MemberActionCommand extends MemberCommand {
 
   /** At a prompt, asks before a removal. It then returns names, so that `leader` or `random` cannot come to mean other nodes. */
   private async confirmed(selector: string, flags: GlobalFlags): Promise<string> {
-    const { confirm } = this.context;
-    if (this.action !== 'remove' || confirm === undefined || this.jsonEnabled()) return selector;
+    if (this.action !== 'remove' || !this.asksAtPrompt) return selector;
     const backend = this.backend(flags);
     // A node that is still being added can be removed by its name, although it is no member yet.
     const names = /^n\d+$/.test(selector)
       ? [selector]
       : await backend.resolve([selector], this.timeoutMs(flags));
-    await confirm(`Remove ${names.join(', ')} from "${backend.name}" for good?`);
+    await this.confirm(`Remove ${names.join(', ')} from "${backend.name}" for good?`);
     return names.join(',');
   }
 }

@@ -11,21 +11,19 @@ import { countMatching, deleteMatching } from '../../../cluster/api/key-deletion
 import type { Keys } from '../../../cluster/api/keys.js';
 import type { Fence } from '../../../cluster/api/locks.js';
 import { patternBytes } from '../../../contracts/faults/command-rule.js';
-import { confirm } from '../../terminal/confirm.js';
 import { type Access, withKeys } from '../cluster-access.js';
 
 interface Deletion {
   readonly match: string;
   readonly fence: Fence | undefined;
-  readonly isConfirmed: boolean;
-  /** No question may be asked. */
-  readonly isQuiet: boolean;
+  /** Throws to cancel. Null if the user has already agreed. */
+  readonly confirm: ((question: string) => Promise<void>) | null;
 }
 
 /** Returns how many keys were deleted. */
 export async function deleteByPattern(
   access: Access,
-  { fence, isConfirmed, isQuiet, match }: Deletion,
+  { confirm, fence, match }: Deletion,
   progress: Progress,
 ): Promise<number> {
   const { backend, context } = access;
@@ -37,15 +35,14 @@ export async function deleteByPattern(
         withKeys({ ...access, consistency: 'linearizable' }, (keys) => work(keys, signal)),
       )
       .finally(() => progress.clear());
-  if (!isConfirmed) {
+  if (confirm !== null) {
     const onProgress = (count: number): void => progress.update(`Found ${formatCount(count, 'key')}`);
     const count = await run((keys, signal) => countMatching(keys, choice, { signal, onProgress }));
     if (count === 0) return 0;
     const database = access.database ?? context.database;
     const place = `${database === 0 ? '' : `database ${database} of `}cluster "${name}"`;
     const question = `${quote(match)} matches ${formatCount(count, 'key')} in ${place}. Delete ${count === 1 ? 'it' : 'them'}?`;
-    if (context.confirm !== undefined && !isQuiet) await context.confirm(question);
-    else await confirm(question, '--yes', isQuiet || !context.ownsTerminal);
+    await confirm(question);
     if (context.clusters.open(name).clusterId !== clusterId) throw clusterChanged(name);
   }
   let deleted = 0;

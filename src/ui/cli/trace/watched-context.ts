@@ -17,6 +17,7 @@ export class WatchedContext implements CommandContext {
   readonly clusters: CommandContext['clusters'];
   readonly paint: CommandContext['paint'];
   readonly paintMessage: CommandContext['paintMessage'];
+  readonly confirm: CommandContext['confirm'];
   readonly confirmCommand: CommandContext['confirmCommand'];
   readonly showsValues = true;
   readonly showsTables: boolean;
@@ -32,6 +33,7 @@ export class WatchedContext implements CommandContext {
     this.paintMessage = outer.paintMessage;
     this.showsTables = outer.showsTables;
     this.ownsTerminal = outer.ownsTerminal;
+    this.confirm = outer.confirm;
     this.confirmCommand = outer.confirmCommand;
     this.database = outer.database;
   }

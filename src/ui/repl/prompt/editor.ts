@@ -117,7 +117,10 @@ export abstract class Editor implements UserTerminal {
   /** What was typed or pasted before the question cannot answer it, and runs only after a yes. */
   async confirm(prompt: string): Promise<boolean> {
     const ahead = this.keys.takeAll();
-    this.question = prompt;
+    // readline draws its prompt again after an edit, and cannot erase the lines that have left the screen.
+    const lastLineAt = prompt.lastIndexOf('\n') + 1;
+    if (lastLineAt > 0) this.print(prompt.slice(0, lastLineAt));
+    this.question = prompt.slice(lastLineAt);
     const isConfirmed = isYes((await this.readLine(this.prompt)) ?? '');
     this.question = null;
     if (isConfirmed) this.keys.putBack(ahead);

@@ -117,6 +117,8 @@ export class Run implements CommandContext {
     const { terminal } = this.scene;
     if (terminal === undefined) return undefined;
     return async (question) => {
+      // After Ctrl-C, the prompt may already be reading the next line.
+      this.signal.throwIfAborted();
       this.hasWaitedForUser = true;
       this.onLongWork();
       if (!(await terminal.confirm(`${question} (y/N) `)))

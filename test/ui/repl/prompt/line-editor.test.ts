@@ -129,6 +129,15 @@ test('shows a hint after the line, cut to the width of the terminal, which is no
   expect(await line).toBe('put a');
 });
 
+test('only the last line of a question is drawn again', async () => {
+  const { terminal, editor } = open();
+  const write = vi.spyOn(terminal.output, 'write');
+  void editor.confirm('n1 lost data.\nSure? ');
+  terminal.type(`n${BACKSPACE}y`);
+  await terminal.shows('n1 lost data.\nSure? y');
+  expect(write.mock.calls.filter(([text]) => String(text).includes('lost'))).toHaveLength(1);
+});
+
 test('the prompt can change while a line is edited', async () => {
   const { terminal, editor } = open();
   void editor.readLine('n1> ');

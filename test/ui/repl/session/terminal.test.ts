@@ -160,3 +160,31 @@ test('del --match asks at the prompt', async () => {
   await type('del --match cache:*', { confirm: async () => true });
   expect(await type('scan')).toBe('other\n');
 });
+
+test.each(['down --wipe', 'del --match a'])(
+  '%s asks at the prompt, but not in a script or with --json',
+  async (line) => {
+    const { ask, type } = await open();
+    await ask('SET a 1');
+    const confirm = vi.fn(TERMINAL.confirm);
+    expect(await type(line, { confirm })).toContain('Nothing was done');
+    expect(await type(`--json ${line}`, { confirm })).toContain('CONFIRMATION_NEEDED');
+    expect(await ask(line)).toContain('To confirm, pass --yes.');
+    expect(confirm).toHaveBeenCalledOnce();
+  },
+);
+
+test('a command that was interrupted asks no question', async () => {
+  const { clusters, session } = await open();
+  const [interrupt, backend] = [new AbortController(), clusters.open('default')];
+  vi.spyOn(clusters, 'open').mockImplementation(() => {
+    interrupt.abort();
+    return backend;
+  });
+  const confirm = vi.fn(TERMINAL.confirm);
+  const { exitCode } = await session.run('node remove n2', {
+    signal: interrupt.signal,
+    terminal: { confirm },
+  });
+  expect([exitCode, confirm.mock.calls]).toEqual([130, []]);
+});
