@@ -14,13 +14,11 @@ export default class Reset extends DataCommand {
 
 The cluster keeps running at the same address. Applications stay connected, and see the keys disappear and come back. Locks and cached scripts are kept.
 
-In the REPL, "reset" is Redis's RESET, which resets only the connection.`;
+In the REPL, type "conclave reset": "reset" alone is Redis's RESET, which resets only the connection.`;
   static override examples = [
     '<%= config.bin %> reset',
     '<%= config.bin %> reset --yes --data fixtures/large-shop.redis',
   ];
-
-  static override needsProcess = true;
 
   static override flags = {
     data: settingFlag('data', 'up', 'File to load instead of the usual ones. Can be repeated.'),

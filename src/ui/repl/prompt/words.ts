@@ -19,7 +19,7 @@ export function typedWords(line: string): TypedWords | null {
   const texts = words.map((word) => toText(word) ?? '');
   const repeated = /^\d+$/.test(texts[0] ?? '') ? texts.slice(1) : texts;
   return {
-    before: repeated[0] === 'conclave' ? repeated.slice(1) : repeated,
+    before: repeated[0]?.toLowerCase() === 'conclave' ? repeated.slice(1) : repeated,
     current: line.slice(start),
     start,
   };

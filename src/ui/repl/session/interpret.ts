@@ -1,6 +1,6 @@
 /** Decides what a line means: a conclave command, a setting, help, leaving, or a Redis command. */
 
-import { usageError } from '../../../base/errors/user-error.js';
+import { type UserError, usageError } from '../../../base/errors/user-error.js';
 import { quoted } from '../../../base/errors/wrong-value.js';
 import { redisSyntax } from '../../../base/resp/catalog/catalog.js';
 import { missingCommand } from '../../../base/resp/catalog/missing-commands.js';
@@ -11,7 +11,7 @@ import { type CommandEntry, worksOnKeys } from '../../cli/command-table.js';
 import { familiarCommands, fitsRedis } from '../../cli/familiar-command.js';
 import { FoldedArguments } from '../../cli/flags/folded-arguments.js';
 import { commandFirst, splitGlobalFlags } from '../../cli/flags/global-flags.js';
-import { meansRedis } from './shared-names.js';
+import { isOwnWord, meansRedis } from './shared-names.js';
 import type { Verbs } from './verbs.js';
 
 export type Request =
@@ -22,6 +22,12 @@ export type Request =
   | { readonly kind: 'setting'; readonly name: string; readonly values: readonly string[] }
   | { readonly kind: 'verb'; readonly entry: CommandEntry; readonly argv: readonly string[] }
   | { readonly kind: 'redis'; readonly words: readonly BinaryString[] };
+
+interface Origin {
+  readonly isScript?: boolean | undefined;
+  /** The line began with `conclave`, so a name that Redis has too means conclave's command. */
+  readonly namesProgram?: boolean;
+}
 
 const NAME_LENGTH_MAX = 100;
 /** Flags cannot be folded, and oclif would take seconds for more. */
@@ -40,7 +46,7 @@ export function interpret(
   typed: readonly BinaryString[],
   verbs: Verbs,
   inTransaction: boolean,
-  isScript = false,
+  { isScript = false, namesProgram = false }: Origin = {},
 ): Request {
   // After any other first word, what looks like a flag may be a key of a Redis command.
   const hasFlagsFirst = splitGlobalFlags(typed.slice(0, 1)).flags.length > 0;
@@ -49,8 +55,10 @@ export function interpret(
   const texts = words.map(toText);
   const [first = '', ...rest] = texts.map((text) => text ?? '');
   if (words.length === 0) return { kind: 'nothing' };
+  const isOwn = namesProgram && isOwnWord(first, verbs);
   // A node must see PUT in a transaction, so that EXEC fails instead of running the rest.
-  if (inTransaction && name !== typed[0]) return { kind: 'redis', words: typed };
+  if (inTransaction && !isOwn && (name !== typed[0] || name === 'reset'))
+    return { kind: 'redis', words: typed };
   if (first.length > NAME_LENGTH_MAX) {
     throw usageError(
       'UNKNOWN_COMMAND',
@@ -65,6 +73,7 @@ export function interpret(
   const found = verbs.find([first, ...rest]);
   if (found === null) {
     const request = notAVerb(words, [first, ...rest], verbs, inTransaction);
+    if (isOwn && request.kind === 'redis') throw notOwnCommand([first, ...rest], verbs);
     if (!hasFlagsFirst || request.kind !== 'redis') return request;
     throw usageError(
       'USAGE',
@@ -74,16 +83,16 @@ export function interpret(
   }
   const { entry, length } = found;
   if (asksForHelp([first, ...rest])) return { kind: 'help', about: [entry.name] };
-  if (meansRedis(entry, [first, ...rest], isScript)) return { kind: 'redis', words };
+  if (!isOwn && meansRedis(entry, [first, ...rest], isScript)) return { kind: 'redis', words };
   // `exec` has other connections, which do not have the state of the session.
   if (entry.name === 'exec' && rest[0] === '--' && rest.length > 1)
     return { kind: 'redis', words: words.slice(2) };
   if (!inTransaction || !worksOnKeys(entry))
     return { kind: 'verb', entry, argv: argumentsOf(texts.slice(length)) };
-  if (redisSyntax(first) !== undefined) return { kind: 'redis', words };
+  if (!isOwn && redisSyntax(first) !== undefined) return { kind: 'redis', words };
   throw usageError(
     'IN_TRANSACTION',
-    `"${first}" cannot be part of a transaction.`,
+    `"${isOwn ? 'conclave ' : ''}${first}" cannot be part of a transaction.`,
     'Use a Redis command such as SET, or end the transaction with EXEC or DISCARD.',
   );
 }
@@ -95,11 +104,7 @@ function notAVerb(
   inTransaction: boolean,
 ): Request {
   const [first = ''] = texts;
-  // `reset` is also a command of Redis, and keeps that meaning here.
-  if (
-    verbs.isStandalone(first) &&
-    (redisSyntax(first) === undefined || (texts.length > 1 && !inTransaction))
-  ) {
+  if (verbs.isStandalone(first)) {
     throw usageError(
       'NEEDS_TERMINAL',
       `"${first}" needs the whole terminal.`,
@@ -125,6 +130,19 @@ function notAVerb(
       ? ''
       : ` For the Redis command, type ${first.toUpperCase()}.`;
   throw usageError('UNKNOWN_COMMAND', message, hint + redis);
+}
+
+/** A shell also rejects lines such as `conclave RESET` and `conclave config resetstat`. */
+function notOwnCommand(texts: readonly string[], verbs: Verbs): UserError {
+  const lowered = texts.slice(0, 2).map((text) => text.toLowerCase());
+  const name = texts.slice(0, verbs.topics.includes(lowered[0] ?? '') ? 2 : 1).join(' ');
+  const meant = verbs.find(lowered)?.entry.name;
+  const guess = meant === undefined ? '' : `Did you mean "conclave ${meant}"? `;
+  return usageError(
+    'UNKNOWN_COMMAND',
+    `There is no command ${quoted(`conclave ${name}`)}.`,
+    `${guess}For the Redis command, leave out "conclave".`,
+  );
 }
 
 function isOfOtherTool(texts: readonly string[]): boolean {

@@ -28,7 +28,7 @@ import { formatRedisReply } from './redis-reply-text.js';
 import { Run, type Sink, type UserTerminal } from './run.js';
 import type { SessionOptions } from './session-options.js';
 import { flagsOf, type Timer } from './settings.js';
-import { otherMeaning } from './shared-names.js';
+import { otherMeaning, RESET_REMARK } from './shared-names.js';
 import { explainUnknownCommand } from './unknown-command.js';
 import type { Verbs } from './verbs.js';
 
@@ -77,8 +77,12 @@ export class LineRunner {
     run.isConfirmed = line === this.unconfirmed;
     let leaves = false;
     try {
-      const { repetitions, words } = parseLine(line, this.verbs, !isScript && settings.mode !== 'json');
-      const request = interpret(words, this.verbs, this.redis.inTransaction, isScript);
+      const { namesProgram, repetitions, words } = parseLine(
+        line,
+        this.verbs,
+        !isScript && settings.mode !== 'json',
+      );
+      const request = interpret(words, this.verbs, this.redis.inTransaction, { isScript, namesProgram });
       leaves = request.kind === 'leave';
       if (request.kind === 'clear') sink?.clear?.();
       if (
@@ -171,6 +175,8 @@ export class LineRunner {
         return;
       }
       case 'redis':
+        if (run.confirm !== undefined && request.words.length === 1 && request.words[0] === 'reset')
+          run.remark(RESET_REMARK);
         return this.askRedis(run, request.words);
     }
   }

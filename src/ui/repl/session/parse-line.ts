@@ -18,7 +18,11 @@ export interface ParsedLine {
   readonly repetitions: number;
   /** One character per byte. No words for an empty line or a comment. */
   readonly words: readonly BinaryString[];
+  /** The word `conclave` stood before `words`, as in a shell. */
+  readonly namesProgram: boolean;
 }
+
+type LineWords = Omit<ParsedLine, 'repetitions'>;
 
 const ADVICE_LENGTH_MAX = 300;
 const REPETITIONS_MAX = 1_000_000;
@@ -27,7 +31,7 @@ const VALUE_MARKS_MAX = 100;
 
 /** Throws a usage error for unbalanced quotes, too many words and an invalid repeat count. */
 export function parseLine(line: string, verbs: Verbs, isTyped = false): ParsedLine {
-  if (line.trimStart().startsWith('#')) return { repetitions: 1, words: [] };
+  if (line.trimStart().startsWith('#')) return { repetitions: 1, words: [], namesProgram: false };
   const words = wordsBeforeComment(toBinary(line.trimStart()), verbs);
   if (words === null) {
     throw usageError(
@@ -39,7 +43,7 @@ export function parseLine(line: string, verbs: Verbs, isTyped = false): ParsedLi
     );
   }
   const [first = '', ...rest] = words;
-  if (!/^\d+$/.test(first)) return { repetitions: 1, words: withoutProgram(words) };
+  if (!/^\d+$/.test(first)) return { repetitions: 1, ...withoutProgram(words) };
   const repetitions = Number(first);
   if (rest.length === 0) {
     throw usageError(
@@ -48,7 +52,7 @@ export function parseLine(line: string, verbs: Verbs, isTyped = false): ParsedLi
       `Add one: ${Math.min(repetitions, REPETITIONS_MAX)} incr visits`,
     );
   }
-  if (repetitions >= 1 && repetitions <= REPETITIONS_MAX) return { repetitions, words: withoutProgram(rest) };
+  if (repetitions >= 1 && repetitions <= REPETITIONS_MAX) return { repetitions, ...withoutProgram(rest) };
   throw usageError('BAD_NUMBER', `A command can be repeated 1 to ${REPETITIONS_MAX} times, not ${first}.`);
 }
 
@@ -101,14 +105,16 @@ function wordsBeforeComment(line: BinaryString, verbs: Verbs): readonly BinarySt
 }
 
 /** Removes the program name from a line that was copied from a shell. */
-function withoutProgram(words: readonly BinaryString[]): readonly BinaryString[] {
-  return words[0] === 'conclave' && words.length > 1 ? words.slice(1) : words;
+function withoutProgram(words: readonly BinaryString[]): LineWords {
+  const namesProgram = words.length > 1 && words[0]?.toLowerCase() === 'conclave';
+  return { words: namesProgram ? words.slice(1) : words, namesProgram };
 }
 
 /** Decides whether a command could end after these words. An unknown command counts as complete. */
-function isComplete(words: readonly string[], verbs: Verbs): boolean {
+function isComplete({ namesProgram, words }: LineWords, verbs: Verbs): boolean {
   const found = verbs.find(words);
-  if (found === null || meansRedis(found.entry, words, true)) return isCompleteForRedis(words);
+  if (found === null || (!namesProgram && meansRedis(found.entry, words, true)))
+    return isCompleteForRedis(words);
   const { entry, length } = found;
   const { argumentCount, openFlag } = typedVerb(entry, words.slice(length));
   if (openFlag !== null || argumentCount < entry.arguments.filter(({ isRequired }) => isRequired).length)

@@ -8,6 +8,18 @@ import { SETTING_NAMES } from '../../../cluster/api/settings.js';
 import type { CommandEntry } from '../../cli/command-table.js';
 import { fitsRedis } from '../../cli/familiar-command.js';
 import { typedVerb } from '../prompt/typed-verb.js';
+import type { Verbs } from './verbs.js';
+
+export const RESET_REMARK = 'This resets only the connection. To delete all keys, type: conclave reset';
+/** Redis's commands of these names do what conclave's do. */
+const ALIKE = ['get', 'del', 'incr'];
+
+/** Whether a word after `conclave` keeps the line from Redis. Lines such as `conclave SET a 1` have only one meaning, and still go there. */
+export function isOwnWord(word: string, verbs: Verbs): boolean {
+  const name = word.toLowerCase();
+  if (name !== word && ALIKE.includes(name)) return false;
+  return verbs.firstWords.includes(name) || verbs.isStandalone(name);
+}
 
 /** `line` begins with the name. In a script, `watch KEY` begins an optimistic transaction and `monitor` is Redis's, as in earlier releases. */
 export function meansRedis(entry: CommandEntry, line: readonly string[], isScript: boolean): boolean {
@@ -18,6 +30,7 @@ export function meansRedis(entry: CommandEntry, line: readonly string[], isScrip
   // Redis would take a wrong flag for a key, so `del a --prefix` would delete a.
   const hasFlag = words.some((word) => word.startsWith('--'));
   if (entry.name === 'watch') return isScript || (words.length > 1 && !hasFlag);
+  if (entry.name === 'reset') return words.length === 0;
   if (entry.name === 'monitor') return isScript && words.length === 0;
   if (['events', 'lock', 'trace'].includes(entry.name))
     return Object.hasOwn(describedCommand(entry.name)?.subcommands ?? {}, first.toUpperCase());

@@ -22,7 +22,7 @@ describe('a line is split into words', () => {
     ['put a "#b"', 1, ['put', 'a', '#b']],
     ['SET ä "\\xff"', 1, ['SET', 'Ã¤', 'ÿ']],
   ])('%s', (line, repetitions, words) => {
-    expect(parseLine(line, verbs)).toEqual({ repetitions, words });
+    expect(parseLine(line, verbs)).toMatchObject({ repetitions, words });
   });
 
   test.each([

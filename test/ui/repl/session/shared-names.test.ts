@@ -1,5 +1,6 @@
 /** Words such as `watch` and `config` mean the commands of conclave, without taking those of Redis away. */
 import { expect, test } from 'vitest';
+import type { UserError } from '../../../../src/base/errors/user-error.js';
 import { redisSyntax } from '../../../../src/base/resp/catalog/catalog.js';
 import { missingCommand } from '../../../../src/base/resp/catalog/missing-commands.js';
 import { interpret } from '../../../../src/ui/repl/session/interpret.js';
@@ -34,6 +35,7 @@ const SHARED: Readonly<Record<string, readonly [readonly string[], readonly stri
   lock: [['a'], ['list']],
   monitor: [['', '--errors'], []],
   move: [['here there', '--from a --to b'], ['n 1']],
+  reset: [['--yes'], ['']],
   restore: [['file'], ['k 0 payload']],
   scan: [
     ['0', 'a b', '0 --limit 5'],
@@ -71,10 +73,43 @@ test.each([
   ['LOCK a', 'redis', 'redis'],
 ])('"%s" is for %s at the prompt, and for %s in a script', (line, atPrompt, inScript) => {
   const { words } = parseLine(line, verbs);
-  const kinds = [false, true].map((isScript) => interpret(words, verbs, false, isScript).kind);
+  const kinds = [false, true].map((isScript) => interpret(words, verbs, false, { isScript }).kind);
   expect(kinds).toEqual([atPrompt, inScript]);
 });
 
 test('a lone # is still a key for WATCH', () => {
   expect(parseLine('watch # a # comment', verbs).words).toEqual(['watch', '#', 'a']);
+});
+
+test.each([
+  ['conclave reset', 'verb', 'verb'],
+  ['3 Conclave reset', 'verb', 'verb'],
+  ['conclave move a 1', 'verb', 'verb'],
+  ['conclave monitor', 'verb', 'verb'],
+  ['conclave config get maxmemory', 'verb', 'verb'],
+  ['conclave restore k 0 payload', 'verb', 'verb'],
+  ['conclave watch a b', 'verb', 'IN_TRANSACTION'],
+  ['conclave scan 0 MATCH x', 'verb', 'IN_TRANSACTION'],
+  ['conclave exec', 'verb', 'IN_TRANSACTION'],
+  ['conclave PUT a 1', 'verb', 'IN_TRANSACTION'],
+  ['conclave RESET', 'UNKNOWN_COMMAND', 'UNKNOWN_COMMAND'],
+  ['conclave config resetstat', 'UNKNOWN_COMMAND', 'UNKNOWN_COMMAND'],
+  ['conclave DASH', 'NEEDS_TERMINAL', 'NEEDS_TERMINAL'],
+  ['conclave SET a 1', 'redis', 'redis'],
+  ['conclave GET a', 'redis', 'redis'],
+  ['conclave hgetall h', 'redis', 'redis'],
+  ['conclave exec -- SELECT 1', 'redis', 'redis'],
+  ['reset', 'redis', 'redis'],
+  ['reset --yes', 'verb', 'redis'],
+])('"%s" gives %s, and %s in a transaction', (line, outside, inside) => {
+  const { namesProgram, words } = parseLine(line, verbs);
+  const outcome = (inTransaction: boolean, isScript: boolean): string => {
+    try {
+      return interpret(words, verbs, inTransaction, { isScript, namesProgram }).kind;
+    } catch (error) {
+      return (error as UserError).code;
+    }
+  };
+  for (const isScript of [false, true])
+    expect([outcome(false, isScript), outcome(true, isScript)]).toEqual([outside, inside]);
 });

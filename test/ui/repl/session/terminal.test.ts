@@ -188,3 +188,11 @@ test('a command that was interrupted asks no question', async () => {
   });
   expect([exitCode, confirm.mock.calls]).toEqual([130, []]);
 });
+
+test('"conclave reset" asks to delete the keys, and "reset" alone says that it keeps them', async () => {
+  const { type } = await open();
+  const confirm = vi.fn(TERMINAL.confirm);
+  expect(await type('conclave reset', { confirm })).toContain('Nothing was done');
+  expect(confirm.mock.calls.join()).toContain('Delete all keys');
+  expect(await type('reset')).toMatch(/type: conclave reset\nRESET\n$/);
+});
