@@ -17,7 +17,7 @@ const ALIKE = ['get', 'del', 'incr'];
 /** Whether a word after `conclave` keeps the line from Redis. Lines such as `conclave SET a 1` have only one meaning, and still go there. */
 export function isOwnWord(word: string, verbs: Verbs): boolean {
   const name = word.toLowerCase();
-  if (name !== word && ALIKE.includes(name)) return false;
+  if (ALIKE.includes(name)) return false;
   return verbs.firstWords.includes(name) || verbs.isStandalone(name);
 }
 

@@ -96,6 +96,7 @@ test.each([
   ['conclave config resetstat', 'UNKNOWN_COMMAND', 'UNKNOWN_COMMAND'],
   ['conclave DASH', 'NEEDS_TERMINAL', 'NEEDS_TERMINAL'],
   ['conclave SET a 1', 'redis', 'redis'],
+  ['conclave incr a', 'verb', 'redis'],
   ['conclave GET a', 'redis', 'redis'],
   ['conclave hgetall h', 'redis', 'redis'],
   ['conclave exec -- SELECT 1', 'redis', 'redis'],
