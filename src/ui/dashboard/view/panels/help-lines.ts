@@ -92,6 +92,7 @@ function logSigns({ glyphs }: Theme): readonly string[] {
     `a b c   uncommitted entries; underlined if they replaced others`,
     `${glyphs.absent}       no entry     ${glyphs.compacted} in the snapshot     ${glyphs.overwritten} overwritten`,
     `${glyphs.barFull}${glyphs.barFull}${glyphs.barEmpty}     time left until the node starts an election`,
+    `${glyphs.ownEntry}       the entry of your latest write`,
     `beats   the interval of the leader's heartbeats, in ms`,
   ];
 }
