@@ -237,7 +237,7 @@ describe('other views', () => {
   it('the links of ten nodes have full names above them', async () => {
     const desk = new Desk({ nodes: 10 });
     await desk.feed(...HEALTHY);
-    const { text } = await Shown.open(desk, { columns: 110, rows: 40 });
+    const { text } = await Shown.open(desk, { columns: 140, rows: 28 });
     expect(text).toMatch(/^LINKS +n1 +n2 +n3 +n4 +n5 +n6 +n7 +n8 +n9 +n10 /m);
   });
 

@@ -12,6 +12,8 @@ export interface OverviewLayout {
 }
 
 const TIMELINE_ROWS_MIN = 3;
+/** The timeline gives way to the logs of so many nodes. Those of more would always hide it on a screen of 24 rows. */
+const LANES_FIRST_NODES_MAX = 5;
 const TIMELINE_COLUMNS_MIN = 56;
 /** Most sentences of the timeline fit, with their time. */
 const SENTENCE_COLUMNS = 70;
@@ -22,7 +24,7 @@ const PICTURE_ROWS_MIN = 18;
 export function overviewLayout(rows: number, columns: number, nodes: number): OverviewLayout {
   const table = nodes + 1;
   const timeline = TIMELINE_ROWS_MIN + 1;
-  const hasLanes = rows >= 2 * table;
+  const hasLanes = rows >= 2 * table + (nodes > LANES_FIRST_NODES_MAX ? timeline : 0);
   const panels = table * (hasLanes ? 2 : 1);
   const gaps = hasLanes ? 2 : 1;
   const hasMatrix = columns >= compactLinksWidth(nodes) + TIMELINE_COLUMNS_MIN && rows - panels >= table;

@@ -6,8 +6,8 @@ it.each([
   [32, 120, 3, { isSpaced: true, hasLanes: true, hasLinks: false, picture: { width: 50, height: 27 } }],
   [20, 80, 3, { isSpaced: true, hasLanes: true, hasLinks: true, picture: null }],
   [16, 60, 3, { isSpaced: true, hasLanes: true, hasLinks: false, picture: null }],
-  [20, 80, 9, { isSpaced: false, hasLanes: true, hasLinks: false, picture: null }],
-  [19, 80, 9, { isSpaced: true, hasLanes: false, hasLinks: false, picture: null }],
+  [12, 80, 5, { isSpaced: false, hasLanes: true, hasLinks: false, picture: null }],
+  [20, 80, 9, { isSpaced: true, hasLanes: false, hasLinks: false, picture: null }],
   [
     36,
     200,
