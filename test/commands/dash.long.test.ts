@@ -80,6 +80,7 @@ terminalTest('kills the leader, shows the new one, runs commands, and leaves the
     expect(await leader(terminal)).not.toBe(first);
     terminal.send(':put a one\r');
     await terminal.waitFor(/^: put a one\nOK$/m);
+    await terminal.waitFor(/▼ your write/);
     terminal.send(':get a\r');
     await terminal.waitFor(/^: get a\none$/m);
     await terminal.waitFor(/^127\.0\.0\.1:\d+ +1 key +0 clients +0 reads\/s +0 writes\/s/);

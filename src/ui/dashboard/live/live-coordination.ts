@@ -117,10 +117,15 @@ export class LiveCoordination extends Observable implements CoordinationFeed {
     source.setNeeded(true);
     signal.addEventListener('abort', () => source.close());
     let last: number | null = null;
+    this.note({ watch: { progress: 'Reading the log' } }, signal);
     while (!signal.aborted) {
       try {
         const after: number | null = last;
-        last = await source.use((past) => this.readRevisions(past, after, signal));
+        // Only the first answer takes long, since the whole log is replayed for it.
+        const onProgress = (progress: string): void => {
+          if (after === null) this.note({ watch: { progress } }, signal);
+        };
+        last = await source.use((past) => this.readRevisions(past, after, signal), onProgress);
         this.note({ watch: { revision: last } }, signal);
       } catch (error) {
         last = null;

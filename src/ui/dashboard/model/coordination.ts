@@ -29,6 +29,7 @@ export interface Coordination {
   readonly watch:
     | { readonly node: string }
     | { readonly revision: number }
+    | { readonly progress: string }
     | { readonly failure: string }
     | null;
 }

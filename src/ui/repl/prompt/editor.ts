@@ -41,7 +41,7 @@ export abstract class Editor implements UserTerminal {
   protected question: string | null = null;
   private prompt = '';
   private resolveLine: ((line: string | null) => void) | null = null;
-  private completing: Promise<Completion> | null = null;
+  protected completing: Promise<Completion> | null = null;
   protected search: ReverseSearch | null = null;
   private lastKeyWasTab = false;
   private hasEnded = false;

@@ -37,10 +37,11 @@ export class PanelEditor extends Editor {
     const { editor, held, isReading } = this;
     const text = isReading ? editor.line : this.keys.lastText;
     const more = (held ?? '').trimEnd().split('\n').length - 1;
+    const hint = this.completing === null ? this.hint : 'searching';
     return {
       prompt: editor.getPrompt().trimEnd(),
       line: { text, cursor: isReading ? editor.cursor : text.length },
-      hint: more > 0 ? `Enter runs this and ${formatCount(more, 'more line')}, Ctrl-C cancels` : this.hint,
+      hint: more > 0 ? `Enter runs this and ${formatCount(more, 'more line')}, Ctrl-C cancels` : hint,
       isRunning: !isReading,
       isAsking: this.question !== null,
     };

@@ -78,6 +78,7 @@ it('Tab completes as far as possible, then lists the candidates', async () => {
   const { desk, type, said, line } = open();
   type('p');
   desk.press('tab', 'tab');
+  expect(desk.controller.commands!.current().hint).toBe('searching');
   await expect.poll(said).toEqual(['message put   pttl']);
   type('u');
   desk.press('tab');

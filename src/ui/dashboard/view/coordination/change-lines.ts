@@ -56,6 +56,7 @@ export function changeLines(
 
 function stateOf(watch: Coordination['watch'], hasChanges: boolean): Span {
   if (watch === null) return { text: 'asking the cluster', dim: true };
+  if ('progress' in watch) return { text: watch.progress, dim: true };
   if ('failure' in watch) return { text: `interrupted: ${watch.failure}`, colour: 'yellow' };
   const origin =
     'node' in watch

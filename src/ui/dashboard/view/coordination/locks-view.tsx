@@ -72,8 +72,8 @@ function useCoordination(feed: CoordinationFeed, isFrozen: boolean, hasWatch: bo
   useEffect(() => feed.follow(), [feed]);
   const newest = useSyncExternalStore(feed.subscribe, feed.current);
   const [held, hold] = useState<Coordination | null>(null);
-  if (isFrozen && held === null && newest.locks !== null && (newest.watch !== null || !hasWatch))
-    hold(newest);
+  const hasChanges = newest.watch !== null && !('progress' in newest.watch);
+  if (isFrozen && held === null && newest.locks !== null && (hasChanges || !hasWatch)) hold(newest);
   if (!isFrozen && held !== null) hold(null);
   return held ?? newest;
 }
