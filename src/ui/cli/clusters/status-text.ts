@@ -100,6 +100,7 @@ const EXPENDABLE_COLUMNS = [
   'UP',
   'PID',
   'LAG',
+  'PORT',
 ];
 
 const FACT_GAP = '   ';

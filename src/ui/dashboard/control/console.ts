@@ -155,11 +155,13 @@ export class Console extends Observable {
       hasAsked = true;
       return options.terminal.confirm(question);
     };
+    // What a stream has printed until Ctrl-C should not take the screen afterwards.
+    options.signal.addEventListener('abort', () => this.scrollback.beginAnswer());
     const answer = await this.commandLine.run(line, { ...options, terminal: { confirm, onKeyUse } });
     if (this.unfinished !== '') this.append('answer', '\n');
     if (line === '') return answer;
-    // Whoever has stopped a stream, or answered a question, is reading the end.
-    if (!options.signal.aborted && !hasAsked) this.scrollback.showAnswer();
+    // Whoever has answered a question is reading the end.
+    if (!hasAsked) this.scrollback.showAnswer();
     this.listener.onAnswer?.({ line, ok: answer.ok === true, use });
     return answer;
   };

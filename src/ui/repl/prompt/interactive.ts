@@ -13,6 +13,7 @@ import type { History } from './history.js';
 import { LineEditor } from './line-editor.js';
 import { runLines } from './loop.js';
 import { formatPrompt } from './prompt.js';
+import { softWrap } from './soft-wrap.js';
 
 /** How long to wait for the leader before showing the prompt. Later changes update the prompt in place. */
 const REFRESH_MS_MAX = 100;
@@ -20,7 +21,7 @@ const WELCOME = 'Type help for a list of commands, Ctrl-D to leave.';
 
 const SCREEN: Sink = {
   write: processContext.write,
-  writeMessage: processContext.writeMessage,
+  writeMessage: (text) => processContext.writeMessage(softWrap(text, process.stderr.columns)),
   clear: () => {
     cursorTo(process.stdout, 0, 0);
     clearScreenDown(process.stdout);

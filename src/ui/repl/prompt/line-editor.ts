@@ -1,4 +1,5 @@
 /** Draws the prompt in the scrollback of a terminal, and takes its keys from there. */
+
 import { clearLine, type Key, moveCursor } from 'node:readline';
 import type { ReadStream, WriteStream } from 'node:tty';
 import { fittingStart, textWidth } from '../../../base/text/text-width.js';
@@ -6,6 +7,7 @@ import { KeyDecoder } from '../../terminal/key-decoder.js';
 import { type Input, inputOf, inputsOf, pastedBy } from '../../terminal/key-input.js';
 import { Suspension } from '../../terminal/suspension.js';
 import { Editor, type EditorAids } from './editor.js';
+import { softWrap } from './soft-wrap.js';
 import { TerminalModes } from './terminal-modes.js';
 
 export interface EditorOptions extends EditorAids {
@@ -47,6 +49,10 @@ export class LineEditor extends Editor {
       this.modes.set();
       this.terminal.input.resume();
     }
+  }
+
+  override confirm(prompt: string): Promise<boolean> {
+    return super.confirm(softWrap(prompt, this.columns));
   }
 
   /** A pager would hold up the lines that wait, and take the rest of a paste for its own keys. */
