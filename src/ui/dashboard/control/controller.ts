@@ -168,16 +168,18 @@ export class Controller extends Observable {
   }
 
   /** Runs the line that a tour suggests, or continues a tour that has frozen the screen. Returns false if Enter has another meaning now. */
-  continueTour(suggestion: string | null): boolean {
+  continueTour(suggestion: string | null, otherwise?: () => void): boolean {
     const { commands, state } = this;
     if (commands === null || !commands.isEmpty || !takesSuggestions(state, commands.current().isOpen))
       return false;
     if (state.frozen?.note) this.change({ frozen: null });
-    else if (suggestion === null) return false;
-    else {
+    else if (suggestion !== null) {
+      // This very Enter may have released a waiting key, such as K, which the suggestion does not yet know of.
+      if (state.busy !== null) return true;
       this.change({ overlay: null });
       void commands.enter(suggestion);
-    }
+    } else if (otherwise === undefined) return false;
+    else otherwise();
     return true;
   }
 

@@ -25,7 +25,11 @@ export function pressAll(controller: Controller, names: readonly string[], capti
 export function press(controller: Controller, key: string, caption?: Caption): void {
   const { letters } = controller;
   if (letters?.takesAsSecond(key) === true) return;
-  if (key === 'return' && controller.continueTour(caption?.suggestion?.() ?? null)) return;
+  if (
+    key === 'return' &&
+    controller.continueTour(caption?.suggestion?.() ?? null, caption?.keyOf?.(key)?.run)
+  )
+    return;
   if (controller.takeKey(key)) return;
   controller.remark(null);
   const meaning = meaningOf(controller, key, caption);
