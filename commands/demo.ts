@@ -25,9 +25,9 @@ const AFTER_RING = 'Your turn: conclave ring show --nodes 5 --virtual-nodes 2\n'
 export default class Demo extends BaseCommand {
   static override summary = 'Watch a cluster survive the loss of a node.';
   static override description =
-    `On a terminal, opens the dashboard on a temporary three-node cluster, with a guided tour: elect a leader, write, kill the leader, fail over and catch up. The tour follows what really happens; q quits.
+    `On a terminal, opens the dashboard on a temporary three-node cluster, with a guided tour: put a key, kill the leader, get the key and look it up on the ring. Enter runs each suggested line, or you type your own. Type quit to leave.
 
-With --engine paxos, two proposers compete for one key: a lower ballot is refused, and a value is adopted. With --shards, the tour has five nodes: look up a key, kill its leader while other shards serve, and add a node.
+With --engine paxos, two proposers then compete for one key: a lower ballot is refused, and a value is adopted. With --shards, the tour has five nodes: it kills the leader of the key's shard while other shards serve, and then adds a node.
 
 With --ring, the tour explains consistent hashing and needs no cluster: follow a key to its owner, even out the shares with virtual nodes, and add or remove a node.
 
@@ -91,7 +91,7 @@ In a pipe or with --text, prints the same story with real events and measured ti
   }
 
   private async guide(plan: DemoPlan, isReadonly: boolean, signal: AbortSignal): Promise<void> {
-    const { runTour } = await import('../src/ui/learn/demo/tour.js');
+    const { runTour } = await import('../src/ui/learn/demo/run-tour.js');
     const endedBy = await runTour(
       this.clusters,
       plan,

@@ -36,15 +36,12 @@ async function withDemo(
   }
 }
 
-/** Continues after the election at which the tour stops, selects the leader and returns its name. */
-async function chooseLeader(terminal: PseudoTerminal): Promise<string> {
-  const screen = await terminal.waitFor(/n\d won the election/);
-  const leader = /(n\d) won the election/.exec(screen)?.[1] ?? '';
-  terminal.send(' 1');
-  await terminal.waitFor(`2 of 8: ${leader} is the leader`);
-  for (let steps = 1; steps < Number(leader.slice(1)); steps += 1) terminal.press('down');
-  await terminal.waitFor(new RegExp(`^▸ ${leader} `, 'm'));
-  return leader;
+/** Waits for each line to be suggested, and runs it with Enter. */
+async function accept(terminal: PseudoTerminal, ...lines: readonly string[]): Promise<void> {
+  for (const line of lines) {
+    await terminal.waitFor(new RegExp(`^: +${line} +Enter`, 'm'));
+    terminal.send('\r');
+  }
 }
 
 function expectNothingLeft(terminal: PseudoTerminal): void {
@@ -54,21 +51,15 @@ function expectNothingLeft(terminal: PseudoTerminal): void {
 }
 
 describe('demo', () => {
-  terminalTest('advances with the events of the cluster, and deletes it at the end', () =>
+  terminalTest('advances with Enter alone, and deletes its cluster at the end', () =>
     withDemo(async (terminal) => {
-      const leader = await chooseLeader(terminal);
-      terminal.send('w');
-      await terminal.waitFor('3 of 8: Committed');
-      terminal.send('K');
-      await terminal.waitFor(/n\d won the election/);
-      terminal.send(' ');
-      await terminal.waitFor(/5 of 8: n\d took over/);
-      await terminal.waitFor(/leads in term \d+ \(\d+ ms without a leader/);
-      terminal.send('w');
-      await terminal.waitFor(`6 of 8: Committed without ${leader}`);
-      terminal.send('s');
-      await terminal.waitFor(`8 of 8: ${leader} caught up`);
-      terminal.send('q');
+      await accept(terminal, 'put user:1001 kim', 'kill leader', 'get user:1001');
+      await terminal.waitFor(/^kim/m);
+      await accept(terminal, 'ring lookup user:1001');
+      await terminal.waitFor(/leads +term \d+ +quorum 2\/3.*NODE.*LOG.*PREFERENCE LIST/s);
+      await accept(terminal, 'start n\\d');
+      await terminal.waitFor(/9 of 9: n\d caught up.*type a command/s);
+      terminal.send('quit\r');
       expect(await terminal.exited).toBe(0);
       expectNothingLeft(terminal);
       expect(terminal.screen).toContain('The demo cluster was deleted.');
@@ -89,31 +80,25 @@ describe('demo', () => {
     withDemo(
       async (terminal) => {
         await terminal.waitFor('1 of 7: Three nodes, no leader.');
-        terminal.send('1');
-        // The tour opens before its nodes listen, and does not repeat a write.
         await terminal.waitFor(/(● running.*?){3}/s);
         terminal.send('w');
-        await terminal.waitFor('2 of 7: A duel');
-        for (const text of ['"A" was chosen', 'Why adopt?', 'Why not "AC"?']) {
-          terminal.send('n');
-          await terminal.waitFor(text);
+        await accept(terminal, 'kill n1', 'get dashboard:1', 'ring lookup dashboard:1', 'start n1');
+        await terminal.waitFor(/6 of 7: A duel.*type a command/s);
+        const pages = [
+          '"A" was',
+          'A majority',
+          'n2 refused',
+          'n3 prepared',
+          'Why adopt',
+          'n. refused',
+          'n1 prepared',
+          'Why not "AC"',
+          'n1 is back',
+        ];
+        for (const page of pages) {
+          terminal.send('\r');
+          await terminal.waitFor(new RegExp(`of 7: ${page}`));
         }
-        terminal.send('n');
-        const proposer = /(n\d) proposed/.exec(await terminal.waitFor(/3 of 7: n\d proposed/))?.[1] ?? '';
-        for (let steps = 1; steps < Number(proposer.slice(1)); steps += 1) terminal.press('down');
-        await terminal.waitFor(new RegExp(`^▸ ${proposer} `, 'm'));
-        terminal.send('L');
-        await terminal.waitFor('Paxos has no leader');
-        terminal.send('K');
-        await terminal.waitFor(`4 of 7: ${proposer} is down.`);
-        terminal.send('w');
-        await terminal.waitFor(`5 of 7: Chosen without ${proposer}`);
-        terminal.send('2');
-        await terminal.waitFor(/^dashboard:2 .*● \d+\.n\d/m);
-        terminal.send('1s');
-        await terminal.waitFor(`6 of 7: ${proposer} is back`);
-        terminal.send(':put a 1\r');
-        await terminal.waitFor('7 of 7: All nodes are up');
         expect(terminal.screen).toMatch(/^demo paxos {3}quorum 3\/3 {3}chosen \d+ {3}rounds\/op/);
         expect(terminal.everything).not.toMatch(/\bterm\b|follower/);
         terminal.press('escape');
@@ -129,7 +114,7 @@ describe('demo', () => {
   terminalTest('ends on Ctrl-C and on a signal', async () => {
     await withDemo(
       async (terminal) => {
-        await chooseLeader(terminal);
+        await terminal.waitFor('2 of 9');
         terminal.send(ctrl('C'));
         expect(await terminal.exited).toBe(0);
         expectNothingLeft(terminal);
@@ -138,9 +123,7 @@ describe('demo', () => {
     );
     await withDemo(
       async (terminal) => {
-        await terminal.waitFor(/n\d won the election/);
-        terminal.send(' ');
-        await terminal.waitFor('In another shell: conclave put greeting hello -c demo');
+        await terminal.waitFor('In another shell: conclave put user:1001 kim -c demo');
         process.kill(terminal.pid, 'SIGTERM');
         expect(await terminal.exited).toBe(143);
         expectNothingLeft(terminal);

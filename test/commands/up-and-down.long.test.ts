@@ -141,7 +141,7 @@ test('up --no-wait returns without a quorum, and wait --for healthy succeeds lat
 test('the demo prints its story and leaves nothing behind', async () => {
   const { stdout, code } = await conclave.run(['demo'], { env: { NO_COLOR: '1' } });
   expect(code).toBe(0);
-  for (const words of ['became leader', 'acknowledged', 'get greeting: hello', 'ms after the kill', 'Done']) {
+  for (const words of ['became leader', 'acknowledged', 'kim (answered by', 'ms after the kill', 'Done']) {
     expect(stdout).toContain(words);
   }
   expect(conclave.pids()).toEqual([]);
@@ -156,17 +156,22 @@ test('the demo of shards survives a kill and moves replicas; other engines refus
   expect((await conclave.run(['demo', '--shards', '8', '--engine', 'paxos'])).code).toBe(2);
 });
 
-test('the guided tour of shards notices real writes, and an opened shard shows its own log', async () => {
+test('the read-only tour of shards notices real writes, and an opened shard shows its own log', async () => {
   const env = { CONCLAVE_HOME: conclave.home.folder, LC_ALL: 'C.UTF-8' };
-  const terminal = new PseudoTerminal(['demo', '--shards', '4', '--tempo', 'normal'], { rows: 40, env });
+  const terminal = new PseudoTerminal(['demo', '--shards', '4', '--tempo', 'normal', '--readonly'], {
+    rows: 40,
+    env,
+  });
   try {
-    await terminal.waitFor('2 of 8: user:1001 has slot 5712: shard 1');
-    terminal.send('W');
-    await terminal.waitFor('3 of 8: Shard 1 has committed a write');
+    await terminal.waitFor('conclave put user:1001 kim -c demo');
+    await conclave.output('put', 'user:1001', 'kim', '-c', 'demo');
+    await terminal.waitFor('3 of 8: Shard 1 has committed the write');
+    terminal.press('down');
+    await terminal.waitFor(/^▸ +1 /m);
     terminal.send('\r');
-    await terminal.waitFor(/shard 0 +★ n\d leads +term \d+ +quorum 3\/3/);
+    await terminal.waitFor(/shard 1 +★ n\d leads +term \d+ +quorum 3\/3/);
     terminal.send('\r');
-    await terminal.waitFor(/SET dashboard:\d+/);
+    await terminal.waitFor('SET user:1001 kim');
     terminal.send('q');
     await terminal.waitFor('The demo cluster was deleted');
   } finally {
@@ -179,7 +184,7 @@ test('the demo uses the engine from the environment', async () => {
     env: { NO_COLOR: '1', CONCLAVE_ENGINE: 'paxos' },
   });
   expect(code).toBe(0);
-  for (const words of ['no leader needed', 'get greeting at n2: hello', 'ms after the kill', 'Done']) {
+  for (const words of ['no leader needed', 'kim (answered by n2', 'ms after the kill', 'Done']) {
     expect(stdout).toContain(words);
   }
   expect(stdout.replace(/\s+/g, ' ')).toMatch(

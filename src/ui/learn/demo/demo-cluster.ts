@@ -2,6 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { UserError } from '../../../base/errors/user-error.js';
 import { formatCount } from '../../../base/text/count.js';
+import { painter } from '../../../base/text/paint.js';
 import { type Backend, controlOf } from '../../../cluster/api/backend.js';
 import { parseCondition } from '../../../cluster/api/condition.js';
 import type { Keys } from '../../../cluster/api/keys.js';
@@ -10,10 +11,14 @@ import type { ClusterStatus } from '../../../cluster/api/status.js';
 import { ENGINES } from '../../../contracts/report/engines.js';
 import { describeEvent } from '../../../contracts/trace/describe-event.js';
 import type { ClusterEvent } from '../../../contracts/trace/events.js';
+import { Ring } from '../../../protocols/ring/index.js';
 import { withKeys } from '../../cli/cluster-access.js';
 import { processContext as context } from '../../cli/command-context.js';
 import { getKey, putKey } from '../../cli/keys/key-operations.js';
-import type { Stage } from './stage.js';
+import { formatPlaced, place } from '../../cli/ring/lookup-text.js';
+import { ShardLookup } from '../../cli/ring/shard-lookup.js';
+import { KEY, lineFor, PUT_LINE, VALUE } from './instructions.js';
+import { type Stage, TEXT_COLUMNS } from './stage.js';
 
 export const TIMEOUT_MS = 10_000;
 /** The time limit of one write attempt while the cluster fails over. */
@@ -21,8 +26,6 @@ const ATTEMPT_MS = 1000;
 const PAST_EVENTS_MAX = 200;
 /** Streams are merged by time, a little behind the present. */
 const MERGE_MS = 300;
-const KEY = 'greeting';
-const VALUE = 'hello';
 
 export class DemoCluster {
   private readonly events: Promise<EventStream>;
@@ -58,28 +61,49 @@ export class DemoCluster {
     return withKeys({ backend: this.backend, at, consistency: 'linearizable', timeoutMs, context }, work);
   }
 
-  async writeGreeting(node?: string): Promise<{ writeMs: number }> {
+  /** Prints the line that does at the dashboard's prompt what the story does next. */
+  showLine(line: string): void {
+    this.stage.say(`: ${line}`);
+  }
+
+  async put(node?: string): Promise<{ writeMs: number }> {
+    this.showLine(PUT_LINE);
     const startedMs = performance.now();
     await this.withKeys(node, (keys) => putKey(keys, KEY, VALUE));
     const writeMs = since(startedMs);
-    const place = node === undefined ? '' : ` at ${node}`;
-    this.stage.say(`put ${KEY} ${VALUE}${place}: acknowledged after ${writeMs} ms, including the connection`);
+    const by = node === undefined ? '' : ` by ${node}`;
+    this.stage.say(`OK (acknowledged${by} after ${writeMs} ms, including the connection)`);
     return { writeMs };
   }
 
-  async readGreeting(node: string): Promise<{ readMs: number }> {
+  /** Throws `LOST_WRITE` unless the node answers with the value of `put`. */
+  async get(node: string): Promise<{ readMs: number }> {
+    this.stage.title('Get the key: the acknowledged write is still there');
+    this.showLine(lineFor('get', KEY));
     const startedMs = performance.now();
     const value = await this.withKeys(node, (keys) => getKey(keys, KEY));
     const readMs = since(startedMs);
-    this.stage.say(`get ${KEY} at ${node}: ${value} (${readMs} ms)`);
+    if (value !== VALUE) throw new UserError('LOST_WRITE', `The cluster lost a write: ${KEY} is ${value}.`);
+    this.stage.say(`${value} (answered by ${node} after ${readMs} ms)`);
     return { readMs };
   }
 
-  async checkGreeting(): Promise<void> {
-    this.stage.title('Check: the acknowledged write is still there');
-    const value = await this.withKeys(undefined, (keys) => getKey(keys, KEY));
-    if (value !== VALUE) throw new UserError('LOST_WRITE', `The cluster lost a write: ${KEY} is ${value}.`);
-    this.stage.say(`get ${KEY}: ${value}`);
+  async lookUp(): Promise<void> {
+    const { backend, stage } = this;
+    stage.title('Look it up on the ring: the hash of a key decides where it belongs');
+    this.showLine(lineFor('ring lookup', KEY));
+    const nodes = backend.nodes.map(({ id }) => id);
+    const plain = painter(false);
+    const table =
+      backend.sharding === null
+        ? formatPlaced([place(Ring.of(nodes), KEY, nodes.length)], plain)
+        : new ShardLookup(await backend.describe(TIMEOUT_MS), undefined).formatTable(
+            [KEY],
+            plain,
+            TEXT_COLUMNS,
+          );
+    for (const row of table.trimEnd().split('\n')) stage.say(row);
+    if (backend.sharding === null) stage.say('without shards, every node stores every key, whoever owns it');
   }
 
   /** Kills the node, and prints events until a write is acknowledged. Returns the time that took, and the new leader. */

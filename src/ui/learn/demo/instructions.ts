@@ -1,61 +1,39 @@
-/** How to do what a guided tour asks for: with keys or, if the dashboard is read-only, with commands. */
-import { type ClusterState, isDown, votesMissing } from '../../dashboard/model/cluster-state.js';
+/** The lines that the stories run or suggest, and the advice for a cluster that needs repair. */
+import type { BinaryString } from '../../../base/resp/reply.js';
+import { toText } from '../../../base/text/binary-text.js';
+import { quote, quoteBytes } from '../../../base/text/printable.js';
+import { type ClusterState, faultsOf, isDown } from '../../dashboard/model/cluster-state.js';
 
-export interface Instructions {
-  readonly write: string;
-  readonly heal: string;
-  readonly add: string;
-  writeToShardOf(key: string): string;
-  resume(node: string): string;
-  start(node: string): string;
-  kill(node: string): string;
-  /** One string per line. */
-  partition(node: string): readonly string[];
+export const KEY = 'user:1001';
+export const VALUE = 'kim';
+export const PUT_LINE = `put ${KEY} ${VALUE}`;
+
+/** What the viewer should do, or wait for. */
+export interface Instruction {
+  readonly next: string;
+  /** The line that does it at the prompt. */
+  readonly line?: string;
 }
 
-/** `arrows`: the keys that select a node. */
-export function keysFor(arrows: 'Up/Down' | 'Left/Right'): Instructions {
-  return {
-    write: 'Press w to write a key.',
-    heal: 'Press H to heal it.',
-    add: 'Press a, then y, to add a node.',
-    writeToShardOf: () => 'Press W to keep writing to every shard.',
-    resume: (node) => `Select ${node}, then press p to resume it.`,
-    kill: (node) => `Select ${node} with ${arrows}, then press K to kill it.`,
-    start: (node) => `Select ${node} with ${arrows}, then press s to start it.`,
-    partition: (node) => [`Partition: select ${node}, press P, then Enter. H heals it.`],
-  };
+/** The prompt reads the line back as this very key, whatever bytes it has. */
+export function lineFor(command: 'get' | 'ring lookup', key: BinaryString): string {
+  if (/^\w[\w:./-]*$/.test(key)) return `${command} ${key}`;
+  const text = toText(key);
+  return `${command} ${key.startsWith('-') ? '-- ' : ''}${text === null ? quoteBytes(key) : quote(text)}`;
 }
 
-export function commandsFor(cluster: string): Instructions {
-  const inShell = (command: string): string => `In another shell: conclave ${command} -c ${cluster}`;
-  return {
-    write: inShell('put greeting hello'),
-    heal: inShell('fault heal'),
-    add: inShell('node add'),
-    writeToShardOf: (key) => inShell(`put ${key} Ada`),
-    resume: (node) => inShell(`node resume ${node}`),
-    kill: (node) => inShell(`node kill ${node}`),
-    start: (node) => inShell(`node start ${node}`),
-    partition: (node) => [
-      'Try a partition. In another shell:',
-      `  conclave fault partition ${node} --for 30s -c ${cluster}`,
-    ],
-  };
+/** A shell lacks the short names of the prompt. */
+export function inShell(line: string, cluster: string): string {
+  return `In another shell: conclave ${line.replace(/^(kill|start|pause|resume) /, 'node $&')} -c ${cluster}`;
 }
 
-/** Says how to regain the quorum. Null while there is a quorum, and before the first report. */
-export function majorityMissing(state: ClusterState, instructions: Instructions): string | null {
-  const first = state.nodes.find(isDown);
-  return votesMissing(state) === 0 || first === undefined
-    ? null
-    : `No quorum. ${instructions.start(first.id)}`;
-}
-
-/** The last lines of a tour, which recommend that of another engine. */
-export function whereNext(engine: string): readonly string[] {
-  return [
-    `Or press q, then: conclave demo --engine ${engine}`,
-    'By hand, one message at a time: conclave play',
-  ];
+/** Null if nothing is broken. A node that is down comes last, because the tours ask for one to be killed. */
+export function remedyFor({ nodes }: ClusterState): Instruction | null {
+  if (nodes.some((node) => faultsOf(node).length > 0))
+    return { next: 'A fault is in force. Heal it.', line: 'fault heal' };
+  const paused = nodes.find(({ process }) => process === 'paused');
+  if (paused !== undefined)
+    return { next: `${paused.id} is paused. Resume it.`, line: `resume ${paused.id}` };
+  const down = nodes.find(isDown);
+  return down === undefined ? null : { next: `Start ${down.id} again first.`, line: `start ${down.id}` };
 }

@@ -3,13 +3,23 @@
  * what happens, and `tour.ts` asks the viewer to perform them in the dashboard.
  */
 
+import type { BinaryString } from '../../../base/resp/reply.js';
 import type { ClusterState } from '../../dashboard/model/cluster-state.js';
 import type { CaptionKey } from '../../dashboard/source.js';
 import type { DemoCluster } from './demo-cluster.js';
-import type { Instructions } from './instructions.js';
+import type { Instruction } from './instructions.js';
 
-/** The width to which a tour wraps its paragraphs. */
-export const TOUR_COLUMNS = 60;
+export interface Viewer {
+  /** The key of the viewer's latest acknowledged write; null if none is known. */
+  readonly key: BinaryString | null;
+  /** If the dashboard is read-only, the cluster's name for commands in another shell. Null if it has a prompt. */
+  readonly readonlyCluster: string | null;
+}
+
+/** Each text should fit a line of 80 columns, so that the nodes, their logs and an answer fit below the caption. */
+export interface Scene extends Instruction {
+  readonly happened: string;
+}
 
 /** Where a tour is. A story adds what its later steps must remember. */
 export interface Progress {
@@ -17,25 +27,23 @@ export interface Progress {
 }
 
 /** The printed story leaves out a step without `perform`, and the tour does not count one without `caption`. */
-interface Step<P extends Progress, Result> {
+export interface Step<P extends Progress, Result> {
   /** Prints a title, acts on the cluster and prints what it has measured. Returns its fields of the JSON result. */
   perform?(demo: DemoCluster, earlier: Partial<Result>): Promise<Partial<Result>> | Promise<void>;
-  /** What has happened, and then what the viewer should do. One string per line. */
-  caption?(progress: P, how: Instructions, state: ClusterState): readonly string[];
+  /** What has happened, and then what the viewer should do. */
+  caption?(progress: P, state: ClusterState, viewer: Viewer): Scene;
   /** What `state` changes in the progress; null if nothing. Events complete a step, never a timer. */
-  advance?(progress: P, state: ClusterState): Partial<P> | null;
+  advance?(progress: P, state: ClusterState, viewer: Viewer): Partial<P> | null;
   /** What the tour waits for, such as `leader`. Without it, the tour waits for the viewer. */
   readonly awaits?: string;
-  /** The text with which the screen freezes when the step is complete. */
-  moment?(state: ClusterState): readonly string[] | null;
+  /** In place of `advance`: such a line at the prompt, at any time since the kill, leads to the next step. */
+  readonly endsWith?: 'read' | 'lookup';
   /** What a key does that the dashboard has no use for; null if nothing. */
   keyOf?(key: string): CaptionKey | null;
 }
 
 export interface Story<P extends Progress = Progress, Result = object> {
   readonly start: P;
-  /** In the order in which they are told. */
+  /** In the order in which they are told. Every story has a step `kill`, and ends with `done`. */
   readonly steps: Readonly<Record<P['step'], Step<P, Result>>>;
-  /** What the viewer must repair first, at any step. It replaces the step's instructions. */
-  obstacle?(state: ClusterState, how: Instructions): string | null;
 }

@@ -1,71 +1,43 @@
-/** Shows a story as a guided tour in the dashboard: watches the cluster, says what to do next, and stops at decisive moments. */
-import { wrapWords } from '../../../base/text/text-width.js';
-import type { Clusters } from '../../../cluster/api/clusters.js';
-import type { CommandLine } from '../../dashboard/command-line.js';
-import { LiveActions } from '../../dashboard/live/live-actions.js';
-import { LiveSource } from '../../dashboard/live/live-source.js';
-import { type ClusterState, faultsOf, isDown } from '../../dashboard/model/cluster-state.js';
+/** Shows a story as a guided tour in the dashboard: watches the cluster and the prompt, and suggests the next line. */
+import type { BinaryString } from '../../../base/resp/reply.js';
+import type { KeyUse } from '../../../cluster/api/key-use.js';
+import type { AnsweredLine } from '../../dashboard/command-line.js';
+import { type ClusterState, isPresent, votesMissing } from '../../dashboard/model/cluster-state.js';
+import type { TimelineEntry } from '../../dashboard/model/timeline/timeline-entry.js';
 import type { Caption, CaptionKey } from '../../dashboard/source.js';
 import type { DashboardStore } from '../../dashboard/store.js';
-import { TIMEOUT_MS } from './demo-cluster.js';
-import { commandsFor, type Instructions, keysFor } from './instructions.js';
-import { GuidedDuel, playMove } from './stories/duel.js';
-import { type DemoPlan, nodesFor, storyOf } from './stories/story-of.js';
-import { type Progress, type Story, TOUR_COLUMNS } from './story.js';
+import { type Instruction, inShell, remedyFor } from './instructions.js';
+import type { Progress, Step, Story, Viewer } from './story.js';
 
 /** An election at the slow tempo takes up to 12 s. */
 const PATIENCE_MS = 20_000;
-const ERROR_LINES_MAX = 3;
-
-/**
- * Runs the tour on a temporary cluster, and resolves as `openDashboard` does. Without `openSession`, the dashboard is read-only,
- * and the tour asks for commands in another terminal.
- */
-export function runTour(
-  clusters: Clusters,
-  plan: DemoPlan,
-  openSession: ((cluster: string, timeoutMs: number) => Promise<CommandLine>) | null,
-  signal: AbortSignal,
-): Promise<NodeJS.Signals | null> {
-  return clusters.withTemporary('demo', async (start) => {
-    const backend = await start({ ...plan, ...plan.sharding, nodes: nodesFor(plan), wait: false }, signal);
-    const commandLine = (await openSession?.(backend.name, TIMEOUT_MS)) ?? null;
-    const { openDashboard } = await import('../../dashboard/open-dashboard.js');
-    const hasShards = plan.sharding !== undefined;
-    return openDashboard({
-      source: new LiveSource(backend),
-      actions: commandLine === null ? null : new LiveActions(clusters, backend.name, TIMEOUT_MS),
-      commandLine,
-      caption(store) {
-        if (commandLine === null) return new Tour(store, storyOf(plan), commandsFor(backend.name));
-        // The cluster is opened for every move: it may have other nodes by then.
-        const duel = new GuidedDuel(store, (move) => playMove(clusters.open(backend.name), move, TIMEOUT_MS));
-        // The grid of shards has a column for each node.
-        return new Tour(store, storyOf(plan, duel), keysFor(hasShards ? 'Left/Right' : 'Up/Down'));
-      },
-      view: hasShards ? 'overview' : 'messages',
-      leaving: 'quit and delete this cluster',
-      signal,
-    });
-  });
-}
+/** An Enter that comes too early would otherwise open a node or a shard, and hide the overview. */
+const TOO_EARLY: CaptionKey = { intent: 'wait', run: () => undefined };
 
 export class Tour implements Caption {
   private progress: Progress;
-  /** Null before the first observation. */
-  private stepBeganMs: number | null = null;
-  private lines: readonly string[];
-  private moment: readonly string[] | null = null;
+  private viewer: Viewer;
+  /** What the viewer has done with keys since the kill. */
+  private readonly uses = new Set<KeyUse['kind']>();
+  private stepBeganMs: number;
+  /** When the last line ended that may have changed the cluster. */
+  private answeredMs = 0;
+  private hasLineFailed = false;
+  private lines: readonly string[] = [];
+  private line: string | null = null;
   private readonly listeners = new Set<() => void>();
   private stopFollowing = (): void => undefined;
 
+  /** `readonlyCluster`: as in `Viewer`. */
   constructor(
     private readonly store: DashboardStore,
     private readonly story: Story,
-    private readonly how: Instructions,
+    readonlyCluster: string | null = null,
   ) {
     this.progress = story.start;
-    this.lines = captionOf(story, this.progress, store.current(), how);
+    this.viewer = { key: null, readonlyCluster };
+    this.stepBeganMs = store.source.nowMs();
+    this.describe(store.current());
   }
 
   readonly current = (): readonly string[] => this.lines;
@@ -79,91 +51,119 @@ export class Tour implements Caption {
     };
   };
 
-  keyOf(key: string): CaptionKey | null {
-    return this.story.steps[this.progress.step]?.keyOf?.(key) ?? null;
+  suggestion(): string | null {
+    return this.line;
   }
 
-  takeMoment(): readonly string[] | null {
-    const { moment } = this;
-    this.moment = null;
-    return moment;
+  keyOf(key: string): CaptionKey | null {
+    if (this.viewer.readonlyCluster !== null) return null;
+    const ofStep = this.step.keyOf?.(key) ?? null;
+    if (ofStep === null) return key === 'return' && this.progress.step !== 'done' ? TOO_EARLY : null;
+    const run = (): void => {
+      ofStep.run();
+      this.follow();
+    };
+    return { ...ofStep, run };
+  }
+
+  onAnswer({ line, ok, use }: AnsweredLine): void {
+    this.hasLineFailed = !ok && line === this.line;
+    if (this.hasLineFailed && this.step.endsWith !== undefined && this.viewer.key !== null) {
+      // The viewer's key may be gone, or hold no string. The tour continues with its own.
+      this.viewer = { ...this.viewer, key: null };
+      this.hasLineFailed = false;
+    }
+    if (use === null || use.kind === 'write') this.answeredMs = this.store.source.nowMs();
+    const names = Object.keys(this.story.steps);
+    if (ok && use !== null && names.indexOf(this.progress.step) > names.indexOf('kill'))
+      this.uses.add(use.kind);
+    if (ok && use?.kind === 'write') this.onWritten(use.key);
+    else this.follow();
+  }
+
+  /** Call it when a write of the viewer is acknowledged. `key` is null for one such as FLUSHALL. */
+  onWritten(key: BinaryString | null): void {
+    this.viewer = { ...this.viewer, key };
+    this.follow();
+  }
+
+  private get step(): Step<Progress, object> {
+    return this.story.steps[this.progress.step] ?? {};
+  }
+
+  /** The names of the steps that this viewer sees. Gets and lookups in another shell leave no trace in the dashboard. */
+  private get shownSteps(): readonly string[] {
+    const hasPrompt = this.viewer.readonlyCluster === null;
+    return Object.entries(this.story.steps)
+      .filter(([, { caption, endsWith }]) => caption !== undefined && (hasPrompt || endsWith === undefined))
+      .map(([name]) => name);
   }
 
   private follow(): void {
     const state = this.store.current();
-    const before = this.progress;
-    this.progress = progressAfter(this.story, before, state);
-    this.moment = momentBetween(this.story, before, this.progress, state) ?? this.moment;
-    if (this.stepBeganMs === null || this.progress.step !== before.step) this.stepBeganMs = state.nowMs;
-    const awaited = this.story.steps[this.progress.step]?.awaits ?? null;
+    const { line, lines } = this;
+    this.advance(state);
+    this.describe(state);
+    if (line !== this.line || lines !== this.lines) for (const listener of this.listeners) listener();
+  }
+
+  /** Steps are skipped if things happen early. */
+  private advance(state: ClusterState): void {
+    const { progress, step } = this;
+    const names = Object.keys(this.story.steps);
+    const isDone = step.endsWith !== undefined && this.uses.has(step.endsWith);
+    const changes =
+      isDone || !this.shownSteps.includes(progress.step)
+        ? { step: names[names.indexOf(progress.step) + 1] ?? progress.step }
+        : step.advance?.(progress, state, this.viewer);
+    this.progress = { ...progress, ...changes };
+    if (this.progress.step === progress.step) return;
+    this.stepBeganMs = state.nowMs;
+    this.hasLineFailed = false;
+    this.advance(state);
+  }
+
+  private describe(state: ClusterState): void {
+    const { progress, shownSteps, viewer } = this;
+    const scene = this.step.caption?.(progress, state, viewer) ?? { happened: '', next: '' };
+    const setback = this.setback(state);
+    const hasQuorum = votesMissing(state) === 0;
+    const remedy = setback !== null || !hasQuorum ? remedyFor(state) : null;
+    const { line, next }: Instruction = remedy ?? (hasQuorum ? scene : { next: scene.next });
+    const cluster = viewer.readonlyCluster;
     const lines = [
-      ...captionOf(this.story, this.progress, state, this.how),
-      ...setbackLines(state, this.stepBeganMs, awaited, this.how),
+      `${shownSteps.indexOf(progress.step) + 1} of ${shownSteps.length}: ${setback ?? scene.happened}`,
+      ...next.split('\n'),
+      ...(cluster === null || line === undefined ? [] : [inShell(line, cluster)]),
     ];
-    if (lines.join() === this.lines.join() && this.moment === null) return;
-    this.lines = lines;
-    for (const listener of this.listeners) listener();
+    if (lines.join() !== this.lines.join()) this.lines = lines;
+    this.line = cluster === null && this.isUpToDate(state) ? (line ?? null) : null;
+  }
+
+  /** Null while all is well. Writes are expected to fail while a step waits for the cluster, so only the length of that wait counts. */
+  private setback(state: ClusterState): string | null {
+    const { awaits } = this.step;
+    if (awaits !== undefined)
+      return state.nowMs - this.stepBeganMs < PATIENCE_MS
+        ? null
+        : `Still no ${awaits} after ${PATIENCE_MS / 1000} s.`;
+    if (this.hasLineFailed) return 'That line failed; its error is below.';
+    const last = lastActionIn(state);
+    if (last?.tone !== 'trouble' || last.timeMs < Math.max(this.stepBeganMs, this.answeredMs)) return null;
+    return `That failed: ${last.toText(last).split('\n')[0]}`;
+  }
+
+  /** A killed node looks alive until its next report is due. A line that rests on older reports could kill a second one. */
+  private isUpToDate(state: ClusterState): boolean {
+    const last = lastActionIn(state);
+    const actedMs = Math.max(this.answeredMs, last?.timeMs ?? 0);
+    return (
+      last?.kind !== 'attempt' && state.nodes.filter(isPresent).every(({ reportMs }) => reportMs > actedMs)
+    );
   }
 }
 
-/** Steps are skipped if things happen early. */
-export function progressAfter<P extends Progress>(story: Story<P>, progress: P, state: ClusterState): P {
-  const step: P['step'] = progress.step;
-  const next = { ...progress, ...story.steps[step].advance?.(progress, state) };
-  return next.step === step ? next : progressAfter(story, next, state);
-}
-
-export function captionOf(
-  story: Story,
-  progress: Progress,
-  state: ClusterState,
-  how: Instructions,
-): readonly string[] {
-  const names = Object.keys(story.steps).filter((name) => story.steps[name]?.caption !== undefined);
-  const [happened, ...next] = story.steps[progress.step]?.caption?.(progress, how, state) ?? [];
-  const place = `${names.indexOf(progress.step) + 1} of ${names.length}`;
-  return [`${place}: ${happened}`, story.obstacle?.(state, how) ?? next].flat();
-}
-
-/** If two things happen at the same moment, the tour passes both steps at once. */
-export function momentBetween(
-  { steps }: Story,
-  before: Progress,
-  after: Progress,
-  state: ClusterState,
-): readonly string[] | null {
-  const names = Object.keys(steps);
-  const passed = Object.values(steps).slice(names.indexOf(before.step), names.indexOf(after.step));
-  return passed.find((step) => step.moment !== undefined)?.moment?.(state) ?? null;
-}
-
-/**
- * Empty while all is well. `sinceMs`: when the step began. `awaited`: what the step waits for, or null if it waits for the
- * viewer. Writes are expected to fail during such a wait, so only its length counts.
- */
-function setbackLines(
-  state: ClusterState,
-  sinceMs: number,
-  awaited: string | null,
-  how: Instructions,
-): readonly string[] {
-  if (awaited !== null) {
-    if (state.nowMs - sinceMs < PATIENCE_MS) return [];
-    const advice = remedyFor(state, how) ?? 'Keep waiting, or press 4 to see what the nodes report.';
-    return [`Still no ${awaited} after ${PATIENCE_MS / 1000} s.`, ...wrapWords(advice, TOUR_COLUMNS)];
-  }
-  const last = state.timeline.entries.findLast(({ kind }) => kind === 'action' || kind === 'attempt');
-  if (last?.tone !== 'trouble' || last.timeMs < sinceMs) return [];
-  const error = wrapWords(`That failed: ${last.toText(last).replace(/\s+/g, ' ')}`, TOUR_COLUMNS);
-  const advice = remedyFor(state, how) ?? 'Try the step again. View 4 shows what the nodes report.';
-  return [...error.slice(0, ERROR_LINES_MAX), ...wrapWords(advice, TOUR_COLUMNS)];
-}
-
-/** A node that is down comes last, because the tours ask for one to be killed. */
-function remedyFor({ nodes }: ClusterState, how: Instructions): string | null {
-  if (nodes.some((node) => faultsOf(node).length > 0)) return `A fault is in force. ${how.heal}`;
-  const paused = nodes.find(({ process }) => process === 'paused');
-  if (paused !== undefined) return `${paused.id} is paused. ${how.resume(paused.id)}`;
-  const down = nodes.find(isDown);
-  return down === undefined ? null : `${down.id} is down. ${how.start(down.id)}`;
+/** The beginning or the result of what a single key did last. */
+function lastActionIn({ timeline }: ClusterState): TimelineEntry | undefined {
+  return timeline.entries.findLast(({ kind }) => kind === 'action' || kind === 'attempt');
 }

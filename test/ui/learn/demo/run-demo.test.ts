@@ -44,9 +44,16 @@ test('a leader is elected, killed and replaced, and no acknowledged write is los
   expect(text).toMatch(/^1\. Start: three real processes/);
   expect(text).toMatch(/ {3}· n1 started an election for term 1\n {3}n1 leads in term 1\n/);
   expect(text).toMatch(
-    /5\. Kill the leader: send SIGKILL to n1 and keep writing\n {3}· n2 started an election for term 2\n/,
+    /4\. Kill the leader: send SIGKILL to n1 and keep writing\n.*\n {3}· n2 started an election for term 2\n/,
   );
-  expect(text).toContain('   get greeting: hello\n');
+  expect(text.match(/(?<=^ {3}: ).*/gm)).toEqual([
+    'put user:1001 kim',
+    'kill leader',
+    'get user:1001',
+    'ring lookup user:1001',
+    'start n1',
+  ]);
+  expect(text).toMatch(/user:1001 +2593701824 +\d+ +n3 +n3, n2, n1/);
   expect(text).toContain('n1 is back as a follower');
   expect(text).toMatch(/\n8\. Done: the processes have stopped and their data is deleted\n$/);
 });
@@ -54,8 +61,14 @@ test('a leader is elected, killed and replaced, and no acknowledged write is los
 test('under Paxos, the proposer is killed and writes continue without an election', async () => {
   const { outcome, text } = await run('paxos');
   expect(outcome).toMatchObject({ engine: 'paxos', killed: 'n1', gapMs: expect.any(Number) });
-  expect(text).toContain('put greeting hello at n1: acknowledged');
-  expect(text).toContain('get greeting at n2: hello');
+  expect(text.match(/(?<=^ {3}: ).*/gm)).toEqual([
+    'put user:1001 kim',
+    'kill n1',
+    'get user:1001',
+    'ring lookup user:1001',
+    'start n1',
+  ]);
+  expect(text).toContain('kim (answered by n2');
   expect(text).not.toContain('election in term');
   // This cluster cannot hold a duel, and the story says so.
   expect(text).toContain('That failed: These nodes exchange no messages.\n   The story goes on');
@@ -81,12 +94,12 @@ test('Ctrl-C reports that the cluster was deleted', async () => {
 
 test('a lost write is detected', async () => {
   const { outcome } = await run('raft', ({ ephemeral }, step) => {
-    if (step !== 5) return;
-    const command = { kind: 'single', database: 0, arguments: ['SET', 'greeting', 'gone'] } as const;
-    ephemeral[0]?.node('n2').engine.apply(command);
+    if (step !== 4) return;
+    const command = { kind: 'single', database: 0, arguments: ['SET', 'user:1001', 'gone'] } as const;
+    ephemeral[0]?.node('n3').engine.apply(command);
   });
   expect(outcome).toMatchObject({
     code: 'LOST_WRITE',
-    message: 'The cluster lost a write: greeting is gone.',
+    message: 'The cluster lost a write: user:1001 is gone.',
   });
 });

@@ -16,7 +16,7 @@ import { isPresent } from '../../../dashboard/model/cluster-state.js';
 import type { DashboardStore } from '../../../dashboard/store.js';
 import { type DemoCluster, TIMEOUT_MS } from '../demo-cluster.js';
 import { TEXT_COLUMNS } from '../stage.js';
-import { TOUR_COLUMNS } from '../story.js';
+import type { Scene } from '../story.js';
 
 const DUEL_KEY = 'duel';
 /** The name of a register begins with the number of its database. */
@@ -115,6 +115,13 @@ export function lessonOf(move: PlayedMove): string | null {
     : `Why not ${shown(refused.value)}? It lacks a chosen write. Any two majorities share a node, so the value with the highest ballot in the promises has them all.`;
 }
 
+/** A refusal has a page of its own, since the adoption that follows it fills two lines. */
+function pagesOf(move: PlayedMove): readonly string[] {
+  const events = eventsOf(move);
+  const refusal = events.slice(0, move.refused === null ? 0 : 1);
+  return [refusal, events.slice(refusal.length).join(' '), lessonOf(move) ?? []].flat();
+}
+
 /** SET replaces what it finds, and the proposer's own acceptor, which sends no message, may have had a newer value. */
 function adoptionOf({ adopted, command, value }: PlayedMove): PlayedMove['adopted'] {
   return adopted !== null && value === adopted.value + command[2] ? adopted : null;
@@ -148,12 +155,14 @@ export async function performDuel({ backend, signal, stage }: DemoCluster): Prom
 }
 
 /**
- * The duel within the guided tour: the viewer starts each move with a key. Every change is noted in the timeline, which also
+ * The duel within the guided tour: the viewer starts each move with Enter. Every move is noted in the timeline, which also
  * makes the tour look again.
  */
 export class GuidedDuel {
   isOver = false;
-  private readonly played: PlayedMove[] = [];
+  private movesPlayed = 0;
+  /** What remains to be told about the last move, in parts of two lines. The first part is on the screen. */
+  private pages: readonly string[] = [];
   private running: Move | null = null;
 
   constructor(
@@ -161,48 +170,53 @@ export class GuidedDuel {
     private readonly play: (move: Move) => Promise<PlayedMove>,
   ) {}
 
-  press(key: string): void {
-    if (this.running !== null || (key !== 'n' && key !== 'N')) return;
-    const move = DUEL_MOVES[this.played.length];
-    if (key === 'n' && move !== undefined) {
-      void this.run(move);
-      return;
-    }
+  continue(): void {
+    if (this.running !== null) return;
+    const move = DUEL_MOVES[this.movesPlayed];
+    if (this.pages.length > 1) this.pages = this.pages.slice(1);
+    else if (move === undefined) this.end();
+    else void this.run(move);
+  }
+
+  end(): void {
+    if (this.running !== null) return;
     this.isOver = true;
     this.store.logAction('the duel is over');
   }
 
-  lines(): readonly string[] {
-    const last = this.played.at(-1);
-    const next = DUEL_MOVES[this.played.length];
-    if (this.running !== null) return [`${moveText(this.running)}.`, 'Wait: view 6 shows the messages.'];
-    const prompt = next === undefined ? 'Press n to go on with the tour.' : `Press n: ${moveText(next)}.`;
-    if (last === undefined)
-      return ['A duel: n1 and n3 both want to write one key.', prompt, 'N skips the duel.'];
-    const paragraphs = [eventsOf(last).join(' '), lessonOf(last) ?? []].flat();
-    return [
-      `The duel, move ${this.played.length} of ${DUEL_MOVES.length}: ${last.command.join(' ')} at ${last.proposer}.`,
-      ...paragraphs.flatMap((text) => wrapWords(text, TOUR_COLUMNS)),
-      prompt,
-    ];
+  scene(): Scene {
+    if (this.running !== null)
+      return {
+        happened: `${moveText(this.running)}.`,
+        next: 'Wait. Esc, then 6 shows the messages; 1 returns.',
+      };
+    const [page, ...unread] = this.pages;
+    const move = DUEL_MOVES[this.movesPlayed];
+    const next =
+      move === undefined || unread.length > 0 ? 'Enter continues.' : `Press Enter: ${moveText(move)}.`;
+    return page === undefined
+      ? { happened: 'A duel: n1 and n3 both want to write one key.', next: `${next} Esc, then N skips it.` }
+      : { happened: page, next };
   }
 
   private async run(move: Move): Promise<void> {
     const { store } = this;
     const absent = store.current().nodes.find((node) => !isPresent(node));
     if (absent !== undefined) {
-      store.logAction(`The duel needs ${absent.id}, which does not answer. N skips the duel.`, true);
+      store.logAction(`The duel needs ${absent.id}, which does not answer.`, true);
       return;
     }
     this.running = move;
     store.logAttempt(moveText(move));
     try {
       const played = await this.play(move);
-      this.played.push(played);
+      this.movesPlayed += 1;
+      this.pages = pagesOf(played);
       store.logAction(`${move.command.join(' ')}: chosen with ballot ${played.ballot}`);
     } catch (error) {
       // The command may have taken effect, so only a new SET gives the next moves a known value.
-      this.played.length = 0;
+      this.movesPlayed = 0;
+      this.pages = [];
       store.logAction(errorMessage(error), true);
     } finally {
       this.running = null;

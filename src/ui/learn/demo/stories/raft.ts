@@ -8,15 +8,17 @@ import {
   leaderOf,
   ledReport,
   type NodeState,
+  newestTerm,
   raftReport,
 } from '../../../dashboard/model/cluster-state.js';
 import { lagOf } from '../../../dashboard/model/lag.js';
 import { since } from '../demo-cluster.js';
-import { majorityMissing, whereNext } from '../instructions.js';
-import type { Story } from '../story.js';
+import { PUT_LINE } from '../instructions.js';
+import type { Story, Viewer } from '../story.js';
+import { askToGet, askToKill, keyHint, LOOK_UP, whereNext } from './common-steps.js';
 
 export interface RaftProgress {
-  readonly step: 'elect' | 'write' | 'kill' | 'fail over' | 'write again' | 'start' | 'catch up' | 'done';
+  readonly step: 'elect' | 'write' | 'kill' | 'fail over' | 'get' | 'look up' | 'start' | 'catch up' | 'done';
   /** The current leader, then the leader that was killed. Empty before the first election. */
   readonly leader: string;
   /** Under etcd: what the gateways had counted when the step began. Their reports do not show whose entries a log has. */
@@ -48,57 +50,65 @@ export const RAFT_STORY: Story<RaftProgress, RaftResult> = {
         demo.stage.say(`${leader} leads in term ${term}`);
         return { leader };
       },
-      caption: () => ['Three nodes, and no leader yet.', `The ${CANDIDATE}.`],
+      caption: () => ({
+        happened: 'Three real processes, and no leader yet.',
+        next: `Wait: the ${CANDIDATE}.`,
+      }),
       advance(_, state) {
         const leader = leaderOf(state);
         return leader && { step: 'write', leader: leader.id, ...countedIn(state) };
       },
       awaits: 'leader',
-      moment: electionMoment,
     },
     write: {
-      async perform(demo, { leader = '' }) {
-        demo.stage.title(`Write: acknowledged once ${COMMITTED}`);
-        const written = await demo.writeGreeting();
-        await demo.stage.next();
-        demo.stage.title('Read from a follower: it asks the leader for the commit index, then answers');
-        const follower = demo.backend.nodes.find(({ id }) => id !== leader)?.id ?? leader;
-        return { ...written, ...(await demo.readGreeting(follower)) };
+      perform(demo) {
+        demo.stage.title(`Put a key: acknowledged once ${COMMITTED}`);
+        return demo.put();
       },
-      caption: ({ leader }, how) => [`${leader} is the leader: a majority voted for it.`, how.write],
-      advance: (progress, state) =>
-        followLeader(progress, state) ?? (hasCommittedWrite(progress, state) ? { step: 'kill' } : null),
+      caption: ({ leader }) => ({
+        happened: `${leader} is the leader: a majority voted for it.`,
+        next: 'Put a key, and watch the commit index rise.',
+        line: PUT_LINE,
+      }),
+      advance: (progress, state, viewer) =>
+        followLeader(progress, state) ??
+        (viewer.key !== null || hasCommittedWrite(progress, state, viewer) ? { step: 'kill' } : null),
     },
     kill: {
       async perform(demo, { leader = '' }) {
         demo.stage.title(`Kill the leader: send SIGKILL to ${leader} and keep writing`);
+        demo.showLine('kill leader');
         const gap = await demo.killAndWrite(leader);
         return { newLeader: gap.leader, failoverMs: gap.ms };
       },
-      caption: ({ leader }, how) => [`Committed: ${COMMITTED}.`, how.kill(leader)],
+      caption: (_, state) => ({
+        happened: `Committed: ${COMMITTED}.`,
+        ...askToKill('leader', 'Now kill the leader, and watch the term.', state),
+      }),
       advance: followLeader,
     },
     'fail over': {
-      perform: (demo) => demo.checkGreeting(),
-      caption: ({ leader }, how, state) => [
-        `${leader} is down. The cluster has no leader.`,
-        majorityMissing(state, how) ?? 'Wait: a follower will time out and start an election.',
-      ],
-      advance: (_, state) => leaderOf(state) && { step: 'write again', ...countedIn(state) },
+      caption: ({ leader }, _, viewer) => ({
+        happened: `${leader} is down. A follower will time out and ask for votes.`,
+        next: `Wait for the election. ${keyHint('6', viewer)} shows its messages; 1 returns.`,
+      }),
+      advance: (_, state) => leaderOf(state) && { step: 'get' },
       awaits: 'new leader',
-      moment: electionMoment,
     },
-    'write again': {
-      caption: (_, how, state) => [
-        `${leaderOf(state)?.id ?? 'Another node'} took over. Two of three are a majority.`,
-        how.write,
-      ],
-      advance: (progress, state) =>
-        !wentDown(progress.leader, state) || hasCommittedWrite(progress, state) ? { step: 'start' } : null,
+    get: {
+      perform: (demo, { leader, newLeader = '' }) =>
+        demo.get(demo.backend.nodes.find(({ id }) => id !== leader && id !== newLeader)?.id ?? newLeader),
+      caption: (_, state, viewer) => ({
+        happened: `${leaderOf(state)?.id ?? 'Another node'} took over in term ${newestTerm(state)}. Two of three are a majority.`,
+        ...askToGet(viewer),
+      }),
+      endsWith: 'read',
     },
+    'look up': LOOK_UP,
     start: {
       async perform(demo, { leader = '' }) {
         demo.stage.title(`Restart ${leader}: ${CATCHING_UP}`);
+        demo.showLine(`start ${leader}`);
         const startedMs = performance.now();
         await demo.act('start', leader);
         const { commitIndex, nodes } = await demo.waitFor('converged');
@@ -106,17 +116,22 @@ export const RAFT_STORY: Story<RaftProgress, RaftResult> = {
         demo.stage.say(`${back}; all three nodes have the same data after ${since(startedMs)} ms`);
         demo.stage.say(`commit index ${commitIndex}, applied on every node`);
       },
-      caption: ({ leader }, how) => [
-        `Committed without ${leader}, which now lags behind.`,
-        how.start(leader),
-      ],
+      caption: ({ leader }) => ({
+        happened: `The cluster works without ${leader}, whose log now lags behind.`,
+        next: `Start ${leader} again, and watch it catch up.`,
+        line: `start ${leader}`,
+      }),
       advance: ({ leader }, state) => (wentDown(leader, state) ? null : { step: 'catch up' }),
     },
     'catch up': {
-      caption: ({ leader }, how, state) =>
+      caption: ({ leader }, state) =>
         wentDown(leader, state)
-          ? [`${leader} went down again before it had caught up.`, how.start(leader)]
-          : [`${leader} is back as a follower.`, `Wait: ${CATCHING_UP}.`],
+          ? {
+              happened: `${leader} went down again before it had caught up.`,
+              next: 'Start it again.',
+              line: `start ${leader}`,
+            }
+          : { happened: `${leader} is back as a follower.`, next: `Wait: ${CATCHING_UP}.` },
       advance({ leader }, state) {
         const back = state.nodes.filter(isPresent).find(({ id }) => id === leader);
         return back && leaderOf(state) && lagOf(state, back) === 0 ? { step: 'done' } : null;
@@ -124,24 +139,18 @@ export const RAFT_STORY: Story<RaftProgress, RaftResult> = {
       awaits: 'sign that it has caught up',
     },
     done: {
-      caption: ({ leader }, how, state) => [
-        `${leader} caught up. No acknowledged write was lost.`,
-        ...how.partition(leaderOf(state)?.id ?? leader),
-        ...whereNext('paxos'),
-      ],
+      caption: ({ leader }, { engine }, viewer) => ({
+        happened: `${leader} caught up. No acknowledged write was lost.`,
+        // The network of etcd cannot be disturbed.
+        ...whereNext(
+          engine === 'etcd' ? 'pause leader' : 'fault isolate leader --for 30s',
+          'demo --engine paxos',
+          viewer,
+        ),
+      }),
     },
   },
 };
-
-function electionMoment(state: ClusterState): readonly string[] | null {
-  const leader = leaderOf(state);
-  if (leader === null) return null;
-  return [
-    `${leader.id} won the election. The screen is frozen here.`,
-    'Look back: [ and ] by event, < and > by message.',
-    'i explains the rule. Space continues the tour.',
-  ];
-}
 
 function wentDown(node: string, { nodes }: ClusterState): boolean {
   return nodes.filter(isDown).some(({ id }) => id === node);
@@ -163,10 +172,16 @@ function hasSteppedDown(leader: NodeState | undefined): boolean {
 }
 
 /** Whether anything is committed beyond the no-op entry that every leader appends first. */
-function hasCommittedWrite({ commandsBefore = 0 }: RaftProgress, state: ClusterState): boolean {
+function hasCommittedWrite(
+  { commandsBefore = 0 }: RaftProgress,
+  state: ClusterState,
+  viewer: Viewer,
+): boolean {
   const leading = leaderOf(state);
   const report = leading !== null && isPresent(leading) ? raftReport(leading) : null;
-  if (report === null) return (countedIn(state).commandsBefore ?? 0) > commandsBefore;
+  // The count of etcd's gateways includes reads, so it serves only where no prompt reports the write.
+  if (report === null)
+    return viewer.readonlyCluster !== null && (countedIn(state).commandsBefore ?? 0) > commandsBefore;
   const run = report.termRuns.findLast(({ term }) => term === report.term);
   return run !== undefined && highestCommit(state) > run.firstIndex;
 }

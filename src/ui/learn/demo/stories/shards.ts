@@ -1,4 +1,4 @@
-/** The story of shards: look up a key, kill its leader while other shards serve, and add a node. */
+/** The story of shards: put a key, kill its leader while other shards serve, get the key, look it up, and add a node. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { UserError } from '../../../../base/errors/user-error.js';
 import { keySlot } from '../../../../base/resp/key-slot.js';
@@ -11,10 +11,22 @@ import { getKey, putKey } from '../../../cli/keys/key-operations.js';
 import { type ClusterState, isDown, isPresent, raftReport } from '../../../dashboard/model/cluster-state.js';
 import { isMoving, isServing, type ShardRow, shardRows } from '../../../dashboard/model/shards/shard-rows.js';
 import { type DemoCluster, since } from '../demo-cluster.js';
-import type { Story } from '../story.js';
+import { KEY, PUT_LINE, remedyFor, VALUE } from '../instructions.js';
+import type { Story, Viewer } from '../story.js';
+import { askToGet, askToKill, keyHint, LOOK_UP, whereNext } from './common-steps.js';
 
 interface ShardProgress {
-  readonly step: 'elect' | 'look up' | 'kill' | 'fail over' | 'start' | 'add' | 'move' | 'done';
+  readonly step:
+    | 'elect'
+    | 'write'
+    | 'kill'
+    | 'fail over'
+    | 'get'
+    | 'look up'
+    | 'start'
+    | 'add'
+    | 'move'
+    | 'done';
   /** The shard of the key. */
   readonly shard: ShardId;
   /** Its leader, then the one that was killed. Empty before the first election. */
@@ -34,7 +46,7 @@ interface ShardResult {
   readonly shard: ShardId;
   readonly leader: string;
   readonly newLeader: string;
-  /** From SIGKILL of the leader until the key was written and read again. */
+  /** From SIGKILL of the leader until a key of its shard was written and read again. */
   readonly failoverMs: number;
   /** The same for the slowest shard with another leader; null if there is none. */
   readonly otherShardsMs: number | null;
@@ -42,7 +54,6 @@ interface ShardResult {
   readonly movedReplicas: number;
 }
 
-const KEY = 'user:1001';
 /** Enough for elections and moves at the slow tempo. */
 const STEP_TIMEOUT_MS = 60_000;
 const RETRY_MS = 20;
@@ -61,34 +72,32 @@ export const SHARD_STORY: Story<ShardProgress, ShardResult> = {
         }
         return { shards: shards.length, key: KEY, slot: keySlot(KEY), shard: shardOfKey(KEY, shards.length) };
       },
-      caption: (_, _how, { nodes, shards }) => [
-        `${formatCount(shards ?? 0, 'shard')} on ${nodes.length} nodes. Each ${GROUP}.`,
-        'Wait: each one elects a leader of its own.',
-      ],
+      caption: (_, { nodes, shards }) => ({
+        happened: `${formatCount(shards ?? 0, 'shard')} on ${nodes.length} nodes. Each ${GROUP}.`,
+        next: 'Wait: each one elects a leader of its own.',
+      }),
       advance(_, state) {
         const before = shardRows(state);
         const shard = shardOfKey(KEY, before.length);
         const leader = before[shard]?.leader;
-        return leader && before.every(isServing) ? { step: 'look up', shard, leader, before } : null;
+        return leader && before.every(isServing) ? { step: 'write', shard, leader, before } : null;
       },
       awaits: 'leader',
     },
-    'look up': {
+    write: {
       async perform(demo, { shard = 0 }) {
         const { shards } = await demo.waitFor('healthy', STEP_TIMEOUT_MS);
-        const { leader, replicas = [] } = shards[shard] ?? {};
-        demo.stage.title(`Look up ${KEY}: its slot decides the shard, and any node forwards to it`);
-        demo.stage.say(placeText(shard, leader ?? 'No node', replicas));
+        const replicas = shards[shard]?.replicas ?? [];
+        demo.stage.title('Put a key: its slot decides the shard, and any node forwards to it');
         const other = demo.backend.nodes.find(({ id }) => !replicas.includes(id))?.id;
-        await Promise.all(keysOf(shards.length).map((key) => writeAndRead(demo, key, 'first', other)));
-        demo.stage.say(`put and get ${KEY} at ${other}, which has no replica of it: first`);
-        if (shards.length > 1) demo.stage.say('the same for one key of every other shard');
+        await demo.put(other);
+        demo.stage.say(`the key is in shard ${shard}, of which ${other} has no replica`);
       },
-      caption: ({ leader, shard }, how, state) => [
-        placeText(shard, leader, shardRows(state)[shard]?.replicas ?? []),
-        'To look up other keys, press 5 and /. 1 returns here.',
-        how.writeToShardOf(KEY),
-      ],
+      caption: () => ({
+        happened: 'Every shard has elected a leader.',
+        next: 'Put a key, and watch the commit index of its shard.',
+        line: PUT_LINE,
+      }),
       advance: followLeader,
     },
     kill: {
@@ -101,8 +110,9 @@ export const SHARD_STORY: Story<ShardProgress, ShardResult> = {
         stage.title(
           `Kill its leader: send SIGKILL to ${leader}, then write and read every shard at ${other}`,
         );
+        demo.showLine(`kill ${leader}`);
         await demo.act('kill', leader);
-        const times = await Promise.all(keys.map((key) => writeAndRead(demo, key, 'second', other)));
+        const times = await Promise.all(keys.map((key) => writeAndRead(demo, key, VALUE, other)));
         const { shards: after } = await backend.describe(STEP_TIMEOUT_MS);
         const spared = before.filter((one) => one.leader !== leader).map(({ id }) => times[id] ?? 0);
         const otherShardsMs = spared.length === 0 ? null : Math.max(...spared);
@@ -117,36 +127,51 @@ export const SHARD_STORY: Story<ShardProgress, ShardResult> = {
         const newLeader = after[shard]?.leader ?? 'no node';
         return { leader, newLeader, failoverMs: times[shard] ?? 0, otherShardsMs };
       },
-      caption: ({ leader, shard }, how) => [
-        `Shard ${shard} has committed a write. Now take its leader away.`,
-        how.kill(leader),
-      ],
+      caption: ({ leader, shard }, state) => ({
+        happened: `Shard ${shard} has committed the write.`,
+        ...askToKill(leader, `Now kill its leader, ${leader}, and watch the other shards.`, state),
+      }),
       advance: followLeader,
     },
     'fail over': {
-      caption({ leader, shard }, how, state) {
+      caption({ leader, shard }, state) {
         const rows = shardRows(state);
-        const down = state.nodes.find((node) => isDown(node) && rows[shard]?.replicas.includes(node.id));
-        return [
-          `${leader} is down. Shards that still serve: ${rows.filter(isServing).length}/${rows.length}.`,
-          rows[shard]?.quorum || down === undefined
-            ? `Wait: the other replicas of shard ${shard} elect a new leader.`
-            : `No majority. ${how.start(down.id)}`,
-        ];
+        const remedy = rows[shard]?.quorum ? null : remedyFor(state);
+        return {
+          happened: `${leader} is down. Shards that still serve: ${rows.filter(isServing).length}/${rows.length}.`,
+          ...(remedy ?? { next: `Wait: the other replicas of shard ${shard} elect a new leader.` }),
+        };
       },
       advance({ before, leader, shard }, state) {
         const rows = shardRows(state);
+        // A new leader commits an entry of its own, which is no write.
         const meanwhile = before
-          .filter((row) => row.leader !== leader)
+          .filter((row) => row.leader !== leader && row.term === rows[row.id]?.term)
           .map(({ commitIndex, id }) => Math.max(0, (rows[id]?.commitIndex ?? 0) - (commitIndex ?? 0)))
           .reduce((total, count) => total + count, 0);
-        return rows[shard] && isServing(rows[shard]) ? { step: 'start', meanwhile } : null;
+        return rows[shard] && isServing(rows[shard]) ? { step: 'get', meanwhile } : null;
       },
       awaits: 'new leader',
     },
+    get: {
+      async perform(demo, { leader }) {
+        await demo.get(demo.backend.nodes.find(({ id }) => id !== leader)?.id ?? '');
+      },
+      caption({ meanwhile, shard }, state, viewer) {
+        const heir = shardRows(state)[shard]?.leader ?? 'Another node';
+        const others = ` Meanwhile, other shards committed ${formatCount(meanwhile, 'write')}.`;
+        return {
+          happened: `${heir} took over shard ${shard}.${meanwhile === 0 ? '' : others}`,
+          ...askToGet(viewer),
+        };
+      },
+      endsWith: 'read',
+    },
+    'look up': LOOK_UP,
     start: {
       async perform(demo, { leader = '' }) {
         demo.stage.title(`Restart ${leader}: it ${CATCHING_UP}`);
+        demo.showLine(`start ${leader}`);
         const startedMs = performance.now();
         await demo.act('start', leader);
         const { shards } = await demo.waitFor('converged', STEP_TIMEOUT_MS);
@@ -154,11 +179,11 @@ export const SHARD_STORY: Story<ShardProgress, ShardResult> = {
         const all = formatCount(shards.length, 'shard');
         demo.stage.say(`${leader} has the data of ${own} of ${all} after ${since(startedMs)} ms`);
       },
-      caption({ leader, meanwhile, shard }, how, state) {
-        const heir = shardRows(state)[shard]?.leader ?? 'Another node';
-        const others = ` Meanwhile, other shards committed ${formatCount(meanwhile, 'write')}.`;
-        return [`${heir} took over shard ${shard}.${meanwhile === 0 ? '' : others}`, how.start(leader)];
-      },
+      caption: ({ leader }, _, viewer) => ({
+        happened: `The ring places each shard. ${keyHint('5', viewer)} draws it; 1 returns.`,
+        next: `Start ${leader} again, and watch it catch up.`,
+        line: `start ${leader}`,
+      }),
       advance({ leader }, state) {
         const isAway = state.nodes.some((node) => node.id === leader && !isPresent(node));
         return isAway ? null : { step: 'add', before: shardRows(state), holders: holdersIn(state) };
@@ -168,6 +193,7 @@ export const SHARD_STORY: Story<ShardProgress, ShardResult> = {
       async perform(demo) {
         const { backend, signal, stage } = demo;
         stage.title('Add a node: the ring moves a few replicas, and the others stay');
+        demo.showLine('node add');
         const { shards: before } = await demo.waitFor('healthy', STEP_TIMEOUT_MS);
         const startedMs = performance.now();
         const request = { count: 1, name: null, asLearners: false };
@@ -179,14 +205,18 @@ export const SHARD_STORY: Story<ShardProgress, ShardResult> = {
         stage.say(`${addedNode} joined in ${since(startedMs)} ms; ${moved.summary}`);
         return { addedNode, movedReplicas: moved.count };
       },
-      caption: ({ leader }, how) => [`${leader} is back, and ${CATCHING_UP}.`, how.add],
+      caption: ({ leader }) => ({
+        happened: `${leader} is back, and ${CATCHING_UP}.`,
+        next: 'Add a node, and watch how few replicas move.',
+        line: 'node add',
+      }),
       advance: ({ holders }, state) => (holdersIn(state) > holders ? { step: 'move' } : null),
     },
     move: {
-      caption: (_, _how, state) => [
-        `The ring has a new node. Shards on the move: ${shardRows(state).filter(isMoving).length}.`,
-        'Wait: each replica arrives as a learner. 5 shows the ring.',
-      ],
+      caption: (_, state) => ({
+        happened: `The ring has a new node. Shards on the move: ${shardRows(state).filter(isMoving).length}.`,
+        next: 'Wait: each replica arrives as a learner.',
+      }),
       advance({ holders }, state) {
         // A node that could not be added is taken back.
         if (holdersIn(state) <= holders) return { step: 'add' };
@@ -197,26 +227,21 @@ export const SHARD_STORY: Story<ShardProgress, ShardResult> = {
     done: {
       async perform(demo, { addedNode, shards = 1 }) {
         demo.stage.title(`Check at ${addedNode}: the acknowledged writes are still there`);
-        const keys = keysOf(shards);
+        const keys = [KEY, ...keysOf(shards)];
         const values = await demo.withKeys(addedNode, (connection) =>
           Promise.all(keys.map((key) => getKey(connection, key))),
         );
-        const lost = keys.find((_, shard) => values[shard] !== 'second');
+        const lost = keys.find((_, index) => values[index] !== VALUE);
         if (lost !== undefined) throw new UserError('LOST_WRITE', `The cluster lost a write of ${lost}.`);
-        demo.stage.say(`get ${KEY}${shards > 1 ? ', and the key of every other shard' : ''}: second`);
+        demo.stage.say(`get ${KEY}, and another key of every shard: ${VALUE}`);
       },
-      caption: ({ before }, _how, state) => [
-        `${movesOf(before, shardRows(state)).summary}. No key changed its shard.`,
-        'Enter opens a shard in all views; Esc returns.',
-        'Or press q, then: conclave up --nodes 5 --shards 16',
-      ],
+      caption: ({ before }, state, viewer) => ({
+        happened: `${movesOf(before, shardRows(state)).summary}. ${keyHint('Enter', viewer)} opens a shard in all views.`,
+        ...whereNext('ring show', 'up --nodes 5 --shards 16', viewer),
+      }),
     },
   },
 };
-
-function placeText(shard: ShardId, leader: string, replicas: readonly string[]): string {
-  return `${KEY} has slot ${keySlot(KEY)}: shard ${shard}, on ${namesOf(replicas)}. ${leader} leads it.`;
-}
 
 type Placed = readonly Pick<ShardRow, 'replicas'>[];
 
@@ -234,11 +259,9 @@ function namesOf(nodes: readonly string[]): string {
   return nodes.toSorted().join(', ');
 }
 
-/** One key of each shard, `KEY` among them. */
+/** One key of each shard, other than `KEY`: writing that again would hide its loss. */
 function keysOf(shards: number): readonly string[] {
-  return shardIds(shards).map((id) =>
-    id === shardOfKey(KEY, shards) ? KEY : keyInShard(id, shards, 'user:'),
-  );
+  return shardIds(shards).map((id) => keyInShard(id, shards, 'probe:'));
 }
 
 /**
@@ -260,15 +283,21 @@ async function writeAndRead(demo: DemoCluster, key: string, value: string, at?: 
   }
 }
 
-function followLeader(progress: ShardProgress, state: ClusterState): Partial<ShardProgress> | null {
-  const { before, shard, step } = progress;
+function followLeader(
+  progress: ShardProgress,
+  state: ClusterState,
+  { key }: Viewer,
+): Partial<ShardProgress> | null {
+  const { before, step } = progress;
   const rows = shardRows(state);
+  const shard = shardOfKey(key ?? KEY, rows.length);
   const leader = rows[shard]?.leader;
   const known = state.nodes.find(({ id }) => id === progress.leader);
   if (known !== undefined && isDown(known)) return { step: 'fail over' };
   // A leader that has just been killed does not answer before it is known to be down.
   if (!leader || (known !== undefined && !isPresent(known))) return null;
-  return { step: bytesOf(rows[shard]) > bytesOf(before[shard]) ? 'kill' : step, leader, before: rows };
+  const isWritten = key !== null || bytesOf(rows[shard]) > bytesOf(before[shard]);
+  return { step: isWritten ? 'kill' : step, shard, leader, before: rows };
 }
 
 /** Unlike its commit index, the data of a shard grows only by writes, not by elections. */

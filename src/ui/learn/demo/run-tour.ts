@@ -1,0 +1,59 @@
+/** Opens the dashboard with a guided tour, on a temporary cluster. */
+import type { BinaryString } from '../../../base/resp/reply.js';
+import type { Clusters } from '../../../cluster/api/clusters.js';
+import type { ShardId } from '../../../contracts/shards/slots.js';
+import type { WriteListener } from '../../dashboard/actions.js';
+import type { CommandLine } from '../../dashboard/command-line.js';
+import { LiveActions } from '../../dashboard/live/live-actions.js';
+import { LiveSource } from '../../dashboard/live/live-source.js';
+import { TIMEOUT_MS } from './demo-cluster.js';
+import { GuidedDuel, playMove } from './stories/duel.js';
+import { type DemoPlan, nodesFor, storyOf } from './stories/story-of.js';
+import { Tour } from './tour.js';
+
+/**
+ * Runs the tour on a temporary cluster, and resolves as `openDashboard` does. Without `openSession`, the dashboard is read-only,
+ * and the tour asks for commands in another terminal.
+ */
+export function runTour(
+  clusters: Clusters,
+  plan: DemoPlan,
+  openSession: ((cluster: string, timeoutMs: number) => Promise<CommandLine>) | null,
+  signal: AbortSignal,
+): Promise<NodeJS.Signals | null> {
+  return clusters.withTemporary('demo', async (start) => {
+    const backend = await start({ ...plan, ...plan.sharding, nodes: nodesFor(plan), wait: false }, signal);
+    const commandLine = (await openSession?.(backend.name, TIMEOUT_MS)) ?? null;
+    const { openDashboard } = await import('../../dashboard/open-dashboard.js');
+    const actions = commandLine === null ? null : new TourActions(clusters, backend.name, TIMEOUT_MS);
+    return openDashboard({
+      source: new LiveSource(backend),
+      actions,
+      commandLine,
+      caption(store) {
+        if (actions === null) return new Tour(store, storyOf(plan), backend.name);
+        // The cluster is opened for every move: it may have other nodes by then.
+        const duel = new GuidedDuel(store, (move) => playMove(clusters.open(backend.name), move, TIMEOUT_MS));
+        actions.tour = new Tour(store, storyOf(plan, duel));
+        return actions.tour;
+      },
+      leaving: 'quit and delete this cluster',
+      signal,
+    });
+  });
+}
+
+/** Tells the tour which key `w` has written, so that the get and the lookup can suggest it. */
+class TourActions extends LiveActions {
+  tour: Tour | null = null;
+
+  override async write(node: string, shard?: ShardId, onSent?: WriteListener): Promise<string> {
+    let written: BinaryString | null = null;
+    const result = await super.write(node, shard, (command, key) => {
+      written = key;
+      onSent?.(command, key);
+    });
+    this.tour?.onWritten(written);
+    return result;
+  }
+}

@@ -1,0 +1,39 @@
+/** What the stories of all engines share: the kill, and the get and the lookup that follow it. */
+import { type ClusterState, isPresent } from '../../../dashboard/model/cluster-state.js';
+import { type Instruction, inShell, KEY, lineFor, PUT_LINE, remedyFor } from '../instructions.js';
+import type { Progress, Step, Viewer } from '../story.js';
+
+/** A kill is suggested only while the cluster is whole, since a second loss would cost the majority. */
+export function askToKill(target: string, next: string, state: ClusterState): Instruction {
+  return remedyFor(state) ?? (state.nodes.every(isPresent) ? { next, line: `kill ${target}` } : { next });
+}
+
+export function askToGet({ key }: Viewer): Instruction {
+  return key === null
+    ? { next: 'Put a key, so that there is one to get.', line: PUT_LINE }
+    : { next: 'Is your key still there? Get it.', line: lineFor('get', key) };
+}
+
+export const LOOK_UP: Omit<Step<Progress, object>, 'advance'> = {
+  perform: (demo) => demo.lookUp(),
+  caption: (_, _state, { key }) => ({
+    happened: 'A write that a majority has stored survives a crash.',
+    next: 'Now look the key up on the hash ring.',
+    line: lineFor('ring lookup', key ?? KEY),
+  }),
+  endsWith: 'lookup',
+};
+
+/** The prompt takes all text while it is open, so a key needs Esc first. */
+export function keyHint(key: string, { readonlyCluster }: Viewer): string {
+  return readonlyCluster === null ? `Esc, then ${key}` : key;
+}
+
+/** The last step suggests no line, so that one Enter too many neither breaks nor deletes the cluster. */
+export function whereNext(experiment: string, command: string, { readonlyCluster }: Viewer): Instruction {
+  const lines =
+    readonlyCluster === null
+      ? [`Try "${experiment}".`, `Or type quit, then: conclave ${command}`]
+      : [inShell(experiment, readonlyCluster), `Or press q, then: conclave ${command}`];
+  return { next: lines.join('\n') };
+}
