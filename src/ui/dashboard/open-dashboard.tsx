@@ -52,10 +52,6 @@ export async function openDashboard(options: DashboardOptions): Promise<NodeJS.S
     const { leave, suspend } = screen;
     const onAnswer = captionText.onAnswer?.bind(captionText);
     const controller = new Controller({ ...options, store, leave, onAnswer, suspend, terminal: screen });
-    const stopHolding = captionText.subscribe(() => {
-      const note = captionText.takeMoment?.() ?? null;
-      if (note !== null) controller.freezeAt(note);
-    });
     // If the simulation fails, the caller reports the error.
     replay?.complete.then(({ violationMs }) => controller.replayFrom(violationMs), leave);
     const endedBy = await screen.show(
@@ -64,7 +60,6 @@ export async function openDashboard(options: DashboardOptions): Promise<NodeJS.S
       </ThemeContext.Provider>,
       signal,
     );
-    stopHolding();
     controller.close();
     return endedBy;
   } finally {

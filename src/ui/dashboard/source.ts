@@ -68,8 +68,6 @@ export interface Caption {
   current(): readonly string[];
   /** Returns a function that unsubscribes. */
   subscribe(listener: () => void): () => void;
-  /** The text for a decisive moment at which the screen should freeze; null if there was none since the last call. */
-  takeMoment?(): readonly string[] | null;
   /** What a key does that the dashboard has no use for, or Enter at the empty prompt while no line is suggested; null if nothing. */
   keyOf?(key: string): CaptionKey | null;
   /** The line that the empty prompt offers, and that Enter alone runs; null if there is none. Listeners hear of a change. */

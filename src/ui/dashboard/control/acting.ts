@@ -165,8 +165,6 @@ export class Acting {
 
   attempt(busy: string, work: Work): void {
     const { store, view } = this;
-    // A tour froze the screen, and the user has seen enough.
-    if ((view.current().frozen?.note ?? null) !== null) view.change({ frozen: null });
     let shown = busy;
     /** Does nothing while a later action is shown. */
     const show = (text: string | null): void => {

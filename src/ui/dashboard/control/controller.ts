@@ -167,13 +167,12 @@ export class Controller extends Observable {
     this.commands?.open(key);
   }
 
-  /** Runs the line that a tour suggests, or continues a tour that has frozen the screen. Returns false if Enter has another meaning now. */
+  /** Runs the line that a tour suggests, or `otherwise` if there is none. Returns false if Enter has another meaning now. */
   continueTour(suggestion: string | null, otherwise?: () => void): boolean {
     const { commands, state } = this;
     if (commands === null || !commands.isEmpty || !takesSuggestions(state, commands.current().isOpen))
       return false;
-    if (state.frozen?.note) this.change({ frozen: null });
-    else if (suggestion !== null) {
+    if (suggestion !== null) {
       // This very Enter may have released a waiting key, such as K, which the suggestion does not yet know of.
       if (state.busy !== null) return true;
       this.change({ overlay: null });
@@ -301,16 +300,8 @@ export class Controller extends Observable {
       this.change({ frozen: null });
       return;
     }
-    this.freezeWith(null);
-  }
-
-  /**
-   * For a tour that stops at a decisive moment; `note` says why. Does nothing if the user froze the screen, or is choosing
-   * nodes.
-   */
-  freezeAt(note: readonly string[]): void {
-    const { frozen, group } = this.state;
-    if (frozen === null && group === null && this.player === null) this.freezeWith(note);
+    const frames = this.parts.store.remembered();
+    if (frames.length > 0) this.change({ frozen: { frames, position: frames.length - 1 } });
   }
 
   /** Moves by a number of frames, after freezing a live view. */
@@ -354,7 +345,6 @@ export class Controller extends Observable {
       onKeyUse: (use) => this.mark(use),
       onAnswer: (answered) => {
         this.ownWrite.answered();
-        if (this.state.frozen?.note) this.change({ frozen: null });
         this.parts.onAnswer?.(answered);
       },
     });
@@ -391,11 +381,6 @@ export class Controller extends Observable {
     this.letters?.forget();
     this.change({ selected: first.id });
   };
-
-  private freezeWith(note: readonly string[] | null): void {
-    const frames = this.parts.store.remembered();
-    if (frames.length > 0) this.change({ frozen: { frames, position: frames.length - 1, note } });
-  }
 
   /** Stops all movement and returns the frozen frames; null if nothing is recorded yet. */
   private hold(): ViewState['frozen'] {

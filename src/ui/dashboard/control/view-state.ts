@@ -32,8 +32,6 @@ interface Frozen {
   /** The history at the time of freezing; never empty. */
   readonly frames: readonly ClusterState[];
   readonly position: number;
-  /** Why a tour froze it: replaces the caption, one string per line. Null if the user froze it. */
-  readonly note: readonly string[] | null;
 }
 
 interface Playback {

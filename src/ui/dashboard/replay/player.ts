@@ -32,7 +32,7 @@ export class Player {
     if (frames.length === 0) return;
     this.violationMs = violationMs;
     const playback = { isPlaying: false, speed: this.replay.speed, timeMs: frames[0]?.nowMs ?? 0 };
-    this.screen.change({ frozen: { frames, position: 0, note: null }, playback });
+    this.screen.change({ frozen: { frames, position: 0 }, playback });
     if (this.replay.isPlayedAtOnce) this.toggle();
   }
 

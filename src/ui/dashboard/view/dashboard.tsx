@@ -63,14 +63,7 @@ export function Dashboard({ store, controller, caption }: DashboardProps): React
   const cluster = controller.shown();
   const state = focusOf(cluster);
   const names = viewNamesLine(viewTitles(controller.can), VIEW_NAMES.indexOf(ui.view), columns);
-  const banner = bannerLines(
-    state,
-    ui.frozen?.note ?? captionText,
-    theme,
-    columns,
-    noteOf(cluster, controller),
-    names,
-  );
+  const banner = bannerLines(state, captionText, theme, columns, noteOf(cluster, controller), names);
   const isCrowded = rows < SPACIOUS_ROWS_MIN && banner.length > 1;
   // One row less than the terminal: at full height, Ink clears the terminal for every frame.
   const { body, explanation, scrubber, top } = shareRows(rows - 2, {

@@ -44,7 +44,7 @@ export function usePromptLines(
     commands.columns = width;
     commands.rows = Math.max(1, height - CONSOLE_FRAME_ROWS);
   }, [commands, width, height]);
-  const suggestion = takesSuggestions(ui, isOpen) && !ui.frozen?.note ? suggested : null;
+  const suggestion = takesSuggestions(ui, isOpen) ? suggested : null;
   const isShown =
     isOpen || suggestion !== null || (ui.view === 'overview' && (ui.overlay ?? ui.group) === null);
   if (commands === null || room === 0 || !isShown) return [];

@@ -62,9 +62,8 @@ describe('P', () => {
     expect(desk.actions.asked).toEqual(['partition n1']);
   });
 
-  it('continues a frozen screen, which a tour does not freeze meanwhile', () => {
+  it('continues a frozen screen', () => {
     desk.press(' ', 'P');
-    desk.controller.freezeAt(['n1 won the election.']);
     expect(desk.controller.current().frozen).toBeNull();
   });
 
