@@ -6,7 +6,7 @@ import { row } from './rows.js';
 const CAPTION = { title: 'a <title>', description: 'what & how' };
 
 function frame(durationMs: number, ...lines: readonly string[]): Frame {
-  return { cells: lines.map((line) => row(line)), durationMs, note: '' };
+  return { cells: lines.map((line) => row(line)), durationMs };
 }
 
 function animate(...frames: readonly Frame[]): string {
@@ -52,12 +52,6 @@ describe('a frame', () => {
     expect(animate(frame(100, 'one'), frame(100, 'one'), frame(100, 'two'))).toBe(
       animate(frame(200, 'one'), frame(100, 'two')),
     );
-  });
-
-  it('can have a note', () => {
-    const noted = animate(frame(100, 'one'), { ...frame(100, 'one'), note: '4× speed' });
-    expect(shownAt(noted, 50)).toEqual(['one']);
-    expect([...shownAt(noted, 150)].sort()).toEqual(['4× speed', 'one']);
   });
 });
 

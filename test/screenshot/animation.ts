@@ -3,14 +3,12 @@
  * it appears, however many frames it stays for. CSS shows and hides it.
  */
 import type { ScreenCell } from '../ui/terminal/screen-cell.js';
-import { drawn, type Group, type Mark, marksOf, noteOf, usedRows } from './marks.js';
+import { drawn, type Group, type Mark, marksOf, usedRows } from './marks.js';
 import { type Caption, windowOf } from './window.js';
 
 export interface Frame {
   readonly cells: readonly (readonly ScreenCell[])[];
   readonly durationMs: number;
-  /** Shown in the title bar; empty: none. */
-  readonly note: string;
 }
 
 /**
@@ -25,7 +23,7 @@ interface Appearance {
   readonly untilMs: number;
 }
 
-export function durationMsOf(frames: readonly Frame[]): number {
+function durationMsOf(frames: readonly Frame[]): number {
   return frames.reduce((sum, { durationMs }) => sum + durationMs, 0);
 }
 
@@ -34,21 +32,21 @@ export function animationOf(frames: readonly Frame[], caption: Caption): string 
   const totalMs = durationMsOf(frames);
   const rows = Math.max(0, ...frames.map(({ cells }) => usedRows(cells)));
   const columns = Math.max(0, ...frames.flatMap(({ cells }) => cells.map((row) => row.length)));
-  const appearances = appearancesIn(frames, columns);
+  const appearances = appearancesIn(frames);
   const groups = groupsOf(appearances, totalMs);
   const lengths = new Set(appearances.map(({ fromMs, untilMs }) => untilMs - fromMs));
   return windowOf({ rows, columns }, caption, drawn(groups), styleOf([...lengths], totalMs));
 }
 
-function appearancesIn(frames: readonly Frame[], columns: number): readonly Appearance[] {
+function appearancesIn(frames: readonly Frame[]): readonly Appearance[] {
   const done: Appearance[] = [];
   let visible = new Map<string, { readonly mark: Mark; readonly fromMs: number }>();
   let timeMs = 0;
   const hideAllBut = (marks: ReadonlyMap<string, unknown>): void => {
     for (const [key, shown] of visible) if (!marks.has(key)) done.push({ ...shown, untilMs: timeMs });
   };
-  for (const { cells, durationMs, note } of frames) {
-    const marks = [...cells.flatMap(marksOf), ...(note === '' ? [] : [noteOf(note, columns)])];
+  for (const { cells, durationMs } of frames) {
+    const marks = cells.flatMap(marksOf);
     const next = new Map(
       marks.map((mark) => {
         const key = `${mark.style} ${mark.svg}`;

@@ -77,12 +77,6 @@ export function marksOf(row: readonly ScreenCell[], place: number): readonly Mar
   ]);
 }
 
-/** A note at the right end of the title bar of a window with so many columns. */
-export function noteOf(note: string, columns: number): Mark {
-  const svg = `<text class="c3" x="${leftOf(columns)}" y="20" text-anchor="end">${escaped(note)}</text>`;
-  return { layer: 'front', style: 'c3', svg, isDot: false };
-}
-
 interface Run {
   readonly cells: readonly ScreenCell[];
   readonly column: number;

@@ -1,11 +1,11 @@
-/** Films a terminal. The film can run faster than the real time, and then says so. */
+/** Films a terminal. */
 import type { PseudoTerminal } from '../ui/terminal/pseudo-terminal.js';
 import type { Frame } from './animation.js';
 
 /** Each frame lasts this long, or a multiple of it. */
 const FRAME_MS = 100;
 
-interface Shot extends Pick<Frame, 'cells' | 'note'> {
+interface Shot extends Pick<Frame, 'cells'> {
   /** Since the beginning of the film. */
   readonly timeMs: number;
 }
@@ -13,19 +13,10 @@ interface Shot extends Pick<Frame, 'cells' | 'note'> {
 export class Recorder {
   private readonly shots: Shot[] = [];
   private readonly timer: NodeJS.Timeout;
-  private filmMs = 0;
-  private lastMs = performance.now();
-  private currentSpeed = 1;
+  private readonly startedMs = performance.now();
 
   constructor(private readonly terminal: PseudoTerminal) {
     this.timer = setInterval(() => this.shoot(), FRAME_MS);
-    this.shoot();
-  }
-
-  /** How many times faster than the real time the film runs from now on. */
-  set speed(speed: number) {
-    this.shoot();
-    this.currentSpeed = speed;
     this.shoot();
   }
 
@@ -33,19 +24,15 @@ export class Recorder {
   stop(): readonly Frame[] {
     clearInterval(this.timer);
     this.shoot();
-    return this.shots.flatMap(({ cells, note, timeMs }, place) => {
+    return this.shots.flatMap(({ cells, timeMs }, place) => {
       const durationMs = inFrames(this.shots[place + 1]?.timeMs ?? timeMs) - inFrames(timeMs);
-      return durationMs === 0 ? [] : [{ cells, note, durationMs }];
+      return durationMs === 0 ? [] : [{ cells, durationMs }];
     });
   }
 
   private shoot(): void {
-    const nowMs = performance.now();
-    this.filmMs += (nowMs - this.lastMs) / this.currentSpeed;
-    this.lastMs = nowMs;
-    const note = this.currentSpeed === 1 ? '' : `${this.currentSpeed}× speed`;
     const held = this.terminal.isDrawing ? this.shots.at(-1)?.cells : undefined;
-    this.shots.push({ cells: held ?? this.terminal.cells, note, timeMs: this.filmMs });
+    this.shots.push({ cells: held ?? this.terminal.cells, timeMs: performance.now() - this.startedMs });
   }
 }
 

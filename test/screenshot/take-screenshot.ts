@@ -2,7 +2,7 @@
 import { writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import type { PseudoTerminal } from '../ui/terminal/pseudo-terminal.js';
-import { animationOf, durationMsOf, type Frame } from './animation.js';
+import { animationOf, type Frame } from './animation.js';
 import { filmFailover } from './film-failover.js';
 import { showGrid } from './show-grid.js';
 import { showOverview } from './show-overview.js';
@@ -11,25 +11,11 @@ import { svgOf } from './svg.js';
 
 const TITLE = 'conclave dash';
 const FAILOVER =
-  'The conclave dashboard shows the messages between three nodes. The leader replicates a write to both followers. Then it is killed. The election timer of a follower runs out, it asks for votes and becomes the leader, and the next write succeeds.';
+  'The conclave dashboard shows the leader, the term, the commit index and the logs of three nodes, above a prompt. The user puts a key and kills the leader. Another node is elected. The user gets the key, which is still there, and looks it up on the ring.';
 const OVERVIEW =
   'The conclave dashboard: three nodes with their roles, terms and commit indexes; their logs, entry by entry; the links between them; and a timeline in which the leader is killed and a new one is elected while writes continue.';
 const GRID =
   'The conclave dashboard of a cluster with shards: a row for each of twelve shards with its leader, term and commit index, and a column for each of five nodes. One node was killed, and its shards have elected new leaders.';
-
-/** After a split vote, the next election takes as long again. Such a film is too long for a picture. */
-const FILM_MS_MAX = 20_000;
-const TAKES_MAX = 5;
-
-async function filmOneElection(): Promise<readonly Frame[]> {
-  for (let take = 1; take <= TAKES_MAX; take += 1) {
-    const frames = await onStage({ tempo: 'slow', columns: 100, rows: 30 }, filmFailover);
-    const durationMs = durationMsOf(frames);
-    if (durationMs <= FILM_MS_MAX) return frames;
-    console.log(`The film is ${durationMs / 1000} s long, probably after a split vote. Filming again.`);
-  }
-  throw new Error(`no film of at most ${FILM_MS_MAX / 1000} s after ${TAKES_MAX} takes`);
-}
 
 async function wholeFrame(terminal: PseudoTerminal): Promise<Frame['cells']> {
   while (terminal.isDrawing) await terminal.until(() => !terminal.isDrawing, 'the end of a frame');
@@ -55,6 +41,7 @@ const grid = await onStage({ tempo: 'normal', flags, columns: 100, rows: 27 }, a
 });
 save('shards.svg', svgOf(grid, { title: TITLE, description: GRID }));
 
-// The film comes last, because it can fail on a busy machine.
-save('failover.svg', animationOf(await filmOneElection(), { title: TITLE, description: FAILOVER }));
+// The prompt needs this many rows to keep all four commands in sight.
+const film = await onStage({ tempo: 'normal', columns: 100, rows: 38 }, filmFailover);
+save('failover.svg', animationOf(film, { title: TITLE, description: FAILOVER }));
 process.exit(0);
