@@ -68,7 +68,8 @@ const SMALL_TEST = `const { hostname, port } = new URL(process.env.REDIS_URL);
   socket.on('error', () => {}).on('close', () => setTimeout(send, 20)).write('SET greeting hello\\r\\n');
 })();`;
 
-const REPL_PROMPT = /^\S+ \[.*?\]> /;
+/** The prompt of the REPL, or that of the dashboard. */
+const REPL_PROMPT = /^(\S+ \[.*?\]>|:) /;
 
 /** These run until the reader ends them. The test does so once they have printed all that is shown. */
 const ENDLESS = /^conclave (dash|watch)\b/;
@@ -98,7 +99,10 @@ function stepsOf({ language, lines }: CodeBlock): Step[] {
     else if (REPL_PROMPT.test(line)) step.typed.push(line.replace(REPL_PROMPT, ''));
     else step.shown.push(line);
   }
-  return steps;
+  // Without a terminal the dashboard has no prompt, so its lines go to the REPL, which runs them in the same way.
+  return steps.map((step) =>
+    step.command === 'conclave dash' && step.typed.length > 0 ? { ...step, command: 'conclave repl' } : step,
+  );
 }
 
 function steady(line: string): string {
