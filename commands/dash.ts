@@ -1,7 +1,7 @@
 /** `conclave dash`. */
 import { constants } from 'node:os';
 import { boolean } from '@oclif/core/flags';
-import { UserError } from '../src/base/errors/user-error.js';
+import { attempt, UserError } from '../src/base/errors/user-error.js';
 import { readSeparator, readSwitch } from '../src/cluster/api/settings.js';
 import { BaseCommand, type GlobalFlags } from '../src/ui/cli/base-command.js';
 import { commandTableOf } from '../src/ui/cli/command-table.js';
@@ -11,7 +11,7 @@ import type { CommandLine } from '../src/ui/dashboard/command-line.js';
 export default class Dash extends BaseCommand {
   static override summary = 'Watch and control a cluster live.';
   static override description =
-    `Shows the leader, the log of every node, the network between them, locks, a tree of keys with their values, the commands and clients of your application, and events as they happen. Keys kill, pause, start and stop nodes, and split the network; press ? for the full list. The cluster keeps running when you quit.
+    `Shows the leader, the log of every node, the network between them, locks, a tree of keys with their values, the commands and clients of your application, and events as they happen. Type a command, such as "put user:1001 kim", and watch the cluster carry it out. Single keys kill, pause, start and stop nodes, and split the network; press ? for the full list. The cluster keeps running when you quit.
 
 A cluster with shards opens on a grid of shards by nodes; Enter opens a shard.
 
@@ -62,9 +62,12 @@ In a pipe, prints one event per line; with --json, as JSON.`;
       this.context.setExitCode(128 + constants.signals[endedBy]);
       return undefined;
     }
-    this.print(
-      `Closed the dashboard; cluster "${backend.name}" ${this.isUserOf(backend.name) ? 'runs only while it has other users' : 'stays as you left it'}.\nCheck it with: conclave status\n`,
-    );
+    if (attempt(() => this.clusters.find(backend.name) === null))
+      this.print(`Closed the dashboard; cluster "${backend.name}" was deleted.\n`);
+    else
+      this.print(
+        `Closed the dashboard; cluster "${backend.name}" ${this.isUserOf(backend.name) ? 'runs only while it has other users' : 'stays as you left it'}.\nCheck it with: conclave status\n`,
+      );
     return undefined;
   }
 

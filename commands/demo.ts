@@ -106,7 +106,7 @@ In a pipe or with --text, prints the same story with real events and measured ti
     const { openPanelSession } = await import('../src/ui/repl/panel-session.js');
     const table = commandTableOf(this.config);
     const { clusters } = this;
-    return openPanelSession({ table, clusters, timeoutMs, cluster, timeout: null, isTemporary: true });
+    return openPanelSession({ table, clusters, timeoutMs, cluster, timeout: timeoutMs, isTemporary: true });
   }
 
   private async guideRing(): Promise<void> {

@@ -67,6 +67,13 @@ export function checkSelector(selector: string, members: readonly string[]): voi
       const message = `"${name}" cannot be combined with other nodes.`;
       throw usageError('BAD_SELECTOR', message, `Name the nodes, or use ${name} alone.`);
     }
+    // Whoever means one follower must not be sent to all of them, which are a majority.
+    if (name === 'follower')
+      throw usageError(
+        'UNKNOWN_NODE',
+        'There is no node "follower".',
+        `Name one follower: the nodes are ${members.join(', ')}. "followers" means all of them.`,
+      );
     const meant = closest(name, [...members, ...SELECTOR_WORDS]);
     throw usageError(
       'UNKNOWN_NODE',

@@ -31,6 +31,8 @@ export interface DashboardOptions {
   readonly view?: View;
   /** What quitting does, for the help. */
   readonly leaving?: string;
+  /** Quitting ends the cluster, so `q` waits like the other keys that change it. */
+  readonly endsCluster?: boolean;
   /** Closes the dashboard when aborted. */
   readonly signal: AbortSignal;
 }

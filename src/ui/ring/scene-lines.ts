@@ -55,7 +55,7 @@ export function sceneLines(scene: RingScene, view: SceneView): readonly Line[] {
   const shares = shareLines(scene, view, width - textAt);
   const moves = before === null ? keyLines(ring, mark) : moveLines(before, ring, glyphs);
   const magnified = isCrowded(ring) ? magnifiedLines(drawing, Math.min(width, MAGNIFIED_COLUMNS_MAX)) : [];
-  const way = [...magnified, waySentence(drawing, key)];
+  const way = [...magnified, waySentence(drawing, key, scene.down)];
   // The figures for all keys matter more than the magnified piece, and that more than the sample keys.
   const circle = textAt === 0 ? [] : circleLines(drawing, radius);
   const room = height - Math.max(shares.length + 2, circle.length);
@@ -65,14 +65,18 @@ export function sceneLines(scene: RingScene, view: SceneView): readonly Line[] {
   return [...(textAt === 0 ? text : beside(circle, text, textAt)), ...below];
 }
 
-function waySentence({ before, glyphs, mark, names, ring }: RingDrawing, key: string): Line {
+function waySentence(
+  { before, glyphs, mark, names, ring }: RingDrawing,
+  key: string,
+  down: readonly string[],
+): Line {
   const owner = ring.lookup(key);
   const former = before?.lookup(key) ?? owner;
   return [
     { text: `${glyphs.key} ${mark.label}`, bold: true },
     { text: ' belongs to ' },
     { text: owner, bold: true, colour: colourOfNode(names, owner) },
-    { text: ', which has the next ring token.' },
+    { text: down.includes(former) ? ` while ${former} is down.` : ', which has the next ring token.' },
     { text: former === owner ? '' : ` It moves from ${former}.`, colour: 'yellow' },
   ];
 }

@@ -115,7 +115,7 @@ class NotedActions implements DashboardActions {
 
 /** Answers every line with itself in uppercase; `wait` runs until it is aborted. */
 class EchoingCommands implements CommandLine {
-  readonly names = ['get', 'pttl', 'put'];
+  readonly names = ['del', 'get', 'pttl', 'put'];
   readonly example = 'put user:1001 kim';
 
   async run(
@@ -147,6 +147,7 @@ export interface DeskOptions {
   /** Replaces the commands that echo. */
   readonly commandLine?: CommandLine;
   readonly identity?: string;
+  readonly endsCluster?: boolean;
   readonly nodes?: number;
   readonly engine?: Membership['engine'];
   readonly shards?: number;
@@ -192,6 +193,7 @@ export class Desk {
       actions: options.canAct === false ? null : this.actions,
       commandLine: options.canAct === false ? null : (options.commandLine ?? this.commandLine),
       replay,
+      endsCluster: options.endsCluster === true,
       isPretty: options.isPretty,
       separator: options.separator,
       terminal: { lend: (work) => work(), copy: (bytes) => this.copied.push(bytes) },

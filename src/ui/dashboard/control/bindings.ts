@@ -235,7 +235,7 @@ export function bindings(can: Abilities): readonly Binding[] {
   const fitting = can.isInferred
     ? placed.flatMap((binding) => (binding.inferred === null ? [] : { ...binding, ...binding.inferred }))
     : placed;
-  return [...fitting, leaveBinding(can.leaving)];
+  return [...fitting, leaveBinding(can)];
 }
 
 /** The keys that work at this moment. Those of the view on the screen replace others. */
@@ -279,13 +279,14 @@ function whyNotInReplay(key: string): string {
     : 'That key does nothing in a replay. ? lists the keys.';
 }
 
-function leaveBinding(help: string): Binding {
+function leaveBinding({ endsCluster, leaving }: Abilities): Binding {
   return {
     keys: ['q', 'ctrl-c'],
     label: 'q',
     hint: 'quit',
     group: 'other',
-    help: `${help}. Ctrl-Z suspends, fg resumes`,
+    help: `${leaving}. Ctrl-Z suspends, fg resumes`,
+    ...(endsCluster && { intent: () => leaving }),
     run: (controller) => controller.leave(),
   };
 }

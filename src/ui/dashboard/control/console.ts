@@ -125,6 +125,15 @@ export class Console extends Observable {
     this.change({});
   }
 
+  /** If the line is one digit, which is no command, removes it, closes the panel and returns it. Otherwise returns null. */
+  takeDigit(): string | null {
+    const { isOpen, line } = this.state;
+    if (!isOpen || !this.editor.isAtCommand || !/^[1-9]$/.test(line.text)) return null;
+    this.editor.dropUnfinished();
+    this.hide();
+    return line.text;
+  }
+
   close(): void {
     this.editor.close();
   }

@@ -41,6 +41,8 @@ export interface ControllerParts {
   readonly view?: View;
   /** What quitting does, for the help. */
   readonly leaving?: string;
+  /** Quitting ends the cluster, so `q` waits like the other keys that change it. */
+  readonly endsCluster?: boolean;
   readonly leave: () => void;
   /** Called after each line that has run at the prompt. */
   readonly onAnswer?: ((answered: AnsweredLine) => void) | undefined;
@@ -64,6 +66,7 @@ export interface Abilities {
   readonly shards?: ShardPlace | undefined;
   /** What quitting does, for the help. */
   readonly leaving: string;
+  readonly endsCluster?: boolean;
 }
 
 export class Controller extends Observable {
@@ -141,6 +144,7 @@ export class Controller extends Observable {
       ownsProcesses: this.parts.actions?.ownsProcesses === true,
       command: this.commands !== null,
       replay: this.player !== null,
+      endsCluster: this.parts.endsCluster === true,
       isInferred: this.parts.store.source.isInferred === true,
     };
     return { ...abilities, engine: this.engine, leaving, shards: this.shards.place };

@@ -25,16 +25,21 @@ export function pressAll(controller: Controller, names: readonly string[], capti
 export function press(controller: Controller, key: string, caption?: Caption): void {
   const { letters } = controller;
   if (letters?.takesAsSecond(key) === true) return;
-  if (
-    key === 'return' &&
-    controller.continueTour(caption?.suggestion?.() ?? null, caption?.keyOf?.(key)?.run)
-  )
-    return;
+  if (key === 'return' && takesEnter(controller, caption)) return;
   if (controller.takeKey(key)) return;
   controller.remark(null);
   const meaning = meaningOf(controller, key, caption);
   if (letters === null || controller.current().group !== null) meaning?.run();
   else letters.press(key, meaning);
+}
+
+/** Enter continues a tour. It also shows the view whose number stands alone in the prompt, since the numbers stay on the screen. */
+function takesEnter(controller: Controller, caption?: Caption): boolean {
+  const digit = controller.commands?.takeDigit() ?? null;
+  if (digit === null)
+    return controller.continueTour(caption?.suggestion?.() ?? null, caption?.keyOf?.('return')?.run);
+  press(controller, digit, caption);
+  return true;
 }
 
 function meaningOf(controller: Controller, key: string, caption?: Caption): Meaning | null {

@@ -6,7 +6,7 @@ import { BLANK, type Line } from '../../../base/text/span.js';
 import { activeBindings } from '../control/bindings.js';
 import type { Controller } from '../control/controller.js';
 import { pressAll } from '../control/press.js';
-import type { ViewState } from '../control/view-state.js';
+import { takesSuggestions, type ViewState } from '../control/view-state.js';
 import { type ClusterState, focusOf } from '../model/cluster-state.js';
 import type { Caption } from '../source.js';
 import type { DashboardStore } from '../store.js';
@@ -71,14 +71,16 @@ export function Dashboard({ store, controller, caption }: DashboardProps): React
     scrubber: [scrubberLine(ui, theme, columns)].filter((line) => line !== null),
     explanation: [...explanationOf(state, ui, columns), ...partitionLines(cluster, ui)],
   });
-  const viewRows = VIEWS[ui.view].rowsNeeded?.(state.nodes.length) ?? 0;
+  const viewRows = VIEWS[ui.view].rowsNeeded?.(state) ?? 0;
   const prompt = usePromptLines(controller.commands, caption, ui, { width: columns, room: body, viewRows });
   const view = { state, ui, source: store.focusedSource, width: columns, height: body - prompt.length };
   const isTyping = controller.commands?.current().isOpen === true;
+  const isEnterTaken = takesSuggestions(ui, isTyping) && Boolean(caption.keyOf?.('return'));
+  const hinted = activeBindings(controller).filter(({ keys }) => !(isEnterTaken && keys.includes('return')));
   const footer =
     ui.pending !== null && prompt.length === 0
       ? pendingLine(ui.pending, columns)
-      : footerLine(ui, isTyping, activeBindings(controller), theme, columns);
+      : footerLine(ui, isTyping, hinted, theme, columns);
   return (
     <Box flexDirection="column" width={columns} height={rows - 1}>
       <Lines lines={top} width={columns} />

@@ -15,7 +15,7 @@ import { overviewLayout } from './panels/overview-layout.js';
 import { proposalLines } from './panels/proposal-lines.js';
 import { filteredEntries, timelineLines } from './panels/timeline-lines.js';
 import { Picture } from './picture/picture.js';
-import { gridLines } from './shards/grid-lines.js';
+import { GRID_FRAME_ROWS, gridLines } from './shards/grid-lines.js';
 import { type Theme, useTheme } from './theme.js';
 import type { ViewProps } from './view-props.js';
 
@@ -100,13 +100,19 @@ function TimelinePanel({ state, ui, width, height }: Omit<ViewProps, 'source'>):
 
 /** The results of actions appear in the timeline, so it keeps this share of the height, however many shards there are. */
 const TIMELINE_SHARE = 0.2;
+/** With fewer rows, as beside an answer, the timeline gives way if that shows all shards. */
+const SHARED_ROWS_MIN = 15;
 /** With fewer rows, the timeline has no title. */
 const TITLED_ROWS_MIN = 7;
 
 /** A cluster with shards shows this instead. */
 export function GridView({ state, ui, width, height }: ViewProps): ReactElement {
   const theme = useTheme();
-  const grid = gridLines(state, ui, theme, { width, height: height - Math.floor(height * TIMELINE_SHARE) });
+  const fitsWhole = (state.shards ?? 0) + GRID_FRAME_ROWS <= height && height < SHARED_ROWS_MIN;
+  const grid = gridLines(state, ui, theme, {
+    width,
+    height: fitsWhole ? height : height - Math.floor(height * TIMELINE_SHARE),
+  });
   const room = height - grid.length;
   const title: readonly Line[] = room < TITLED_ROWS_MIN ? [] : [BLANK, [{ text: 'TIMELINE', dim: true }]];
   const rows = Math.max(0, room - title.length);

@@ -1,4 +1,5 @@
 /** The views of the dashboard, in the order of their number keys: what each is called, which keys it has, and how it is drawn. */
+
 import type { ReactElement } from 'react';
 import { ENGINES } from '../../../contracts/report/engines.js';
 import type { Binding, ViewBinding } from '../control/binding.js';
@@ -8,10 +9,12 @@ import type { Abilities, Controller } from '../control/controller.js';
 import { keyBindings, keysHelp } from '../control/keys/key-bindings.js';
 import { LOG_BINDINGS, RING_BINDINGS } from '../control/view-bindings.js';
 import { subjectOf, type View } from '../control/view-state.js';
+import type { ClusterState } from '../model/cluster-state.js';
 import { ApplicationView } from './commands/application-view.js';
 import { LocksView } from './coordination/locks-view.js';
 import { KeysView } from './keys/keys-view.js';
 import { GridView, Overview } from './overview.js';
+import { GRID_FRAME_ROWS } from './shards/grid-lines.js';
 import type { ViewProps } from './view-props.js';
 import {
   LinksView,
@@ -54,7 +57,7 @@ interface ViewEntry {
   /** It shows what only conclave's own nodes can be asked for. Such views come last, so the others keep their numbers without them. */
   readonly asksNodes?: true;
   /** The rows that it keeps beside earlier answers of the prompt. Left out if it makes do with any number. */
-  rowsNeeded?(nodes: number): number;
+  rowsNeeded?(state: ClusterState): number;
   draw(drawing: Drawing): ReactElement;
 }
 
@@ -63,7 +66,7 @@ const SUBJECT_VIEWS = { log: LogView, registers: RegistersView, members: Members
 export const VIEWS: Readonly<Record<View, ViewEntry>> = {
   overview: {
     title: ({ shards }) => (shards === undefined ? 'overview' : 'grid'),
-    rowsNeeded: (nodes) => 2 * (nodes + 1),
+    rowsNeeded: ({ nodes, shards }) => (shards === null ? 2 * (nodes.length + 1) : shards + GRID_FRAME_ROWS),
     draw: ({ view }) => (view.state.shards === null ? <Overview {...view} /> : <GridView {...view} />),
   },
   log: {

@@ -11,6 +11,9 @@ import { GuidedDuel, playMove } from './stories/duel.js';
 import { type DemoPlan, nodesFor, storyOf } from './stories/story-of.js';
 import { Tour } from './tour.js';
 
+/** A line that is typed right after the kill must outlast a slow election, and a second one after a split vote. */
+const LINE_TIMEOUT_MS = 30_000;
+
 /**
  * Runs the tour on a temporary cluster, and resolves as `openDashboard` does. Without `openSession`, the dashboard is read-only,
  * and the tour asks for commands in another terminal.
@@ -23,7 +26,7 @@ export function runTour(
 ): Promise<NodeJS.Signals | null> {
   return clusters.withTemporary('demo', async (start) => {
     const backend = await start({ ...plan, ...plan.sharding, nodes: nodesFor(plan), wait: false }, signal);
-    const commandLine = (await openSession?.(backend.name, TIMEOUT_MS)) ?? null;
+    const commandLine = (await openSession?.(backend.name, LINE_TIMEOUT_MS)) ?? null;
     const { openDashboard } = await import('../../dashboard/open-dashboard.js');
     const actions = commandLine === null ? null : new TourActions(clusters, backend.name, TIMEOUT_MS);
     return openDashboard({
@@ -38,6 +41,7 @@ export function runTour(
         return actions.tour;
       },
       leaving: 'quit and delete this cluster',
+      endsCluster: true,
       signal,
     });
   });

@@ -30,6 +30,7 @@ export async function runDash(plan: LabPlan, parent: string, signal: AbortSignal
       commandLine: new LabCommands(run),
       caption: () => source,
       leaving: 'quit, end the nodes, and print the report',
+      endsCluster: true,
       signal: AbortSignal.any([signal, failed.signal]),
     });
     for (const node of run.nodes) run.start(node).catch((error: unknown) => failed.abort(error));

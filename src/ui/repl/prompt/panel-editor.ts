@@ -10,6 +10,8 @@ export interface PromptState {
   readonly hint: string | null;
   /** A command runs, and the line shows what is typed ahead. */
   readonly isRunning: boolean;
+  /** How many entered lines wait for the running command. */
+  readonly queuedLines: number;
   /** The running command has asked a question, which the line answers. */
   readonly isAsking: boolean;
 }
@@ -43,6 +45,7 @@ export class PanelEditor extends Editor {
       line: { text, cursor: isReading ? editor.cursor : text.length },
       hint: more > 0 ? `Enter runs this and ${formatCount(more, 'more line')}, Ctrl-C cancels` : hint,
       isRunning: !isReading,
+      queuedLines: this.keys.lineCount,
       isAsking: this.question !== null,
     };
   }
@@ -53,8 +56,12 @@ export class PanelEditor extends Editor {
 
   /** Whether Ctrl-C has nothing to end. */
   get isIdle(): boolean {
-    const isEmpty = this.editor.line === '' && !this.continued.isOpen && !this.held;
-    return this.isReading && isEmpty && (this.search ?? this.question) === null;
+    return this.isAtCommand && this.editor.line === '';
+  }
+
+  /** Whether Enter would run the line by itself, as a whole command. */
+  get isAtCommand(): boolean {
+    return this.isReading && !this.continued.isOpen && !this.held && (this.search ?? this.question) === null;
   }
 
   press(input: Input): void {

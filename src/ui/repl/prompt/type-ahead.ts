@@ -13,6 +13,15 @@ export class TypeAhead {
     return typeof last === 'string' ? last : '';
   }
 
+  /** Empty lines do not count. */
+  get lineCount(): number {
+    const { waiting } = this;
+    return waiting.filter(
+      (input, at) =>
+        typeof input !== 'string' && input.name === 'return' && typeof waiting[at - 1] === 'string',
+    ).length;
+  }
+
   add(input: Input): void {
     const isJoined = typeof input === 'string' && this.lastText !== '';
     this.waiting.push(isJoined ? this.waiting.pop() + input : input);

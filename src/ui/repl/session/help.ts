@@ -80,7 +80,7 @@ const OVERVIEW = [
     ['status', 'Show the nodes and the leader.'],
     ['kill leader', 'Kill a node; "start all" brings it back.'],
     ['HSET user:1 name Ada', 'Send any Redis command.'],
-    ['quit', 'Leave; the cluster keeps running.'],
+    ['quit', 'Leave; the cluster keeps running, except in the tour.'],
   ]),
   section('More help', [
     ['help COMMAND', 'The arguments and flags of a command, such as put.'],

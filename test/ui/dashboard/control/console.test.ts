@@ -49,7 +49,8 @@ it('Ctrl-C stops the command, then clears the line, then closes the command line
   const { commands } = desk.controller;
   type('wait\n');
   await expect.poll(() => commands!.current().isRunning).toBe(true);
-  type('more');
+  type('next\n\nmore');
+  expect(commands!.current().queuedLines).toBe(1);
   desk.press('ctrl-c');
   await expect.poll(() => commands!.current().isRunning).toBe(false);
   expect([said(), line()]).toEqual([['typed wait', 'message ended'], '|']);
@@ -97,7 +98,7 @@ it('keeps at most 2000 lines of scrollback, and the position in it', async () =>
   const { desk, type } = open();
   const { commands } = desk.controller;
   for (let count = 0; count < 1100; count += 1) {
-    type(`${count}\n`);
+    type(`x${count}\n`);
     await expect.poll(() => commands!.current().isRunning, { interval: 0 }).toBe(false);
   }
   expect(commands!.scrollback.lines).toHaveLength(2000);

@@ -16,7 +16,7 @@ afterEach(() => void vi.useRealTimers());
 
 async function open(view = VIEW_NAMES[0]!, caption = NO_CAPTION) {
   const names = firstWordsOf(await commandsInProcess());
-  const desk = await busyDesk();
+  const desk = await busyDesk({ endsCluster: true });
   desk.commandLine.names.push(...names);
   const { controller } = desk;
   onTestFinished(() => controller.close());
@@ -49,13 +49,14 @@ it.for(VIEW_NAMES)(
     );
     const random = new Random(TEST_SEED, view);
     const before = controller.current();
-    // The first letter of quit does what the word would. In the view of keys, v enters a line, and no supported command begins with it.
-    for (const name of names.filter((one) => one !== 'quit' && !(view === 'keys' && one.startsWith('v')))) {
+    // In the view of keys, v enters a line, and no supported command begins with it.
+    for (const name of names.filter((one) => !(view === 'keys' && one.startsWith('v')))) {
       const text = `${name.replace(/./g, (letter) => (random.chance(0.5) ? letter.toUpperCase() : letter))} cart:add y`;
       type(text, () => random.integer(0, 400));
       expect([line(), desk.actions.asked, desk.copied, controller.current()]).toEqual([text, [], [], before]);
       type(['escape']);
     }
+    expect(desk.hasLeft).toBe(false);
   },
 );
 
@@ -142,6 +143,19 @@ it.for([
   expect(desk.actions.asked).toEqual([]);
 });
 
+it('in the view of keys, "exec" opens no editor', async () => {
+  const { controller, line, type } = await open('keys');
+  const edit = vi.spyOn(controller.keys!.actions, 'edit');
+  type('exec');
+  expect([line(), edit.mock.calls]).toEqual(['exec', []]);
+});
+
+it('the number of a view, entered at the prompt, shows that view', async () => {
+  const { controller, line, type } = await open();
+  type([':', '5', 'return']);
+  expect([controller.current().view, line()]).toEqual(['ring', null]);
+});
+
 it('Ctrl-C leaves a filter, and only then the dashboard', async () => {
   const { controller, desk, type } = await open();
   type(['/', 'x', 'ctrl-c']);
@@ -158,6 +172,7 @@ it.for([
   ['D', []],
   ['P', []],
   ['9', []],
+  [':5', []],
 ] as const)('after the keys "%s", Enter in a tour runs %j', async ([keys, lines]) => {
   const { desk, type } = await open('overview', { ...NO_CAPTION, suggestion: () => 'kill leader' });
   const run = vi.spyOn(desk.commandLine, 'run');

@@ -198,6 +198,13 @@ test('deleting a branch spares the keys that the filter hides', async () => {
   expect(await data.send(['DBSIZE'])).toBe(18);
 });
 
+test('the d of a typed "del" asks no late question, which the y of a key would answer', async () => {
+  const { screen, sees } = await open(new Data().fill(3));
+  await sees('3 keys in all');
+  await screen.type('de');
+  await sees(/Nothing was deleted. Stopped.*: de/s);
+});
+
 test('a key that is pressed during the count prevents the question, and Esc stops a deletion', async () => {
   const data = new Data().fill(3000);
   const { desk, sees } = await open(data);

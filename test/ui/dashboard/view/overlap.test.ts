@@ -38,12 +38,14 @@ it.for(VIEW_NAMES)('no cell of the view %s has two texts, at random sizes', asyn
     () => 'A line of the tour, which may have to wrap.',
   );
   const shown = await Shown.open(desk, { caption });
-  for (const keys of ['', '', '', '', ':', ':', 'answer', 'answer', 'answer', '?', '\r', 'P']) {
+  for (const [round, keys] of ['', '', '', '', '', ':', 'answer', 'answer', '?', '\r', 'P'].entries()) {
     desk.press('escape');
     desk.controller.show(view);
     if (keys === 'answer') await desk.controller.commands!.enter('word '.repeat(random.integer(1, 100)));
     await shown.type(keys === 'answer' ? '' : keys);
-    const [columns, rows] = [random.integer(10, 160), random.integer(4, random.pick([12, 24, 50]))];
+    const columns = random.integer(10, 160);
+    // A view is most likely to outgrow its room on the lowest screens.
+    const rows = round < 3 ? 4 + 2 * round : random.integer(4, random.pick([12, 24, 50]));
     await shown.resize(columns, rows);
     const taken = new Set<string>();
     const shared = cellsOf(shown.root).find((cell) => taken.size === taken.add(cell).size);

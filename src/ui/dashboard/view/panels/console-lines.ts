@@ -71,10 +71,11 @@ function colourOf(kind: ConsoleLine['kind']): Span['colour'] {
 
 /** `offer` is null unless the prompt is empty. */
 export function promptLine(state: ConsoleState, offer: Offer | null, { glyphs }: Theme, width: number): Line {
-  const { hint, isOpen, isRunning, line, prompt } = state;
+  const { hint, isOpen, isRunning, line, prompt, queuedLines } = state;
   if (offer !== null) return offerLine(offer, isOpen, width);
   if (!isOpen) return [COLON, { text: 'a command is running; press : to see it', dim: true }];
-  const remark = isRunning ? 'running; Ctrl-C stops it' : (hint ?? '');
+  const queue = queuedLines === 0 ? '' : `, ${formatCount(queuedLines, 'line')} queued`;
+  const remark = isRunning ? `running${queue}; Ctrl-C stops it` : (hint ?? '');
   return [
     ...editedLine(isRunning ? glyphs.ellipsis : prompt, line.text, line.cursor, width),
     { text: remark, dim: true },
@@ -92,8 +93,12 @@ function offerLine({ example, suggestion }: Offer, isOpen: boolean, width: numbe
       [...start, dim(`type a command, such as "${example}" or "help"`)],
       [...start, dim(`try "${example}"`)],
     );
-  const line: Line = [...start, { text: suggestion, colour: 'cyan' }, { text: '   Enter', bold: true }];
-  return firstThatFits(width, [...line, dim(' runs this, or type your own')], line);
+  const line: Line = [...start, { text: `${suggestion}   `, colour: 'cyan' }];
+  return firstThatFits(
+    width,
+    [...line, { text: 'Enter', bold: true }, dim(' runs this, or type your own')],
+    [...line, { text: '(Enter)', bold: true }],
+  );
 }
 
 /** A key that waits, in place of the prompt. */

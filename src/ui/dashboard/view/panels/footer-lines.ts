@@ -54,7 +54,7 @@ const HINT_ORDER = [
 ];
 
 const COMMAND_HINTS: readonly Hint[] = [
-  { label: 'Esc', hint: 'close, to use keys' },
+  { label: 'Esc', hint: 'close the prompt' },
   { label: 'quit', hint: 'leave' },
   { label: 'help', hint: 'commands' },
   { label: 'Tab', hint: 'complete' },

@@ -24,7 +24,7 @@ export interface GridSelection {
 }
 
 /** The titles above the shards, and the totals and the legend below them. */
-const GRID_FRAME_ROWS = 3;
+export const GRID_FRAME_ROWS = 3;
 
 const [SHARD_COLUMNS, SLOTS_COLUMNS, TERM_COLUMNS, COMMIT_COLUMNS] = [7, 13, 5, 11];
 const LEADER_COLUMNS = 8;

@@ -129,7 +129,11 @@ export const SHARD_STORY: Story<ShardProgress, ShardResult> = {
       },
       caption: ({ leader, shard }, state) => ({
         happened: `Shard ${shard} has committed the write.`,
-        ...askToKill(leader, `Now kill its leader, ${leader}, and watch the other shards.`, state),
+        ...askToKill(
+          leader,
+          `Now kill its leader, ${leader}. Other leaders may move too, to even out the load.`,
+          state,
+        ),
       }),
       advance: followLeader,
     },
