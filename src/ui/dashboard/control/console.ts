@@ -22,6 +22,8 @@ interface ConsoleListener {
   onAnswer?(answered: AnsweredLine): void;
 }
 
+/** The views keep naming their keys while the prompt takes all text. */
+const SINGLE_KEY_HINT = '  (for single keys, press Esc first)';
 /** Limits redrawing while a command prints a lot. */
 const OUTPUT_PAUSE_MS = 30;
 
@@ -47,7 +49,10 @@ export class Console extends Observable {
       {
         history: new History(commandLine.historyFile),
         complete: (line, cursor) => commandLine.complete(line, cursor),
-        hint: (line, cursor) => (line === '' ? null : commandLine.hint(line, cursor)),
+        hint: (line, cursor) => {
+          if (line.length === 1) return SINGLE_KEY_HINT;
+          return line === '' ? null : commandLine.hint(line, cursor);
+        },
         quoting: (line) => commandLine.quoting?.(line) ?? 'closed',
         dim: (text) => text,
       },
@@ -146,10 +151,11 @@ export class Console extends Observable {
   }
 
   /** As in a pager, Enter shows more, since many keyboards lack PgDn. After the last page, the view gets its room back. */
-  private readOn(): void {
+  readOn(): void {
     const { columns, rows, scrollback } = this;
     if (scrollback.page(columns, rows).below > 0) scrollback.turnPage(1, columns, rows);
     else scrollback.beginAnswer();
+    this.change({});
   }
 
   private readonly run: CommandLine['run'] = async (line, options) => {

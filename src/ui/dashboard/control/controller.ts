@@ -182,7 +182,10 @@ export class Controller extends Observable {
       this.change({ overlay: null });
       void commands.enter(suggestion);
     } else if (otherwise === undefined) return false;
-    else otherwise();
+    else {
+      commands.readOn();
+      otherwise();
+    }
     return true;
   }
 

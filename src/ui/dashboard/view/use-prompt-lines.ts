@@ -21,6 +21,8 @@ interface PromptRoom {
   readonly viewRows: number;
 }
 
+/** The typed line, one row of answer, and the prompt. */
+const SHORT_ANSWER_ROWS = 3;
 const NEVER = (): (() => void) => () => undefined;
 
 export function usePromptLines(
@@ -49,9 +51,12 @@ export function usePromptLines(
     isOpen || suggestion !== null || (ui.view === 'overview' && (ui.overlay ?? ui.group) === null);
   if (commands === null || room === 0 || !isShown) return [];
   if (ui.pending !== null) return [pendingLine(ui.pending, width)];
-  const offer = commands.isEmpty ? { example: commands.example, suggestion } : null;
+  const { scrollback } = commands;
+  const hidesView =
+    height > SHORT_ANSWER_ROWS && room - height < viewRows && scrollback.page(width, height - 1).below === 0;
+  const offer = commands.isEmpty ? { example: commands.example, hidesView, suggestion } : null;
   return [
-    ...scrollbackLines(commands.scrollback, theme, width, height - 1),
+    ...scrollbackLines(scrollback, theme, width, height - 1),
     promptLine(commands.current(), offer, theme, width),
   ];
 }

@@ -108,7 +108,7 @@ function notAVerb(
     throw usageError(
       'NEEDS_TERMINAL',
       `"${first}" needs the whole terminal.`,
-      `Leave the REPL, then run: conclave ${first}`,
+      `Type quit, then run: conclave ${texts.every((text) => /^[\w.,:=/-]+$/.test(text)) ? texts.join(' ') : first}`,
     );
   }
   const isTopic = verbs.topics.includes(first);

@@ -55,3 +55,10 @@ it.for(VIEW_NAMES)('no cell of the view %s has two texts, at random sizes', asyn
     if (keys === ':' || keys === 'answer') expect(shown.lines.at(-2), screen).toMatch(/^:/);
   }
 });
+
+it('a view with more notes than rows is cut off', async () => {
+  const desk = await busyDesk({ engine: 'paxos' }, LEADERLESS);
+  desk.press('7', ' ');
+  const cells = cellsOf((await Shown.open(desk, { columns: 80, rows: 5 })).root);
+  expect(new Set(cells).size).toBe(cells.length);
+});

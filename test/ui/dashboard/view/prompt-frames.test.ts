@@ -107,7 +107,7 @@ it('a long answer shows from its first line, counts the rest, and gives its room
   await enter('help');
   expect(shown.text).toMatch(/app\n: help\nStart with:\n +put KEY.*help data.*\n… 6 more rows/s);
   await shown.type('\r');
-  await sees(/help all/);
+  await sees(/help all.*\n: +Enter shows more of the cluster/);
   await shown.type('\r');
   await sees(/NODE.*LOG/s);
 });

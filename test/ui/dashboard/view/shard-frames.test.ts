@@ -125,3 +125,10 @@ test('a new cluster of the same name closes the shard', async () => {
   expect(desk.source.opened?.isStopped).toBe(true);
   expect(desk.controller.current().shard).toBe(1);
 });
+
+test('at 40 columns, the grid has a column for every node', async () => {
+  const scene = { nodes: 6, shards: 8 };
+  const desk = new Desk(scene);
+  await desk.feed(...shardedReports(scene));
+  expect((await Shown.open(desk, { columns: 40 })).text).toMatch(/SHARD +COMMIT +n1 n2 n3 n4 n5 n6$/m);
+});

@@ -17,14 +17,16 @@ export const CONSOLE_FRAME_ROWS = 2;
 /** Earlier answers take at most this share of the room, and this many rows. */
 const EARLIER_SHARE = 0.4;
 const EARLIER_ROWS_MAX = 14;
-/** What a running command gets at least, so that its newest row is in sight. */
-const RUNNING_ROWS_MIN = 3;
+/** What a running command gets at least, so that its newest rows are in sight. */
+const RUNNING_ROWS_MIN = 4;
 
 /** What the empty prompt offers. */
 export interface Offer {
   readonly example: string;
   /** The line that Enter alone runs; null outside of a tour. */
   readonly suggestion: string | null;
+  /** The latest answer has taken rows that the view needs, and is read to its end. */
+  readonly hidesView: boolean;
 }
 
 /**
@@ -84,9 +86,10 @@ export function promptLine(state: ConsoleState, offer: Offer | null, { glyphs }:
 
 const COLON: Span = { text: ': ', bold: true, colour: 'cyan' };
 
-function offerLine({ example, suggestion }: Offer, isOpen: boolean, width: number): Line {
+function offerLine({ example, hidesView, suggestion }: Offer, isOpen: boolean, width: number): Line {
   const start: Line = [COLON, ...(isOpen ? [{ text: ' ', hasCursor: true }] : [])];
   const dim = (text: string): Span => ({ text, dim: true });
+  if (suggestion === null && hidesView) return [...start, dim('Enter shows more of the cluster')];
   if (suggestion === null)
     return firstThatFits(
       width,

@@ -49,6 +49,8 @@ interface Grid {
   readonly selection: GridSelection;
   readonly glyphs: Glyphs;
   readonly hasSlots: boolean;
+  /** On a narrow screen, leader, term and state give way to the columns of the nodes, whose signs show most of that. */
+  readonly hasLeaders: boolean;
   readonly cellColumns: number;
 }
 
@@ -74,29 +76,29 @@ export function gridLines(
   ];
 }
 
-function layoutFor(width: number, nodes: number): Pick<Grid, 'cellColumns' | 'hasSlots'> {
+function layoutFor(width: number, nodes: number): Pick<Grid, 'cellColumns' | 'hasLeaders' | 'hasSlots'> {
   const room = width - SHARD_COLUMNS - LEADER_COLUMNS - TERM_COLUMNS - COMMIT_COLUMNS - STATE_COLUMNS;
   const hasSlots = room - SLOTS_COLUMNS >= nodes * (CELL_COLUMNS - 2);
+  const hasLeaders = room + STATE_COLUMNS > nodes * CELL_COLUMNS_MIN;
   const each = Math.floor((room - (hasSlots ? SLOTS_COLUMNS : 0)) / nodes);
-  if (each >= DETAILED_CELL_COLUMNS) return { hasSlots, cellColumns: DETAILED_CELL_COLUMNS };
-  return { hasSlots, cellColumns: Math.max(CELL_COLUMNS_MIN, Math.min(CELL_COLUMNS, each)) };
+  if (each >= DETAILED_CELL_COLUMNS) return { hasLeaders, hasSlots, cellColumns: DETAILED_CELL_COLUMNS };
+  return { hasLeaders, hasSlots, cellColumns: Math.max(CELL_COLUMNS_MIN, Math.min(CELL_COLUMNS, each)) };
 }
 
 type Facts = Readonly<Record<'shard' | 'slots' | 'leader' | 'term' | 'commit' | 'state', Span>>;
 
-function lineOf({ glyphs, hasSlots }: Grid, facts: Facts, cells: readonly Span[]): Line {
+function lineOf({ glyphs, hasLeaders, hasSlots }: Grid, facts: Facts, cells: readonly Span[]): Line {
   const right = (span: Span, columns: number): Span => padded(span, columns, glyphs.ellipsis, true);
   const left = (span: Span, columns: number): Span =>
     padded({ ...span, text: `  ${span.text}` }, columns, glyphs.ellipsis);
   return merged([
     right(facts.shard, SHARD_COLUMNS),
     ...(hasSlots ? [left(facts.slots, SLOTS_COLUMNS)] : []),
-    left(facts.leader, LEADER_COLUMNS),
-    right(facts.term, TERM_COLUMNS),
+    ...(hasLeaders ? [left(facts.leader, LEADER_COLUMNS), right(facts.term, TERM_COLUMNS)] : []),
     right(facts.commit, COMMIT_COLUMNS - 1),
     { text: ' ' },
     ...cells,
-    { ...facts.state, text: `  ${facts.state.text}` },
+    ...(hasLeaders ? [{ ...facts.state, text: `  ${facts.state.text}` }] : []),
   ]);
 }
 
@@ -151,7 +153,10 @@ function totalsLine(grid: Grid, rows: readonly ShardRow[], place: string): Line 
     return signOf(isDown(node) ? 'down' : node.process === 'paused' ? 'paused' : 'silent', grid.glyphs);
   };
   const columns =
-    SHARD_COLUMNS + (grid.hasSlots ? SLOTS_COLUMNS : 0) + LEADER_COLUMNS + TERM_COLUMNS + COMMIT_COLUMNS;
+    SHARD_COLUMNS +
+    (grid.hasSlots ? SLOTS_COLUMNS : 0) +
+    (grid.hasLeaders ? LEADER_COLUMNS + TERM_COLUMNS : 0) +
+    COMMIT_COLUMNS;
   const title = 'leads ';
   return [
     padded({ text: `  ${place}`, bold: true }, columns - title.length, grid.glyphs.ellipsis),

@@ -88,9 +88,13 @@ export const RAFT_STORY: Story<RaftProgress, RaftResult> = {
       advance: followLeader,
     },
     'fail over': {
-      caption: ({ leader }, _, viewer) => ({
+      caption: ({ leader }, { engine }, viewer) => ({
         happened: `${leader} is down. A follower will time out and ask for votes.`,
-        next: `Wait for the election. ${keyHint('6', viewer)} shows its messages; 1 returns.`,
+        // The messages between the members of etcd cannot be observed.
+        next:
+          engine === 'etcd'
+            ? 'Wait for the election.'
+            : `Wait for the election. ${keyHint('6', viewer)} shows its messages; 1 returns.`,
       }),
       advance: (_, state) => leaderOf(state) && { step: 'get' },
       awaits: 'new leader',

@@ -163,7 +163,7 @@ export const SHARD_STORY: Story<ShardProgress, ShardResult> = {
       },
       caption({ meanwhile, shard }, state, viewer) {
         const heir = shardRows(state)[shard]?.leader ?? 'Another node';
-        const others = ` Meanwhile, other shards committed ${formatCount(meanwhile, 'write')}.`;
+        const others = ` Meanwhile, other shards made ${formatCount(meanwhile, 'commit')}.`;
         return {
           happened: `${heir} took over shard ${shard}.${meanwhile === 0 ? '' : others}`,
           ...askToGet(viewer),

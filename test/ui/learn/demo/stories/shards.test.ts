@@ -31,7 +31,7 @@ test('the tour follows a write, a failover and a move', async () => {
     ...(shard === 2 && node === heir && { role: 'leader' }),
   });
   expect(await textAt({ crashed: [leader], change })).toContain(
-    `${heir} took over shard 2. Meanwhile, other shards committed ${2 * (spared - 1)} writes.`,
+    `${heir} took over shard 2. Meanwhile, other shards made ${2 * (spared - 1)} commits.`,
   );
   expect(visit.ran('read')).toBe('ring lookup user:1001');
   expect(visit.ran('lookup')).toBe(`start ${leader}`);
