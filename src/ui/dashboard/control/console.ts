@@ -26,6 +26,7 @@ interface ConsoleListener {
 const SINGLE_KEY_HINT = '  (for single keys, press Esc first)';
 /** Limits redrawing while a command prints a lot. */
 const OUTPUT_PAUSE_MS = 30;
+const QUEUED_LINES_DRAWN_MAX = 10;
 
 export class Console extends Observable {
   /** The width of the panel. */
@@ -85,6 +86,11 @@ export class Console extends Observable {
 
   get example(): string {
     return this.commandLine.example;
+  }
+
+  /** Whether so many lines of a paste wait that a frame for each would take longer than running them. */
+  get hasBacklog(): boolean {
+    return this.state.queuedLines > QUEUED_LINES_DRAWN_MAX;
   }
 
   /** Whether no command runs, and no text is in sight. */
@@ -193,16 +199,23 @@ export class Console extends Observable {
     const lines = (this.unfinished + output).split('\n');
     this.unfinished = lines.pop() ?? '';
     for (const text of lines) this.scrollback.add({ kind, text });
-    this.timer ??= setTimeout(() => this.change({}), OUTPUT_PAUSE_MS);
+    this.timer ??= setTimeout(this.draw, OUTPUT_PAUSE_MS);
   }
 
   private change(changes: Partial<ConsoleState>): void {
-    clearTimeout(this.timer);
-    this.timer = undefined;
     const prompt = this.editor.state;
     const isNewQuestion = prompt.isAsking && !this.state.isAsking;
     if (isNewQuestion) this.scrollback.showEnd();
     this.state = { ...this.state, ...prompt, ...changes, ...(isNewQuestion && { isOpen: true }) };
-    this.notifyListeners();
+    if (this.hasBacklog) this.timer ??= setTimeout(this.draw, OUTPUT_PAUSE_MS);
+    else this.draw();
   }
+
+  /** The scrollback changes in place, so the view needs a new state to notice that. */
+  private readonly draw = (): void => {
+    clearTimeout(this.timer);
+    this.timer = undefined;
+    this.state = { ...this.state };
+    this.notifyListeners();
+  };
 }

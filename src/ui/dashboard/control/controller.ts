@@ -351,7 +351,7 @@ export class Controller extends Observable {
       leave: this.parts.leave,
       onKeyUse: (use) => this.mark(use),
       onAnswer: (answered) => {
-        this.ownWrite.answered();
+        if (this.commands?.hasBacklog !== true) this.ownWrite.answered();
         this.parts.onAnswer?.(answered);
       },
     });
@@ -361,7 +361,7 @@ export class Controller extends Observable {
   private mark(use: KeyUse): void {
     if (use.kind === 'write') this.ownWrite.sent(use.command, use.key);
     const key = toText(use.key ?? '') ?? '';
-    if (key !== this.state.key) this.showKey(key);
+    if (key !== this.state.key && this.commands?.hasBacklog !== true) this.showKey(key);
   }
 
   private get showsKeys(): boolean {

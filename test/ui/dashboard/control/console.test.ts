@@ -1,4 +1,5 @@
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
+import { pasteKey } from '../../../../src/ui/terminal/key-input.js';
 import { Desk } from '../hand-fed-source.js';
 
 /** A dashboard with an open command line. */
@@ -124,4 +125,13 @@ it.each([
     isAsking: false,
     line: { text: '' },
   });
+});
+
+it('a long paste does not cost a frame for each line', async () => {
+  const { desk, said } = open();
+  const draw = vi.fn();
+  desk.controller.commands!.subscribe(draw);
+  desk.press(pasteKey('get a\n'.repeat(200)));
+  await expect.poll(said).toHaveLength(400);
+  expect(draw.mock.calls.length).toBeLessThan(50);
 });

@@ -157,6 +157,8 @@ function totalsLine(grid: Grid, rows: readonly ShardRow[], place: string): Line 
     (grid.hasSlots ? SLOTS_COLUMNS : 0) +
     (grid.hasLeaders ? LEADER_COLUMNS + TERM_COLUMNS : 0) +
     COMMIT_COLUMNS;
+  // A narrow grid has room for only one of the two.
+  if (!grid.hasLeaders && place !== '') return [{ text: `  ${place}`, bold: true }];
   const title = 'leads ';
   return [
     padded({ text: `  ${place}`, bold: true }, columns - title.length, grid.glyphs.ellipsis),
