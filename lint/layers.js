@@ -27,6 +27,7 @@ const LAYERS = {
     versions: PURE,
     faults: PURE,
     journal: NODE,
+    liveness: NODE,
     recording: PURE,
     report: PURE,
     trace: PURE,

@@ -38,6 +38,11 @@ export class EventQueue {
     this.rise(this.heap.length - 1);
   }
 
+  /** Lets time pass in which nothing runs. The actions that were due meanwhile then run late, in their order. */
+  standStill(durationMs: number): void {
+    this.currentMs += durationMs;
+  }
+
   /** Advances time to the next action and runs it. */
   runNext(): void {
     const next = this.heap[0];
@@ -47,7 +52,7 @@ export class EventQueue {
       this.heap[0] = last;
       this.sink();
     }
-    this.currentMs = next.timeMs;
+    this.currentMs = Math.max(this.currentMs, next.timeMs);
     next.action();
   }
 

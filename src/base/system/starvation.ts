@@ -1,0 +1,73 @@
+/**
+ * Finds out whether a process waits for the processor or the disk, from the scheduler's statistics in /proc. Other systems give no
+ * evidence: asking `ps` would add to the load that is in question.
+ */
+import { readdirSync, readFileSync } from 'node:fs';
+import { attempt } from '../errors/user-error.js';
+
+const NS_PER_MS = 1e6;
+/** A thread is starved if it has waited for the processor for more than this share of the time. */
+const WAITING_SHARE_MAX = 1 / 2;
+
+export interface ThreadSample {
+  /** As in proc_pid_stat(5): `R` wants the processor, `D` waits for the disk, and `T` and `t` are stopped. */
+  readonly state: string;
+  readonly ranMs: number;
+  /** The time in the queue of a processor. The kernel adds each wait only when it ends. */
+  readonly queuedMs: number;
+}
+
+export interface ProcessSample {
+  readonly atMs: number;
+  /** By id: the main thread, and the others that are not asleep. */
+  readonly threads: ReadonlyMap<string, ThreadSample>;
+}
+
+/** Any thread counts, because the main thread sleeps while it waits for one that collects garbage or writes to the disk. */
+export function wasStarved(before: ProcessSample, after: ProcessSample): boolean {
+  if ([...after.threads.values()].some(({ state }) => 'TtZ'.includes(state))) return false;
+  return [...after.threads].some(([id, now]) => {
+    const then = before.threads.get(id);
+    if (then === undefined) return false;
+    const stillWaits = isAwake(then.state) && isAwake(now.state) && now.ranMs === then.ranMs;
+    return stillWaits || now.queuedMs - then.queuedMs > WAITING_SHARE_MAX * (after.atMs - before.atMs);
+  });
+}
+
+/** Compares each look at a group of processes with the one before it. */
+export class StarvationCheck {
+  private last: ProcessSample | null = null;
+
+  look(pids: readonly number[]): boolean {
+    const before = this.last;
+    this.last = { atMs: performance.now(), threads: new Map(pids.flatMap(threadsOf)) };
+    return before !== null && wasStarved(before, this.last);
+  }
+}
+
+/** A process and those that it has started, as a gateway starts its member of etcd. */
+export function withChildren(pid: number): readonly number[] {
+  return [pid, ...(read(`/proc/${pid}/task/${pid}/children`).match(/\d+/g) ?? []).map(Number)];
+}
+
+function threadsOf(pid: number): readonly (readonly [string, ThreadSample])[] {
+  const folder = `/proc/${pid}/task`;
+  return (attempt(() => readdirSync(folder)) ?? []).flatMap((id) => {
+    const stat = read(`${folder}/${id}/stat`);
+    const state = stat.charAt(stat.lastIndexOf(')') + 2);
+    if (id !== `${pid}` && !isAwake(state)) return [];
+    const [ranNs = 0, queuedNs = 0] = read(`${folder}/${id}/schedstat`).split(' ').map(Number);
+    // A kernel without these statistics shows zeros, or has no such file.
+    return ranNs > 0
+      ? [[id, { state, ranMs: ranNs / NS_PER_MS, queuedMs: queuedNs / NS_PER_MS }] as const]
+      : [];
+  });
+}
+
+function isAwake(state: string): boolean {
+  return state === 'R' || state === 'D';
+}
+
+function read(file: string): string {
+  return attempt(() => readFileSync(file, 'utf8')) ?? '';
+}
