@@ -60,13 +60,13 @@ export class PaxosCore<Reply> {
       : 0;
   }
 
-  /** Advances time by one tick. */
-  tick(): void {
+  /** Advances time by one tick. `ticksLeft` lets the driver give more time to a request that has reached its deadline. */
+  tick(ticksLeft: (request: number) => number = () => 0): void {
     this.state.nowTick += 1;
-    this.proposer.tick();
+    this.proposer.tick(ticksLeft);
     if (this.state.isRecovering) this.recovery.tick();
     else this.collector.tick();
-    this.changes.tick();
+    this.changes.tick(ticksLeft);
     this.settle();
   }
 

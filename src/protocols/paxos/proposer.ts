@@ -83,11 +83,18 @@ export class Proposer<Reply> {
     return this.requests.count === 0 && this.announcements.isEmpty;
   }
 
-  tick(): void {
+  /** See `PaxosCore.tick`. */
+  tick(ticksLeft: (request: number) => number): void {
+    const leftOf = ({ deadlineTick, name }: Request<Reply>): number => {
+      if (this.state.nowTick < deadlineTick) return Number.POSITIVE_INFINITY;
+      return name === null ? 0 : ticksLeft(name);
+    };
     this.isConflictReported = false;
     this.announcements.tick();
-    for (const request of this.requests.takeExpired(this.state.nowTick)) this.refuse(request, 'noQuorum');
-    for (const operation of this.requests.allActive()) this.tickOperation(operation);
+    for (const request of this.requests.takeExpired((each) => leftOf(each) <= 0))
+      this.refuse(request, 'noQuorum');
+    for (const operation of this.requests.allActive())
+      this.tickOperation(operation, leftOf(operation.request));
   }
 
   /**
@@ -99,8 +106,7 @@ export class Proposer<Reply> {
     const { isRemoved, nowTick } = this.state;
     this.announcements.clear();
     if (isRemoved) {
-      for (const request of this.requests.takeExpired(Number.POSITIVE_INFINITY))
-        this.refuse(request, 'removed');
+      for (const request of this.requests.takeExpired(() => true)) this.refuse(request, 'removed');
     }
     for (const operation of this.requests.allActive()) {
       if (isRemoved) this.fail(operation, 'removed');
@@ -311,12 +317,16 @@ export class Proposer<Reply> {
     }
   }
 
-  private tickOperation(operation: Operation<Reply>): void {
+  /** `extraTicks`: what is left after its deadline; Infinity before that. */
+  private tickOperation(operation: Operation<Reply>, extraTicks: number): void {
     const { nowTick, options } = this.state;
-    const { request, round } = operation;
-    if (nowTick >= request.deadlineTick) this.fail(operation, 'noQuorum');
+    const { round } = operation;
+    if (extraTicks <= 0) this.fail(operation, 'noQuorum');
     else if (round === null) {
-      if (nowTick >= operation.retryTick) this.prepare(operation);
+      // The backoff after a very slow round must not use up the time that is left once the nodes are quick again.
+      const isLastChance =
+        extraTicks <= options.requestTicks / 2 && operation.retryTick - nowTick > extraTicks / 2;
+      if (nowTick >= operation.retryTick || isLastChance) this.prepare(operation);
     } else if (nowTick - round.sentTick >= options.resendTicks) this.proceed(operation, round);
   }
 

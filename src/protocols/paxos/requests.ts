@@ -65,10 +65,10 @@ export class Requests<Reply> {
   }
 
   /** Removes and returns the waiting requests that have timed out. */
-  takeExpired(nowTick: number): readonly Request<Reply>[] {
+  takeExpired(hasTimedOut: (request: Request<Reply>) => boolean): readonly Request<Reply>[] {
     const expired: Request<Reply>[] = [];
     for (const { waiting } of this.byKey.values()) {
-      while (waiting[0] !== undefined && waiting[0].deadlineTick <= nowTick) {
+      while (waiting[0] !== undefined && hasTimedOut(waiting[0])) {
         expired.push(waiting[0]);
         waiting.shift();
       }

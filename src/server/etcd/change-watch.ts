@@ -12,6 +12,7 @@ import {
   type WatchEvent,
 } from '../../contracts/etcd/messages.js';
 import type { Host } from '../replica/contract/host.js';
+import { hasTimedOut } from '../replica/contract/timeouts.js';
 import type { Change, ChangeFeed, ChangeListener } from '../store/changes/change.js';
 import { ChangeListeners } from '../store/changes/change-listeners.js';
 import { isDue } from '../store/keyspace/key-record.js';
@@ -39,8 +40,8 @@ export class ChangeWatch implements ChangeFeed {
   private readonly listeners = new ChangeListeners(false);
   private stream: OpenStream | null = null;
   private isAsking = false;
-  /** When the stream must have been confirmed; Infinity once it is. */
-  private deadlineMs = Number.POSITIVE_INFINITY;
+  /** When the stream was opened; Infinity once it is confirmed. */
+  private openedMs = Number.POSITIVE_INFINITY;
   private retryMs = 0;
   private neededMs = 0;
   private hasMissed = false;
@@ -82,7 +83,12 @@ export class ChangeWatch implements ChangeFeed {
     const { listeners, stream } = this;
     if (!listeners.isEmpty) this.neededMs = nowMs;
     if (stream !== null) {
-      if (!stream.isUsable() || nowMs > this.deadlineMs || nowMs - this.neededMs > LINGER_MS) this.close();
+      if (
+        !stream.isUsable() ||
+        hasTimedOut(this.host, this.openedMs, OPEN_MS_MAX) ||
+        nowMs - this.neededMs > LINGER_MS
+      )
+        this.close();
     } else if (listeners.isEmpty) this.position = null;
     else if (!this.isAsking && nowMs >= this.retryMs) this.askRevision();
   }
@@ -131,7 +137,7 @@ export class ChangeWatch implements ChangeFeed {
     this.hasMissed ||= isRestored;
     const { revision } = isRestored ? present : last;
     this.position = { revision, raftTerm: present.raftTerm };
-    this.deadlineMs = this.host.nowMs() + OPEN_MS_MAX;
+    this.openedMs = this.host.nowMs();
     // It does not ask for fragments: etcd measures a fragment again after each event that it adds (`sendFragments`), which takes
     // quadratic time if one revision deletes many keys.
     const create = {
@@ -173,7 +179,7 @@ export class ChangeWatch implements ChangeFeed {
   private confirmed(): void {
     const { hasMissed } = this;
     this.hasMissed = false;
-    this.deadlineMs = Number.POSITIVE_INFINITY;
+    this.openedMs = Number.POSITIVE_INFINITY;
     // Only now, so that listeners who read their keys again miss nothing after that.
     if (hasMissed) this.listeners.missed();
     this.listeners.setLive(true);

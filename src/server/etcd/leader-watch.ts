@@ -2,7 +2,10 @@
  * Notices that the leader of etcd has ended. Until the other members notice, they forward writes to it that never arrive, and
  * whose outcome would stay unknown. So writes wait for the next leader instead.
  */
+
+import { SLOW_MACHINE } from '../../base/progress/timeouts.js';
 import type { Host } from '../replica/contract/host.js';
+import { hasTimedOut } from '../replica/contract/timeouts.js';
 import type { EtcdClient } from './client/etcd-client.js';
 import { leaderAmong } from './describe-gateway.js';
 import type { Members } from './members.js';
@@ -35,7 +38,7 @@ export class LeaderWatch {
     }
     this.lostMs ??= this.host.nowMs();
     this.askSoon();
-    return this.host.nowMs() - this.lostMs < PATIENCE_MS;
+    return !hasTimedOut(this.host, this.lostMs, PATIENCE_MS, SLOW_MACHINE);
   }
 
   private askSoon(): void {

@@ -1,7 +1,9 @@
 /** Receives the messages of all gateways from the feed of changes, for as long as this one has subscribers. */
+
 import type { ErrorReply } from '../../base/resp/reply.js';
 import type { MessageSource } from '../replica/contract/engine.js';
 import type { Host } from '../replica/contract/host.js';
+import { hasTimedOut } from '../replica/contract/timeouts.js';
 import type { Commit } from '../store/changes/change.js';
 import type { Audience } from '../store/publication.js';
 import type { ChangeWatch } from './change-watch.js';
@@ -60,7 +62,7 @@ export class WatchedMessages implements MessageSource {
     const { host, timeoutMs } = this.parts;
     for (const waiter of this.waiters) {
       const waitedMs = host.nowMs() - waiter.startedMs;
-      if (waitedMs >= timeoutMs) this.end(waiter, noMajority(waitedMs));
+      if (hasTimedOut(host, waiter.startedMs, timeoutMs)) this.end(waiter, noMajority(waitedMs));
     }
     if (this.waiters.size > 0 || this.audience?.isEmpty !== true) return;
     this.stopWatching?.();

@@ -5,6 +5,7 @@ import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { onProgress } from '../../base/progress/work-meter.js';
 import { packageVersion } from '../../base/system/package-version.js';
+import { addWitness } from '../../base/system/process-timeouts.js';
 import {
   ETCD_FILE,
   FAULTS_FOLDER,
@@ -13,6 +14,7 @@ import {
   VERSION_HOLD_FILE,
 } from '../../contracts/configuration/configuration.js';
 import { JOURNALS_FOLDER } from '../../contracts/faults/journal.js';
+import { ClusterWitness } from '../../contracts/liveness/cluster-witness.js';
 import { RECORDING_FOLDER } from '../../contracts/recording/recording.js';
 import { ENGINES, hasPast } from '../../contracts/report/engines.js';
 import type { ProcessReport } from '../../contracts/report/process-report.js';
@@ -43,6 +45,7 @@ import { CommandFaults } from './faults/command-faults.js';
 import { DiskFaults } from './faults/disk-faults.js';
 import { type FaultInForce, NodeFaults } from './faults/node-faults.js';
 import { RedisFaults } from './faults/redis-faults.js';
+import { replicaTime } from './faults/replica-time.js';
 import { EventFeed } from './feeds/event-feed.js';
 import { MessageFeed } from './feeds/message-feed.js';
 import { EventLoop } from './loop/event-loop.js';
@@ -52,6 +55,7 @@ import { openReplica } from './open-replica.js';
 import { ClusterVersion } from './peers/cluster-version.js';
 import { OWN_OFFER } from './peers/handshake/offer.js';
 import { PeerTransport } from './peers/peer-transport.js';
+import { peerWitness } from './peers/peer-witness.js';
 import { DEFAULT_TRANSPORT_LIMITS } from './peers/transport-options.js';
 import { FatalError, openPort } from './process/fatal-error.js';
 import { watchFolder } from './process/folder-watch.js';
@@ -172,6 +176,9 @@ export class ClusterNode {
     this.clusterVersion.load();
     this.clusterVersion.holdWhile(join(this.folder, '..', VERSION_HOLD_FILE), () => this.connectMembers());
     onProgress(this.lifeSigns.progressed);
+    addWitness(this.folder, () =>
+      peerWitness(new ClusterWitness(join(this.folder, '..')), transport.faults, this.lifeSigns),
+    );
     this.etcd = await this.startEtcd();
     const replica = await openReplica(configuration, this.host());
     const clients = this.createClients(replica);
@@ -237,30 +244,12 @@ export class ClusterNode {
       fileSystem: this.fileSystem(),
       log,
       interpreter: this.interpreter,
-      nowMs: clock.nowMs,
-      machineMs: () => performance.now(),
-      wallMs: clock.wallMs,
+      ...replicaTime(clock, pauses, this.lifeSigns),
       clusterVersion: () => this.versionInForce,
       random: Math.random,
       randomBytes,
       defer: setImmediate,
       soon: this.loop.soon,
-      // Work that must be done before the process ends does not rely on timers.
-      after: (delayMs, action) => clock.after(delayMs, action),
-      every: (intervalMs, action) =>
-        clock.every(intervalMs, () => {
-          pauses.ticked(intervalMs);
-          this.lifeSigns.ticked(intervalMs);
-          action();
-        }),
-      alarm: (delayMs, action) => {
-        pauses.ticked(delayMs);
-        this.lifeSigns.ticked(delayMs);
-        return clock.alarm(delayMs, () => {
-          this.lifeSigns.ticked(0);
-          action();
-        });
-      },
       send: (to, message) => {
         const left = transport.send(to, message);
         steps.messageSent(to, message, left);
@@ -276,7 +265,6 @@ export class ClusterNode {
       },
       steps,
       workContinues: this.lifeSigns.workContinues,
-      graceMs: this.lifeSigns.graceMs,
       freeMemory: () => this.collectGarbageSoon(),
       failed,
     };

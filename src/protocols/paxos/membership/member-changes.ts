@@ -97,11 +97,13 @@ export class MemberChanges<Reply> {
     );
   }
 
-  tick(): void {
+  /** See `PaxosCore.tick`. */
+  tick(ticksLeft: (request: number) => number): void {
     const { nowTick, options } = this.state;
     const { requested, scan } = this;
     if (requested?.step === 'asking') {
-      if (nowTick >= requested.deadlineTick) this.end({ type: 'refused', reason: this.silenceOf(requested) });
+      if (nowTick >= requested.deadlineTick && ticksLeft(requested.request) <= 0)
+        this.end({ type: 'refused', reason: this.silenceOf(requested) });
       else if (nowTick - requested.sentTick >= options.resendTicks) this.ask(requested);
     }
     if (scan === null) this.takeOver();

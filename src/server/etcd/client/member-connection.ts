@@ -1,6 +1,9 @@
 /** A connection to one member of etcd. It is kept up in the background. */
+
 import { type Channel, connectivityState, Metadata, type StatusObject, status } from '@grpc/grpc-js';
 import { attempt } from '../../../base/errors/user-error.js';
+import { SLOW_MACHINE } from '../../../base/progress/timeouts.js';
+import { timeouts } from '../../../base/system/process-timeouts.js';
 import type { Method } from '../../../contracts/etcd/messages.js';
 import type { Certificates } from '../settings.js';
 import type { CallError } from './call-failure.js';
@@ -169,12 +172,12 @@ export class MemberConnection {
     ended: (result: StatusObject, message: Buffer | null) => void,
   ): void {
     const sentMs = performance.now();
-    const call = this.channel.createCall(
-      path,
-      Date.now() + timeoutMs + 2 * this.roundTripMs,
-      null,
-      null,
-      null,
+    // A deadline of gRPC would also count the time in which the machine stands still, both here and in the member.
+    const call = this.channel.createCall(path, Number.POSITIVE_INFINITY, null, null, null);
+    const timeout = timeouts.start(
+      timeoutMs + 2 * this.roundTripMs,
+      () => call.cancelWithStatus(status.DEADLINE_EXCEEDED, ''),
+      { excuses: SLOW_MACHINE },
     );
     this.calls.add(call);
     let message: Buffer | null = null;
@@ -186,6 +189,7 @@ export class MemberConnection {
       },
       onReceiveStatus: (result) => {
         this.calls.delete(call);
+        timeout.cancel();
         if (isProbe && result.code !== status.DEADLINE_EXCEEDED) {
           this.roundTripMs = Math.min(ROUND_TRIP_MS_MAX, Math.round(performance.now() - sentMs));
         }

@@ -6,6 +6,7 @@
 import type { ErrorReply } from '../../../base/resp/reply.js';
 import { METHODS } from '../../../contracts/etcd/messages.js';
 import type { Host } from '../../replica/contract/host.js';
+import { hasTimedOut } from '../../replica/contract/timeouts.js';
 import type { EtcdClient } from '../client/etcd-client.js';
 import { expiryOf, privateLease, sharedLease } from './lease-ids.js';
 
@@ -85,7 +86,7 @@ export class ExpiryLeases {
     while (this.calls < CALLS_MAX) {
       const next = this.waiting.shift();
       if (next === undefined) return;
-      if (this.host.nowMs() - next.startedMs < this.timeoutMs) this.call(next);
+      if (!hasTimedOut(this.host, next.startedMs, this.timeoutMs)) this.call(next);
       else this.end(next, null, null);
     }
   }

@@ -1,4 +1,5 @@
 /** The calls of one request about locks. Each is repeated while that is harmless and the request has time left. */
+
 import {
   METHODS,
   type Method,
@@ -6,6 +7,7 @@ import {
   type TransactionAnswer,
 } from '../../../contracts/etcd/messages.js';
 import type { Host } from '../../replica/contract/host.js';
+import { timeLeftMs } from '../../replica/contract/timeouts.js';
 import { Refusal, refuse } from '../../store/refusal.js';
 import type { CallFailure } from '../client/call-failure.js';
 import type { EtcdClient } from '../client/etcd-client.js';
@@ -41,7 +43,7 @@ export class LockCalls {
 
   /** Null if nothing was done, and the request should start again. */
   async once(transaction: SentTransaction): Promise<TransactionAnswer | null> {
-    const timeoutMs = Math.max(ATTEMPT_MS_MAX, this.parts.timeoutMs - this.waitedMs);
+    const timeoutMs = Math.max(ATTEMPT_MS_MAX, this.leftMs);
     const result = await this.call(METHODS.transaction, transaction, timeoutMs);
     if (result.type === 'done') return result.answer;
     if (result.type === 'unknown') refuse(outcomeUnknown(result.text, this.waitedMs));
@@ -68,13 +70,17 @@ export class LockCalls {
 
   /** Call it after losing a race, before trying again. */
   checkTime(): void {
-    if (this.waitedMs >= this.parts.timeoutMs) refuse(writtenByOthers());
+    if (this.leftMs <= 0) refuse(writtenByOthers());
   }
 
   /** A request that has changed something must not report that nothing was done. */
   failAfterWrite(thrown: unknown): never {
     if (!(thrown instanceof Refusal)) throw thrown;
     return refuse(outcomeUnknown(`${thrown.reply.code} before the lock was granted`, this.waitedMs));
+  }
+
+  private get leftMs(): number {
+    return timeLeftMs(this.parts.host, this.startedMs, this.parts.timeoutMs);
   }
 
   private get waitedMs(): number {
@@ -96,7 +102,7 @@ export class LockCalls {
   }
 
   private async pause(): Promise<void> {
-    if (this.waitedMs >= this.parts.timeoutMs)
+    if (this.leftMs <= 0)
       refuse(withObstacle(noMajority(this.waitedMs), this.parts.client.certificates.obstacle));
     await new Promise<void>((resolve) => this.parts.host.after(RETRY_MS, resolve));
   }

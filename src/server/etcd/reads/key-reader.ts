@@ -11,6 +11,7 @@ import {
   type TransactionAnswer,
 } from '../../../contracts/etcd/messages.js';
 import type { Host } from '../../replica/contract/host.js';
+import { hasTimedOut } from '../../replica/contract/timeouts.js';
 import { type CallFailure, isTooLong } from '../client/call-failure.js';
 import type { EtcdClient } from '../client/etcd-client.js';
 import { replyTo } from '../error-replies.js';
@@ -163,7 +164,8 @@ export class KeyReader {
     const nowMs = this.host.nowMs();
     const left = requests.filter(({ failed, startedMs }) => {
       const waitedMs = nowMs - startedMs;
-      if (failure.type !== 'refused' && waitedMs < this.options.timeoutMs) return true;
+      if (failure.type !== 'refused' && !hasTimedOut(this.host, startedMs, this.options.timeoutMs))
+        return true;
       failed(replyTo(failure), waitedMs);
       return false;
     });

@@ -11,6 +11,7 @@ import {
 } from '../../../contracts/etcd/messages.js';
 import type { Consistency } from '../../../contracts/report/engines.js';
 import type { Host } from '../../replica/contract/host.js';
+import { hasTimedOut } from '../../replica/contract/timeouts.js';
 import { type CallFailure, isTooLong } from '../client/call-failure.js';
 import type { EtcdClient } from '../client/etcd-client.js';
 import { noMajority, REVISION_GONE, replyTo } from '../error-replies.js';
@@ -112,7 +113,8 @@ export class RangePages {
       const failed = (failure: CallFailure): void => {
         const waitedMs = this.host.nowMs() - startedMs;
         const reply = replyTo(failure);
-        if (reply !== null || waitedMs >= this.timeoutMs) reject(reply ?? noMajority(waitedMs));
+        if (reply !== null || hasTimedOut(this.host, startedMs, this.timeoutMs))
+          reject(reply ?? noMajority(waitedMs));
         else this.host.after(RETRY_MS, () => call(resolve, failed));
       };
       call(resolve, failed);

@@ -1,7 +1,9 @@
 /** Reads keys, and loads large collections, until a command has all that it asks for. All its keys are then as they were at one revision. */
+
 import { ErrorReply } from '../../../base/resp/reply.js';
 import type { Consistency } from '../../../contracts/report/engines.js';
 import type { Host } from '../../replica/contract/host.js';
+import { hasTimedOut } from '../../replica/contract/timeouts.js';
 import { noMajority, partsMissing, writtenByOthers } from '../error-replies.js';
 import type { States } from '../keys/held-key.js';
 import type { KeyCache } from '../keys/key-cache.js';
@@ -25,8 +27,8 @@ export interface TrialRequest {
 interface Reading {
   readonly request: TrialRequest;
   names: readonly string[];
-  /** Loading moves it, because that is progress. */
-  deadlineMs: number;
+  /** When its timeout began. Loading moves it, because that is progress. */
+  sinceMs: number;
   /** The heads whose parts etcd did not have. */
   readonly lost: string[];
 }
@@ -41,7 +43,7 @@ export class TrialReader {
   ) {}
 
   read(names: readonly string[], request: TrialRequest): void {
-    this.readKeys({ request, names, deadlineMs: this.host.nowMs() + this.options.timeoutMs, lost: [] });
+    this.readKeys({ request, names, sinceMs: this.host.nowMs(), lost: [] });
   }
 
   private readKeys(reading: Reading): void {
@@ -58,7 +60,8 @@ export class TrialReader {
     if (trial.reply instanceof ContentNeeded) void this.load(reading, states, trial.reply);
     else if (trial.missing.size === 0) request.done(trial, states);
     // A script may ask for other names each time.
-    else if (this.host.nowMs() > reading.deadlineMs) request.failed(writtenByOthers());
+    else if (hasTimedOut(this.host, reading.sinceMs, this.options.timeoutMs))
+      request.failed(writtenByOthers());
     else {
       reading.names = [...new Set([...names, ...trial.missing])];
       this.readKeys(reading);
@@ -71,7 +74,7 @@ export class TrialReader {
     const startedMs = this.host.nowMs();
     const along = names.map((name) => states.get(name)?.record).filter(isCheapToLoad);
     const failure = await resultOf(() => this.loadAll([...new Set([record, ...along])], states));
-    reading.deadlineMs += this.host.nowMs() - startedMs;
+    reading.sinceMs += this.host.nowMs() - startedMs;
     if (failure instanceof ErrorReply) request.failed(failure);
     else if (record.isLoaded) this.run(reading, states);
     // Parts are deleted only after their head, so the key must have changed.

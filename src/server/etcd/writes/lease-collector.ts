@@ -6,6 +6,7 @@
 
 import { METHODS } from '../../../contracts/etcd/messages.js';
 import type { Host } from '../../replica/contract/host.js';
+import { afterTimeout } from '../../replica/contract/timeouts.js';
 import { isDue } from '../../store/keyspace/key-record.js';
 import type { EtcdClient } from '../client/etcd-client.js';
 import type { NameRange } from '../keys/key-names.js';
@@ -49,7 +50,7 @@ export class LeaseCollector {
     const former = this.leases.get(id);
     if (former !== undefined) this.drop(former);
     this.leases.set(id, lease);
-    this.host.after(timeoutMs, () => this.count(lease, 0));
+    afterTimeout(this.host, timeoutMs, () => this.count(lease, 0));
   }
 
   /** Call it before keys are sent with these leases. Call the result once the outcome is known, and never if it is not. */

@@ -10,6 +10,7 @@ import { ErrorReply, OK } from '../../../base/resp/reply.js';
 import { METHODS } from '../../../contracts/etcd/messages.js';
 import { tooManyWaiting, WITHDRAWN } from '../../replica/contract/error-replies.js';
 import type { Host } from '../../replica/contract/host.js';
+import { hasTimedOut, timeLeftMs } from '../../replica/contract/timeouts.js';
 import { isCollection } from '../../store/keyspace/key-record.js';
 import { type CallFailure, isPermissionDenied, isTooLong, TOO_LARGE } from '../client/call-failure.js';
 import type { EtcdClient } from '../client/etcd-client.js';
@@ -256,7 +257,7 @@ export class WriteQueue {
   private send(batch: WriteBatch): void {
     const { client, host, timeoutMs } = this.parts;
     const sentMs = host.nowMs();
-    const waitedMs = sentMs - Math.min(...batch.writes.map((write) => this.countedFrom(write)));
+    const sinceMs = Math.min(...batch.writes.map((write) => this.countedFrom(write)));
     this.calls += 1;
     this.statistics.calls += 1;
     for (const name of batch.names) this.busy.add(name);
@@ -276,7 +277,7 @@ export class WriteQueue {
     client.call(
       METHODS.transaction,
       looks ? this.priority.withLook(transaction) : transaction,
-      { timeoutMs: Math.max(CALL_MS_MIN, timeoutMs - waitedMs) },
+      { timeoutMs: Math.max(CALL_MS_MIN, timeLeftMs(host, sinceMs, timeoutMs)) },
       (answer) => {
         end();
         if (looks) this.priority.notice(answer);
@@ -381,10 +382,10 @@ export class WriteQueue {
     const { client, host, timeoutMs } = this.parts;
     const nowMs = host.nowMs();
     const oldest = this.waiting[0];
-    if (this.isDeleting || oldest === undefined || nowMs - this.countedFrom(oldest) < timeoutMs) return;
-    const isOverdue = (write: Write): boolean => nowMs - this.countedFrom(write) >= timeoutMs;
-    const overdue = this.waiting.filter(isOverdue);
-    this.waiting = this.waiting.filter((write) => !isOverdue(write));
+    const isOverdue = (write: Write): boolean => hasTimedOut(host, this.countedFrom(write), timeoutMs);
+    if (this.isDeleting || oldest === undefined || !isOverdue(oldest)) return;
+    const overdue = new Set(this.waiting.filter(isOverdue));
+    this.waiting = this.waiting.filter((write) => !overdue.has(write));
     for (const { answer, startedMs } of overdue) {
       const refusal = client.decidedMs > startedMs ? tooBusy : noMajority;
       answer(refusal(nowMs - startedMs));

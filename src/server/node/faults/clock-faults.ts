@@ -30,6 +30,13 @@ export class ClockFaults {
   /** Monotonic milliseconds. */
   readonly nowMs = (): number => this.clock.nowMs();
 
+  /** The time of `performance.now()` at which this clock would have shown `shownMs`, at its present speed. */
+  trueTimeOf(shownMs: number): number {
+    return this.rate === 1
+      ? shownMs - this.clock.gainedMs()
+      : performance.now() - (this.nowMs() - shownMs) / this.rate;
+  }
+
   /** Whole milliseconds since the epoch. */
   readonly wallMs = (): number => Date.now() + Math.round(this.aheadMs());
 

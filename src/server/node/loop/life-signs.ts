@@ -2,14 +2,11 @@
  * Shows others that this node makes progress with long work, so that they do not take it for dead. Only the work itself causes a
  * sign (`work-meter.ts`). A node that is suspended or stuck sends none, and is replaced after the usual timeout.
  */
+import { EXTENSION_MS_MAX, SELF, SIGN_GAP_MS_MAX } from '../../../base/progress/timeouts.js';
 import type { NodeId } from '../../../protocols/consensus/types.js';
 
-/** Signs belong to the same work if they are at most this far apart. It is also the time for a reply to arrive after the work. */
-const GAP_MS_MAX = 1000;
 /** A busy machine causes single signs too. Work is long from this many on, and is marked for the tools once for each as many. */
 const LONG_WORK_SIGNS = 4;
-/** The most that long work adds to a timeout. A request that was lost must end even if the work never does. */
-const GRACE_MS = 120_000;
 const INTERVAL_MS_MAX = 50;
 /** Work that begins this long before a sign would be due cannot rely on the next tick to show that it is long. */
 const LONG_SLEEP_MS = 160;
@@ -49,7 +46,7 @@ export class LifeSigns {
   /** Call this on every tick. `tickMs`: the time until the next one. */
   ticked(tickMs: number): void {
     this.dueMs = this.ports.nowMs() + tickMs + this.intervalMs;
-    this.endlessMs = this.dueMs + GRACE_MS;
+    this.endlessMs = this.dueMs + EXTENSION_MS_MAX;
   }
 
   /** Work has advanced within a turn. */
@@ -79,12 +76,15 @@ export class LifeSigns {
     series.add(this.ports.nowMs());
   }
 
-  /** See `Host`. */
-  readonly graceMs = (peer?: NodeId): number => {
-    const nowMs = this.ports.nowMs();
-    for (const [id, series] of this.ofPeers) if ((peer ?? id) === id && series.isLong(nowMs)) return GRACE_MS;
-    return this.own.isLong(nowMs) ? GRACE_MS : 0;
-  };
+  /** Those that have ever sent a sign. */
+  get peers(): Iterable<NodeId> {
+    return this.ofPeers.keys();
+  }
+
+  /** Whether a peer, or `SELF`, makes progress with long work. */
+  isWorking(name: NodeId): boolean {
+    return (name === SELF ? this.own : this.ofPeers.get(name))?.isLong(this.ports.nowMs()) === true;
+  }
 
   private timeTurn(nowMs: number): void {
     const { afterTurn } = this.ports;
@@ -108,11 +108,11 @@ class Series {
   private lastMs = Number.NEGATIVE_INFINITY;
 
   add(nowMs: number): void {
-    this.count = nowMs - this.lastMs > GAP_MS_MAX ? 1 : this.count + 1;
+    this.count = nowMs - this.lastMs > SIGN_GAP_MS_MAX ? 1 : this.count + 1;
     this.lastMs = nowMs;
   }
 
   isLong(nowMs: number): boolean {
-    return this.count >= LONG_WORK_SIGNS && nowMs - this.lastMs <= GAP_MS_MAX;
+    return this.count >= LONG_WORK_SIGNS && nowMs - this.lastMs <= SIGN_GAP_MS_MAX;
   }
 }

@@ -1,6 +1,8 @@
 /** A connection accepted on the peer port. It is untrusted until it has proved which peer it is. */
 
 import type { Socket } from 'node:net';
+import type { Timeout } from '../../../base/progress/timeouts.js';
+import { timeouts } from '../../../base/system/process-timeouts.js';
 import type { MemberAddress, NodeId } from '../../../protocols/consensus/types.js';
 import type { ReplicaMessage } from '../../replica/contract/replica-message.js';
 import type { Announcement } from './cluster-version.js';
@@ -37,10 +39,10 @@ export class IncomingPeer {
   readonly createdAtMs = Date.now();
   private readonly handshake: AcceptorHandshake;
   private readonly frames: FrameReader;
-  private readonly deadline: NodeJS.Timeout;
+  private readonly deadline: Timeout;
   private readonly remoteAddress: string;
   /** Runs while a frame is incomplete, and sometimes a little longer. */
-  private halfFrameTimer: NodeJS.Timeout | null = null;
+  private halfFrameTimer: Timeout | null = null;
   /** The peer and where it listens, once it is proven. */
   peer: MemberAddress | null = null;
   private ended = false;
@@ -59,7 +61,7 @@ export class IncomingPeer {
     this.handshake = new AcceptorHandshake(options, handlers.admit);
     this.frames = new FrameReader(limits.frameBytesMax);
     this.remoteAddress = socket.remoteAddress ?? 'unknown';
-    this.deadline = setTimeout(() => this.deadlinePassed(), limits.handshakeMs);
+    this.deadline = timeouts.start(limits.handshakeMs, () => this.deadlinePassed());
     socket.setNoDelay(true);
     socket.on('data', (chunk: Buffer) => this.take(chunk));
     socket.on('error', () => socket.destroy());
@@ -119,7 +121,7 @@ export class IncomingPeer {
       return;
     }
     if (this.peer === null) return;
-    clearTimeout(this.deadline);
+    this.deadline.cancel();
     this.handlers.proven(this.peer);
   }
 
@@ -156,13 +158,13 @@ export class IncomingPeer {
   /** The idle timeout of the socket does not work here: once it has fired, it is not restarted. */
   private awaitRestOfFrame(): void {
     if (this.halfFrameTimer !== null) {
-      this.halfFrameTimer.refresh();
+      this.halfFrameTimer.restart();
       return;
     }
-    this.halfFrameTimer = setTimeout(() => {
+    this.halfFrameTimer = timeouts.start(this.options.limits.halfFrameMs, () => {
       this.halfFrameTimer = null;
       if (this.frames.isHalfway) this.refuse('halfFrame', 'stopped in the middle of a frame');
-    }, this.options.limits.halfFrameMs);
+    });
   }
 
   private nextFrame(peer: NodeId): ReplicaMessage | Announcement | null {
@@ -179,8 +181,8 @@ export class IncomingPeer {
   }
 
   private clearTimers(): void {
-    clearTimeout(this.deadline);
-    if (this.halfFrameTimer !== null) clearTimeout(this.halfFrameTimer);
+    this.deadline.cancel();
+    this.halfFrameTimer?.cancel();
   }
 
   /** If the other side is a node, sends it the reason, so that both logs show the cause. */

@@ -2,6 +2,7 @@
 
 import { createConnection, type Socket } from 'node:net';
 import { OutputBuffer } from '../../../base/bytes/output-buffer.js';
+import { timeouts } from '../../../base/system/process-timeouts.js';
 import type { MemberAddress, NodeId } from '../../../protocols/consensus/types.js';
 import type { ReplicaMessage } from '../../replica/contract/replica-message.js';
 import { ANNOUNCING_PROTOCOL, type Announcement } from './cluster-version.js';
@@ -79,17 +80,16 @@ export class OutgoingPeer {
     const handshake = new DialerHandshake(secret, offer, { clusterId, from: self, to: this.peer.id });
     const socket = createConnection({ host: this.peer.host, port: this.peer.peerPort, noDelay: true });
     this.socket = socket;
-    const deadline = setTimeout(
-      () => this.giveUp(socket, 'did not finish the handshake in time'),
-      limits.handshakeMs,
+    const deadline = timeouts.start(limits.handshakeMs, () =>
+      this.giveUp(socket, 'did not finish the handshake in time'),
     );
     socket.on('connect', () => socket.write(handshake.opening));
     socket.on('data', (chunk) => {
-      if (this.receive(socket, handshake, chunk)) clearTimeout(deadline);
+      if (this.receive(socket, handshake, chunk)) deadline.cancel();
     });
     socket.on('error', (error) => this.note(error.message));
     socket.on('close', () => {
-      clearTimeout(deadline);
+      deadline.cancel();
       this.lost();
     });
   }

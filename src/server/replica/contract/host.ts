@@ -3,6 +3,7 @@
  * the simulator runs the same replica as a real node, and the same seed gives the same run.
  */
 
+import type { Timeouts } from '../../../base/progress/timeouts.js';
 import type { ReplicaEvent } from '../../../contracts/trace/events.js';
 import type { NodeId } from '../../../protocols/consensus/types.js';
 import type { Interpreter } from '../../store/commands/scripts/interpreter.js';
@@ -55,17 +56,12 @@ export interface Host {
   readonly steps: StepFeed;
   /** Work that runs in slices has used up one, and continues in the next turn. */
   workContinues?(): void;
-  /** How much longer than usual requests may wait at present, because this node or a peer makes progress with long work. With `peer`, other peers do not count. */
-  graceMs?(peer?: NodeId): number;
+  /** Knows which time must not count against a timeout. Use it through `timeouts.ts`. Left out: all time counts. */
+  readonly timeouts?: Pick<Timeouts, 'isStarved' | 'leftMs' | 'start'> | undefined;
   /** Many keys were given up, so their memory can go back to the system. */
   freeMemory?(): void;
   /** The replica cannot continue; its process must end. */
   failed(error: unknown): void;
-}
-
-/** The time by which the timeouts of requests are judged. */
-export function timeoutClockMs(host: Pick<Host, 'graceMs' | 'nowMs'>, peer?: NodeId): number {
-  return host.nowMs() - (host.graceMs?.(peer) ?? 0);
 }
 
 /** Leaves room to count up within the range of exact integers in a double. */

@@ -1,8 +1,11 @@
 /** The interface of a node's replica, for any engine, as used by a process and by the simulator. */
+
+import { SLOW_MACHINE } from '../../../base/progress/timeouts.js';
 import type { GroupId, NodeId, Term } from '../../../protocols/consensus/types.js';
 import type { Engine } from './engine.js';
 import type { Host } from './host.js';
 import type { ReplicaMessage } from './replica-message.js';
+import { hasTimedOut } from './timeouts.js';
 
 const POLL_MS = 5;
 
@@ -60,14 +63,14 @@ export function waitUntil(
   timeoutMs: number,
   host: Pick<Host, 'every' | 'nowMs'>,
 ): Promise<void> {
-  const deadlineMs = host.nowMs() + timeoutMs;
+  const sinceMs = host.nowMs();
   return new Promise((resolve) => {
     if (condition()) {
       resolve();
       return;
     }
     const stopLooking = host.every(POLL_MS, () => {
-      if (!condition() && host.nowMs() < deadlineMs) return;
+      if (!condition() && !hasTimedOut(host, sinceMs, timeoutMs, SLOW_MACHINE)) return;
       stopLooking();
       resolve();
     });

@@ -1,5 +1,7 @@
 /** Long work shows that its node is alive, and leaves room for other work. */
+
 import { afterEach, expect, it } from 'vitest';
+import { SELF } from '../../../../src/base/progress/timeouts.js';
 import { onProgress } from '../../../../src/base/progress/work-meter.js';
 import { ReplyWriter } from '../../../../src/base/resp/reply-writer.js';
 import { LifeSigns } from '../../../../src/server/node/loop/life-signs.js';
@@ -24,21 +26,21 @@ it('a node sends signs only while work holds up its ticks, and requests wait onl
     signs.progressed();
     signs.ticked(10);
   }
-  expect([sent, marks, signs.graceMs()]).toEqual([[], 0, 0]);
+  expect([sent, marks, signs.isWorking(SELF)]).toEqual([[], 0, false]);
   for (; nowMs <= 2000; nowMs += 10) signs.progressed();
   expect([sent, marks]).toEqual([Array(20).fill(true), 5]);
-  expect(signs.graceMs()).toBeGreaterThan(0);
+  expect(signs.isWorking(SELF)).toBe(true);
   nowMs += 1000;
-  expect(signs.graceMs()).toBe(0);
+  expect(signs.isWorking(SELF)).toBe(false);
   for (; nowMs < 4000; nowMs += 10) signs.workContinues();
   expect(sent.at(-1)).toBe(false);
-  expect(signs.graceMs()).toBeGreaterThan(0);
+  expect(signs.isWorking(SELF)).toBe(true);
 });
 
 it('the work of one peer does not hide that another one hangs', () => {
   const signs = new LifeSigns(50, { nowMs: () => 0, send: () => {}, mark: () => {} });
   for (let count = 0; count < 10; count += 1) signs.received('n2');
-  expect([undefined, 'n2', 'n3'].map((peer) => signs.graceMs(peer) > 0)).toEqual([true, true, false]);
+  expect([SELF, 'n2', 'n3'].map((name) => signs.isWorking(name))).toEqual([false, true, false]);
 });
 
 it('a turn that never ends stops sending signs', () => {

@@ -3,6 +3,8 @@
  * applying does, first waits for the writes that were acknowledged.
  */
 
+import { SLOW_MACHINE } from '../../../../base/progress/timeouts.js';
+import { timeouts } from '../../../../base/system/process-timeouts.js';
 import { CATCH_UP_READ, type Engine } from '../../../replica/contract/engine.js';
 import { askEach } from '../../../replica/shared/ask-all.js';
 import type { Client } from './server-context.js';
@@ -21,12 +23,14 @@ export function catchUp(client: Client, groups: readonly Group[], next: () => vo
   }
   let isDone = false;
   const finish = (): void => {
-    clearTimeout(timer);
+    timeout?.cancel();
     if (isDone) return;
     isDone = true;
     next();
   };
-  const timer = client.hasNewWrites ? undefined : setTimeout(finish, TIMEOUT_MS);
+  const timeout = client.hasNewWrites
+    ? undefined
+    : timeouts.start(TIMEOUT_MS, finish, { excuses: SLOW_MACHINE });
   const asked = client.hasNewWrites ? [...new Set([...groups, ...client.writtenShards])] : groups;
   client.hasNewWrites = false;
   askEach(asked, (group, done) => group.read(CATCH_UP_READ, 'linearizable', done), finish);

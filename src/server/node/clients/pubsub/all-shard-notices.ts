@@ -3,7 +3,9 @@
  * this node's replica if there is one, so an event arrives once, also if the shard changes its leader. The streams are open only
  * while someone listens.
  */
+
 import type { Reply } from '../../../../base/resp/reply.js';
+import { timeouts } from '../../../../base/system/process-timeouts.js';
 import type { Shard, Shards } from '../../../replica/contract/engine.js';
 import { NOTICES_REQUEST, type Stream } from '../../../replica/contract/stream.js';
 import type { KeyNotice } from '../../../store/changes/key-events.js';
@@ -43,13 +45,13 @@ export class AllShardNotices {
     const { joining, shards } = this;
     const finish = (): void => {
       if (!joining.delete(catchUp)) return;
-      clearTimeout(timer);
+      timeout.cancel();
       this.listeners.add(receiver);
       subscribe();
     };
     // A replica that lags behind would otherwise report earlier writes, which the client may have seen on its last connection.
     const catchUp = (): void => shards.read(ANY_READ, 'linearizable', shards.all, finish);
-    const timer = setTimeout(finish, READY_MS_MAX).unref();
+    const timeout = timeouts.start(READY_MS_MAX, finish, { keepsAlive: false });
     if (this.streams.length === 0) this.open();
     joining.add(catchUp);
     if (this.unopened.size === 0) catchUp();

@@ -26,6 +26,7 @@ export class PaxosDriver implements Ticked {
     private readonly log: RegisterLog,
     private readonly engine: PaxosEngine,
     private readonly tickMs: number,
+    private readonly requestMs: number,
   ) {
     this.core = parts.core;
     this.host = parts.host;
@@ -76,12 +77,21 @@ export class PaxosDriver implements Ticked {
   }
 
   tickDue(): void {
-    this.core.tick();
+    // The core asks only at a deadline, but the evidence must be collected during the wait.
+    this.ticksLeft();
+    this.core.tick(this.ticksLeft);
     this.engine.tick();
     this.announceChosen();
     if (this.core.hasEffects() || this.log.isSnapshotRequested) this.parts.turns.wake();
     this.ticker.plan();
   }
+
+  /** A request begins between two ticks, so the core reaches its deadline up to a tick early. */
+  private readonly ticksLeft = (request?: number): number => {
+    const startedMs = this.engine.startedMsOf(request);
+    if (startedMs === undefined) return 0;
+    return (this.host.timeouts?.leftMs(startedMs, this.requestMs - this.tickMs) ?? 0) / this.tickMs;
+  };
 
   private carryOut(): void {
     const effects = this.core.takeEffects();

@@ -250,6 +250,13 @@ export class PaxosEngine implements PaxosNodeEngine {
     this.parts.surveys.inspect(registerOf(database, key), answer);
   }
 
+  /** When an open request began; without one, the oldest. */
+  startedMsOf(request?: number): number | undefined {
+    const { memberChanges, pending } = this;
+    const number = request ?? memberChanges.keys().next().value ?? pending.keys().next().value ?? 0;
+    return (pending.get(number) ?? memberChanges.get(number))?.startedMs;
+  }
+
   /** For how long `tick` has nothing to do, unless an input arrives. */
   get quietMs(): number {
     const { host, registers, surveys } = this.parts;

@@ -61,7 +61,7 @@ export class PaxosReplica implements NodeReplica {
     const { log, surveys } = this;
     const { lossReason, wal } = recovered;
     this.engine = new PaxosEngine({ ...parts, dataBytesMax, surveys, log, wal, lossReason });
-    this.driver = new PaxosDriver(parts, log, this.engine, tickMs);
+    this.driver = new PaxosDriver(parts, log, this.engine, tickMs, paxos.requestTicks * tickMs);
   }
 
   /**

@@ -5,6 +5,7 @@
 
 import type { NodeId } from '../../../../protocols/consensus/types.js';
 import { type Host, randomFirstNumber } from '../../contract/host.js';
+import { hasTimedOut } from '../../contract/timeouts.js';
 
 /** Repeat a request after this long, in case it or its answer was lost. */
 const RETRY_MS = 100;
@@ -57,7 +58,7 @@ export class PeerQuestions<Reply> {
     const nowMs = this.host.nowMs();
     for (const [number, asked] of this.asked) {
       const { answers, question } = asked;
-      if (nowMs - asked.startedMs >= question.timeoutMs) this.finish(number, asked);
+      if (hasTimedOut(this.host, asked.startedMs, question.timeoutMs)) this.finish(number, asked);
       else if (nowMs - asked.askedMs >= RETRY_MS) {
         asked.askedMs = nowMs;
         for (const node of question.nodes) if (!answers.has(node)) question.send(node, number);

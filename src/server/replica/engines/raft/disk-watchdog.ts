@@ -4,13 +4,17 @@
  * the time that recent writes took: if all disks are slow, replacing one leader after the other helps no one.
  */
 
+import { type Excuses, SELF } from '../../../../base/progress/timeouts.js';
 import { invariant } from '../../../../protocols/consensus/invariant.js';
+import { type TimeoutHost, timeLeftMs } from '../../contract/timeouts.js';
 import { Queue } from '../../shared/queue.js';
 
 /** Speed of a slow disk that several nodes share. */
 const BYTES_PER_MS_MIN = 2048;
 /** A write may take this many times as long as recent ones. */
 const SAFETY_FACTOR = 3;
+/** A node cannot see the end of a write while it is stalled, and its thread that writes may be starved. */
+const OWN_DELAYS: Excuses = (cause, name) => name === SELF && cause !== 'work';
 
 export class DiskWatchdog {
   /** Bytes of each unfinished write, oldest first. */
@@ -24,41 +28,41 @@ export class DiskWatchdog {
 
   /** `graceMs` is the time allowed for any write, however small. Slow recent writes raise it to at most `usualMsMax`. */
   constructor(
+    private readonly host: TimeoutHost,
     private readonly graceMs: number,
     private readonly usualMsMax: number,
   ) {}
 
-  began(bytes: number, nowMs: number): void {
+  began(bytes: number): void {
     this.pending.push(bytes);
     this.bytes += bytes;
-    if (this.pending.size === 1) this.restartLimit(nowMs);
+    if (this.pending.size === 1) this.restartLimit();
   }
 
   /** The oldest write is done. */
-  ended(nowMs: number): void {
+  ended(): void {
     const bytes = this.pending.shift();
     invariant(bytes !== undefined, 'the disk finished a write that never began');
     this.bytes -= bytes;
-    this.slowestMs = Math.max(nowMs - this.sinceMs - bytes / BYTES_PER_MS_MIN, this.slowestMs / 2);
-    this.restartLimit(nowMs);
-  }
-
-  /** A node cannot see the end of a write during a long turn, so that time is not held against the disk. */
-  overlook(stalledMs: number, nowMs: number): void {
-    if (stalledMs > 0) this.sinceMs = Math.min(this.sinceMs + stalledMs, nowMs);
+    this.slowestMs = Math.max(this.limitMs - this.leftMs - bytes / BYTES_PER_MS_MIN, this.slowestMs / 2);
+    this.restartLimit();
   }
 
   get isIdle(): boolean {
     return this.pending.size === 0;
   }
 
-  hangs(nowMs: number): boolean {
-    return this.pending.size > 0 && nowMs - this.sinceMs > this.limitMs;
+  hangs(): boolean {
+    return this.pending.size > 0 && this.leftMs < 0;
+  }
+
+  private get leftMs(): number {
+    return timeLeftMs(this.host, this.sinceMs, this.limitMs, OWN_DELAYS);
   }
 
   /** Later writes do not extend the limit, so new work never excuses a disk that hangs. */
-  private restartLimit(nowMs: number): void {
-    this.sinceMs = nowMs;
+  private restartLimit(): void {
+    this.sinceMs = this.host.nowMs();
     const usualMs = Math.min(SAFETY_FACTOR * this.slowestMs, this.usualMsMax);
     this.limitMs = Math.max(this.graceMs, usualMs) + this.bytes / BYTES_PER_MS_MIN;
   }

@@ -4,12 +4,14 @@
  * ensures that: here for its own reads, and in `follower-reads.ts` for those of others.
  */
 
+import type { Excuses } from '../../../../base/progress/timeouts.js';
 import { invariant } from '../../../../protocols/consensus/invariant.js';
 import type { LogIndex } from '../../../../protocols/consensus/types.js';
 import type { ReadCommand } from '../../../store/command.js';
 import type { Answer } from '../../contract/engine.js';
 import { readBehindLog, readUnconfirmed } from '../../contract/error-replies.js';
 import type { Host } from '../../contract/host.js';
+import { hasTimedOut } from '../../contract/timeouts.js';
 import type { ClockEntries } from './clock-entries.js';
 
 export interface Read {
@@ -123,20 +125,20 @@ export class LinearizableReads {
     return this.unconfirmed.size + this.confirmed.length === 0;
   }
 
-  /** Answers reads that have timed out by `clockMs`, and repeats refused or lost requests. */
-  tick(clockMs: number = this.host.nowMs()): void {
+  /** Answers reads that have timed out, and repeats refused or lost requests. */
+  tick(excuses?: Excuses): void {
     if (this.isIdle) return;
     const nowMs = this.host.nowMs();
     // The entry that was to expire keys may have been refused, or lost with the leadership.
     this.applied(this.ports.appliedIndex());
     for (const batch of this.unconfirmed) {
-      if (this.gaveUp(batch, clockMs)) this.forget(batch);
+      if (this.gaveUp(batch, excuses)) this.forget(batch);
       else if (nowMs - batch.askedMs >= this.askAgainMs) {
         batch.askedMs = nowMs;
         this.ask(batch);
       }
     }
-    this.confirmed = this.confirmed.filter((batch) => !this.gaveUp(batch, clockMs));
+    this.confirmed = this.confirmed.filter((batch) => !this.gaveUp(batch, excuses));
   }
 
   /** Contexts are never reused, so a late confirmation cannot serve a newer read. */
@@ -171,9 +173,9 @@ export class LinearizableReads {
     this.ports.answer(batch.reads);
   }
 
-  private gaveUp(batch: ReadBatch, nowMs: number): boolean {
-    const waitedMs = nowMs - batch.startedMs;
-    if (waitedMs < this.timeoutMs) return false;
+  private gaveUp(batch: ReadBatch, excuses: Excuses | undefined): boolean {
+    if (!hasTimedOut(this.host, batch.startedMs, this.timeoutMs, excuses)) return false;
+    const waitedMs = this.host.nowMs() - batch.startedMs;
     const error =
       this.unconfirmed.has(batch) || batch.index <= this.ports.appliedIndex()
         ? readUnconfirmed(waitedMs)

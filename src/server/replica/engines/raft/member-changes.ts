@@ -7,7 +7,7 @@ import type { LogEntry, LogIndex, Term } from '../../../../protocols/consensus/t
 import type { RaftCore } from '../../../../protocols/raft/core.js';
 import type { Answer } from '../../contract/engine.js';
 import type { Host } from '../../contract/host.js';
-import { timeoutClockMs } from '../../contract/host.js';
+import { hasTimedOut } from '../../contract/timeouts.js';
 
 interface PendingChange {
   /** The entry that began the change. */
@@ -90,11 +90,10 @@ export class MemberChanges {
 
   tick(): void {
     if (this.isIdle) return;
-    const latestMs = timeoutClockMs(this.host) - this.timeoutMs;
     const reply = new ErrorReply(
       `UNKNOWNOUTCOME no majority confirmed the change within ${this.timeoutMs} ms; it may still be completed`,
     );
-    this.settle(({ startedMs }) => startedMs <= latestMs, reply);
+    this.settle(({ startedMs }) => hasTimedOut(this.host, startedMs, this.timeoutMs), reply);
   }
 
   private answerComplete(): void {

@@ -1,6 +1,7 @@
 /**
  * Drives this node's Raft core: passes input to it and carries out its effects once per turn (`batcher.ts`).
  */
+
 import { carryOut, type EffectPorts } from '../../../../protocols/consensus/drive.js';
 import type { Effects } from '../../../../protocols/consensus/effects.js';
 import type { LogEntry } from '../../../../protocols/consensus/types.js';
@@ -16,6 +17,7 @@ import { FollowerReads } from './follower-reads.js';
 import type { EngineSettings, RaftEngine } from './raft-engine.js';
 import { APPLY_MS, type NodeShares } from './raft-parts.js';
 import type { SnapshotKeeper } from './snapshot-keeper.js';
+import { StarvedPeers } from './starved-peers.js';
 
 /** What the driver needs in addition to the core. */
 export interface DriverParts {
@@ -41,6 +43,7 @@ export class RaftDriver implements Ticked {
   private readonly applier: Applier;
   private readonly disk: DiskWatchdog;
   private diskHangs = false;
+  private readonly starvedPeers: StarvedPeers;
   private readonly followerReads: FollowerReads;
   private tickIsDue = false;
   private tickedMs: number;
@@ -56,7 +59,8 @@ export class RaftDriver implements Ticked {
     this.core = core;
     this.engine = engine;
     this.host = host;
-    this.disk = new DiskWatchdog(times.electionMs, times.requestMs);
+    this.disk = new DiskWatchdog(host, times.electionMs, times.requestMs);
+    this.starvedPeers = new StarvedPeers(core, host, times);
     this.tickedMs = host.nowMs();
     this.applier = new Applier(host, engine, shares.applyMs);
     this.followerReads = new FollowerReads(engine.clockEntries, {
@@ -111,6 +115,7 @@ export class RaftDriver implements Ticked {
 
   step(message: RaftMessage): void {
     this.ticker.catchUp();
+    this.starvedPeers.received(message.from);
     if (message.type === 'readIndex') this.stepRead(message);
     else this.core.step(message);
     this.parts.turns.wake();
@@ -130,17 +135,18 @@ export class RaftDriver implements Ticked {
   }
 
   private send(message: RaftMessage): void {
-    if (this.maySend) this.host.send(message.to, { type: 'raft', message });
+    if (!this.maySend) return;
+    this.starvedPeers.sent(message.to, this.tickedMs);
+    this.host.send(message.to, { type: 'raft', message });
   }
 
   private tick(): void {
     const nowMs = this.host.nowMs();
     const passed = Math.round((nowMs - this.tickedMs) / this.times.tickMs);
     this.tickIsDue = false;
-    this.disk.overlook(nowMs - this.tickedMs - this.times.heartbeatMs, nowMs);
     this.tickedMs = nowMs;
-    this.diskHangs = this.disk.hangs(nowMs);
-    this.core.tick(Math.max(1, passed));
+    this.diskHangs = this.disk.hangs();
+    if (this.starvedPeers.admitTick(nowMs)) this.core.tick(Math.max(1, passed));
     this.engine.tick();
     this.wakeForRequests();
     this.announceCommit();
@@ -222,10 +228,10 @@ export class RaftDriver implements Ticked {
     persist: (persist) => {
       // The followers write to their disks while this node writes to its own.
       this.host.flush();
-      this.disk.began(bytesOf(persist.entries), this.host.nowMs());
+      this.disk.began(bytesOf(persist.entries));
       this.parts.wal.append(persist, () => {
         if (this.parts.turns.isStopped) return;
-        this.disk.ended(this.host.nowMs());
+        this.disk.ended();
         // The votes and acknowledgements that waited for this write leave before the next tick.
         this.diskHangs = false;
         this.host.steps.entries('entriesDurable', persist.entries);

@@ -35,7 +35,7 @@ import {
   type MessageSource,
   type RaftNodeEngine,
 } from '../../contract/engine.js';
-import { timeoutClockMs } from '../../contract/host.js';
+import { excusesUnder } from '../../contract/timeouts.js';
 import { AppliedHistory } from './applied-history.js';
 import { ClockEntries } from './clock-entries.js';
 import { LinearizableReads, type Read } from './linearizable-reads.js';
@@ -353,12 +353,11 @@ export class RaftEngine implements RaftNodeEngine {
   tick(): void {
     const { appliedIndex: applied, commitIndex: committed } = this.parts.core;
     const { host } = this.parts;
-    // Without a leader, it is not work that the requests wait for.
-    const clockMs = this.core.leader === null ? host.nowMs() : timeoutClockMs(host);
-    this.pending.expire(clockMs, { applied, committed });
+    const excuses = excusesUnder(this.core.leader);
+    this.pending.expire(host, excuses, { applied, committed });
     this.proposer.tick();
     this.router.update();
-    this.reads.tick(clockMs);
+    this.reads.tick(excuses);
     this.replicaCounts.tick();
     this.memberChanges.tick();
     this.clockEntries.proposeDue();

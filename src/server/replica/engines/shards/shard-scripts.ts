@@ -13,6 +13,7 @@ import { SCRIPT_BYTES_MAX } from '../../../store/commands/scripts/script-cache.j
 import { isFlush } from '../../../store/commands/scripts/scripts.js';
 import type { Answer, Shard } from '../../contract/engine.js';
 import type { Host } from '../../contract/host.js';
+import { afterTimeout } from '../../contract/timeouts.js';
 import { askEach } from '../../shared/ask-all.js';
 
 const TEXT_BYTES_MAX = 16 * 1024 * 1024;
@@ -109,7 +110,7 @@ export class ShardScripts {
         this.settle(shard, name, reply);
         if (!isAnswered && !(reply instanceof ErrorReply && UNAVAILABLE.has(reply.code ?? ''))) {
           replies.set(shard, reply);
-          cancel ??= this.host.after(this.timeoutMs, () => finish(null));
+          cancel ??= afterTimeout(this.host, this.timeoutMs, () => finish(null));
         }
         done(reply);
       });

@@ -5,6 +5,7 @@
  * A waiter whose command found nothing, or certainly did nothing, keeps its place. Any other reply goes to its client.
  */
 
+import { SLOW_MACHINE } from '../../../../base/progress/timeouts.js';
 import { type BinaryString, ErrorReply, isError, type Reply } from '../../../../base/resp/reply.js';
 import type { ChangeListener } from '../../../store/changes/change.js';
 import { SUPPLY_READ, type Supply, supplyOf } from '../../../store/commands/supply.js';
@@ -12,6 +13,7 @@ import { Encoding } from '../../../store/keyspace/key-record.js';
 import type { Engine } from '../../contract/engine.js';
 import { changesUnseen } from '../../contract/error-replies.js';
 import type { Host } from '../../contract/host.js';
+import { hasTimedOut } from '../../contract/timeouts.js';
 import { askEach } from '../../shared/ask-all.js';
 import { isNothing } from './wait.js';
 import type { Line, Waiter, WaitingLines } from './waiting-lines.js';
@@ -236,7 +238,8 @@ export class Rounds {
     const { finish, host, lines, patienceMs } = this.parts;
     this.failingSinceMs =
       failure === null || lines.waiters.size === 0 ? null : (this.failingSinceMs ?? startedMs);
-    if (failure === null || host.nowMs() - (this.failingSinceMs ?? startedMs) < patienceMs) return;
+    if (failure === null || !hasTimedOut(host, this.failingSinceMs ?? startedMs, patienceMs, SLOW_MACHINE))
+      return;
     for (const waiter of lines.waiters) finish(waiter, failure);
   }
 

@@ -2,6 +2,7 @@
  * The watchers of a node with shards. Each reads one shard from a replica, here or on another node. If that fails or gives the shard
  * up, the watch continues on another one, at the next revision: revisions are log indexes, so all replicas have the same.
  */
+
 import { WATCH_PROGRESS_MS, type WatchScope } from '../../../../base/resp/changes.js';
 import { hasHashTag } from '../../../../base/resp/key-slot.js';
 import { ErrorReply, isError, OK, type PushReply, type Reply } from '../../../../base/resp/reply.js';
@@ -10,6 +11,7 @@ import type { Answer, Shard, Shards } from '../../contract/engine.js';
 import { inShard, NOT_SERVING, readUnconfirmed } from '../../contract/error-replies.js';
 import type { Host } from '../../contract/host.js';
 import { type Stream, type StreamReader, watchWords } from '../../contract/stream.js';
+import { timeLeftMs } from '../../contract/timeouts.js';
 import type { WatchRequest } from '../../contract/watch-request.js';
 import { type WatchHandle, type WatchOutput, watchPush } from '../../shared/watch/watcher.js';
 import { OTHER_HISTORY, TOO_MANY_WATCHERS, WATCHERS_MAX } from '../../shared/watch/watchers.js';
@@ -162,7 +164,7 @@ class ShardWatch implements StreamReader, WatchHandle {
     const { host, requestMs } = this.dependencies;
     if (this.isFull()) this.heardMs = host.nowMs();
     const waitedMs = host.nowMs() - this.heardMs;
-    const leftMs = requestMs + (this.isAnswered ? 2 * WATCH_PROGRESS_MS : 0) - waitedMs;
+    const leftMs = timeLeftMs(host, this.heardMs, requestMs + (this.isAnswered ? 2 * WATCH_PROGRESS_MS : 0));
     // A remainder too small to advance the clock would be waited for again and again, so it is rounded up.
     if (leftMs <= 0) this.end(this.compacted ?? readUnconfirmed(waitedMs));
     else this.cancelCheck = host.after(Math.min(Math.ceil(leftMs), WATCH_PROGRESS_MS), () => this.check());

@@ -3,11 +3,13 @@
  * one term, because nothing is sent elsewhere while one of them is open.
  */
 
+import type { Excuses } from '../../../../../base/progress/timeouts.js';
 import { invariant } from '../../../../../protocols/consensus/invariant.js';
 import type { LogIndex, NodeId, Term } from '../../../../../protocols/consensus/types.js';
 import { notCommittedInTime } from '../../../contract/error-replies.js';
 import type { Host } from '../../../contract/host.js';
 import type { Forward, ForwardGap } from '../../../contract/replica-message.js';
+import { hasTimedOut, type TimeoutHost } from '../../../contract/timeouts.js';
 import type { WriteBatch } from './write-batch.js';
 
 /** Leaves room to count up within the range of exact integers in a double. */
@@ -122,11 +124,13 @@ export class ForwardedWrites {
     if (peer === this.leader) this.isLost = true;
   }
 
-  expire(nowMs: number): void {
-    const waitedMs = ({ batch }: ForwardedBatch): number => nowMs - batch.waiters.startedMs;
-    const expired = this.batches.filter((each) => waitedMs(each) >= this.timeoutMs);
-    if (expired.length > 0) this.batches = this.batches.filter((each) => waitedMs(each) < this.timeoutMs);
-    for (const each of expired) each.batch.answerAll(notCommittedInTime(waitedMs(each)));
+  expire(host: TimeoutHost, excuses: Excuses): void {
+    const expired = new Set(
+      this.batches.filter(({ batch }) => hasTimedOut(host, batch.waiters.startedMs, this.timeoutMs, excuses)),
+    );
+    if (expired.size > 0) this.batches = this.batches.filter((each) => !expired.has(each));
+    for (const { batch } of expired)
+      batch.answerAll(notCommittedInTime(host.nowMs() - batch.waiters.startedMs));
   }
 
   private messageOf({ batch, request: requestId, term }: OpenBatch): Forward {

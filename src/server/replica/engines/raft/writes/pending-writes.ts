@@ -1,5 +1,6 @@
 /** Writes that this node proposed as leader, by log index, until their outcome is known. */
 
+import type { Excuses } from '../../../../../base/progress/timeouts.js';
 import type { Reply } from '../../../../../base/resp/reply.js';
 import type { Applying } from '../../../../../contracts/report/applying.js';
 import { invariant } from '../../../../../protocols/consensus/invariant.js';
@@ -10,6 +11,7 @@ import {
   overwritten,
   writeBehindLog,
 } from '../../../contract/error-replies.js';
+import { hasTimedOut, type TimeoutHost } from '../../../contract/timeouts.js';
 import { Queue } from '../../../shared/queue.js';
 import type { Waiters, WriteBatch } from './write-batch.js';
 
@@ -70,16 +72,16 @@ export class PendingWrites {
   }
 
   /** Answers writes that have timed out; their entries may still be committed later. `progress`: how far the node has applied its log. */
-  expire(nowMs: number, progress?: Applying): void {
+  expire(host: TimeoutHost, excuses?: Excuses, progress?: Applying): void {
     for (const pending of this.former.values()) {
-      const waitedMs = nowMs - pending.waiters.startedMs;
-      if (waitedMs < this.timeoutMs) return;
+      if (!hasTimedOut(host, pending.waiters.startedMs, this.timeoutMs, excuses)) return;
+      const waitedMs = host.nowMs() - pending.waiters.startedMs;
       this.former.delete(pending.index);
       this.answerFirst(pending, notCommittedInTime(waitedMs));
     }
     for (let first = this.latest.first; first !== undefined; first = this.latest.first) {
-      const waitedMs = nowMs - first.waiters.startedMs;
-      if (waitedMs < this.timeoutMs) return;
+      if (!hasTimedOut(host, first.waiters.startedMs, this.timeoutMs, excuses)) return;
+      const waitedMs = host.nowMs() - first.waiters.startedMs;
       const isCommitted = progress !== undefined && first.index <= progress.committed;
       this.answerFirst(
         first,

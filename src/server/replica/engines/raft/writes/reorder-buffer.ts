@@ -7,8 +7,10 @@
  *
  * The numbers need not outlast a term or a process: writes are bound to a term, and no node leads the same term twice.
  */
+
 import type { NodeId, Term } from '../../../../../protocols/consensus/types.js';
 import type { ForwardGap, ForwardOrder } from '../../../contract/replica-message.js';
+import { type TimeoutHost, timeLeftMs } from '../../../contract/timeouts.js';
 import type { WriteBatch } from './write-batch.js';
 
 /** Further early batches count as lost. */
@@ -59,12 +61,15 @@ export class ReorderBuffer {
   }
 
   /** Asks for missing writes after 2, 4, 8, … ticks, because they may only be slow. */
-  tick(nowMs: number): void {
+  tick(host: TimeoutHost): void {
     if (this.isEmpty) return;
     for (const sequence of this.sequences.values()) {
       const { early } = sequence;
       // The sender has given these up by now.
-      while (nowMs - (early[0]?.waiters.startedMs ?? nowMs) > this.dependencies.requestMs)
+      while (
+        early[0] !== undefined &&
+        timeLeftMs(host, early[0].waiters.startedMs, this.dependencies.requestMs) < 0
+      )
         this.takeFirst(sequence);
       sequence.stalledTicks = early.length === 0 ? 0 : sequence.stalledTicks + 1;
       const ticks = sequence.stalledTicks;

@@ -2,7 +2,10 @@
  * A bounded queue of writes that cannot be sent yet, because no leader is known or it is transferring
  * leadership.
  */
+
+import type { Excuses } from '../../../../../base/progress/timeouts.js';
 import { noLeaderFound, tooManyWaiting } from '../../../contract/error-replies.js';
+import { hasTimedOut, type TimeoutHost } from '../../../contract/timeouts.js';
 import type { WriteBatch } from './write-batch.js';
 
 const WAITING_WRITES_MAX = 100_000;
@@ -38,12 +41,13 @@ export class WaitingWrites {
     return taken;
   }
 
-  expire(nowMs: number): void {
-    if (this.batches.every(({ waiters }) => nowMs - waiters.startedMs < this.timeoutMs)) return;
+  expire(host: TimeoutHost, excuses?: Excuses): void {
+    const isOver = ({ waiters }: WriteBatch): boolean =>
+      hasTimedOut(host, waiters.startedMs, this.timeoutMs, excuses);
+    if (!this.batches.some(isOver)) return;
     for (const batch of this.takeAll()) {
-      const waitedMs = nowMs - batch.waiters.startedMs;
-      if (waitedMs < this.timeoutMs) this.add(batch);
-      else batch.answerAll(noLeaderFound(waitedMs));
+      if (isOver(batch)) batch.answerAll(noLeaderFound(host.nowMs() - batch.waiters.startedMs));
+      else this.add(batch);
     }
   }
 }

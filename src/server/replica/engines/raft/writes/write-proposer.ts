@@ -28,8 +28,8 @@ import {
   stopping,
   tooManyWaiting,
 } from '../../../contract/error-replies.js';
-import { timeoutClockMs } from '../../../contract/host.js';
 import type { Forward } from '../../../contract/replica-message.js';
+import { hasTimedOut } from '../../../contract/timeouts.js';
 import type { BatchingGroup } from '../../../shared/batcher.js';
 import type { RaftParts } from '../raft-parts.js';
 import { ForwardReplies } from './forward-replies.js';
@@ -194,7 +194,7 @@ export class WriteProposer {
     this.tickedIndex = this.proposedIndex;
     if (!isWriting) this.commitIsDue();
     this.scripts.tick();
-    if (this.leads(this.core.term)) this.reordering.tick(timeoutClockMs(this.parts.host));
+    if (this.leads(this.core.term)) this.reordering.tick(this.parts.host);
     else this.reordering.release();
   }
 
@@ -257,7 +257,7 @@ export class WriteProposer {
   private pass(batch: WriteBatch, timeMs: number): Admission {
     const { onlyInTerm, startedMs } = batch.waiters;
     const admission = this.admit(batch, timeMs);
-    if (admission === 'waiting' && timeoutClockMs(this.parts.host) - startedMs >= this.times.requestMs)
+    if (admission === 'waiting' && hasTimedOut(this.parts.host, startedMs, this.times.requestMs))
       return reject(batch, tooManyWaiting());
     if (admission !== 'refused') return admission;
     this.bytesToCopy = BUFFER_BYTES_MAX;

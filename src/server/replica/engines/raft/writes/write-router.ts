@@ -10,6 +10,7 @@
  * writes wait while those of an earlier term are open, and a write gets no other attempt once a later one may have taken effect.
  */
 
+import { SLOW_MACHINE } from '../../../../../base/progress/timeouts.js';
 import { isError } from '../../../../../base/resp/reply.js';
 import { invariant } from '../../../../../protocols/consensus/invariant.js';
 import type { LogIndex, NodeId, Term } from '../../../../../protocols/consensus/types.js';
@@ -19,8 +20,8 @@ import type { WriteCommand } from '../../../../store/command.js';
 import type { Answer } from '../../../contract/engine.js';
 import { leaderLost, overwritten, stopping, WITHDRAWN } from '../../../contract/error-replies.js';
 import type { Host } from '../../../contract/host.js';
-import { timeoutClockMs } from '../../../contract/host.js';
 import type { ForwardGap, ForwardOutcome, GroupMessage } from '../../../contract/replica-message.js';
+import { excusesUnder, hasTimedOut } from '../../../contract/timeouts.js';
 import { type CommittedLog, CommittedWrites } from './committed-writes.js';
 import { ForwardedWrites } from './forwarded-writes.js';
 import { WaitingWrites } from './waiting-writes.js';
@@ -193,11 +194,11 @@ export class WriteRouter {
   /** Call this at every tick, and whenever the way to the group may have changed. */
   update(): void {
     if (this.forwarded.isEmpty && this.waiting.isEmpty) return;
-    const nowMs = this.group.host.nowMs();
-    if (this.group.serving() === null) this.giveUpSuperseded(nowMs);
-    // Without a leader, it is not work that the writes wait for.
-    this.forwarded.expire(this.view.leader === null ? nowMs : timeoutClockMs(this.group.host));
-    this.waiting.expire(nowMs);
+    const { host } = this.group;
+    if (this.group.serving() === null) this.giveUpSuperseded();
+    const excuses = excusesUnder(this.view.leader);
+    this.forwarded.expire(host, excuses);
+    this.waiting.expire(host, excuses);
     this.retryWaiting();
   }
 
@@ -270,10 +271,12 @@ export class WriteRouter {
    * A later term has committed an entry, so the writes of earlier ones have happened or never will. Without the log, only their
    * leader can say which. One that has handed over does so in a moment.
    */
-  private giveUpSuperseded(nowMs: number): void {
+  private giveUpSuperseded(): void {
     if (this.forwarded.isEmpty || !this.isSuperseded) return;
-    this.supersededMs ??= nowMs;
-    if (this.forwarded.isLost || nowMs - this.supersededMs >= this.group.electionMs) this.giveUp();
+    const { electionMs, host } = this.group;
+    this.supersededMs ??= host.nowMs();
+    if (this.forwarded.isLost || hasTimedOut(host, this.supersededMs, electionMs, SLOW_MACHINE))
+      this.giveUp();
   }
 
   private giveUp(): void {

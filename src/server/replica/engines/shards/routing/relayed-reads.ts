@@ -3,14 +3,16 @@
  * itself. A read changes nothing, so it is simply asked again until an answer comes.
  */
 
+import { delaysOf } from '../../../../../base/progress/timeouts.js';
 import type { Consistency } from '../../../../../contracts/report/engines.js';
 import type { NodeId } from '../../../../../protocols/consensus/types.js';
 import { encodeCommand } from '../../../../store/codec/command-codec.js';
 import type { ReadCommand } from '../../../../store/command.js';
 import type { Answer, Shard } from '../../../contract/engine.js';
 import { readUnconfirmed } from '../../../contract/error-replies.js';
-import { randomFirstNumber, timeoutClockMs } from '../../../contract/host.js';
+import { randomFirstNumber } from '../../../contract/host.js';
 import type { ForwardOutcome, GroupMessage } from '../../../contract/replica-message.js';
+import { excusesUnder, hasTimedOut } from '../../../contract/timeouts.js';
 import type { RouterDependencies } from '../../raft/writes/write-router.js';
 
 export interface RelayDependencies extends Omit<RouterDependencies, 'flushSoon' | 'replica' | 'serving'> {
@@ -68,15 +70,14 @@ export class RelayedReads {
     const { electionMs, host, requestMs } = this.parts;
     const nowMs = host.nowMs();
     for (const [request, read] of [...this.reads]) {
-      const clockMs = read.asked === null ? nowMs : timeoutClockMs(host);
-      const waitedMs = clockMs - read.startedMs;
       // Asking another replica for a long read would only keep that one busy too.
       const isSilent =
-        read.asked === null || timeoutClockMs(host, read.asked) - read.askedMs >= 2 * electionMs;
+        read.asked === null || hasTimedOut(host, read.askedMs, 2 * electionMs, delaysOf(read.asked));
       // A replica that works on the read gives up after the same time, and its error says why.
-      if (waitedMs >= requestMs + (read.asked === null ? 0 : electionMs)) {
+      const timeoutMs = requestMs + (read.asked === null ? 0 : electionMs);
+      if (hasTimedOut(host, read.startedMs, timeoutMs, excusesUnder(read.asked))) {
         this.reads.delete(request);
-        read.answer(readUnconfirmed(waitedMs));
+        read.answer(readUnconfirmed(nowMs - read.startedMs));
       } else if (isSilent) this.ask(request, read, nowMs);
     }
   }

@@ -1,8 +1,10 @@
 /** The reader's end of a stream. Its source is this node's replica if there is one, otherwise that of another node. */
+
+import { delaysOf } from '../../../../../base/progress/timeouts.js';
 import type { NodeId } from '../../../../../protocols/consensus/types.js';
-import { timeoutClockMs } from '../../../contract/host.js';
 import type { StreamMessage } from '../../../contract/replica-message.js';
 import { CONFIRM_MS, type Stream, type StreamReader, WINDOW_BYTES } from '../../../contract/stream.js';
+import { timeLeftMs } from '../../../contract/timeouts.js';
 import type { RaftEngine } from '../../raft/raft-engine.js';
 import { type StreamParts, streamMessage } from './stream-parts.js';
 
@@ -44,7 +46,8 @@ export class FollowedStream implements Stream {
     const nowMs = host.nowMs();
     if (
       route.local !== this.local ||
-      timeoutClockMs(host, this.remote?.node) - (this.remote?.heardMs ?? nowMs) > silenceMs
+      (this.remote !== null &&
+        timeLeftMs(host, this.remote.heardMs, silenceMs, delaysOf(this.remote.node)) < 0)
     )
       this.leave();
     if (this.remote !== null && !this.maySupply(this.remote.node)) this.leave();

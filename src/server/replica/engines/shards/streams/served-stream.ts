@@ -1,9 +1,11 @@
 /** The source's end of a stream to another node. The items of a turn share a message. */
+
+import { delaysOf } from '../../../../../base/progress/timeouts.js';
 import type { Reply } from '../../../../../base/resp/reply.js';
 import { replyBytesMax } from '../../../../../base/resp/reply-size.js';
 import type { NodeId } from '../../../../../protocols/consensus/types.js';
-import { timeoutClockMs } from '../../../contract/host.js';
 import { type Sink, WINDOW_BYTES } from '../../../contract/stream.js';
+import { timeLeftMs } from '../../../contract/timeouts.js';
 import type { RaftEngine } from '../../raft/raft-engine.js';
 import { type StreamParts, streamMessage } from './stream-parts.js';
 
@@ -55,7 +57,7 @@ export class ServedStream implements Sink {
   /** Call it at every tick. A replica without a leader may be cut off, and would look as if nothing changed. */
   update(): void {
     const { host, route, silenceMs } = this.parts;
-    const isSilent = timeoutClockMs(host, this.reader) - this.heardMs > silenceMs;
+    const isSilent = timeLeftMs(host, this.heardMs, silenceMs, delaysOf(this.reader)) < 0;
     if (isSilent || route.local !== this.engine || route.leader === null) this.giveUp();
   }
 

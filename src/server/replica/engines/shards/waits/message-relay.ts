@@ -5,11 +5,13 @@
  * Only the process that appended an entry passes its messages on, when it applies that entry. So a failover or a restart repeats
  * none.
  */
+
 import { ErrorReply, isError, type Reply } from '../../../../../base/resp/reply.js';
 import type { SingleCommand } from '../../../../store/command.js';
 import type { Publication } from '../../../../store/publication.js';
 import type { RaftNodeEngine } from '../../../contract/engine.js';
 import type { Host } from '../../../contract/host.js';
+import { hasTimedOut } from '../../../contract/timeouts.js';
 
 const WAITING_BYTES_MAX = 32 * 1024 * 1024;
 const BATCH_BYTES = 256 * 1024;
@@ -58,7 +60,7 @@ export class MessageRelay {
     if (batch === undefined) return;
     batch.isClosed = true;
     cluster.write({ kind: 'transaction', watched: [], commands: batch.commands }, (reply) => {
-      if (isError(reply, 'TRYAGAIN') && host.nowMs() - startedMs < this.requestMs) {
+      if (isError(reply, 'TRYAGAIN') && !hasTimedOut(host, startedMs, this.requestMs)) {
         host.after(RETRY_MS, () => this.send(startedMs));
         return;
       }

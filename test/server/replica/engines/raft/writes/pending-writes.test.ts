@@ -51,9 +51,9 @@ describe('a write that this node proposed', () => {
     const second = answers();
     pending.add(5, 2, batchOf({ answer: first.take }));
     pending.add(6, 2, batchOf({ startedMs: 500, answer: second.take }));
-    pending.expire(999);
+    pending.expire({ nowMs: () => 999 });
     expect(first.list).toEqual([]);
-    pending.expire(1000);
+    pending.expire({ nowMs: () => 1000 });
     expect(message(first.list[0])).toMatch(/^UNKNOWNOUTCOME .*1000 ms/);
     expect(second.list).toEqual([]);
   });
@@ -88,7 +88,7 @@ describe('a write that this node proposed', () => {
     expect(pending.size).toBe(4);
     pending.applied(5, 2, OK);
     pending.applied(6, 3, 'of another');
-    pending.expire(1000);
+    pending.expire({ nowMs: () => 1000 });
     expect(former.list).toEqual([OK]);
     expect(message(lost.list[0])).toMatch(/^TRYAGAIN /);
     expect(message(expired.list[0])).toMatch(/^UNKNOWNOUTCOME /);
@@ -134,7 +134,7 @@ describe('a batch that this node proposed', () => {
 
   it('times out only as far as it is not answered', () => {
     const { codes, pending } = proposed();
-    pending.expire(1000);
+    pending.expire({ nowMs: () => 1000 });
     expect(codes).toEqual(['1 first', '2 UNKNOWNOUTCOME', '3 UNKNOWNOUTCOME', '4 UNKNOWNOUTCOME']);
     expect(pending.size).toBe(0);
   });

@@ -29,7 +29,7 @@ it('each waiting write has its own timeout', () => {
   const waiting = new WaitingWrites(1000);
   waiting.add(write(1));
   waiting.add(write(2, 1, 500));
-  waiting.expire(1000);
+  waiting.expire({ nowMs: () => 1000 });
   expect(replies).toEqual([expect.stringMatching(/^1: CLUSTERDOWN /)]);
   expect(waiting.takeAll().map(({ first }) => first)).toEqual([2]);
 });

@@ -1,0 +1,64 @@
+/**
+ * Keeps a peer that waits for the processor or the disk from causing an election. Such a peer cannot even send life signs, so the host
+ * vouches for it. This only delays elections, which safety never depends on, and a lease has a clock of its own.
+ */
+import { EXTENSION_MS_MAX } from '../../../../base/progress/timeouts.js';
+import { isQuorum, votersOf } from '../../../../protocols/consensus/quorum.js';
+import type { NodeId } from '../../../../protocols/consensus/types.js';
+import type { RaftCore } from '../../../../protocols/raft/core.js';
+import type { Host } from '../../contract/host.js';
+
+/** The host is asked about a peer that has been silent for this share of the election timeout. */
+const SILENT_SHARE = 1 / 3;
+
+export class StarvedPeers {
+  /** When each peer was first sent a message since it was last heard from; null if it was not. */
+  private readonly askedMs = new Map<NodeId, number | null>();
+  /** The ticks that did not count during the present silence of the leader. */
+  private skippedTicks = 0;
+
+  constructor(
+    private readonly core: RaftCore,
+    private readonly host: Pick<Host, 'timeouts'>,
+    private readonly times: { readonly electionMs: number; readonly tickMs: number },
+  ) {}
+
+  /** `tickedMs` is the time of the latest tick, which saves reading the clock for each message. */
+  sent(to: NodeId, tickedMs: number): void {
+    this.askedMs.set(to, this.askedMs.get(to) ?? tickedMs);
+  }
+
+  received(from: NodeId): void {
+    this.askedMs.set(from, null);
+    if (from === this.core.leader) this.skippedTicks = 0;
+  }
+
+  /** Call this before each tick of the core. False: the tick must not count, because the leader is starved. */
+  admitTick(nowMs: number): boolean {
+    const { electionElapsedTicks, leader, role } = this.core;
+    if (role === 'leader') this.vouchForFollowers(nowMs);
+    if (role === 'leader' || leader === null) return true;
+    const silentMs = (electionElapsedTicks + this.skippedTicks) * this.times.tickMs;
+    if (!this.isExcused(leader, silentMs)) return true;
+    this.skippedTicks += 1;
+    return false;
+  }
+
+  private vouchForFollowers(nowMs: number): void {
+    const { core } = this;
+    const silentMs = (peer: NodeId): number => nowMs - (this.askedMs.get(peer) ?? nowMs);
+    if (isQuorum(core.configuration, (voter) => silentMs(voter) < this.doubtMs)) return;
+    for (const voter of votersOf(core.configuration))
+      if (this.isExcused(voter, silentMs(voter))) core.noteAlive(voter);
+  }
+
+  private isExcused(peer: NodeId, silentMs: number): boolean {
+    return (
+      silentMs >= this.doubtMs && silentMs < EXTENSION_MS_MAX && this.host.timeouts?.isStarved(peer) === true
+    );
+  }
+
+  private get doubtMs(): number {
+    return SILENT_SHARE * this.times.electionMs;
+  }
+}
