@@ -86,6 +86,7 @@ const EXECUTORS: Readonly<Record<ActionName, Executor | null>> = {
   'clogged-link': null,
   'lost-connection': null,
   'slow-node': null,
+  'machine-pause': null,
 };
 
 /** Throws a usage error if real nodes cannot have this fault. */

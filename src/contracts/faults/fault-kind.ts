@@ -24,7 +24,7 @@ export interface Eviction {
 type ProcessAction = 'kill' | 'stop' | 'pause' | 'start' | 'resume' | 'restart' | 'power-loss' | 'slow-node';
 type DiskAction = 'lost-disk' | 'damaged-tail' | 'read-error';
 type LinkAction = 'clogged-link' | 'lost-connection';
-type ClusterAction = 'heal' | 'add' | 'remove' | 'replace' | 'transfer';
+type ClusterAction = 'heal' | 'add' | 'remove' | 'replace' | 'transfer' | 'machine-pause';
 
 /** The real and the simulated executor have an entry for each. */
 export type ActionName = ProcessAction | DiskAction | LinkAction | ClusterAction;

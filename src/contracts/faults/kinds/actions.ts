@@ -71,6 +71,11 @@ export const ACTION_KINDS: readonly FaultKind<Action>[] = [
     examples: ['slow-node leader 30ms'],
     arguments: [NODES, { name: 'time', description: 'The delay, such as 30ms.', isRequired: true }],
   }),
+  onNodes('machine-pause', 'Pause all nodes and clients together, as in a paused container.', {
+    examples: ['machine-pause'],
+    arguments: [],
+    draw: () => [],
+  }),
 ];
 
 function onNodes(

@@ -10,6 +10,7 @@ import { ENGINES } from '../../../contracts/report/engines.js';
 import { drawWorkload, ofSingleKeys, withApplications } from '../../workload/workload.js';
 import { drawFaults, drawLastingFaults, withLeaseFaults } from '../faults/draw-faults.js';
 import { DEMOTED, drawSpareCount, KEPT } from '../faults/draw-member-changes.js';
+import { withSlowness } from '../faults/slowness.js';
 import {
   DEFAULT_DURATION_MS,
   type LockPlan,
@@ -61,8 +62,8 @@ export function drawPlan(seed: number, choices: PlanChoices = {}): Plan {
   const drawn = choices.sharding === undefined ? ofRaft : withShards(ofRaft, choices.sharding);
   const ofEngine =
     choices.engine === 'paxos'
-      ? asPaxosPlan(drawn)
-      : withPipelines(withIdling(withLeases(drawn, choices), choices));
+      ? withSlowness(asPaxosPlan(drawn), choices.faults)
+      : withPipelines(withIdling(withLeases(withSlowness(drawn, choices.faults), choices), choices));
   const plan = withBursts(withWorkload(ofEngine, choices), choices);
   if (choices.schedule !== undefined) return withSchedule(plan, choices.schedule, choices.durationMs);
   const lasting = drawLastingFaults(new Random(seed, 'lasting faults'), choices.faults);

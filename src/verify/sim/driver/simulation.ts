@@ -3,6 +3,8 @@
  * plan gives the same run, step by step, on every machine.
  */
 
+import type { Witness } from '../../../base/progress/timeouts.js';
+import { SELF } from '../../../base/progress/timeouts.js';
 import { newConfiguration } from '../../../protocols/consensus/configuration.js';
 import type { NodeId } from '../../../protocols/consensus/types.js';
 import type { Engine } from '../../../server/replica/contract/engine.js';
@@ -16,6 +18,7 @@ import type { EngineChecker } from '../checkers/engine-checker.js';
 import type { EndingRun } from '../checkers/final/ending-run.js';
 import { runFinalChecks } from '../checkers/final/final-checks.js';
 import { LeaderReturns } from '../checkers/leader-returns.js';
+import { NoRequestFails } from '../checkers/no-request-fails.js';
 import type { ShardCounts } from '../checkers/shard-counts.js';
 import { Nemesis } from '../faults/nemesis.js';
 import { Operator } from '../faults/operator.js';
@@ -98,6 +101,7 @@ export class Simulation {
   private readonly pipeliningClients: PipeliningClients;
   private readonly nemesis: Nemesis;
   private readonly leaderReturns: LeaderReturns | null;
+  private readonly noRequestFails: NoRequestFails;
   private readonly subscriptions: Subscription[] = [];
   private violation: Violation | null = null;
   private steps = 0;
@@ -133,6 +137,7 @@ export class Simulation {
     this.cacheClients = caches === undefined ? null : new CacheClients(plan, caches, ports('caches'));
     this.pipeliningClients = new PipeliningClients(plan, ports('pipelining clients'));
     this.nemesis = this.createNemesis(streams('faults'));
+    this.noRequestFails = new NoRequestFails(plan, this.queue, (error) => this.violated(error));
     this.leaderReturns =
       plan.idleHeartbeatMs === undefined
         ? null
@@ -190,6 +195,7 @@ export class Simulation {
       queue: this.queue,
       random,
       interpreter: this.interpreterOf(random.of('Lua').next),
+      witness: this.witnessOf(id),
       recoversFrom: this.engine.recoversFrom,
       openFrontEnd: (engine: Engine, host: Host) => this.openFrontEnd(id, engine, host),
       send: (from: NodeId, to: NodeId, message: ReplicaMessage) => this.send(from, to, message),
@@ -216,10 +222,23 @@ export class Simulation {
     return new SimulatedNode(id, founders, this.engine.openReplica(plan, id, sabotage), ports, sabotage);
   }
 
+  /** As on a real node, a peer behind a cut link is not seen. */
+  private witnessOf(id: NodeId): Witness {
+    const { network, plan } = this;
+    const names = [SELF, ...plan.nodes.filter((other) => other !== id)];
+    const isCut = (peer: NodeId): boolean =>
+      [network.conditionOf(id, peer), network.conditionOf(peer, id)].includes('cut');
+    const isStarved = (name: string): boolean =>
+      this.byId.get(name || id)?.isStarved === true && (name === SELF || !isCut(name));
+    return { names: () => names, look: (name) => (isStarved(name) ? 'starvation' : null) };
+  }
+
   private openFrontEnd(node: NodeId, engine: Engine, host: Host): FrontEnd {
     const wrap = this.options.sabotage?.wrapRaftLocks;
     const locks = engine.kind === 'raft' ? wrap?.(engine.locks, engine) : undefined;
-    const frontEnd = new FrontEnd(engine, host, this.plan, locks);
+    const frontEnd = new FrontEnd(engine, host, this.plan, locks, (answer) =>
+      this.noRequestFails.watch(node, answer),
+    );
     this.watchClients?.opened(node, engine, host);
     this.cacheClients?.opened(node, engine, host);
     this.pipeliningClients.opened(node, frontEnd, host);

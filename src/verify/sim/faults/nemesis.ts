@@ -175,7 +175,10 @@ export class Nemesis {
     const fault = { ...planned, atMs, untilMs };
     const names = struck.map((node) => node.id);
     notify('begins', fault, names);
-    const undo = execute({ ...this.ports, struck, heal: () => this.heal() }, fault.amount);
+    const undo = execute(
+      { ...this.ports, struck, lengthMs: untilMs - atMs, heal: () => this.heal() },
+      fault.amount,
+    );
     let isOver = false;
     const end = (): void => {
       if (isOver) return;
@@ -183,7 +186,7 @@ export class Nemesis {
       notify('ends', fault, names);
       undo();
     };
-    queue.after(untilMs - atMs, end);
+    queue.after(untilMs - queue.nowMs, end);
     return end;
   }
 

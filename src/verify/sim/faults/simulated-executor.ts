@@ -5,6 +5,7 @@ import { concerns, type NodeFault } from '../../../contracts/faults/node-fault.j
 import { isQuorum } from '../../../protocols/consensus/quorum.js';
 import type { NodeId } from '../../../protocols/consensus/types.js';
 import type { Loss } from '../../../server/wal/loss.js';
+import type { EventQueue } from '../world/event-queue.js';
 import type { Network } from '../world/network.js';
 import type { RandomStreams } from '../world/random-streams.js';
 import { leaderAmong, type SimulatedNode } from '../world/simulated-node.js';
@@ -17,6 +18,9 @@ export interface FaultContext {
   readonly nodes: readonly SimulatedNode[];
   readonly network: Network;
   readonly operator: Operator;
+  readonly queue: EventQueue;
+  /** How long the fault lasts. */
+  readonly lengthMs: number;
   readonly random: RandomStreams;
   /** Ends the rules that a schedule has set. */
   readonly heal: () => void;
@@ -75,6 +79,7 @@ export const EXECUTORS: Readonly<Record<ActionName, Executor>> = {
   'slow-node': setting(0, (node, delayMs) => {
     node.slownessMs = delayMs;
   }),
+  'machine-pause': once(({ lengthMs, queue }) => queue.standStill(lengthMs)),
 };
 
 /** Puts in force the same rules that real nodes read from their folders. */

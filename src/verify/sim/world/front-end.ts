@@ -17,11 +17,14 @@ export class FrontEnd {
     private readonly host: Host,
     private readonly settings: BlockingSettings,
     private readonly locks: Locks = engine.locks,
+    /** Lets a checker see the reply to each request. */
+    private readonly watch: (answer: Answer) => Answer = (answer) => answer,
   ) {
     this.dispatcher = new Dispatcher(engine, host);
   }
 
-  run(sent: HistoryCommand, answer: Answer): void {
+  run(sent: HistoryCommand, given: Answer): void {
+    const answer = this.watch(given);
     const { dispatcher, engine, locks } = this;
     if (sent.kind === 'transaction') {
       engine.write(dispatcher.transactionOf(0, sent.commands, []), answer);

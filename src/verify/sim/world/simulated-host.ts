@@ -1,5 +1,6 @@
 /** What a replica gets from a simulated process in place of Node.js: virtual timers, seeded chance and a silent log. */
 
+import { Timeouts, type Witness } from '../../../base/progress/timeouts.js';
 import { FORMATS } from '../../../contracts/versions/formats.js';
 import type { NodeId } from '../../../protocols/consensus/types.js';
 import type { Host } from '../../../server/replica/contract/host.js';
@@ -28,22 +29,37 @@ interface SimulatedProcess extends Pick<Host, 'failed' | 'fileSystem' | 'record'
   readonly random: RandomStreams;
   readonly interpreter: Interpreter | undefined;
   readonly plan: PlanAction;
+  /** Without one, all time counts against timeouts. */
+  readonly witness: Witness | undefined;
 }
 
-export function simulatedHost({ clock, id, interpreter, plan, random, ...ports }: SimulatedProcess): Host {
+export function simulatedHost({
+  clock,
+  id,
+  interpreter,
+  plan,
+  random,
+  witness,
+  ...ports
+}: SimulatedProcess): Host {
+  const time: Pick<Host, 'after' | 'nowMs'> = {
+    nowMs: clock.nowMs,
+    after: (delayMs, action) => after(plan, delayMs, action),
+  };
+  const timeouts = witness && new Timeouts({ ...time, ...witness });
   return {
     ...ports,
     log: LOG,
     ...(interpreter !== undefined && { interpreter }),
-    nowMs: clock.nowMs,
+    ...time,
+    timeouts,
     machineMs: clock.trueMs,
     wallMs: clock.wallMs,
     clusterVersion: () => FORMATS.clusterVersion.version,
     random: (purpose = 'commands') => random.of(purpose).next(),
     randomBytes: (count) => Uint8Array.from({ length: count }, () => random.of('salts').integer(0, 255)),
     defer: (action) => plan(TURN_MS, action),
-    after: (delayMs, action) => after(plan, delayMs, action),
-    every: (intervalMs, action) => every(plan, intervalMs, action),
+    every: (intervalMs, action) => every(plan, intervalMs, action, timeouts),
     flush: () => {},
     steps: new StepFeed(id, clock.nowMs),
   };
@@ -59,10 +75,18 @@ function after(plan: PlanAction, delayMs: number, action: () => void): () => voi
   };
 }
 
-function every(plan: PlanAction, intervalMs: number, action: () => void): () => void {
+function every(
+  plan: PlanAction,
+  intervalMs: number,
+  action: () => void,
+  timeouts: Timeouts | undefined,
+): () => void {
+  let fired = timeouts?.expectTimer(intervalMs);
   let isCancelled = false;
   const again = (): void => {
+    fired?.();
     if (isCancelled) return;
+    fired = timeouts?.expectTimer(intervalMs);
     plan(intervalMs, again);
     action();
   };

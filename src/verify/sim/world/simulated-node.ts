@@ -3,6 +3,7 @@
  * disk. It can be killed, paused and slowed down, and can lose power.
  */
 
+import type { Witness } from '../../../base/progress/timeouts.js';
 import { groupOf, type ShardId } from '../../../contracts/shards/slots.js';
 import type { ReplicaEvent } from '../../../contracts/trace/events.js';
 import { type Configuration, GROUP_ID, type NodeId } from '../../../protocols/consensus/types.js';
@@ -35,6 +36,7 @@ export interface NodePorts {
   readonly queue: EventQueue;
   readonly random: RandomStreams;
   readonly interpreter?: Interpreter;
+  readonly witness?: Witness;
   /** See `SimulatedEngine`. */
   readonly recoversFrom: readonly Loss['of'][];
   readonly sharding?: PlannedSharding | undefined;
@@ -71,6 +73,8 @@ export class SimulatedNode {
   /** That of the running process, or else of the last one. */
   lastReplica: SimulatedReplica | null = null;
   private incarnation: Incarnation | null = null;
+  /** The actions that slowness has delayed may be due after it has ended. */
+  private delayedUntilMs = 0;
   private paused = false;
   private damaged = false;
   /** The node has recovered, but a crash before this is on disk would undo the recovery. */
@@ -131,6 +135,13 @@ export class SimulatedNode {
 
   get isPaused(): boolean {
     return this.paused;
+  }
+
+  /** Whether a real system would show the process as waiting for the processor. */
+  get isStarved(): boolean {
+    return (
+      (this.slownessMs > 0 || this.ports.queue.nowMs < this.delayedUntilMs) && this.isRunning && !this.paused
+    );
   }
 
   /** Makes the node a part of the run, and starts it. */
@@ -232,6 +243,8 @@ export class SimulatedNode {
   }
 
   private planIn(incarnation: Incarnation, delayMs: number, action: () => void): void {
+    if (this.slownessMs > 0)
+      this.delayedUntilMs = Math.max(this.delayedUntilMs, this.ports.queue.nowMs + this.slownessMs);
     this.ports.queue.after(this.clock.toTrueMs(delayMs) + this.slownessMs, () =>
       this.run(incarnation, action),
     );
@@ -351,6 +364,7 @@ export class SimulatedNode {
       fileSystem,
       random: ports.random,
       interpreter: ports.interpreter,
+      witness: ports.witness,
       plan: (delayMs, action) => this.planIn(incarnation, delayMs, action),
       send: (to, message) => this.incarnation === incarnation && ports.send(id, to, message),
       record: (event) => {
