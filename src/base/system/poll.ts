@@ -1,5 +1,8 @@
 /** Waits for a condition that nothing announces, by checking it again and again. */
+
 import { setTimeout as sleep } from 'node:timers/promises';
+import type { Timeouts } from '../progress/timeouts.js';
+import { AWAITING_CONDITION, timeouts } from './process-timeouts.js';
 
 const INTERVAL_MS_MIN = 2;
 const INTERVAL_MS = 20;
@@ -20,11 +23,29 @@ export async function poll<T>(
 ): Promise<T> {
   const deadline = 'deadline' in options ? options.deadline : new Deadline(options.timeoutMs);
   const startedMs = performance.now();
-  for (;;) {
-    const result = await check(deadline);
-    if (result !== undefined) return result;
-    await sleep(intervalAfter(performance.now() - startedMs), undefined, { signal: options.signal });
+  const stopWatching = watchForStalls();
+  try {
+    for (;;) {
+      const result = await check(deadline);
+      if (result !== undefined) return result;
+      await sleep(intervalAfter(performance.now() - startedMs), undefined, { signal: options.signal });
+    }
+  } finally {
+    stopWatching();
   }
+}
+
+/** A stall shows only in a late timer, and a check need not have one. */
+function watchForStalls(): () => void {
+  let fired = timeouts.expectTimer(INTERVAL_MS_MAX);
+  const timer = setInterval(() => {
+    fired();
+    fired = timeouts.expectTimer(INTERVAL_MS_MAX);
+  }, INTERVAL_MS_MAX).unref();
+  return () => {
+    clearInterval(timer);
+    fired();
+  };
 }
 
 /** Resolves with whether the condition came true in time. */
@@ -38,22 +59,22 @@ function intervalAfter(waitedMs: number): number {
   return Math.min(Math.max(waitedMs / 20, INTERVAL_MS), INTERVAL_MS_MAX);
 }
 
-/** A time limit. If the work reports its progress, only the time without progress counts. */
+/** A time limit. The delays of a slow machine do not count. If the work reports its progress, only the time without progress counts. */
 export class Deadline {
   private readonly reached = new Map<string, number>();
   /** Where each log ended when it was first seen. */
   private readonly firstEnds = new Map<string, number>();
-  private deadline: number;
+  private sinceMs: number;
 
   constructor(
     readonly timeoutMs: number,
-    private readonly nowMs: () => number = () => performance.now(),
+    private readonly clock: Pick<Timeouts, 'leftMs' | 'nowMs'> = timeouts,
   ) {
-    this.deadline = nowMs() + timeoutMs;
+    this.sinceMs = clock.nowMs();
   }
 
   get remainingMs(): number {
-    return this.deadline - this.nowMs();
+    return this.clock.leftMs(this.sinceMs, this.timeoutMs, AWAITING_CONDITION);
   }
 
   get isOver(): boolean {
@@ -75,7 +96,7 @@ export class Deadline {
   advance(part: string, amount: number): void {
     if (amount <= (this.reached.get(part) ?? 0)) return;
     this.reached.set(part, amount);
-    this.deadline = this.nowMs() + this.timeoutMs;
+    this.sinceMs = this.clock.nowMs();
   }
 }
 

@@ -4,11 +4,13 @@
  */
 
 import { setMaxListeners } from 'node:events';
+import { delaysOf } from '../../base/progress/timeouts.js';
 import { blockingMsOf } from '../../base/resp/blocking-time.js';
 import { describedCommand } from '../../base/resp/catalog/catalog.js';
 import { keysOf } from '../../base/resp/catalog/command-keys.js';
 import { changesNothing, readsKeys } from '../../base/resp/catalog/read-commands.js';
 import { type BinaryString, ErrorReply, type Reply } from '../../base/resp/reply.js';
+import { unlessExplicit } from '../../base/system/process-timeouts.js';
 import { TOOL_NAME } from '../../contracts/faults/tool-commands.js';
 import { shardOfKey } from '../../contracts/shards/slots.js';
 import type { NodeAddress } from '../api/backend.js';
@@ -244,8 +246,9 @@ export class ClusterClient {
   private async isAlive(connection: NodeConnection, attempt: Attempt): Promise<boolean> {
     if (!connection.isIdleFor(SILENT_MS_MAX) || attempt.left.length === 1) return true;
     const probeMs = Math.min(PROBE_MS_MAX, attempt.remainingMs());
-    const outcome = await ask(connection, ['PING', TOOL_NAME], probeMs);
-    if (!(outcome instanceof ClientError)) return true;
+    const excuses = unlessExplicit(delaysOf(connection.address.id));
+    const reply = await connection.call(['PING', TOOL_NAME], probeMs, excuses).catch(unanswered);
+    if (reply !== null && clusterError(reply, connection.address) === null) return true;
     if (this.connection === connection) this.retire();
     attempt.askLast(connection.address);
     return false;

@@ -3,6 +3,7 @@
  */
 
 import { errorMessage } from '../../base/errors/user-error.js';
+import { remainingMsOf } from '../../base/system/process-timeouts.js';
 import type { NodeAddress } from '../api/backend.js';
 import { ClientError } from '../api/client-error.js';
 import { type ConnectOptions, connectToNode } from './connect-to-node.js';
@@ -39,16 +40,14 @@ class ConnectionRace {
   private readonly won = new AbortController();
   private readonly errors: unknown[] = [];
   private timer: NodeJS.Timeout | undefined;
-  private readonly deadline: number;
+  private readonly sinceMs: number = performance.now();
 
   constructor(
     private readonly addresses: readonly NodeAddress[],
     private readonly options: ConnectOptions,
     private readonly resolve: (connection: NodeConnection) => void,
     private readonly reject: (error: unknown) => void,
-  ) {
-    this.deadline = performance.now() + options.timeoutMs;
-  }
+  ) {}
 
   startNext(): void {
     clearTimeout(this.timer);
@@ -59,7 +58,7 @@ class ConnectionRace {
     }
     this.started += 1;
     this.timer = setTimeout(() => this.startNext(), STAGGER_MS);
-    const timeoutMs = Math.max(1, Math.round(this.deadline - performance.now()));
+    const timeoutMs = remainingMsOf(this.sinceMs, this.options.timeoutMs);
     connectToNode(address, { ...this.options, timeoutMs, signal: this.won.signal }).then(
       (connection) => this.finish(connection),
       (error: unknown) => this.fail(error),

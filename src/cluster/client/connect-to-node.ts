@@ -3,7 +3,9 @@
  * right node, under one deadline.
  */
 
+import { delaysOf } from '../../base/progress/timeouts.js';
 import { type BinaryString, ErrorReply } from '../../base/resp/reply.js';
+import { remainingMsOf, unlessExplicit } from '../../base/system/process-timeouts.js';
 import { toReadable } from '../../base/text/printable.js';
 import { TOOL_NAME } from '../../contracts/faults/tool-commands.js';
 import type { EngineName } from '../../contracts/report/engines.js';
@@ -56,13 +58,13 @@ export async function connectToNode(
   options: ConnectOptions,
   handlers: ConnectionHandlers = {},
 ): Promise<NodeConnection> {
-  const deadline = performance.now() + options.timeoutMs;
+  const sinceMs = performance.now();
   const { signal, timeoutMs } = options;
   const connection = await NodeConnection.open(address, timeoutMs, handlers, signal);
   const giveUp = (): void => connection.close();
   signal?.addEventListener('abort', giveUp);
   try {
-    const remainingMs = Math.max(1, Math.round(deadline - performance.now()));
+    const remainingMs = remainingMsOf(sinceMs, timeoutMs);
     const checks = [
       ...greetings(options).map((greeting) => greet(connection, greeting, remainingMs)),
       ...(options.cluster === undefined ? [] : [checkMember(connection, options.cluster, remainingMs)]),
@@ -128,7 +130,9 @@ async function greet(
   timeoutMs: number,
   hint = 'another program may be using the port: run `conclave doctor`',
 ): Promise<void> {
-  const reply = await connection.call(greeting, timeoutMs).catch((error: unknown) => {
+  // A node answers these by itself.
+  const excuses = unlessExplicit(delaysOf(connection.address.id));
+  const reply = await connection.call(greeting, timeoutMs, excuses).catch((error: unknown) => {
     throw beforeFirstCommand(error);
   });
   if (!(reply instanceof ErrorReply)) return;

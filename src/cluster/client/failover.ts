@@ -3,6 +3,7 @@
  * commands that must not run twice. Calls of locks are safe to repeat and a watch resumes, so those two choose nodes more freely.
  */
 
+import { remainingMsOf } from '../../base/system/process-timeouts.js';
 import type { Consistency } from '../../contracts/report/engines.js';
 import type { Sharding } from '../../contracts/shards/slots.js';
 import type { NodeAddress } from '../api/backend.js';
@@ -67,14 +68,12 @@ export class Attempt {
   private readonly refusing = new Set<string>();
   /** A node that may be paused; null: none. */
   private silent: string | null = null;
-  private readonly deadline: number;
+  private readonly sinceMs: number = performance.now();
 
   constructor(
     private readonly members: () => readonly NodeAddress[],
-    timeoutMs: number,
-  ) {
-    this.deadline = performance.now() + timeoutMs;
-  }
+    private readonly timeoutMs: number,
+  ) {}
 
   /** The present members that have not refused yet. */
   get left(): readonly NodeAddress[] {
@@ -93,7 +92,7 @@ export class Attempt {
 
   /** At least 1. */
   remainingMs(): number {
-    return Math.max(1, Math.round(this.deadline - performance.now()));
+    return remainingMsOf(this.sinceMs, this.timeoutMs);
   }
 
   /** Returns once an overloaded node may be asked again; throws `error` if no time is left for that. */

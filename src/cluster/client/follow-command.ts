@@ -2,6 +2,7 @@
 
 import { UserError } from '../../base/errors/user-error.js';
 import { type BinaryString, ErrorReply, type Reply } from '../../base/resp/reply.js';
+import { replyTimeout } from '../../base/system/process-timeouts.js';
 import { toReadable } from '../../base/text/printable.js';
 import { ClientError } from '../api/client-error.js';
 import type { Following } from '../api/keys.js';
@@ -28,15 +29,15 @@ export function followCommand(
         `${describeAddress(address)} did not confirm ${command[0]}`,
         'see `conclave status`',
       );
-    const timer = setTimeout(() => fail(unanswered()), timeoutMs);
+    const timer = replyTimeout(timeoutMs, () => fail(unanswered()));
     const ended = new Promise<void>((end) => {
       const closed = (): void => {
-        clearTimeout(timer);
+        timer.cancel();
         reject(unanswered());
         end();
       };
       const received = (reply: Reply): void => {
-        clearTimeout(timer);
+        timer.cancel();
         if (reply instanceof ErrorReply) {
           fail(
             clusterError(reply, address) ??

@@ -2,13 +2,16 @@
  * One connection to one node: RESP3 over TCP, with pipelined calls and out-of-band pushes. When it breaks,
  * each call learns whether its command certainly had no effect, or whether its outcome is unknown.
  */
+
 import { connect as connectSocket, type Socket } from 'node:net';
+import type { Excuses, Timeout } from '../../base/progress/timeouts.js';
 import { changesNothing } from '../../base/resp/catalog/read-commands.js';
 import { encodeRequest, requestText } from '../../base/resp/encode-request.js';
 import { REQUEST_BYTES_MAX } from '../../base/resp/limits.js';
 import { ProtocolError } from '../../base/resp/protocol-error.js';
 import { type BinaryString, PushReply, type Reply } from '../../base/resp/reply.js';
 import { ReplyDecoder } from '../../base/resp/reply-decoder.js';
+import { replyTimeout } from '../../base/system/process-timeouts.js';
 import type { NodeAddress } from '../api/backend.js';
 import { ClientError } from '../api/client-error.js';
 import { describeAddress } from './node-address.js';
@@ -25,7 +28,7 @@ export interface ConnectionHandlers {
 /** A call waiting for its answer. Answers arrive in the order of the calls. */
 interface PendingCall {
   readonly isRead: boolean;
-  readonly timer: NodeJS.Timeout | undefined;
+  readonly timer: Timeout | undefined;
   resolve(reply: Reply): void;
   reject(error: ClientError): void;
 }
@@ -63,7 +66,7 @@ export class NodeConnection {
     return new Promise((resolve, reject) => {
       const socket = connectSocket({ host: address.host, port: address.clientPort, noDelay: true });
       const settle = (): void => {
-        clearTimeout(timer);
+        timer.cancel();
         signal?.removeEventListener('abort', giveUp);
         socket.removeAllListeners('error');
       };
@@ -75,7 +78,7 @@ export class NodeConnection {
         reject(unreachable(address, reason, cause));
       };
       const giveUp = (): void => fail('the attempt was cancelled');
-      const timer = setTimeout(() => fail(`no connection within ${timeoutMs} ms`), timeoutMs);
+      const timer = replyTimeout(timeoutMs, () => fail(`no connection within ${timeoutMs} ms`));
       signal?.addEventListener('abort', giveUp);
       socket.once('error', (error) => fail(error.message, error));
       socket.once('connect', () => {
@@ -104,7 +107,7 @@ export class NodeConnection {
    * UNREACHABLE or TOO_LARGE if it certainly had no effect, TIMEOUT if a command that only reads took longer
    * than `timeoutMs`, UNKNOWN_OUTCOME if any other command was sent and its answer will never be known.
    */
-  call(commandArguments: readonly BinaryString[], timeoutMs: number): Promise<Reply> {
+  call(commandArguments: readonly BinaryString[], timeoutMs: number, excuses?: Excuses): Promise<Reply> {
     if (this.ended) return Promise.reject(unreachable(this.address, 'the connection is closed'));
     const request = encodeRequest(commandArguments);
     if (request.length > REQUEST_BYTES_MAX) return Promise.reject(tooLarge(request.length));
@@ -112,7 +115,7 @@ export class NodeConnection {
       const call: PendingCall = {
         isRead: changesNothing(commandArguments),
         // The call keeps its place after the timeout: its answer may still arrive, and is dropped.
-        timer: setTimeout(() => reject(this.late(call.isRead, timeoutMs)), timeoutMs),
+        timer: replyTimeout(timeoutMs, () => reject(this.late(call.isRead, timeoutMs)), excuses),
         resolve,
         reject,
       };
@@ -128,11 +131,11 @@ export class NodeConnection {
   ): Promise<readonly (Reply | ClientError)[]> {
     if (commands.length === 0) return Promise.resolve([]);
     return new Promise((resolve) => {
-      const timer = setTimeout(() => this.endWith((isRead) => this.late(isRead, timeoutMs)), timeoutMs);
+      const timer = replyTimeout(timeoutMs, () => this.endWith((isRead) => this.late(isRead, timeoutMs)));
       const outcomes: (Reply | ClientError)[] = [];
       const take = (outcome: Reply | ClientError): void => {
         if (outcomes.push(outcome) < commands.length) return;
-        clearTimeout(timer);
+        timer.cancel();
         resolve(outcomes);
       };
       const call: PendingCall = { isRead: false, timer: undefined, resolve: take, reject: take };
@@ -199,7 +202,7 @@ export class NodeConnection {
     }
     const call = this.pending.shift();
     if (call === undefined) throw new ProtocolError('received a reply without a request');
-    clearTimeout(call.timer);
+    call.timer?.cancel();
     call.resolve(reply);
     if (this.isRetired && this.pending.length === 0) this.close();
   }
@@ -213,7 +216,7 @@ export class NodeConnection {
     this.ended = true;
     this.socket.destroy();
     for (const call of this.pending.splice(0)) {
-      clearTimeout(call.timer);
+      call.timer?.cancel();
       call.reject(errorFor(call.isRead));
     }
     this.handlers.closed?.();

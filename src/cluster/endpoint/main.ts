@@ -9,6 +9,7 @@ import { systemErrorCode, UserError } from '../../base/errors/user-error.js';
 import { takeSocketLock } from '../../base/process/socket-lock.js';
 import { isExposed } from '../../base/system/bind-address.js';
 import { FileChanges } from '../../base/system/file-changes.js';
+import { progressedAtMs, witnessCluster } from '../../contracts/liveness/cluster-witness.js';
 import {
   clientPassword,
   endpointFile,
@@ -18,7 +19,6 @@ import {
   LISTENING,
   listenAt,
   nodeLimits,
-  progressedAtMs,
   readEndpoint,
   requireClusterRecord,
   settledMembersOf,
@@ -43,6 +43,8 @@ const { bind, port } = settings;
 const cluster = readCluster();
 const router = new Router(cluster, log);
 const files = new FileChanges([endpointFile(home, name), home.recordFile(name)]);
+
+witnessCluster(clusterFolder);
 
 // Neither a full disk nor the end of the command that started it may stop the endpoint.
 for (const stream of [process.stdout, process.stderr]) stream.on('error', () => undefined);
@@ -134,7 +136,7 @@ function readCluster(): ServedCluster {
     nodes: settledMembersOf(record),
     password: clientPassword(record),
     requestTimeoutMs,
-    progressedAtMs: (id) => progressedAtMs(home, name, id),
+    progressedAtMs: (id) => progressedAtMs(home.nodeFolder(name, id)),
   };
 }
 

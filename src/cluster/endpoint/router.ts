@@ -7,8 +7,11 @@
  * It ticks only while a request waits, a connection needs a node, or a node with clients is in doubt. A node that passes a check after a
  * request has arrived is expected to keep that waiting, as for BLPOP. Such clients and subscribers rely on the routine checks.
  */
+
 import { EventEmitter, once } from 'node:events';
 import type { Socket } from 'node:net';
+import { delaysOf, type Excuses, SLOW_MACHINE } from '../../base/progress/timeouts.js';
+import { timeouts } from '../../base/system/process-timeouts.js';
 import type { NodeAddress } from '../api/backend.js';
 import { NodeCheck, type ServedCluster } from './node-check.js';
 import { OpenRequests } from './open-requests.js';
@@ -32,10 +35,16 @@ export interface Route {
   readonly requests: OpenRequests;
   /** The ticks since its last successful check in which another node had one. */
   misses: number;
+  /** When long work last kept all nodes from serving. */
+  heldUpMs: number;
 }
 
 function ageMs(sinceMs: number | null): number {
   return sinceMs === null ? 0 : performance.now() - sinceMs;
+}
+
+function hasTimedOut(sinceMs: number | null, timeoutMs: number, excuses: Excuses): boolean {
+  return sinceMs !== null && timeouts.leftMs(sinceMs, timeoutMs, excuses) < 0;
 }
 
 /** Several nodes have clients only if one has refused a connection. */
@@ -94,7 +103,11 @@ export class Router {
   private planTick(delayMs = TICK_MS): void {
     if (this.isTickPlanned) return;
     this.isTickPlanned = true;
-    setTimeout(() => this.tick(), delayMs);
+    const fired = timeouts.expectTimer(delayMs);
+    setTimeout(() => {
+      fired();
+      this.tick();
+    }, delayMs);
   }
 
   private tick(): void {
@@ -110,18 +123,14 @@ export class Router {
 
   private judge(): void {
     for (const route of this.routes.values()) {
-      const { doubtedMs, silentMs } = route.check;
+      const { address, doubtedMs, silentMs } = route.check;
       if (doubtedMs !== null && this.hasServed) route.misses += 1;
+      if (route.clients.size === 0) continue;
       // Closing makes the outcome of commands unknown, so a node gets more time if no other one does better.
-      if (route.misses >= MISSES_MAX && ageMs(doubtedMs) > this.doubtMs) {
-        if (!this.isWorking(route, this.doubtMs))
-          this.disconnect(route, 'cannot serve, while other nodes can');
-      } else if (
-        ageMs(silentMs) > this.cluster.requestTimeoutMs &&
-        !this.isWorking(route, this.cluster.requestTimeoutMs)
-      ) {
+      if (this.hasFailedForLong(route) && route.misses >= MISSES_MAX)
+        this.disconnect(route, 'cannot serve, while other nodes can');
+      else if (hasTimedOut(silentMs, this.cluster.requestTimeoutMs, delaysOf(address.id)))
         this.disconnect(route, 'does not answer');
-      }
     }
     this.hasServed = false;
   }
@@ -132,7 +141,7 @@ export class Router {
    */
   async assign(client: Socket, refused: ReadonlySet<Route>): Promise<Route | null> {
     const sinceMs = performance.now();
-    let deadlineMs = sinceMs + 2 * this.doubtMs;
+    let preferenceEndMs = Number.POSITIVE_INFINITY;
     for (const route of this.routes.values()) this.check(route);
     for (;;) {
       this.planTick();
@@ -140,12 +149,13 @@ export class Router {
       if (client.destroyed) return null;
       const routes = this.byPreference().filter((route) => !refused.has(route));
       const serving = routes.find(({ check }) => check.servedMs >= sinceMs);
+      const isLate =
+        performance.now() >= preferenceEndMs || hasTimedOut(sinceMs, 2 * this.doubtMs, SLOW_MACHINE);
       const occupied = longestOccupied(routes);
       if (occupied !== undefined) {
         // The wait ends either way: a node that stays silent, or fails while another one serves, loses its clients.
-        const isLastResort =
-          serving === undefined && performance.now() >= deadlineMs && this.answers(occupied);
-        const isBusy = ageMs(sinceMs) > TICK_MS && this.isWorking(occupied, this.doubtMs);
+        const isLastResort = serving === undefined && isLate && this.answers(occupied);
+        const isBusy = ageMs(sinceMs) > TICK_MS && this.isWorking(occupied);
         if (occupied.check.servedMs >= sinceMs || isLastResort || isBusy) return admit(client, occupied);
         continue;
       }
@@ -153,24 +163,33 @@ export class Router {
       const preferred = routes.find(({ check }) => !check.isUnreachable && ageMs(check.doubtedMs) < TICK_MS);
       if (serving !== undefined) {
         if (serving === preferred) return admit(client, serving);
-        deadlineMs = Math.min(deadlineMs, performance.now() + PREFERENCE_MS);
+        preferenceEndMs = Math.min(preferenceEndMs, performance.now() + PREFERENCE_MS);
       }
-      if (performance.now() < deadlineMs) continue;
+      if (!isLate) continue;
       const route =
-        serving ??
-        routes.find((one) => this.answers(one)) ??
-        routes.find((one) => this.isWorking(one, this.doubtMs));
+        serving ?? routes.find((one) => this.answers(one)) ?? routes.find((one) => this.isWorking(one));
       return route === undefined ? null : admit(client, route);
     }
   }
 
+  /** A node that answers may wait for one that is starved. While no node serves, it may also wait for the long work of its leader. */
+  private hasFailedForLong(route: Route): boolean {
+    const { address, doubtedMs } = route.check;
+    if (doubtedMs === null) return false;
+    if (!this.answers(route)) return true;
+    if (route.misses === 0 && [...this.routes.values()].some((one) => this.isWorking(one)))
+      route.heldUpMs = performance.now();
+    const excuses: Excuses = (cause, name) => cause !== 'work' || name === address.id;
+    return hasTimedOut(Math.max(doubtedMs, route.heldUpMs), this.doubtMs, excuses);
+  }
+
   private answers({ check }: Route): boolean {
-    return ageMs(check.silentMs) < this.doubtMs;
+    return !hasTimedOut(check.silentMs, this.doubtMs, delaysOf(check.address.id));
   }
 
   /** Long work keeps a node from passing its checks, but its clients will get their replies. */
-  private isWorking({ check }: Route, withinMs: number): boolean {
-    return Math.abs(Date.now() - this.cluster.progressedAtMs(check.address.id)) < withinMs;
+  private isWorking({ check }: Route): boolean {
+    return Math.abs(Date.now() - this.cluster.progressedAtMs(check.address.id)) < this.doubtMs;
   }
 
   /** The most slots that a node which answers can serve. */
@@ -214,6 +233,7 @@ export class Router {
       // Ticks keep a fixed rhythm, so the first request after a rest waits only half a tick for its check, on average.
       requests: new OpenRequests(() => this.planTick(TICK_MS - (Date.now() % TICK_MS))),
       misses: 0,
+      heldUpMs: 0,
     };
     return route;
   }

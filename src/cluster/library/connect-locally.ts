@@ -1,7 +1,6 @@
 /** Does the work of `connect`, in the thread that calls it. */
 
 import { usageError } from '../../base/errors/user-error.js';
-import { WAIT_MS_MAX } from '../../base/text/duration.js';
 import { ENGINES } from '../../contracts/report/engines.js';
 import { PORT_MAX } from '../../contracts/settings/cluster-settings.js';
 import type { Sharding } from '../../contracts/shards/slots.js';
@@ -16,14 +15,14 @@ import type { ConnectOptions as Handshake } from '../client/connect-to-node.js';
 import { nodeReport } from '../client/node-report.js';
 import { LocalClusters } from '../local/local-clusters.js';
 import type { ConnectOptions } from './client.js';
-import { encoded, requireNumber, requireText, TIMEOUT_MS } from './given-values.js';
+import { encoded, requireNumber, requireText, timeoutMsOf } from './given-values.js';
 import { LocalAccess } from './local-access.js';
 
 const ADDRESS = /^(?:redis:\/\/(?:[^:@]*:(.*)@)?)?(?:\[([\da-f:.]+)\]|([\w.-]+)):(\d{1,5})\/?$/i;
 
 export async function connectLocally(cluster: unknown, options: ConnectOptions): Promise<LocalAccess> {
   requireNumber('timeoutMs', options?.timeoutMs, 1);
-  const timeoutMs = Math.min(options?.timeoutMs ?? TIMEOUT_MS, WAIT_MS_MAX);
+  const timeoutMs = options?.timeoutMs;
   const isName = cluster === undefined || (typeof cluster === 'string' && !cluster.includes(':'));
   const access = isName ? byName(cluster, timeoutMs) : byAddresses(cluster, options?.password, timeoutMs);
   try {
@@ -35,7 +34,7 @@ export async function connectLocally(cluster: unknown, options: ConnectOptions):
   }
 }
 
-function byName(given: string | undefined, timeoutMs: number): LocalAccess {
+function byName(given: string | undefined, timeoutMs: number | undefined): LocalAccess {
   const clusters = LocalClusters.of(process.env);
   const name = given ?? (process.env.CONCLAVE_CLUSTER || clusters.settings.value('cluster'));
   const { unusableProject } = clusters.settings;
@@ -45,7 +44,11 @@ function byName(given: string | undefined, timeoutMs: number): LocalAccess {
   return LocalAccess.of(clusters.open(name), timeoutMs);
 }
 
-function byAddresses(given: unknown, password: string | undefined, timeoutMs: number): LocalAccess {
+function byAddresses(
+  given: unknown,
+  password: string | undefined,
+  timeoutMs: number | undefined,
+): LocalAccess {
   const texts = typeof given === 'string' ? given.split(',') : Array.isArray(given) ? given : [];
   if (texts.length === 0) throw badAddress('connect takes the name of a cluster, or at least one address.');
   const parsed = texts.map(parseAddress);
@@ -55,7 +58,7 @@ function byAddresses(given: unknown, password: string | undefined, timeoutMs: nu
     members: () => members,
     password: secret,
     consistency: 'linearizable',
-    timeoutMs,
+    timeoutMs: timeoutMsOf(timeoutMs),
   } as const;
   // The engine is not known. Nodes refuse what theirs cannot do.
   const open = async (settings: ConnectionSettings): Promise<ClusterKeys> =>

@@ -3,10 +3,16 @@
 import { usageError } from '../../base/errors/user-error.js';
 import type { BinaryString } from '../../base/resp/reply.js';
 import { toBinary } from '../../base/text/binary-text.js';
+import { WAIT_MS_MAX } from '../../base/text/duration.js';
 import { isToken, lockNameOf } from '../api/lock-checks.js';
 import type { Fence } from './client.js';
 
-export const TIMEOUT_MS = 10_000;
+const TIMEOUT_MS = 10_000;
+
+/** The time limit of each call, given the one that the user has named. */
+export function timeoutMsOf(named: number | undefined): number {
+  return Math.min(named ?? TIMEOUT_MS, WAIT_MS_MAX);
+}
 
 export function requireText(text: string): string {
   if (typeof text === 'string') return text;

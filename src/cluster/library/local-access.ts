@@ -4,7 +4,9 @@
  */
 
 import { UserError, usageError } from '../../base/errors/user-error.js';
+import { ANY_DELAY } from '../../base/progress/timeouts.js';
 import type { BinaryString, Reply } from '../../base/resp/reply.js';
+import { timeouts, underTimeout } from '../../base/system/process-timeouts.js';
 import { toBytes, toJsonField, toText } from '../../base/text/binary-text.js';
 import { replyToJson } from '../../base/text/reply-text.js';
 import type { Backend } from '../api/backend.js';
@@ -14,7 +16,14 @@ import type { Keys } from '../api/keys.js';
 import { checkLease, lockBusy, lockNameOf, lockValueOf } from '../api/lock-checks.js';
 import { type HeldLock, LEASE_MS_DEFAULT } from '../api/locks.js';
 import type { Fence, LockOptions, PutOptions, WatchOptions } from './client.js';
-import { encoded, encodedCommand, encodedFence, requireNumber, requireText } from './given-values.js';
+import {
+  encoded,
+  encodedCommand,
+  encodedFence,
+  requireNumber,
+  requireText,
+  timeoutMsOf,
+} from './given-values.js';
 import { CLOSED } from './thread-messages.js';
 
 /** A lock, a wait for one, or an iterator. */
@@ -34,14 +43,15 @@ export class LocalAccess {
   /** `backend` explains errors by the state of the nodes; null if only their addresses are known. */
   constructor(
     private readonly open: (settings: ConnectionSettings) => Promise<Keys>,
-    private readonly timeoutMs: number,
+    private readonly namedTimeoutMs: number | undefined,
     private readonly backend: Backend | null,
   ) {}
 
-  static of(backend: Backend, timeoutMs: number): LocalAccess {
+  static of(backend: Backend, namedTimeoutMs: number | undefined): LocalAccess {
+    const timeoutMs = timeoutMsOf(namedTimeoutMs);
     return new LocalAccess(
       (settings) => backend.keys({ nodes: null, consistency: 'linearizable', timeoutMs, settings }),
-      timeoutMs,
+      namedTimeoutMs,
       backend,
     );
   }
@@ -132,8 +142,16 @@ export class LocalAccess {
     const scope = 'key' in options ? { key: encoded(options.key) } : { prefix: encoded(options.prefix) };
     const { from, initial } = options;
     for (const revision of [from].flat()) requireNumber('from', revision, 0);
-    const isLive = new Promise<void>((resolve) => {
-      setTimeout(resolve, this.timeoutMs).unref();
+    const isLive = new Promise<void>((settle) => {
+      const excuses = this.namedTimeoutMs === undefined ? ANY_DELAY : () => false;
+      const timeout = timeouts.start(timeoutMsOf(this.namedTimeoutMs), settle, {
+        excuses,
+        keepsAlive: false,
+      });
+      const resolve = (): void => {
+        timeout.cancel();
+        settle();
+      };
       const onState = ({ kind }: { readonly kind: string }): void =>
         kind === 'live' ? resolve() : undefined;
       const first = this.iterate(handle, async function* (keys, signal) {
@@ -223,7 +241,8 @@ export class LocalAccess {
     this.keys ??= this.open(new ConnectionSettings());
     const startedMs = performance.now();
     try {
-      return await work(await this.keys);
+      const { keys } = this;
+      return await underTimeout(this.namedTimeoutMs, async () => work(await keys));
     } catch (error) {
       this.requireOpen();
       throw (await this.backend?.explain(error, null, performance.now() - startedMs)) ?? error;

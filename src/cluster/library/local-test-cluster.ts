@@ -2,6 +2,7 @@
 
 import { suggest } from '../../base/errors/did-you-mean.js';
 import { UserError, usageError } from '../../base/errors/user-error.js';
+import { underTimeout } from '../../base/system/process-timeouts.js';
 import { isFaultId } from '../../contracts/report/node-names.js';
 import { chooseShard } from '../../contracts/shards/shard-choice.js';
 import { type Backend, controlOf } from '../api/backend.js';
@@ -12,7 +13,7 @@ import { beginFault } from '../api/faults/begin-fault.js';
 import type { ClusterFault } from '../api/faults/fault-control.js';
 import { awaitStrikes } from './await-strikes.js';
 import type { ClusterAccess } from './client.js';
-import { requireNumber, requireText } from './given-values.js';
+import { requireNumber, requireText, timeoutMsOf } from './given-values.js';
 import { LocalAccess } from './local-access.js';
 import type {
   CommandEffect,
@@ -30,16 +31,18 @@ export class LocalTestCluster implements Omit<TestCluster, keyof ClusterAccess> 
   readonly access: LocalAccess;
   /** By id, the last fault that had it. A test may ask for its strikes after it has ended. */
   private readonly begun = new Map<string, ClusterFault>();
+  private readonly patience: { readonly timeoutMs: number };
   private stopped: Promise<void> | null = null;
 
   constructor(
     private readonly backend: Backend,
     private readonly home: string,
-    private readonly patience: { readonly timeoutMs: number },
+    private readonly namedTimeoutMs: number | undefined,
     /** Resolves once all processes and files are gone. */
     private readonly remove: () => Promise<void>,
   ) {
-    this.access = LocalAccess.of(backend, patience.timeoutMs);
+    this.patience = { timeoutMs: timeoutMsOf(namedTimeoutMs) };
+    this.access = LocalAccess.of(backend, namedTimeoutMs);
   }
 
   get nodes(): readonly TestNode[] {
@@ -135,7 +138,10 @@ export class LocalTestCluster implements Omit<TestCluster, keyof ClusterAccess> 
       journal: (fault) => this.run(() => faults.journal(fault)),
     };
     const fault = (await control.list()).find((each) => each.id === id) ?? this.begun.get(id);
-    if (fault !== undefined) return awaitStrikes(control, fault, count, timeoutMs);
+    if (fault !== undefined)
+      return underTimeout(options.timeoutMs ?? this.namedTimeoutMs, () =>
+        awaitStrikes(control, fault, count, timeoutMs),
+      );
     throw usageError(
       'UNKNOWN_FAULT',
       `${JSON.stringify(id)} is not a fault.`,
@@ -180,7 +186,7 @@ export class LocalTestCluster implements Omit<TestCluster, keyof ClusterAccess> 
 
   private async run<T>(work: () => Promise<T>): Promise<T> {
     if (this.stopped !== null) throw new UserError(STOPPED.code, STOPPED.message, STOPPED.hint);
-    return work();
+    return underTimeout(this.namedTimeoutMs, work);
   }
 
   private async end(): Promise<void> {

@@ -5,7 +5,6 @@ import { usageError } from '../../base/errors/user-error.js';
 import { parsePassword } from '../../base/input/password-file.js';
 import { checkProtected } from '../../base/system/bind-address.js';
 import { alternatives } from '../../base/text/count.js';
-import { WAIT_MS_MAX } from '../../base/text/duration.js';
 import {
   CLUSTER_SETTINGS,
   type ClusterSettings,
@@ -14,13 +13,12 @@ import {
 } from '../../contracts/settings/cluster-settings.js';
 import { LocalClusters } from '../local/local-clusters.js';
 import { checkSettings, parseSettingValue } from '../settings/read-settings.js';
-import { TIMEOUT_MS } from './given-values.js';
 import { LocalTestCluster } from './local-test-cluster.js';
 import type { ClusterOptions } from './test-cluster.js';
 
 /** Does the work of `startCluster`, in the thread that calls it. */
 export function startLocalCluster(options: ClusterOptions = {}): Promise<LocalTestCluster> {
-  const { password, timeoutMs = TIMEOUT_MS } = options;
+  const { password, timeoutMs } = options;
   return new Promise((resolve, reject) => {
     const settings = settingsOf(options);
     const clusters = LocalClusters.inTemporaryHome();
@@ -31,14 +29,7 @@ export function startLocalCluster(options: ClusterOptions = {}): Promise<LocalTe
           end();
           return removed;
         };
-        resolve(
-          new LocalTestCluster(
-            backend,
-            clusters.files.folder,
-            { timeoutMs: Math.min(timeoutMs, WAIT_MS_MAX) },
-            stop,
-          ),
-        );
+        resolve(new LocalTestCluster(backend, clusters.files.folder, timeoutMs, stop));
       });
     });
     removed.catch(reject);

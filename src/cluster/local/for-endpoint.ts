@@ -12,4 +12,3 @@ export {
 export { Home } from './registry/home.js';
 export { nodeLimits } from './registry/node-limits.js';
 export { clientPassword } from './registry/password.js';
-export { progressedAtMs } from './state/node-progress.js';

@@ -3,6 +3,7 @@
 import { Command } from '@oclif/core/command';
 import type { Input, ParserOutput } from '@oclif/core/interfaces';
 import { usageError } from '../../base/errors/user-error.js';
+import { beginExplicitTimeout } from '../../base/system/process-timeouts.js';
 import { Progress } from '../../base/system/progress.js';
 import { parseDuration, WAIT_MS_MAX } from '../../base/text/duration.js';
 import type { Paint } from '../../base/text/paint.js';
@@ -57,6 +58,8 @@ export abstract class BaseCommand extends Command {
 
   private described: Promise<DescribedProject> | undefined;
 
+  private endExplicitTimeout: (() => void) | undefined;
+
   private readonly uses = new Map<string, ClusterUse>();
 
   /** The command line names the cluster, or the user has already been told why it is not that of the project. */
@@ -78,6 +81,8 @@ export abstract class BaseCommand extends Command {
   }
 
   protected override async finally(_: Error | undefined): Promise<void> {
+    this.endExplicitTimeout?.();
+    this.endExplicitTimeout = undefined;
     for (const use of this.uses.values())
       await use.leave().catch((error: Error) => this.warning(error.message));
   }
@@ -256,6 +261,7 @@ export abstract class BaseCommand extends Command {
     this.argv = argv;
     for (const values of [parsed.args, parsed.flags]) folded.unfold(values);
     const { args, flags, raw } = parsed;
+    if (flags.timeout !== undefined) this.endExplicitTimeout ??= beginExplicitTimeout();
     this.isChoiceClear = 'cluster' in givenFlags(flags, raw);
     const { presetFlags = [] } = this.context;
     this.typedFlags = Object.keys(givenFlags(flags, raw)).filter(

@@ -1,11 +1,13 @@
 /** How a wait ends, and which movement of a log counts as progress. */
+
 import { expect, it } from 'vitest';
 import { Deadline, poll, pollUntil } from '../../../src/base/system/poll.js';
+import { virtualTimeouts } from '../progress/virtual-timeouts.js';
 
 /** The second at which 5 s without progress are over; null if they are not within a minute. */
 function overAt(logsAt: (second: number) => readonly [index: number, end: number]): number | null {
   let second = 0;
-  const deadline = new Deadline(5000, () => 1000 * second);
+  const deadline = new Deadline(5000, virtualTimeouts(() => 1000 * second).timeouts);
   for (; second < 60; second += 1) {
     deadline.approach('n4', ...logsAt(second));
     if (deadline.isOver) return second;
@@ -32,7 +34,7 @@ it('a poll ends with the first result, even if that is null or false', async () 
 it('a condition is checked once even without time, and no more after the deadline', async () => {
   expect(await pollUntil({ timeoutMs: 0 }, () => true)).toBe(true);
   let checks = 0;
-  const deadline = new Deadline(3, () => checks);
+  const deadline = new Deadline(3, virtualTimeouts(() => checks).timeouts);
   expect(await pollUntil({ deadline }, () => ++checks > 5)).toBe(false);
   expect(checks).toBe(3);
 });

@@ -5,6 +5,7 @@
 
 import { setMaxListeners } from 'node:events';
 import type { BinaryString, Reply } from '../../../base/resp/reply.js';
+import { AWAITING_REPLY, replyTimeout, timeouts } from '../../../base/system/process-timeouts.js';
 import { WAIT_MS_MAX } from '../../../base/text/duration.js';
 import type { NodeAddress } from '../../api/backend.js';
 import { ClientError, type ClientErrorCode } from '../../api/client-error.js';
@@ -74,11 +75,11 @@ class RepeatedCall {
       this.reject = reject;
     });
     const totalMs = times.blockingMs + times.timeoutMs;
-    const limit = totalMs > WAIT_MS_MAX ? undefined : setTimeout(() => this.giveUp(), totalMs);
+    const limit = totalMs > WAIT_MS_MAX ? undefined : replyTimeout(totalMs, () => this.giveUp());
     // Each node that is asked listens, and Node.js would warn of more than ten listeners.
     setMaxListeners(0, over);
     over.addEventListener('abort', () => {
-      clearTimeout(limit);
+      limit?.cancel();
       clearTimeout(this.next);
       this.reject(over.reason);
     });
@@ -91,7 +92,7 @@ class RepeatedCall {
       if (!(error instanceof ClientError) || !PASSING.includes(error.code)) return this.reject(error);
       this.failure = moreInformative(this.failure, error);
       // The time for blocking counts only while a node has the call.
-      if (this.asked.size === 0 && performance.now() - this.startedMs > this.times.timeoutMs)
+      if (this.asked.size === 0 && timeouts.leftMs(this.startedMs, this.times.timeoutMs, AWAITING_REPLY) < 0)
         return this.giveUp();
       this.askIn(Math.min(PAUSE_MS * 2 ** Math.floor(this.turn / 3), this.times.hedgeMs / 2));
     });

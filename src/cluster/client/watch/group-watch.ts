@@ -4,6 +4,7 @@ import { sentence, UserError } from '../../../base/errors/user-error.js';
 import { WATCH_PROGRESS_MS } from '../../../base/resp/changes.js';
 import { ErrorReply, type Reply } from '../../../base/resp/reply.js';
 import { pause } from '../../../base/system/poll.js';
+import { AWAITING_REPLY, timeouts } from '../../../base/system/process-timeouts.js';
 import type { ShardId } from '../../../contracts/shards/slots.js';
 import type { NodeAddress } from '../../api/backend.js';
 import type { GroupRequest, KeyChange } from '../../api/changes.js';
@@ -40,8 +41,8 @@ export class GroupWatch {
   /** By node, since changes last arrived. The one that failed longest ago is first. */
   private readonly failures = new Map<string, Failure>();
   private lastFailure: Failure | null = null;
-  /** When to stop trying. A watch that has begun waits for ever, unless a node has refused it for good. */
-  private deadlineMs: number;
+  /** When its timeout began. A watch that has begun waits for ever, unless a node has refused it for good. */
+  private sinceMs: number;
   private readonly waitingBytesMax: number;
 
   constructor(
@@ -50,7 +51,7 @@ export class GroupWatch {
     private readonly signal: AbortSignal,
   ) {
     this.position = new WatchPosition(request);
-    this.deadlineMs = performance.now() + options.timeoutMs;
+    this.sinceMs = performance.now();
     this.waitingBytesMax = options.shard === undefined ? WAITING_BYTES_MAX : SHARD_WAITING_BYTES_MAX;
     signal.addEventListener('abort', () => this.connection?.close());
   }
@@ -103,7 +104,9 @@ export class GroupWatch {
     const failure = [...this.failures.values()].find(isFinal) ?? this.lastFailure;
     const hasTriedAll = open.every(({ id }) => this.failures.has(id));
     // A slow consumer may have used up the time.
-    const isLate = performance.now() > this.deadlineMs && (hasTriedAll || this.position.revision === null);
+    const isLate =
+      timeouts.leftMs(this.sinceMs, timeoutMs, AWAITING_REPLY) < 0 &&
+      (hasTriedAll || this.position.revision === null);
     if (failure !== null && (open.length === 0 || isLate || failure.code === 'NOT_SUPPORTED')) throw failure;
     // Aborting ends the pause early.
     if (failure !== null && hasTriedAll) await pause(RETRY_MS, signal);
@@ -130,29 +133,24 @@ export class GroupWatch {
     const { address } = connection;
     const name = describeAddress(address);
     let failure: Failure | null = new ClientError('UNREACHABLE', `${name} closed the connection`, HINT);
-    let isHeard = false;
     const leave = (reason: Failure | null): void => {
       failure = reason;
       connection.close();
     };
-    // If this process was stalled, what has arrived meanwhile is read first.
-    const silence = setTimeout(
-      () => {
-        isHeard = false;
-        setImmediate(() => isHeard || leave(new ClientError('TIMEOUT', `${name} has gone silent`, HINT)));
-      },
+    const silence = timeouts.start(
       SILENT_MS_MAX + (this.options.patienceMs ?? 0) * Number(this.position.revision === null),
+      () => leave(new ClientError('TIMEOUT', `${name} has gone silent`, HINT)),
+      { excuses: (cause, node) => cause === 'stall' || AWAITING_REPLY(cause, node) },
     );
     const received = (reply: Reply): void => {
-      isHeard = true;
-      silence.refresh();
+      silence.restart();
       const refusal = this.receive(reply, address);
       if (refusal !== null) leave(refusal);
       else if (this.waitingBytes > this.waitingBytesMax) leave(null);
     };
     this.connection = connection;
     connection.follow(this.position.resume(), received, () => {
-      clearTimeout(silence);
+      silence.cancel();
       this.connection = null;
       if (failure !== null && !this.signal.aborted) this.failed([address], failure);
       this.wake?.();
@@ -168,7 +166,7 @@ export class GroupWatch {
     if (kind === 'changes' || kind === 'progress' || (kind === 'following' && isFirst)) {
       this.failures.clear();
       this.lastFailure = null;
-      this.deadlineMs = Number.POSITIVE_INFINITY;
+      this.sinceMs = Number.POSITIVE_INFINITY;
     }
     if (kind === 'following' && !this.isLive) {
       this.isLive = true;
@@ -189,8 +187,7 @@ export class GroupWatch {
       this.failures.set(id, failure);
     }
     this.lastFailure = failure;
-    if (isFinal(failure))
-      this.deadlineMs = Math.min(this.deadlineMs, performance.now() + this.options.timeoutMs);
+    if (isFinal(failure)) this.sinceMs = Math.min(this.sinceMs, performance.now());
     if (!this.isLive) return;
     this.isLive = false;
     this.request.onState?.({ kind: 'lost', reason: failure.message });

@@ -3,6 +3,7 @@
  * demand, since every command pays for the imports of this file.
  */
 
+import { witnessCluster } from '../../../contracts/liveness/cluster-witness.js';
 import type { PastBeginning } from '../../../contracts/past/past.js';
 import { ENGINES, type EngineName, type EngineTraits, hasPast } from '../../../contracts/report/engines.js';
 import type { ShardId, Sharding } from '../../../contracts/shards/slots.js';
@@ -47,6 +48,7 @@ export class LocalBackend implements Backend {
     private readonly home: Home,
     private readonly opened: ClusterRecord,
   ) {
+    witnessCluster(home.clusterFolder(opened.name));
     this.name = opened.name;
     this.needsOption = opened.needsOption;
     this.engine = opened.engine;

@@ -6,7 +6,9 @@ import { isDeepStrictEqual } from 'node:util';
 import { UserError, withFileErrors } from '../../../base/errors/user-error.js';
 import { ownEnvironment } from '../../../base/process/own-environment.js';
 import { identityOf, signalProcess } from '../../../base/process/process-identity.js';
+import { SLOW_MACHINE } from '../../../base/progress/timeouts.js';
 import { builtFile } from '../../../base/system/built-file.js';
+import { timeouts } from '../../../base/system/process-timeouts.js';
 import { clusterOption, type UpResult } from '../../api/clusters.js';
 import type { EndpointChoice } from '../../api/endpoint.js';
 import { type EndpointStatus, endpointState } from '../../api/status.js';
@@ -234,10 +236,14 @@ async function launch(home: Home, cluster: string): Promise<string> {
   );
   closeSync(log);
   const answer = await new Promise<string>((resolve) => {
-    const fail = (): void => resolve('');
-    setTimeout(fail, START_MS_MAX).unref();
+    const settle = (text: string): void => {
+      timeout.cancel();
+      resolve(text);
+    };
+    const fail = (): void => settle('');
+    const timeout = timeouts.start(START_MS_MAX, fail, { excuses: SLOW_MACHINE, keepsAlive: false });
     child.on('error', fail).on('close', fail);
-    child.stdout?.once('data', (text) => resolve(String(text)));
+    child.stdout?.once('data', (text) => settle(String(text)));
   });
   child.stdout?.destroy();
   child.unref();

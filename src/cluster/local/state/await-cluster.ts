@@ -3,6 +3,7 @@
 import { UserError } from '../../../base/errors/user-error.js';
 import { Deadline, poll, pollUntil } from '../../../base/system/poll.js';
 import { durationText } from '../../../base/text/duration.js';
+import { witnessCluster } from '../../../contracts/liveness/cluster-witness.js';
 import { ENGINES } from '../../../contracts/report/engines.js';
 import { clusterOption } from '../../api/clusters.js';
 import { NodesFailedError, type StartPatience } from '../../api/control.js';
@@ -48,6 +49,7 @@ export async function awaitUsable(
   judge: Judge,
   options: StartPatience,
 ): Promise<{ readonly status: ClusterStatus; readonly failed: readonly FailedNode[] }> {
+  witnessCluster(context.home.clusterFolder(record.name));
   const isUsable = usabilityOf(record);
   const waitingAmong = shardCheck();
   let silent = launched.map(({ id }) => id);

@@ -3,6 +3,7 @@
 import { connect } from 'node:net';
 import { namespaceOf } from '../../../base/process/namespaces.js';
 import { isEnding, stateOf } from '../../../base/process/process-identity.js';
+import { AWAITING_CONDITION, replyTimeout } from '../../../base/system/process-timeouts.js';
 import type { ClusterStatus, EndpointStatus } from '../../api/status.js';
 import { answerTimeoutMs } from '../../api/timeouts.js';
 import type { RecordedProcess } from '../processes/node-files.js';
@@ -65,11 +66,15 @@ function sharesNetwork(recorded: RecordedProcess | null): boolean {
 }
 
 function answers(host: string, port: number, pid: number, timeoutMs: number): Promise<boolean> {
-  const socket = connect({ host, port, timeout: Math.max(1, timeoutMs) }).setEncoding('latin1');
+  const socket = connect({ host, port }).setEncoding('latin1');
+  const timeout = replyTimeout(Math.max(1, timeoutMs), () => socket.destroy(), AWAITING_CONDITION);
   socket.write(HEALTH_CHECK);
   return new Promise<boolean>((resolve) => {
     // An endpoint of an earlier release passes the request to a node, and returns its error.
     socket.on('data', (reply: string) => resolve(reply === healthReply(pid) || reply.startsWith('-')));
-    for (const event of ['error', 'close', 'timeout']) socket.on(event, () => resolve(false));
-  }).finally(() => socket.destroy());
+    for (const event of ['error', 'close']) socket.on(event, () => resolve(false));
+  }).finally(() => {
+    timeout.cancel();
+    socket.destroy();
+  });
 }

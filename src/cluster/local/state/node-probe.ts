@@ -1,5 +1,7 @@
 /** Queries the status of one node, and checks that it is the right node. */
 
+import { delaysOf, type Excuses } from '../../../base/progress/timeouts.js';
+import { AWAITING_CONDITION, timeouts } from '../../../base/system/process-timeouts.js';
 import { WAIT_MS_MAX } from '../../../base/text/duration.js';
 import type { NodeReport } from '../../../contracts/report/node-report.js';
 import type { ShardId } from '../../../contracts/shards/slots.js';
@@ -42,7 +44,7 @@ export async function queryNode(
   }: QueryOptions = {},
 ): Promise<NodeReport | 'wrong password' | null> {
   try {
-    return await withWatchdog(timeoutMs, isRunning, async (signal) => {
+    return await withWatchdog(member.id, timeoutMs, isRunning, async (signal) => {
       const options = { password: clientPassword(record), timeoutMs: WAIT_MS_MAX, shard, signal };
       const route = JSON.stringify([record.clusterId, member, shard]);
       const connection = (isPolling ? takeIdle(route) : null) ?? (await connectToNode(member, options));
@@ -74,24 +76,26 @@ function keepIdle(route: string, connection: NodeConnection): void {
 
 /**
  * Aborts `query` after `timeoutMs`, or once the node no longer runs: the kernel still accepts connections for a paused process,
- * but it never answers. Time is counted in short steps, so that a stall of this process is not held against the node.
+ * but it never answers. Long work is not waited for, since the tools report it. A stall of this process is never held against the node.
  */
 export async function withWatchdog<T>(
+  node: string,
   timeoutMs: number,
   isRunning: () => boolean,
   query: (signal: AbortSignal) => Promise<T>,
 ): Promise<T> {
   const silence = new AbortController();
-  let timer: NodeJS.Timeout | undefined;
-  const step = (leftMs: number): void => {
-    if (leftMs <= 0 || !isRunning()) silence.abort();
-    else timer = setTimeout(step, Math.min(leftMs, WATCHDOG_STEP_MS), leftMs - WATCHDOG_STEP_MS);
-  };
-  step(Math.max(timeoutMs, 1));
+  const excuses: Excuses = (cause, name) =>
+    cause === 'stall' || (delaysOf(node)(cause, name) && AWAITING_CONDITION(cause, name));
+  const timeout = timeouts.start(Math.max(timeoutMs, 1), () => silence.abort(), { excuses });
+  const check = (): void => (isRunning() ? undefined : silence.abort());
+  const timer = setInterval(check, WATCHDOG_STEP_MS);
+  check();
   try {
     silence.signal.throwIfAborted();
     return await query(silence.signal);
   } finally {
-    clearTimeout(timer);
+    clearInterval(timer);
+    timeout.cancel();
   }
 }

@@ -1,18 +1,8 @@
 /** Tells a node that is busy from one that hangs, so that a wait can continue while there is progress. */
 
-import { statSync } from 'node:fs';
-import { join } from 'node:path';
-import { attempt } from '../../../base/errors/user-error.js';
 import type { Deadline } from '../../../base/system/poll.js';
-import { PROGRESS_FILE } from '../../../contracts/configuration/configuration.js';
 import { isLedReport } from '../../../contracts/report/engines.js';
-import type { Home } from '../registry/home.js';
 import type { ObservedNode } from './observed-node.js';
-
-/** When the node last made progress with long work, in milliseconds since the epoch; 0 if that is not known. */
-export function progressedAtMs(home: Home, cluster: string, id: string): number {
-  return attempt(() => statSync(join(home.nodeFolder(cluster, id), PROGRESS_FILE)).mtimeMs) ?? 0;
-}
 
 /**
  * Extends one wait while nodes load their data or apply their logs. Only the entries that existed when it began count, so clients

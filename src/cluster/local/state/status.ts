@@ -1,6 +1,7 @@
 /** The current status of a cluster. Always queried live; nothing is cached. */
 
 import { type ProcessIdentity, refreshStates, stateOf } from '../../../base/process/process-identity.js';
+import { progressedAtMs } from '../../../contracts/liveness/cluster-witness.js';
 import { type EngineName, isLedReport } from '../../../contracts/report/engines.js';
 import type { EtcdReport } from '../../../contracts/report/etcd-report.js';
 import { describeUnknownStorage, quotaWarnings } from '../../../contracts/report/etcd-storage.js';
@@ -27,7 +28,6 @@ import type { Home } from '../registry/home.js';
 import { unfinishedOf } from '../registry/operations.js';
 import { membersBehind } from './member-reports.js';
 import { type QueryOptions, queryNode } from './node-probe.js';
-import { progressedAtMs } from './node-progress.js';
 import { applyingOf, asSeen, hasStarted, type ObservedNode, reportsOf } from './observed-node.js';
 import { otherVersionsOf } from './other-versions.js';
 import { describeShards } from './shard-status.js';
@@ -265,7 +265,7 @@ async function observeNode(
   if (answer === 'wrong password') return { member, process, identity, report: null, wantsPassword: true };
   // The query may have failed because the process ended.
   if (answer === null) isRunning();
-  const atMs = process === 'running' ? progressedAtMs(home, record.name, member.id) : 0;
+  const atMs = process === 'running' ? progressedAtMs(home.nodeFolder(record.name, member.id)) : 0;
   const node = { member, process, identity, report: answer, ...(atMs > 0 && { progressedAtMs: atMs }) };
   return answer !== null ? node : { ...node, savedFaults: faultNames(home, record.name, member.id) };
 }

@@ -6,6 +6,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { keySlot } from '../../../base/resp/key-slot.js';
 import type { BinaryString, Reply } from '../../../base/resp/reply.js';
+import { Deadline } from '../../../base/system/poll.js';
 import { packElement, unpackElements } from '../../../contracts/archive/elements.js';
 import type { ArchivedKey } from '../../../contracts/archive/record.js';
 import { hasOwnLog } from '../../../contracts/report/engines.js';
@@ -78,13 +79,13 @@ export function clusterClocks(
 
 async function measureCluster(backend: Backend, keys: Keys, timeoutMs: number): Promise<ClockOffsets> {
   if (!hasOwnLog(backend.traits)) return offsetsOf([await offsetOfNode(keys)], () => 0);
-  const deadline = performance.now() + Math.max(timeoutMs, backend.patienceMs);
+  const deadline = new Deadline(Math.max(timeoutMs, backend.patienceMs));
   for (;;) {
     try {
       const offsetsMs = await offsetsOfLeaders(backend, keys, Math.min(timeoutMs, LEADER_MS_MAX));
       return offsetsOf(offsetsMs, (key) => shardOfSlot(keySlot(key), offsetsMs.length));
     } catch (error) {
-      if (!(error instanceof LeaderUnknown) || performance.now() > deadline) throw error;
+      if (!(error instanceof LeaderUnknown) || deadline.isOver) throw error;
     }
     await sleep(RETRY_MS);
   }

@@ -2,9 +2,11 @@
  * Copies the keys of a cluster with shards: one shard after the other, each at one moment and from one of its replicas. A shard is
  * never left out, and never put together from two copies.
  */
+
 import { setMaxListeners } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { usageError } from '../../../base/errors/user-error.js';
+import { remainingMsOf } from '../../../base/system/process-timeouts.js';
 import type { ArchivedPiece } from '../../../contracts/archive/record.js';
 import { BACKUP_FIELDS, type BackupReport } from '../../../contracts/report/backup-report.js';
 import { listOf, readFields, text } from '../../../contracts/report/fields.js';
@@ -103,7 +105,7 @@ export class ShardCopies implements KeyCopies {
     work: (keys: Keys, report: BackupReport) => Promise<T>,
   ): Promise<{ readonly result: T; close(): void }> {
     const { signal, timeoutMs } = this.options;
-    const deadline = performance.now() + timeoutMs;
+    const sinceMs = performance.now();
     const failed = new Set<string | null>();
     for (;;) {
       const startedMs = performance.now();
@@ -126,7 +128,7 @@ export class ShardCopies implements KeyCopies {
       } catch (error) {
         close();
         const nowMs = performance.now();
-        const hasTime = deadline - nowMs > nowMs - startedMs + RETRY_MS;
+        const hasTime = remainingMsOf(sinceMs, timeoutMs) > nowMs - startedMs + RETRY_MS;
         if (!(error instanceof ClientError && TEMPORARY.includes(error.code) && hasTime))
           throw ofShard(error, shard);
         for (const each of node === null ? nodes : [node]) failed.add(each);

@@ -2,12 +2,14 @@
  * Sends the plan of a rewind to the cluster, which keeps it out of sight until one entry carries it out. The cluster ignores a request
  * that it has had before, so the rewind continues after a failover.
  */
+
 import { randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { UserError } from '../../../base/errors/user-error.js';
 import { VALUE_BYTES_MAX } from '../../../base/resp/limits.js';
 import type { BinaryString, Reply } from '../../../base/resp/reply.js';
 import { InterruptedError, isAbort } from '../../../base/system/interruption.js';
+import { AWAITING_REPLY, timeouts } from '../../../base/system/process-timeouts.js';
 import { markStep } from '../../../base/system/step.js';
 import type { Backend } from '../../api/backend.js';
 import { ClientError, explainClientError, isOperatingError } from '../../api/client-error.js';
@@ -109,7 +111,7 @@ export class StagedRewind {
         // Nodes give up on an election after a few seconds, which may be long before the user's timeout.
         const lacksQuorum = error instanceof ClientError && error.code === 'NO_QUORUM';
         const limitMs = isUnknown ? WRITE_MS_MIN : lacksQuorum ? this.options.timeoutMs : 0;
-        if (aborted || performance.now() - startedMs >= limitMs) throw error;
+        if (aborted || limitMs === 0 || timeouts.leftMs(startedMs, limitMs, AWAITING_REPLY) <= 0) throw error;
         await sleep(RETRY_MS);
       }
     }

@@ -7,6 +7,7 @@ import { isIP } from 'node:net';
 import { Command, Redis } from 'ioredis';
 import { errorMessage, UserError } from '../../../base/errors/user-error.js';
 import type { BinaryString, Reply } from '../../../base/resp/reply.js';
+import { replyTimeout } from '../../../base/system/process-timeouts.js';
 import type { Certificates, RedisAddress } from './redis-address.js';
 import { explainRedisError } from './redis-errors.js';
 
@@ -31,7 +32,7 @@ export class RedisServer {
     private readonly address: RedisAddress,
     readonly place: Place,
     certificates: Certificates,
-    timeoutMs: number,
+    private readonly timeoutMs: number,
   ) {
     const { host, isSecure, password, user } = address;
     this.client = new Redis({
@@ -52,7 +53,6 @@ export class RedisServer {
       // Otherwise it rounds a long integer after each digit, so an expiry time would differ from its copy.
       stringNumbers: true,
       connectTimeout: timeoutMs,
-      commandTimeout: timeoutMs,
       disconnectTimeout: 0,
     });
     this.client.on('error', (error: unknown) => {
@@ -109,7 +109,12 @@ export class RedisServer {
   }
 
   private explained<Result>(pending: Promise<Result>): Promise<Result> {
-    return pending.catch((error: unknown) => {
+    // The timeout of ioredis would also count the time in which the machine stands still.
+    const timed = new Promise<Result>((resolve, reject) => {
+      const timeout = replyTimeout(this.timeoutMs, () => reject(new Error('Command timed out')));
+      void pending.then(resolve, reject).then(timeout.cancel);
+    });
+    return timed.catch((error: unknown) => {
       const isAnswer = error instanceof Error && error.name === 'ReplyError';
       const cause = isAnswer ? error : (this.cause ?? error);
       throw explainRedisError(cause instanceof Error ? cause : new Error(errorMessage(cause)), this.address);

@@ -1,10 +1,12 @@
 /** How `status` and waits treat a node that has committed entries left to apply. */
+
 import { expect, it } from 'vitest';
 import { Deadline } from '../../../../src/base/system/poll.js';
 import { NodeProgress } from '../../../../src/cluster/local/state/node-progress.js';
 import type { ObservedNode } from '../../../../src/cluster/local/state/observed-node.js';
 import { summarize } from '../../../../src/cluster/local/state/status.js';
 import { formatStatus } from '../../../../src/ui/cli/clusters/status-text.js';
+import { virtualTimeouts } from '../../../base/progress/virtual-timeouts.js';
 import { observed, RECORD } from './observed-shards.js';
 
 it('status names the node that is applying the log of a shard, and no other', () => {
@@ -20,7 +22,7 @@ it('status names the node that is applying the log of a shard, and no other', ()
 /** The second in which a wait of three seconds gives up. */
 function secondsWaited(nodesAt: (second: number) => readonly ObservedNode[]): number {
   let second = 0;
-  const deadline = new Deadline(3000, () => 1000 * second);
+  const deadline = new Deadline(3000, virtualTimeouts(() => 1000 * second).timeouts);
   const progress = new NodeProgress();
   for (; second < 100 && !deadline.isOver; second += 1) progress.extend(deadline, nodesAt(second));
   return second;

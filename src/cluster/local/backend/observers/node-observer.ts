@@ -59,7 +59,9 @@ export class NodeObserver {
       return hasRun;
     };
     const query = (signal: AbortSignal): Promise<NodeReport> => this.status(signal);
-    const report = await withWatchdog(answerTimeoutMs(this.record), isRunning, query).catch(() => null);
+    const report = await withWatchdog(this.member.id, answerTimeoutMs(this.record), isRunning, query).catch(
+      () => null,
+    );
     this.isPolling = false;
     if (this.isClosed) return;
     const { process, pid } = this.processNow();
