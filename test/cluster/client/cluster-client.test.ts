@@ -1,6 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { ErrorReply, OK } from '../../../src/base/resp/reply.js';
-import { underTimeout } from '../../../src/base/system/process-timeouts.js';
 import type { NodeAddress } from '../../../src/cluster/api/backend.js';
 import { ClientError, withClusterOption } from '../../../src/cluster/api/client-error.js';
 import { ConnectionSettings } from '../../../src/cluster/api/connection-commands.js';
@@ -325,12 +324,11 @@ describe('refusals', () => {
     expect(busy.commands.length).toBeGreaterThan(1);
   });
 
-  it('does not send a write again if the pause before that has used up the time that the user has named', async () => {
+  it('does not send a write again if the pause before that has used up the time', async () => {
     const busy = await listen('n1', answering('TRYAGAIN too much in flight'));
     const client = open([busy], { timeoutMs: 10_000 });
     client.watcher = () => () => void setImmediate(() => vi.advanceTimersByTime(10_000));
-    const call = underTimeout(10_000, () => client.call(['SET', 'a', '1']));
-    await expect(call).rejects.toMatchObject({ code: 'OVERLOADED' });
+    await expect(client.call(['SET', 'a', '1'])).rejects.toMatchObject({ code: 'OVERLOADED' });
     expect(busy.commands).toEqual(['SET']);
   });
 

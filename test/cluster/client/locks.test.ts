@@ -1,16 +1,17 @@
 /** The client of locks against nodes that answer as each test says. The clock moves only when a test moves it. */
+
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
+import { beforeEach, expect, onTestFinished, test, vi } from 'vitest';
 import { ErrorReply, MapReply, OK, QUEUED, type Reply } from '../../../src/base/resp/reply.js';
 import type { HeldLock } from '../../../src/cluster/api/locks.js';
 import { ClusterKeys } from '../../../src/cluster/client/cluster-keys.js';
 import { ENGINES } from '../../../src/contracts/report/engines.js';
+import { useFakeClock } from '../../steady-clock.js';
 import { type Behaviour, greeting, ListeningNode } from './listening-node.js';
 
 const ttlMs = 4000;
 
-beforeEach(() => void vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'performance'] }));
-afterEach(() => void vi.useRealTimers());
+beforeEach(useFakeClock);
 
 /** `calls`: the node and the words of each request after the handshake. */
 async function clusterOf(...behaviours: Behaviour[]): Promise<{ keys: ClusterKeys; calls: string[][] }> {

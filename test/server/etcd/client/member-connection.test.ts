@@ -1,4 +1,5 @@
 /** The connection to a member that answers, is silent for a while, or ends. */
+
 import { once } from 'node:events';
 import { constants, type ServerHttp2Stream } from 'node:http2';
 import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net';
@@ -8,6 +9,7 @@ import { METHODS } from '../../../../src/contracts/etcd/messages.js';
 import type { CallError } from '../../../../src/server/etcd/client/call-failure.js';
 import { type CallOptions, MemberConnection } from '../../../../src/server/etcd/client/member-connection.js';
 import { eventually } from '../../../eventually.js';
+import { stall, useFakeClock } from '../../../steady-clock.js';
 import { type ReceivedCall, respond, startServer } from './grpc-server.js';
 
 const OPTIONS: CallOptions = { timeoutMs: 60_000, token: null, needsLeader: true };
@@ -80,11 +82,6 @@ function count(member: MemberConnection, options: Partial<CallOptions> = {}): Pr
   });
 }
 
-function useFakeTimeouts(): void {
-  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
-  onTestFinished(() => void vi.useRealTimers());
-}
-
 async function passTimeUntil(condition: () => boolean): Promise<void> {
   while (!condition()) {
     vi.advanceTimersByTime(100);
@@ -137,7 +134,7 @@ it('replaces a connection that stays silent', async () => {
   const relay = await Relay.to(server.port);
   const member = await connectThrough(relay);
   relay.silence(true);
-  useFakeTimeouts();
+  useFakeClock();
   const overdue = count(member, { timeoutMs: 20 });
   await passTimeUntil(() => server.sessions.length > 1 && member.isReady);
   expect(await overdue).toMatchObject({ text: 'there was no answer in time', isUnsent: false });
@@ -217,7 +214,7 @@ it('closes connections that only wait for their last answer, too', async () => {
 });
 
 it.each(['', '+OK\r\n', '-ERR unknown command'])('gives up a server that says "%s"', async (greeting) => {
-  useFakeTimeouts();
+  useFakeClock();
   let connections = 0;
   const port = await listen(
     createServer((socket) => {
@@ -240,4 +237,15 @@ it('names the server to a proxy that serves several', async () => {
   const port = await listen(createSecureServer({ SNICallback: refuse }));
   expect(memberAt(`https://localhost:${port}`).isReady).toBe(false);
   await eventually(() => expect(names).toContain('localhost'));
+});
+
+it('a call outlasts a pause of the machine, and the member is told no deadline', async () => {
+  const deadlines: unknown[] = [];
+  const server = await startServer(({ headers, stream }) => {
+    deadlines.push(headers['grpc-timeout']);
+    stall(1100);
+    respond(stream, COUNT_3);
+  });
+  const member = await connectThrough(await Relay.to(server.port));
+  expect([await count(member, { timeoutMs: 1000 }), deadlines]).toEqual([3, [undefined]]);
 });

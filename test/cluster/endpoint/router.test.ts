@@ -1,0 +1,95 @@
+/** The endpoint closes the connections of a node that has failed, and keeps those of one that is slow. */
+import { Socket } from 'node:net';
+import { expect, it, onTestFinished, vi } from 'vitest';
+import { SELF, Timeouts, type Witness } from '../../../src/base/progress/timeouts.js';
+import { ErrorReply } from '../../../src/base/resp/reply.js';
+import { timeouts } from '../../../src/base/system/process-timeouts.js';
+import { Router } from '../../../src/cluster/endpoint/router.js';
+import { greeting, ListeningNode } from '../client/listening-node.js';
+import { raftStatus } from '../client/raft-status.js';
+
+type Conduct = 'serves' | 'refuses' | 'is silent';
+type Phase = { n1: Conduct; n2?: Conduct; evidence?: Record<string, ReturnType<Witness['look']>> };
+
+/** Connects a client to n1. The result lets time pass, and says whether the client is still connected. */
+async function connected() {
+  let phase: Phase = { n1: 'serves', n2: 'refuses' };
+  const start = (id: 'n1' | 'n2') => {
+    const answer = greeting(([name]) => {
+      if (name === 'RAFT') return raftStatus({ id });
+      return phase[id] === 'refuses' ? new ErrorReply('CLUSTERDOWN no majority') : 0;
+    });
+    return ListeningNode.start(id, (...request) =>
+      phase[id] === 'is silent' ? undefined : answer(...request),
+    );
+  };
+  const nodes = [await start('n1'), await start('n2')];
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'performance'] });
+  // The evidence must come from the test, and not from the machine that runs it.
+  const rule = new Timeouts({
+    nowMs: () => performance.now(),
+    after: () => () => {},
+    names: () => [SELF, 'n1', 'n2'],
+    look: (name) => phase.evidence?.[name] ?? null,
+  });
+  const spy = vi.spyOn(timeouts, 'leftMs').mockImplementation((...given) => rule.leftMs(...given));
+  const cluster = {
+    ...({
+      clusterId: 'c0ffee',
+      engine: 'raft',
+      password: null,
+      electionTimeoutMs: 300,
+      requestTimeoutMs: 3000,
+    } as const),
+    nodes: nodes.map(({ address }) => address),
+    progressedAtMs: (id: string) => (phase.evidence?.[id] === 'work' ? Date.now() : 0),
+  };
+  const router = new Router(cluster, () => {});
+  onTestFinished(async () => {
+    router.update({ ...cluster, nodes: [] });
+    spy.mockRestore();
+    vi.useRealTimers();
+    await Promise.all(nodes.map((node) => node.stop()));
+  });
+  const client = new Socket();
+  expect((await Promise.all([router.assign(client, new Set()), pass(1000)]))[0]?.check.address.id).toBe('n1');
+  return async (durationMs: number, next: Phase) => {
+    phase = next;
+    router.checkRoutinely();
+    await pass(durationMs);
+    return !client.destroyed;
+  };
+}
+
+async function pass(durationMs: number): Promise<void> {
+  for (let leftMs = durationMs; leftMs > 0; leftMs -= 5) {
+    vi.advanceTimersByTime(5);
+    await new Promise(setImmediate);
+  }
+}
+
+it.each<Phase>([
+  { n1: 'is silent', evidence: { n1: 'starvation' } },
+  { n1: 'is silent', evidence: { n1: 'work' } },
+  { n1: 'is silent', evidence: { [SELF]: 'starvation' } },
+  { n1: 'refuses', evidence: { n2: 'starvation' } },
+])('keeps the clients of a node that $n1 only while there is $evidence', async (phase) => {
+  const staysFor = await connected();
+  expect(await staysFor(10_000, phase)).toBe(true);
+  expect(await staysFor(1200, { n1: phase.n1 })).toBe(false);
+});
+
+it.each<Phase>([
+  { n1: 'is silent', evidence: { n2: 'starvation' } },
+  { n1: 'refuses', evidence: { n2: 'work' } },
+])('closes those of a node that $n1 in the usual time despite $evidence', async (phase) => {
+  const staysFor = await connected();
+  expect(await staysFor(800, phase)).toBe(true);
+  expect(await staysFor(500, phase)).toBe(false);
+});
+
+it('gives a follower time to catch up after the long work of its leader', async () => {
+  const staysFor = await connected();
+  await staysFor(5000, { n1: 'refuses', n2: 'refuses', evidence: { n2: 'work' } });
+  expect(await staysFor(700, { n1: 'refuses' })).toBe(true);
+});
