@@ -11,7 +11,7 @@ import { BUG_SEEDS } from '../../src/verify/sim/bugs/seeds.js';
 import { simulate } from '../../src/verify/sim/campaigns/simulate.js';
 
 const FILE = 'src/verify/sim/bugs/seeds.ts';
-const SEED_MAX = 20_000;
+const SEED_MAX = 100_000;
 const TRIES_PER_REPORT = 10;
 
 const seeds = { ...BUG_SEEDS };

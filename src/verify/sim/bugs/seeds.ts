@@ -57,7 +57,7 @@ export const BUG_SEEDS: Readonly<Record<string, BugSeed>> = {
   'wiped-node-votes': { seed: 36, invariant: 'leader completeness' },
   'age-ignored': { seed: 42, invariant: 'linearizability' },
   'ballot-reused-after-timeout': { seed: 9, invariant: 'one value per ballot' },
-  'ballots-reused-after-restart': { seed: 6660, invariant: 'one value per ballot' },
+  'ballots-reused-after-restart': { seed: 75877, invariant: 'one value per ballot' },
   'change-applied-twice': { seed: 1, invariant: 'linearizability' },
   'cut-tail-answers': { seed: 2952, invariant: 'promises are kept' },
   'highest-ballot-ignored': { seed: 2, invariant: 'chosen values stay chosen' },
