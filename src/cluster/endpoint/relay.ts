@@ -66,7 +66,11 @@ async function join(
   }
   node.write(Buffer.concat(greeting));
   client.on('drain', () => node.resume());
-  node.on('close', () => client.destroySoon());
+  node.on('close', (hasFailed) => {
+    // A client that is still writing would never read the rest, and so never learn of the end.
+    if (hasFailed && client.writableNeedDrain) client.destroy();
+    else client.removeAllListeners('data').resume().destroySoon();
+  });
   client.on('data', (bytes) => {
     if (!send(client, node, bytes)) client.pause();
     requests.sent(client, bytes);

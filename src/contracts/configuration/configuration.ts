@@ -129,7 +129,7 @@ export interface NodeLimits {
   readonly outputBytesMax: number;
   /** Requests of all connections together: incomplete, queued by MULTI, or not answered yet. */
   readonly inputBytesTotalMax: number;
-  /** Unread replies of all connections together. */
+  /** Unread replies of all connections together. Their spools may hold as much again. */
   readonly outputBytesTotalMax: number;
   /** How long a request may stay incomplete before the connection is closed. */
   readonly halfRequestMs: number;

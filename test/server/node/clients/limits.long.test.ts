@@ -335,7 +335,7 @@ describe('output', () => {
   });
 
   it('rejects only reads if too many earlier replies are unread', async () => {
-    const host = await startHost({ limits: { outputBytesMax: MEBIBYTE } });
+    const host = await startHost({ limits: { outputBytesMax: MEBIBYTE, outputBytesTotalMax: 4 * MEBIBYTE } });
     const client = await host.connect();
     for (let at = 0; at < 100; at += 1) await client.call(`SET ${'k'.repeat(1000)}${at} v`);
     client.socket.pause();

@@ -24,6 +24,8 @@ import { ClientInput } from './client-input.js';
 
 /** If a request has to wait and more than this many bytes follow it, reading stops. */
 const WAITING_BYTES_PAUSE = 64 * 1024;
+/** The same once the spools are full. A client whose remaining requests fit can finish writing, however long their replies are. */
+const READ_AHEAD_BYTES_MAX = 32 * 1024 * 1024;
 
 /**
  * How many quick requests are taken for one look at the time that is left in the turn. Batches begin small and double, so a slow engine is
@@ -89,13 +91,7 @@ export class Session implements Client, MemoryHolder {
     const { limits, password } = server.configuration;
     this.input = new ClientInput(limits, { authenticated: password === null });
     this.interpreter = new RequestInterpreter(this);
-    this.output = new ClientOutput(
-      socket,
-      server,
-      () => this.afterFlush(),
-      (reason) => this.drop(reason),
-      () => this.holdsReplies,
-    );
+    this.output = new ClientOutput(socket, server, this);
     this.runner = new RequestRunner(this, this.output, () => this.note());
     this.feeds = new FollowedFeeds((items) => {
       this.output.replies.push(new PushReply(items), this.protocol);
@@ -169,7 +165,15 @@ export class Session implements Client, MemoryHolder {
   }
 
   get outputBytes(): number {
-    return this.output.bytes;
+    return this.output.bytes + this.output.spool.bytes;
+  }
+
+  get hasBacklog(): boolean {
+    return !this.isClosing && this.isFull && (this.isHolding || this.input.pendingBytes > 0);
+  }
+
+  get isStuck(): boolean {
+    return this.output.spool.isFull && this.socket.isPaused();
   }
 
   /** The connection and its greeting were counted before it could say what it is. */
@@ -217,7 +221,8 @@ export class Session implements Client, MemoryHolder {
     this.isClosing = true;
     this.held = null;
     this.interpreter.blocking.leave();
-    this.socket.pause();
+    // Further input is dropped, since the client may read its last replies only when it has sent everything.
+    this.socket.resume();
     this.output.flushSoon();
   }
 
@@ -242,6 +247,7 @@ export class Session implements Client, MemoryHolder {
     // The peers must hear of long work before it begins.
     if (this.input.hasLongRequest || this.interpreter.hasLongTransaction) this.server.expectLongWork();
     this.pump();
+    if (this.hasBacklog) this.output.flushSoon();
     this.note();
     this.server.loop.endInput();
   }
@@ -287,7 +293,7 @@ export class Session implements Client, MemoryHolder {
   }
 
   /** Whether replies wait for the other requests that have arrived. As in Redis, they never wait for a blocked or paused command. */
-  private get holdsReplies(): boolean {
+  get holdsReplies(): boolean {
     if (!this.interceptor?.holdsBatch || this.isClosing) return false;
     if (this.blocked !== null || this.input.isPostponed || this.isFull) return false;
     const hasMore = !this.input.needsMore && this.input.pendingBytes > 0;
@@ -301,9 +307,18 @@ export class Session implements Client, MemoryHolder {
   private regulateInput(): void {
     const isBusy = this.isHolding || this.awaitsTurn || this.isFull || this.runner.isBlocked;
     const isBlocked = isBusy && !this.interceptor?.needsInput && !this.interpreter.blocking.isWaiting;
-    if (isBlocked && (this.input.pendingBytes > WAITING_BYTES_PAUSE || this.output.isUnread))
-      this.socket.pause();
-    else if (this.socket.isPaused()) this.socket.resume();
+    if (isBlocked && this.input.pendingBytes > this.waitingBytesMax) this.socket.pause();
+    else if (this.socket.isPaused()) {
+      // The time in which the node did not read does not count against a half request.
+      this.input.receivedMs = performance.now();
+      this.socket.resume();
+    }
+  }
+
+  private get waitingBytesMax(): number {
+    return this.output.spool.isFull && this.server.memory.mayReadAhead
+      ? READ_AHEAD_BYTES_MAX
+      : WAITING_BYTES_PAUSE;
   }
 
   /** Whether a request was taken but not started. */
@@ -314,7 +329,8 @@ export class Session implements Client, MemoryHolder {
   /** Whether too many requests are unanswered, or too many replies unread. */
   private get isFull(): boolean {
     return (
-      this.output.replies.waiting >= this.server.configuration.limits.pipelineDepthMax || this.output.isUnread
+      this.output.replies.waiting >= this.server.configuration.limits.pipelineDepthMax ||
+      this.output.isBackedUp
     );
   }
 
@@ -355,7 +371,7 @@ export class Session implements Client, MemoryHolder {
   /**
    * Continues with requests that waited for room, and ends the connection once there is nothing left to do.
    */
-  private afterFlush(): void {
+  afterFlush(): void {
     this.runner.flushed();
     if (this.isHolding || !this.input.needsMore) this.pump();
     const { blocking } = this.interpreter;
@@ -369,7 +385,7 @@ export class Session implements Client, MemoryHolder {
     this.note();
   }
 
-  private drop(reason: string): void {
+  drop(reason: string): void {
     this.server.log.warn({ client: this.address, reason }, 'closed a client that does not read its replies');
     this.reset();
   }

@@ -2,17 +2,23 @@
  * Limits the memory that all connections of a node hold together. If unfinished requests take too much, the
  * largest is rejected with an error. If replies take too much, large ones wait unencoded until others were
  * read, and of the clients that do not read, the one with the most unread bytes is disconnected.
+ *
+ * The spools (`replies/reply-spool.ts`) have a separate allowance, so a long pipeline does not delay the replies of other clients.
  */
 import type { NodeLimits } from '../../../../contracts/configuration/configuration.js';
 
 /** While others wait for room, a client that reads nothing for this long is disconnected. In milliseconds. */
 const UNREAD_MS_MAX = 3000;
+/** This part of the limit is always open to encoded replies. Otherwise, replies that wait for room could fill it and wait for each other. */
+const ENCODED_SHARE = 1 / 8;
 
 /** The memory that a connection holds. */
 export interface MemoryHolder {
   readonly output: OutputHolder;
   /** Incomplete requests and commands queued by MULTI: the bytes that closing would free. */
   readonly unfinishedBytes: number;
+  /** The spools are full and the node has stopped reading, so a client that is still writing would wait for ever. */
+  readonly isStuck: boolean;
   /** Ends the connection with an error. Must set `unfinishedBytes` to 0 at once. */
   giveUpInput(): void;
 }
@@ -21,6 +27,7 @@ export interface MemoryHolder {
 export interface OutputHolder {
   /** Encoded replies that the client has not read, and replies that were built for it. */
   readonly bytes: number;
+  readonly spool: { readonly bytes: number; readonly isOpen: boolean; readonly hasSlowReader: boolean };
   /** `hurry` was called, and the client has not read everything since. */
   readonly isHurried: boolean;
   /** Ends the connection unless the client reads something every `unreadMs`, until it has read everything. */
@@ -34,13 +41,26 @@ export class ClientMemory {
   evictions = 0;
   /** Requests that are incomplete, queued by MULTI, or not answered yet. */
   inputBytes = 0;
+  /** Without the spools. */
   outputBytes = 0;
+  spooledBytes = 0;
+  /** The part of `outputBytes` that is not encoded yet. */
+  private builtBytes = 0;
   private readonly waiting = new Set<OutputHolder>();
 
   constructor(
     private readonly limits: Pick<NodeLimits, 'inputBytesTotalMax' | 'outputBytesTotalMax'>,
     private readonly holders: () => Iterable<MemoryHolder>,
   ) {}
+
+  get hasSpoolRoom(): boolean {
+    return this.spooledBytes < this.limits.outputBytesTotalMax;
+  }
+
+  /** Whether requests may be read long before they can start. Their buffers grow by doubling, which must not evict anyone. */
+  get mayReadAhead(): boolean {
+    return this.inputBytes < this.limits.inputBytesTotalMax / 4;
+  }
 
   /** Records that a connection holds `bytes` more for its requests, or less if negative. */
   changeInput(bytes: number): void {
@@ -54,10 +74,11 @@ export class ClientMemory {
     }
   }
 
-  /** Records that a connection holds `bytes` more for its replies, or less if negative. */
-  changeOutput(bytes: number): void {
+  /** Records that a connection holds `bytes` more for its replies, or less if negative. `builtBytes` of them are not encoded. */
+  changeOutput(bytes: number, builtBytes: number): void {
     this.outputBytes += bytes;
-    if (bytes >= 0 || this.waiting.size === 0) return;
+    this.builtBytes += builtBytes;
+    if ((bytes >= 0 && bytes >= builtBytes) || this.waiting.size === 0) return;
     const waiting = [...this.waiting];
     this.waiting.clear();
     for (const holder of waiting) holder.flushSoon();
@@ -67,13 +88,20 @@ export class ClientMemory {
    * Whether `holder` may take `bytes` more now; if not, its `flushSoon` is called when it should try again.
    */
   hasRoom(holder: OutputHolder, bytes: number): boolean {
-    if (this.outputBytes === 0 || this.outputBytes + bytes <= this.limits.outputBytesTotalMax) return true;
+    const encodedBytes = this.outputBytes - this.builtBytes;
+    if (this.fits(bytes) || encodedBytes <= ENCODED_SHARE * this.limits.outputBytesTotalMax) return true;
     this.waiting.add(holder);
     return false;
   }
 
+  /** Whether `bytes` more of replies stay within the limit. */
+  fits(bytes: number): boolean {
+    return this.outputBytes + bytes <= this.limits.outputBytesTotalMax;
+  }
+
   /** Call this regularly: clients that do not read must not block those that do. */
   sweep(): void {
+    if (this.outputBytes > 0) this.sweepSpools();
     if (this.waiting.size === 0) return;
     this.largest(({ output }) => (output.isHurried ? 0 : output.bytes))?.output.hurry(UNREAD_MS_MAX);
   }
@@ -81,6 +109,17 @@ export class ClientMemory {
   /** Call this when the connection has ended. */
   forget(holder: OutputHolder): void {
     this.waiting.delete(holder);
+  }
+
+  private sweepSpools(): void {
+    let isAnyStuck = false;
+    for (const { isStuck, output } of this.holders()) {
+      isAnyStuck ||= isStuck;
+      // Another connection may have made room.
+      if (output.spool.isOpen) output.flushSoon();
+    }
+    const largest = isAnyStuck ? this.largest(({ output }) => output.spool.bytes)?.output : undefined;
+    if (largest?.isHurried === false && !largest.spool.hasSlowReader) largest.hurry(UNREAD_MS_MAX);
   }
 
   private largest(bytesOf: (holder: MemoryHolder) => number): MemoryHolder | null {

@@ -39,7 +39,7 @@ export function memoryFields({ server }: Client): readonly (readonly [string, st
     ['mem_fragmentation_ratio', (resident / used).toFixed(2)],
     ['client_input_bytes', server.memory.inputBytes],
     ['client_input_bytes_max', server.configuration.limits.inputBytesTotalMax],
-    ['client_output_bytes', server.memory.outputBytes],
+    ['client_output_bytes', server.memory.outputBytes + server.memory.spooledBytes],
     ['client_output_bytes_max', server.configuration.limits.outputBytesTotalMax],
     ['used_memory_dataset', dataset],
     ['maxmemory', dataBytesMax],
@@ -74,7 +74,7 @@ function statistics(server: ServerContext, keyCount: number): Reply {
   return new MapReply([
     ['peak.allocated', peak],
     ['total.allocated', used],
-    ['clients.normal', server.memory.inputBytes + server.memory.outputBytes],
+    ['clients.normal', server.memory.inputBytes + server.memory.outputBytes + server.memory.spooledBytes],
     ['cluster.links', server.information.links().reduce((sum, { unsentBytes }) => sum + unsentBytes, 0)],
     ['overhead.total', Math.max(0, used - dataset)],
     ['keys.count', keyCount],

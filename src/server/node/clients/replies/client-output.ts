@@ -1,6 +1,6 @@
 /**
  * Sends replies to a client in the order of its requests: one write for all replies of a turn, in pieces that
- * show whether a slow client still reads. A client that reads nothing is disconnected.
+ * show whether a slow client still reads. A client that reads nothing is disconnected only at a limit on memory.
  */
 
 import type { Socket } from 'node:net';
@@ -10,9 +10,11 @@ import type { NodeConfiguration } from '../../../../contracts/configuration/conf
 import type { BugLog } from '../../../store/request-bugs.js';
 import type { ClientMemory, OutputHolder } from '../limits/client-memory.js';
 import { ReplyQueue, type Withhold } from './reply-queue.js';
+import { ReplySpool } from './reply-spool.js';
 
-/** Above this many unread bytes, no more requests are taken from the client and no more replies encoded. */
-const UNREAD_BYTES_PAUSE = 1024 * 1024;
+const MEBIBYTE = 1024 * 1024;
+/** Above this many unread bytes, requests wait and no more replies are encoded, until the client or its spool takes some. */
+const UNREAD_BYTES_PAUSE = MEBIBYTE;
 /** Smaller replies are always encoded, however much all connections hold. */
 const LARGE_REPLY_BYTES_MIN = 64 * 1024;
 /** The most that is passed to the socket at once. */
@@ -31,17 +33,31 @@ interface OutputContext {
   readonly statistics: { bytesSent: number; writes: number };
 }
 
+/** What an output needs of its connection. */
+interface OutputOwner {
+  /** Nothing is sent while this is true. */
+  readonly holdsReplies: boolean;
+  /** Requests have arrived that can start only once earlier replies have left. */
+  readonly hasBacklog: boolean;
+  /** Everything was sent that may be sent now. */
+  afterFlush(): void;
+  /** The client must be disconnected. */
+  drop(reason: string): void;
+}
+
 export class ClientOutput implements OutputHolder {
   readonly replies: ReplyQueue;
+  readonly spool: ReplySpool;
   isHurried = false;
   /** Whether the statistics include what it sends. */
   isCounted = true;
   /** An injected fault drops everything that is not sent yet. */
   isLost = false;
-  /** The last flush sent nothing, because of `mustHold`. */
+  /** The last flush sent nothing, because of `holdsReplies`. */
   isHeld = false;
   /** The bytes of this connection that are counted in the memory of all connections. */
   private notedBytes = 0;
+  private notedBuiltBytes = 0;
   /**
    * Taken from the reply queue but not yet written to the socket, and the size of the buffer that it is part
    * of.
@@ -52,16 +68,10 @@ export class ClientOutput implements OutputHolder {
   private lingerTimer: NodeJS.Timeout | null = null;
   private closed = false;
 
-  /**
-   * `flushed` is called whenever everything was sent that may be sent now, `dropped` when the client must be
-   * disconnected. Nothing is sent while `mustHold` returns true.
-   */
   constructor(
     private readonly socket: Socket,
     private readonly server: OutputContext,
-    private readonly flushed: () => void,
-    private readonly dropped: (reason: string) => void,
-    private readonly mustHold: () => boolean,
+    private readonly owner: OutputOwner,
   ) {
     const { outputBytesMax } = server.configuration.limits;
     this.replies = new ReplyQueue(
@@ -69,10 +79,16 @@ export class ClientOutput implements OutputHolder {
       outputBytesMax,
       Math.min(outputBytesMax, UNREAD_BYTES_PAUSE),
       (bytes) => this.hasRoom(bytes),
+      (bytes) => {
+        this.note();
+        return server.memory.fits(bytes);
+      },
     );
+    this.spool = new ReplySpool(server.memory, () => this.flushSoon());
     socket.on('drain', () => {
       socket.setTimeout(0);
       this.isHurried = false;
+      this.spool.noteRead();
       this.flush();
     });
     socket.on('timeout', () => this.readsNothing());
@@ -86,9 +102,19 @@ export class ClientOutput implements OutputHolder {
     return this.bytes > UNREAD_BYTES_PAUSE;
   }
 
+  /** Whether requests must wait. The spool cannot take back what the socket holds, so that does not count while it is open. */
+  get isBackedUp(): boolean {
+    return this.bytes - (this.spool.isOpen ? this.socket.writableLength : 0) > UNREAD_BYTES_PAUSE;
+  }
+
   /** Whether every request that was taken is answered, and every answer was passed to the socket. */
   get isDone(): boolean {
-    return this.replies.waiting === 0 && this.replies.encodedBytes === 0 && this.unsent === null;
+    return (
+      this.replies.waiting === 0 &&
+      this.replies.encodedBytes === 0 &&
+      this.unsent === null &&
+      this.spool.bytes === 0
+    );
   }
 
   hurry(unreadMs: number): void {
@@ -102,7 +128,7 @@ export class ClientOutput implements OutputHolder {
     const { configuration, memory } = this.server;
     if (memory.outputBytes > configuration.limits.outputBytesTotalMax && this.isUnread) {
       memory.evictions += 1;
-      this.dropped('has unread messages while the memory for replies is used up');
+      this.owner.drop('has unread messages while the memory for replies is used up');
       return;
     }
     this.replies[order](reply, protocol, withhold);
@@ -121,21 +147,25 @@ export class ClientOutput implements OutputHolder {
   note(): void {
     const change = this.bytes - this.notedBytes;
     this.notedBytes += change;
-    if (change !== 0) this.server.memory.changeOutput(change);
+    const builtChange = this.replies.heldBytes - this.notedBuiltBytes;
+    this.notedBuiltBytes += builtChange;
+    if (change !== 0 || builtChange !== 0) this.server.memory.changeOutput(change, builtChange);
   }
 
   end(): void {
-    if (this.lingerTimer !== null) return;
-    this.socket.end();
+    if (this.socket.writableEnded) return;
+    this.socket.end(() => {
+      if (!this.closed) this.lingerTimer = setTimeout(() => this.socket.destroy(), LINGER_MS);
+    });
     // Further input is read and dropped: closing with unread bytes would reset the connection, and the client
     // might never see its last reply.
     this.socket.resume();
-    this.lingerTimer = setTimeout(() => this.socket.destroy(), LINGER_MS);
   }
 
   close(): void {
     this.closed = true;
     this.replies.clear();
+    this.spool.clear();
     this.unsent = null;
     this.unsentBytes = 0;
     this.note();
@@ -149,20 +179,21 @@ export class ClientOutput implements OutputHolder {
   };
 
   private flush(): void {
-    this.isHeld = !this.isLost && this.mustHold();
+    this.isHeld = !this.isLost && this.owner.holdsReplies;
     while (!this.isHeld && this.socket.writableLength <= UNREAD_BYTES_PAUSE) {
-      const piece = this.nextPiece();
+      const piece = this.spool.take() ?? this.nextPiece();
       if (piece.length === 0) break;
       if (this.isLost) continue;
       if (this.isCounted) {
         this.server.statistics.bytesSent += piece.length;
         this.server.statistics.writes += 1;
       }
-      // From here on the client must keep reading.
       if (!this.socket.write(piece, 'latin1')) this.waitForReader();
     }
-    if (this.replies.hasOverflowed) this.dropped('has too many unread replies');
-    else this.flushed();
+    if (this.socket.writableNeedDrain && this.owner.hasBacklog)
+      this.spool.fill(() => (this.owner.hasBacklog ? this.nextPiece() : ''));
+    if (this.replies.hasOverflowed) this.owner.drop('has too many unread replies');
+    else this.owner.afterFlush();
   }
 
   private nextPiece(): Piece {
@@ -182,7 +213,7 @@ export class ClientOutput implements OutputHolder {
     const { memory } = this.server;
     if (!memory.hasRoom(this, bytes)) return false;
     this.notedBytes += bytes;
-    memory.changeOutput(bytes);
+    memory.changeOutput(bytes, 0);
     return true;
   }
 
@@ -190,13 +221,16 @@ export class ClientOutput implements OutputHolder {
     if (!this.isHurried) this.socket.setTimeout(this.server.configuration.limits.halfRequestMs);
   }
 
+  /** As in Redis, a client within the limits may take as long as it likes, for example at a breakpoint. */
   private readsNothing(): void {
-    if (this.isHurried) this.server.memory.evictions += 1;
-    const { halfRequestMs } = this.server.configuration.limits;
-    this.dropped(
-      this.isHurried
-        ? 'read nothing while other clients waited for memory'
-        : `read nothing for ${halfRequestMs} ms`,
-    );
+    const { configuration, memory } = this.server;
+    const { outputBytesTotalMax } = configuration.limits;
+    if (this.isHurried) memory.evictions += 1;
+    if (this.spool.isFull || this.replies.countOwedBytes() > outputBytesTotalMax)
+      this.owner.drop(
+        `read nothing while more than ${outputBytesTotalMax / MEBIBYTE} MiB of replies were unread`,
+      );
+    else if (this.isHurried) this.owner.drop('read nothing while other clients waited for memory');
+    else this.waitForReader();
   }
 }

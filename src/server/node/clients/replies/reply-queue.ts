@@ -44,7 +44,7 @@ export class ReplyQueue {
   private readonly writer = new ReplyWriter();
   private readonly slots = new Queue<ReplySlot>();
   /** Of replies that are known but not encoded, without the values that they refer to. */
-  private heldBytes = 0;
+  heldBytes = 0;
   /** Whether out-of-band data exceeded the limit or could not be encoded. Some of it was dropped, so the connection must end. */
   hasOverflowed = false;
   /** The newest slot that holds a message, until it is encoded. */
@@ -53,13 +53,14 @@ export class ReplyQueue {
   /**
    * `bytesMax` limits replies that are built but not encoded, and out-of-band data. If more than
    * `bytesAhead` are encoded, nothing else is encoded before `take`. `hasRoom` returns whether that many more
-   * bytes may be encoded now.
+   * bytes may be encoded now, and `mayBuild` whether that many more may be built beyond `bytesMax`.
    */
   constructor(
     private readonly log: BugLog,
     private readonly bytesMax: number,
     private readonly bytesAhead: number,
     private readonly hasRoom: (bytes: number) => boolean = () => true,
+    private readonly mayBuild: (bytes: number) => boolean = () => false,
   ) {}
 
   /** How many requests are not answered yet, or have an answer that is not encoded yet. */
@@ -77,6 +78,13 @@ export class ReplyQueue {
    */
   get bytes(): number {
     return this.writer.length + this.heldBytes;
+  }
+
+  /** What the known replies will take once they are encoded, in bytes. It looks at each of them. */
+  countOwedBytes(): number {
+    let bytes = this.writer.length;
+    for (let at = 0; at < this.slots.size; at += 1) bytes += this.slots.at(at)?.encodedBytesMax ?? 0;
+    return bytes;
   }
 
   /** Reserves the place after all others. */
@@ -97,7 +105,8 @@ export class ReplyQueue {
     }
     // Plain strings are short, and their number is limited.
     const mayBeLong = mayRefuse && typeof reply === 'object' && this.heldBytes > 0;
-    if (mayBeLong && this.heldBytes + slot.builtBytes > this.bytesMax) keep(slot, TOO_MUCH_WAITS);
+    if (mayBeLong && this.heldBytes + slot.builtBytes > this.bytesMax && !this.mayBuild(slot.builtBytes))
+      keep(slot, TOO_MUCH_WAITS);
     this.heldBytes += slot.builtBytes;
     if (this.slots.first === slot) this.encode();
   }

@@ -24,6 +24,8 @@ type RunningRequest = Exclude<Request, { readonly type: 'answered' }>;
 const RUNNING_ARGUMENTS_MAX = 32_768;
 /** A script runs many commands, so it counts as at least this many arguments. */
 const SCRIPT_ARGUMENTS_MIN = 256;
+/** The same for a read such as LRANGE. Running reads are answered together, so all their replies must fit into memory. */
+const LONG_READ_ARGUMENTS_MIN = 64;
 
 export class RequestRunner {
   readonly replyMode = new ReplyMode();
@@ -81,7 +83,7 @@ export class RequestRunner {
     this.runningBytes += record.bytes;
     if (request.type === 'write') this.share.start(record.bytes, this.registerOf(request));
     const followsWrites = this.running.start(request);
-    const least = request.type === 'write' && request.isScript ? SCRIPT_ARGUMENTS_MIN : 1;
+    const least = leastArgumentsOf(request);
     const argumentCount = Math.max(least, 'command' in request ? request.command.arguments.length : 1);
     this.runningArguments += argumentCount;
     let answer = this.answerTo(record, request, argumentCount, slot, startedMs);
@@ -221,6 +223,11 @@ export class RequestRunner {
   private countingReceivers(command: SingleCommand, answer: Answer): Answer {
     return (reply) => answer(withReceivers(this.client.server.subscriptions, command.arguments, reply));
   }
+}
+
+function leastArgumentsOf(request: RunningRequest): number {
+  if (request.type === 'read') return request.mayBeLogged ? 1 : LONG_READ_ARGUMENTS_MIN;
+  return request.type === 'write' && request.isScript ? SCRIPT_ARGUMENTS_MIN : 1;
 }
 
 /** The name of a command without its subcommand. */

@@ -1,0 +1,38 @@
+import { once } from 'node:events';
+import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
+import { expect, onTestFinished, test } from 'vitest';
+import { OpenRequests } from '../../../src/cluster/endpoint/open-requests.js';
+import { relay } from '../../../src/cluster/endpoint/relay.js';
+import type { Router } from '../../../src/cluster/endpoint/router.js';
+import { eventually } from '../../eventually.js';
+
+async function listen() {
+  const server = createServer({ allowHalfOpen: true }).listen(0, '127.0.0.1');
+  onTestFinished(() => void server.close());
+  await once(server, 'listening');
+  const accepted = once(server, 'connection').then(([socket]) => owned(socket));
+  return { accepted, port: (server.address() as AddressInfo).port };
+}
+
+function owned(socket: Socket): Socket {
+  onTestFinished(() => void socket.destroy());
+  return socket.on('error', () => undefined);
+}
+
+test('a client that only writes learns that its node has reset the connection', async () => {
+  const [node, endpoint] = [await listen(), await listen()];
+  const client = owned(connect(endpoint.port, '127.0.0.1'));
+  const route = {
+    check: { address: { host: '127.0.0.1', clientPort: node.port } },
+    clients: new Set(),
+    requests: new OpenRequests(() => undefined),
+  };
+  const relayed = await endpoint.accepted;
+  await relay(relayed, { assign: async () => route } as unknown as Router, []);
+  const bytes = Buffer.alloc(64 * 1024 * 1024);
+  // These stand for the replies that the client has not read.
+  relayed.write(bytes);
+  client.write(bytes);
+  (await node.accepted).resetAndDestroy();
+  await eventually(() => expect(client.destroyed).toBe(true));
+});
