@@ -49,8 +49,12 @@ export function visibleMembers({ endpoint, server: { information } }: Client): r
   return [{ ...information.address, host: endpoint.host, clientPort: endpoint.port }];
 }
 
-export function masterFirst(client: Client): readonly MemberAddress[] {
-  const master = masterOf(client);
+/** Whether this node names itself as the master only because it knows no better one. */
+export function isStandIn(client: Client): boolean {
+  return !canServe(client) && masterOf(client) === client.server.configuration.nodeId;
+}
+
+export function masterFirst(client: Client, master: NodeId = masterOf(client)): readonly MemberAddress[] {
   const members = visibleMembers(client);
   return [
     ...members.filter((member) => member.id === master),

@@ -6,9 +6,18 @@ import { ErrorReply, MapReply, NULL_ARRAY, type Reply, SimpleString } from '../.
 import { upperCase } from '../../../../base/resp/upper-case.js';
 import { majorityOf } from '../../../../protocols/consensus/quorum.js';
 import type { MemberAddress } from '../../../../protocols/consensus/types.js';
-import { canServe, epochOf, isDisconnected, isReachable, masterFirst, nodeHash } from '../cluster/masters.js';
+import {
+  canServe,
+  epochOf,
+  isDisconnected,
+  isReachable,
+  isStandIn,
+  masterFirst,
+  nodeHash,
+} from '../cluster/masters.js';
 import { immediately, type NodeBehaviour } from '../context/node-command.js';
 import type { Client } from '../context/server-context.js';
+import { isRemote } from '../endpoint/identity.js';
 
 const NO_LEADER = new ErrorReply(
   'NOTSUPPORTED Sentinel needs a leader, and Paxos has none. Connect to any node',
@@ -37,13 +46,29 @@ export const sentinel: NodeBehaviour = {
   }),
 };
 
+/**
+ * A client of Sentinel stays with the master that it was given, so a node that may lose the election must not stand in. A remote client
+ * gets the address of the endpoint, which is right whichever node wins.
+ */
+function lacksMaster(client: Client): boolean {
+  return !isRemote(client) && isStandIn(client);
+}
+
+/** The description of a master needs an address even while there is none. It gets that of the last leader, or of any other node. */
+function membersFor(client: Client): readonly MemberAddress[] {
+  if (!lacksMaster(client)) return masterFirst(client);
+  const { configuration, events, information } = client.server;
+  const others = information.members().filter(({ id }) => id !== configuration.nodeId);
+  return masterFirst(client, (others.find(({ id }) => id === events.lastLeader) ?? others[0])?.id);
+}
+
 function answerAbout(client: Client, subcommand: string): Reply {
-  const members = masterFirst(client);
+  const members = membersFor(client);
   const [master, ...replicas] = members;
   if (master === undefined) return NO_SUCH_MASTER;
   switch (subcommand) {
     case 'GET-MASTER-ADDR-BY-NAME':
-      return [master.host, String(master.clientPort)];
+      return lacksMaster(client) ? NULL_ARRAY : [master.host, String(master.clientPort)];
     case 'MASTER':
       return describeMaster(client, master, replicas.length);
     case 'MASTERS':
@@ -91,10 +116,11 @@ function describeReplica(client: Client, replica: MemberAddress, master: MemberA
 }
 
 /**
- * A master is never `s_down`: a node that is cut off names one that its clients may still reach. A crashed one is `disconnected` until
- * the election, as in Redis. Without that flag, node-redis 5 would try its address for ever.
+ * A node that is cut off does not call its master `s_down`, since its clients may still reach that. A crashed one is `disconnected`
+ * at once, as in Redis. Without that flag, node-redis 5 would try its address for ever.
  */
 function flagsOf(client: Client, member: MemberAddress, role: string): string {
+  if (role === 'master' && lacksMaster(client)) return 's_down,master,disconnected';
   if (role === 'master') return isDisconnected(client, member.id) ? 'master,disconnected' : role;
   const isUp = role === 'slave' ? isHealthyReplica(client, member) : isReachable(client, member.id);
   return isUp ? role : `s_down,${role},disconnected`;

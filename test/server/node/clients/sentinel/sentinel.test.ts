@@ -44,6 +44,28 @@ it.each([
   expect(await client.ask('SENTINEL MASTER test', 'SENTINEL MASTERS')).toMatchObject([master, [master]]);
 });
 
+it.each([
+  ['whose leader has crashed', 'n3', '7403'],
+  ['that was the leader', 'n1', '7402'],
+  ['that never knew a leader', null, '7402'],
+])('a candidate %s does not name itself as the master', async (_, leader, port) => {
+  const host = await startHost();
+  host.events.record({ type: 'leaderChanged', term: 4, leader });
+  host.engine.statusChanges = { role: 'candidate', leader: null };
+  const client = await host.connect();
+  const master = { port, flags: 's_down,master,disconnected' };
+  expect(
+    await client.ask(
+      'HELLO 3',
+      'SENTINEL get-master-addr-by-name test',
+      'SENTINEL MASTER test',
+      'SENTINEL MASTERS',
+    ),
+  ).toMatchObject([{ role: 'replica' }, null, master, [master]]);
+  expect(await client.call('ROLE')).toContain('slave');
+  expect(await client.call('INFO replication')).toContain('role:slave');
+});
+
 it('offers no replica as healthy while it knows no leader, not even itself', async () => {
   const host = await startHost();
   host.events.record({ type: 'leaderChanged', term: 4, leader: 'n2' });
