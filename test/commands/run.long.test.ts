@@ -112,3 +112,25 @@ test('a command may itself run a command with another cluster', async () => {
   expect(await run('--nodes', '1', '--', ...inner)).toEqual({ code: 0, stdout: 'run-2 3\n', stderr: '' });
   expect([conclave.pids(), existsSync(conclave.home.clustersFolder)]).toEqual([[], false]);
 });
+
+test.each([
+  ['through conclave gets no note', `"$0" "$1" node kill n1`, /^$/],
+  [
+    'by hand gets a note',
+    `kill -9 $("$0" -p "require('$CONCLAVE_HOME/clusters/run/n1/process.json').pid")`,
+    /^Note: n1 ended/,
+  ],
+])('a node that is killed %s', async (_, kill, note) => {
+  const wait = `until "$0" "$1" status 2>&1 | grep -q crashed; do :; done`;
+  const { stderr } = await run(
+    '--nodes',
+    '1',
+    '--',
+    'sh',
+    '-c',
+    `${kill} 2>&1; ${wait}`,
+    process.execPath,
+    RUN,
+  );
+  expect(stderr).toMatch(note);
+});

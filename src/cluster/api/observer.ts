@@ -155,6 +155,8 @@ export interface Observer {
    * errors of the file system. Call the result once: it reports the rest and stops, even if the cluster is gone.
    */
   followUnsupported(report: (unsupported: Unsupported) => void): () => void;
+  /** Reports the first incident from now on, if there is one. Otherwise it works like `followUnsupported`. */
+  followIncidents(report: (incident: Incident) => void): Promise<() => void>;
   /** All log lines so far, oldest first, including those of nodes that are down. `nodes`: see `RecentEvents`. */
   readLogs(nodes: readonly string[] | null, filter: LogFilter): Promise<readonly NodeLogLine[]>;
   /** Like `readLogs`, then reports every new line until `signal` is aborted. `nodes`: see `FollowedEvents`. */
@@ -187,4 +189,13 @@ export interface Observer {
   counters(): Promise<CountersReader>;
   /** Nodes that do not answer in time are not followed. */
   steps(timeoutMs: number): Promise<Steps>;
+}
+
+/** A failure of the cluster that the user has not asked for. */
+export interface Incident {
+  readonly cause: 'outage' | 'limit' | 'script' | 'ended' | 'paused';
+  /** The processes that have ended or are paused, named as in a sentence. */
+  readonly processes: readonly string[];
+  /** What a client has seen, as a sentence without its period; null if that is not known. */
+  readonly effect: string | null;
 }

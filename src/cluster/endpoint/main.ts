@@ -9,6 +9,7 @@ import { systemErrorCode, UserError } from '../../base/errors/user-error.js';
 import { takeSocketLock } from '../../base/process/socket-lock.js';
 import { isExposed } from '../../base/system/bind-address.js';
 import { FileChanges } from '../../base/system/file-changes.js';
+import { IncidentFile } from '../../contracts/journal/incident-file.js';
 import { progressedAtMs, witnessCluster } from '../../contracts/liveness/cluster-witness.js';
 import {
   clientPassword,
@@ -41,7 +42,11 @@ const home = new Home(resolve(clusterFolder, '../..'));
 const settings = readEndpoint(home, name) ?? process.exit(1);
 const { bind, port } = settings;
 const cluster = readCluster();
-const router = new Router(cluster, log);
+const incidents = new IncidentFile(clusterFolder, Date.now);
+const router = new Router(cluster, (message) => {
+  log(message);
+  incidents.report('outage', `The endpoint found that ${message}`);
+});
 const files = new FileChanges([endpointFile(home, name), home.recordFile(name)]);
 
 witnessCluster(clusterFolder);
@@ -94,7 +99,12 @@ async function serve(client: Socket): Promise<void> {
   if (first?.toString('latin1') === HEALTH_CHECK)
     return void client.end(healthReply(process.pid), () => client.destroy());
   refresh();
-  await relay(client, router, greetingOf(settings, cluster.sharding !== undefined, client.localAddress));
+  await relay(
+    client,
+    router,
+    greetingOf(settings, cluster.sharding !== undefined, client.localAddress),
+    incidents,
+  );
 }
 
 /** Resolves with the first bytes, if they come soon. They stay in the socket, which is paused. */

@@ -4,6 +4,7 @@
  */
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
+import type { IncidentFile } from '../../contracts/journal/incident-file.js';
 import { GreetingReplies } from './greeting.js';
 import type { Route, Router } from './router.js';
 
@@ -19,13 +20,21 @@ const TEXT_BYTES_MAX = 16 * 1024;
 let lastClient: Socket | null = null;
 
 /** `client` must allow half-open connections: it may end its requests and still wait for the replies. The caller handles its errors. */
-export async function relay(client: Socket, router: Router, greeting: readonly Buffer[]): Promise<void> {
+export async function relay(
+  client: Socket,
+  router: Router,
+  greeting: readonly Buffer[],
+  incidents: IncidentFile,
+): Promise<void> {
   const refused = new Set<Route>();
   for (;;) {
     const route = await router.assign(client, refused);
     if (client.destroyed) return void route?.clients.delete(client);
-    if (route === null) return void client.resume().end(NO_NODE, () => client.destroy());
-    if (await join(client, route, greeting)) return;
+    if (route === null) {
+      incidents.report('outage', 'The endpoint refused a connection, because no node answered');
+      return void client.resume().end(NO_NODE, () => client.destroy());
+    }
+    if (await join(client, route, greeting, incidents)) return;
     refused.add(route);
   }
 }
@@ -35,6 +44,7 @@ async function join(
   client: Socket,
   { check: { address }, clients, requests }: Route,
   greeting: readonly Buffer[],
+  incidents: IncidentFile,
 ): Promise<boolean> {
   const hidden = new GreetingReplies(greeting.length);
   const receive = (bytes: number): boolean => {
@@ -67,6 +77,7 @@ async function join(
   node.write(Buffer.concat(greeting));
   client.on('drain', () => node.resume());
   node.on('close', (hasFailed) => {
+    if (client.readable) incidents.wakeReader();
     // A client that is still writing would never read the rest, and so never learn of the end.
     if (hasFailed && client.writableNeedDrain) client.destroy();
     else client.removeAllListeners('data').resume().destroySoon();

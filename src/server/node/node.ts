@@ -14,6 +14,7 @@ import {
   VERSION_HOLD_FILE,
 } from '../../contracts/configuration/configuration.js';
 import { JOURNALS_FOLDER } from '../../contracts/faults/journal.js';
+import { IncidentFile } from '../../contracts/journal/incident-file.js';
 import { ClusterWitness } from '../../contracts/liveness/cluster-witness.js';
 import { RECORDING_FOLDER } from '../../contracts/recording/recording.js';
 import { ENGINES, hasPast } from '../../contracts/report/engines.js';
@@ -417,6 +418,7 @@ export class ClusterNode {
       commandFaults: this.commandFaults,
       redisFaults: this.redisFaults,
       unsupported: this.unsupported,
+      incidentFile: new IncidentFile(join(this.folder, '..'), Date.now),
       information: {
         runId: randomBytes(RUN_ID_BYTES).toString('hex'),
         startedMs,

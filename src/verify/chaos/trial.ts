@@ -32,6 +32,8 @@ export interface TrialNotes {
     variables: Readonly<Record<string, string>>,
     write: (text: string) => void,
   ): Promise<void>;
+  /** Until `endRun`, a failure of the cluster gets a note too. An exploration follows those itself. */
+  noteIncident?(backend: Backend, write: (text: string) => void): Promise<void>;
   /** The command has ended, and its cluster is still running. */
   endRun(): Promise<void>;
 }
@@ -127,6 +129,7 @@ async function runSupervised(setup: TrialSetup, supervisor: Supervisor, plan?: P
       const planned = (await plan?.(started)) ?? [];
       await supervisor.ready;
       await setup.notes?.beginRun(started, variablesOf(started), context.writeMessage);
+      await setup.notes?.noteIncident?.(started, context.writeMessage);
       signal.throwIfAborted();
       return [started, planned, recording] as const;
     });

@@ -4,6 +4,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { OpenRequests } from '../../../src/cluster/endpoint/open-requests.js';
 import { relay } from '../../../src/cluster/endpoint/relay.js';
 import type { Router } from '../../../src/cluster/endpoint/router.js';
+import { IncidentFile } from '../../../src/contracts/journal/incident-file.js';
 import { eventually } from '../../eventually.js';
 
 async function listen() {
@@ -28,7 +29,12 @@ test('a client that only writes learns that its node has reset the connection', 
     requests: new OpenRequests(() => undefined),
   };
   const relayed = await endpoint.accepted;
-  await relay(relayed, { assign: async () => route } as unknown as Router, []);
+  await relay(
+    relayed,
+    { assign: async () => route } as unknown as Router,
+    [],
+    new IncidentFile('/nowhere', Date.now),
+  );
   const bytes = Buffer.alloc(64 * 1024 * 1024);
   // These stand for the replies that the client has not read.
   relayed.write(bytes);

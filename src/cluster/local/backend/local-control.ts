@@ -1,6 +1,7 @@
 /** Controls the nodes of a cluster on this machine. */
 
 import { UserError } from '../../../base/errors/user-error.js';
+import { IncidentFile } from '../../../contracts/journal/incident-file.js';
 import type { RecordingChoice } from '../../../contracts/recording/recording.js';
 import type { ShardId } from '../../../contracts/shards/slots.js';
 import { type Backend, resolveOne } from '../../api/backend.js';
@@ -133,7 +134,9 @@ export class LocalControl implements Control {
     if (leader !== target) {
       const options = { nodes: [leader], consistency: 'linearizable', timeoutMs } as const;
       const scope = shard === undefined ? [] : [['SHARD', 'SELECT', String(shard)]];
-      await this.send(options, [...scope, [backend.engine.toUpperCase(), 'TRANSFER', target]], signal);
+      await new IncidentFile(home.clusterFolder(backend.name), Date.now).during(() =>
+        this.send(options, [...scope, [backend.engine.toUpperCase(), 'TRANSFER', target]], signal),
+      );
     }
     const { waitFor, leadershipOf } = await import('../state/wait-for.js');
     const status = await waitFor(home, record, leadershipOf(target, shard), timeoutMs, signal);

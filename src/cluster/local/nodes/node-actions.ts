@@ -2,6 +2,7 @@
 
 import { type ProcessIdentity, signalProcess, stateOf } from '../../../base/process/process-identity.js';
 import { pollUntil } from '../../../base/system/poll.js';
+import { IncidentFile } from '../../../contracts/journal/incident-file.js';
 import { ENGINES, hasOwnLog } from '../../../contracts/report/engines.js';
 import type { ActionPatience, NodeAction, NodeActionResult } from '../../api/control.js';
 import { resolveSelector } from '../../api/selectors.js';
@@ -162,16 +163,19 @@ async function signalAll(
   expected: ReturnType<typeof stateOf>,
 ): Promise<readonly NodeActionResult[]> {
   requirePermission(context.processes, ids);
+  const incidents = new IncidentFile(context.home.clusterFolder(context.record.name), Date.now);
   return Promise.all(
     ids.map(async (id) => {
       const processes = context.processes.get(id) ?? [];
       const before = processes.map(stateOf);
+      if (expected !== 'running') incidents.mark('begin', `process ${id}`);
       const sent = processes.filter((identity) => signalProcess(identity, signal));
       await Promise.all(
         sent.map((identity) => pollUntil({ timeoutMs: SIGNAL_MS_MAX }, () => stateOf(identity) === expected)),
       );
       const pid = expected === 'ended' ? null : (sent[0]?.pid ?? null);
       if (sent.length === 0) return { id, outcome: 'was not running', pid: null };
+      if (expected === 'running') incidents.mark('end', `process ${id}`);
       return { id, outcome: before.every((state) => state === expected) ? unchanged : done, pid };
     }),
   );

@@ -7,6 +7,7 @@ import { UserError, withFileErrors } from '../../../base/errors/user-error.js';
 import { ownEnvironment } from '../../../base/process/own-environment.js';
 import { identityOf, type ProcessIdentity } from '../../../base/process/process-identity.js';
 import { builtFile } from '../../../base/system/built-file.js';
+import { IncidentFile } from '../../../contracts/journal/incident-file.js';
 import { type ClusterRecord, gatewayDownError, isSupervised } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
 import { type FailedNode, failedNode } from './node-failure.js';
@@ -147,6 +148,7 @@ function copyLog(output: Readable | null, file: string, onLog: (text: string) =>
 export function recordProcess(home: Home, cluster: string, id: string, identity: ProcessIdentity): void {
   try {
     writeNodeProcess(home, cluster, id, identity);
+    new IncidentFile(home.clusterFolder(cluster), Date.now).mark('end', `process ${id}`);
   } catch (error) {
     if (!(error instanceof UserError) || error.code !== 'DISK_FULL') throw error;
   }

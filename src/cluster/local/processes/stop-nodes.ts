@@ -11,6 +11,7 @@ import {
   stateOf,
 } from '../../../base/process/process-identity.js';
 import { pollUntil } from '../../../base/system/poll.js';
+import { IncidentFile } from '../../../contracts/journal/incident-file.js';
 import type { StopOutcome } from '../../api/control.js';
 import type { ClusterRecord } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
@@ -68,6 +69,7 @@ async function stopRecorded(
   end: () => Promise<StopOutcome>,
 ): Promise<StopOutcome> {
   const onFile = readIfAllowed(home, cluster, node);
+  new IncidentFile(home.clusterFolder(cluster), Date.now).mark('begin', `process ${node}`);
   if (onFile !== null) tryToWrite(home, cluster, node, { ...onFile, isStopping: true });
   try {
     const outcome = await end();

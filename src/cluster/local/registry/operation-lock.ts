@@ -22,6 +22,7 @@ import {
 import { makeFolder } from '../../../base/system/make-folder.js';
 import { Deadline, poll } from '../../../base/system/poll.js';
 import { tryParseJson } from '../../../base/text/json.js';
+import { IncidentFile } from '../../../contracts/journal/incident-file.js';
 import { makeRoom } from './full-disk.js';
 import { announce, type Holder, isAlive, newHolder, removeDeadSockets, withdraw } from './holders.js';
 import type { Home } from './home.js';
@@ -36,6 +37,8 @@ const BRIEF_WAIT_MS_MAX = 5000;
 const BREAKER_AGE_MS_MAX = 5000;
 /** Not a secret: other users who may enter the folder need to see what they are waiting for. */
 const LOCK_MODE = 0o644;
+/** The operations that change the members, and so can make requests fail. */
+const DISTURBING = /^(?:node (?!kill|pause|resume|stop|start)|recover|upgrade)/;
 
 /** The operation that stops a cluster of `dev` for its rest, or starts it again. */
 export const RESTING_OPERATION = 'dev';
@@ -74,7 +77,9 @@ export async function withOperationLock<T>(
   const release = await takeLock(home, cluster, operation, wait);
   try {
     wait.recheck?.();
-    return await work();
+    return await (DISTURBING.test(operation)
+      ? new IncidentFile(home.clusterFolder(cluster), Date.now).during(work)
+      : work());
   } finally {
     release();
   }

@@ -4,12 +4,14 @@ import type { SlowSyncs } from '../../../cluster/api/clusters.js';
 import { readSwitch, type Settings } from '../../../cluster/api/settings.js';
 import { formatSlowSyncs } from '../clusters/findings-text.js';
 import type { BypassNotes, Target, UserCommand } from './bypass-notes.js';
+import { IncidentNote } from './incident-note.js';
 import { UnsupportedNotes } from './unsupported-notes.js';
 
 export class DevNotes {
   private readonly isOn: boolean;
   private readonly stop = new AbortController();
   private readonly unsupported = new UnsupportedNotes();
+  private readonly incident = new IncidentNote();
   private bypasses: BypassNotes | null = null;
   private startedMs = 0;
   private done: Promise<unknown> = Promise.resolve();
@@ -22,10 +24,16 @@ export class DevNotes {
     this.isOn = readSwitch(settings, 'dev-notes') === 'on';
   }
 
-  begin(user: UserCommand, target: Target, findSlowSyncs: () => Promise<readonly SlowSyncs[]>): void {
+  /** Resolves once the command may start. */
+  async begin(
+    user: UserCommand,
+    target: Target,
+    findSlowSyncs: () => Promise<readonly SlowSyncs[]>,
+  ): Promise<void> {
     if (!this.isOn) return;
     this.startedMs = Date.now();
     this.unsupported.begin(target.backend.observer, this.write);
+    await this.incident.begin(target.backend.observer, this.write);
     const bypasses = import('./bypass-notes.js')
       .then(async ({ BypassNotes }) => {
         this.bypasses = new BypassNotes(user, target, this.write);
@@ -45,6 +53,7 @@ export class DevNotes {
 
   async end(): Promise<void> {
     this.unsupported.end();
+    this.incident.end();
     this.stop.abort();
     await this.done;
   }

@@ -20,6 +20,7 @@ import { readGivenPassword, warnOfReaders } from '../clusters/given-password.js'
 import { settingFlags } from '../clusters/setting-flags.js';
 import { notOverridden } from '../clusters/wanted-cluster.js';
 import { reading } from '../flags/value-flags.js';
+import { IncidentNote } from '../notes/incident-note.js';
 import type { TestNotes } from '../notes/test-notes.js';
 import { UnsupportedNotes } from '../notes/unsupported-notes.js';
 
@@ -102,7 +103,7 @@ export abstract class TemporaryCommand extends BaseCommand {
     return { cluster, env: project?.env };
   }
 
-  /** The runs of `work` get the notes on unsupported commands, and with `--project` the other checks of `dev` too. */
+  /** The runs of `work` get the notes on unsupported commands and incidents, and with `--project` the other checks of `dev` too. */
   protected async withNotes(
     flags: { readonly project?: boolean },
     command: readonly string[],
@@ -110,6 +111,7 @@ export abstract class TemporaryCommand extends BaseCommand {
   ): Promise<void> {
     if (readSwitch(this.clusters.settings, 'dev-notes') === 'off') return work(undefined);
     const unsupported = new UnsupportedNotes();
+    const incident = new IncidentNote();
     const ofProject = flags.project ? await this.projectNotes(command) : null;
     try {
       await work({
@@ -117,12 +119,15 @@ export abstract class TemporaryCommand extends BaseCommand {
           unsupported.begin(backend.observer, write);
           await ofProject?.beginRun(backend, variables, write);
         },
+        noteIncident: (backend, write) => incident.begin(backend.observer, write),
         endRun: async () => {
+          incident.end();
           unsupported.end();
           await ofProject?.endRun();
         },
       });
     } finally {
+      incident.end();
       unsupported.end();
       await ofProject?.close();
     }

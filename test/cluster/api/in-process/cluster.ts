@@ -141,6 +141,7 @@ export class ClusterInProcess implements Backend {
 
   readonly observer = {
     steps: () => Promise.reject(new Error('These nodes exchange no messages.')),
+    followIncidents: async () => () => undefined,
     followUnsupported: () => () => undefined,
     counters: () => ClusterCounters.open(this.nodes, null),
     recentEvents: (options: RecentEvents) => recentEvents({ ...options, ...this.membersOf(options.nodes) }),

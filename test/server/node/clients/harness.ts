@@ -21,6 +21,7 @@ import {
   type NodeLimits,
 } from '../../../../src/contracts/configuration/configuration.js';
 import { JOURNALS_FOLDER } from '../../../../src/contracts/faults/journal.js';
+import { IncidentFile } from '../../../../src/contracts/journal/incident-file.js';
 import { FORMATS } from '../../../../src/contracts/versions/formats.js';
 import { ClientServer } from '../../../../src/server/node/clients/connections/client-server.js';
 import type { NodeInformation } from '../../../../src/server/node/clients/context/server-context.js';
@@ -65,6 +66,7 @@ export interface HostOptions {
   /** A free port by default. */
   readonly port?: number;
   readonly faultsFolder?: string;
+  readonly clusterFolder?: string;
   readonly unsupportedFile?: string;
 }
 
@@ -155,6 +157,7 @@ export async function startHost(options: HostOptions = {}): Promise<Host> {
     commandFaults,
     redisFaults,
     unsupported: new UnsupportedCommands(options.unsupportedFile ?? '/nowhere'),
+    incidentFile: new IncidentFile(options.clusterFolder ?? '/nowhere', Date.now),
     information: {
       runId: 'a'.repeat(40),
       startedMs: performance.now(),

@@ -17,6 +17,7 @@ import type {
   EventStream,
   FollowedCommands,
   FollowedEvents,
+  Incident,
   LogFilter,
   NodeClients,
   NodeLogLine,
@@ -70,6 +71,12 @@ export class LocalObserver implements Observer {
 
   followUnsupported(report: (unsupported: Unsupported) => void): () => void {
     return followUnsupported(join(this.home.clusterFolder(this.opened.name), UNSUPPORTED_FILE), report);
+  }
+
+  async followIncidents(report: (incident: Incident) => void): Promise<() => void> {
+    const { followIncidents } = await import('./follow-incidents.js');
+    const { followedCluster } = await import('./followed-cluster.js');
+    return followIncidents(followedCluster(this.home, this.opened), report);
   }
 
   async readLogs(nodes: readonly string[] | null, filter: LogFilter): Promise<readonly NodeLogLine[]> {

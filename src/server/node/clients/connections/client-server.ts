@@ -22,6 +22,7 @@ import { ClientPause } from '../limits/client-pause.js';
 import { WriteWindow } from '../limits/write-window.js';
 import { CommandFollowers } from '../monitoring/command-followers.js';
 import { Monitors } from '../monitoring/monitors.js';
+import { NodeIncidents } from '../monitoring/node-incidents.js';
 import { RequestObservers } from '../monitoring/request-observer.js';
 import { SlowLog } from '../monitoring/slow-log.js';
 import { resetStatistics } from '../node-commands/config.js';
@@ -72,20 +73,25 @@ type ObserverName =
 function observersOf({
   configuration,
   engine,
+  incidentFile,
   information,
   unsupported,
-}: ClientServerOptions): Pick<ServerContext, ObserverName | 'observers'> {
+}: ClientServerOptions): Pick<ServerContext, ObserverName | 'incidents' | 'observers'> {
+  const incidents = new NodeIncidents(incidentFile, configuration.nodeId);
   const slowLog = new SlowLog();
   const named = {
     statistics: new ServerStatistics(),
-    commandStatistics: new CommandStatistics((request, error) => unsupported.requestFailed(request, error)),
+    commandStatistics: new CommandStatistics((request, error) => {
+      unsupported.requestFailed(request, error);
+      incidents.requestFailed(request, error);
+    }),
     usage: new Usage(engine),
     lookups: new KeyLookups(engine),
     slowLog,
     monitors: new Monitors(() => wallMicroseconds(information)),
     followers: new CommandFollowers(configuration.nodeId, slowLog),
   };
-  return { ...named, observers: new RequestObservers(Object.values(named)) };
+  return { ...named, incidents, observers: new RequestObservers(Object.values(named)) };
 }
 
 export class ClientServer {
@@ -134,13 +140,17 @@ export class ClientServer {
     };
     options.engine.messages?.listen(notes.before(subscriptions));
     announceFailovers(this.context);
+    options.events.subscribe(({ type }) => {
+      if (type === 'peerDown') options.incidentFile.wakeReader();
+    });
   }
 
   /**
    * Opens the port, unless an injected fault keeps it closed. Rejects with the error of `listen`, such as EADDRINUSE.
    */
   async listen(host: string, port: number): Promise<void> {
-    const { clientFaults, log } = this.context;
+    const { clientFaults, faults, incidents, log } = this.context;
+    incidents.faultsChanged(faults.inForce);
     this.port = new ClientPort({ host, port }, (socket) => this.accept(socket), log);
     if (!clientFaults.refuses) await this.port.open();
     this.sweepAfter(SWEEP_MS);
@@ -196,6 +206,7 @@ export class ClientServer {
 
   /** Call this when the injected faults of clients have changed. */
   faultsChanged(): void {
+    this.context.incidents.faultsChanged(this.context.faults.inForce);
     if (this.context.clientFaults.refuses) this.port?.close();
     else this.port?.reopen();
     for (const session of this.sessions) this.intercept(session)?.faultsChanged();
@@ -219,6 +230,10 @@ export class ClientServer {
     statistics.connectionsReceived += 1;
     if (this.sessions.size >= configuration.limits.connectionsMax) {
       statistics.connectionsRejected += 1;
+      this.context.incidents.limitReached(
+        null,
+        `refused a connection, because ${this.sessions.size} are open`,
+      );
       socket.on('error', () => socket.destroy());
       socket.resume();
       socket.end(REJECTION);
@@ -256,6 +271,7 @@ export class ClientServer {
     const sinceMs = performance.now() - halfRequestMs;
     for (const session of this.sessions) {
       if (!session.hasHalfRequestSince(sinceMs)) continue;
+      session.reportClosing(`did not finish a request within ${halfRequestMs} ms`);
       session.endWith(
         new ErrorReply(`ERR the rest of the request did not arrive within ${halfRequestMs} ms`),
       );

@@ -187,6 +187,7 @@ export class Session implements Client, MemoryHolder {
   }
 
   giveUpInput(): void {
+    this.reportClosing('held the most when the memory for requests was used up');
     this.endWith(TOO_MUCH_UNFINISHED);
     this.input.close();
     this.discardTransaction();
@@ -362,6 +363,10 @@ export class Session implements Client, MemoryHolder {
 
   /** After a bug, the place in the input and the state of a transaction are in doubt, so the connection ends, too. */
   private fail(error: unknown): null {
+    if (error instanceof ProtocolError && error.reply.message.includes('may have at most'))
+      this.reportClosing(
+        `sent a request of more than ${this.server.configuration.limits.requestBytesMax} bytes`,
+      );
     this.endWith(
       error instanceof ProtocolError ? error.reply : requestFailed(this.server.log, this.lastCommand, error),
     );
@@ -385,8 +390,14 @@ export class Session implements Client, MemoryHolder {
     this.note();
   }
 
+  /** Call this before a limit ends the connection. `reason` continues the words "a client that". */
+  reportClosing(reason: string, message = 'closed a client at a limit'): void {
+    this.server.log.warn({ client: this.address, reason }, message);
+    this.server.incidents.limitReached(this, `disconnected a client that ${reason}`);
+  }
+
   drop(reason: string): void {
-    this.server.log.warn({ client: this.address, reason }, 'closed a client that does not read its replies');
+    this.reportClosing(reason, 'closed a client that does not read its replies');
     this.reset();
   }
 

@@ -4,6 +4,7 @@ import type { CommandSpecification } from '../../../../base/resp/catalog/specifi
 import type { BinaryString, ErrorReply, Reply } from '../../../../base/resp/reply.js';
 import type { ProtocolVersion } from '../../../../base/resp/reply-writer.js';
 import type { NodeConfiguration } from '../../../../contracts/configuration/configuration.js';
+import type { IncidentFile } from '../../../../contracts/journal/incident-file.js';
 import type { Limit } from '../../../../contracts/recording/recording.js';
 import type { ProcessReport } from '../../../../contracts/report/process-report.js';
 import type { ShardScope } from '../../../../contracts/shards/slots.js';
@@ -31,6 +32,7 @@ import type { ClientPause } from '../limits/client-pause.js';
 import type { WriteWindow } from '../limits/write-window.js';
 import type { CommandFollowers } from '../monitoring/command-followers.js';
 import type { Monitors } from '../monitoring/monitors.js';
+import type { NodeIncidents } from '../monitoring/node-incidents.js';
 import type { RequestObservers } from '../monitoring/request-observer.js';
 import type { SlowLog } from '../monitoring/slow-log.js';
 import type { UnsupportedCommands } from '../monitoring/unsupported-commands.js';
@@ -96,6 +98,7 @@ export interface ClientServerOptions {
   readonly clientFaults: ClientFaults;
   readonly commandFaults: CommandFaults;
   readonly redisFaults: RedisFaults;
+  readonly incidentFile: IncidentFile;
   readonly unsupported: UnsupportedCommands;
   readonly log: NodeLog;
   /** Call this when a long request is arriving: the node may be busy with it for a while. */
@@ -123,6 +126,7 @@ export interface ServerContext extends ClientServerOptions {
   readonly commandStatistics: CommandStatistics;
   readonly usage: Usage;
   readonly lookups: KeyLookups;
+  readonly incidents: NodeIncidents;
   readonly observers: RequestObservers;
   /** Without probes. */
   clients(): Iterable<Client>;

@@ -28,6 +28,7 @@ export type PushOrder = 'pushInOrder' | 'pushBehindReplies';
 /** What the outputs of all connections share. */
 interface OutputContext {
   readonly configuration: Pick<NodeConfiguration, 'limits'>;
+  readonly incidents: { limitReached(client: OutputOwner, action: string): void };
   readonly log: BugLog;
   readonly memory: ClientMemory;
   readonly statistics: { bytesSent: number; writes: number };
@@ -35,6 +36,8 @@ interface OutputContext {
 
 /** What an output needs of its connection. */
 interface OutputOwner {
+  readonly isTool: boolean;
+  readonly isProbe: boolean;
   /** Nothing is sent while this is true. */
   readonly holdsReplies: boolean;
   /** Requests have arrived that can start only once earlier replies have left. */
@@ -81,7 +84,12 @@ export class ClientOutput implements OutputHolder {
       (bytes) => this.hasRoom(bytes),
       (bytes) => {
         this.note();
-        return server.memory.fits(bytes);
+        if (server.memory.fits(bytes)) return true;
+        server.incidents.limitReached(
+          owner,
+          'rejected a read with TRYAGAIN, because too many replies were waiting',
+        );
+        return false;
       },
     );
     this.spool = new ReplySpool(server.memory, () => this.flushSoon());

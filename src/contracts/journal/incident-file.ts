@@ -1,0 +1,91 @@
+/**
+ * How `dev`, `run` and `explore` learn that the cluster has failed an application. The reader creates a file in the cluster's folder. Nodes
+ * and the endpoint add their failures to it, and whatever disturbs the cluster on purpose says so there first. Only the reader judges.
+ */
+import { appendFileSync, statSync, utimesSync } from 'node:fs';
+import { join } from 'node:path';
+import { attempt } from '../../base/errors/user-error.js';
+
+export const INCIDENTS_FILE = '.incidents';
+/** The file outlasts its readers, so writers stop at this size. */
+export const INCIDENTS_BYTES_MAX = 4 * 1024 * 1024;
+
+const REPEAT_MS = 1000;
+const TEXT_LENGTH_MAX = 300;
+
+/** `outage`: the cluster could not serve. `limit`: a client has exceeded a limit. `script`: a script has exceeded its time. */
+const FAILURES = ['outage', 'limit', 'script'] as const;
+const KINDS = [...FAILURES, 'begin', 'end'] as const;
+
+export type FailureKind = (typeof FAILURES)[number];
+
+/** What the user has asked for: a process that does not run, the faults of a node, or an operation on the whole cluster. */
+export type Disturbance = `process ${string}` | `faults ${string}` | 'operation';
+
+export interface IncidentLine {
+  /** In milliseconds since the epoch. */
+  readonly atMs: number;
+  readonly kind: (typeof KINDS)[number];
+  /** The disturbance that begins or ends, or else a sentence without its period. */
+  readonly text: string;
+}
+
+/** It never throws: a full disk must not stop the work that it reports on. */
+export class IncidentFile {
+  private readonly file: string;
+  private readonly reportedMs = new Map<FailureKind, number>();
+
+  /** `nowMs` counts from the epoch. */
+  constructor(
+    clusterFolder: string,
+    private readonly nowMs: () => number,
+  ) {
+    this.file = join(clusterFolder, INCIDENTS_FILE);
+  }
+
+  /** Call it before the client can notice the failure, because the application may then end at once. */
+  report(kind: FailureKind, text: string): void {
+    const nowMs = this.nowMs();
+    if (Math.abs(nowMs - (this.reportedMs.get(kind) ?? 0)) < REPEAT_MS) return;
+    this.reportedMs.set(kind, nowMs);
+    this.append(kind, text.slice(0, TEXT_LENGTH_MAX).replace(/\s/g, ' '));
+  }
+
+  mark(edge: 'begin' | 'end', disturbance: Disturbance): void {
+    this.append(edge, disturbance);
+  }
+
+  /** Runs an operation during which requests may fail and nodes may end. */
+  async during<Result>(work: () => Promise<Result>): Promise<Result> {
+    this.mark('begin', 'operation');
+    try {
+      return await work();
+    } finally {
+      this.mark('end', 'operation');
+    }
+  }
+
+  /** A process that dies cannot say so. Whoever loses a connection to it calls this, and the reader then looks at the processes. */
+  wakeReader(): void {
+    const seconds = this.nowMs() / 1000;
+    attempt(() => this.isOpen && utimesSync(this.file, seconds, seconds));
+  }
+
+  private get isOpen(): boolean {
+    const status = statSync(this.file, { throwIfNoEntry: false });
+    return status !== undefined && status.size < INCIDENTS_BYTES_MAX;
+  }
+
+  private append(kind: IncidentLine['kind'], text: string): void {
+    attempt(() => this.isOpen && appendFileSync(this.file, `${this.nowMs()}\t${kind}\t${text}\n`));
+  }
+}
+
+/** Leaves out the kinds and fields that a later release may add. */
+export function parseIncidents(lines: string): readonly IncidentLine[] {
+  return lines.split('\n').flatMap((line) => {
+    const [time, given, text = ''] = line.split('\t');
+    const kind = KINDS.find((each) => each === given);
+    return kind === undefined ? [] : { atMs: Number(time), kind, text };
+  });
+}

@@ -1,0 +1,140 @@
+/** The way of a failure from a node's client port to its note. */
+import { existsSync } from 'node:fs';
+import { expect, onTestFinished, test } from 'vitest';
+import { ErrorReply } from '../../../../src/base/resp/reply.js';
+import { followIncidents } from '../../../../src/cluster/local/backend/observers/follow-incidents.js';
+import { REDIS_ERRORS } from '../../../../src/contracts/faults/command-rule.js';
+import { TOOL_NAME } from '../../../../src/contracts/faults/tool-commands.js';
+import { IncidentFile } from '../../../../src/contracts/journal/incident-file.js';
+import {
+  leaderLost,
+  noLeaderFound,
+  overwritten,
+} from '../../../../src/server/replica/contract/error-replies.js';
+import { outOfTime } from '../../../../src/server/scripting/limits.js';
+import { IncidentNote } from '../../../../src/ui/cli/notes/incident-note.js';
+import { eventually } from '../../../eventually.js';
+import { type HostOptions, startHost, until } from '../../../server/node/clients/harness.js';
+import { temporaryFolder } from '../../../temporary-folder.js';
+
+const RECOVERY_MS = 600_000;
+
+async function follow(options: HostOptions = {}) {
+  const folder = temporaryFolder();
+  const host = await startHost({ ...options, clusterFolder: folder });
+  const client = await host.connect();
+  const states = new Map<string, 'running' | 'paused' | 'ended'>(['n1', 'n2'].map((id) => [id, 'running']));
+  const cluster = {
+    folder,
+    recoveryMs: RECOVERY_MS,
+    processes: () => new Map(states),
+    hasFaults: () => false,
+  };
+  const note = new IncidentNote();
+  const texts: string[] = [];
+  const begin = () =>
+    note.begin({ followIncidents: async (report) => followIncidents(cluster, report) }, (text) =>
+      texts.push(text),
+    );
+  await begin();
+  onTestFinished(() => note.end());
+  const end = () => {
+    note.end();
+    return texts.join('').replaceAll('\n  ', ' ');
+  };
+  const fail = (error = noLeaderFound(3000), request = 'SET a secret') => {
+    host.engine.refusal = error;
+    return client.call(request);
+  };
+  const file = (agoMs = 0) => new IncidentFile(folder, () => Date.now() - agoMs);
+  return { begin, client, end, fail, file, host, states, texts };
+}
+
+test.each([
+  ['could not serve', noLeaderFound(3000)],
+  ['could not serve', leaderLost('n2')],
+  ['could not serve', overwritten()],
+  ['a script has exceeded its time', outOfTime(1000).reply],
+])('a failed request gets one note that says "%s", even in a series of runs', async (cause, error) => {
+  const { begin, end, fail, file, texts } = await follow();
+  await fail(error);
+  file().report('limit', 'again');
+  await begin();
+  file().report('limit', 'again');
+  expect(end()).toContain(cause);
+  expect(end()).toContain(`n1 answered SET with "${error.message}"`);
+  expect(end()).not.toContain('secret');
+  expect(texts).toHaveLength(1);
+  expect(texts[0]).not.toMatch(/^(?! {2}See).{81}/m);
+  expect(existsSync(/See (.*)/.exec(end())![1]!)).toBe(true);
+});
+
+test("ordinary errors, injected ones, those of a script and those of conclave's tools get no note", async () => {
+  const { client, end, fail } = await follow();
+  await client.ask('SET a b', 'INCR a');
+  await fail(new ErrorReply(REDIS_ERRORS.CLUSTERDOWN));
+  expect(await fail(new ErrorReply('TRYAGAIN sold out'), 'EVAL return 0')).toBe('-TRYAGAIN sold out');
+  await client.call(`CLIENT SETNAME ${TOOL_NAME}`);
+  await fail();
+  expect(end()).toBe('');
+});
+
+test.each([
+  [{ connectionsMax: 1 }, 'refused a connection'],
+  [{ halfRequestMs: 10 }, 'did not finish a request'],
+  [{ requestBytesMax: 50 }, 'more than 50 bytes'],
+  [{ inputBytesTotalMax: 1 }, 'the memory for requests'],
+])('a connection that ends at %j gets a note, which no fault explains', async (limits, text) => {
+  const { end, file, host } = await follow({ limits });
+  file().mark('begin', 'faults n2');
+  const other = await host.connect();
+  other.raw('*1\r\n$99\r\nx');
+  await until(() => other.ended);
+  expect(end()).toContain(text);
+});
+
+test('a node that dies is noted as soon as a peer misses it', async () => {
+  const { host, states, texts } = await follow();
+  states.set('n2', 'ended');
+  host.events.record({ type: 'peerDown', term: 1, peer: 'n2' });
+  await eventually(() => expect(texts.join()).toContain('n2 ended'));
+});
+
+test.each([true, false])('a paused node is noted only if a request has failed: %s', async (hasFailed) => {
+  const { end, fail, states } = await follow();
+  states.set('n2', 'paused');
+  if (hasFailed) await fail();
+  expect(end().includes('has paused n2')).toBe(hasFailed);
+});
+
+test.each(['process n2', 'faults n2', 'operation'] as const)(
+  '"%s" explains an outage and the end of that node',
+  async (disturbance) => {
+    const { end, fail, file, states } = await follow();
+    file().mark('begin', disturbance);
+    states.set('n2', 'ended');
+    await fail();
+    expect(end()).toBe('');
+  },
+);
+
+test('a node reports its injected faults', async () => {
+  const { end, fail, host } = await follow();
+  const parts = [{ of: 'clock', rule: { offsetMs: 1, rate: 1 } }];
+  Object.assign(host.faults, { inForce: [{ parts }] });
+  host.server.faultsChanged();
+  await fail();
+  expect(end()).toBe('');
+});
+
+test.each([
+  [0, false],
+  [2 * RECOVERY_MS, true],
+])('an outage %i ms after a fault gets a note: %s', async (agoMs, isNoted) => {
+  const { end, fail, file } = await follow();
+  file(agoMs).mark('begin', 'process n2');
+  file(agoMs).mark('end', 'process n2');
+  file(agoMs).mark('begin', 'process removed');
+  await fail();
+  expect(end() !== '').toBe(isNoted);
+});
