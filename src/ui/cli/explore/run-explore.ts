@@ -31,8 +31,10 @@ import {
 } from '../../../verify/explore/report/accepted-file.js';
 import { filesChangedSince } from '../../../verify/explore/suite/changed-files.js';
 import { ReusedCluster } from '../../../verify/explore/suite/reused-cluster.js';
-import { SuiteRun } from '../../../verify/explore/suite/suite-run.js';
+import { type RunOrder, SuiteRun } from '../../../verify/explore/suite/suite-run.js';
+import { runUndisturbed, type WatchedRun } from '../../../verify/explore/suite/undisturbed-run.js';
 import type { CommandContext } from '../command-context.js';
+import { formatIncident } from '../notes/incident-note.js';
 import {
   eventText,
   formatExploration,
@@ -128,6 +130,8 @@ export async function exploreWhole(setup: Setup, flags: RunExploreFlags, asJson:
   return setup.context.interruption?.exitCode || (verdict === 'passed' || verdict === 'empty' ? 0 : 1);
 }
 
+const REPEATED = 'Such a run is repeated on a new cluster. If that fails too, any harm in it is undecided.';
+
 function explore(setup: Setup, options: Options): Promise<Exploration> {
   const { context } = setup;
   const folder = makeOutputFolder(options.output ?? null, context.clusters.files.folder);
@@ -148,11 +152,19 @@ function explore(setup: Setup, options: Options): Promise<Exploration> {
       progress.clear();
       context.writeMessage(text);
     };
-    const run: ExploreRequest['run'] = async (order) => {
+    const noted = new Set<string>();
+    const runOnce = async (order: RunOrder): Promise<WatchedRun> => {
       const empty = await cluster.forRun((backend, variables) =>
         setup.notes?.beginRun(backend, variables, writeNote),
       );
-      return new SuiteRun(program, empty, order, join(folder, `${runs++}.log`)).run();
+      const suite = new SuiteRun(program, empty, order, join(folder, `${runs++}.log`));
+      return cluster.watch(
+        () => suite.run(),
+        (incident) => {
+          if (!noted.has(incident.cause)) writeNote(formatIncident(incident, REPEATED));
+          noted.add(incident.cause);
+        },
+      );
     };
     const changedFiles: ExploreRequest['changedFiles'] = (sinceMs) =>
       filesChangedSince(process.cwd(), sinceMs, [folder, context.clusters.files.folder]);
@@ -165,7 +177,7 @@ function explore(setup: Setup, options: Options): Promise<Exploration> {
         folder,
         hasChosenPort,
         notify,
-        run,
+        run: (order) => runUndisturbed(order, runOnce),
         signal,
       });
     } finally {

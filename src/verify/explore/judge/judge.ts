@@ -60,7 +60,13 @@ const LOOP_DIED = 'The error ended a loop in the background, which never asked f
 
 export function judge(trial: Trial): Judgement {
   const { fault, repeat, run, summary } = trial;
-  const { halfDone = null, harm = null, isDismissed = false, reaction = null, ...ruled } = rule(trial);
+  const {
+    halfDone = null,
+    harm = null,
+    isDismissed = false,
+    reaction = null,
+    ...ruled
+  } = doubtIfDisturbed(trial, rule(trial));
   const { durationMs, hasStruck: struck, message, recording, result } = run;
   const outcome = result === 'skipped' ? 'passed' : result;
   const seen = { outcome, appliedTwice: 'no', ...NOTHING_SEEN, ...ruled } as const;
@@ -72,6 +78,11 @@ export function judge(trial: Trial): Judgement {
 
 export function isHarmful(judgement: Judgement | null | undefined): judgement is Harmful {
   return Boolean(judgement?.harm);
+}
+
+function doubtIfDisturbed({ control, run }: Trial, ruling: Ruling): Ruling {
+  if (!ruling.harm || !(run.isDisturbed || control?.isDisturbed)) return ruling;
+  return { ...ruling, ...exemptBy('cluster-failed'), harm: { ...ruling.harm, doubt: 'cluster-failed' } };
 }
 
 function rule({ control, fault, run }: Trial): Ruling {

@@ -7,6 +7,7 @@ import type { Clusters, TemporaryRequest } from '../../../cluster/api/clusters.j
 import { environmentOf, type VariableTemplates } from '../../../cluster/api/environment.js';
 import { beginFault } from '../../../cluster/api/faults/begin-fault.js';
 import type { Keys } from '../../../cluster/api/keys.js';
+import type { Incident } from '../../../cluster/api/observer.js';
 import type { Recorder } from '../../../cluster/api/recorder.js';
 import { withCheckedData } from '../../../cluster/transfer/data/data-files.js';
 import type { Pipeline, Recording } from '../../../contracts/recording/recording.js';
@@ -93,6 +94,21 @@ export class ReusedCluster {
       beginBody: (order) => this.beginBody(held, order),
       recorded: () => held.recorder?.read() ?? null,
     };
+  }
+
+  /** Call it after `forRun`. A cluster that fails by itself during the run is not used again. */
+  async watch<Run>(
+    work: () => Promise<Run>,
+    report: (incident: Incident) => void,
+  ): Promise<{ readonly run: Run; readonly incident: Incident | null }> {
+    let incident: Incident | null = null;
+    const stop = await this.held?.backend.observer.followIncidents((found) => {
+      incident = found;
+      report(found);
+    });
+    const run = await work().finally(stop);
+    if (incident !== null) await this.close();
+    return { run, incident };
   }
 
   async close(): Promise<void> {

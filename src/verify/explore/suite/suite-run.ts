@@ -96,6 +96,8 @@ export interface TestRun extends Observation {
   readonly printed: string;
   /** This is null without `findsPlaces`. */
   readonly places: Places | null;
+  /** The cluster has failed by itself in this run of the command. */
+  readonly isDisturbed?: boolean;
 }
 
 export interface Run {

@@ -125,6 +125,7 @@ const CASES: Record<Exemption, readonly [holds: Case, harmStands: Case]> = {
   'unknown-error': [fails('INCR a', { ...asserts(), isAssertion: null }), fails('INCR a', asserts())],
   'test-helper': [retriedIn('test/helper.js'), retriedIn('lib/spec/app.js')],
   'varying-count': [varying('app.js:1'), varying('same')],
+  'cluster-failed': [fails('INCR a', { ...asserts(), isDisturbed: true }), fails('INCR a', asserts())],
   'same-call': [
     leftKey('SADD a x', 'SADD a x; EXPIRE a 9'),
     leftKey('SADD a:7 x', 'SADD a:7 x; EXPIRE a:7 9'),
