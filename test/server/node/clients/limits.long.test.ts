@@ -340,7 +340,7 @@ describe('output', () => {
     for (let at = 0; at < 100; at += 1) await client.call(`SET ${'k'.repeat(1000)}${at} v`);
     client.socket.pause();
     client.send(...Array(200).fill('KEYS *'), 'SET a b', 'PING');
-    await until(() => host.engine.asked.filter((asked) => asked.includes('KEYS')).length === 200);
+    await until(() => host.engine.asked.filter((asked) => asked.includes('KEYS')).length >= 128);
     client.socket.resume();
     const replies = await client.next(202);
     const refused = replies.filter((reply) => String(reply).startsWith('-TRYAGAIN too many earlier replies'));

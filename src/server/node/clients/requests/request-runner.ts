@@ -9,6 +9,7 @@ import type { SingleCommand } from '../../../store/command.js';
 import type { ClientCache } from '../context/client-cache.js';
 import { isBlocking, isQuick, NO_REPLY, type Request } from '../context/request.js';
 import type { Client } from '../context/server-context.js';
+import { ReadWeight } from '../limits/read-weight.js';
 import { WindowShare } from '../limits/write-window.js';
 import { wordsToLog } from '../monitoring/slow-log.js';
 import { isPublishing, withReceivers } from '../pubsub/publishing.js';
@@ -24,8 +25,6 @@ type RunningRequest = Exclude<Request, { readonly type: 'answered' }>;
 const RUNNING_ARGUMENTS_MAX = 32_768;
 /** A script runs many commands, so it counts as at least this many arguments. */
 const SCRIPT_ARGUMENTS_MIN = 256;
-/** The same for a read such as LRANGE. Running reads are answered together, so all their replies must fit into memory. */
-const LONG_READ_ARGUMENTS_MIN = 64;
 
 export class RequestRunner {
   readonly replyMode = new ReplyMode();
@@ -33,6 +32,7 @@ export class RequestRunner {
   runningBytes = 0;
   private runningArguments = 0;
   private readonly running: RunningRequests;
+  private readonly readWeight: ReadWeight;
   private readonly share: WindowShare;
   private readonly writeScript: ((command: SingleCommand, answer: Answer) => void) | undefined;
   /** When the last reply was timed; 0 once it has left. */
@@ -46,6 +46,7 @@ export class RequestRunner {
   ) {
     this.running = new RunningRequests(client.server.engine, client.cache, client.server.monitors.clients);
     this.writeScript = client.server.engine.scriptPipeline?.();
+    this.readWeight = new ReadWeight(client.server.engine);
     this.share = new WindowShare(client.server.writeWindow);
   }
 
@@ -83,7 +84,7 @@ export class RequestRunner {
     this.runningBytes += record.bytes;
     if (request.type === 'write') this.share.start(record.bytes, this.registerOf(request));
     const followsWrites = this.running.start(request);
-    const least = leastArgumentsOf(request);
+    const least = this.leastArgumentsOf(request);
     const argumentCount = Math.max(least, 'command' in request ? request.command.arguments.length : 1);
     this.runningArguments += argumentCount;
     let answer = this.answerTo(record, request, argumentCount, slot, startedMs);
@@ -113,6 +114,12 @@ export class RequestRunner {
   /** Call this when the replies that were ready have left. */
   flushed(): void {
     this.answeredMs = 0;
+    if (this.runningArguments === 0 && this.client.input.pendingBytes === 0) this.readWeight.reset();
+  }
+
+  private leastArgumentsOf(request: RunningRequest): number {
+    if (request.type === 'read') return this.readWeight.of(request);
+    return request.type === 'write' && request.isScript ? SCRIPT_ARGUMENTS_MIN : 1;
   }
 
   /**
@@ -153,6 +160,7 @@ export class RequestRunner {
       if (shown === NO_REPLY || (slot.isSilent ?? this.replyMode.isSilent))
         this.output.replies.leaveOut(slot);
       else this.fill(slot, shown, record.name, type === 'read');
+      if (type === 'read') this.readWeight.noteReply(slot.encodedBytesMax);
       this.output.flushSoon();
     };
   }
@@ -223,11 +231,6 @@ export class RequestRunner {
   private countingReceivers(command: SingleCommand, answer: Answer): Answer {
     return (reply) => answer(withReceivers(this.client.server.subscriptions, command.arguments, reply));
   }
-}
-
-function leastArgumentsOf(request: RunningRequest): number {
-  if (request.type === 'read') return request.mayBeLogged ? 1 : LONG_READ_ARGUMENTS_MIN;
-  return request.type === 'write' && request.isScript ? SCRIPT_ARGUMENTS_MIN : 1;
 }
 
 /** The name of a command without its subcommand. */

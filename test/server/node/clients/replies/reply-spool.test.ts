@@ -134,15 +134,24 @@ it('replies that wait for room do not wait for each other', () => {
   expect(memory.hasRoom(holder, 60)).toBe(true);
 });
 
-it('reads of whole collections start in portions, and none is rejected while the node has room', async () => {
-  const host = await startHost({ engine: new LocalEngine('manually'), limits: { outputBytesMax: 100_000 } });
-  host.engine.apply({ kind: 'single', database: 0, arguments: ['RPUSH', 'l', ...texts(10, 100)] });
-  const client = await host.connect();
-  client.send(...Array(600).fill('LRANGE l 0 -1'));
-  await until(() => host.engine.open >= 512);
-  await turns();
-  host.engine.answers = 'soon';
-  host.engine.release();
-  expect((await client.next(600)).filter(Array.isArray)).toHaveLength(600);
-  expect(host.engine.openMax).toBe(512);
-});
+it.each([
+  [10, 172],
+  [100_000, 84],
+])(
+  'after 128 reads of %i bytes, %i start together, and none is rejected while the node has room',
+  async (bytes, count) => {
+    const host = await startHost({
+      engine: new LocalEngine('manually'),
+      limits: { outputBytesMax: 100_000 },
+    });
+    host.engine.apply({ kind: 'single', database: 0, arguments: ['RPUSH', 'l', ...texts(100, bytes / 100)] });
+    const client = await host.connect();
+    client.send(...Array(300).fill('LRANGE l 0 -1'));
+    await until(() => host.engine.open === 128);
+    host.engine.release();
+    await until(() => host.engine.open === count);
+    host.engine.answers = 'soon';
+    host.engine.release();
+    expect((await client.next(300)).filter(Array.isArray)).toHaveLength(300);
+  },
+);
