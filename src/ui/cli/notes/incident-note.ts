@@ -35,16 +35,13 @@ export class IncidentNote {
   }
 }
 
-/** `consequence` says what conclave does about it. */
+/** `consequence` replaces the advice if conclave deals with the incident itself. */
 export function formatIncident(incident: Incident, consequence?: string): string {
   const [cause, advice] = explain(incident);
   const effect = incident.effect === null ? [] : [`${incident.effect}.`];
-  const lines = [
-    `Note: ${cause}`,
-    ...effect,
-    advice,
-    ...(consequence === undefined ? [] : [consequence]),
-  ].flatMap((text) => wrapWords(toPrintableText(text), COLUMNS));
+  const lines = [`Note: ${cause}`, ...effect, consequence ?? advice].flatMap((text) =>
+    wrapWords(toPrintableText(text), COLUMNS),
+  );
   return `${[...lines, `See ${pagePath(PAGE)}`].join('\n  ')}\n`;
 }
 
