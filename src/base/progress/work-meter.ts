@@ -7,8 +7,10 @@
 
 /** A step takes microseconds at most, and the listener reads a clock. */
 const STEPS_PER_REPORT = 256;
+const BYTES_PER_STEP = 256;
 
 let listener: (() => void) | null = null;
+let check: (() => void) | null = null;
 let stepsLeft: number = STEPS_PER_REPORT;
 
 /** Replaces the listener. It runs in the middle of other work, so it must not touch the store, a core or a buffer of replies. */
@@ -22,23 +24,25 @@ export function countStep(steps = 1): void {
   if (stepsLeft <= 0) reportProgress();
 }
 
+/** Like `countStep`, for work that copies or compares bytes. */
+export function countBytes(byteCount: number): void {
+  countStep(1 + Math.trunc(Math.min(byteCount / BYTES_PER_STEP, STEPS_PER_REPORT)));
+}
+
 /** Call this for each unit of work that may take milliseconds, such as a piece of a long reply. */
 export function reportProgress(): void {
   stepsLeft = STEPS_PER_REPORT;
   listener?.();
+  check?.();
 }
 
-/**
- * Runs work with another listener, or with none if the work may be terminated at any instruction, which must not happen within a
- * listener. Unlike the usual one, this listener may throw to end the work.
- */
-export function withListener<Result>(replacement: (() => void) | null, work: () => Result): Result {
-  const suspended = listener;
-  listener = replacement;
+/** Runs work during which each report also calls `replacement`. Unlike the listener, that may throw to end the work. */
+export function withCheck<Result>(replacement: (() => void) | null, work: () => Result): Result {
+  const suspended = check;
+  check = replacement;
   try {
     return work();
   } finally {
-    listener = suspended;
-    reportProgress();
+    check = suspended;
   }
 }

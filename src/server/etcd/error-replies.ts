@@ -56,6 +56,12 @@ export function tooManyKeys(keyCount: number, operations: number): ErrorReply {
   );
 }
 
+export function tooManyUnknownKeys(keysMax: number): ErrorReply {
+  return notSupported(
+    `the script reads more than ${keysMax} keys, which is too many for etcd; nothing was done. Use fewer keys at a time`,
+  );
+}
+
 export const NEEDS_PARTS = new ErrorReply(
   'ERR the value is too large for etcd; nothing was done. Under this prefix, a collection is one value, which --max-request-bytes of etcd limits. To store large collections in parts, run "conclave upgrade"',
 );

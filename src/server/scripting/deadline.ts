@@ -1,68 +1,85 @@
 /**
- * Stops scripts that run too long. Only the timeout of `node:vm` stops JavaScript and WebAssembly anywhere, also in a pattern that
- * backtracks inside `string.find`. But that _watchdog_ starts a thread, which takes longer than a small script.
+ * Stops scripts that work too long. All that a script does reports to the work meter: Lua's instructions (`instruction-meter.ts`), the
+ * libraries, and commands. Each report lets the node show that it is alive, and lets this deadline throw.
  *
- * So a script that was _light_ in all its runs so far goes without it. A light run has few instructions, and calls only built-in
- * functions whose time is linear in their input. Lua's hook checks that before each call, and the work meter checks the deadline. If
- * the run turns out not to be light, it is dropped, and the work begins again under the watchdog.
+ * Only processor time counts, so a busy machine or a suspended process makes no script fail.
  */
-import { type Context, createContext, Script } from 'node:vm';
-import { withListener } from '../../base/progress/work-meter.js';
-import { outOfTime } from './limits.js';
+import { withCheck } from '../../base/progress/work-meter.js';
+import { outOfTime, SCRIPT_MS_MAX, SCRIPT_WITHOUT_CALL_MS_MAX } from './limits.js';
 
-const NEEDS_WATCHDOG = new Error('The script needs the watchdog.');
+/** Reading the processor time takes a system call. Most scripts end before the first reading. */
+const READING_INTERVAL_MS = 2;
 
-let runner: { readonly context: Context; readonly script: Script } | undefined;
+export interface Clocks {
+  /** Monotonic milliseconds. */
+  nowMs(): number;
+  /** The processor time that this process has used. */
+  processorMs(): number;
+}
+
+export const SYSTEM_CLOCKS: Clocks = {
+  nowMs: () => performance.now(),
+  processorMs: () => {
+    const { system, user } = process.cpuUsage();
+    return (system + user) / 1000;
+  },
+};
 
 export class Deadline {
-  /** Whether work is running without the watchdog. */
-  private isUnwatched = false;
-  /** Work usually resembles the work before it, so a node whose scripts are not light does not begin each one twice. */
-  private wasLight = false;
-  private limitMs = 0;
-  private endMs = 0;
+  private readAtMs = 0;
+  /** Null if the time up to the next reading does not count. */
+  private processorMs: number | null = null;
+  private workedMs = 0;
+  private withoutCallMs = 0;
+  private isInCall = false;
+  /** The limit that was exceeded. It stays exceeded, because a script can catch the first abort of a command. */
+  private exceededMs: number | null = null;
+
+  constructor(private readonly clocks: Clocks) {}
 
   /** See `Interpreter.withinTime`. */
-  run<Result>(limitMs: number, work: () => Result): Result {
-    if (this.wasLight) {
-      this.limitMs = limitMs;
-      this.endMs = performance.now() + limitMs;
-      this.isUnwatched = true;
-      try {
-        return withListener(this.check, work);
-      } catch (error) {
-        if (error !== NEEDS_WATCHDOG) throw error;
-      } finally {
-        this.isUnwatched = false;
-      }
-    }
-    this.wasLight = true;
-    return underWatchdog(limitMs, work);
+  run<Result>(work: () => Result): Result {
+    this.readAtMs = this.clocks.nowMs();
+    this.processorMs = null;
+    this.workedMs = 0;
+    this.withoutCallMs = 0;
+    this.isInCall = false;
+    this.exceededMs = null;
+    return withCheck(this.check, work);
   }
 
-  /** Call this before anything that may not be light. Without the watchdog, it throws. */
-  requireWatchdog(): void {
-    this.wasLight = false;
-    if (this.isUnwatched) throw NEEDS_WATCHDOG;
+  /** Runs work that is not the script's own. */
+  exempt<Result>(work: () => Result): Result {
+    this.processorMs = null;
+    return withCheck(null, work);
+  }
+
+  /** Runs a function that the script has called. Only the longer limit holds within it, and the shorter one begins again. */
+  call<Argument, Result>(called: (argument: Argument) => Result, argument: Argument): Result {
+    this.isInCall = true;
+    this.withoutCallMs = 0;
+    try {
+      return called(argument);
+    } finally {
+      this.isInCall = false;
+    }
   }
 
   private readonly check = (): void => {
-    if (performance.now() >= this.endMs) throw outOfTime(this.limitMs);
+    const nowMs = this.clocks.nowMs();
+    if (nowMs - this.readAtMs >= READING_INTERVAL_MS) this.read(nowMs);
+    if (this.exceededMs !== null) throw outOfTime(this.exceededMs);
   };
-}
 
-function underWatchdog<Result>(limitMs: number, work: () => Result): Result {
-  runner ??= { context: createContext({ work: null }), script: new Script('work()') };
-  const { context, script } = runner;
-  context.work = work;
-  try {
-    return withListener(null, () =>
-      script.runInContext(context, { timeout: Math.ceil(limitMs), displayErrors: false }),
-    );
-  } catch (error) {
-    const isTimeout = (error as NodeJS.ErrnoException | null)?.code === 'ERR_SCRIPT_EXECUTION_TIMEOUT';
-    throw isTimeout ? outOfTime(limitMs) : error;
-  } finally {
-    context.work = null;
+  private read(nowMs: number): void {
+    const processorMs = this.clocks.processorMs();
+    // The processor time includes other threads, such as the compiler's. One thread cannot have used more than has passed.
+    const spentMs = Math.min(processorMs - (this.processorMs ?? processorMs), nowMs - this.readAtMs);
+    this.processorMs = processorMs;
+    this.readAtMs = nowMs;
+    this.workedMs += spentMs;
+    if (!this.isInCall) this.withoutCallMs += spentMs;
+    if (this.withoutCallMs > SCRIPT_WITHOUT_CALL_MS_MAX) this.exceededMs ??= SCRIPT_WITHOUT_CALL_MS_MAX;
+    if (this.workedMs > SCRIPT_MS_MAX) this.exceededMs ??= SCRIPT_MS_MAX;
   }
 }

@@ -3,6 +3,7 @@
  * to the real ones, and the functions that ignore metatables refuse to change them.
  */
 import { VALUE_BYTES_MAX } from '../../base/resp/limits.js';
+import type { Deadline } from './deadline.js';
 import { BIT } from './libraries/bit.js';
 import { cjsonLibrary } from './libraries/cjson.js';
 import { cmsgpackLibrary } from './libraries/cmsgpack.js';
@@ -11,8 +12,10 @@ import { redisLibrary } from './libraries/redis.js';
 import { structLibrary } from './libraries/struct.js';
 import { wideFormat, widePositions, wideToNumber } from './libraries/wide-integers.js';
 import { GLOBALS_INDEX, LuaType, type Pointer } from './machine/c-api.js';
-import type { Native, Stack } from './machine/stack.js';
+import type { Library, Native, Stack } from './machine/stack.js';
 import type { RunState } from './run-state.js';
+import { find, gmatchIn, gsub, match, repeat } from './standard/strings.js';
+import { forEachItem, forEachPair, insert, remove, reporting, sort } from './standard/tables.js';
 
 /** Stands in for a function of Lua's own. The original runs in the same frame, so its errors name the script's line. */
 type Override = (lua: Stack, original: Native) => number;
@@ -23,7 +26,7 @@ const SOURCE_PIECES_MAX = 100_000;
 const LIBRARY_NAMES = ['coroutine', 'table', 'string', 'math', 'redis', 'cjson', 'cmsgpack', 'struct', 'bit'];
 
 /** Pushes the real table of globals, which no script can reach. */
-export function pushEnvironment(lua: Stack, run: RunState): void {
+export function pushEnvironment(lua: Stack, run: RunState, deadline: Deadline): void {
   const { api, state } = lua;
   for (const open of [api.luaopen_base, api.luaopen_table, api.luaopen_string, api.luaopen_math]) {
     lua.pushNative(() => open(state));
@@ -42,25 +45,45 @@ export function pushEnvironment(lua: Stack, run: RunState): void {
     bit: BIT,
   };
   for (const [name, library] of Object.entries(added)) {
-    lua.pushLibrary(library);
+    lua.pushLibrary(asCalls(library, deadline));
     lua.setField(name);
   }
   const views = new Set<Pointer>();
-  for (const [path, override] of Object.entries(overrides(run, views))) install(lua, path, override);
+  for (const [path, override] of Object.entries(overrides(lua, run, views))) install(lua, path, override);
   protect(lua, views);
+}
+
+/** Lets the functions of a library count as calls for the deadline. */
+function asCalls(library: Library, deadline: Deadline): Library {
+  return Object.fromEntries(
+    Object.entries(library).map(([name, value]) => [
+      name,
+      typeof value === 'function' ? (lua: Stack) => deadline.call(value, lua) : value,
+    ]),
+  );
 }
 
 function refuseChange(lua: Stack): never {
   return lua.fail('Attempt to modify a readonly table');
 }
 
-function overrides(run: RunState, views: ReadonlySet<Pointer>): Record<string, Override> {
+function overrides(main: Stack, run: RunState, views: ReadonlySet<Pointer>): Record<string, Override> {
   const isView = (lua: Stack): boolean => views.has(lua.api.lua_topointer(lua.state, 1));
   const changing: Override = (lua, original) => (isView(lua) ? refuseChange(lua) : original(lua));
+  const gmatch = gmatchIn(main);
+  const wideStart = widePositions(3, 3);
   return {
     rawset: changing,
     setmetatable: changing,
-    'table.insert': changing,
+    'table.insert': (lua, original) => (isView(lua) ? refuseChange(lua) : insert(lua, original)),
+    'table.remove': remove,
+    'table.sort': sort,
+    'table.foreach': forEachPair,
+    'table.foreachi': forEachItem,
+    'table.maxn': reporting,
+    // Each coroutine counts its own instructions, so short ones would never reach the hook.
+    'coroutine.create': reporting,
+    'coroutine.wrap': reporting,
     rawget(lua, original) {
       if (isView(lua)) {
         lua.api.lua_getmetatable(lua.state, 1);
@@ -72,7 +95,7 @@ function overrides(run: RunState, views: ReadonlySet<Pointer>): Record<string, O
     },
     collectgarbage(lua, original) {
       run.hasLeftTraces ||= /^(stop|set)/.test(lua.textAt(1) ?? '');
-      return original(lua);
+      return reporting(lua, original);
     },
     pcall: protectedCall,
     loadstring: (lua) => loaded(lua, lua.checkText(1), lua.checkText(1)),
@@ -82,8 +105,12 @@ function overrides(run: RunState, views: ReadonlySet<Pointer>): Record<string, O
     'string.format': wideFormat,
     'string.sub': widePositions(2, 3),
     'string.byte': widePositions(2, 3),
-    'string.find': widePositions(3, 3),
-    'string.match': widePositions(3, 3),
+    'string.find': (lua, original) => wideStart(lua, () => find(lua, original)),
+    'string.match': (lua) => wideStart(lua, match),
+    'string.gmatch': gmatch,
+    'string.gfind': gmatch,
+    'string.gsub': gsub,
+    'string.rep': repeat,
     'math.random': (lua) => random(lua, run),
     'math.randomseed': (lua) => randomSeed(lua, run),
   };

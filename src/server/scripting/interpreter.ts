@@ -6,7 +6,7 @@ import {
   type Invocation,
   ScriptAborted,
 } from '../store/commands/scripts/interpreter.js';
-import { Deadline } from './deadline.js';
+import { type Clocks, Deadline, SYSTEM_CLOCKS } from './deadline.js';
 import { sha1Of } from './libraries/redis.js';
 import { CACHED_SCRIPTS_MAX, CACHED_TEXT_BYTES_MAX, interpreterFailed, outOfStack } from './limits.js';
 import { isTrap } from './machine/machine.js';
@@ -14,8 +14,14 @@ import type { Surroundings } from './run-state.js';
 import { Sandbox } from './sandbox.js';
 
 /** Costs nothing until the first script is compiled. */
-export function createInterpreter(surroundings: Partial<Surroundings> = {}): Interpreter {
-  return new LuaInterpreter({ random: Math.random, log: () => undefined, ...surroundings });
+export function createInterpreter(
+  surroundings: Partial<Surroundings> = {},
+  clocks: Clocks = SYSTEM_CLOCKS,
+): Interpreter {
+  return new LuaInterpreter(
+    { random: Math.random, log: () => undefined, ...surroundings },
+    new Deadline(clocks),
+  );
 }
 
 /** A sandbox, and the references to the functions in it by the names of their scripts. */
@@ -25,7 +31,6 @@ interface Loaded {
 }
 
 class LuaInterpreter implements Interpreter {
-  private readonly deadline = new Deadline();
   /** The oldest first. */
   private readonly scripts = new Map<string, CompiledScript>();
   /** The names of those scripts by their text, since clients often send the text with each call. */
@@ -34,10 +39,13 @@ class LuaInterpreter implements Interpreter {
   /** Null while it is in use: work that is stopped midway never puts it back. */
   private idle: Loaded | null = null;
 
-  constructor(private readonly surroundings: Surroundings) {}
+  constructor(
+    private readonly surroundings: Surroundings,
+    private readonly deadline: Deadline,
+  ) {}
 
-  withinTime<Result>(limitMs: number, work: () => Result): Result {
-    return this.deadline.run(limitMs, work);
+  withinTime<Result>(work: () => Result): Result {
+    return this.deadline.run(work);
   }
 
   readonly nameOf = (text: BinaryString): string => this.names.get(text) ?? sha1Of(text);
@@ -49,7 +57,6 @@ class LuaInterpreter implements Interpreter {
   compile(name: string, text: BinaryString): CompiledScript | ErrorReply {
     const known = this.find(name);
     if (known !== null) return known;
-    this.deadline.requireWatchdog();
     return this.use((loaded) => {
       const reference = loaded.sandbox.compile(text);
       if (reference instanceof ErrorReply) return reference;
@@ -64,34 +71,21 @@ class LuaInterpreter implements Interpreter {
   }
 
   private newScript(name: string, text: BinaryString): CompiledScript {
-    /** Null before its first run has ended. Dropping a run costs a sandbox, so that run has the watchdog. */
-    let isLight: boolean | null = null;
-    const exceeded = (): void => {
-      isLight = false;
-      this.deadline.requireWatchdog();
-    };
     const run = (invocation: Invocation): Reply => {
-      if (isLight !== true || !this.idle?.references.has(name)) this.deadline.requireWatchdog();
-      const reply = this.run(name, text, invocation, isLight === false ? null : exceeded);
+      const reply = this.run(name, text, invocation);
       if (reply instanceof ScriptAborted) throw reply;
-      isLight ??= true;
       return reply;
     };
     return { text, run };
   }
 
-  private run(
-    name: string,
-    text: BinaryString,
-    invocation: Invocation,
-    exceeded: (() => void) | null,
-  ): Reply | ScriptAborted {
+  private run(name: string, text: BinaryString, invocation: Invocation): Reply | ScriptAborted {
     return this.use(({ sandbox, references }) => {
       const known = references.get(name);
-      if (known !== undefined) return sandbox.run(known, name, invocation, exceeded);
+      if (known !== undefined) return sandbox.run(known, name, invocation);
       const reference = sandbox.compile(text);
       if (reference instanceof ErrorReply) return reference;
-      const reply = sandbox.run(reference, name, invocation, exceeded);
+      const reply = sandbox.run(reference, name, invocation);
       if (this.scripts.has(name)) references.set(name, reference);
       else sandbox.release(reference);
       return reply;
@@ -111,8 +105,13 @@ class LuaInterpreter implements Interpreter {
     }
   }
 
+  private start(): Loaded {
+    const { deadline, surroundings } = this;
+    return { sandbox: deadline.exempt(() => new Sandbox(surroundings, deadline)), references: new Map() };
+  }
+
   private use<Result>(work: (loaded: Loaded) => Result): Result {
-    const loaded = this.idle ?? { sandbox: new Sandbox(this.surroundings), references: new Map() };
+    const loaded = this.idle ?? this.start();
     this.idle = null;
     try {
       const result = work(loaded);

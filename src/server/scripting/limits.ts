@@ -1,9 +1,18 @@
 /** What a script may use, and the errors that end one that wants more. No `pcall` catches them. */
 import { REPLY_BYTES_MAX } from '../../base/resp/limits.js';
 import { ErrorReply } from '../../base/resp/reply.js';
-import { ScriptAborted } from '../store/commands/scripts/interpreter.js';
+import { ScriptAborted, ScriptTimedOut } from '../store/commands/scripts/interpreter.js';
 
 const MEBIBYTE = 1024 * 1024;
+
+/** The processor time of the scripts of one request. A node does nothing else meanwhile. */
+export const SCRIPT_MS_MAX = 25_000;
+
+/** The processor time between two calls of the libraries that Redis adds to Lua. It ends a plain endless loop early. */
+export const SCRIPT_WITHOUT_CALL_MS_MAX = 4500;
+
+/** Repetitions and parentheses in a pattern. Each takes stack, of which enough must be left to send a sign of life. */
+export const PATTERN_NESTING_MAX = 2000;
 
 /** All memory of the interpreter, including garbage that it has not collected yet. */
 export const MEMORY_BYTES_MAX = 256 * MEBIBYTE;
@@ -20,11 +29,14 @@ export const REPLY_NESTING_MAX = 14;
 export const CACHED_SCRIPTS_MAX = 1024;
 export const CACHED_TEXT_BYTES_MAX = 8 * MEBIBYTE;
 
-function aborted(reason: string): ScriptAborted {
-  return new ScriptAborted(new ErrorReply(`ERR the script ${reason}; it was stopped and changed nothing`));
+function stopped(reason: string): ErrorReply {
+  return new ErrorReply(`ERR the script ${reason}; it was stopped and changed nothing`);
 }
 
-export const outOfTime = (limitMs: number): ScriptAborted => aborted(`ran for more than ${limitMs} ms`);
+const aborted = (reason: string): ScriptAborted => new ScriptAborted(stopped(reason));
+
+export const outOfTime = (limitMs: number): ScriptAborted =>
+  new ScriptTimedOut(stopped(`ran for more than ${limitMs} ms`));
 export const outOfMemory = (): ScriptAborted =>
   aborted(`needs more than ${MEMORY_BYTES_MAX / MEBIBYTE} MiB of memory`);
 export const outOfStack = (): ScriptAborted => aborted('nests calls, data or patterns too deeply');

@@ -1,10 +1,11 @@
 /** A Lua state that compiles and runs scripts. After an exception it must not be used again. */
 import { type BinaryString, ErrorReply, type Reply } from '../../base/resp/reply.js';
 import type { Invocation, ScriptAborted } from '../store/commands/scripts/interpreter.js';
+import type { Deadline } from './deadline.js';
 import { pushEnvironment } from './environment.js';
-import { LightRuns } from './light-runs.js';
 import { KEPT_MEMORY_BYTES_MAX } from './limits.js';
 import { LuaType, REGISTRY_INDEX } from './machine/c-api.js';
+import { meterInstructions } from './machine/instruction-meter.js';
 import { Machine } from './machine/machine.js';
 import { Stack } from './machine/stack.js';
 import { asLine, ReplyReader } from './reply-from-lua.js';
@@ -24,17 +25,16 @@ const FIRST_KEY_POSITION = 3;
 export class Sandbox {
   private readonly lua = new Stack(new Machine());
   private readonly state: RunState;
-  private readonly lightRuns: LightRuns;
   /** Where the running script has failed, such as `@user_script:1`. */
   private failedAt: string | null = null;
 
-  constructor(surroundings: Surroundings) {
+  constructor(surroundings: Surroundings, deadline: Deadline) {
     this.state = new RunState(surroundings);
-    pushEnvironment(this.lua, this.state);
+    pushEnvironment(this.lua, this.state, deadline);
     this.lua.pushNative((lua) => this.notePlace(lua));
     this.lua.pushText('KEYS');
     this.lua.pushText('ARGV');
-    this.lightRuns = new LightRuns(this.lua, Slot.ErrorHandler);
+    meterInstructions(this.lua);
   }
 
   get isReusable(): boolean {
@@ -57,13 +57,7 @@ export class Sandbox {
     this.lua.api.luaL_unref(this.lua.state, REGISTRY_INDEX, reference);
   }
 
-  /** `exceeded` is called before the run stops being light; null if that is of no interest. */
-  run(
-    reference: number,
-    name: string,
-    invocation: Invocation,
-    exceeded: (() => void) | null,
-  ): Reply | ScriptAborted {
+  run(reference: number, name: string, invocation: Invocation): Reply | ScriptAborted {
     const { lua, state } = this;
     const { commandArguments, keyCount } = invocation;
     state.reset(invocation);
@@ -76,9 +70,7 @@ export class Sandbox {
       commandArguments.length,
     );
     lua.pushItem(REGISTRY_INDEX, reference);
-    if (exceeded !== null) this.lightRuns.begin(exceeded);
     const hasFailed = lua.api.lua_pcall(lua.state, 0, 1, Slot.ErrorHandler) !== 0;
-    this.lightRuns.end();
     const reply =
       state.aborted ?? (hasFailed ? this.readError(name) : new ReplyReader(lua, state.protocol).pop(0));
     lua.top = Slot.ArgumentsName;

@@ -102,7 +102,7 @@ describe.skipIf(!hasEtcd)('gateways of one etcd cluster (needs etcd)', () => {
   it.each([
     ["redis.pcall('dbsize')", /^NOTSUPPORTED/],
     ["for i = 1, 200 do redis.call('get', i) end", /^NOTSUPPORTED/],
-    ["for i = 1, 1e9 do redis.call('get', i) end", /^ERR the script ran for more/],
+    ["for i = 1, 1e9 do redis.call('get', i) end", /^NOTSUPPORTED the script reads more than/],
   ])('store nothing of a script that etcd cannot run: %s', async (text, error) => {
     expect(await evaluate(first, `redis.call('set', 'dropped', 1); ${text}`, '0')).toMatch(error);
     expect(await ask(second, 'EXISTS dropped')).toBe(0);

@@ -29,7 +29,7 @@ function abortable({ run, text }: CompiledScript): CompiledScript {
 
 /** Without a deadline, which a loaded machine could miss. */
 export const UNTIMED: Interpreter = {
-  withinTime: (_limitMs, work) => work(),
+  withinTime: (work) => work(),
   nameOf: lua.nameOf,
   find: () => null,
   compile: (name, text) => {

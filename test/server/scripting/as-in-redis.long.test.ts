@@ -121,6 +121,69 @@ describe.skipIf(!hasProgram('redis-server'))('beside redis-server (needs redis-s
       fc.tuple(fc.uint8Array({ maxLength: 12 }).map((bytes) => Buffer.from(bytes).toString('latin1'))),
     ));
 
+  test('patterns match, replace and fail as in Redis', () =>
+    holdsFor(
+      `${SHOW} local text, pattern, template, number = unpack(ARGV)
+       local function try(...) return show({pcall(...)}) end
+       local function all() local found = {}; for a, b in text:gmatch(pattern) do found[#found + 1] = {a, b} end; return found end
+       local function nested(a, b) return b or (tostring(a):gsub('(a)', '%1%1')) end
+       return {try(string.find, text, pattern), try(string.find, text, pattern, number), try(string.match, text, pattern, number),
+         try(string.find, text:rep(200), template, number, true), try(all), try(string.gsub, text, pattern, template),
+         try(string.gsub, text, pattern, nested, number), try(string.gsub, text, pattern, {a = 1, b = false, B = {}})}`,
+      fc.tuple(
+        piecesOf([...'aaabB1 ()]-^\0\xe9', 'ab']),
+        fc.oneof(
+          piecesOf([...'ab.*+-?^$()[]%\0', '%1', '%0', '%b', '%f', '%w']),
+          piecesOf([
+            'a',
+            '.',
+            'a*',
+            '.-',
+            '%w+',
+            '%A?',
+            '(.)',
+            '(%l*)',
+            '()',
+            '%1',
+            '%b()',
+            '%f[%w]',
+            '[^a-b]*',
+            '[]%d-]?',
+          ]),
+        ),
+        piecesOf([...'ab%', '%0', '%1', '%2']),
+        fc.integer({ min: -10, max: 10 }).map(String),
+      ),
+    ));
+
+  test('the classes of patterns have the bytes that they have in Redis', async () => {
+    const [actual, expected] = await compare(
+      "local left = {}; for c in ('acdlpsuwxzgACDLPSUWXZG.'):gfind('.') do left[#left + 1] = ARGV[1]:rep(20):gsub('%' .. c, '') end; return left",
+      [String.fromCharCode(...Array(256).keys())],
+    );
+    expect(actual).toEqual(expected);
+  });
+
+  test('tables are sorted and visited as in Redis', () =>
+    holdsFor(
+      `${SHOW} local function after(work, ...) local t = cjson.decode(ARGV[1]); return show({t, pcall(work, t, ...)}) end
+       local function large(key, value) return tonumber(value) > 5 and key or nil end
+       return {after(table.sort), after(table.sort, rawequal), after(table.sort, type), after(table.sort, 1), after(table.foreach, large),
+         after(table.foreachi, large), after(table.insert, 2, 0), after(table.insert, nil, 0), after(table.remove, 2)}`,
+      fc.tuple(
+        fc
+          .array(fc.nat(40), { maxLength: 30, size: 'max' })
+          .map((items) => JSON.stringify(items.map((item) => (item === 7 ? 'a' : item)))),
+      ),
+    ));
+
+  test('items move through a long table as in Redis', async () => {
+    const [actual, expected] =
+      await compare(`local t = {}; for i = 1, 3e5 do t[i] = i end; table.insert(t, 2, 0)
+      return {#t, t[#t], table.remove(t, 4), #t, t[#t], unpack(t, 1, 5)}`);
+    expect(actual).toEqual(expected);
+  });
+
   test('any format of struct works as in Redis', () =>
     holdsFor(
       `${SHOW} return {show({pcall(struct.pack, ARGV[1], 1, -2, 300, 4, 5, 6, 7, 8)}), show({pcall(struct.size, ARGV[1])}),

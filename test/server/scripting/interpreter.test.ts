@@ -1,5 +1,4 @@
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
-import { countStep } from '../../../src/base/progress/work-meter.js';
 import {
   BytesReply,
   DoubleReply,
@@ -129,66 +128,13 @@ describe('no script affects the next', () => {
   });
 });
 
-describe('a script that was light so far', () => {
-  /** Returns how often the work began, and its reply or abort. */
-  function runWarm(text: string, limitMs: number, ...values: string[]): [number, unknown] {
-    for (let round = 0; round < 3; round += 1) interpreter.withinTime(60_000, () => run(text));
-    let starts = 0;
-    try {
-      const reply = interpreter.withinTime(limitMs, () => {
-        starts += 1;
-        return run(text, ...values);
-      });
-      return [starts, reply];
-    } catch (error) {
-      return [starts, error instanceof ScriptAborted ? error.message : error];
-    }
-  }
-
-  test('runs once if it stays light', () => {
-    expect(runWarm("return redis.call('ECHO', tostring(ARGV[1]))", 60_000, 'a')).toEqual([1, 'a']);
-  });
-
-  test('begins again under the watchdog if it does more, and has the same result', () => {
-    const text = 'local sum = 0; for i = 1, tonumber(ARGV[1] or 1) do sum = sum + i end; return sum';
-    expect(runWarm(text, 60_000, '10000')).toEqual([2, 50_005_000]);
-    expect(runWarm(text, 60_000, '10000')).toEqual([1, 50_005_000]);
-  });
-
-  test.each([
-    'while true do pcall(function() while true do end end) end',
-    "pcall(string.find, ARGV[1], ARGV[2] .. 'b')",
-    "ARGV[1]['fi' .. 'nd'](ARGV[1], ARGV[2] .. 'b')",
-    'coroutine.wrap(function() while true do end end)()',
-  ])('is stopped in %s', (body) => {
-    const [, outcome] = runWarm(`if ARGV[1] then ${body} end`, 30, 'a'.repeat(60), 'a*'.repeat(30));
-    expect(outcome).toContain('more than 30 ms');
-  });
-
-  test('is stopped within a long command', () => {
-    const text = "if ARGV[1] then redis.call('LONG') end";
-    const endless = (): never => {
-      for (;;) countStep();
-    };
-    for (let round = 0; round < 3; round += 1) interpreter.withinTime(60_000, () => run(text));
-    const work = () => evaluate(interpreter, text, ['yes'], endless);
-    expect(abortOf(() => interpreter.withinTime(30, work))).toContain('more than 30 ms');
-  });
-});
-
 describe('limits hold inside pcall and built-in functions', () => {
-  test.each([
-    'while true do pcall(function() while true do end end) end',
-    "pcall(string.find, string.rep('a', 60), string.rep('a*', 30) .. 'b')",
-  ])('%s runs out of time', (text) => {
-    expect(abortOf(() => interpreter.withinTime(30, () => run(text)))).toContain('more than 30 ms');
-  });
-
   test.each([
     [
       "pcall(function() local s = string.rep('x', 2^20); for i = 1, 9 do s = s..s..s..s..s..s..s..s end end)",
       'of memory',
     ],
+    ["pcall(string.find, string.rep('a', 2001), string.rep('a?', 2001))", 'too deeply'],
     ["pcall(string.find, string.rep('a', 300000), string.rep('a?', 300000))", 'too deeply'],
     [
       "local s = string.rep('x', 2^20); local t = {}; for i = 1, 99 do t[i] = s end; pcall(cmsgpack.pack, t)",

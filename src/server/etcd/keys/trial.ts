@@ -16,6 +16,7 @@ import { FENCE_CHECK } from '../../store/locks/handlers.js';
 import { FENCED } from '../../store/locks/rules.js';
 import type { Publication } from '../../store/publication.js';
 import { type BugLog, requestFailed } from '../../store/request-bugs.js';
+import { tooManyUnknownKeys } from '../error-replies.js';
 import { encodeToken } from '../locks/claim.js';
 import { LockNames } from '../locks/lock-names.js';
 import { ABSENT, type HeldKey } from './held-key.js';
@@ -27,6 +28,10 @@ export type KeyCommand = SingleCommand | TransactionCommand;
 
 /** The revision of a key that another command of the same call has changed. */
 export const TO_BE_DECIDED = -1;
+
+/** Twice what an etcd of conclave compares at once. Within its time, an endless script could fill the memory with names. */
+const MISSING_KEYS_MAX = 256 * 1024;
+const TOO_MANY_MISSING = tooManyUnknownKeys(MISSING_KEYS_MAX);
 
 export class Trial implements Keys {
   /** Keys whose state made a difference. */
@@ -54,8 +59,9 @@ export class Trial implements Keys {
       if (command.kind === 'single') this.reply = machine.run(command, this, nowMs);
       else if (this.isWatchBroken(command)) this.reply = NULL_ARRAY;
       else this.reply = this.runFenced(command.commands, machine);
-      // An endless script may have asked for a million names, which need not be read.
-      if (machine.isRunaway?.(this.reply)) throw new ScriptAborted(this.reply as ErrorReply);
+      // An endless script may have asked for very many names, which need not be read.
+      if (this.reply === TOO_MANY_MISSING || machine.isRunaway?.(this.reply))
+        throw new ScriptAborted(this.reply as ErrorReply);
     } catch (error) {
       // Nothing has gone to etcd yet, so a command that throws can end without any effect.
       for (const keys of [this.changes, this.looked, this.missing]) keys.clear();
@@ -153,6 +159,7 @@ export class Trial implements Keys {
     const held = this.findHeld(name);
     if (held === undefined) this.missing.add(name);
     else this.looked.set(name, held);
+    if (this.hasScripts && this.missing.size > MISSING_KEYS_MAX) throw new ScriptAborted(TOO_MANY_MISSING);
     return held ?? null;
   }
 }

@@ -1,9 +1,13 @@
 /** The bytes that an encoder has produced so far. One instance serves all calls of a library, which never nest. */
+
+import { countBytes } from '../../../base/progress/work-meter.js';
 import type { BinaryString } from '../../../base/resp/reply.js';
 import { ENCODED_BYTES_MAX, encodedTooLong } from '../limits.js';
 import type { Stack } from '../machine/stack.js';
 
 const INITIAL_BYTES = 16 * 1024;
+/** A power of two. */
+const COUNTED_BYTES = 128;
 
 export class Encoded {
   private readonly initial = Buffer.allocUnsafeSlow(INITIAL_BYTES);
@@ -20,6 +24,8 @@ export class Encoded {
   claim(count: number): number {
     const start = this.length;
     const end = start + count;
+    // Counting each single byte would take longer than adding it.
+    if ((start ^ end) >= COUNTED_BYTES) countBytes(Math.max(count, COUNTED_BYTES));
     if (end > this.bytes.length) {
       if (end > ENCODED_BYTES_MAX) throw encodedTooLong();
       const grown = Buffer.allocUnsafeSlow(Math.min(ENCODED_BYTES_MAX, 2 * end));

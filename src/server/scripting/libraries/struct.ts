@@ -1,4 +1,6 @@
 /** The library `struct`: packs values as C lays them out on a little-endian machine of 64 bits. */
+
+import { countStep } from '../../../base/progress/work-meter.js';
 import type { Library, Stack } from '../machine/stack.js';
 import { toUint64 } from '../numbers.js';
 import { Encoded } from './encoded.js';
@@ -25,6 +27,7 @@ function* fieldsOf(lua: Stack, skipsUnknownLetters = false): Generator<Field> {
   let isBigEndian = false;
   let alignmentMax = 1;
   for (const [token] of lua.checkText(1).matchAll(/[ciI!]\d*|./gs)) {
+    countStep();
     const code = token.charAt(0);
     const count = token.length > 1 ? Number(token.slice(1)) : undefined;
     if (count !== undefined && count > INT32_MAX) lua.fail('integral size overflow');

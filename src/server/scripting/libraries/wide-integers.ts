@@ -1,4 +1,6 @@
 /** In WebAssembly a `long` has 32 bits. These corrections give Lua's functions the 64 that they have in Redis. */
+
+import { countStep } from '../../../base/progress/work-meter.js';
 import type { Native, Stack } from '../machine/stack.js';
 import { toInt64, toUint64 } from '../numbers.js';
 
@@ -18,6 +20,7 @@ export function wideFormat(lua: Stack, original: Native): number {
   let copied = 0;
   let position = 1;
   for (const found of format.matchAll(CONVERSION)) {
+    countStep();
     const [whole, flags = '', width, precision, code] = found;
     if (code === undefined) continue;
     position += 1;
@@ -68,6 +71,7 @@ export function wideToNumber(lua: Stack, original: Native): number {
   const text = lua.checkText(1).trim();
   let value = 0n;
   for (const digit of text.replace(base === 16 ? /^[+-]?(0x)?/i : /^[+-]?/, '')) {
+    countStep();
     if (digit <= ' ' || value > UINT64_MAX) break;
     value = value * BigInt(base) + BigInt(Number.parseInt(digit, base));
   }

@@ -9,11 +9,14 @@ export type CFunction = (state: Pointer) => number;
 /** Takes a `lua_State` and a `lua_Debug`. */
 export type Hook = (state: Pointer, record: Pointer) => void;
 
-/** Each is also the number of its bit in the mask of `lua_sethook`. */
-export enum HookEvent {
-  Call = 0,
-  Count = 3,
-}
+/** Takes a `lua_State`, unused data, and where to store a length. Returns the next piece of a source text, which has that length. */
+export type Reader = (state: Pointer, data: Pointer, length: Pointer) => Pointer;
+
+/** With this mask, `lua_sethook` calls the hook after a number of instructions. */
+export const COUNT_HOOK_MASK = 8;
+
+/** The size of a `luaL_Buffer`: three fields, and `BUFSIZ` bytes. */
+export const BUFFER_RECORD_BYTES: number = 12 + 1024;
 
 export enum LuaType {
   None = -1,
@@ -30,7 +33,7 @@ export const REGISTRY_INDEX = -10000;
 export const GLOBALS_INDEX = -10002;
 
 /** Where the fields of `lua_Debug` are, with pointers of 32 bits. */
-export const DEBUG_RECORD = { event: 0, what: 12, source: 16, currentLine: 20, bytes: 128 } as const;
+export const DEBUG_RECORD = { what: 12, source: 16, currentLine: 20, bytes: 128 } as const;
 
 export interface CApi {
   readonly memory: { readonly buffer: ArrayBuffer; grow(pages: number): number };
@@ -42,6 +45,7 @@ export interface CApi {
   __wasm_call_ctors(): void;
   emscripten_stack_init(): void;
   stackSave(): Pointer;
+  stackAlloc(bytes: number): Pointer;
   stackRestore(pointer: Pointer): void;
   setThrew(threw: number, value: number): void;
   malloc(bytes: number): Pointer;
@@ -68,6 +72,7 @@ export interface CApi {
   lua_tolstring(state: Pointer, index: number, length: Pointer): Pointer;
   lua_tocfunction(state: Pointer, index: number): number;
   lua_topointer(state: Pointer, index: number): Pointer;
+  lua_lessthan(state: Pointer, left: number, right: number): number;
   lua_objlen(state: Pointer, index: number): number;
 
   lua_pushnil(state: Pointer): void;
@@ -78,6 +83,7 @@ export interface CApi {
   lua_pushcclosure(state: Pointer, cFunction: number, upvalueCount: number): void;
 
   lua_createtable(state: Pointer, itemCount: number, fieldCount: number): void;
+  lua_gettable(state: Pointer, index: number): void;
   lua_rawget(state: Pointer, index: number): void;
   lua_rawgeti(state: Pointer, index: number, position: number): void;
   lua_rawset(state: Pointer, index: number): void;
@@ -88,7 +94,12 @@ export interface CApi {
   luaL_ref(state: Pointer, index: number): number;
   luaL_unref(state: Pointer, index: number, reference: number): void;
 
-  luaL_loadbuffer(state: Pointer, bytes: Pointer, length: number, name: Pointer): number;
+  luaL_buffinit(state: Pointer, buffer: Pointer): void;
+  luaL_addlstring(buffer: Pointer, bytes: Pointer, length: number): void;
+  luaL_addvalue(buffer: Pointer): void;
+  luaL_pushresult(buffer: Pointer): void;
+
+  lua_load(state: Pointer, reader: number, data: Pointer, name: Pointer): number;
   lua_call(state: Pointer, argumentCount: number, resultCount: number): void;
   lua_pcall(state: Pointer, argumentCount: number, resultCount: number, handlerIndex: number): number;
   lua_concat(state: Pointer, count: number): void;
@@ -96,9 +107,11 @@ export interface CApi {
   luaL_where(state: Pointer, level: number): void;
   luaL_argerror(state: Pointer, position: number, message: Pointer): never;
   luaL_checknumber(state: Pointer, position: number): number;
+  luaL_optinteger(state: Pointer, position: number, fallback: number): number;
   luaL_checklstring(state: Pointer, position: number, length: Pointer): Pointer;
   luaL_checktype(state: Pointer, position: number, type: LuaType): void;
   lua_sethook(state: Pointer, hook: number, mask: number, count: number): number;
+  lua_gethookcount(state: Pointer): number;
   lua_getstack(state: Pointer, level: number, record: Pointer): number;
   lua_getinfo(state: Pointer, what: Pointer, record: Pointer): number;
 }

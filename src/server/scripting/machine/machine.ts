@@ -5,10 +5,10 @@
  * An exception of JavaScript passes every `pcall`, and leaves the machine in a state that must not be used again.
  */
 import { readFileSync } from 'node:fs';
-import { reportProgress } from '../../../base/progress/work-meter.js';
+import { countBytes, reportProgress } from '../../../base/progress/work-meter.js';
 import { builtFile } from '../../../base/system/built-file.js';
 import { interpreterFailed, MEMORY_BYTES_MAX, outOfMemory } from '../limits.js';
-import type { CApi, CFunction, Hook, Pointer } from './c-api.js';
+import type { CApi, CFunction, Hook, Pointer, Reader } from './c-api.js';
 
 /** The compiler knows WebAssembly only together with the types of browsers. */
 declare const WebAssembly: {
@@ -19,6 +19,8 @@ declare const WebAssembly: {
 
 const PAGE_BYTES = 64 * 1024;
 const GROWTH_BYTES_MIN = 4 * 1024 * 1024;
+const LARGE_COPY_BYTES_MIN = 256 * 1024;
+const SOURCE_PIECE_BYTES = 256;
 
 /** Thrown for the `longjmp` with which Lua raises an error. */
 const LONG_JUMP = Symbol('longjmp');
@@ -27,8 +29,10 @@ const LONG_JUMP = Symbol('longjmp');
 const ADAPTER_HEX = '0061736d01000000 01060160017f017f 020701016501660000 07050101660000';
 /** The same for the type (i32, i32) -> (). */
 const HOOK_ADAPTER_HEX = '0061736d01000000 01060160027f7f00 020701016501660000 07050101660000';
+/** The same for the type (i32, i32, i32) -> i32. */
+const READER_ADAPTER_HEX = '0061736d01000000 01080160037f7f7f017f 020701016501660000 07050101660000';
 
-let modules: { readonly lua: object; readonly adapter: object; readonly hookAdapter: object } | undefined;
+let modules: Readonly<Record<'lua' | 'adapter' | 'hookAdapter' | 'readerAdapter', object>> | undefined;
 
 function compiledModules(): NonNullable<typeof modules> {
   const fromHex = (hex: string): object =>
@@ -37,6 +41,7 @@ function compiledModules(): NonNullable<typeof modules> {
     lua: new WebAssembly.Module(readFileSync(builtFile('node', 'liblua5.1.wasm'))),
     adapter: fromHex(ADAPTER_HEX),
     hookAdapter: fromHex(HOOK_ADAPTER_HEX),
+    readerAdapter: fromHex(READER_ADAPTER_HEX),
   };
   return modules;
 }
@@ -49,7 +54,12 @@ export class Machine {
   readonly api: CApi;
   /** All memory. Whatever allocates may replace this view. */
   bytes: Buffer;
+  /** Lua has copied many bytes, as it does when it creates a long string. */
+  onLargeCopy: () => void = () => undefined;
   private readonly modules = compiledModules();
+  private readonly sourceReader: number;
+  /** The part of a source text that the compiler has yet to read. */
+  private source: { next: Pointer; readonly end: Pointer } = { next: 0, end: 0 };
 
   constructor() {
     const imports = this.imports();
@@ -61,6 +71,13 @@ export class Machine {
     this.bytes = Buffer.from(this.api.memory.buffer);
     this.api.emscripten_stack_init();
     this.api.__wasm_call_ctors();
+    this.sourceReader = this.addToTable(this.modules.readerAdapter, this.readSource);
+  }
+
+  /** Like `luaL_loadbuffer`, with reports of progress: the time to compile some expressions grows with the square of their length. */
+  load(state: Pointer, start: Pointer, length: number, name: Pointer): number {
+    this.source = { next: start, end: start + length };
+    return this.api.lua_load(state, this.sourceReader, 0, name);
   }
 
   /** Returns the pointer by which C calls the function. */
@@ -78,7 +95,15 @@ export class Machine {
     return this.bytes.toString('latin1', pointer, this.bytes.indexOf(0, pointer));
   }
 
-  private addToTable(adapter: object, f: CFunction | Hook): number {
+  private readonly readSource: Reader = (_state, _data, length) => {
+    const { next, end } = this.source;
+    reportProgress();
+    this.source.next = Math.min(end, next + SOURCE_PIECE_BYTES);
+    this.bytes.writeUInt32LE(this.source.next - next, length);
+    return next;
+  };
+
+  private addToTable(adapter: object, f: CFunction | Hook | Reader): number {
     const { exports } = new WebAssembly.Instance(adapter, { e: { f } });
     const table = this.api.__indirect_function_table;
     const index = table.grow(1);
@@ -94,6 +119,8 @@ export class Machine {
       },
       emscripten_memcpy_js: (target: Pointer, source: Pointer, length: number) => {
         this.bytes.copyWithin(target, source, source + length);
+        countBytes(length);
+        if (length >= LARGE_COPY_BYTES_MIN) this.onLargeCopy();
       },
       // The C library asks for the environment when it starts. It is empty.
       environ_sizes_get: (count: Pointer, size: Pointer) => {

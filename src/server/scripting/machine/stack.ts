@@ -1,4 +1,6 @@
 /** The stack of one Lua thread, through which JavaScript exchanges values with Lua. Strings are binary. */
+
+import { countBytes, countStep } from '../../../base/progress/work-meter.js';
 import type { BinaryString } from '../../../base/resp/reply.js';
 import { type CApi, DEBUG_RECORD, LuaType, type Pointer } from './c-api.js';
 import type { Machine } from './machine.js';
@@ -77,7 +79,10 @@ export class Stack {
   /** Null unless the value is a string or a number. */
   textAt(index: number): BinaryString | null {
     const start = this.bytesAt(index);
-    return start === 0 ? null : this.machine.bytes.toString('latin1', start, start + this.lengthAt(index));
+    if (start === 0) return null;
+    const length = this.lengthAt(index);
+    countBytes(length);
+    return this.machine.bytes.toString('latin1', start, start + length);
   }
 
   checkNumber(position: number): number {
@@ -135,12 +140,16 @@ export class Stack {
     if (start !== this.scratch) this.api.free(start);
   }
 
-  pushNative(native: Native): void {
+  /** Returns the pointer by which C calls the function. */
+  addNative(native: Native): number {
     const { machine, scratch } = this;
-    const pointer = machine.addFunction((state) =>
+    return machine.addFunction((state) =>
       native(state === this.state ? this : new Stack(machine, state, scratch)),
     );
-    this.api.lua_pushcclosure(this.state, pointer, 0);
+  }
+
+  pushNative(native: Native): void {
+    this.api.lua_pushcclosure(this.state, this.addNative(native), 0);
   }
 
   pushLibrary(library: Library): void {
@@ -174,16 +183,19 @@ export class Stack {
 
   /** Pops a value into the table below it. */
   setItem(position: number): void {
+    countStep();
     this.api.lua_rawseti(this.state, -2, position);
   }
 
   /** Pops a key and a value into the table below them. */
   setPair(): void {
+    countStep();
     this.api.lua_rawset(this.state, -3);
   }
 
   /** Replaces the key on top with the next key and value of the table below it. After the last, it only pops the key. */
   nextPair(): boolean {
+    countStep();
     return this.api.lua_next(this.state, -2) !== 0;
   }
 
@@ -196,12 +208,7 @@ export class Stack {
   load(source: BinaryString, chunkName: BinaryString): boolean {
     this.pushText(source.startsWith(BYTECODE_MARK) ? ` ${source}` : source);
     this.pushText(chunkName);
-    const status = this.api.luaL_loadbuffer(
-      this.state,
-      this.bytesAt(-2),
-      this.lengthAt(-2),
-      this.bytesAt(-1),
-    );
+    const status = this.machine.load(this.state, this.bytesAt(-2), this.lengthAt(-2), this.bytesAt(-1));
     this.replace(-3);
     this.pop();
     return status === 0;

@@ -16,7 +16,7 @@ export async function simulate(plan: Plan, options: RunOptions = {}): Promise<Ru
 /** It has no deadline: virtual time stands still while a script runs, and real time must not change a run. */
 function interpreterOf(ofNode: () => number): Interpreter {
   return {
-    withinTime: (_limitMs, work) => {
+    withinTime: (work) => {
       random = ofNode;
       return work();
     },

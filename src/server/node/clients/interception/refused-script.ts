@@ -113,8 +113,8 @@ class RefusingInterpreter implements Interpreter {
     private readonly matched: ReadonlySet<readonly BinaryString[]>,
   ) {}
 
-  withinTime<Result>(limitMs: number, work: () => Result): Result {
-    return this.inner.withinTime(limitMs, work);
+  withinTime<Result>(work: () => Result): Result {
+    return this.inner.withinTime(work);
   }
 
   nameOf(text: BinaryString): string {

@@ -40,8 +40,6 @@ export interface NodeShares {
   applyMs(): number;
   /** The memory that the keys of the other groups take. */
   otherDataBytes(): number;
-  /** The other groups announce the long work of this one, too. */
-  announceLongWork(): void;
   readonly batcher: GroupBatcher;
   /** Runs `action` ahead of the next tick if ticks are rare, together with those of the other groups. */
   aheadOfTick(action: () => void): void;
@@ -51,7 +49,6 @@ export function soleShares(host: Pick<Host, 'after' | 'nowMs'>, wake: () => void
   return {
     applyMs: () => APPLY_MS,
     otherDataBytes: () => 0,
-    announceLongWork: () => {},
     batcher: new GroupBatcher(host, wake, true),
     aheadOfTick: () => {},
   };

@@ -97,7 +97,6 @@ export class ShardedReplica implements NodeReplica {
     let replica: ShardedReplica | null = null;
     const hooks = {
       beforeFlush: () => replica?.announceChanges(),
-      onLongWork: () => replica?.noteActivity(settings.id),
     };
     const groups = await NodeGroups.open(settings, host, hooks, rules.makeCore);
     replica = new ShardedReplica(settings, host, groups, await groups.openCluster(), rules);

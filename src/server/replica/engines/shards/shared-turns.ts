@@ -20,8 +20,6 @@ const APPLY_MS_MIN = 0.2;
 export interface TurnHooks {
   /** Runs in every turn, after the work of the groups. */
   beforeFlush(): void;
-  /** One of the groups is about to keep the node busy. */
-  onLongWork(): void;
 }
 
 export class SharedTurns {
@@ -81,7 +79,6 @@ export class SharedTurns {
     return {
       applyMs: () => Math.max(this.beganMs + APPLY_MS - this.host.nowMs(), APPLY_MS_MIN),
       otherDataBytes,
-      announceLongWork: () => this.soon(this.hooks.onLongWork),
       batcher: this.batcher,
       aheadOfTick: (action) => this.soon(action),
     };

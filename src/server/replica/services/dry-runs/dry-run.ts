@@ -14,7 +14,6 @@ import { RECORD_READ, type RecordReply } from '../../../store/commands/internal-
 import { NO_MESSAGES } from '../../../store/commands/publish.js';
 import { Effects, limitOverlay } from '../../../store/commands/scripts/effects.js';
 import { type Interpreter, ScriptAborted } from '../../../store/commands/scripts/interpreter.js';
-import { SCRIPT_MS_MAX } from '../../../store/commands/scripts/local-scripts.js';
 import { FIND_SCRIPT, KEEP_SCRIPT, Origin } from '../../../store/commands/scripts/script-cache.js';
 import { hasScripts } from '../../../store/commands/scripts/script-entries.js';
 import type { ScriptShard } from '../../../store/commands/scripts/script-slots.js';
@@ -150,7 +149,7 @@ function attempt(
     return { overlay, reply };
   };
   try {
-    const { overlay, reply } = isScripted ? interpreter.withinTime(SCRIPT_MS_MAX, run) : run();
+    const { overlay, reply } = isScripted ? interpreter.withinTime(run) : run();
     if (overlay.hasMessages && engine.messages === null) return withoutChange(NO_MESSAGES);
     return { reply, ...changesIn(overlay, sample, nowMs) };
   } catch (thrown) {

@@ -8,6 +8,9 @@ export class ScriptAborted extends Error {
   }
 }
 
+/** The limit that a script has exceeded is one on time. */
+export class ScriptTimedOut extends ScriptAborted {}
+
 /** One run of a script. */
 export interface Invocation {
   /** The whole EVAL command: keys begin at position 3, and the other arguments follow them. */
@@ -26,11 +29,10 @@ export interface CompiledScript {
 
 export interface Interpreter {
   /**
-   * Runs `work`, and throws `ScriptAborted` if it takes longer than the limit. It is then stopped at any point, without
-   * its `catch` and `finally` blocks, so it may change only state that the caller can drop. It may also be stopped and begun
-   * again, so it must create that state itself. A call may start a thread: let one cover many scripts.
+   * Runs the work of one request, and throws `ScriptTimedOut` if it takes too much processor time. That can happen at any report
+   * to the work meter, so the work may change only state that the caller can drop.
    */
-  withinTime<Result>(limitMs: number, work: () => Result): Result;
+  withinTime<Result>(work: () => Result): Result;
   /** The SHA-1 of a text, in lowercase hexadecimal digits. */
   nameOf(text: BinaryString): string;
   /** A script that was compiled recently, or null. */

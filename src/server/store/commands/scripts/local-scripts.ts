@@ -10,11 +10,9 @@ import type { Keys } from '../../keyspace/keys.js';
 import { Overlay } from '../../keyspace/overlay.js';
 import { Refusal } from '../../refusal.js';
 import { Effects, limitOverlay } from './effects.js';
-import { type Interpreter, ScriptAborted } from './interpreter.js';
+import { type Interpreter, ScriptAborted, ScriptTimedOut } from './interpreter.js';
 import { hasScripts } from './script-entries.js';
 
-/** A node does nothing else while a script runs. */
-export const SCRIPT_MS_MAX = 1000;
 const JUST_STOPPED = new ErrorReply(
   'TRYAGAIN another call of this script has just exceeded its time; nothing was done',
 );
@@ -35,7 +33,7 @@ interface Runaway {
 
 export class LocalScripts {
   private readonly plain: FetchedKeysMachine;
-  /** For a while, its script does not run again, or many calls of it would stop the node for minutes. */
+  /** For as long as it has run, its script does not run again, or many calls of it would stop the node for minutes. */
   private runaway: Runaway | null = null;
 
   constructor(
@@ -75,28 +73,25 @@ export class LocalScripts {
     if (runaway !== null && startedMs < runaway.untilMs && textOf(runaway.script) === textOf(script))
       return JUST_STOPPED;
     try {
-      const { overlay, reply } = interpreter.withinTime(
-        SCRIPT_MS_MAX,
-        (): { overlay: Overlay; reply: Reply } => {
-          const machine = new FetchedKeysMachine(host.random);
-          const overlay = new Overlay(keys, limitOverlay);
-          machine.allowScripts({
-            interpreter,
-            effects: new Effects(host.random),
-            isOutOfMemory: this.isOutOfMemory(),
-            clusterVersion: host.clusterVersion(),
-            keepsEvaluated: false,
-          });
-          return { overlay, reply: work(machine, overlay) };
-        },
-      );
+      const { overlay, reply } = interpreter.withinTime((): { overlay: Overlay; reply: Reply } => {
+        const machine = new FetchedKeysMachine(host.random);
+        const overlay = new Overlay(keys, limitOverlay);
+        machine.allowScripts({
+          interpreter,
+          effects: new Effects(host.random),
+          isOutOfMemory: this.isOutOfMemory(),
+          clusterVersion: host.clusterVersion(),
+          keepsEvaluated: false,
+        });
+        return { overlay, reply: work(machine, overlay) };
+      });
       overlay.writeThrough();
       return reply;
     } catch (thrown) {
       if (!(thrown instanceof ScriptAborted || thrown instanceof Refusal)) throw thrown;
       const nowMs = host.nowMs();
-      if (nowMs - startedMs >= SCRIPT_MS_MAX - 1)
-        this.runaway = { script, reply: thrown.reply, untilMs: nowMs + SCRIPT_MS_MAX };
+      if (thrown instanceof ScriptTimedOut)
+        this.runaway = { script, reply: thrown.reply, untilMs: nowMs + (nowMs - startedMs) };
       return thrown.reply;
     }
   }

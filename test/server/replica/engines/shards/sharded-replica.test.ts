@@ -151,15 +151,15 @@ describe('shared costs', () => {
     expect(values).toEqual(idle.map(() => 'old'));
   });
 
-  it('long work in one shard is announced in the others that its node leads', async () => {
+  it('long work of a node is announced in the shards that it leads', async () => {
     const nodes = await new ShardedNodes(3, 6).up();
-    const [busy, other] = nodes
+    const [, other] = nodes
       .states()
       .filter(({ leader }) => leader === 'n1')
       .map(({ id }) => id) as [number, number];
     const patience = () => nodes.node('n2').held.all.get(other)?.core.electionTimeoutTicks as number;
     const usual = patience();
-    nodes.node('n1').held.all.get(busy)?.shares.announceLongWork();
+    nodes.node('n1').noteActivity('n1');
     await nodes.pass(60);
     expect(patience()).toBeGreaterThan(2 * usual);
   });

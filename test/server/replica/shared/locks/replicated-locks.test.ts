@@ -220,7 +220,7 @@ describe('under Raft', () => {
   it('a fence also holds for a transaction with a script', async () => {
     const cluster = new LockCluster('raft');
     cluster.interpreter = Object.assign(createInterpreter(), {
-      withinTime: <T>(_: number, work: () => T) => work(),
+      withinTime: <T>(work: () => T) => work(),
     });
     await cluster.restart();
     const token = await cluster.token('n1', 'ACQUIRE a x 9000');

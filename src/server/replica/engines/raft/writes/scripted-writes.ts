@@ -3,8 +3,7 @@
  * enters the log, so no script can make replicas differ or keep them from starting. A whole batch runs on one
  * `Speculation`, so scripts on the same key share a round trip.
  *
- * A script first gets a time that is too short for an election. If it needs more, the leader announces long work to its
- * followers, and then runs it again with the full limit.
+ * A long script holds up the heartbeats. Its progress causes signs of life instead (`life-signs.ts`).
  */
 import type { ErrorReply } from '../../../../../base/resp/reply.js';
 import { EntryKind, type LogIndex } from '../../../../../protocols/consensus/types.js';
@@ -20,8 +19,6 @@ import type { WriteBatch } from './write-batch.js';
 /** No further script starts in a turn after this time, or after this much was written. */
 const TURN_MS = 10;
 const TURN_BYTES = 1024 * 1024;
-const FIRST_ATTEMPT_MS_MAX = 100;
-const LAST_ATTEMPT_MS_MAX = 3000;
 /** With more entries that are not applied, waiting for them is cheaper than running them twice. */
 const FOLLOWED_ENTRIES_MAX = 512;
 
@@ -32,40 +29,25 @@ interface Prepared {
 }
 
 export class ScriptedWrites {
-  private readonly firstAttemptMs: number;
-  private readonly lastAttemptMs: number;
   private batch: readonly WriteBatch[] = [];
   private readonly prepared = new Map<WriteBatch, Prepared>();
   private turnEndMs: number | null = null;
   /** No script runs until this entry is applied. */
   private awaitedIndex: LogIndex = 0;
   private awaitedTerm = 0;
-  /** The request that needs the full limit, and when the followers will know of that. */
-  private slow: { readonly write: WriteBatch; readonly readyMs: number } | null = null;
-  /** Where the effects of the latest slow request are. Applying them may take as long as the request did. */
-  private slowIndex: LogIndex = 0;
   private running: WriteBatch | null = null;
   private speculation: Speculation | null = null;
 
-  constructor(
-    private readonly parts: RaftParts,
-    electionMs: number,
-  ) {
-    this.firstAttemptMs = Math.ceil(Math.min(FIRST_ATTEMPT_MS_MAX, electionMs / 3));
-    // After an announcement, followers wait for at least seven times their shortest timeout.
-    this.lastAttemptMs = Math.min(LAST_ATTEMPT_MS_MAX, Math.ceil((10 * electionMs) / 3));
-  }
+  constructor(private readonly parts: RaftParts) {}
 
   get isIdle(): boolean {
-    return this.speculation === null && this.parts.store.lastApplied >= this.slowIndex;
+    return this.speculation === null;
   }
 
   tick(): void {
     const { core, store } = this.parts;
     if (store.lastApplied >= (this.speculation?.index ?? 0) || core.role !== 'leader')
       this.speculation = null;
-    if (core.role !== 'leader') this.slowIndex = 0;
-    else if (store.lastApplied < Math.min(this.slowIndex, core.lastLogIndex)) this.announceLongWork();
   }
 
   /** These are about to be proposed in this order. If one has a script, each has a single write. */
@@ -82,7 +64,7 @@ export class ScriptedWrites {
   resolve(write: WriteBatch, timeMs: number, isOutOfMemory: boolean): Speculated | ErrorReply | null {
     const { core, host } = this.parts;
     if (host.interpreter === undefined) return NO_INTERPRETER;
-    if (!this.isPrepared(write) && this.mayRun(write, timeMs))
+    if (!this.isPrepared(write) && this.mayRun(timeMs))
       this.prepare(host.interpreter, this.batch.indexOf(write), timeMs, isOutOfMemory);
     const prepared = this.prepared.get(write);
     return prepared?.index === core.lastLogIndex + 1 ? prepared.outcome : null;
@@ -104,7 +86,7 @@ export class ScriptedWrites {
     );
   }
 
-  private mayRun(write: WriteBatch, timeMs: number): boolean {
+  private mayRun(timeMs: number): boolean {
     const { clock, core, host, store, turns } = this.parts;
     const nowMs = host.nowMs();
     if (timeMs < 0) {
@@ -112,10 +94,6 @@ export class ScriptedWrites {
       const proposed = core.propose(EntryKind.Command, encodeCommand({ kind: 'clock' }, timeMs));
       if ('index' in proposed) clock.appended(timeMs, proposed.term);
       return false;
-    }
-    if (this.slow?.write === write) {
-      this.announceLongWork();
-      if (nowMs < this.slow.readyMs) return false;
     }
     const awaited = Math.max(core.commitIndex, this.awaitedTerm === core.term ? this.awaitedIndex : 0);
     if (store.lastApplied < Math.max(awaited, core.lastLogIndex - FOLLOWED_ENTRIES_MAX)) return false;
@@ -126,44 +104,29 @@ export class ScriptedWrites {
 
   private prepare(interpreter: Interpreter, from: number, timeMs: number, isOutOfMemory: boolean): void {
     const { core, host, store } = this.parts;
-    const isSlow = this.slow !== null && this.slow.write === this.batch[from];
-    const limitMs = isSlow ? this.lastAttemptMs : this.firstAttemptMs;
-    const writes = this.batch.slice(from, isSlow ? from + 1 : undefined);
-    const startedMs = host.nowMs();
+    const writes = this.batch.slice(from);
+    const speculation = this.speculation?.canContinue(core, store.lastApplied, writes)
+      ? this.speculation
+      : new Speculation(store.appliedKeys, store.lastApplied, store.timeMs, host.random);
+    this.speculation = speculation;
     this.prepared.clear();
-    this.slow = null;
-    if (isSlow) this.slowIndex = core.lastLogIndex + 1;
     try {
-      interpreter.withinTime(limitMs, () => {
-        const speculation = this.speculation?.canContinue(core, store.lastApplied, writes)
-          ? this.speculation
-          : new Speculation(store.appliedKeys, store.lastApplied, store.timeMs, host.random);
-        this.speculation = speculation;
-        this.prepared.clear();
-        this.running = null;
-        if (speculation.followLog(core)) this.runAll(interpreter, speculation, writes, timeMs, isOutOfMemory);
-      });
+      if (speculation.followLog(core)) this.runAll(interpreter, speculation, writes, timeMs, isOutOfMemory);
     } catch (thrown) {
       // Whatever went wrong, only the speculation has seen it.
-      const reply = thrown instanceof ScriptAborted ? thrown.reply : requestFailed(host.log, 'EVAL', thrown);
-      const isOutOfTime = host.nowMs() - startedMs >= limitMs - 1;
-      this.aborted(reply, isOutOfTime && !isSlow, writes);
+      const outcome =
+        thrown instanceof ScriptAborted ? thrown.reply : requestFailed(host.log, 'EVAL', thrown);
+      const write = this.running;
+      this.running = null;
+      this.speculation = null;
+      if (write !== null)
+        this.prepared.set(write, { index: core.lastLogIndex + 1 + writes.indexOf(write), outcome });
     }
-    if (this.prepared.size > 0 || this.slow !== null) return;
+    if (this.prepared.size > 0) return;
     this.awaitedIndex = core.lastLogIndex;
     this.awaitedTerm = core.term;
   }
 
-  private aborted(reply: ErrorReply, hasAnotherAttempt: boolean, writes: readonly WriteBatch[]): void {
-    const { core, host } = this.parts;
-    const write = this.running;
-    this.running = null;
-    if (write === null) return;
-    if (hasAnotherAttempt) this.slow = { write, readyMs: host.nowMs() + this.firstAttemptMs };
-    else this.prepared.set(write, { index: core.lastLogIndex + 1 + writes.indexOf(write), outcome: reply });
-  }
-
-  /** It may be stopped at any point, so it changes nothing but `prepared`, `running` and `turnEndMs`. */
   private runAll(
     interpreter: Interpreter,
     speculation: Speculation,
@@ -185,18 +148,11 @@ export class ScriptedWrites {
     for (const write of writes.slice(0, last + 1)) {
       if (encodesScripts(write.payload)) {
         this.running = write;
-        const outcome = speculation.run(write.payload, timeMs, conditions);
+        const outcome = interpreter.withinTime(() => speculation.run(write.payload, timeMs, conditions));
         this.prepared.set(write, { index: speculation.index, outcome });
         this.running = null;
       } else if (isOutOfMemory || !speculation.follow(write.payload, timeMs)) return;
       if (speculation.bytes > TURN_BYTES || host.nowMs() >= this.turnEndMs) return;
     }
-  }
-
-  /** The whole node will be silent, so every group that it leads has to say so. */
-  private announceLongWork(): void {
-    const { core, shares } = this.parts;
-    core.noteActivity(core.id);
-    shares.announceLongWork();
   }
 }

@@ -88,7 +88,7 @@ export class WriteProposer {
     private readonly parts: RaftParts,
     /** Takes over the proposed writes. */
     private readonly pending: PendingWrites,
-    private readonly times: { readonly requestMs: number; readonly electionMs: number },
+    private readonly times: { readonly requestMs: number },
     private readonly router: Routing,
     /** Answers once this replica has applied every write that was acknowledged before the call. */
     private readonly confirm: (origin: string | null, answer: Answer) => void,
@@ -97,7 +97,7 @@ export class WriteProposer {
     this.core = core;
     this.group = { isDue: false, undecided: () => this.proposedIndex - core.commitIndex, wake: turns.wake };
     this.memory = new MemoryGate(parts);
-    this.scripts = new ScriptedWrites(parts, times.electionMs);
+    this.scripts = new ScriptedWrites(parts);
     this.reordering = new ReorderBuffer({
       requestMs: times.requestMs,
       deliver: (batch) => this.addForwarded(batch),

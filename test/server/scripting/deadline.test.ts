@@ -1,0 +1,115 @@
+/** The limits on time, with clocks that advance at each report of progress. */
+import { afterEach, expect, test } from 'vitest';
+import { countStep, onProgress, reportProgress } from '../../../src/base/progress/work-meter.js';
+import type { Reply } from '../../../src/base/resp/reply.js';
+import { Deadline } from '../../../src/server/scripting/deadline.js';
+import { createInterpreter } from '../../../src/server/scripting/interpreter.js';
+import { SCRIPT_MS_MAX, SCRIPT_WITHOUT_CALL_MS_MAX } from '../../../src/server/scripting/limits.js';
+import { evaluate } from './evaluate.js';
+
+const time = { nowMs: 0, processorMs: 0 };
+const clocks = { nowMs: () => time.nowMs, processorMs: () => time.processorMs };
+const interpreter = createInterpreter({}, clocks);
+const stoppedAfter = (limitMs: number): string =>
+  `ERR the script ran for more than ${limitMs} ms; it was stopped and changed nothing`;
+
+/** The listener stands in for a node's signs of life, so a script that is stopped has also caused those. */
+function passAtEachReport(nowMs: number, processorMs = nowMs): void {
+  onProgress(() => {
+    time.nowMs += nowMs;
+    time.processorMs += processorMs;
+  });
+}
+
+const run = (text: string, call?: () => Reply): Reply =>
+  interpreter.withinTime(() => evaluate(interpreter, text, [], call));
+
+afterEach(() => onProgress(null));
+
+test.each([
+  'while true do pcall(function() while true do end end) end',
+  'while true do xpcall(error, function() while true do end end) end',
+  'coroutine.wrap(function() while true do end end)()',
+  "redis.call('ANY'); while true do end",
+  'pcall(redis.call); while true do end',
+  ...['find', 'match', 'gsub', 'gmatch', 'gfind'].map(
+    (name) => `pcall(function() string.${name}(('a'):rep(60), ('a*'):rep(30) .. 'b', 1)() end)`,
+  ),
+  "while true do string.rep('', 2^31 - 1) end",
+  'table.insert({}, 1 - 2^31, 1)',
+])('%s is stopped at the shorter limit', (text) => {
+  passAtEachReport(100);
+  expect(() => run(text)).toThrow(stoppedAfter(SCRIPT_WITHOUT_CALL_MS_MAX));
+  expect(run('return 1')).toBe(1);
+});
+
+test.each(["redis.call('ANY')", "pcall(redis.call, 'ANY')", 'cjson.encode(1)'])(
+  'a loop of %s is stopped at the longer limit',
+  (call) => {
+    passAtEachReport(500);
+    expect(() => run(`while true do ${call} end`)).toThrow(stoppedAfter(SCRIPT_MS_MAX));
+  },
+);
+
+test('a script is stopped within a long command, also if it catches the error', () => {
+  const endless = (): never => {
+    for (;;) countStep();
+  };
+  passAtEachReport(100);
+  expect(() => run("pcall(redis.call, 'LONG'); return 1", endless)).toThrow(stoppedAfter(SCRIPT_MS_MAX));
+});
+
+const NUMBERS = 'local t = {}; for i = 1, 2e4 do t[i] = -i end';
+test.each([
+  [NUMBERS, 'table.sort(t)'],
+  [NUMBERS, 'table.sort(t, rawequal)'],
+  [NUMBERS, 'table.foreach(t, math.randomseed)'],
+  [NUMBERS, 'table.foreachi(t, math.randomseed)'],
+  [NUMBERS, 'for i = 1, 50 do table.remove(t, 1) end'],
+  [NUMBERS, 'for i = 1, 50 do table.maxn(t) end'],
+  [NUMBERS, 'cjson.encode(t)'],
+  [`${NUMBERS}; local s = cjson.encode(t)`, 'cjson.decode(s)'],
+  [`${NUMBERS}; local s = cmsgpack.pack(t)`, 'cmsgpack.unpack(s)'],
+  ["local s = ('a'):rep(2e6)", 'cjson.encode(s)'],
+  ["local s = ('a'):rep(2e6)", 's:upper()'],
+  ["local s = ('a'):rep(2e5)", "s:find(('a'):rep(1000) .. 'b', 1, true)"],
+  ["local s = ('('):rep(2000)", "s:find('%b()')"],
+  ["local s = (' '):rep(2e4)", 'struct.size(s)'],
+  ["local s = ('a or '):rep(2000)", "loadstring('return ' .. s .. 'a')"],
+  ['', 'for i = 1, 50 do collectgarbage() end'],
+  ['local function f(n) for i = 1, n do coroutine.wrap(f)(n - 1) end end', 'f(4)'],
+])('work in few instructions reports its progress: %s; %s', (preparation, work) => {
+  let reports = 0;
+  onProgress(() => {
+    reports += 1;
+  });
+  const text = `${preparation} local before = redis.call('REPORTS'); ${work}; return redis.call('REPORTS') - before`;
+  expect(run(text, () => reports)).toBeGreaterThan(25);
+});
+
+test.each([
+  ['waiting for the processor', 60_000, 1],
+  ['the work of other threads', 5, 60_000],
+])('%s does not count', (_, nowMs, processorMs) => {
+  passAtEachReport(nowMs, processorMs);
+  expect(run('for i = 1, 2e5 do end; return 1')).toBe(1);
+});
+
+test('starting Lua does not count', () => {
+  const deadline = new Deadline(clocks);
+  const work = (): void => {
+    passAtEachReport(10);
+    reportProgress();
+    passAtEachReport(60_000);
+    deadline.exempt(() => [reportProgress(), reportProgress()]);
+    passAtEachReport(10);
+    reportProgress();
+  };
+  expect(() => deadline.run(work)).not.toThrow();
+});
+
+test('each request has the whole time, and other work has no limit', () => {
+  passAtEachReport(100);
+  for (let request = 0; request < 100; request += 1) expect(run('for i = 1, 5e4 do end; return 1')).toBe(1);
+  for (let report = 0; report < 300; report += 1) expect(reportProgress).not.toThrow();
+});
