@@ -57,6 +57,28 @@ export function writeCommand(writer: PayloadWriter, command: WriteCommand, timeM
   }
 }
 
+/** Consecutive commands of a transaction. */
+export interface TransactionPart {
+  readonly count: number;
+  readonly bytes: Uint8Array;
+}
+
+export function encodePart(commands: readonly SingleCommand[]): TransactionPart {
+  const writer = new PayloadWriter(bodyBytesMax({ kind: 'transaction', watched: [], commands }));
+  for (const command of commands) writeSingle(writer, command);
+  return { count: commands.length, bytes: writer.take() };
+}
+
+/** Like `encodeCommand`, for a transaction without a time and without watched keys. */
+export function joinParts(parts: readonly TransactionPart[]): Uint8Array {
+  const head = new PayloadWriter(commandBytesMax({ kind: 'transaction', watched: [], commands: [] }));
+  head.writeFloat64(0);
+  head.writeByte(KIND_TRANSACTION);
+  head.writeCount(0);
+  head.writeCount(parts.reduce((sum, { count }) => sum + count, 0));
+  return Buffer.concat([head.take(), ...parts.map(({ bytes }) => bytes)]);
+}
+
 /** Sets the time of the encoded command that starts at `start`, in place. */
 export function setCommandTime(bytes: Uint8Array, timeMs: number, start = 0): void {
   scratch[0] = timeMs;

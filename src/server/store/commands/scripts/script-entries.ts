@@ -1,6 +1,14 @@
 /** Encoded requests with scripts, and the log entries that take their place. */
 import { isScriptCommand } from '../../../../base/resp/catalog/scripts.js';
-import { commandHash, commandName, encodeCommand, openCommand } from '../../codec/command-codec.js';
+import {
+  commandHash,
+  commandName,
+  encodeCommand,
+  encodePart,
+  joinParts,
+  openCommand,
+  type TransactionPart,
+} from '../../codec/command-codec.js';
 import type { SingleCommand, WriteCommand } from '../../command.js';
 import { EFFECTS_MARK } from '../internal-commands.js';
 
@@ -28,9 +36,14 @@ export function fingerprintOf(request: Uint8Array): string {
 }
 
 /** The entry of a request without effects only moves the clock. Its commit shows that the leader's keys were current. */
-export function encodeEffects(request: Uint8Array, effects: readonly SingleCommand[]): Uint8Array {
-  if (effects.length === 0) return encodeCommand({ kind: 'clock' }, 0);
+export function encodeEffects(
+  request: Uint8Array,
+  effects: readonly SingleCommand[],
+  earlier: readonly TransactionPart[] = [],
+): Uint8Array {
+  if (earlier.length + effects.length === 0) return encodeCommand({ kind: 'clock' }, 0);
   const mark = { kind: 'single', database: 0, arguments: [EFFECTS_MARK, fingerprintOf(request)] } as const;
+  if (earlier.length > 0) return joinParts([encodePart([mark]), ...earlier, encodePart(effects)]);
   return encodeCommand({ kind: 'transaction', watched: [], commands: [mark, ...effects] }, 0);
 }
 

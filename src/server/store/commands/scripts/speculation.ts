@@ -18,7 +18,6 @@ import { commandTable } from '../command-table.js';
 import { SeededRandom } from '../execution.js';
 import { internalCommands } from '../internal-commands.js';
 import { Effects, limitOverlay } from './effects.js';
-import { encodeEffects } from './script-entries.js';
 import type { ScriptRequest } from './scripts.js';
 
 /** Beyond this, waiting until entries are applied is cheaper than running them twice. */
@@ -129,9 +128,9 @@ export class Speculation {
     else if (command.kind === 'transaction' && command.watched.every(this.isUnchanged))
       reply = scripted.runAll(command.commands, overlay, this.nowMs);
     this.effectBytes += effects.bytes;
-    const payload = encodeEffects(request, effects.commands);
+    const payload = effects.entryFor(request);
     this.end(payload, timeMs);
-    return { reply, payload, hasEffects: effects.commands.length > 0 };
+    return { reply, payload, hasEffects: effects.count > 0 };
   }
 
   private begin(timeMs: number): void {
