@@ -16,7 +16,7 @@ export function cjsonLibrary(holder: JsonSettingsHolder): Library {
     },
     decode(lua) {
       if (lua.top !== 1) lua.failArgument(1, 'expected 1 argument');
-      new JsonDecoder(lua, holder.json, output, lua.checkText(1)).pushDocument();
+      new JsonDecoder(lua, holder.json, output, lua.checkText(1), lua.bytesAt(1)).pushDocument();
       return 1;
     },
     ...jsonSettingFunctions(holder),

@@ -1,5 +1,8 @@
 /** `cjson.decode`. Unlike `JSON.parse` it works on bytes, accepts the numbers of C, and has the errors that scripts expect. */
+
+import { countStep } from '../../../base/progress/work-meter.js';
 import type { BinaryString } from '../../../base/resp/reply.js';
+import type { Pointer } from '../machine/c-api.js';
 import type { Stack } from '../machine/stack.js';
 import type { Encoded } from './encoded.js';
 import { type JsonSettings, Switch } from './json-settings.js';
@@ -12,10 +15,16 @@ const PUNCTUATION: Readonly<Record<string, string>> = {
   ']': 'T_ARR_END',
   ',': 'T_COMMA',
   ':': 'T_COLON',
-  '': 'T_END',
   '\0': 'T_END',
 };
-const SCALARS = new Set(['T_STRING', 'T_NUMBER', 'T_BOOLEAN', 'T_NULL']);
+const PUNCTUATION_BY_BYTE = Array.from({ length: 256 }, (_, byte) => PUNCTUATION[String.fromCharCode(byte)]);
+const QUOTE = 0x22;
+const BACKSLASH = 0x5c;
+const ZERO = 0x30;
+/** Integers with up to this many digits are exact in a double. */
+const SAFE_DIGITS_MAX = 15;
+/** A longer string is read by the code that reports its progress. */
+const PLAIN_BYTES_MAX = 64 * 1024;
 const UNESCAPED: Readonly<Record<string, string>> = {
   ...{ '"': '"', '\\': '\\', '/': '/' },
   ...{ b: '\b', t: '\t', n: '\n', f: '\f', r: '\r' },
@@ -24,6 +33,9 @@ const UNESCAPED: Readonly<Record<string, string>> = {
 const C_NUMBER = /([+-]?)(?:(0x[\da-f]+)|((?:\d+\.?\d*|\.\d+)(?:e[+-]?\d+)?)|(inf(?:inity)?)|nan)/iy;
 const NOT_JSON_NUMBER = /\+|-?(?:0[x\d]|inf|nan)/iy;
 const UNICODE_ESCAPE = /\\u(d[89ab][\da-f]{2})\\u(d[c-f][\da-f]{2})|\\u(?!d[89a-f])([\da-f]{4})/iy;
+
+const isDigit = (byte: number): boolean => byte >= ZERO && byte <= ZERO + 9;
+const isSpace = (byte: number): boolean => byte === 0x20 || byte === 0x09 || byte === 0x0a || byte === 0x0d;
 
 export class JsonDecoder {
   private at = 0;
@@ -34,6 +46,8 @@ export class JsonDecoder {
     private readonly settings: JsonSettings,
     private readonly unescaped: Encoded,
     private readonly text: BinaryString,
+    /** Where the same text is in Lua's memory. */
+    private readonly start: Pointer,
   ) {}
 
   pushDocument(): void {
@@ -51,7 +65,7 @@ export class JsonDecoder {
 
   /** Leaves on the stack the value that begins with the token. */
   private finishValue(token: string, depth: number): void {
-    if (SCALARS.has(token)) return;
+    if (token === 'T_STRING' || token === 'T_NUMBER' || token === 'T_BOOLEAN' || token === 'T_NULL') return;
     if (token !== 'T_OBJ_BEGIN') this.expect(token, 'T_ARR_BEGIN', 'value');
     if (depth >= this.settings.decodeDepthMax || !this.lua.reserve(4)) {
       this.lua.fail(`Found too many nested data structures (${depth + 1}) at character ${this.at}`);
@@ -89,17 +103,20 @@ export class JsonDecoder {
 
   /** Pushes the value of a scalar token. */
   private nextToken(): string {
-    const { lua, text } = this;
-    let first = text.charAt(this.at);
-    while (first === ' ' || first === '\n' || first === '\t' || first === '\r')
-      first = text.charAt(++this.at);
+    const { lua, start } = this;
+    const { bytes } = lua.machine;
+    // A string of Lua ends with a zero byte.
+    let byte = bytes[start + this.at] as number;
+    for (; isSpace(byte); byte = bytes[start + ++this.at] as number) countStep();
     this.tokenStart = this.at;
-    if (first === '"') return this.readString();
-    const punctuation = PUNCTUATION[first];
+    if (byte === QUOTE) return this.readPlainString() ?? this.readString();
+    if (isDigit(byte)) return this.readPlainInteger() ?? this.readNumber(true);
+    const punctuation = PUNCTUATION_BY_BYTE[byte];
     if (punctuation !== undefined) {
       this.at += 1;
       return punctuation;
     }
+    const first = this.text.charAt(this.at);
     if (this.skip('null')) {
       lua.api.lua_pushlightuserdata(lua.state, 0);
       return 'T_NULL';
@@ -108,7 +125,34 @@ export class JsonDecoder {
       lua.pushBoolean(first === 't');
       return 'T_BOOLEAN';
     }
-    return this.readNumber(first === '-' || (first >= '0' && first <= '9'));
+    return this.readNumber(first === '-');
+  }
+
+  /** The short way for a string without escapes; null for any other. */
+  private readPlainString(): string | null {
+    const { bytes } = this.lua.machine;
+    const from = this.start + this.at + 1;
+    let to = from;
+    for (; bytes[to] !== QUOTE; to += 1)
+      if (bytes[to] === BACKSLASH || bytes[to] === 0 || to - from > PLAIN_BYTES_MAX) return null;
+    this.lua.pushRange(from, to - from);
+    this.at += to - from + 2;
+    return 'T_STRING';
+  }
+
+  /** The short way for a few digits before punctuation; null for any other number. */
+  private readPlainInteger(): string | null {
+    const { bytes } = this.lua.machine;
+    const from = this.start + this.at;
+    const limit = from + (bytes[from] === ZERO ? 1 : SAFE_DIGITS_MAX);
+    let to = from;
+    let value = 0;
+    for (; to < limit && isDigit(bytes[to] as number); to += 1)
+      value = 10 * value + (bytes[to] as number) - ZERO;
+    if (PUNCTUATION_BY_BYTE[bytes[to] as number] === undefined) return null;
+    this.lua.pushNumber(value);
+    this.at += to - from;
+    return 'T_NUMBER';
   }
 
   private skip(word: string): boolean {

@@ -57,6 +57,8 @@ export class Machine {
   /** Lua has copied many bytes, as it does when it creates a long string. */
   onLargeCopy: () => void = () => undefined;
   private readonly modules = compiledModules();
+  /** By pointer. Getting a function from the table takes longer than a small `pcall`. */
+  private readonly protectedFunctions: ((first: number, second: number) => void)[] = [];
   private readonly sourceReader: number;
   /** The part of a source text that the compiler has yet to read. */
   private source: { next: Pointer; readonly end: Pointer } = { next: 0, end: 0 };
@@ -142,7 +144,8 @@ export class Machine {
     const { api } = this;
     const stack = api.stackSave();
     try {
-      api.__indirect_function_table.get(index)(first, second);
+      this.protectedFunctions[index] ??= api.__indirect_function_table.get(index);
+      this.protectedFunctions[index](first, second);
     } catch (error) {
       if (error !== LONG_JUMP) throw error;
       api.stackRestore(stack);

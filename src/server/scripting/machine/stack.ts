@@ -1,5 +1,6 @@
 /** The stack of one Lua thread, through which JavaScript exchanges values with Lua. Strings are binary. */
 
+import { latin1Text } from '../../../base/bytes/latin1-text.js';
 import { countBytes, countStep } from '../../../base/progress/work-meter.js';
 import type { BinaryString } from '../../../base/resp/reply.js';
 import { type CApi, DEBUG_RECORD, LuaType, type Pointer } from './c-api.js';
@@ -82,7 +83,7 @@ export class Stack {
     if (start === 0) return null;
     const length = this.lengthAt(index);
     countBytes(length);
-    return this.machine.bytes.toString('latin1', start, start + length);
+    return latin1Text(this.machine.bytes, start, start + length);
   }
 
   checkNumber(position: number): number {

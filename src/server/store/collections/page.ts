@@ -45,7 +45,7 @@ export class Page {
   bytes: Buffer = NO_BYTES;
   size = 0;
   byteLength = 0;
-  /** The rank and offset of the entry found last. As one number, they agree even if a script is terminated. */
+  /** The rank and offset of the entry found last, as one number. */
   private bookmark = 0;
   /**
    * Left by searches, so that later ones need not pass the entries before: pairs of a mark of the same form and the prefix

@@ -44,8 +44,6 @@ export class KeyBytes implements ByteRange {
   /** The key is all of `text` from `start` on. Valid only until the next call: short keys share one buffer. */
   static of(text: BinaryString, start = 0): KeyBytes {
     if (latest !== null && latest.text === text && latest.key.start === start) return latest.key;
-    // A script may be stopped anywhere, also while `scratch` is half written.
-    latest = null;
     const { length } = text;
     const bytes = length <= SCRATCH_BYTES ? scratch : Buffer.allocUnsafeSlow(length);
     if (length > SHORT_KEY_LENGTH_MAX) bytes.write(text, 0, length, 'latin1');

@@ -9,10 +9,13 @@ import type { Databases, Keys, ListedKey } from './keys.js';
 import { LongString } from './long-string.js';
 import { LONG_VALUE_BYTES_MIN } from './record-memory.js';
 import { SingleRecord } from './single-record.js';
+import { StoredRecord } from './stored-record.js';
 
 /** No watched key has this version. */
 const CHANGED = -1;
 const HASH_BYTES = 4;
+/** A collection this small is stored packed, so no command edits it in place. Unpacking it each time costs less than keeping a copy. */
+const UNCOPIED_BYTES_MAX = LONG_VALUE_BYTES_MIN / 8;
 
 /** One database. */
 interface Layer {
@@ -72,6 +75,7 @@ export class Overlay implements Keys {
     if (changed !== undefined || source === null) return changed ?? null;
     const record = copies.get(key) ?? this.base.find(source, key);
     if (record === null || record instanceof SingleRecord || !isCollection(record.encoding)) return record;
+    if (record instanceof StoredRecord && record.valueLength <= UNCOPIED_BYTES_MAX) return record;
     const copy = new SingleRecord(record.copy(), record.encoding, record.expiresAtMs);
     copies.set(key, copy);
     return copy;

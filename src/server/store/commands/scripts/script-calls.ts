@@ -46,6 +46,19 @@ const CONNECTION_COMMANDS = new Map<string, Handler>([
   ['TIME', ({ nowMs }) => [String(Math.floor(nowMs / 1000)), String((nowMs % 1000) * 1000)]],
 ]);
 
+/** The usual spellings of each command. Converting a name to upper case would take as long as many commands do. */
+let bySpelling: ReadonlyMap<string, StoreCommand> | undefined;
+
+function findCommand(spelling: string): StoreCommand | undefined {
+  bySpelling ??= new Map(
+    [...commandTable].flatMap(([name, command]) => [
+      [name, command],
+      [name.toLowerCase(), command],
+    ]),
+  );
+  return bySpelling.get(spelling) ?? commandTable.get(upperCase(spelling));
+}
+
 export interface Permissions {
   readonly mayWrite: boolean;
   /** Whether the first write may be one that adds data. As in Redis, later ones always may. */
@@ -77,9 +90,9 @@ export class ScriptCalls implements Invocation {
 
   private carryOut(words: BinaryString[]): Reply {
     const spelling = words[0] ?? '';
-    const name = upperCase(spelling);
+    const command = findCommand(spelling);
+    const name = command?.specification.name ?? upperCase(spelling);
     words[0] = name;
-    const command = commandTable.get(name);
     if (command === undefined) return this.callOutsideTable(name, spelling, words);
     const refusal = this.refusalOf(command, words);
     if (refusal !== null) return refusal;
@@ -118,7 +131,7 @@ export class ScriptCalls implements Invocation {
     const called = calledIn(specification, words);
     const isForbidden = called.kind === 'node' || called.flags.includes('noscript');
     if (isForbidden || specification.description.group === 'scripting') return NOT_ALLOWED;
-    if (name.startsWith('XREAD') && hasBlockOption(words))
+    if ((name === 'XREAD' || name === 'XREADGROUP') && hasBlockOption(words))
       return new ErrorReply(
         `ERR ${name.toLowerCase()} command is not allowed with BLOCK option from scripts`,
       );
