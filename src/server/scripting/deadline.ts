@@ -54,10 +54,14 @@ export class Deadline {
     return withCheck(null, work);
   }
 
-  /** Runs a function that the script has called. Only the longer limit holds within it, and the shorter one begins again. */
+  /** The script calls a function that is written in JavaScript. Those are several times slower than in Redis, so the shorter limit begins again. */
+  readonly noteCall = (): void => {
+    this.withoutCallMs = 0;
+  };
+
+  /** Runs a function that always ends, such as a command. Only the longer limit holds within it. */
   call<Argument, Result>(called: (argument: Argument) => Result, argument: Argument): Result {
     this.isInCall = true;
-    this.withoutCallMs = 0;
     try {
       return called(argument);
     } finally {

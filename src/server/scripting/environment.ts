@@ -53,7 +53,7 @@ export function pushEnvironment(lua: Stack, run: RunState, deadline: Deadline): 
   protect(lua, views);
 }
 
-/** Lets the functions of a library count as calls for the deadline. */
+/** One call of these functions may take longer than the shorter limit, since none of them runs Lua or a pattern. */
 function asCalls(library: Library, deadline: Deadline): Library {
   return Object.fromEntries(
     Object.entries(library).map(([name, value]) => [

@@ -8,7 +8,7 @@ const MEBIBYTE = 1024 * 1024;
 /** The processor time of the scripts of one request. A node does nothing else meanwhile. */
 export const SCRIPT_MS_MAX = 25_000;
 
-/** The processor time between two calls of the libraries that Redis adds to Lua. It ends a plain endless loop early. */
+/** The processor time between two calls of native functions. It ends a plain endless loop or a backtracking pattern early. */
 export const SCRIPT_WITHOUT_CALL_MS_MAX = 4500;
 
 /** Repetitions and parentheses in a pattern. Each takes stack, of which enough must be left to send a sign of life. */

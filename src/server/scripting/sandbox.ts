@@ -23,12 +23,13 @@ enum Slot {
 const FIRST_KEY_POSITION = 3;
 
 export class Sandbox {
-  private readonly lua = new Stack(new Machine());
+  private readonly lua: Stack;
   private readonly state: RunState;
   /** Where the running script has failed, such as `@user_script:1`. */
   private failedAt: string | null = null;
 
   constructor(surroundings: Surroundings, deadline: Deadline) {
+    this.lua = new Stack(new Machine(deadline.noteCall));
     this.state = new RunState(surroundings);
     pushEnvironment(this.lua, this.state, deadline);
     this.lua.pushNative((lua) => this.notePlace(lua));

@@ -104,6 +104,7 @@ describe.skipIf(!hasProgram('redis-server'))('beside redis-server (needs redis-s
         piecesOf([
           ...'{}[],:" \\-+.e01\0n',
           '"a"',
+          '123456789',
           'true',
           'null',
           'nan',

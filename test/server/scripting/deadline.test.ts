@@ -1,10 +1,13 @@
 /** The limits on time, with clocks that advance at each report of progress. */
-import { afterEach, expect, test } from 'vitest';
+import { afterEach, expect, onTestFinished, test, vi } from 'vitest';
 import { countStep, onProgress, reportProgress } from '../../../src/base/progress/work-meter.js';
 import type { Reply } from '../../../src/base/resp/reply.js';
 import { Deadline } from '../../../src/server/scripting/deadline.js';
 import { createInterpreter } from '../../../src/server/scripting/interpreter.js';
 import { SCRIPT_MS_MAX, SCRIPT_WITHOUT_CALL_MS_MAX } from '../../../src/server/scripting/limits.js';
+import { singleCommand } from '../../../src/server/store/command.js';
+import { LocalScripts } from '../../../src/server/store/commands/scripts/local-scripts.js';
+import { Store } from '../../../src/server/store/store.js';
 import { evaluate } from './evaluate.js';
 
 const time = { nowMs: 0, processorMs: 0 };
@@ -35,7 +38,6 @@ test.each([
   ...['find', 'match', 'gsub', 'gmatch', 'gfind'].map(
     (name) => `pcall(function() string.${name}(('a'):rep(60), ('a*'):rep(30) .. 'b', 1)() end)`,
   ),
-  "while true do string.rep('', 2^31 - 1) end",
   'table.insert({}, 1 - 2^31, 1)',
 ])('%s is stopped at the shorter limit', (text) => {
   passAtEachReport(100);
@@ -43,7 +45,7 @@ test.each([
   expect(run('return 1')).toBe(1);
 });
 
-test.each(["redis.call('ANY')", "pcall(redis.call, 'ANY')", 'cjson.encode(1)'])(
+test.each(["redis.call('ANY')", "pcall(redis.call, 'ANY')", 'cjson.encode(1)', "string.rep('', 2^31 - 1)"])(
   'a loop of %s is stopped at the longer limit',
   (call) => {
     passAtEachReport(500);
@@ -57,6 +59,24 @@ test('a script is stopped within a long command, also if it catches the error', 
   };
   passAtEachReport(100);
   expect(() => run("pcall(redis.call, 'LONG'); return 1", endless)).toThrow(stoppedAfter(SCRIPT_MS_MAX));
+});
+
+test('without a leader, a stopped script changes nothing, and is refused for as long as it has run', () => {
+  const scripts = new LocalScripts({
+    interpreter,
+    clusterVersion: () => 3,
+    nowMs: clocks.nowMs,
+    random: () => 0,
+  });
+  const keys = new Store().appliedKeys;
+  const send = (): Reply =>
+    scripts.run(singleCommand(['EVAL', "redis.call('SET', 'k', 1); while true do end", '0']), keys, 0);
+  passAtEachReport(100);
+  expect([scripts.isRunaway(send()), keys.find(0, 'k')]).toEqual([true, null]);
+  time.nowMs += SCRIPT_WITHOUT_CALL_MS_MAX;
+  expect(send()).toMatchObject({ code: 'TRYAGAIN' });
+  time.nowMs += 60_000;
+  expect(scripts.isRunaway(send())).toBe(true);
 });
 
 const NUMBERS = 'local t = {}; for i = 1, 2e4 do t[i] = -i end';
@@ -76,6 +96,7 @@ test.each([
   ["local s = ('('):rep(2000)", "s:find('%b()')"],
   ["local s = (' '):rep(2e4)", 'struct.size(s)'],
   ["local s = ('a or '):rep(2000)", "loadstring('return ' .. s .. 'a')"],
+  ["local s = ('a'):rep(1e5)", 'for i = 1, 50 do redis.sha1hex(s) end'],
   ['', 'for i = 1, 50 do collectgarbage() end'],
   ['local function f(n) for i = 1, n do coroutine.wrap(f)(n - 1) end end', 'f(4)'],
 ])('work in few instructions reports its progress: %s; %s', (preparation, work) => {
@@ -93,6 +114,23 @@ test.each([
 ])('%s does not count', (_, nowMs, processorMs) => {
   passAtEachReport(nowMs, processorMs);
   expect(run('for i = 1, 2e5 do end; return 1')).toBe(1);
+});
+
+test('slow instructions on a long string are reported one by one', () => {
+  let nowMs = 0;
+  let reports = 0;
+  const clock = vi.spyOn(performance, 'now').mockImplementation(() => nowMs);
+  onTestFinished(() => clock.mockRestore());
+  onProgress(() => {
+    reports += 1;
+  });
+  const slowCall = (): Reply => {
+    nowMs += 50;
+    return reports;
+  };
+  const text = `for i = 1, 1e4 do end; local call, long = redis.call, ('a'):rep(1e5); long = long .. long .. long
+    local before = call('SLOW'); for i = 1, 20 do call('SLOW') end; return call('SLOW') - before`;
+  expect(run(text, slowCall)).toBeGreaterThan(15);
 });
 
 test('starting Lua does not count', () => {

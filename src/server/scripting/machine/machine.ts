@@ -63,7 +63,8 @@ export class Machine {
   /** The part of a source text that the compiler has yet to read. */
   private source: { next: Pointer; readonly end: Pointer } = { next: 0, end: 0 };
 
-  constructor() {
+  /** `onCall` runs whenever Lua calls a native function. */
+  constructor(readonly onCall: () => void) {
     const imports = this.imports();
     const instance = new WebAssembly.Instance(this.modules.lua, {
       env: imports,

@@ -144,9 +144,10 @@ export class Stack {
   /** Returns the pointer by which C calls the function. */
   addNative(native: Native): number {
     const { machine, scratch } = this;
-    return machine.addFunction((state) =>
-      native(state === this.state ? this : new Stack(machine, state, scratch)),
-    );
+    return machine.addFunction((state) => {
+      machine.onCall();
+      return native(state === this.state ? this : new Stack(machine, state, scratch));
+    });
   }
 
   pushNative(native: Native): void {
