@@ -18,7 +18,7 @@ test('a script without end changes nothing and causes no election', async () => 
   // Each kind of work takes a good part of the time. `deadline.test.ts` lets each of them exceed its limit.
   const endless = `redis.call('set', 'k', 'after')
     for i = 1, 3e5 do redis.call('get', 'k') end
-    pcall(function() for i = 1, 2e8 do end end)
+    pcall(function() for i = 1, 1e8 do end end)
     string.find(string.rep('a', 100), string.rep('a*', 50) .. 'b')`;
   expect(await call('EVAL', endless, '0')).toEqual(STOPPED);
   expect(await call('EVAL', "return redis.call('get', 'k')", '0')).toBe('before');

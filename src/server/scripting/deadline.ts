@@ -3,12 +3,21 @@
  * libraries, and commands. Each report lets the node show that it is alive, and lets this deadline throw.
  *
  * Only processor time counts, so a busy machine or a suspended process makes no script fail.
+ *
+ * V8 optimizes WebAssembly in the background, but a function that is running keeps its first code. Lua's whole loop is one function, so
+ * the first long computation of a process would take three times as long to its end. That one is dropped early, and begins again.
  */
 import { withCheck } from '../../base/progress/work-meter.js';
 import { outOfTime, SCRIPT_MS_MAX, SCRIPT_WITHOUT_CALL_MS_MAX } from './limits.js';
 
 /** Reading the processor time takes a system call. Most scripts end before the first reading. */
 const READING_INTERVAL_MS = 2;
+
+/** By this time V8 has optimized Lua's loop. Together with the shorter limit, it must stay below five seconds. */
+const WARM_UP_MS = 400;
+/** More work than this is not worth doing twice. */
+const DROPPED_MS_MAX = 2000;
+const WARMED_UP = new Error('The script should begin again with optimized code.');
 
 export interface Clocks {
   /** Monotonic milliseconds. */
@@ -26,6 +35,7 @@ export const SYSTEM_CLOCKS: Clocks = {
 };
 
 export class Deadline {
+  private isWarm = false;
   private readAtMs = 0;
   /** Null if the time up to the next reading does not count. */
   private processorMs: number | null = null;
@@ -39,6 +49,15 @@ export class Deadline {
 
   /** See `Interpreter.withinTime`. */
   run<Result>(work: () => Result): Result {
+    try {
+      return this.attempt(work);
+    } catch (error) {
+      if (error !== WARMED_UP) throw error;
+      return this.attempt(work);
+    }
+  }
+
+  private attempt<Result>(work: () => Result): Result {
     this.readAtMs = this.clocks.nowMs();
     this.processorMs = null;
     this.workedMs = 0;
@@ -73,6 +92,9 @@ export class Deadline {
     const nowMs = this.clocks.nowMs();
     if (nowMs - this.readAtMs >= READING_INTERVAL_MS) this.read(nowMs);
     if (this.exceededMs !== null) throw outOfTime(this.exceededMs);
+    if (this.isWarm || this.withoutCallMs < WARM_UP_MS) return;
+    this.isWarm = true;
+    if (this.workedMs <= DROPPED_MS_MAX) throw WARMED_UP;
   };
 
   private read(nowMs: number): void {

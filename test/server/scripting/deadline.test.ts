@@ -133,6 +133,14 @@ test('slow instructions on a long string are reported one by one', () => {
   expect(run(text, slowCall)).toBeGreaterThan(15);
 });
 
+test('only the first long computation begins again', () => {
+  const fresh = createInterpreter({}, clocks);
+  const work = vi.fn(() => evaluate(fresh, 'for i = 1, 8e5 do end; return 1'));
+  passAtEachReport(10);
+  expect([fresh.withinTime(work), work.mock.calls.length]).toEqual([1, 2]);
+  expect([fresh.withinTime(work), work.mock.calls.length]).toEqual([1, 3]);
+});
+
 test('starting Lua does not count', () => {
   const deadline = new Deadline(clocks);
   const work = (): void => {

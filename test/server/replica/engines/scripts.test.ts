@@ -1,5 +1,6 @@
 /** What scripts do on both of conclave's own engines, and what Paxos refuses. */
 import { describe, expect, it } from 'vitest';
+import { createInterpreter } from '../../../../src/server/scripting/interpreter.js';
 import { ABORT, COUNT, ScriptCluster, script, UNTIMED, words } from '../script-cluster.js';
 
 const NAME = UNTIMED.nameOf(COUNT);
@@ -53,6 +54,24 @@ describe.each(['raft', 'paxos'] as const)('under %s', (engine) => {
       expect.stringContaining('changed nothing'),
     ]);
     expect(await cluster.ask('n1', 'LLEN k')).toEqual([1]);
+  });
+
+  it.each([10, 5000])('an aborted script leaves a stored list of %i bytes as it is', async (bytes) => {
+    const cluster = await start();
+    await cluster.send('n2', `RPUSH k ${'x'.repeat(bytes)}`);
+    await cluster.pass(100);
+    await cluster.send('n2', script(`redis.call('rpush', KEYS[1], 1); ${ABORT}`, 'k'));
+    expect(await cluster.ask('n1', 'LLEN k')).toEqual([1]);
+  });
+
+  it('a long script that begins again writes once, and so do those around it', async () => {
+    const cluster = new ScriptCluster(engine);
+    let nowMs = 0;
+    cluster.interpreter = createInterpreter({}, { nowMs: () => (nowMs += 10), processorMs: () => nowMs });
+    await cluster.restart();
+    const long = script("local n = redis.call('incr', KEYS[1]); for i = 1, 8e5 do end; return n", 'k');
+    const replies = await cluster.send('n2', script(COUNT, 'k'), long, script(COUNT, 'k'));
+    expect([replies.toSorted(), await cluster.ask('n1', 'GET k')]).toEqual([[1, 2, 3], ['3']]);
   });
 
   it('at the limit on memory, a script may read and delete, and add only after a write or with a flag', async () => {

@@ -29,8 +29,9 @@ export interface CompiledScript {
 
 export interface Interpreter {
   /**
-   * Runs the work of one request, and throws `ScriptTimedOut` if it takes too much processor time. That can happen at any report
-   * to the work meter, so the work may change only state that the caller can drop.
+   * Runs work with scripts, and throws `ScriptTimedOut` if it takes too much processor time. That can happen at any report
+   * to the work meter, so the work may change only state that the caller can drop. It may also be stopped and begun again, so it
+   * must create that state itself.
    */
   withinTime<Result>(work: () => Result): Result;
   /** The SHA-1 of a text, in lowercase hexadecimal digits. */

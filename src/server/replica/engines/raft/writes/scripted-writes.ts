@@ -105,13 +105,16 @@ export class ScriptedWrites {
   private prepare(interpreter: Interpreter, from: number, timeMs: number, isOutOfMemory: boolean): void {
     const { core, host, store } = this.parts;
     const writes = this.batch.slice(from);
-    const speculation = this.speculation?.canContinue(core, store.lastApplied, writes)
-      ? this.speculation
-      : new Speculation(store.appliedKeys, store.lastApplied, store.timeMs, host.random);
-    this.speculation = speculation;
-    this.prepared.clear();
     try {
-      if (speculation.followLog(core)) this.runAll(interpreter, speculation, writes, timeMs, isOutOfMemory);
+      interpreter.withinTime(() => {
+        const speculation = this.speculation?.canContinue(core, store.lastApplied, writes)
+          ? this.speculation
+          : new Speculation(store.appliedKeys, store.lastApplied, store.timeMs, host.random);
+        this.speculation = speculation;
+        this.prepared.clear();
+        this.running = null;
+        if (speculation.followLog(core)) this.runAll(interpreter, speculation, writes, timeMs, isOutOfMemory);
+      });
     } catch (thrown) {
       // Whatever went wrong, only the speculation has seen it.
       const outcome =
@@ -127,6 +130,7 @@ export class ScriptedWrites {
     this.awaitedTerm = core.term;
   }
 
+  /** It may be stopped midway, so it changes nothing but `prepared`, `running` and `turnEndMs`. */
   private runAll(
     interpreter: Interpreter,
     speculation: Speculation,
@@ -148,7 +152,7 @@ export class ScriptedWrites {
     for (const write of writes.slice(0, last + 1)) {
       if (encodesScripts(write.payload)) {
         this.running = write;
-        const outcome = interpreter.withinTime(() => speculation.run(write.payload, timeMs, conditions));
+        const outcome = speculation.run(write.payload, timeMs, conditions);
         this.prepared.set(write, { index: speculation.index, outcome });
         this.running = null;
       } else if (isOutOfMemory || !speculation.follow(write.payload, timeMs)) return;
