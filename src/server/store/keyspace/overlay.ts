@@ -16,6 +16,8 @@ const CHANGED = -1;
 const HASH_BYTES = 4;
 /** A collection this small is stored packed, so no command edits it in place. Unpacking it each time costs less than keeping a copy. */
 const UNCOPIED_BYTES_MAX = LONG_VALUE_BYTES_MIN / 8;
+/** From so many changed keys on, small collections are packed. As objects, they would let the garbage collector stop the node for a second. */
+const PACKING_KEYS_MIN = 8192;
 
 /** One database. */
 interface Layer {
@@ -39,6 +41,9 @@ class OwnRecord extends SingleRecord {
   }
 }
 
+/** A small collection that the overlay has packed. Like any collection, it does not count in `bytes`. */
+class PackedRecord extends SingleRecord {}
+
 export class Overlay implements Keys {
   /** The size of the strings that it adds. Collections and long strings share most of their memory with their originals. */
   bytes = 0;
@@ -50,8 +55,8 @@ export class Overlay implements Keys {
 
   constructor(
     private readonly base: Keys,
-    /** Called with `bytes` after each change. */
-    private readonly checkBytes: (bytes: number) => void,
+    /** Called after each change, with `bytes` and the number of changed keys in its database. */
+    private readonly checkSize: (bytes: number, keyCount: number) => void,
   ) {
     const { databases } = base;
     if (databases === undefined) return;
@@ -75,7 +80,7 @@ export class Overlay implements Keys {
     if (changed !== undefined || source === null) return changed ?? null;
     const record = copies.get(key) ?? this.base.find(source, key);
     if (record === null || record instanceof SingleRecord || !isCollection(record.encoding)) return record;
-    if (record instanceof StoredRecord && record.valueLength <= UNCOPIED_BYTES_MAX) return record;
+    if (record instanceof StoredRecord && isSmallCollection(record)) return record;
     const copy = new SingleRecord(record.copy(), record.encoding, record.expiresAtMs);
     copies.set(key, copy);
     return copy;
@@ -94,9 +99,11 @@ export class Overlay implements Keys {
     if (changed === undefined && record?.content instanceof LongString)
       sharedBytes.set(key, this.findInBase(layer, key)?.valueLength ?? 0);
     const shared = sharedBytes.get(key) ?? 0;
-    this.bytes += bytesOf(record, shared) - bytesOf(changed ?? null, shared);
-    changes.set(key, record);
-    this.checkBytes(this.bytes);
+    const kept =
+      changes.size >= PACKING_KEYS_MIN && this.databases !== undefined ? packedIfSmall(record) : record;
+    this.bytes += bytesOf(kept, shared) - bytesOf(changed ?? null, shared);
+    changes.set(key, kept);
+    this.checkSize(this.bytes, changes.size);
   }
 
   version(database: number, key: BinaryString, nowMs: number): number {
@@ -168,6 +175,16 @@ function newLayer(source: number | null): Layer {
   };
 }
 
+function isSmallCollection({ encoding, valueLength }: KeyRecord): boolean {
+  return isCollection(encoding) && valueLength <= UNCOPIED_BYTES_MAX;
+}
+
+function packedIfSmall(record: SingleRecord | null): SingleRecord | null {
+  return record !== null && isSmallCollection(record)
+    ? new PackedRecord(record.value, record.encoding, record.expiresAtMs)
+    : record;
+}
+
 function countOf(record: KeyRecord | null, nowMs: number): number {
   return Number(record !== null && !isDue(record.expiresAtMs, nowMs));
 }
@@ -211,5 +228,5 @@ function sortable(hash: number): BinaryString {
 
 function bytesOf(record: SingleRecord | null, sharedBytes: number): number {
   if (record?.content instanceof LongString) return Math.max(0, record.valueLength - sharedBytes);
-  return typeof record?.content === 'string' ? record.content.length : 0;
+  return typeof record?.content === 'string' && !(record instanceof PackedRecord) ? record.content.length : 0;
 }

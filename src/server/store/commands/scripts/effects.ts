@@ -16,8 +16,10 @@ import { encodeEffects } from './script-entries.js';
 
 /** The entry may be as long as that of any other request. */
 const BYTES_MAX = REQUEST_BYTES_MAX;
-/** This bounds the keys in an overlay. It is more than Redis runs in a second. */
+/** This is more than Redis runs in a second. */
 const COMMANDS_MAX = 2 * 1024 * 1024;
+/** To grow beyond this, the map of an overlay would hold up the node for about an election timeout. */
+const KEYS_MAX = 1024 * 1024 - 1;
 /** About what the entry needs for a command, and for an argument besides its text. */
 const HEAD_BYTES = 2;
 /** The reply to the mark at the start of the entry takes less than this. */
@@ -29,8 +31,13 @@ const TOO_MUCH_WRITTEN = new ErrorReply(
   `ERR the script wrote more than ${BYTES_MAX} bytes or ${COMMANDS_MAX} commands; it was stopped and changed nothing`,
 );
 
+const TOO_MANY_KEYS = new ErrorReply(
+  `ERR the script wrote more than ${KEYS_MAX} keys; it was stopped and changed nothing`,
+);
+
 /** Short commands such as SETRANGE can create long strings. Throws `ScriptAborted`. */
-export function limitOverlay(stringBytes: number): void {
+export function limitOverlay(stringBytes: number, keyCount: number): void {
+  if (keyCount > KEYS_MAX) throw new ScriptAborted(TOO_MANY_KEYS);
   if (stringBytes > BYTES_MAX) throw new ScriptAborted(TOO_MUCH_WRITTEN);
 }
 
