@@ -3,8 +3,10 @@
  * waited.
  */
 
+import { SLOW_MACHINE } from '../../../../base/progress/timeouts.js';
 import type { BinaryString } from '../../../../base/resp/reply.js';
 import { RequestDecoder } from '../../../../base/resp/request-decoder.js';
+import { timeouts } from '../../../../base/system/process-timeouts.js';
 
 /** The minimum memory for the input of a connection, and how long the runtime may take to free it. */
 const ROOM_BYTES_MIN = 16 * 1024;
@@ -54,9 +56,13 @@ export class ClientInput extends RequestDecoder {
     this.postponed = given;
   }
 
-  /** Whether an incomplete request has waited since `sinceMs` or longer. */
-  hasHalfRequestSince(sinceMs: number): boolean {
-    return this.needsMore && this.receivedMs < sinceMs && this.isHalfRequestPending;
+  /** Whether an incomplete request has waited for `timeoutMs` or longer. */
+  hasHalfRequestFor(timeoutMs: number): boolean {
+    return (
+      this.needsMore &&
+      this.isHalfRequestPending &&
+      timeouts.leftMs(this.receivedMs, timeoutMs, SLOW_MACHINE) < 0
+    );
   }
 
   override close(): void {

@@ -1,10 +1,14 @@
 /** Serves clients: accepts connections up to a limit, and closes those that send half a request and stop. */
 
 import type { Socket } from 'node:net';
+import { SLOW_MACHINE } from '../../../../base/progress/timeouts.js';
 import { TOO_MANY_CLIENTS } from '../../../../base/resp/error-code.js';
 import { ErrorReply } from '../../../../base/resp/reply.js';
+import { timeouts } from '../../../../base/system/process-timeouts.js';
+import type { Host } from '../../../replica/contract/host.js';
 import { BlockedClients } from '../../../replica/services/blocking/blocked-clients.js';
 import { DEFAULT_KEYS_MAX } from '../../../replica/services/tracking/tracked-keys.js';
+import type { TrackingHost } from '../../../replica/services/tracking/tracking.js';
 import { Tracking } from '../../../replica/services/tracking/tracking.js';
 import { openWatchers } from '../../../replica/services/watch/open-watchers.js';
 import type { ServerLoss } from '../../faults/redis-faults.js';
@@ -46,8 +50,10 @@ const POLL_MS = 5;
 const REFUSAL_MS = 1000;
 const REJECTION = `-${TOO_MANY_CLIENTS}\r\n`;
 
-const TIMERS = {
+/** A host may leave out `timeouts`, so the type demands it here. */
+const TIMERS: Required<Pick<Host, 'after' | 'defer' | 'nowMs' | 'timeouts'>> & Pick<TrackingHost, 'soon'> = {
   nowMs: (): number => performance.now(),
+  timeouts,
   defer: setImmediate,
   soon: (action: () => void): void => process.nextTick(action),
   after: (delayMs: number, action: () => void): (() => void) => {
@@ -179,12 +185,13 @@ export class ClientServer {
     const { configuration } = this.context;
     // An attached etcd keeps running, so its answers are worth the time that any request may take.
     const answerMs = isAttached(configuration) ? configuration.limits.requestTimeoutMs : 0;
-    const patience = setTimeout(() => {
+    const destroyAll = (): void => {
       for (const session of this.sessions) session.destroy();
-    }, answerMs + CLOSE_MS);
+    };
+    const timeout = timeouts.start(answerMs + CLOSE_MS, destroyAll, { excuses: SLOW_MACHINE });
     for (const session of this.sessions) session.closeWhenAnswered();
     while (this.sessions.size > 0) await new Promise((resolve) => setTimeout(resolve, POLL_MS));
-    clearTimeout(patience);
+    timeout.cancel();
   }
 
   /** Between two runs of a command. The checks of the endpoint keep their connections. */
@@ -268,9 +275,8 @@ export class ClientServer {
     statistics.sample();
     const isIdle = statistics.commandsPerSecond < IDLE_COMMANDS_PER_SECOND && memory.outputBytes === 0;
     this.sweepAfter(isIdle ? IDLE_SWEEP_MS : SWEEP_MS);
-    const sinceMs = performance.now() - halfRequestMs;
     for (const session of this.sessions) {
-      if (!session.hasHalfRequestSince(sinceMs)) continue;
+      if (!session.hasHalfRequestFor(halfRequestMs)) continue;
       session.reportClosing(`did not finish a request within ${halfRequestMs} ms`);
       session.endWith(
         new ErrorReply(`ERR the rest of the request did not arrive within ${halfRequestMs} ms`),

@@ -194,9 +194,9 @@ export class Session implements Client, MemoryHolder {
     this.note();
   }
 
-  /** Whether an incomplete request has waited since `sinceMs` or longer. */
-  hasHalfRequestSince(sinceMs: number): boolean {
-    return !this.isClosing && this.input.hasHalfRequestSince(sinceMs);
+  /** Whether an incomplete request has waited for `timeoutMs` or longer. */
+  hasHalfRequestFor(timeoutMs: number): boolean {
+    return !this.isClosing && this.input.hasHalfRequestFor(timeoutMs);
   }
 
   /** Answers the running requests, then sends the error and ends the connection. */

@@ -4,8 +4,10 @@
  */
 
 import type { Socket } from 'node:net';
+import { SLOW_MACHINE, type Timeout } from '../../../../base/progress/timeouts.js';
 import type { Reply } from '../../../../base/resp/reply.js';
 import { bytesOf, type Piece, type ProtocolVersion } from '../../../../base/resp/reply-writer.js';
+import { timeouts } from '../../../../base/system/process-timeouts.js';
 import type { NodeConfiguration } from '../../../../contracts/configuration/configuration.js';
 import type { BugLog } from '../../../store/request-bugs.js';
 import type { ClientMemory, OutputHolder } from '../limits/client-memory.js';
@@ -68,7 +70,9 @@ export class ClientOutput implements OutputHolder {
   private unsent: Buffer | null = null;
   private unsentBytes = 0;
   private flushIsDue = false;
-  private lingerTimer: NodeJS.Timeout | null = null;
+  private lingerTimer: Timeout | null = null;
+  /** Since when the client is expected to read, and for how long it may read nothing. */
+  private awaited = { sinceMs: 0, timeoutMs: 0 };
   private closed = false;
 
   constructor(
@@ -99,7 +103,11 @@ export class ClientOutput implements OutputHolder {
       this.spool.noteRead();
       this.flush();
     });
-    socket.on('timeout', () => this.readsNothing());
+    socket.on('timeout', () => {
+      const leftMs = timeouts.leftMs(this.awaited.sinceMs, this.awaited.timeoutMs, SLOW_MACHINE);
+      if (leftMs > 0) socket.setTimeout(Math.ceil(leftMs));
+      else this.readsNothing();
+    });
   }
 
   get bytes(): number {
@@ -128,7 +136,7 @@ export class ClientOutput implements OutputHolder {
   hurry(unreadMs: number): void {
     if (this.socket.writableLength === 0) return;
     this.isHurried = true;
-    this.socket.setTimeout(unreadMs);
+    this.expectRead(unreadMs);
   }
 
   /** Messages cannot wait for room as replies do. If all connections hold too much, those that are behind end. */
@@ -163,7 +171,8 @@ export class ClientOutput implements OutputHolder {
   end(): void {
     if (this.socket.writableEnded) return;
     this.socket.end(() => {
-      if (!this.closed) this.lingerTimer = setTimeout(() => this.socket.destroy(), LINGER_MS);
+      if (!this.closed)
+        this.lingerTimer = timeouts.start(LINGER_MS, () => this.socket.destroy(), { excuses: SLOW_MACHINE });
     });
     // Further input is read and dropped: closing with unread bytes would reset the connection, and the client
     // might never see its last reply.
@@ -178,7 +187,7 @@ export class ClientOutput implements OutputHolder {
     this.unsentBytes = 0;
     this.note();
     this.server.memory.forget(this);
-    if (this.lingerTimer !== null) clearTimeout(this.lingerTimer);
+    this.lingerTimer?.cancel();
   }
 
   private readonly flushNow = (): void => {
@@ -226,7 +235,13 @@ export class ClientOutput implements OutputHolder {
   }
 
   private waitForReader(): void {
-    if (!this.isHurried) this.socket.setTimeout(this.server.configuration.limits.halfRequestMs);
+    if (!this.isHurried) this.expectRead(this.server.configuration.limits.halfRequestMs);
+  }
+
+  /** Only the socket's own timer sees a write that progresses slowly. It knows nothing of stalls, so it is set again for those. */
+  private expectRead(timeoutMs: number): void {
+    this.awaited = { sinceMs: performance.now(), timeoutMs };
+    this.socket.setTimeout(timeoutMs);
   }
 
   /** As in Redis, a client within the limits may take as long as it likes, for example at a breakpoint. */

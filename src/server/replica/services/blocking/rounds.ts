@@ -34,7 +34,7 @@ export interface BlockingEngine extends Pick<Engine, 'hasOwnLog' | 'read' | 'wri
   readonly changes: { readonly isLive: boolean; subscribe(listener: KeyListener): () => void } | null;
 }
 
-export type BlockingHost = Pick<Host, 'after' | 'defer' | 'nowMs'>;
+export type BlockingHost = Pick<Host, 'after' | 'defer' | 'nowMs' | 'timeouts'>;
 
 interface RoundParts {
   readonly engine: BlockingEngine;

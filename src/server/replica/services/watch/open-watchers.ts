@@ -15,7 +15,7 @@ export interface NodeWatchers {
 /** Null for an engine whose changes have no order. `clusterId` must change whenever revisions may be used again. */
 export function openWatchers(
   { history, shards }: Pick<Engine, 'history' | 'shards'>,
-  host: Pick<Host, 'after' | 'defer' | 'nowMs'>,
+  host: Pick<Host, 'after' | 'defer' | 'nowMs' | 'timeouts'>,
   clusterId: string,
   requestMs: number,
 ): NodeWatchers | null {

@@ -18,7 +18,7 @@ import { OTHER_HISTORY, TOO_MANY_WATCHERS, WATCHERS_MAX } from '../../shared/wat
 
 const KEYS_LOST = new ErrorReply('TRYAGAIN the replica that sent the initial keys was lost; watch again');
 
-type WatchHost = Pick<Host, 'after' | 'nowMs'>;
+type WatchHost = Pick<Host, 'after' | 'nowMs' | 'timeouts'>;
 
 export class ShardWatchers {
   private count = 0;
