@@ -6,6 +6,7 @@ import { splitList } from '../../base/text/list.js';
 import { FAULT_KINDS, requireKind } from '../../contracts/faults/catalogue.js';
 import type { FaultDraw } from '../../contracts/faults/fault-kind.js';
 import { ENGINES, type EngineName } from '../../contracts/report/engines.js';
+import { isOnlySimulated } from './real-executor.js';
 import { REDIS_DRAWS } from './redis-draws.js';
 import { formatSeconds, type ScheduledStep } from './schedule.js';
 
@@ -27,7 +28,7 @@ export interface ScheduleChoices {
   readonly isOpenEnded?: boolean;
 }
 
-const DRAWABLE = FAULT_KINDS.filter(({ draw }) => draw !== undefined);
+const DRAWABLE = FAULT_KINDS.filter(({ draw, name }) => draw !== undefined && !isOnlySimulated(name));
 
 export const DRAWABLE_KINDS: readonly string[] = DRAWABLE.map(({ name }) => name);
 

@@ -193,3 +193,7 @@ async function changeMembers<T>(backend: Backend, patience: Patience, change: ()
     await backend.waitFor(parseCondition('healthy'), patience);
   }
 }
+
+export function isOnlySimulated(kind: string): boolean {
+  return Object.entries(EXECUTORS).some(([name, executor]) => name === kind && executor === null);
+}
