@@ -1,8 +1,10 @@
 /** Clients that write before they read. A stream takes the place of the socket, whose buffers would hide megabytes. */
+
 import type { Socket } from 'node:net';
 import { Duplex } from 'node:stream';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { encodeRequest } from '../../../../../src/base/resp/encode-request.js';
+import { timeouts } from '../../../../../src/base/system/process-timeouts.js';
 import { ClientMemory } from '../../../../../src/server/node/clients/limits/client-memory.js';
 import { type Host, startHost, turns, until } from '../harness.js';
 import { LocalEngine } from '../local-engine.js';
@@ -39,6 +41,13 @@ class Wire extends Duplex {
     this.timeoutMs = ms;
   }
 
+  /** Fires the timer of the socket, when the rule for timeouts leaves this much time. */
+  timeOut(leftMs = 0): void {
+    const spy = vi.spyOn(timeouts, 'leftMs').mockReturnValue(leftMs);
+    this.emit('timeout');
+    spy.mockRestore();
+  }
+
   resetAndDestroy(): void {
     this.destroy();
   }
@@ -68,7 +77,7 @@ it.each([
   const all = texts(count, bytes);
   const wire = new Wire(host, [...echoes(all), ['SET', 'last', '1']]);
   await until(() => host.engine.asked.length === 1);
-  wire.emit('timeout');
+  wire.timeOut();
   expect(host.warnings).toEqual([]);
   wire.push(null);
   wire.readReplies();
@@ -106,7 +115,10 @@ it('beyond the limit, the largest spool ends soon, and other clients continue', 
   const small = new Wire(host, [...echoes(texts(28)), ['SET', 'last', '1']]);
   await turns();
   await until(() => small.writableLength > MEBIBYTE);
-  large.emit('timeout');
+  // The machine has stood still for most of that time.
+  large.timeOut(2500);
+  expect([host.warnings, large.timeoutMs]).toEqual([[], 2500]);
+  large.timeOut();
   expect(host.warnings.join()).toContain('more than 8 MiB of replies were unread');
   await until(() => host.engine.asked.length === 1);
   expect([large.destroyed, small.destroyed]).toEqual([true, false]);
