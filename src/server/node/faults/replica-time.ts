@@ -33,11 +33,9 @@ export function replicaTime(clock: ClockFaults, pauses: LoopPauses, lifeSigns: L
       };
     },
     alarm(delayMs, action) {
+      // The process may also stall in the turn after the alarm. So the timer counts as due until it is cancelled, which the next alarm does.
       const fired = planTick(delayMs);
       const cancel = clock.alarm(delayMs, () => {
-        fired();
-        // The next alarm is set only at the end of the turn, and the process may stall before that.
-        setImmediate(timeouts.expectTimer(0));
         lifeSigns.ticked(0);
         action();
       });
