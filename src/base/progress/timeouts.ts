@@ -37,6 +37,7 @@ const LATE_MS_MAX = 50;
 const QUIET_SHARE = 1 / 4;
 const LOOKS_PER_TIMEOUT = 10;
 const LOOK_MS_MIN = 40;
+const LOST_TIMER_MS = 500;
 const DELAYS_MAX = 4096;
 
 /** What a process can find out about itself and the others of its cluster. */
@@ -81,6 +82,8 @@ export class Timeouts {
   /** In the order of their ends. They may overlap. */
   private readonly delays: Delay[] = [];
   private readonly timers = new Set<PlannedTimer>();
+  /** When the timer that fired last was set. */
+  private firedSetMs = Number.NEGATIVE_INFINITY;
   private timersCheckedMs = Number.NEGATIVE_INFINITY;
   private readonly looks = new Map<string, { readonly atMs: number; readonly cause: DelayCause | null }>();
 
@@ -111,7 +114,10 @@ export class Timeouts {
     const timer = { delayMs: Math.max(0, delayMs), dueMs: this.ports.nowMs() + delayMs };
     this.timers.add(timer);
     return () => {
-      if (this.timers.delete(timer)) this.checkTimer(timer, this.ports.nowMs());
+      if (!this.timers.delete(timer)) return;
+      const nowMs = this.ports.nowMs();
+      if (nowMs >= timer.dueMs - 1) this.firedSetMs = timer.dueMs - delayMs;
+      this.checkTimer(timer, nowMs);
     };
   }
 
@@ -149,9 +155,13 @@ export class Timeouts {
 
   /** After a stall, input may be handled before the timers that are late. */
   private checkTimers(nowMs: number): void {
-    if (nowMs - this.timersCheckedMs < LATE_MS_MAX / 2) return;
+    if (Math.abs(nowMs - this.timersCheckedMs) < LATE_MS_MAX / 2) return;
     this.timersCheckedMs = nowMs;
-    for (const timer of this.timers) this.checkTimer(timer, nowMs);
+    for (const timer of this.timers) {
+      // A timer that later ones have overtaken is lost, as when a test has faked it. It would pass for a stall that never ends.
+      if (timer.dueMs + LOST_TIMER_MS < this.firedSetMs) this.timers.delete(timer);
+      else this.checkTimer(timer, nowMs);
+    }
   }
 
   /**
@@ -170,7 +180,7 @@ export class Timeouts {
   private look(name: string, nowMs: number, intervalMs: number): DelayCause | null {
     const last = this.looks.get(name);
     // A timer may fire a millisecond early.
-    if (last !== undefined && nowMs - last.atMs < intervalMs - 1) return last.cause;
+    if (last !== undefined && Math.abs(nowMs - last.atMs) < intervalMs - 1) return last.cause;
     const cause = this.ports.look(name);
     this.looks.set(name, { atMs: nowMs, cause });
     const fromMs = last?.atMs ?? nowMs - intervalMs;

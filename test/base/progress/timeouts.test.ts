@@ -96,3 +96,7 @@ it('a wait that is restarted in time never looks at a process', () => {
   while (!queue.isEmpty) queue.runNext();
   expect(looks).toEqual([]);
 });
+
+it('a timer that is lost does not pass for an endless stall', () => {
+  expect(endOf(({ timeouts }) => timeouts.expectTimer(10))).toBeLessThan(4000);
+});
