@@ -75,3 +75,10 @@ it('a request that fails in such a run is a violation', async () => {
   const { violation } = await run({ ...planOf([]), requestTimeoutMs: 1 });
   expect(violation?.invariant).toBe('slowness fails no request');
 });
+
+it('a leader that stays starved is replaced after two minutes', async () => {
+  const plan = planOf([{ ...slow('leader', 123_000), untilMs: 2000 }], { durationMs: 125_000 });
+  const { electedMs } = await run({ ...plan, quietTimes: [{ atMs: 1000, untilMs: 125_000 }] });
+  expect(electedMs[0]).toBeGreaterThan(120_000);
+  expect(electedMs[0]).toBeLessThan(124_000);
+});

@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import { DiskWatchdog } from '../../../../../src/server/replica/engines/raft/disk-watchdog.js';
+import { virtualTimeouts } from '../../../../base/progress/virtual-timeouts.js';
 
 const GRACE_MS = 300;
 const USUAL_MS_MAX = 3000;
@@ -69,4 +70,16 @@ it('a disk that has hung once is not excused for as long the next time', () => {
   at(60_000).ended();
   at(60_000).began(100);
   expect(at(60_001 + USUAL_MS_MAX).hangs()).toBe(true);
+});
+
+it('a stall of the node is not held against its disk', () => {
+  const { queue, timeouts } = virtualTimeouts();
+  const watch = new DiskWatchdog({ nowMs: () => queue.nowMs, timeouts }, GRACE_MS, USUAL_MS_MAX);
+  watch.began(100);
+  const ticked = timeouts.expectTimer(10);
+  queue.standStill(5000);
+  ticked();
+  expect(watch.hangs()).toBe(false);
+  queue.standStill(GRACE_MS + 1);
+  expect(watch.hangs()).toBe(true);
 });
