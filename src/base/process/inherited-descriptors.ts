@@ -1,7 +1,12 @@
 /** The descriptors that this process has inherited. Only Linux shows them: see proc_pid_fd(5). */
-import { existsSync, lstatSync, readdirSync, readlinkSync } from 'node:fs';
+import { existsSync, lstatSync, openSync, readdirSync, readFileSync, readlinkSync } from 'node:fs';
+import { attempt } from '../errors/user-error.js';
 
 const DESCRIPTORS = '/proc/self/fd';
+const DETAILS = '/proc/self/fdinfo';
+const O_CLOEXEC = 0o2000000;
+
+let nullDevice: number | undefined;
 
 /**
  * The `stdio` that passes on all that this process has inherited, as with `3>report.txt`. Node.js would close those beyond the
@@ -22,4 +27,29 @@ export function inheritedDescriptors(): readonly (number | 'ignore')[] {
       : loops.includes(number) || (number > Math.max(...loops) && /^\/dev\/(null|pts|tty)/.test(target));
   const numbers = [0, 1, 2, ...open.filter((one) => !isOwn(one)).map(({ number }) => number)];
   return Array.from({ length: Math.max(...numbers) + 1 }, (_, at) => (numbers.includes(at) ? at : 'ignore'));
+}
+
+/**
+ * The `stdio` for a process that outlives its command. It must not keep a lock or a pipe of the user's script open. Node.js passes on
+ * most descriptors above 16 even if they are set to `ignore`, so each is replaced by /dev/null. On macOS, libuv closes them itself.
+ */
+export function withoutInherited<const Streams extends [unknown, unknown, unknown]>(
+  standard: Streams,
+): Streams {
+  const inherited = (attempt(() => readdirSync(DETAILS)) ?? [])
+    .map(Number)
+    .filter((number) => number >= standard.length && survivesExec(number));
+  const stdio: Streams = [...standard];
+  for (const number of inherited) {
+    nullDevice ??= openSync('/dev/null', 'r');
+    while (stdio.length < number) stdio.push('ignore');
+    stdio[number] = nullDevice;
+  }
+  return stdio;
+}
+
+function survivesExec(descriptor: number): boolean {
+  const details = attempt(() => readFileSync(`${DETAILS}/${descriptor}`, 'latin1')) ?? '';
+  const flags = /^flags:\s*(\d+)/m.exec(details)?.[1];
+  return flags !== undefined && (Number.parseInt(flags, 8) & O_CLOEXEC) === 0;
 }

@@ -4,6 +4,7 @@ import { spawn } from 'node:child_process';
 import { closeSync, openSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
 import { UserError, withFileErrors } from '../../../base/errors/user-error.js';
+import { withoutInherited } from '../../../base/process/inherited-descriptors.js';
 import { ownEnvironment } from '../../../base/process/own-environment.js';
 import { identityOf, signalProcess } from '../../../base/process/process-identity.js';
 import { SLOW_MACHINE } from '../../../base/progress/timeouts.js';
@@ -229,7 +230,7 @@ async function launch(home: Home, cluster: string): Promise<string> {
     [builtFile('node', 'endpoint-main.js'), endpointFile(home, cluster)],
     {
       detached: true,
-      stdio: ['ignore', 'pipe', log],
+      stdio: withoutInherited(['ignore', 'pipe', log]),
       cwd: '/',
       env: { ...ownEnvironment(), NODE_EXTRA_CA_CERTS: undefined },
     },

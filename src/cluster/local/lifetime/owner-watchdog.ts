@@ -3,8 +3,10 @@
  * pipe that only the owner holds open. It does not depend on the nodes, so it also ends paused nodes, and those that
  * another command has started.
  */
+
 import { type ChildProcessByStdio, spawn } from 'node:child_process';
 import type { Writable } from 'node:stream';
+import { withoutInherited } from '../../../base/process/inherited-descriptors.js';
 import { SPARED_SCRIPT } from '../../../base/process/marks.js';
 import { ownEnvironment } from '../../../base/process/own-environment.js';
 import { identityOf, type ProcessIdentity } from '../../../base/process/process-identity.js';
@@ -24,7 +26,7 @@ export class OwnerWatchdog {
   constructor(cleanup: readonly string[]) {
     this.shell = spawn('/bin/sh', ['-c', SCRIPT, 'conclave', process.execPath, ...cleanup], {
       detached: true,
-      stdio: ['pipe', 'ignore', 'ignore'],
+      stdio: withoutInherited(['pipe', 'ignore', 'ignore']),
       // Not the user's working directory, which must stay removable.
       cwd: '/',
       env: ownEnvironment(),

@@ -2,6 +2,7 @@
 
 import { spawn } from 'node:child_process';
 import { UserError } from '../../../base/errors/user-error.js';
+import { withoutInherited } from '../../../base/process/inherited-descriptors.js';
 import { ownEnvironment } from '../../../base/process/own-environment.js';
 import { retitledOrphans } from '../../../base/process/process-family.js';
 import { identityOf } from '../../../base/process/process-identity.js';
@@ -80,7 +81,7 @@ export function joinCluster(home: Home, name: string): ClusterUse {
       // As an argument, the mark does not make the keeper look like a daemon.
       const keeper = spawn(process.execPath, [...leaving(0), name, mark, ...daemons.running.map(String)], {
         detached: true,
-        stdio: 'ignore',
+        stdio: withoutInherited(['ignore', 'ignore', 'ignore']),
         cwd: '/',
         env: ownEnvironment(),
       }).on('error', () => undefined);

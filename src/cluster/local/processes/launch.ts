@@ -1,9 +1,11 @@
 /** Starts node processes that outlive the command that started them, unless it keeps them in the foreground. */
+
 import { appendFileSync, createWriteStream, fstatSync, openSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';
 import type { Readable } from 'node:stream';
 import { execa } from 'execa';
 import { UserError, withFileErrors } from '../../../base/errors/user-error.js';
+import { withoutInherited } from '../../../base/process/inherited-descriptors.js';
 import { ownEnvironment } from '../../../base/process/own-environment.js';
 import { identityOf, type ProcessIdentity } from '../../../base/process/process-identity.js';
 import { builtFile } from '../../../base/system/built-file.js';
@@ -102,7 +104,7 @@ function launchNode(context: LaunchContext, record: ClusterRecord, id: string): 
         cleanup: false,
         reject: false,
         buffer: false,
-        stdio: ['ignore', onLog ? 'pipe' : log, onLog ? 'pipe' : log],
+        stdio: withoutInherited(['ignore', onLog ? 'pipe' : log, onLog ? 'pipe' : log]),
         // The node sees this channel close, even if this process is killed.
         ipc: onLog !== undefined,
         // Not the user's working directory, which must stay removable.

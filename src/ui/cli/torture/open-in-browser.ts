@@ -1,6 +1,8 @@
 /** Opens a file in the user's browser. */
+
 import { setTimeout } from 'node:timers/promises';
 import { execa } from 'execa';
+import { withoutInherited } from '../../../base/process/inherited-descriptors.js';
 
 /** Some openers stay until the browser is closed. */
 const FAILURE_MS_MAX = 2000;
@@ -13,7 +15,7 @@ export async function openInBrowser(file: string): Promise<boolean> {
   if (!isMac && !BROWSER && !DISPLAY && !WAYLAND_DISPLAY) return false;
   const opener = execa(isMac ? 'open' : 'xdg-open', [file], {
     detached: true,
-    stdio: 'ignore',
+    stdio: withoutInherited(['ignore', 'ignore', 'ignore']),
     reject: false,
   });
   const stays = setTimeout(FAILURE_MS_MAX, undefined, { ref: false }).then(() => opener.unref());
