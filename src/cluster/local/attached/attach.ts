@@ -18,6 +18,7 @@ import type { ClusterStatus } from '../../api/status.js';
 import { quorumRead } from '../../client/quorum-read.js';
 import { PREFIX } from '../processes/etcd-settings.js';
 import { withNodesInSight } from '../processes/out-of-sight.js';
+import { PortPool } from '../processes/port-pool.js';
 import { describeReservation, portsOfOthers } from '../processes/port-users.js';
 import { stopGraceMs, stopNodes } from '../processes/stop-nodes.js';
 import {
@@ -302,11 +303,8 @@ function passwordFile(home: Home, name: string): string {
 
 export async function recordOf(home: Home, request: AttachRequest): Promise<ClusterRecord> {
   const { isGatewayKept, name, password } = request;
-  const reserved = portsOfOthers(home, name);
-  if (request.port !== undefined) reserved.add(request.port);
-  const [ports] = await chooseFreePorts(1, findBasePort(home, process.env), reserved, {
-    forEtcd: false,
-  });
+  const pool = new PortPool(home, name, request.port === undefined ? [] : [request.port]);
+  const [ports] = await chooseFreePorts(1, findBasePort(home, process.env), pool, { forEtcd: false });
   const { electionTimeoutMs, heartbeatMs } = chooseTiming('normal');
   return {
     version: versionFor('cluster', {}),

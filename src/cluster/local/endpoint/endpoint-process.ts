@@ -14,11 +14,11 @@ import { clusterOption, type UpResult } from '../../api/clusters.js';
 import type { EndpointChoice } from '../../api/endpoint.js';
 import { type EndpointStatus, endpointState } from '../../api/status.js';
 import { recordProcess } from '../processes/launch.js';
+import { PortPool } from '../processes/port-pool.js';
 import {
   clusterListeningOn,
   describeReservation,
   nameListener,
-  portsOfOthers,
   stopAdvice,
 } from '../processes/port-users.js';
 import { settledProcessesOf, stopNodes } from '../processes/stop-nodes.js';
@@ -35,6 +35,7 @@ import {
   writeEndpoint,
 } from '../registry/endpoint-file.js';
 import type { Home } from '../registry/home.js';
+import { PortClaims } from '../registry/port-claims.js';
 import { LOOPBACK, nextFreePorts, portsOf } from '../registry/ports.js';
 import { remove } from '../registry/remove.js';
 import { endpointStatus } from '../state/endpoint-status.js';
@@ -145,6 +146,7 @@ export async function startEndpoint(home: Home, cluster: string): Promise<void> 
   const settings = readEndpoint(home, cluster);
   if (settings === null) return;
   const { bind, port } = settings;
+  new PortClaims({ home, name: cluster }).add(port);
   const alive = (await settledProcessesOf(home, cluster, [ENDPOINT])).get(ENDPOINT)?.[0];
   if (alive !== undefined && signalProcess(alive, 'SIGCONT')) return;
   const answer = (await obstacleAt(settings)) ?? (await launch(home, cluster));
@@ -199,13 +201,9 @@ async function addEndpoint(
   { members, name }: ClusterRecord,
   settings: Omit<EndpointSettings, 'port'>,
 ): Promise<void> {
-  const taken = new Set([...portsOfOthers(home, name), ...members.flatMap(portsOf)]);
+  const pool = new PortPool(home, name, members.flatMap(portsOf));
   for (let attempt = 1; ; attempt += 1) {
-    const [port = 0] = await nextFreePorts(
-      Math.min(...members.map(({ clientPort }) => clientPort)),
-      1,
-      taken,
-    );
+    const [port = 0] = await nextFreePorts(Math.min(...members.map(({ clientPort }) => clientPort)), 1, pool);
     writeEndpoint(home, name, { ...settings, port });
     try {
       return await startEndpoint(home, name);

@@ -3,9 +3,11 @@
  * was killed finds its port free when it starts again. A block belongs to the process that listens on its first port: the
  * system frees it when that process ends for any reason.
  */
+
 import { createServer, type Server } from 'node:net';
 import { UserError } from '../../../base/errors/user-error.js';
 import { PORT_MAX } from '../../../contracts/settings/cluster-settings.js';
+import { PortPool } from '../processes/port-pool.js';
 import type { Home } from '../registry/home.js';
 import { LOOPBACK, PORT_DISTANCE, PORTS_OF_NODE_MAX } from '../registry/ports.js';
 import { findSetting } from '../settings/settings-sources.js';
@@ -27,13 +29,15 @@ export interface PortBlock {
 export async function takePortBlock(home: Home): Promise<PortBlock> {
   const { source, value } = findSetting(home, process.env, 'base-port');
   const start = source === 'built-in' ? FIRST_PORT : Number(value);
+  // The cluster has no name yet.
+  const pool = new PortPool(home, '');
   for (let number = 0; ; number += 1) {
     const rows = Math.floor(number / BLOCKS_SIDE_BY_SIDE);
     const port = start + rows * ROW_PORTS + (number % BLOCKS_SIDE_BY_SIDE) * BLOCK_PORTS;
     if (port > PORT_MAX - ROW_PORTS) {
       throw new UserError('NO_FREE_PORT', `No free ports for a temporary cluster at or above ${start}.`);
     }
-    const holder = await listenOn(port);
+    const holder = pool.isReserved(port) ? null : await listenOn(port);
     if (holder !== null) return { firstPort: port + 1, release: () => void holder.close() };
   }
 }

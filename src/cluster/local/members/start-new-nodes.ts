@@ -6,7 +6,7 @@ import { type NodeActionResult, NodesFailedError } from '../../api/control.js';
 import type { MemberChange } from '../../api/operation.js';
 import { start } from '../nodes/start-actions.js';
 import type { ClusterContext } from '../processes/launch.js';
-import { portsOfOthers } from '../processes/port-users.js';
+import { PortPool } from '../processes/port-pool.js';
 import { processesBeforeStart, stopNodes } from '../processes/stop-nodes.js';
 import type { ClusterRecord, MemberAddress } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
@@ -97,10 +97,9 @@ async function addressesFor(
   names: readonly string[],
   avoid: ReadonlySet<number> = new Set(),
 ): Promise<readonly MemberAddress[]> {
-  const reserved = portsOfOthers(home, record.name);
-  for (const port of [...avoid, ...record.members.flatMap(portsOf)]) reserved.add(port);
+  const pool = new PortPool(home, record.name, [...avoid, ...record.members.flatMap(portsOf)]);
   const first = Math.min(...record.members.map(({ clientPort }) => clientPort));
   const needs = { forEtcd: record.etcdProgram !== undefined };
-  const ports = await chooseFreePorts(names.length, first, reserved, needs);
+  const ports = await chooseFreePorts(names.length, first, pool, needs);
   return ports.map((pair, place) => ({ id: names[place] ?? '', host: LOOPBACK, ...pair }));
 }

@@ -40,17 +40,21 @@ export function isPortFree(port: number): Promise<boolean> {
   });
 }
 
-/** The next free ports, starting at `first`. `reserved`: ports of other clusters, running or not. */
+export interface PortSource {
+  /** Whether the caller gets the port. No port is given twice. */
+  take(port: number): Promise<boolean>;
+}
+
+/** The next free ports, starting at `first`. */
 export async function chooseFreePorts(
   count: number,
   first: number,
-  reserved: ReadonlySet<number>,
+  source: PortSource,
   { forEtcd }: PortNeeds,
 ): Promise<NodePorts[]> {
-  const taken = new Set(reserved);
-  const clientPorts = await nextFreePorts(first, count, taken);
-  const peerPorts = await nextFreePorts(first + PORT_DISTANCE, count, taken);
-  const etcdPorts = forEtcd ? await nextFreePorts(first + 2 * PORT_DISTANCE, count, taken) : [];
+  const clientPorts = await nextFreePorts(first, count, source);
+  const peerPorts = await nextFreePorts(first + PORT_DISTANCE, count, source);
+  const etcdPorts = forEtcd ? await nextFreePorts(first + 2 * PORT_DISTANCE, count, source) : [];
   return clientPorts.map((clientPort, position) => {
     const etcdPort = etcdPorts[position];
     const peerPort = peerPorts[position] ?? 0;
@@ -101,14 +105,11 @@ function portTakenError(port: number, reason: string): UserError {
   );
 }
 
-/** Adds them to `taken`. */
-export async function nextFreePorts(first: number, count: number, taken: Set<number>): Promise<number[]> {
+export async function nextFreePorts(first: number, count: number, source: PortSource): Promise<number[]> {
   const found: number[] = [];
   for (let port = first; found.length < count; port += 1) {
     if (port > PORT_MAX) throw new UserError('NO_FREE_PORT', `No free port at or above ${first}.`);
-    if (taken.has(port) || !(await isPortFree(port))) continue;
-    taken.add(port);
-    found.push(port);
+    if (await source.take(port)) found.push(port);
   }
   return found;
 }

@@ -8,6 +8,7 @@ import { markStep } from '../../../base/system/step.js';
 import { versionFor } from '../../../contracts/versions/formats.js';
 import type { ClusterRecord } from './cluster-record.js';
 import type { Home } from './home.js';
+import { PortClaims } from './port-claims.js';
 import { isThere, listFolder } from './presence.js';
 import { remove } from './remove.js';
 import { writeJson } from './write-whole.js';
@@ -52,6 +53,7 @@ export function removeCluster(home: Home, name: string): void {
     withFileErrors(path, () => remove(path));
   }
   for (const folder of [home.clustersFolder, home.ephemeralClustersFolder]) removeIfEmpty(folder);
+  new PortClaims({ home, name }).removeAll();
 }
 
 /** Moves what a repair discards into `Home.asideFolder`. Returns its new path; null if it does not exist. */

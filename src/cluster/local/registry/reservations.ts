@@ -12,6 +12,9 @@ import { removeIfEmpty } from './registry.js';
 import { remove } from './remove.js';
 import { writeJson } from './write-whole.js';
 
+/** No cluster can have this name. */
+export const RESERVATIONS_LOCK = '.reservations';
+
 export interface Reservation {
   /** The checkout. Once it is gone, the port is free again. */
   readonly folder: string;

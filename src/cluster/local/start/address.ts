@@ -5,12 +5,13 @@ import { toBinary } from '../../../base/text/binary-text.js';
 import { NODES_MAX } from '../../../contracts/settings/cluster-settings.js';
 import type { UpRequest } from '../../api/clusters.js';
 import type { ClusterAddress } from '../../api/environment.js';
-import { portsOfOthers } from '../processes/port-users.js';
+import { PortPool } from '../processes/port-pool.js';
 import { hostOf } from '../registry/endpoint-file.js';
 import type { Home } from '../registry/home.js';
 import { withOperationLock } from '../registry/operation-lock.js';
 import { isPortFree, nextFreePorts } from '../registry/ports.js';
 import {
+  RESERVATIONS_LOCK,
   type Reservation,
   readReservation,
   removeReservation,
@@ -20,8 +21,6 @@ import { findBasePort } from '../settings/settings-sources.js';
 import { hasProjectPassword, opensEndpoint } from './project-edits.js';
 import type { Observed } from './shape.js';
 
-/** No cluster can have this name. */
-const LOCK_NAME = '.reservations';
 const LOCK_WAIT_MS = 10_000;
 
 export async function withAddress(home: Home, request: UpRequest, { record }: Observed): Promise<UpRequest> {
@@ -51,7 +50,7 @@ export async function reserveAddress(
   const { name, settings } = request;
   const reservation = await withOperationLock(
     home,
-    LOCK_NAME,
+    RESERVATIONS_LOCK,
     'env',
     { timeoutMs: LOCK_WAIT_MS },
     async () => {
@@ -59,7 +58,7 @@ export async function reserveAddress(
       if (known !== null) return known;
       // Fixed ports of the nodes start at the base port, so the search starts behind the largest cluster.
       const first = (settings['base-port'] ?? findBasePort(home, process.env)) + NODES_MAX;
-      const [port = 0] = await nextFreePorts(first, 1, portsOfOthers(home, name));
+      const [port = 0] = await nextFreePorts(first, 1, new PortPool(home, name));
       const made = { folder, port, password: newPassword() };
       saveReservation(home, name, made);
       return made;

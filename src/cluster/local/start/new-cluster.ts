@@ -6,6 +6,7 @@ import { ENGINES } from '../../../contracts/report/engines.js';
 import { versionFor } from '../../../contracts/versions/formats.js';
 import type { UpRequest } from '../../api/clusters.js';
 import { findEtcd } from '../processes/etcd-settings.js';
+import { PortPool } from '../processes/port-pool.js';
 import { describeReservation, portsOfOthers } from '../processes/port-users.js';
 import type { ClusterRecord } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
@@ -20,15 +21,14 @@ export async function newRecord(home: Home, request: UpRequest, plan: StartPlan)
   const { basePort, nodes, password, sharding, ...shape } = plan.shape;
   const { hasOwnData } = ENGINES[shape.engine];
   const etcdProgram = hasOwnData ? undefined : findEtcd(settings['etcd-binary'], process.env);
-  const reserved = portsOfOthers(home, name);
   const endpointPort = plan.endpoint.port;
-  if (endpointPort !== undefined && basePort === undefined) reserved.add(endpointPort);
+  const pool = new PortPool(home, name, endpointPort === undefined ? [] : [endpointPort]);
   const needs = { forEtcd: !hasOwnData };
   const reservationOf = (port: number): string | null =>
-    reserved.has(port) ? describeReservation(home, port) : null;
+    portsOfOthers(home, name).has(port) ? describeReservation(home, port) : null;
   const ports =
     basePort === undefined
-      ? await chooseFreePorts(nodes, firstPort ?? findBasePort(home, process.env), reserved, needs)
+      ? await chooseFreePorts(nodes, firstPort ?? findBasePort(home, process.env), pool, needs)
       : await requirePorts(nodes, basePort, reservationOf, needs);
   if (ports.flatMap(portsOf).some((port) => port === endpointPort)) {
     throw usageError(
@@ -64,10 +64,10 @@ export async function moveToFreePorts(
   record: ClusterRecord,
   avoid: ReadonlySet<number>,
 ): Promise<ClusterRecord> {
-  const reserved = new Set([...portsOfOthers(home, record.name), ...avoid]);
+  const pool = new PortPool(home, record.name, avoid);
   const first = Math.min(...record.members.map(({ clientPort }) => clientPort));
   const needs = { forEtcd: record.etcdProgram !== undefined };
-  const ports = await chooseFreePorts(record.members.length, first, reserved, needs);
+  const ports = await chooseFreePorts(record.members.length, first, pool, needs);
   return {
     ...record,
     members: record.members.map((member, position) => ({ ...member, ...ports[position] })),

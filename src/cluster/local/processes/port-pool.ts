@@ -1,0 +1,49 @@
+/** Decides which ports a cluster may take: those that no program uses, and that no cluster of this user has, in any home. */
+import { attempt } from '../../../base/errors/user-error.js';
+import { readClusterRecord } from '../registry/cluster-record.js';
+import { knownEndpoint } from '../registry/endpoint-file.js';
+import type { Home } from '../registry/home.js';
+import { readLock } from '../registry/operation-lock.js';
+import { type Claimant, PortClaims } from '../registry/port-claims.js';
+import { isPortFree, type PortSource, portsOf } from '../registry/ports.js';
+import { RESERVATIONS_LOCK, readReservation } from '../registry/reservations.js';
+import { portsOfOthers } from './port-users.js';
+
+export class PortPool implements PortSource {
+  private readonly skipped: Set<number>;
+  private readonly claims: PortClaims;
+
+  constructor(home: Home, name: string, avoid: Iterable<number> = []) {
+    this.skipped = new Set([...portsOfOthers(home, name), ...avoid]);
+    this.claims = new PortClaims({ home, name });
+  }
+
+  isReserved(port: number): boolean {
+    return this.skipped.has(port) || this.claims.rivals(port).some((rival) => needs(rival, port));
+  }
+
+  /** The caller holds the operation lock of the cluster, or that of reservations, until it has saved the port. */
+  async take(port: number): Promise<boolean> {
+    if (this.isReserved(port)) return false;
+    // Each cluster looks again after its own claim. So if two claim a port at once, at least one of them gives way.
+    this.claims.add(port);
+    // The probe comes last, because it occupies the port for a moment.
+    const isTaken = !this.isReserved(port) && (await isPortFree(port));
+    if (!isTaken) this.claims.remove(port);
+    this.skipped.add(port);
+    return isTaken;
+  }
+}
+
+/** A cluster whose files cannot be read keeps its ports. */
+function needs({ home, name }: Claimant, port: number): boolean {
+  // The locks are read first, because a cluster saves its ports before it releases its lock.
+  const isNeeded = attempt(
+    () =>
+      [name, RESERVATIONS_LOCK].some((lock) => readLock(home, lock)?.stale === false) ||
+      readClusterRecord(home, name)?.members.flatMap(portsOf).includes(port) ||
+      knownEndpoint(home, name)?.port === port ||
+      readReservation(home, name)?.port === port,
+  );
+  return isNeeded ?? true;
+}

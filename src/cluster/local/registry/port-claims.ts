@@ -1,0 +1,93 @@
+/**
+ * Tells the other homes of this user which ports a cluster has, so that they leave the port of a killed node alone. A claim is a symbolic
+ * link to the folder of the cluster. It only points at the cluster's files, which decide whether it still holds. So claims may be lost or
+ * left over, and no failure here stops a command.
+ */
+import { createHash } from 'node:crypto';
+import {
+  existsSync,
+  lstatSync,
+  mkdirSync,
+  readdirSync,
+  readlinkSync,
+  symlinkSync,
+  unlinkSync,
+} from 'node:fs';
+import { basename, dirname, join } from 'node:path';
+import { attempt } from '../../../base/errors/user-error.js';
+import { namespaceOf } from '../../../base/process/namespaces.js';
+import { Home } from './home.js';
+
+/** The network namespace, the port, and a digest of the cluster's folder. */
+const LINK_NAME = /^(\d+)-(\d+)-[0-9a-f]+$/;
+
+export interface Claimant {
+  readonly home: Home;
+  readonly name: string;
+}
+
+/** The claims of one cluster, and its view of all others. */
+export class PortClaims {
+  private readonly network = namespaceOf('self', 'net') ?? 0;
+  private readonly target: string;
+  private readonly digest: string;
+  /** Null if the folder cannot be created, or belongs to another user. */
+  private readonly folder: string | null;
+  private links: ReadonlyMap<number, readonly string[]> | null = null;
+
+  /** The folder does not depend on the environment, because jobs often have their own `HOME` and `TMPDIR`. */
+  constructor({ home, name }: Claimant, folder = `/tmp/conclave-ports-${process.geteuid?.()}`) {
+    this.target = home.clusterFolder(name);
+    this.digest = createHash('sha256').update(this.target).digest('hex').slice(0, 16);
+    attempt(() => mkdirSync(folder, { mode: 0o700 }));
+    const found = attempt(() => lstatSync(folder));
+    this.folder = found?.isDirectory() && found.uid === process.geteuid?.() ? folder : null;
+  }
+
+  add(port: number): void {
+    const link = this.linkOf(port);
+    if (link !== null) attempt(() => symlinkSync(this.target, link));
+    this.links = null;
+  }
+
+  remove(port: number): void {
+    const link = this.linkOf(port);
+    if (link !== null) attempt(() => unlinkSync(link));
+  }
+
+  /** Also removes the claims of homes that were deleted. */
+  removeAll(): void {
+    for (const link of [...this.list().values()].flat()) {
+      const home = claimantOf(link)?.home.folder;
+      if (link.endsWith(this.digest) || (home !== undefined && !existsSync(home)))
+        attempt(() => unlinkSync(link));
+    }
+  }
+
+  /** The other clusters that claim the port. That includes all that did so before the last `add`. */
+  rivals(port: number): readonly Claimant[] {
+    this.links ??= this.list();
+    const others = (this.links.get(port) ?? []).filter((link) => !link.endsWith(this.digest));
+    return others.flatMap((link) => claimantOf(link) ?? []);
+  }
+
+  private linkOf(port: number): string | null {
+    return this.folder && join(this.folder, `${this.network}-${port}-${this.digest}`);
+  }
+
+  private list(): ReadonlyMap<number, readonly string[]> {
+    const { folder } = this;
+    const links = new Map<number, readonly string[]>();
+    if (folder === null) return links;
+    for (const name of attempt(() => readdirSync(folder)) ?? []) {
+      const [, network, port = 0] = (LINK_NAME.exec(name) ?? []).map(Number);
+      if (network === this.network) links.set(port, [...(links.get(port) ?? []), join(folder, name)]);
+    }
+    return links;
+  }
+}
+
+function claimantOf(link: string): Claimant | null {
+  const target = attempt(() => readlinkSync(link));
+  return target === undefined ? null : { home: new Home(dirname(dirname(target))), name: basename(target) };
+}
