@@ -2,15 +2,17 @@
  * Identifies a process. A pid alone is not enough, since the system reuses the pids of dead processes. So a
  * pid is trusted only together with the start time of its process.
  */
+import type { ChildProcess } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { attempt, systemErrorCode, UserError } from '../errors/user-error.js';
 import { isOtherPidNamespace, ownPidNamespace } from './namespaces.js';
 import type { ProcessRow, ProcessState } from './table/process-table.js';
-import { systemTable } from './table/system-table.js';
+import { isTableRefused, systemTable } from './table/system-table.js';
+import { admitSignal, noteChild, unlistedStateOf } from './unlisted-processes.js';
 
 export interface ProcessIdentity {
   readonly pid: number;
-  /** Opaque: ticks since boot on Linux, the `lstart` of `ps` in UTC elsewhere. */
+  /** Opaque: ticks since boot on Linux, the `lstart` of `ps` in UTC elsewhere. Without `ps`, it is `BEFORE` and a time at which the process existed. */
   readonly startTime: string;
   /** Different after each boot, so that ticks of two boots are never compared. */
   readonly bootId: string;
@@ -18,16 +20,28 @@ export interface ProcessIdentity {
   readonly pidNamespace?: number | undefined;
 }
 
+const BEFORE = 'before ';
 const UTC = ' UTC';
 const ZONE_STEP_MS = 15 * 60_000;
 const ZONE_OFFSET_MS_MAX = 14 * 3_600_000;
 
 /** Null if the process does not exist, or if this user may not see it. Throws `NO_PROCESS_TABLE`. */
 export function identityOf(pid: number): ProcessIdentity | null {
+  if (isTableRefused())
+    return exists(pid) ? { pid, startTime: BEFORE + new Date().toISOString(), bootId: bootId() } : null;
   const observed = observe(pid);
   return observed === null || observed === 'hidden' || observed.state === 'ended'
     ? null
     : { pid, startTime: observed.startTime, bootId: bootId(), pidNamespace: ownPidNamespace() };
+}
+
+/** Like `identityOf`, for a process that this one has started. */
+export function identityOfChild(
+  child: Pick<ChildProcess, 'exitCode' | 'once' | 'pid' | 'signalCode'>,
+): ProcessIdentity | null {
+  if (child.pid === undefined || child.exitCode !== null || child.signalCode !== null) return null;
+  noteChild(child, child.pid);
+  return identityOf(child.pid);
 }
 
 /**
@@ -48,6 +62,7 @@ export function isInUse(pid: number, sinceMs = Number.POSITIVE_INFINITY): boolea
 
 function observedStateOf(identity: ProcessIdentity): ProcessState {
   if (identity.bootId !== bootId() || isOtherPidNamespace(identity.pidNamespace)) return 'ended';
+  if (isTableRefused()) return exists(identity.pid) ? unlistedStateOf(identity.pid) : 'ended';
   const observed = observe(identity.pid);
   if (observed === 'hidden') return 'running';
   return observed !== null && isSameStart(observed.startTime, identity.startTime) ? observed.state : 'ended';
@@ -75,6 +90,7 @@ const GROUP_SIGNALS: ReadonlySet<NodeJS.Signals> = new Set(['SIGKILL', 'SIGSTOP'
  */
 export function signalProcess(identity: ProcessIdentity, signal: NodeJS.Signals): boolean {
   if (observedStateOf(identity) === 'ended') return false;
+  if (isTableRefused()) admitSignal(identity.pid, signal);
   const reaction = GROUP_SIGNALS.has(signal)
     ? signalGroup(identity.pid, signal)
     : trySignal(identity.pid, signal);
@@ -102,10 +118,17 @@ export function sameProcess(one: ProcessIdentity, other: ProcessIdentity): boole
 
 /** Version 0.1 saved the time of `ps` in a zone that it did not name, so any offset of a zone matches. */
 function isSameStart(one: string, other: string): boolean {
+  if (one.startsWith(BEFORE)) return mayBeBefore(other, one);
+  if (other.startsWith(BEFORE)) return mayBeBefore(one, other);
   if (one.endsWith(UTC) === other.endsWith(UTC)) return one === other;
   const msOf = (time: string): number => Date.parse(time.replace(UTC, '') + UTC);
   const offsetMs = Math.abs(msOf(one) - msOf(other));
   return offsetMs <= ZONE_OFFSET_MS_MAX && offsetMs % ZONE_STEP_MS === 0;
+}
+
+/** A process that has taken over a pid has started after the time at which the earlier one still existed. */
+function mayBeBefore(startTime: string, bound: string): boolean {
+  return !startTime.endsWith(UTC) || Date.parse(startTime) <= Date.parse(bound.slice(BEFORE.length));
 }
 
 /** Checks a value that was read from a file. */

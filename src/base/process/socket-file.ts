@@ -86,18 +86,28 @@ export async function removeDeadSocketsBelow(folder: string): Promise<void> {
 }
 
 /** True unless it is certain that no process listens there. */
-export async function isListening(folder: string, name: string): Promise<boolean> {
-  try {
-    const { address, release } = addressOf(folder, name);
-    const socket = createConnection(address);
-    await new Promise((resolve, reject) => socket.on('connect', resolve).on('error', reject)).finally(() => {
-      socket.destroy();
-      release();
-    });
-    return true;
-  } catch (error) {
-    return !NOBODY_LISTENS.includes(systemErrorCode(error)) || mayHaveFullQueue(folder, name);
-  }
+export function isListening(folder: string, name: string): Promise<boolean> {
+  return connectTo(folder, name).then(
+    () => true,
+    (error: unknown) => !NOBODY_LISTENS.includes(systemErrorCode(error)) || mayHaveFullQueue(folder, name),
+  );
+}
+
+/** The pid of the process that listens on a socket from `newSocketName`. Null unless that is certain. */
+export function listenerOf(folder: string, name: string): Promise<number | null> {
+  return connectTo(folder, name).then(
+    () => pidIn(name),
+    () => null,
+  );
+}
+
+async function connectTo(folder: string, name: string): Promise<void> {
+  const { address, release } = addressOf(folder, name);
+  const socket = createConnection(address);
+  await new Promise((resolve, reject) => socket.on('connect', resolve).on('error', reject)).finally(() => {
+    socket.destroy();
+    release();
+  });
 }
 
 /** It ends with the pid. Earlier releases accept any hexadecimal digits there. */
@@ -105,12 +115,16 @@ export function newSocketName(prefix: string): string {
   return `${prefix}-${randomBytes(6).toString('hex')}${process.pid}.socket`;
 }
 
+function pidIn(name: string): number | null {
+  return Number(/-[0-9a-f]{12}(\d+)\.socket$/.exec(name)?.[1]) || null;
+}
+
 /**
  * The queue of a paused process fills up, and macOS then refuses connections as if nobody listened. So there a socket from
  * `newSocketName` counts as alive while a process that is older than the file has its pid.
  */
 function mayHaveFullQueue(folder: string, name: string): boolean {
-  const pid = Number(/-[0-9a-f]{12}(\d+)\.socket$/.exec(name)?.[1]);
+  const pid = pidIn(name);
   if (process.platform === 'linux' || !pid) return false;
   const createdMs = attempt(() => statSync(join(folder, name)).mtimeMs);
   return createdMs !== undefined && isInUse(pid, createdMs + START_PRECISION_MS);

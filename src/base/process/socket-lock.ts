@@ -1,5 +1,12 @@
 import { readdirSync } from 'node:fs';
-import { isListening, listenIn, newSocketName, removeSocketFile, type SocketFile } from './socket-file.js';
+import {
+  isListening,
+  listenerOf,
+  listenIn,
+  newSocketName,
+  removeSocketFile,
+  type SocketFile,
+} from './socket-file.js';
 
 const LOCK_NAME = /^lock-[0-9a-f]+\.socket$/;
 
@@ -21,6 +28,11 @@ export async function takeSocketLock(folder: string): Promise<SocketFile | null>
 export async function hasSocketLock(folder: string): Promise<boolean> {
   const answers = await Promise.all(locksIn(folder).map((name) => isListening(folder, name)));
   return answers.includes(true);
+}
+
+/** Whether it is certain that the process with this pid has the lock. */
+export async function holdsSocketLock(folder: string, pid: number): Promise<boolean> {
+  return (await Promise.all(locksIn(folder).map((name) => listenerOf(folder, name)))).includes(pid);
 }
 
 /** Whoever goes on to use a folder that cannot be listed gets the error then. */

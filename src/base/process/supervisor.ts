@@ -11,7 +11,7 @@ import { UserError } from '../errors/user-error.js';
 import { builtFile } from '../system/built-file.js';
 import { newMark, openMarkFile, withMark, withMarkFile } from './marks.js';
 import { type Member, ProcessFamily } from './process-family.js';
-import { systemTable } from './table/system-table.js';
+import { isTableRefused, systemTable } from './table/system-table.js';
 
 /** From SIGTERM to SIGKILL, unless a lease says otherwise. */
 export const GRACE_MS = 1000;
@@ -67,7 +67,8 @@ export class Supervisor {
 
   /** `sparesDetached`: what the command has detached on purpose, such as a browser, is never ended. */
   constructor({ sparesDetached = false } = {}) {
-    this.foreground = sparesDetached ? [systemTable().rowOf(process.pid)?.group ?? 0] : null;
+    this.foreground =
+      sparesDetached && !isTableRefused() ? [systemTable().rowOf(process.pid)?.group ?? 0] : null;
     this.ready = new Promise((resolve, reject) => {
       const fail = (): void =>
         reject(

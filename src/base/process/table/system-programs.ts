@@ -1,7 +1,7 @@
 /** Runs `ps` and `lsof`, each with a deadline. `lsof` can hang on a network drive, and then even survives SIGKILL. */
-import { execFile, spawnSync } from 'node:child_process';
+import { execFile, type PromiseWithChild, spawnSync } from 'node:child_process';
 import { promisify } from 'node:util';
-import { UserError } from '../../errors/user-error.js';
+import { systemErrorCode, UserError } from '../../errors/user-error.js';
 
 type Program = 'ps' | 'lsof';
 
@@ -11,7 +11,19 @@ const DEADLINE_MS = 5000;
 /** A signal such as Ctrl-C goes to the whole process group, so it also ends a program that would have answered. */
 const ATTEMPTS_MAX = 5;
 
+/** Sandboxes of macOS refuse `ps`, because it is setuid. Unlike a `ps` that fails or hangs, that does not pass. */
+export class PsRefusedError extends UserError {
+  constructor(task = 'list processes') {
+    super(
+      'NO_PROCESS_TABLE',
+      `conclave cannot ${task}, because it is not allowed to run "ps" here.`,
+      'A sandbox is the usual cause. Run this command outside of it.',
+    );
+  }
+}
+
 export class SystemPrograms {
+  private isPsRefused = false;
   /** After a blocking call has hung, others fail at once for a while. Otherwise each node would cost a deadline. */
   private blocksAgainAtMs = 0;
 
@@ -25,7 +37,7 @@ export class SystemPrograms {
     const startedMs = performance.now();
     // Unlike the option `timeout`, a signal does not wait for the program to end.
     const deadline = AbortSignal.timeout(this.deadlineMs);
-    const running = promisify(execFile)(program, words, { ...this.options(), signal: deadline });
+    const running = this.start(program, words, deadline);
     return running.then(
       ({ stdout }) => stdout,
       ({ code, signal, stderr, stdout }) => {
@@ -43,6 +55,7 @@ export class SystemPrograms {
 
   /** Like `run`, for code that cannot wait. */
   runPsNow(words: readonly string[]): string {
+    if (this.isPsRefused) throw new PsRefusedError();
     const options = { ...this.options(), timeout: this.deadlineMs, killSignal: 'SIGKILL' } as const;
     for (
       let attempt = 1;
@@ -51,10 +64,26 @@ export class SystemPrograms {
     ) {
       const { error, signal, status, stdout } = spawnSync('ps', words, options);
       if (status === 0 && !error) return stdout;
+      this.isPsRefused = ['EPERM', 'EACCES'].includes(systemErrorCode(error) ?? '');
+      if (this.isPsRefused) throw new PsRefusedError();
       if (signal === null) break;
       if (error) this.blocksAgainAtMs = performance.now() + this.deadlineMs;
     }
     throw noAnswer('ps');
+  }
+
+  /** Node.js reports most failures to start a program later, but throws `EPERM` at once. */
+  private start(
+    program: Program,
+    words: readonly string[],
+    signal: AbortSignal,
+  ): PromiseWithChild<{ stdout: string }> {
+    if (program === 'ps' && this.isPsRefused) throw new PsRefusedError();
+    try {
+      return promisify(execFile)(program, words, { ...this.options(), signal });
+    } catch {
+      throw noAnswer(program);
+    }
   }
 
   /** Times must not depend on the user's language or zone. The character set stays, or `ps` would escape the letters of a path. */

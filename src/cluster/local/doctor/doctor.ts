@@ -1,6 +1,8 @@
 /** Finds what crashes and other programs leave behind, and repairs what can be repaired safely. */
 
 import { explainReadError } from '../../../base/errors/user-error.js';
+import { PsRefusedError } from '../../../base/process/table/system-programs.js';
+import { isTableRefused } from '../../../base/process/table/system-table.js';
 import type { Finding } from '../../api/clusters.js';
 import type { Home } from '../registry/home.js';
 import { findFailedNodes } from './find-failed-nodes.js';
@@ -48,8 +50,11 @@ export async function examine(
   fix: boolean,
   onProgress: (text: string) => void = () => {},
 ): Promise<readonly Finding[]> {
-  const closed = findClosedFolder(home);
-  if (closed !== null) return [{ ...closed.finding, fixed: false }];
+  // Repairs must not rest on a guess about which processes are running.
+  const obstacle = isTableRefused()
+    ? problemOfError(new PsRefusedError('examine your clusters'), null)
+    : findClosedFolder(home);
+  if (obstacle !== null) return [{ ...obstacle.finding, fixed: false }];
   const findings: Finding[] = [];
   const earlier: Problem[] = [];
   for (const search of SEARCHES) {

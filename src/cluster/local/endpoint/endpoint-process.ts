@@ -6,7 +6,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { UserError, withFileErrors } from '../../../base/errors/user-error.js';
 import { withoutInherited } from '../../../base/process/inherited-descriptors.js';
 import { ownEnvironment } from '../../../base/process/own-environment.js';
-import { identityOf, signalProcess } from '../../../base/process/process-identity.js';
+import { identityOfChild, signalProcess } from '../../../base/process/process-identity.js';
 import { SLOW_MACHINE } from '../../../base/progress/timeouts.js';
 import { builtFile } from '../../../base/system/built-file.js';
 import { timeouts } from '../../../base/system/process-timeouts.js';
@@ -246,7 +246,7 @@ async function launch(home: Home, cluster: string): Promise<string> {
   });
   child.stdout?.destroy();
   child.unref();
-  const identity = child.pid === undefined ? null : identityOf(child.pid);
+  const identity = identityOfChild(child);
   if (identity !== null) recordProcess(home, cluster, ENDPOINT, identity);
   return answer;
 }

@@ -9,7 +9,7 @@ import type { Writable } from 'node:stream';
 import { withoutInherited } from '../../../base/process/inherited-descriptors.js';
 import { SPARED_SCRIPT } from '../../../base/process/marks.js';
 import { ownEnvironment } from '../../../base/process/own-environment.js';
-import { identityOf, type ProcessIdentity } from '../../../base/process/process-identity.js';
+import { identityOfChild, type ProcessIdentity } from '../../../base/process/process-identity.js';
 
 /**
  * The first line is the name of the cluster, the second says that the owner has cleaned up. If there is no second line, the shell
@@ -33,7 +33,7 @@ export class OwnerWatchdog {
     });
     this.shell.unref();
     for (const part of [this.shell, this.shell.stdin]) part.on('error', () => undefined);
-    this.process = this.shell.pid === undefined ? null : identityOf(this.shell.pid);
+    this.process = identityOfChild(this.shell);
   }
 
   /** Call it before the cluster exists. */

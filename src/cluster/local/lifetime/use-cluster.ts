@@ -5,7 +5,8 @@ import { UserError } from '../../../base/errors/user-error.js';
 import { withoutInherited } from '../../../base/process/inherited-descriptors.js';
 import { ownEnvironment } from '../../../base/process/own-environment.js';
 import { retitledOrphans } from '../../../base/process/process-family.js';
-import { identityOf } from '../../../base/process/process-identity.js';
+import { identityOfChild } from '../../../base/process/process-identity.js';
+import { isTableRefused } from '../../../base/process/table/system-table.js';
 import { builtFile } from '../../../base/system/built-file.js';
 import type { ClusterUse, UpOptions } from '../../api/clusters.js';
 import { REDIS_PROGRAM } from '../../discovery/running-program.js';
@@ -70,7 +71,7 @@ export function joinCluster(home: Home, name: string): ClusterUse {
     },
     handOver: async (mark, awaitsClients) => {
       const record = readClusterRecord(home, name);
-      if (!record?.dev?.stopsAfterLast) return null;
+      if (!record?.dev?.stopsAfterLast || isTableRefused()) return null;
       const marked = await familyOf(mark, []).find();
       // A Redis sets its title too, but is no client of the cluster.
       const unmarked = (await retitledOrphans()).flatMap(({ name = '', pid }) =>
@@ -86,7 +87,7 @@ export function joinCluster(home: Home, name: string): ClusterUse {
         env: ownEnvironment(),
       }).on('error', () => undefined);
       keeper.unref();
-      const identity = keeper.pid === undefined ? null : identityOf(keeper.pid);
+      const identity = identityOfChild(keeper);
       if (identity === null) return null;
       takeFreeLock(home, userLock(name, identity.pid), { process: identity, operation: 'use' });
       return { ...daemons, marked };

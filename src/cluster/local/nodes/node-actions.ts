@@ -1,6 +1,9 @@
 /** Starts, stops, restarts, kills, pauses and resumes single nodes. */
 
 import { type ProcessIdentity, signalProcess, stateOf } from '../../../base/process/process-identity.js';
+import { PsRefusedError } from '../../../base/process/table/system-programs.js';
+import { isTableRefused } from '../../../base/process/table/system-table.js';
+import { isChild } from '../../../base/process/unlisted-processes.js';
 import { pollUntil } from '../../../base/system/poll.js';
 import { IncidentFile } from '../../../contracts/journal/incident-file.js';
 import { ENGINES, hasOwnLog } from '../../../contracts/report/engines.js';
@@ -163,6 +166,10 @@ async function signalAll(
   expected: ReturnType<typeof stateOf>,
 ): Promise<readonly NodeActionResult[]> {
   requirePermission(context.processes, ids);
+  const areChildren = ids.every((id) => (context.processes.get(id) ?? []).every(({ pid }) => isChild(pid)));
+  // No other command could see that the node is paused.
+  if (expected !== 'ended' && isTableRefused() && !areChildren)
+    throw new PsRefusedError('pause or resume a node that another command has started');
   const incidents = new IncidentFile(context.home.clusterFolder(context.record.name), Date.now);
   return Promise.all(
     ids.map(async (id) => {

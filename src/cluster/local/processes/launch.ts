@@ -7,7 +7,7 @@ import { execa } from 'execa';
 import { UserError, withFileErrors } from '../../../base/errors/user-error.js';
 import { withoutInherited } from '../../../base/process/inherited-descriptors.js';
 import { ownEnvironment } from '../../../base/process/own-environment.js';
-import { identityOf, type ProcessIdentity } from '../../../base/process/process-identity.js';
+import { identityOfChild, type ProcessIdentity } from '../../../base/process/process-identity.js';
 import { builtFile } from '../../../base/system/built-file.js';
 import { IncidentFile } from '../../../contracts/journal/incident-file.js';
 import { type ClusterRecord, gatewayDownError, isSupervised } from '../registry/cluster-record.js';
@@ -128,7 +128,7 @@ function launchNode(context: LaunchContext, record: ClusterRecord, id: string): 
     void child.then(({ exitCode, shortMessage, signal }) => {
       end = signal ?? (exitCode === undefined ? (shortMessage ?? 'not started') : `exit code ${exitCode}`);
     });
-    const identity = child.pid === undefined ? null : identityOf(child.pid);
+    const identity = identityOfChild(child);
     if (identity !== null) recordProcess(home, record.name, id, identity);
     const hasLogged = (): boolean => statSync(logFile, { throwIfNoEntry: false })?.size !== logOffset;
     return { id, identity, logOffset, ended: () => end, hasLogged };

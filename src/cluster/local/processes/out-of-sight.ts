@@ -2,9 +2,14 @@
  * Finds nodes that run out of sight: in another container or sandbox that shares the home folder. Their pids and ports mean nothing
  * here, so they would pass for crashed or silent nodes. The locks of their folders show that they are alive.
  */
+
 import { attempt, UserError } from '../../../base/errors/user-error.js';
 import { namespaceOf, ownPidNamespace } from '../../../base/process/namespaces.js';
 import { stateOf } from '../../../base/process/process-identity.js';
+import { holdsSocketLock } from '../../../base/process/socket-lock.js';
+import { isTableRefused } from '../../../base/process/table/system-table.js';
+import { isChild, setConfirmed } from '../../../base/process/unlisted-processes.js';
+import { pollUntil } from '../../../base/system/poll.js';
 import { isLocked } from '../../../server/wal/files/folder-lock.js';
 import { describeOutOfSight, OUT_OF_SIGHT_HINT } from '../../api/status.js';
 import { ENDPOINT } from '../registry/endpoint-file.js';
@@ -12,8 +17,11 @@ import type { Home } from '../registry/home.js';
 import { type LockWait, withOperationLock } from '../registry/operation-lock.js';
 import { listFolder } from '../registry/presence.js';
 import type { RecordedProcess } from './node-files.js';
-import { findContainedNodes } from './process-table.js';
+import { findContainedNodes, findNodeProcesses, type NodeProcess } from './process-table.js';
 import { processesOf, readIfAllowed } from './stop-nodes.js';
+
+/** A node that has just been started takes this long at most to lock its folder. */
+const LOCKING_MS_MAX = 3000;
 
 /**
  * `hidden`: its process is not among those of this container, although its port may be in reach. `other network`: signals reach
@@ -63,6 +71,23 @@ export async function requireInSight(home: Home, cluster: string, onlySignals = 
   const distances = [...(await findOutOfSight(home, cluster)).values()];
   if (distances.includes('hidden') || (distances.length > 0 && !onlySignals))
     throw outOfSightError('OUT_OF_SIGHT', cluster);
+  if (!isTableRefused()) return;
+  const processes = findNodeProcesses(home).filter((found) => found.cluster === cluster);
+  await Promise.all(processes.map((found) => confirmPid(home, found)));
+}
+
+/** Without a process table, a node of another command gets signals only if its lock shows that the recorded pid is still its own. */
+async function confirmPid(home: Home, { cluster, identity, node }: NodeProcess): Promise<void> {
+  const { pid } = identity;
+  if (isChild(pid)) return;
+  const folders = lockedFolders(home, cluster, node);
+  await pollUntil({ timeoutMs: LOCKING_MS_MAX }, async () => {
+    const holdsLock = (await Promise.all(folders.map((folder) => holdsSocketLock(folder, pid)))).includes(
+      true,
+    );
+    setConfirmed(pid, holdsLock);
+    return holdsLock || stateOf(identity) === 'ended';
+  });
 }
 
 export function outOfSightError(code: string, cluster: string): UserError {
@@ -90,9 +115,12 @@ function networkDistance({ network, pid }: RecordedProcess): Distance | null {
 }
 
 async function holdsFolder(home: Home, cluster: string, node: string): Promise<boolean> {
-  const folders =
-    node === ENDPOINT
-      ? [home.nodeFolder(cluster, node)]
-      : [true, false].map((isEphemeral) => home.dataFolder(cluster, node, isEphemeral));
-  return (await Promise.all(folders.map(isLocked))).includes(true);
+  return (await Promise.all(lockedFolders(home, cluster, node).map(isLocked))).includes(true);
+}
+
+/** A running node has locked one of these. */
+function lockedFolders(home: Home, cluster: string, node: string): readonly string[] {
+  return node === ENDPOINT
+    ? [home.nodeFolder(cluster, node)]
+    : [true, false].map((isEphemeral) => home.dataFolder(cluster, node, isEphemeral));
 }

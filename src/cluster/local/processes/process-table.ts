@@ -1,11 +1,14 @@
 /** Finds node processes by their command line. Unlike files, the process table is always right. */
 
 import { statSync } from 'node:fs';
+import { attempt } from '../../../base/errors/user-error.js';
 import { isContained } from '../../../base/process/namespaces.js';
-import { identityOf, type ProcessIdentity } from '../../../base/process/process-identity.js';
-import { systemTable } from '../../../base/process/table/system-table.js';
+import { identityOf, type ProcessIdentity, stateOf } from '../../../base/process/process-identity.js';
+import { isTableRefused, systemTable } from '../../../base/process/table/system-table.js';
 import { ENDPOINT, ENDPOINT_FILE } from '../registry/endpoint-file.js';
 import { type Home, withoutLinks } from '../registry/home.js';
+import { listFolder } from '../registry/presence.js';
+import { readNodeProcess } from './node-files.js';
 
 const NODE_COMMAND = /main\.js[\0 ](\/[^\0]*clusters)\/([^/]+)\/([^/]+)\/(\w+\.json)[\0\s]*$/;
 
@@ -20,6 +23,7 @@ export interface NodeProcess {
  * they know themselves by other pids, and the same path may lead to another folder there.
  */
 export function findNodeProcesses(home: Home): readonly NodeProcess[] {
+  if (isTableRefused()) return findByFiles(home);
   return findByCommandLine(home).filter(({ identity }) => !isContained(identity.pid));
 }
 
@@ -39,6 +43,16 @@ function findByCommandLine(home: Home): readonly NodeProcess[] {
     if (place !== null && identity !== null) found.push({ identity, ...place });
   }
   return found;
+}
+
+/** Without a process table, a node whose file is lost shows only by the lock of its folder, as one that runs out of sight. */
+function findByFiles(home: Home): readonly NodeProcess[] {
+  return listFolder(home.clustersFolder).flatMap((cluster) =>
+    (attempt(() => listFolder(home.clusterFolder(cluster))) ?? []).flatMap((node) => {
+      const identity = attempt(() => readNodeProcess(home, cluster, node));
+      return identity && stateOf(identity) !== 'ended' ? { identity, cluster, node } : [];
+    }),
+  );
 }
 
 /** Parses the command line that `launch.ts` uses: `node …/main.js HOME/clusters/CLUSTER/NODE/node.json`. */
