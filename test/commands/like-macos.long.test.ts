@@ -1,4 +1,5 @@
 /** The commands work without /proc, with the signals of macOS, and with the environments that it hides. */
+import { spawn, spawnSync } from 'node:child_process';
 import { existsSync, readFileSync, rmdirSync, rmSync, symlinkSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
@@ -9,6 +10,7 @@ import {
   stateOf,
 } from '../../src/base/process/process-identity.js';
 import { findProgram } from '../../src/base/system/programs.js';
+import { readNodeProcess, writeNodeProcess } from '../../src/cluster/local/processes/node-files.js';
 import { eventually } from '../eventually.js';
 import { temporaryFolder } from '../temporary-folder.js';
 import { Conclave } from './conclave.js';
@@ -79,6 +81,55 @@ describe.runIf(process.platform === 'linux')('with macOS imitated', () => {
     ]);
     await run('down');
     expect(conclave.pids()).toEqual([]);
+  });
+});
+
+describe.runIf(process.platform === 'linux')('in a sandbox of macOS that refuses ps', () => {
+  const env = { NODE_OPTIONS: PRELOAD, CONCLAVE_NODE_OPTIONS: PRELOAD, PS_REFUSED: '1' };
+
+  test('startCluster pauses, kills, starts and removes its nodes', () => {
+    const { conclave } = likeMacos();
+    const program = `import('${new URL('../../dist/library/index.js', import.meta.url)}').then(async ({ startCluster }) => {
+      const cluster = await startCluster({ nodes: 1 });
+      for (const action of ['pause', 'resume', 'kill', 'start']) console.log(action, ...(await cluster[action]('random')));
+      await cluster.stop();
+    })`;
+    const options = {
+      env: { ...process.env, ...env, CONCLAVE_HOME: conclave.home.folder },
+      encoding: 'utf8',
+      timeout: 120_000,
+    } as const;
+    expect(spawnSync(process.execPath, ['-e', program], options)).toMatchObject({
+      status: 0,
+      stderr: '',
+      stdout: 'pause n1\nresume n1\nkill n1\nstart n1\n',
+    });
+    expect(conclave.pids()).toEqual([]);
+  });
+
+  test('the command of a run restarts a node and learns what cannot work, and a killed run is cleaned up', async () => {
+    const { conclave } = likeMacos();
+    const script = `for words in 'node restart n1' 'node pause n1' doctor; do node "${RUN}" $words 2>&1; done; kill -9 $PPID`;
+    const { stdout } = await conclave.run(['run', '-n', '1', '--standalone', '--', 'sh', '-c', script], {
+      env,
+    });
+    expect(stdout).toMatch(/^n1 restarted.*cannot pause or resume.*not allowed to run "ps".*cannot examine/s);
+    await eventually(() => expect(existsSync(conclave.home.recordFile('run'))).toBe(false));
+    expect(conclave.pids()).toEqual([]);
+  });
+
+  test('a program that has got the pid of a node is not signalled', async () => {
+    const { conclave } = likeMacos();
+    await conclave.run(['up', '-n', '1'], { env });
+    const other = spawn('sleep', ['600']);
+    onTestFinished(() => void other.kill());
+    writeNodeProcess(conclave.home, 'default', 'n1', {
+      ...readNodeProcess(conclave.home, 'default', 'n1')!,
+      pid: other.pid!,
+    });
+    const { stderr } = await conclave.run(['node', 'kill', 'n1'], { env });
+    expect(stderr).toContain(`cannot check that process ${other.pid} is still its own`);
+    expect(identityOf(other.pid!)).not.toBeNull();
   });
 });
 

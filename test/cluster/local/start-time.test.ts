@@ -19,4 +19,9 @@ test.skipIf(spawnSync('ps').error)('a process is recognized in any time zone (ne
   expect(stateOf(identity)).toBe('running');
   expect(stateOf({ ...identity, startTime: savedByOldVersion })).toBe('running');
   expect(stateOf({ ...identity, startTime: `${savedByOldVersion} UTC` })).toBe('ended');
+  // A command in a sandbox without `ps` records only a time at which the process existed.
+  expect(
+    stateOf({ ...identity, startTime: `before ${new Date(Date.now() + 3_600_000).toISOString()}` }),
+  ).toBe('running');
+  expect(stateOf({ ...identity, startTime: 'before 2020-01-01T00:00:00.000Z' })).toBe('ended');
 });

@@ -1,0 +1,97 @@
+/** Clusters in different homes of one user keep out of each other's ports. */
+import { readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { takePortBlock } from '../../../src/cluster/local/lifetime/port-block.js';
+import { PortPool } from '../../../src/cluster/local/processes/port-pool.js';
+import { writeEndpoint } from '../../../src/cluster/local/registry/endpoint-file.js';
+import { Home } from '../../../src/cluster/local/registry/home.js';
+import { withOperationLock } from '../../../src/cluster/local/registry/operation-lock.js';
+import { PortClaims } from '../../../src/cluster/local/registry/port-claims.js';
+import { removeCluster, saveClusterRecord } from '../../../src/cluster/local/registry/registry.js';
+import { saveReservation } from '../../../src/cluster/local/registry/reservations.js';
+import { temporaryFolder } from '../../temporary-folder.js';
+import { clusterRecord } from './cluster-record.js';
+import { freePort } from './free-ports.js';
+
+const name = 'default';
+
+function newHome(): Home {
+  const home = new Home(temporaryFolder());
+  onTestFinished(() => new PortClaims({ home, name }).removeAll());
+  return home;
+}
+
+async function claimed() {
+  const [home, port] = [newHome(), await freePort()];
+  expect(await new PortPool(home, name).take(port)).toBe(true);
+  return { home, port };
+}
+
+const isOffered = (port: number) => new PortPool(newHome(), name).take(port);
+const saveNode = (home: Home, clientPort: number) =>
+  saveClusterRecord(
+    home,
+    clusterRecord([{ id: 'n1', host: '127.0.0.1', clientPort }], { clusterSecret: 'secret' }),
+  );
+
+test.each(
+  Object.entries({
+    'a node that is down': saveNode,
+    'an endpoint': (home: Home, port: number) => writeEndpoint(home, name, { port, standalone: true }),
+    'an address from env': (home: Home, port: number) =>
+      saveReservation(home, name, { port, folder: '/', password: '' }),
+    'a cluster with a damaged record': (home: Home, port: number) => {
+      saveNode(home, port);
+      writeFileSync(home.recordFile(name), '{');
+    },
+  }),
+)('%s keeps its port until its home is deleted', async (_, save) => {
+  const { home, port } = await claimed();
+  save(home, port);
+  expect(await isOffered(port)).toBe(false);
+  rmSync(home.folder, { recursive: true });
+  expect(await isOffered(port)).toBe(true);
+});
+
+test('a cluster that has moved to other ports frees the former ones', async () => {
+  const { home, port } = await claimed();
+  saveNode(home, port + 1);
+  expect(await isOffered(port)).toBe(true);
+});
+
+test('removing a cluster removes its claims and those of deleted homes', async () => {
+  const [own, deleted, other] = [await claimed(), await claimed(), await claimed()];
+  rmSync(deleted.home.folder, { recursive: true });
+  removeCluster(own.home, name);
+  const claims = new PortClaims({ home: newHome(), name });
+  const isClaimed = [own, deleted, other].map(({ home, port }) =>
+    claims.rivals(port).some((one) => one.home.folder === home.folder),
+  );
+  expect(isClaimed).toEqual([false, false, true]);
+});
+
+test('of two clusters that have both seen a port free, only one gets it', async () => {
+  const [home, port] = [newHome(), await freePort()];
+  const late = new PortPool(newHome(), name);
+  expect(late.isReserved(port)).toBe(false);
+  await withOperationLock(home, name, 'up', { timeoutMs: 1000 }, async () => {
+    expect([await new PortPool(home, name).take(port), await late.take(port)]).toEqual([true, false]);
+  });
+});
+
+test('a temporary cluster does not hold its block on the port of a node that is down', async () => {
+  const { home, port } = await claimed();
+  saveNode(home, port);
+  vi.stubEnv('CONCLAVE_BASE_PORT', String(port));
+  const block = await takePortBlock(newHome()).finally(() => vi.unstubAllEnvs());
+  block.release();
+  expect(block.firstPort).toBeGreaterThan(port + 1);
+});
+
+test('a link in the place of the shared folder is not followed', () => {
+  const [target, link] = [temporaryFolder(), join(temporaryFolder(), 'ports')];
+  symlinkSync(target, link);
+  new PortClaims({ home: newHome(), name }, link).add(7401);
+  expect(readdirSync(target)).toEqual([]);
+});
