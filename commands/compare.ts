@@ -4,7 +4,7 @@ import { ENGINE_NAMES, OWN_ENGINE_NAMES } from '../src/contracts/report/engines.
 import { BaseCommand } from '../src/ui/cli/base-command.js';
 import { compareFlags, planOf } from '../src/ui/cli/compare/plan-flags.js';
 import { EXIT_REFUSED } from '../src/ui/cli/error-report.js';
-import { ignoredGlobals, ONLY_TEMPORARY } from '../src/ui/cli/flags/ignored-flags.js';
+import { ignoredGlobals, ONLY_TEMPORARY, UNTIL_TIME } from '../src/ui/cli/flags/ignored-flags.js';
 
 export default class Compare extends BaseCommand {
   static override summary = 'Compare Raft, Paxos and etcd under the same load and fault.';
@@ -18,7 +18,7 @@ Exits with code 1 if an acknowledged write is missing at the end.`;
     '<%= config.bin %> compare',
     '<%= config.bin %> compare raft paxos --fault kill-leader',
     '<%= config.bin %> compare raft etcd',
-    '<%= config.bin %> compare --fault isolate --nodes 5 --clients 20 --duration 20s',
+    '<%= config.bin %> compare --fault isolate --nodes 5 --clients 20 --time 20s',
     '<%= config.bin %> compare paxos --fault pause --reads 50 --json',
   ];
 
@@ -31,7 +31,7 @@ Exits with code 1 if an acknowledged write is missing at the end.`;
   };
 
   static override flags = {
-    ...ignoredGlobals({ cluster: [ONLY_TEMPORARY], timeout: [['the length of a run is --duration.']] }),
+    ...ignoredGlobals({ cluster: [ONLY_TEMPORARY], timeout: [UNTIL_TIME] }),
     ...compareFlags,
   };
 

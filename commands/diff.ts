@@ -8,6 +8,7 @@ import type { Past } from '../src/cluster/api/past.js';
 import { readSeparator } from '../src/cluster/api/settings.js';
 import { patternBytes } from '../src/contracts/faults/command-rule.js';
 import type { KeyDifference, Point } from '../src/contracts/past/past.js';
+import { LIMIT_FLAG } from '../src/ui/cli/flags/shared-flags.js';
 import { wholeFlag } from '../src/ui/cli/flags/value-flags.js';
 import { matchFlag } from '../src/ui/cli/keys/match-flag.js';
 import { comparisonToJson, differenceToJson } from '../src/ui/cli/past/diff-json.js';
@@ -35,7 +36,7 @@ If more than ${LIMITS.text.keys} keys differ, it counts them by prefix instead, 
   static override flags = {
     ...spanFlags,
     match: matchFlag('Compare only keys'),
-    limit: wholeFlag(1)({ description: 'Show the first so many keys.', helpValue: 'COUNT' }),
+    limit: wholeFlag(1)({ ...LIMIT_FLAG, description: 'Show the first so many keys.' }),
     all: boolean({ description: 'Show all keys and elements that differ.', exclusive: ['limit'] }),
   };
 

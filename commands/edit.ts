@@ -5,7 +5,7 @@ import { usageError } from '../src/base/errors/user-error.js';
 import { toBinary, toJsonField } from '../src/base/text/binary-text.js';
 import { withKeys } from '../src/ui/cli/cluster-access.js';
 import { editValue } from '../src/ui/cli/keys/edit-value.js';
-import { atFlag, KeyCommand } from '../src/ui/cli/keys/key-flags.js';
+import { atFlag, databaseFlag, KeyCommand } from '../src/ui/cli/keys/key-flags.js';
 
 export default class Edit extends KeyCommand {
   static override summary = 'Change a string in your editor.';
@@ -16,7 +16,7 @@ Exits with code 1 if your change was not written. The error then names a file th
   static override examples = ['<%= config.bin %> edit product:1'];
 
   static override args = { key: string({ required: true, ignoreStdin: true, description: 'Key to edit.' }) };
-  static override flags = { ...atFlag };
+  static override flags = { ...atFlag, ...databaseFlag };
 
   async run(): Promise<unknown> {
     const { args, flags } = await this.parse(Edit);

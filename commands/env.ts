@@ -19,6 +19,9 @@ import { ignored, ignoredGlobals, UNDER_JSON } from '../src/ui/cli/flags/ignored
 import { reading } from '../src/ui/cli/flags/value-flags.js';
 import type { DescribedProject } from '../src/ui/cli/project/project-keys.js';
 
+/** Without an endpoint, only the processes matter, so a node that hangs must not delay the command. */
+const LOOK_MS = 100;
+
 export default class Env extends BaseCommand {
   static override summary = 'Print environment variables with the addresses of a cluster.';
   static override description =
@@ -110,9 +113,11 @@ export default class Env extends BaseCommand {
     if (backend.stopsWhenIdle) this.remark(idleWarning(backend));
     const dead = backend.stopsWhenIdle ? null : await backend.findDeadGateway?.();
     if (dead) this.warning(`${dead.message}\n${dead.hint}`);
-    if (backend.endpointPort === null) return;
-    const status = await backend.describe();
-    this.remark(stoppedWarning(status, clusterOption(backend)));
+    const hasEndpoint = backend.endpointPort !== null;
+    if (backend.isAttached && !hasEndpoint) return;
+    const status = await backend.describe(hasEndpoint ? undefined : LOOK_MS);
+    const stopped = stoppedWarning(status, clusterOption(backend));
+    if (stopped !== null) this.warning(stopped);
     if (host !== undefined && !isBeyondLoopback(status.endpoint?.bind))
       this.remark(
         'Warning: the endpoint listens only on loopback, which a container may not reach. See "bind" in: conclave up --help\n',

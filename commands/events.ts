@@ -9,10 +9,12 @@ import { EVENT_TYPES } from '../src/contracts/trace/events.js';
 import { BaseCommand } from '../src/ui/cli/base-command.js';
 import { shardChoiceFlag, shardOf } from '../src/ui/cli/clusters/shard-flags.js';
 import { ignored, ignoredGlobals, UNDER_JSON, WITHOUT_SHARDS } from '../src/ui/cli/flags/ignored-flags.js';
+import { LIMIT_FLAG } from '../src/ui/cli/flags/shared-flags.js';
 import { wholeFlag } from '../src/ui/cli/flags/value-flags.js';
 import { chooseEvents } from '../src/ui/cli/logs/event-choice.js';
 import { streamEvents } from '../src/ui/cli/logs/event-stream.js';
 import { formatEvent } from '../src/ui/cli/logs/event-text.js';
+import { sinceFlag } from '../src/ui/cli/logs/log-text.js';
 
 /** Only the processes matter, so a node that hangs must not delay the first event. */
 const LOOK_MS = 100;
@@ -28,7 +30,7 @@ With shards, an event names its shard. Elections and commits without one are tho
   static override examples = [
     '<%= config.bin %> events',
     '<%= config.bin %> events --follow --text',
-    '<%= config.bin %> events --shard 3 --text',
+    '<%= config.bin %> events --shard 3 --since 5m --text',
     '<%= config.bin %> events n1 --type roleChanged --type leaderChanged',
     '<%= config.bin %> events --follow | jq \'select(.type == "roleChanged")\'',
   ];
@@ -47,11 +49,12 @@ With shards, an event names its shard. Elections and commits without one are tho
       ],
     }),
     follow: boolean({ char: 'f', description: 'Keep printing new events until Ctrl-C.' }),
-    count: wholeFlag(0)({
+    limit: wholeFlag(0)({
+      ...LIMIT_FLAG,
       default: 100,
       description: 'Number of past events to show.',
-      helpValue: 'COUNT',
     }),
+    since: sinceFlag(),
     type: stringFlag({
       char: 't',
       multiple: true,
@@ -71,7 +74,7 @@ With shards, an event names its shard. Elections and commits without one are tho
 
   async run(): Promise<readonly ClusterEvent[] | undefined> {
     const { args, flags } = await this.parse(Events);
-    const { count, type: types = [] } = flags;
+    const { limit, since: sinceMs = 0, type: types = [] } = flags;
     const backend = this.backend(flags);
     const timeoutMs = this.timeoutMs(flags);
     const shard = shardOf(flags.shard, backend);
@@ -82,7 +85,11 @@ With shards, an event names its shard. Elections and commits without one are tho
     const format = (event: ClusterEvent): string =>
       `${isText ? formatEvent(event, this.paint) : formatJson(event)}\n`;
     if (!flags.follow) {
-      const choose = (all: readonly ClusterEvent[]): readonly ClusterEvent[] => chooseEvents(all, types);
+      const choose = (all: readonly ClusterEvent[]): readonly ClusterEvent[] =>
+        chooseEvents(
+          all.filter(({ time }) => time >= sinceMs),
+          types,
+        );
       const onMissing = (node: string): void =>
         this.warning(`${node} does not answer, so its events are missing.`);
       const all = await backend.observer
@@ -97,17 +104,17 @@ With shards, an event names its shard. Elections and commits without one are tho
         .catch(async (error: unknown) => {
           throw await backend.explain(error, nodes, null);
         });
-      const events = all.slice(Math.max(0, all.length - count));
+      const events = all.slice(Math.max(0, all.length - limit));
       this.print(events.map(format).join(''));
       if (events.length < all.length)
-        this.warning(`These are the last ${count} of ${all.length} events. Raise --count to see more.`);
+        this.warning(`These are the last ${limit} of ${all.length} events. Raise --limit to see more.`);
       return events;
     }
     if (!backend.isAttached && isStopped(await backend.describe(LOOK_MS)))
       this.remark(`"${backend.name}" is stopped. Its events will appear once it starts.\n`);
     const show = (event: ClusterEvent): void => this.context.write(format(event));
     await this.followCluster(backend, (signal) =>
-      streamEvents(backend.observer, { nodes, shard, recentCount: count, types }, show, signal),
+      streamEvents(backend.observer, { nodes, shard, recentCount: limit, sinceMs, types }, show, signal),
     );
     return undefined;
   }

@@ -8,6 +8,7 @@ import { type FormatValue, toPrintable } from '../src/base/text/printable.js';
 import { shellWord } from '../src/base/text/shell-word.js';
 import type { Moment } from '../src/contracts/past/past.js';
 import { hasPast } from '../src/contracts/report/engines.js';
+import { LIMIT_FLAG } from '../src/ui/cli/flags/shared-flags.js';
 import { wholeFlag } from '../src/ui/cli/flags/value-flags.js';
 import { collectionTable } from '../src/ui/cli/keys/collection-table.js';
 import { KeyCommand, type KeyFlags, readingFlags } from '../src/ui/cli/keys/key-flags.js';
@@ -37,9 +38,9 @@ Exits with code 1 if the key does not exist.`;
   static override flags = {
     ...readingFlags,
     limit: wholeFlag(1)({
+      ...LIMIT_FLAG,
       default: 1000,
       description: 'Maximum number of elements of a collection.',
-      helpValue: 'COUNT',
     }),
   };
 

@@ -4,7 +4,7 @@ import { custom } from '@oclif/core/flags';
 import { toBinary, toJsonField } from '../src/base/text/binary-text.js';
 import { withKeys } from '../src/ui/cli/cluster-access.js';
 import { reading } from '../src/ui/cli/flags/value-flags.js';
-import { atFlag, KeyCommand } from '../src/ui/cli/keys/key-flags.js';
+import { atFlag, databaseFlag, KeyCommand } from '../src/ui/cli/keys/key-flags.js';
 import { parseIncrement } from '../src/ui/cli/keys/key-operations.js';
 import { fenceFlag } from '../src/ui/cli/locks/fence-flag.js';
 
@@ -19,6 +19,7 @@ export default class Incr extends KeyCommand {
   };
   static override flags = {
     ...atFlag,
+    ...databaseFlag,
     ...fenceFlag,
     by: custom<string>({ parse: reading(parseIncrement) })({
       default: '1',

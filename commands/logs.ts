@@ -6,8 +6,9 @@ import { formatJson } from '../src/base/text/printable.js';
 import type { LogFilter, NodeLogLine } from '../src/cluster/api/observer.js';
 import { BaseCommand } from '../src/ui/cli/base-command.js';
 import { ignoredGlobals, without } from '../src/ui/cli/flags/ignored-flags.js';
-import { reading } from '../src/ui/cli/flags/value-flags.js';
-import { formatLogLine, parsePattern, parseSince } from '../src/ui/cli/logs/log-text.js';
+import { LIMIT_FLAG } from '../src/ui/cli/flags/shared-flags.js';
+import { reading, wholeFlag } from '../src/ui/cli/flags/value-flags.js';
+import { formatLogLine, parsePattern, sinceFlag } from '../src/ui/cli/logs/log-text.js';
 
 export default class Logs extends BaseCommand {
   static override summary = "Print the nodes' logs.";
@@ -15,7 +16,7 @@ export default class Logs extends BaseCommand {
     'Merges the logs of all nodes in time order. Works for stopped clusters too. With --json, prints one array; with --json and --follow, one object per line.';
   static override examples = [
     '<%= config.bin %> logs',
-    '<%= config.bin %> logs n1 n3 --follow',
+    '<%= config.bin %> logs n1 n3 --follow --limit 20',
     "<%= config.bin %> logs leader --grep 'election|vote' --since 5m",
   ];
 
@@ -32,9 +33,10 @@ export default class Logs extends BaseCommand {
       description: 'Show only lines that match this regular expression.',
       helpValue: 'PATTERN',
     }),
-    since: custom<number>({ parse: reading((text) => parseSince(text, Date.now())) })({
-      description: 'Show only lines since this time: an age such as 5m, or a date.',
-      helpValue: 'TIME',
+    since: sinceFlag(),
+    limit: wholeFlag(0)({
+      ...LIMIT_FLAG,
+      description: 'Number of past lines to show; the newest are kept (default: all).',
     }),
   };
 
@@ -46,6 +48,7 @@ export default class Logs extends BaseCommand {
     const filter: LogFilter = {
       pattern: flags.grep,
       sinceMs: flags.since,
+      limit: flags.limit,
       onOmitted: (node, file) => this.warning(`Older lines of ${node} are left out. They are in ${file}`),
     };
     if (backend.isAttached && args.nodes !== undefined)

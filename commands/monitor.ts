@@ -5,8 +5,9 @@ import { formatJson } from '../src/base/text/printable.js';
 import { parseKeyPattern } from '../src/contracts/faults/kinds/command.js';
 import type { MissedCommands, SeenCommand } from '../src/contracts/trace/seen-commands.js';
 import { BaseCommand } from '../src/ui/cli/base-command.js';
+import { FollowLimits, followFlags } from '../src/ui/cli/flags/follow-limits.js';
 import { ignoredGlobals } from '../src/ui/cli/flags/ignored-flags.js';
-import { durationFlag, reading, wholeFlag } from '../src/ui/cli/flags/value-flags.js';
+import { durationFlag, reading } from '../src/ui/cli/flags/value-flags.js';
 import { databaseFlag } from '../src/ui/cli/keys/key-flags.js';
 import { matchFlag } from '../src/ui/cli/keys/match-flag.js';
 import { compileFilter, parseCommandNames } from '../src/ui/cli/monitor/command-filter.js';
@@ -22,7 +23,7 @@ A client without a name is shown by the port of its connection, as in :53988. A 
 
 If the output is read too slowly, commands are skipped, and a line says how many. With --json, each line is an object whose "type" is "command", "missed" or "notice". A notice says when the nodes are followed, or when one is lost.
 
-Exits with code 0 after --count commands, and with 130 on Ctrl-C. For earlier slow commands, run "conclave exec SLOWLOG GET".`;
+Exits with code 0 after --limit commands, or after --time if there is no --limit. Exits with 1 if --time ends before --limit is reached, and with 130 on Ctrl-C. For earlier slow commands, run "conclave exec SLOWLOG GET".`;
   static override examples = [
     '<%= config.bin %> monitor',
     "<%= config.bin %> monitor --match 'session:*' --commands SET,DEL",
@@ -31,7 +32,7 @@ Exits with code 0 after --count commands, and with 130 on Ctrl-C. For earlier sl
   ];
 
   static override flags = {
-    ...ignoredGlobals({ timeout: [['monitor continues until Ctrl-C or --count.', () => true]] }),
+    ...ignoredGlobals({ timeout: [['monitor continues until Ctrl-C, --limit or --time.', () => true]] }),
     match: matchFlag('Show only commands with keys'),
     commands: custom<readonly string[]>({ parse: reading(parseCommandNames) })({
       description: 'Show only these commands, separated by commas.',
@@ -48,7 +49,7 @@ Exits with code 0 after --count commands, and with 130 on Ctrl-C. For earlier sl
         'Show only commands that took at least this long, such as 20ms. Time spent blocked does not count.',
       helpValue: 'TIME',
     }),
-    count: wholeFlag(1)({ description: 'End after this many commands.', helpValue: 'COUNT' }),
+    ...followFlags('commands'),
   };
 
   protected override isHarmless = true;
@@ -57,16 +58,13 @@ Exits with code 0 after --count commands, and with 130 on Ctrl-C. For earlier sl
     const { flags } = await this.parse(Monitor);
     const isWanted = compileFilter({ ...flags, slowerThanMs: flags['slower-than'] });
     const backend = await this.wokenBackend({ ...flags, timeout: undefined });
-    const counted = new AbortController();
-    let left = flags.count ?? Number.POSITIVE_INFINITY;
+    const limits = new FollowLimits(flags);
     const showCounted = (seen: SeenCommand | MissedCommands): void => {
-      if (left === 0) return;
+      if (limits.isReached) return;
       this.show(seen);
-      if (seen.type === 'command') left -= 1;
-      if (left === 0) counted.abort();
+      if (seen.type === 'command') limits.count();
     };
-    await this.followCluster(backend, async (interrupted) => {
-      const signal = AbortSignal.any([interrupted, counted.signal]);
+    const follow = async (signal: AbortSignal): Promise<void> => {
       const show = skippingWhileUnread(showCounted, signal);
       const onSeen = (seen: SeenCommand | MissedCommands): void => {
         if (seen.type === 'missed' || isWanted(seen)) show(seen);
@@ -79,7 +77,9 @@ Exits with code 0 after --count commands, and with 130 on Ctrl-C. For earlier sl
       if (signal.aborted) stream.close();
       else this.note(`Following the commands on "${backend.name}". Ctrl-C ends it.`);
       await stream.ended;
-    });
+    };
+    await this.followCluster(backend, (interrupted) => limits.run(interrupted, follow));
+    limits.requireMet('commands');
   }
 
   /** An error is one line, too. */

@@ -1,8 +1,10 @@
 /** `conclave play`. */
+
 import { boolean, option } from '@oclif/core/flags';
 import { OWN_ENGINE_NAMES } from '../src/contracts/report/engines.js';
 import { BaseCommand } from '../src/ui/cli/base-command.js';
 import { ignored, UNDER_JSON, WITHOUT_CLUSTER } from '../src/ui/cli/flags/ignored-flags.js';
+import { NODES_FLAG } from '../src/ui/cli/flags/shared-flags.js';
 import { fileArgument, fileFlag, wholeFlag } from '../src/ui/cli/flags/value-flags.js';
 import { planFlags } from '../src/ui/cli/sim/plan-flags.js';
 
@@ -43,9 +45,8 @@ Exits with code 1 if an invariant or an expectation is broken. The manual descri
       1,
       9,
     )({
-      char: 'n',
+      ...NODES_FLAG,
       description: 'Open an empty cluster with this many nodes (default: 3).',
-      helpValue: 'COUNT',
     }),
   };
 

@@ -5,6 +5,7 @@ import { usageError } from '../src/base/errors/user-error.js';
 import { toBinary } from '../src/base/text/binary-text.js';
 import { patternBytes } from '../src/contracts/faults/command-rule.js';
 import { tableColumnsOf } from '../src/ui/cli/command-context.js';
+import { LIMIT_FLAG } from '../src/ui/cli/flags/shared-flags.js';
 import { wholeFlag } from '../src/ui/cli/flags/value-flags.js';
 import { literalRemark } from '../src/ui/cli/keys/literal-pattern.js';
 import { matchFlag } from '../src/ui/cli/keys/match-flag.js';
@@ -34,9 +35,9 @@ Long commands are cut off. To see a value as it was, use "conclave get KEY --as-
       1,
       1_000_000,
     )({
+      ...LIMIT_FLAG,
       default: 50,
       description: 'Maximum number of changes; the newest are listed.',
-      helpValue: 'COUNT',
     }),
   };
 

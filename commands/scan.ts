@@ -8,6 +8,7 @@ import { formatNumber } from '../src/base/text/count.js';
 import { formatJson, toPrintable } from '../src/base/text/printable.js';
 import type { KeyChoice, KeyReader, ReadKey } from '../src/cluster/api/keys.js';
 import { patternBytes } from '../src/contracts/faults/command-rule.js';
+import { LIMIT_FLAG } from '../src/ui/cli/flags/shared-flags.js';
 import { wholeFlag } from '../src/ui/cli/flags/value-flags.js';
 import { KeyCommand, readingFlags } from '../src/ui/cli/keys/key-flags.js';
 import { clusterWords, literalRemark } from '../src/ui/cli/keys/literal-pattern.js';
@@ -60,9 +61,9 @@ export default class Scan extends KeyCommand {
   static override flags = {
     ...readingFlags,
     limit: wholeFlag(1)({
+      ...LIMIT_FLAG,
       default: 1000,
       description: 'Maximum number of keys; if there are more, the selection is arbitrary.',
-      helpValue: 'COUNT',
     }),
     all: boolean({ description: 'List all keys as they arrive, unsorted.', exclusive: ['limit'] }),
     match: matchFlag('List only keys'),

@@ -1,6 +1,7 @@
 /** `conclave wait`. */
 
 import { custom } from '@oclif/core/flags';
+import { pollUntil } from '../src/base/system/poll.js';
 import { type Condition, parseCondition } from '../src/cluster/api/condition.js';
 import { type ClusterStatus, settledNodesOf } from '../src/cluster/api/status.js';
 import { ENGINES } from '../src/contracts/report/engines.js';
@@ -21,7 +22,9 @@ With shards, the first three cover every shard, and commit>=N is about the metad
 
 A Paxos cluster supports only healthy: every node answers and is connected to every other, and any endpoint answers.
 
-Exits with code 1 if the cluster does not reach the state within --timeout. Without that flag, the wait continues while nodes load their data or apply their logs.`;
+Exits with code 1 if the cluster does not reach the state within --timeout. Without that flag, the wait continues while nodes load their data or apply their logs.
+
+It also waits for the cluster to be created, so it can follow "conclave up &". Exits with code 2 if that does not happen in time.`;
 
   static override examples = [
     '<%= config.bin %> wait --for leader',
@@ -42,13 +45,28 @@ Exits with code 1 if the cluster does not reach the state within --timeout. With
 
   async run(): Promise<ClusterStatus> {
     const { flags } = await this.parse(Wait);
-    const backend = this.backend(flags);
     const timeoutMs = this.timeoutMs(flags);
-    const status = await this.context.interruptible((signal) =>
-      backend.waitFor(flags.for, { timeoutMs, signal, isStrict: flags.timeout !== undefined }),
-    );
+    const isStrict = flags.timeout !== undefined;
+    const status = await this.context.interruptible(async (signal) => {
+      const waitedMs = await this.awaitCreation(this.clusterName(flags), timeoutMs, signal);
+      const leftMs = isStrict ? Math.max(1, timeoutMs - waitedMs) : timeoutMs;
+      return this.backend(flags).waitFor(flags.for, { timeoutMs: leftMs, signal, isStrict });
+    });
     this.print(`${flags.for.text}: ${describe(status, flags.for)}\n`);
     return status;
+  }
+
+  /** After `conclave up &`, the cluster may not exist yet. Returns how long it has waited, whether or not the cluster has appeared. */
+  private async awaitCreation(name: string, timeoutMs: number, signal: AbortSignal): Promise<number> {
+    const exists = (): boolean => this.clusters.find(name) !== null;
+    if (exists()) return 0;
+    const startedMs = performance.now();
+    const progress = this.progress();
+    await pollUntil({ signal, timeoutMs }, () => {
+      progress.update(`There is no cluster "${name}" yet. Waiting for it …`);
+      return exists();
+    }).finally(() => progress.clear());
+    return Math.round(performance.now() - startedMs);
   }
 }
 

@@ -6,8 +6,8 @@ import { Supervisor } from '../src/base/process/supervisor.js';
 import { formatJson } from '../src/base/text/printable.js';
 import type { KeyChange, WatchState } from '../src/cluster/api/changes.js';
 import { withKeys } from '../src/ui/cli/cluster-access.js';
-import { wholeFlag } from '../src/ui/cli/flags/value-flags.js';
-import { atFlag, KeyCommand } from '../src/ui/cli/keys/key-flags.js';
+import { FollowLimits, followFlags } from '../src/ui/cli/flags/follow-limits.js';
+import { atFlag, databaseFlag, KeyCommand } from '../src/ui/cli/keys/key-flags.js';
 import { clusterWords, literalRemark } from '../src/ui/cli/keys/literal-pattern.js';
 import { runForChange } from '../src/ui/cli/watch/change-program.js';
 import { changeLine, changeToJson, stateLine } from '../src/ui/cli/watch/change-text.js';
@@ -22,13 +22,14 @@ With shards, a prefix without a hash tag covers all of them, and each has its ow
 
 With a command after "--", runs it for one change after the other instead. It gets the value on standard input, and CONCLAVE_WATCH_REVISION, CONCLAVE_WATCH_TYPE and CONCLAVE_WATCH_KEY in its environment.
 
-Exits with code 0 after --count changes, with 1 if the next changes are no longer in the history (COMPACTED) or the engine is paxos, with 130 on Ctrl-C, and with the code of the command if that fails.`;
+Exits with code 0 after --limit changes, or after --time if there is no --limit. Exits with 1 if --time ends before --limit is reached (TIMEOUT), the next changes are no longer in the history (COMPACTED) or the engine is paxos, with 130 on Ctrl-C, and with the code of the command if that fails. A command that is running when --time ends may finish.`;
   static override usage =
-    'watch (KEY | --prefix TEXT) [--from REVISION | --initial] [--count COUNT] [--at NODE] [-- COMMAND...]';
+    'watch (KEY | --prefix TEXT) [--from REVISION | --initial] [--limit COUNT] [--time TIME] [--db DATABASE] [--at NODE] [-- COMMAND...]';
   static override examples = [
     '<%= config.bin %> watch greeting',
     '<%= config.bin %> watch --prefix config/ --initial --json',
-    '<%= config.bin %> watch --prefix job: --from 120 --count 10',
+    '<%= config.bin %> watch --prefix job: --from 120 --limit 10',
+    '<%= config.bin %> watch deploy:done --initial --limit 1 --time 30s',
     "<%= config.bin %> watch config/nginx --initial -- sh -c 'cat > site.conf && nginx -s reload'",
   ];
 
@@ -36,6 +37,7 @@ Exits with code 0 after --count changes, with 1 if the next changes are no longe
 
   static override flags = {
     ...atFlag,
+    ...databaseFlag,
     prefix: stringFlag({ description: 'Watch all keys that start with this text.', helpValue: 'TEXT' }),
     from: fromFlag({
       description:
@@ -44,10 +46,7 @@ Exits with code 0 after --count changes, with 1 if the next changes are no longe
       exclusive: ['initial'],
     }),
     initial: boolean({ description: 'Begin with the keys that exist.' }),
-    count: wholeFlag(1)({
-      description: 'End after this many changes, initial keys included.',
-      helpValue: 'COUNT',
-    }),
+    ...followFlags('changes, initial keys included'),
   };
 
   protected override isHarmless = true;
@@ -65,26 +64,35 @@ Exits with code 0 after --count changes, with 1 if the next changes are no longe
       ),
     );
     const { from, initial } = flags;
-    let left = flags.count ?? Number.POSITIVE_INFINITY;
+    if (this.typedFlags.includes('timeout') && flags.limit !== undefined && flags.time === undefined)
+      this.remark(
+        '--timeout limits only the wait for the cluster. To limit the wait for changes, add --time.\n',
+      );
+    const limits = new FollowLimits(flags);
+    let wasLive = false;
     let position: readonly number[] | undefined;
     const onState = (state: WatchState): void => {
       if (state.kind === 'live' && !initial) position ??= state.revisions?.map((revision) => revision + 1);
+      wasLive ||= state.kind === 'live';
       this.remark(stateLine(state));
     };
     const access = await this.access({ ...flags, consistency: 'linearizable' });
     const program = command && { command, supervisor: new Supervisor() };
-    await this.followCluster(access.backend, (signal) =>
-      withKeys(access, async (keys) => {
-        for await (const change of keys.watchChanges({ ...scope, from, initial, signal, onState })) {
-          if (program === null) this.show(change);
-          else await runForChange(program.command, change, program.supervisor, signal);
-          if (command === null || !signal.aborted) position = change.position ?? position;
-          left -= 1;
-          if (left === 0) return;
-        }
-      }),
+    await this.followCluster(access.backend, (interrupted) =>
+      limits.run(interrupted, (signal) =>
+        withKeys(access, async (keys) => {
+          for await (const change of keys.watchChanges({ ...scope, from, initial, signal, onState })) {
+            if (program === null) this.show(change);
+            else await runForChange(program.command, change, program.supervisor, interrupted);
+            if (command === null || !interrupted.aborted) position = change.position ?? position;
+            limits.count();
+            if (limits.isReached) return;
+          }
+        }),
+      ),
     ).finally(() => program?.supervisor.dismiss());
     if (position !== undefined) this.remark(`To continue: --from ${position.join(',')}\n`);
+    limits.requireMet('changes', wasLive);
   }
 
   /** An error is one line, too. */

@@ -1,4 +1,5 @@
 /** `conclave fault chaos`. */
+
 import { boolean } from '@oclif/core/flags';
 import { usageError } from '../../src/base/errors/user-error.js';
 import { formatDuration } from '../../src/base/text/duration.js';
@@ -9,6 +10,7 @@ import { BaseCommand } from '../../src/ui/cli/base-command.js';
 import { drawSeed, kindsFlag, likeFlag, seedFlag } from '../../src/ui/cli/faults/draw-flags.js';
 import { runScheduleFor } from '../../src/ui/cli/faults/run-schedule-command.js';
 import { ignoredGlobals, UNTIL_TIME } from '../../src/ui/cli/flags/ignored-flags.js';
+import { TIME_FLAG } from '../../src/ui/cli/flags/shared-flags.js';
 import { durationFlag } from '../../src/ui/cli/flags/value-flags.js';
 
 export default class FaultChaos extends BaseCommand {
@@ -26,10 +28,10 @@ export default class FaultChaos extends BaseCommand {
     ...ignoredGlobals({ timeout: [UNTIL_TIME] }),
     seed: seedFlag,
     time: durationFlag({
+      ...TIME_FLAG,
       default: 60_000,
       defaultHelp: async () => '1m',
       description: 'Length of the schedule, such as 5m.',
-      helpValue: 'TIME',
     }),
     interval: durationFlag({
       default: 5000,

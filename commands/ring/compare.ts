@@ -1,6 +1,8 @@
 /** `conclave ring compare`. */
+
 import { custom } from '@oclif/core/flags';
 import { WITHOUT_CLUSTER } from '../../src/ui/cli/flags/ignored-flags.js';
+import { NODES_FLAG } from '../../src/ui/cli/flags/shared-flags.js';
 import { reading } from '../../src/ui/cli/flags/value-flags.js';
 import { type Comparison, compareMethods } from '../../src/ui/cli/ring/compare.js';
 import { formatComparison } from '../../src/ui/cli/ring/compare-text.js';
@@ -21,7 +23,7 @@ export default class RingCompare extends RingCommand {
   static override flags = {
     ...WITHOUT_CLUSTER,
     nodes: custom<readonly NamedNode[]>({ parse: reading(parseNodesOrCount) })({
-      char: 'n',
+      ...NODES_FLAG,
       default: parseNodesOrCount('10'),
       defaultHelp: async () => '10',
       description: 'Number of nodes, or a list such as a,b,c:2.',

@@ -123,6 +123,18 @@ test('a topic with --json answers in JSON, by its command "show" if it has one',
   });
 });
 
+test.each([
+  ['leader -c other', 'There is no cluster "other"'],
+  ['leader --shard 3', 'There is no cluster "default"'],
+  ['-c other node', '"conclave node" needs a subcommand.'],
+])('"%s" does not pass for a request for help', async (line, message) => {
+  expect(await conclave.run(line.split(' '))).toEqual({
+    code: 2,
+    stdout: '',
+    stderr: expect.stringContaining(message),
+  });
+});
+
 test('global flags may stand before the command', async () => {
   const { code, stdout } = await conclave.run(['--json', 'node', '-cother', 'kill', 'n1']);
   expect([code, JSON.parse(stdout).error.message]).toEqual([2, expect.stringContaining('"other"')]);
@@ -144,7 +156,7 @@ test.each([
   [['node', 'kill', 'all']],
   [['leader', 'show']],
   [['exec', '--', 'PING']],
-  [['wait', '--for', 'leader']],
+  [['wait', '--for', 'leader', '--timeout', '50ms']],
 ])('%j needs a cluster, and the error shows how to start one', async (args) => {
   expect(await conclave.failure(...args)).toMatchObject({
     exit: 2,

@@ -1,4 +1,5 @@
 /** Formats any reply of a node, like redis-cli or as JSON. */
+import { formatDouble } from '../resp/double.js';
 import {
   type BinaryString,
   BytesReply,
@@ -34,6 +35,21 @@ export function formatReply(reply: Reply, indent = '', format: FormatValue = toP
   );
 }
 
+/** What `redis-cli --raw` prints, without the final line break: the bare values at any depth, one on each line. */
+export function rawReply(reply: Reply): BinaryString {
+  if (reply === null || reply === NULL_ARRAY) return '';
+  if (typeof reply === 'boolean') return reply ? '1' : '0';
+  if (typeof reply !== 'object') return String(reply);
+  if (reply instanceof BytesReply) return textOf(reply);
+  if (reply instanceof SimpleString || reply instanceof VerbatimReply) return reply.text;
+  if (reply instanceof ErrorReply) return `${reply.message}\n`;
+  if (reply instanceof DoubleReply) return formatDouble(reply.value);
+  if (reply instanceof MapReply) return rawReply(reply.entries);
+  return (reply instanceof SetReply || reply instanceof PushReply ? reply.items : reply)
+    .map(rawReply)
+    .join('\n');
+}
+
 /** Some commands answer with a report in a plain string. This marks it as text, so that it is printed as lines. */
 export function withLines(command: readonly BinaryString[], reply: Reply): Reply {
   const isReport = /^(?:cluster (?:nodes|info)|memory (?:doctor|malloc-stats))$/i.test(
@@ -65,8 +81,8 @@ function textOf({ bytes }: BytesReply): BinaryString {
   return bytes.toString('latin1');
 }
 
-/** For verbatim replies, such as that of INFO, which keep their line breaks. */
-function visibleLines(value: BinaryString): string {
+/** For text that keeps its line breaks, such as the reply to INFO. */
+export function visibleLines(value: BinaryString): string {
   const text = toText(value);
   return text === null ? toPrintable(value) : visible(text.replaceAll('\r\n', '\n'));
 }

@@ -42,6 +42,8 @@ export interface LogFilter {
   readonly sinceMs?: number | undefined;
   /** Leaves out lines whose raw text does not match. */
   readonly pattern?: RegExp | undefined;
+  /** Keeps only the newest of the matching lines that exist already. */
+  readonly limit?: number | undefined;
 }
 
 interface EventScope {

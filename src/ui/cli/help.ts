@@ -22,6 +22,8 @@ export default class ConclaveHelp extends FittingHelp {
     const known = this.visibleCommands.map((command) => command.id);
     const [topic = '', subcommand = ''] = words;
     const isTopic = known.some((id) => id.startsWith(`${topic}:`)) && !known.includes(topic);
+    const asksForHelp = others.some((word) => ['help', '--help', '-h'].includes(word));
+    if (isTopic && !asksForHelp && process.argv[3]?.startsWith('-')) return this.answerTopic(topic, known);
     const isUnknown =
       words.length > 0 &&
       (isTopic ? subcommand !== '' && !known.includes(`${topic}:${subcommand}`) : !known.includes(topic));
@@ -31,13 +33,10 @@ export default class ConclaveHelp extends FittingHelp {
       report(unknownCommand(line, known, [...line, ...flags.flat()]), process.argv.includes('--json'));
       exit(EXIT_USAGE);
     }
-    const asksForHelp = others.some((word) => ['help', '--help', '-h'].includes(word));
-    if (isTopic && subcommand === '' && !asksForHelp && process.argv.includes('--json'))
-      return this.answerTopic(topic, known);
     await super.showHelp(argv);
   }
 
-  /** A script that asks for JSON must not get a page of help. As in the REPL, a topic alone means its command `show`. */
+  /** Flags show that the user expects an answer, and not a page of help. As in the REPL, a topic then means its command `show`. */
   private async answerTopic(topic: string, known: readonly string[]): Promise<void> {
     if (known.includes(`${topic}:show`)) {
       await this.config.runCommand(`${topic}:show`, process.argv.slice(3));
@@ -46,7 +45,7 @@ export default class ConclaveHelp extends FittingHelp {
     const subcommands = known.flatMap((id) => (id.startsWith(`${topic}:`) ? id.slice(topic.length + 1) : []));
     report(
       { message: `"conclave ${topic}" needs a subcommand.`, hint: `Use one of: ${subcommands.join(', ')}` },
-      true,
+      process.argv.includes('--json'),
     );
     exit(EXIT_USAGE);
   }

@@ -41,6 +41,29 @@ test('filters by time and pattern', () => {
   expect(read({ sinceMs: 2, pattern: /elec/ })).toEqual(['n1 late election']);
 });
 
+test('a limit keeps the newest matching lines, and does not apply to those that follow', async () => {
+  write('n1', { time: 1, msg: 'vote 1' }, { time: 4, msg: 'other' });
+  write('n2', { time: 2, msg: 'vote 2' }, { time: 3, msg: 'vote 3' });
+  expect(read({ limit: 2, pattern: /vote/ })).toEqual(['n2 vote 2', 'n2 vote 3']);
+  expect(read({ limit: 0 })).toEqual([]);
+  const controller = new AbortController();
+  const seen: string[] = [];
+  const end = followLogs(
+    world.home,
+    'default',
+    () => ['n1'],
+    { limit: 1 },
+    (line) => seen.push(line.message),
+    controller.signal,
+  );
+  write('n1', { time: 5, msg: 'a' }, { time: 6, msg: 'b' });
+  await expect
+    .poll(() => seen)
+    .toEqual(['other', 'a', 'b'])
+    .finally(() => controller.abort());
+  await end;
+});
+
 test('follows new lines even if the file is replaced', async () => {
   write('n1', { time: 1, msg: 'before' });
   const controller = new AbortController();

@@ -12,6 +12,7 @@ import { type ClusterStatus, describeApplyingNodes, describeEndpoint, isStopped 
 import { answerTimeoutMs } from '../../api/timeouts.js';
 import type { ClusterRecord } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
+import { readLock } from '../registry/operation-lock.js';
 import { presentRecord } from '../registry/present-record.js';
 import { isFollowed, missingRound } from './confirm.js';
 import { endpointStatus, withEndpoint } from './endpoint-status.js';
@@ -51,6 +52,8 @@ export async function waitFor(
 ): Promise<ClusterStatus> {
   const progress = new NodeProgress();
   return poll({ signal, timeoutMs }, async (deadline) => {
+    // Until `up` has finished, the cluster may still get an endpoint.
+    const isStarting = requirement.needsEndpoint && isBeingStarted(home, opened.name);
     // A node that was removed meanwhile will never answer.
     const record = presentRecord(home, opened);
     const answerMs = Math.min(timeoutMs, answerTimeoutMs(record));
@@ -66,6 +69,7 @@ export async function waitFor(
       missingNow(context, requirement) ??
       ofEndpoint ??
       (filling === undefined ? null : `the ${filling.kind} is not finished`) ??
+      (isStarting ? '"conclave up" has not finished' : null) ??
       (requirement.sameData ? await missingSameData(context, requirement, deadline, signal) : null) ??
       (await missingByRound(context, requirement));
     if (missing === null) return withEndpoint(summarize(record, nodes), endpoint);
@@ -89,6 +93,11 @@ export async function waitFor(
     }
     return undefined;
   });
+}
+
+function isBeingStarted(home: Home, name: string): boolean {
+  const lock = readLock(home, name);
+  return lock?.stale === false && lock.owner?.operation === 'up' && lock.owner.process.pid !== process.pid;
 }
 
 function contextOf(

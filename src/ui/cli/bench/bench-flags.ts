@@ -1,4 +1,5 @@
 /** Turns the flags of `conclave bench` into a plan. */
+
 import { boolean, custom, option } from '@oclif/core/flags';
 import { parseChoice } from '../../../base/errors/did-you-mean.js';
 import { usageError } from '../../../base/errors/user-error.js';
@@ -10,6 +11,7 @@ import { KEYS_MAX } from '../../../verify/bench/protocols/request-template.js';
 import { RIVAL_NAMES, type RivalName } from '../../../verify/bench/rivals/rivals.js';
 import type { Workload } from '../../../verify/bench/workload.js';
 import { clusterOf, ignored } from '../flags/ignored-flags.js';
+import { TIME_FLAG } from '../flags/shared-flags.js';
 import { reading, wholeFlag } from '../flags/value-flags.js';
 
 export interface BenchPlan {
@@ -74,8 +76,8 @@ export const benchFlags = {
     KEYS_MAX,
   )({ default: 100_000, description: 'Number of keys, chosen at random.', helpValue: 'COUNT' }),
   time: custom<number>({ parse: reading(parseTime) })({
+    ...TIME_FLAG,
     description: 'How long to measure, 100ms to 10m (default: 10s).',
-    helpValue: 'TIME',
     exclusive: ['requests'],
   }),
   requests: wholeFlag(

@@ -19,6 +19,7 @@ import {
 } from '../../../contracts/settings/cluster-settings.js';
 import { flagSource } from '../flags/flag-source.js';
 import { clusterOf, type Invocation, ignored, type Rule } from '../flags/ignored-flags.js';
+import { NODES_FLAG } from '../flags/shared-flags.js';
 import { reading } from '../flags/value-flags.js';
 
 type SettingFlag<Name extends ClusterSettingName> = Flag<ClusterSettings[Name]>;
@@ -116,6 +117,7 @@ export function settingFlag<Name extends ClusterSettingName>(
         ? undefined
         : read(text, context, flag),
     ...common,
+    ...(name === 'nodes' && NODES_FLAG),
     ...(value.type === 'choice' ? { options: value.choices } : { helpValue: PLACEHOLDERS[value.type] }),
     ...(value.type === 'files' && ({ multiple: true, multipleNonGreedy: true } as object)),
   })() as never;

@@ -8,13 +8,14 @@ import { wholeOf } from '../../../base/text/numbers.js';
 import { FAULT_KINDS, findKind, requireKind, spellingsOf } from '../../../contracts/faults/catalogue.js';
 import { NODES_MAX } from '../../../contracts/settings/cluster-settings.js';
 import { type ComparePlan, FAULTS } from '../../../verify/compare/plan.js';
+import { NODES_FLAG, TIME_FLAG } from '../flags/shared-flags.js';
 import { reading, wholeFlag } from '../flags/value-flags.js';
 
 export interface CompareFlags {
   readonly nodes: number;
   readonly clients: number;
   /** In milliseconds. */
-  readonly duration: number;
+  readonly time: number;
   /** In percent. */
   readonly reads: number;
   readonly keys: number;
@@ -40,10 +41,9 @@ export const compareFlags = {
     1,
     NODES_MAX,
   )({
-    char: 'n',
+    ...NODES_FLAG,
     default: 3,
     description: 'Number of nodes per cluster.',
-    helpValue: 'COUNT',
   }),
   clients: wholeFlag(
     1,
@@ -53,12 +53,12 @@ export const compareFlags = {
     description: 'Number of clients, spread over the nodes; each sends one command at a time.',
     helpValue: 'COUNT',
   }),
-  duration: custom<number>({ parse: reading(parseSpan) })({
-    char: 'd',
+  time: custom<number>({ parse: reading(parseSpan) })({
+    ...TIME_FLAG,
+    charAliases: ['d'],
     default: 10_000,
     defaultHelp: async () => '10s',
     description: 'How long to measure each engine, 1s to 10m, not counting startup and warm-up.',
-    helpValue: 'TIME',
   }),
   reads: wholeFlag(0, 100, (text) => wholeOf(text.trim().replace(/%$/, '')))({
     default: 0,
@@ -79,7 +79,7 @@ export const compareFlags = {
 /** Throws a usage error if the flags contradict each other. */
 export function planOf(flags: CompareFlags): ComparePlan {
   const fault = FAULTS.find((name) => findKind(name) === findKind(flags.fault ?? '')) ?? null;
-  const { nodes, clients, keys, reads, seed, duration } = flags;
+  const { nodes, clients, keys, reads, seed, time } = flags;
   if (fault !== null && nodes < NODES_FOR_A_FAULT_MIN) {
     throw usageError(
       'TOO_FEW_NODES',
@@ -87,7 +87,7 @@ export function planOf(flags: CompareFlags): ComparePlan {
       `Use --nodes ${NODES_FOR_A_FAULT_MIN} or more.`,
     );
   }
-  return { fault, nodes, clients, keys, readPercent: reads, seed, durationMs: duration };
+  return { fault, nodes, clients, keys, readPercent: reads, seed, durationMs: time };
 }
 
 function parseSpan(text: string): number {

@@ -3,7 +3,7 @@
 import { usageError } from '../../../base/errors/user-error.js';
 import type { Backend } from '../../../cluster/api/backend.js';
 import { clusterOption } from '../../../cluster/api/clusters.js';
-import { type ClusterStatus, describeEndpoint } from '../../../cluster/api/status.js';
+import { type ClusterStatus, describeEndpoint, isStopped } from '../../../cluster/api/status.js';
 
 export const SHELLS = ['sh', 'fish', 'powershell', 'dotenv'] as const;
 export type Shell = (typeof SHELLS)[number];
@@ -13,14 +13,25 @@ export function idleWarning({ name, removalCommand }: Pick<Backend, 'name' | 're
   return `Warning: the gateway to "${name}" stops after a minute without clients.\nTo keep it running for applications: ${removalCommand} ; then attach it again with --gateway.\n`;
 }
 
-/** Empty while the endpoint answers. */
+/** Null while something runs at the address for Redis clients, which is the endpoint or else the first node. */
 export function stoppedWarning(
-  { cluster, endpoint }: ClusterStatus,
-  option = clusterOption({ name: cluster }),
-): string {
-  if (endpoint === undefined || endpoint.reachable) return '';
-  const risk = endpoint.pid === null ? ', so that port may lead to another server' : '';
-  return `Warning: ${describeEndpoint(endpoint)}${risk}.\nTo start it: conclave up${option}\n`;
+  status: ClusterStatus,
+  option = clusterOption({ name: status.cluster }),
+): string | null {
+  const {
+    cluster,
+    endpoint,
+    nodes: [first],
+  } = status;
+  const advice = `To start it: conclave up${option}`;
+  if (endpoint?.reachable === false) {
+    const risk = endpoint.pid === null ? ', so that port may lead to another server' : '';
+    return `${describeEndpoint(endpoint)}${risk}.\n${advice}`;
+  }
+  if (isStopped(status)) return `The cluster "${cluster}" is stopped.\n${advice}`;
+  if (endpoint !== undefined || first === undefined || !['stopped', 'crashed'].includes(first.process))
+    return null;
+  return `REDIS_URL is the address of ${first.id}, which is not running.\n${advice}`;
 }
 
 /** One line for each variable. No value can end its quotes. */

@@ -1,4 +1,5 @@
 /** The flags of `conclave lab`. */
+
 import { randomInt } from 'node:crypto';
 import { boolean, custom } from '@oclif/core/flags';
 import { parseChoice } from '../../../base/errors/did-you-mean.js';
@@ -25,6 +26,7 @@ import {
 } from '../../../verify/lab/plan.js';
 import { FIELDS, type FieldNames } from '../../../verify/lab/reader/reading.js';
 import { ignored, withAny } from '../flags/ignored-flags.js';
+import { NODES_FLAG, TIME_FLAG } from '../flags/shared-flags.js';
 import { fileFlag, reading, wholeFlag } from '../flags/value-flags.js';
 
 /** The whole history stays in memory. */
@@ -37,15 +39,13 @@ export const labFlags = {
     NODES_MIN,
     NODES_MAX,
   )({
-    char: 'n',
+    ...NODES_FLAG,
     default: NODES_MIN,
     description: `Number of nodes, ${NODES_MIN} to ${NODES_MAX}. Some bugs need four or five.`,
-    helpValue: 'COUNT',
   }),
   time: custom<number>({ parse: reading(parseTime) })({
-    char: 't',
+    ...TIME_FLAG,
     description: `How long to inject faults, up to an hour (default: ${USUAL_DURATION_MS / 1000}s). Without it, a node with slow timers gets up to ${EXTENDED_MS_MAX / 60_000} minutes.`,
-    helpValue: 'TIME',
     ...ignored(['with --dash, the run lasts until you quit.', withAny('dash')]),
   }),
   faults: custom<readonly FaultKind[]>({ parse: reading(parseFaults) })({

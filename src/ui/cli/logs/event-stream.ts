@@ -12,20 +12,22 @@ export interface StreamedEvents extends Pick<FollowedEvents, 'membersCheckMs'> {
   readonly shard?: ShardId | undefined;
   /** How many past events to show first. */
   readonly recentCount: number;
+  /** Earlier events are left out. In milliseconds since the epoch. */
+  readonly sinceMs?: number;
   readonly types: EventTypes;
 }
 
 /** Returns when `signal` is aborted. Rejects with a `ClientError` if a node can never be followed. */
 export async function streamEvents(
   observer: Observer,
-  { types, ...options }: StreamedEvents,
+  { sinceMs = 0, types, ...options }: StreamedEvents,
   show: (event: ClusterEvent) => void,
   signal: AbortSignal,
 ): Promise<void> {
   const sieve = new EventSieve(types, show);
   const stream = await observer.followEvents({
     ...options,
-    accepts: (event) => isWanted(event, types),
+    accepts: (event) => event.time >= sinceMs && isWanted(event, types),
     onEvent: (event) => sieve.add(event),
   });
   signal.addEventListener('abort', () => stream.close(), { once: true });

@@ -8,6 +8,7 @@ import type { ClusterStatus } from '../../../cluster/api/status.js';
 import { HASH_NAMES, type HashName, Ring, type RingOptions } from '../../../protocols/ring/index.js';
 import { BaseCommand, type GlobalFlags, type Parsed } from '../base-command.js';
 import { clusterOf, ignoredGlobals, type Rule, withAny } from '../flags/ignored-flags.js';
+import { NODES_FLAG } from '../flags/shared-flags.js';
 import { reading, wholeFlag } from '../flags/value-flags.js';
 import { listWarnings } from './list-warnings.js';
 import { type NamedNode, parseNodesOrCount } from './node-names.js';
@@ -34,7 +35,7 @@ export const ringOptionFlags = {
 /** Nodes and options of the ring. */
 export const ringFlags = {
   nodes: custom<readonly NamedNode[]>({ parse: reading(parseNodesOrCount) })({
-    char: 'n',
+    ...NODES_FLAG,
     description:
       'List such as a,b,c:2, where c has weight 2, or a:6379,b:6379, or a number of nodes (default: those of the cluster).',
     helpValue: 'LIST|COUNT',

@@ -28,6 +28,7 @@ import {
 import { requireSettings, settingFlag } from '../clusters/setting-flags.js';
 import type { CommandContext } from '../command-context.js';
 import { readTextFile } from '../faults/text-file.js';
+import { NODES_FLAG, TIME_FLAG } from '../flags/shared-flags.js';
 import { durationFlag, fileFlag, reading, wholeFlag } from '../flags/value-flags.js';
 import { findBug } from './find-bug.js';
 import { fitSchedule } from './fit-schedule.js';
@@ -44,16 +45,15 @@ export const planFlags = {
     helpValue: 'ENGINE',
   })(),
   time: durationFlag({
+    ...TIME_FLAG,
     description: `Virtual length of a run, such as 30s or 10m. Default: ${DEFAULT_DURATION_MS / 1000}s.`,
-    helpValue: 'TIME',
   }),
   nodes: wholeFlag(
     1,
     NODES_MAX,
   )({
-    char: 'n',
+    ...NODES_FLAG,
     description: `Number of nodes, 1 to ${NODES_MAX}. Default: drawn from the seed.`,
-    helpValue: 'COUNT',
   }),
   shards: wholeFlag(
     1,

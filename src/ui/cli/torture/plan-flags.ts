@@ -13,6 +13,7 @@ import { NODES_MAX } from '../../../contracts/settings/cluster-settings.js';
 import type { TorturePlan } from '../../../verify/torture/plan.js';
 import { WORKLOAD_NAMES, type WorkloadName } from '../../../verify/workload/workload.js';
 import { requireSettings, settingFlag } from '../clusters/setting-flags.js';
+import { NODES_FLAG, TIME_FLAG } from '../flags/shared-flags.js';
 import { durationFlag, fileFlag, reading, wholeFlag } from '../flags/value-flags.js';
 
 const NODES_MIN = 3;
@@ -40,9 +41,8 @@ export const tortureFlags = {
     NODES_MIN,
     NODES_MAX,
   )({
-    char: 'n',
+    ...NODES_FLAG,
     description: `Number of nodes, ${NODES_MIN} to ${NODES_MAX} (default: ${NODES}).`,
-    helpValue: 'COUNT',
   }),
   shards: settingFlag('shards'),
   replicas: settingFlag('replicas'),
@@ -50,11 +50,10 @@ export const tortureFlags = {
   'lease-reads': settingFlag('lease-reads'),
   'adaptive-heartbeat': settingFlag('adaptive-heartbeat'),
   time: durationFlag({
-    char: 't',
+    ...TIME_FLAG,
     default: 60_000,
     defaultHelp: async () => '60s',
     description: 'How long to put load and faults on the cluster.',
-    helpValue: 'TIME',
   }),
   clients: wholeFlag(
     1,

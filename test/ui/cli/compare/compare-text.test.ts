@@ -12,7 +12,7 @@ import { scheduleOf } from '../../../../src/verify/compare/plan.js';
 const FLAGS: CompareFlags = {
   nodes: 3,
   clients: 2,
-  duration: 1000,
+  time: 1000,
   reads: 0,
   keys: 5,
   seed: 1,

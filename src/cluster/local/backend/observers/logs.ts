@@ -18,7 +18,10 @@ export function readLogs(
   filter: LogFilter,
 ): readonly NodeLogLine[] {
   const files = nodes.map((node) => new NodeLog(home.nodeLogFile(cluster, node), node, filter));
-  return inOrderOfTime(files.map((file) => [...file.next(), ...file.rest()]));
+  return inOrderOfTime(
+    files.map((file) => [...file.next(), ...file.rest()]),
+    filter.limit,
+  );
 }
 
 /**
@@ -39,9 +42,13 @@ export async function followLogs(
     known.set(node, log);
     return log;
   };
-  while (!signal.aborted) {
+  for (let { limit } = filter; !signal.aborted; limit = undefined) {
     const files = presentNodes().map(logOf);
-    for (const line of inOrderOfTime(files.map((file) => file.next()))) onLine(line);
+    for (const line of inOrderOfTime(
+      files.map((file) => file.next()),
+      limit,
+    ))
+      onLine(line);
     // Unlike watching, polling detects replaced files and works on every file system.
     await pause(FOLLOW_INTERVAL_MS, signal);
   }
@@ -80,7 +87,11 @@ class NodeLog {
   }
 }
 
-/** The sort is stable, so the lines of each node stay in order. */
-function inOrderOfTime(lists: readonly (readonly NodeLogLine[])[]): readonly NodeLogLine[] {
-  return lists.flat().sort((one, other) => one.sortTime - other.sortTime);
+/** The last `limit` lines. The sort is stable, so the lines of each node stay in order. */
+function inOrderOfTime(
+  lists: readonly (readonly NodeLogLine[])[],
+  limit = Number.POSITIVE_INFINITY,
+): readonly NodeLogLine[] {
+  const lines = lists.flat().sort((one, other) => one.sortTime - other.sortTime);
+  return lines.slice(Math.max(0, lines.length - limit));
 }
