@@ -1,10 +1,13 @@
 /** What a shell script needs of the commands. */
+
 import { execFileSync } from 'node:child_process';
 import { readdirSync, readlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { attempt } from '../../src/base/errors/user-error.js';
+import { identityOf } from '../../src/base/process/process-identity.js';
 import type { ClusterStatus } from '../../src/cluster/api/status.js';
+import { releaseLock, takeFreeLock } from '../../src/cluster/local/registry/operation-lock.js';
 import { freeBasePort, freePort } from '../cluster/local/free-ports.js';
 import { hasProgram } from '../process/cluster.js';
 import { Conclave } from './conclave.js';
@@ -25,6 +28,14 @@ afterAll(() => conclave.remove());
 
 test('a wait that has begun before "up" ends only when the endpoint answers too', () => {
   expect(awaited).toMatchObject({ leader: 'n1', endpoint: { reachable: true } });
+});
+
+test('a cluster is not healthy while "up" is still at work in another process', async () => {
+  takeFreeLock(conclave.home, 'default', { operation: 'up', process: identityOf(process.ppid)! });
+  onTestFinished(() => releaseLock(conclave.home, 'default'));
+  expect(await conclave.failure('wait', '--for', 'healthy', '--timeout', '1s')).toMatchObject({
+    code: 'TIMEOUT',
+  });
 });
 
 test.runIf(process.platform === 'linux')(
