@@ -27,6 +27,7 @@ export interface Examination {
 const KINDS_BY_CODE: Readonly<Record<string, FindingKind>> = {
   HOME_NOT_READABLE: 'no permission',
   HOME_NOT_WRITABLE: 'no permission',
+  NO_PROCESS_TABLE: 'no permission',
   HOME_TOO_NEW: 'newer data',
   DATA_TOO_NEW: 'newer data',
   DISK_READ_ONLY: 'read-only disk',
