@@ -3,30 +3,7 @@ import type { Command } from '@oclif/core/command';
 import type { Config } from '@oclif/core/config';
 import { BaseCommand } from './base-command.js';
 import type { CommandContext } from './command-context.js';
-
-export interface CommandFlag {
-  readonly name: string;
-  /** The short form, as in `-c`, if there is one. */
-  readonly letter: string | null;
-  /** The placeholder for its value in help, such as TIME; null for a boolean flag. */
-  readonly valueName: string | null;
-  /** The allowed values; empty if any value is allowed. */
-  readonly choices: readonly string[];
-}
-
-export interface CommandArgument {
-  readonly name: string;
-  readonly isRequired: boolean;
-  readonly isMultiple: boolean;
-}
-
-export interface CommandEntry {
-  /** As typed: `node kill`. */
-  readonly name: string;
-  readonly summary: string;
-  readonly arguments: readonly CommandArgument[];
-  readonly flags: readonly CommandFlag[];
-}
+import { type CommandEntry, entryOf, nameOf } from './command-entry.js';
 
 export interface CommandTable {
   /** Sorted by name. */
@@ -67,31 +44,4 @@ type Constructor = new (argv: string[], config: Config) => Command;
 
 function idOf(name: string): string {
   return name.replaceAll(' ', ':');
-}
-
-function nameOf(id: string): string {
-  return id.replaceAll(':', ' ');
-}
-
-function entryOf(command: Command.Loadable): CommandEntry {
-  return {
-    name: nameOf(command.id),
-    summary: command.summary ?? '',
-    arguments: Object.entries(command.args).map(([name, { required, multiple }]) => ({
-      name,
-      isRequired: required === true,
-      isMultiple: multiple === true,
-    })),
-    flags: Object.entries(command.flags).map(([name, flag]) => ({
-      name,
-      letter: flag.char ?? null,
-      valueName: flag.type === 'option' ? (flag.helpValue?.toString() ?? 'VALUE') : null,
-      choices: (flag.type === 'option' && flag.options) || [],
-    })),
-  };
-}
-
-/** Only the commands that read or write keys have the flag `--at`. */
-export function worksOnKeys(entry: CommandEntry): boolean {
-  return entry.flags.some((flag) => flag.name === 'at');
 }

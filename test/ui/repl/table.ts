@@ -1,5 +1,5 @@
 /** A small table of commands with every combination of arguments and flags that the REPL handles. */
-import type { CommandEntry, CommandFlag } from '../../../src/ui/cli/command-table.js';
+import type { CommandEntry, CommandFlag } from '../../../src/ui/cli/command-entry.js';
 import { Verbs } from '../../../src/ui/repl/session/verbs.js';
 
 const flag = (
@@ -8,7 +8,7 @@ const flag = (
   choices: readonly string[] = [],
 ): CommandFlag => ({
   name,
-  letter: name === 'follow' ? 'f' : null,
+  spellings: name === 'follow' ? ['--follow', '-f'] : [`--${name}`],
   valueName,
   choices,
 });

@@ -3,7 +3,8 @@
 import { closest } from '../../../base/errors/did-you-mean.js';
 import { usageError } from '../../../base/errors/user-error.js';
 import { refuseFollowed } from '../../../cluster/api/connection-commands.js';
-import { type CommandTable, worksOnKeys } from '../command-table.js';
+import { worksOnKeys } from '../command-entry.js';
+import type { CommandTable } from '../command-table.js';
 
 export interface InnerCommand {
   /** A name in the command table. */

@@ -11,21 +11,16 @@ import type { BinaryString } from '../../../base/resp/reply.js';
 import { splitArguments } from '../../../base/resp/split-arguments.js';
 import { toBinary, toText } from '../../../base/text/binary-text.js';
 import { quote, quoteBytes } from '../../../base/text/printable.js';
-import { SETTING_NAMES } from '../../../cluster/api/settings.js';
-import { SHARD_WORDS } from '../../../contracts/report/node-names.js';
-import type { CommandFlag } from '../../cli/command-table.js';
+import { type KnownNames, nextWord } from '../../cli/completion/next-word.js';
 import { HELP_TOPICS } from '../session/help.js';
 import { DEFINITIONS } from '../session/settings.js';
-import type { FoundVerb, Verbs } from '../session/verbs.js';
+import type { Verbs } from '../session/verbs.js';
 import type { Completion } from './candidates.js';
 import type { FoundNames, NameQuery } from './name-search.js';
-import { nextArgument, typedVerb } from './typed-verb.js';
 import { typedWords } from './words.js';
 
 /** Looks up names and keys. Never rejects. */
-export interface Lookups {
-  readonly nodes: () => readonly string[];
-  readonly clusters: () => readonly string[];
+export interface Lookups extends KnownNames {
   readonly names: (query: NameQuery) => Promise<FoundNames>;
 }
 
@@ -40,10 +35,7 @@ const KEY: WantedName = { hash: null, lead: '' };
 /** The first bytes of a character in UTF-8, without its last one. */
 const CUT_CHARACTER = /(?:[\xc2-\xf4]|[\xe0-\xf4][\x80-\xbf]|[\xf0-\xf4][\x80-\xbf]{2})$/;
 
-const SELECTORS = ['leader', 'followers', 'random', 'minority', 'majority', 'all'];
 const SHARD_SELECTOR = /^(?:leader|followers|replicas):key=/;
-const ONE_NODE = ['leader', 'random'];
-const CONDITIONS = ['leader', 'healthy', 'converged', 'commit>='];
 const QUOTED = /[\s"'\\\p{Cc}\p{Cf}]|^$/u;
 
 /** `line` ends at the cursor. */
@@ -100,8 +92,9 @@ function offer(before: readonly string[], prefix: string, verbs: Verbs, lookups:
     if (takesField(first, before.length)) return { hash: toBinary(before[1] ?? ''), lead: '' };
     return takesKey(first, before.length) ? KEY : [];
   }
-  const after = afterVerb(found, before, prefix, lookups);
-  return 'lead' in after ? after : [...seconds, ...after];
+  const next = nextWord(found.entry, before.slice(found.length), prefix, lookups);
+  if (next === 'key') return KEY;
+  return typeof next === 'string' ? seconds : [...seconds, ...next];
 }
 
 function isInCapitals(word: string): boolean {
@@ -130,51 +123,10 @@ function helpWords(typed: readonly string[], verbs: Verbs): readonly string[] {
   return verbs.commandsOf(typed[0] ?? '').map((entry) => entry.name.split(' ')[1] ?? '');
 }
 
-function afterVerb(
-  { entry, length }: FoundVerb,
-  before: readonly string[],
-  prefix: string,
-  lookups: Lookups,
-): Offer {
-  const typed = typedVerb(entry, before.slice(length));
-  if (typed.openFlag !== null) return flagValues(typed.openFlag, lookups);
-  if (prefix.startsWith('-') && !typed.flagsEnded) {
-    return entry.flags.filter((flag) => !typed.usedFlags.has(flag.name)).map((flag) => `--${flag.name}`);
-  }
-  switch (nextArgument(typed)?.name) {
-    case 'key':
-    case 'keys':
-    case 'prefix':
-      return KEY;
-    case 'selector':
-    case 'nodes':
-      return [...lookups.nodes(), ...SELECTORS, ...shardSelectors(prefix)];
-    case 'node':
-      return [...lookups.nodes(), ...ONE_NODE];
-    case 'setting':
-      return SETTING_NAMES;
-    default:
-      return [];
-  }
-}
-
-/** Only once the word and its colon are typed, since most clusters have no shards. */
-function shardSelectors(prefix: string): readonly string[] {
-  return prefix.includes(':') ? SHARD_WORDS.map((word) => `${word}:key=`) : [];
-}
-
-function flagValues({ choices, name, valueName }: CommandFlag, lookups: Lookups): readonly string[] {
-  if (choices.length > 0) return choices;
-  if (name === 'at') return [...lookups.nodes(), ...ONE_NODE];
-  if (valueName === 'NODE') return lookups.nodes();
-  if (name === 'cluster' || valueName === 'CLUSTER') return lookups.clusters();
-  return name === 'for' ? CONDITIONS : [];
-}
-
 function settingValues(name: string, lookups: Lookups): readonly string[] {
   if (name === 'cluster') return lookups.clusters();
   const choices = Object.hasOwn(DEFINITIONS, name) ? (DEFINITIONS[name]?.choices ?? []) : [];
-  return name === 'at' ? [...choices, ...lookups.nodes()] : choices;
+  return name === 'at' ? [...choices, ...lookups.nodes(null)] : choices;
 }
 
 /** Whether a Redis command takes a key at `position`; the first argument has position 1. */

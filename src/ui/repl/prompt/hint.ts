@@ -1,10 +1,10 @@
 /** The dim text after the cursor, as in redis-cli: the arguments and flags that may follow. */
 
 import { redisSyntax } from '../../../base/resp/catalog/catalog.js';
-import type { CommandArgument, CommandFlag } from '../../cli/command-table.js';
+import type { CommandArgument, CommandFlag } from '../../cli/command-entry.js';
+import { nextArgument, type TypedVerb, typedVerb } from '../../cli/completion/typed-verb.js';
 import { DEFINITIONS } from '../session/settings.js';
 import type { Verbs } from '../session/verbs.js';
-import { nextArgument, type TypedVerb, typedVerb } from './typed-verb.js';
 import { typedWords } from './words.js';
 
 /** Not shown, since every command has them and few lines need them. */
@@ -48,7 +48,9 @@ function verbText(typed: TypedVerb, isTyping: boolean): string {
   const args = [...entry.arguments.slice(argumentCount).map(argumentText), ...repeated];
   const flags = flagsEnded
     ? []
-    : entry.flags.filter((flag) => !usedFlags.has(flag.name) && !GLOBAL_FLAGS.has(flag.name)).map(flagText);
+    : entry.flags
+        .filter((flag) => !flag.isHidden && !usedFlags.has(flag.name) && !GLOBAL_FLAGS.has(flag.name))
+        .map(flagText);
   return [...args, ...flags].join(' ');
 }
 

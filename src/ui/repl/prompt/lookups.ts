@@ -3,28 +3,25 @@
  * rejects.
  */
 
-import { attempt } from '../../../base/errors/user-error.js';
 import type { BinaryString } from '../../../base/resp/reply.js';
 import { replyText } from '../../../base/resp/reply-text.js';
 import type { Clusters } from '../../../cluster/api/clusters.js';
 import { readElements } from '../../../cluster/api/collection-pages.js';
 import type { Keys } from '../../../cluster/api/keys.js';
 import { withKeys } from '../../cli/cluster-access.js';
+import { knownNames } from '../../cli/completion/known-names.js';
+import type { KnownNames } from '../../cli/completion/next-word.js';
 import type { LineRunner } from '../session/line-runner.js';
 import type { SettingValues } from '../session/settings.js';
-import type { Lookups } from './complete.js';
 import { NameSearch } from './name-search.js';
 
 const FIELDS_AT_ONCE = 1000;
 
-export function lookUpNames(
-  clusters: Clusters,
-  settings: SettingValues,
-): Pick<Lookups, 'nodes' | 'clusters'> {
-  return {
-    nodes: () => attempt(() => (clusters.find(settings.cluster)?.nodes ?? []).map(({ id }) => id)) ?? [],
-    clusters: () => attempt(() => clusters.names()) ?? [],
-  };
+export function lookUpNames(clusters: Clusters, settings: SettingValues): KnownNames {
+  return knownNames(
+    () => clusters,
+    () => settings.cluster,
+  );
 }
 
 export function searchOn(runner: LineRunner): NameSearch {

@@ -11,7 +11,7 @@ import { isFollowed, nameOf } from '../../../cluster/api/connection-commands.js'
 import { type KeyUse, keyUseOf } from '../../../cluster/api/key-use.js';
 import type { Access } from '../../cli/cluster-access.js';
 import type { LastDiffs } from '../../cli/command-context.js';
-import { worksOnKeys } from '../../cli/command-table.js';
+import { worksOnKeys } from '../../cli/command-entry.js';
 import { replyTable } from '../../cli/keys/collection-table.js';
 import { followReplies } from '../../cli/keys/follow-replies.js';
 import { lookForLeader } from '../prompt/leader-watch.js';

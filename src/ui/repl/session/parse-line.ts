@@ -10,7 +10,7 @@ import { splitArguments } from '../../../base/resp/split-arguments.js';
 import { toBinary } from '../../../base/text/binary-text.js';
 import { isJson } from '../../../base/text/json-lines.js';
 import { visible } from '../../../base/text/printable.js';
-import { typedVerb } from '../prompt/typed-verb.js';
+import { typedVerb } from '../../cli/completion/typed-verb.js';
 import { meansRedis } from './shared-names.js';
 import type { Verbs } from './verbs.js';
 

@@ -6,8 +6,8 @@ import { formatDuration, parseDuration, WAIT_MS_MAX } from '../../../base/text/d
 import { checkClusterName } from '../../../cluster/api/clusters.js';
 import { SWITCH_VALUES, SWITCHES, type Switch, type SwitchName } from '../../../cluster/api/settings.js';
 import { CONSISTENCIES, type Consistency } from '../../../contracts/report/engines.js';
-import type { CommandEntry } from '../../cli/command-table.js';
-import { typedVerb } from '../prompt/typed-verb.js';
+import type { CommandEntry } from '../../cli/command-entry.js';
+import { typedVerb } from '../../cli/completion/typed-verb.js';
 
 export type Mode = 'text' | 'raw' | 'json';
 export type Timer = 'auto' | 'on' | 'off';

@@ -5,9 +5,9 @@
 import { closest } from '../../../base/errors/did-you-mean.js';
 import { describedCommand } from '../../../base/resp/catalog/catalog.js';
 import { SETTING_NAMES } from '../../../cluster/api/settings.js';
-import type { CommandEntry } from '../../cli/command-table.js';
+import type { CommandEntry } from '../../cli/command-entry.js';
+import { typedVerb } from '../../cli/completion/typed-verb.js';
 import { fitsRedis } from '../../cli/familiar-command.js';
-import { typedVerb } from '../prompt/typed-verb.js';
 import type { Verbs } from './verbs.js';
 
 export const RESET_REMARK = 'This resets only the connection. To delete all keys, type: conclave reset';

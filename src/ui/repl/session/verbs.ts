@@ -1,7 +1,8 @@
 /** Finds the conclave command that a line starts with. */
 import { describedCommand } from '../../../base/resp/catalog/catalog.js';
 import { missingCommand } from '../../../base/resp/catalog/missing-commands.js';
-import type { CommandEntry, CommandTable } from '../../cli/command-table.js';
+import type { CommandEntry } from '../../cli/command-entry.js';
+import type { CommandTable } from '../../cli/command-table.js';
 
 export interface FoundVerb {
   readonly entry: CommandEntry;

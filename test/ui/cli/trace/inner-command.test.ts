@@ -1,13 +1,14 @@
 /** Resolves the words after "--" to the command to be traced. */
 import { describe, expect, it } from 'vitest';
-import type { CommandEntry, CommandTable } from '../../../../src/ui/cli/command-table.js';
+import type { CommandEntry } from '../../../../src/ui/cli/command-entry.js';
+import type { CommandTable } from '../../../../src/ui/cli/command-table.js';
 import { innerCommand } from '../../../../src/ui/cli/trace/inner-command.js';
 
 const entry = (name: string, ...flags: string[]): CommandEntry => ({
   name,
   summary: '',
   arguments: [],
-  flags: flags.map((flag) => ({ name: flag, letter: null, valueName: null, choices: [] })),
+  flags: flags.map((flag) => ({ name: flag, spellings: [`--${flag}`], valueName: null, choices: [] })),
 });
 const table: CommandTable = {
   entries: [entry('exec', 'at'), entry('put', 'at', 'ttl'), entry('status'), entry('trace', 'at')],

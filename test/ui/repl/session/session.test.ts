@@ -236,7 +236,7 @@ describe('Ctrl-C', () => {
 
   test('returns after a second if the command does not react', async () => {
     let write = (_: string): void => undefined;
-    const flags = [{ name: 'json', letter: null, valueName: null, choices: [] }];
+    const flags = [{ name: 'json', spellings: ['--json'], valueName: null, choices: [] }];
     const table: CommandTable = {
       entries: [{ name: 'wait', summary: '', arguments: [], flags }],
       standalone: [],
