@@ -68,11 +68,11 @@ export class History {
   }
 
   /** Checks the keys that have had answers since the last call. */
-  check(): Finding | null {
+  check(stepsMax = STEPS_MAX): Finding | null {
     for (const key of this.uncheckedKeys) {
       this.uncheckedKeys.delete(key);
       const calls = this.byKey.get(key) ?? [];
-      const result = checkHistory(calls.flatMap(operationOf), { stepsMax: STEPS_MAX });
+      const result = checkHistory(calls.flatMap(operationOf), { stepsMax });
       this.isUndecided ||= result.verdict === 'Unknown';
       if (result.verdict === 'Illegal') return findingOf(result.violation, calls);
     }
