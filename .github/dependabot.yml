@@ -15,7 +15,6 @@ updates:
     ignore:
       # These versions need Node.js 22, and conclave supports Node.js 20.
       - { dependency-name: "@oclif/core", versions: [">=5"] }
-      - { dependency-name: "@oclif/plugin-autocomplete", versions: [">=3.3"] }
       - { dependency-name: "@oclif/plugin-help", versions: [">=7"] }
       - { dependency-name: "@vitest/coverage-v8", versions: [">=5"] }
       - { dependency-name: conf, versions: [">=16"] }

@@ -5,7 +5,16 @@
  * Loading about two hundred small modules took longer than everything else in `conclave get`,
  * and half of a node's startup time.
  */
-import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  cpSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { basename, dirname, join, parse, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { rolldown } from 'rolldown';
@@ -26,10 +35,7 @@ const { dependencies } = JSON.parse(readFileSync(join(root, 'package.json'), 'ut
 const installed = Object.keys(dependencies).map((name) => new RegExp(`^${name}(/|$)`));
 
 /** oclif loads only plugins that are dependencies, so the commands of these are bundled like ours. */
-const PLUGINS = [
-  import.meta.resolve('@oclif/plugin-autocomplete'),
-  import.meta.resolve('@oclif/plugin-help'),
-];
+const PLUGINS = [import.meta.resolve('@oclif/plugin-help')];
 
 /** The entry points for the commands in the manifest of a plugin. `main`: the URL of its lib/index.js. */
 function commandsOfPlugin(main) {
@@ -120,7 +126,6 @@ const cli = {
   help: 'src/ui/cli/help.ts',
   'command-not-found': 'src/ui/cli/command-not-found.ts',
   ...Object.fromEntries(PLUGINS.flatMap(commandsOfPlugin)),
-  // These come last, since `autocomplete script` replaces the command of the plugin.
   ...Object.fromEntries(commands.map((name) => [`commands/${name}`, `commands/${name}.ts`])),
 };
 /** One file for what `get` imports, like most commands, since opening many files takes longer than parsing them. */
@@ -260,5 +265,8 @@ const modules = [
     noBytecode,
   ])),
 ];
+cpSync(join(root, SOURCES_BY_FOLDER['shell-scripts']), join(root, 'dist', 'shell-scripts'), {
+  recursive: true,
+});
 rmSync(join(root, 'dist', 'code-cache'), { recursive: true, force: true, maxRetries: 3 });
 writeFileSync(join(root, 'dist', 'LICENSES.txt'), licensesOf(modules));

@@ -9,6 +9,7 @@ export const WORKERS = {
   'simulation-worker': 'src/verify/sim/campaigns/worker.ts',
   'bench-worker': 'src/verify/bench/load/worker.ts',
   'bench-answering-server': 'src/verify/bench/answering/server.ts',
+  complete: 'src/ui/cli/completion/main.ts',
 };
 
 export const HELPERS = {
@@ -28,6 +29,7 @@ export const PROGRAMS = { ...WORKERS, ...HELPERS, ...SERVERS };
 /** By the name of a folder in dist that is used as a whole. */
 export const SOURCES_BY_FOLDER = {
   adapters: 'src/verify/explore/adapters',
+  'shell-scripts': 'src/ui/cli/completion/scripts',
   slides: 'src/ui/learn/play/page/browser',
   timeline: 'src/verify/torture/timeline/page',
 };

@@ -1,13 +1,9 @@
-/** `conclave autocomplete script`. It replaces the command of oclif's plugin, which does not quote its paths. */
-import { join } from 'node:path';
+/** `conclave autocomplete script`. */
 import { string } from '@oclif/core/args';
 import { parseChoice } from '../../src/base/errors/did-you-mean.js';
-import { shellWord } from '../../src/base/text/shell-word.js';
 import { BaseCommand } from '../../src/ui/cli/base-command.js';
-import { powerShellWord } from '../../src/ui/cli/env/shell-text.js';
+import { loadingLine, SHELLS } from '../../src/ui/cli/completion/shell-setup.js';
 import { WITHOUT_CLUSTER } from '../../src/ui/cli/flags/ignored-flags.js';
-
-const SHELLS = ['bash', 'zsh', 'powershell'] as const;
 
 export default class AutocompleteScript extends BaseCommand {
   static override hidden = true;
@@ -29,14 +25,7 @@ export default class AutocompleteScript extends BaseCommand {
   async run(): Promise<unknown> {
     const { args } = await this.parse(AutocompleteScript);
     const shell = parseChoice(args.shell ?? this.config.shell, SHELLS);
-    const folder = join(this.config.cacheDir, 'autocomplete', 'functions', shell);
-    // The plugin's instructions name this variable.
-    const path = `CONCLAVE_AC_${shell.toUpperCase()}_SETUP_PATH`;
-    const script = {
-      bash: `${path}=${shellWord(join(folder, 'conclave.bash'))} && test -f "$${path}" && source "$${path}";`,
-      zsh: `${path}=${shellWord(folder)} && fpath=("$${path}" $fpath) && autoload -Uz compinit && compinit;`,
-      powershell: `. ${powerShellWord(join(folder, 'conclave.ps1'))}`,
-    }[shell];
+    const script = loadingLine(this.config.cacheDir, shell);
     this.print(`\n${script} # conclave autocomplete setup\n`);
     return { script };
   }

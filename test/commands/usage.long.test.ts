@@ -25,7 +25,7 @@ const manifest: { readonly commands: Readonly<Record<string, ManifestCommand>> }
   readFileSync(new URL('../../oclif.manifest.json', import.meta.url), 'utf8'),
 );
 
-const OF_PLUGINS = ['help', 'autocomplete', 'autocomplete:create'];
+const OF_PLUGINS = ['help'];
 const ownCommands = Object.entries(manifest.commands).filter(([id]) => !OF_PLUGINS.includes(id));
 
 test('every command has a summary, a description and examples, and describes its flags', () => {

@@ -93,6 +93,7 @@ test('types, licences, styles and the manifest of the commands are packed', () =
     'conclave.schema.json',
     'dist/LICENSES.txt',
     'oclif.manifest.json',
+    'dist/shell-scripts/_conclave',
     'dist/slides/style.css',
     'dist/timeline/style.css',
   ];

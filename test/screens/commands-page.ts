@@ -32,7 +32,7 @@ export function commandsPage(): string {
     INTRODUCTION,
     ...groups.flatMap((group) => [`## ${group.title}`, group.commands.map(indexLine).join('\n')]),
     '## Global flags',
-    'Every command except `autocomplete` takes these, before or after its name.',
+    'Every command takes these, before or after its name.',
     Object.values(commands[0]!.flags).filter(isGlobal).map(flagLine).join('\n'),
     ...commands.flatMap(sectionOf),
   ];

@@ -85,7 +85,7 @@ export function tableColumnsOf({ showsTables }: Pick<CommandContext, 'showsTable
 
 /** For a command that has its own process. */
 export const processContext: CommandContext = {
-  /** The only place that chooses the backend. */
+  /** The only place where a command chooses the backend. */
   get clusters() {
     return LocalClusters.of(process.env);
   },

@@ -18,7 +18,7 @@ export interface CommandTable {
 
 /** Commands are loaded only when they run. */
 export function commandTableOf(config: Config): CommandTable {
-  // The commands of oclif's plugins, `help` and `autocomplete`, lack the flags of `BaseCommand`.
+  // `help` comes from a plugin of oclif, so it lacks the flags of `BaseCommand`.
   const own = config.commands.filter((command) => 'cluster' in command.flags && !command.hidden);
   const byName = (one: CommandEntry, other: CommandEntry): number => (one.name < other.name ? -1 : 1);
   return {

@@ -5,9 +5,7 @@ import { formatRootHelp } from '../../../src/ui/cli/root-help.js';
 import { configInProcess } from './commands-in-process.js';
 
 const config = await configInProcess();
-// The visible command of this topic belongs to a plugin, which is not loaded here.
-const commands = config.commands.filter(({ id }) => !id.startsWith('autocomplete'));
-const topics = config.topics.filter(({ name }) => name !== 'autocomplete');
+const { commands, topics } = config;
 const ids = commands.map(({ id }) => id);
 const listed = [
   ...commands.map(({ id, summary = '' }) => ({ id, summary })),
@@ -19,7 +17,7 @@ const pageAt = (columns: number): string =>
   formatRootHelp('A cluster manager', listed, (_, text) => text, columns);
 
 test('every command is in exactly one group', () => {
-  const grouped = COMMAND_GROUPS.flatMap(({ names }) => names).filter((name) => name !== 'autocomplete');
+  const grouped = COMMAND_GROUPS.flatMap(({ names }) => names);
   expect(grouped.toSorted()).toEqual([...new Set(ids.map((id) => id.split(':')[0] ?? ''))].sort());
 });
 
