@@ -6,8 +6,8 @@ import { fileURLToPath } from 'node:url';
 import { execa } from 'execa';
 
 const PROJECT = fileURLToPath(new URL('../..', import.meta.url));
-/** A release borrows the packages of the project or of this release if it can, because installing takes longer than building. */
-const LENDING_RELEASE = '925ddaf8';
+/** A release borrows the packages of the project or of one of these releases if it can, because installing takes longer than building. */
+const LENDING_RELEASES = ['7c832f9b', '925ddaf8'];
 /**
  * These packages build, check or test a release, so their versions may differ. A release also loads ioredis to move keys to or
  * from Redis, but no test has an earlier release do that.
@@ -53,8 +53,12 @@ export async function buildRelease(commit: string): Promise<string> {
 
 async function lenderOf(commit: string, release: string): Promise<string | null> {
   if (hasSameDependencies(release, PROJECT)) return PROJECT;
-  const older = commit === LENDING_RELEASE ? null : await buildRelease(LENDING_RELEASE);
-  return older !== null && hasSameDependencies(release, older) ? older : null;
+  if (LENDING_RELEASES.includes(commit)) return null;
+  for (const other of LENDING_RELEASES) {
+    const lender = await buildRelease(other);
+    if (hasSameDependencies(release, lender)) return lender;
+  }
+  return null;
 }
 
 /** Whether the lender has every library of the release in the same version. */
