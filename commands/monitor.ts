@@ -23,7 +23,7 @@ A client without a name is shown by the port of its connection, as in :53988. A 
 
 If the output is read too slowly, commands are skipped, and a line says how many. With --json, each line is an object whose "type" is "command", "missed" or "notice". A notice says when the nodes are followed, or when one is lost.
 
-Exits with code 0 after --limit commands, or after --time if there is no --limit. Exits with 1 if --time ends before --limit is reached, and with 130 on Ctrl-C. For earlier slow commands, run "conclave exec SLOWLOG GET".`;
+Exits with code 0 after --limit commands, or after --time if there is no --limit. Exits with 1 if --time ends before --limit is reached or while no node answers, and with 130 on Ctrl-C. For earlier slow commands, run "conclave exec SLOWLOG GET".`;
   static override examples = [
     '<%= config.bin %> monitor',
     "<%= config.bin %> monitor --match 'session:*' --commands SET,DEL",
@@ -59,6 +59,7 @@ Exits with code 0 after --limit commands, or after --time if there is no --limit
     const isWanted = compileFilter({ ...flags, slowerThanMs: flags['slower-than'] });
     const backend = await this.wokenBackend({ ...flags, timeout: undefined });
     const limits = new FollowLimits(flags);
+    const followed = new Set<string>();
     const showCounted = (seen: SeenCommand | MissedCommands): void => {
       if (limits.isReached) return;
       this.show(seen);
@@ -72,6 +73,7 @@ Exits with code 0 after --limit commands, or after --time if there is no --limit
       const stream = await backend.observer.followCommands({
         onSeen,
         onNotice: (text) => this.note(text),
+        onState: (node, isFollowed) => (isFollowed ? followed.add(node) : followed.delete(node)),
       });
       signal.addEventListener('abort', () => stream.close(), { once: true });
       if (signal.aborted) stream.close();
@@ -79,7 +81,7 @@ Exits with code 0 after --limit commands, or after --time if there is no --limit
       await stream.ended;
     };
     await this.followCluster(backend, (interrupted) => limits.run(interrupted, follow));
-    limits.requireMet('commands');
+    limits.requireMet('commands', followed.size > 0);
   }
 
   /** An error is one line, too. */

@@ -22,7 +22,7 @@ With shards, a prefix without a hash tag covers all of them, and each has its ow
 
 With a command after "--", runs it for one change after the other instead. It gets the value on standard input, and CONCLAVE_WATCH_REVISION, CONCLAVE_WATCH_TYPE and CONCLAVE_WATCH_KEY in its environment.
 
-Exits with code 0 after --limit changes, or after --time if there is no --limit. Exits with 1 if --time ends before --limit is reached (TIMEOUT), the next changes are no longer in the history (COMPACTED) or the engine is paxos, with 130 on Ctrl-C, and with the code of the command if that fails. A command that is running when --time ends may finish.`;
+Exits with code 0 after --limit changes, or after --time if there is no --limit. Exits with 1 if --time ends before --limit is reached or while no node answers (TIMEOUT), the next changes are no longer in the history (COMPACTED) or the engine is paxos, with 130 on Ctrl-C, and with the code of the command if that fails. A command that is running when --time ends may finish.`;
   static override usage =
     'watch (KEY | --prefix TEXT) [--from REVISION | --initial] [--limit COUNT] [--time TIME] [--db DATABASE] [--at NODE] [-- COMMAND...]';
   static override examples = [
@@ -69,11 +69,11 @@ Exits with code 0 after --limit changes, or after --time if there is no --limit.
         '--timeout limits only the wait for the cluster. To limit the wait for changes, add --time.\n',
       );
     const limits = new FollowLimits(flags);
-    let wasLive = false;
+    let isLive = false;
     let position: readonly number[] | undefined;
     const onState = (state: WatchState): void => {
       if (state.kind === 'live' && !initial) position ??= state.revisions?.map((revision) => revision + 1);
-      wasLive ||= state.kind === 'live';
+      isLive = state.kind === 'live';
       this.remark(stateLine(state));
     };
     const access = await this.access({ ...flags, consistency: 'linearizable' });
@@ -92,7 +92,7 @@ Exits with code 0 after --limit changes, or after --time if there is no --limit.
       ),
     ).finally(() => program?.supervisor.dismiss());
     if (position !== undefined) this.remark(`To continue: --from ${position.join(',')}\n`);
-    limits.requireMet('changes', wasLive);
+    limits.requireMet('changes', isLive);
   }
 
   /** An error is one line, too. */

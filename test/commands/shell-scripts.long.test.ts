@@ -101,7 +101,11 @@ test('a cluster in another home leaves the ports of a killed node alone, and env
   const other = new Conclave();
   onTestFinished(() => other.remove());
   await output('node kill n1');
-  expect(await conclave.run(['watch', 'k', '--time', '100ms'])).toMatchObject({ code: 1 });
+  for (const words of [['watch', 'k'], ['monitor']])
+    expect(await conclave.run([...words, '--time', '100ms'])).toMatchObject({
+      code: 1,
+      stderr: expect.stringContaining('while no node answered'),
+    });
   await other.run(['up', '-n', '1'], { env: { CONCLAVE_BASE_PORT: String(awaited.nodes[0]?.port) } });
   expect(await output('node start n1')).toContain('n1 started');
   expect(await other.run(['env'])).toMatchObject({ code: 0, stderr: '' });

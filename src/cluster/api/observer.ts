@@ -83,6 +83,8 @@ export interface FollowedCommands {
   readonly onSeen: (seen: SeenCommand | MissedCommands) => void;
   /** Gets a sentence when a node can no longer be followed, or can again. */
   readonly onNotice: (text: string) => void;
+  /** Called after each attempt to follow a node, and when its connection ends. */
+  readonly onState?: (node: string, isFollowed: boolean) => void;
 }
 
 export interface EventStream {

@@ -71,6 +71,7 @@ export class ClusterCommands implements EventStream {
     const note = (problem: string | null): void => {
       if (problem !== notice && !signal.aborted)
         this.options.onNotice(problem ?? `${id} answers, and its commands are shown.`);
+      if (!signal.aborted) this.options.onState?.(id, problem === null);
       notice = problem;
       tried();
     };

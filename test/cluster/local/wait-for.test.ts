@@ -8,6 +8,8 @@ import { CommitTracker } from '../../../src/cluster/local/state/commit-tracker.j
 import { type ObservedNode, summarize } from '../../../src/cluster/local/state/status.js';
 import { requirementOf, waitFor } from '../../../src/cluster/local/state/wait-for.js';
 import type { NodeReport } from '../../../src/contracts/report/node-report.js';
+import { clusterRecord } from './cluster-record.js';
+import { freePort } from './free-ports.js';
 import { awaitEveryAnswer, World } from './world.js';
 
 const record = { name: 'default', engine: 'raft', members: [] } as unknown as ClusterRecord;
@@ -181,4 +183,13 @@ test('a node that is down cannot lead, and the error says how to start it', asyn
     message: 'n2 is stopped, so it cannot lead.',
     hint: 'Run: conclave node start n2',
   });
+});
+
+test('a wait for a cluster that a failed start has removed gives no advice on its data', async () => {
+  const world = new World();
+  onTestFinished(() => world.remove());
+  const record = clusterRecord([{ id: 'n1', host: '127.0.0.1', clientPort: await freePort() }]);
+  await expect(
+    waitFor(world.home, record, requirementOf(parseCondition('healthy'), 'raft'), 1),
+  ).rejects.toThrow('"default" was removed meanwhile');
 });

@@ -13,6 +13,7 @@ import { answerTimeoutMs } from '../../api/timeouts.js';
 import type { ClusterRecord } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
 import { readLock } from '../registry/operation-lock.js';
+import { isThere } from '../registry/presence.js';
 import { presentRecord } from '../registry/present-record.js';
 import { isFollowed, missingRound } from './confirm.js';
 import { endpointStatus, withEndpoint } from './endpoint-status.js';
@@ -75,6 +76,12 @@ export async function waitFor(
     if (missing === null) return withEndpoint(summarize(record, nodes), endpoint);
     if (deadline.isOver) {
       const timedOut = `Timed out after ${durationText(timeoutMs)} waiting for "${requirement.name}"`;
+      if (isStopped({ nodes }) && !isThere(home.clusterFolder(record.name)))
+        throw new UserError(
+          'TIMEOUT',
+          `${timedOut}: "${record.name}" was removed meanwhile.`,
+          'If "conclave up" has failed, its output says why.',
+        );
       const isSilent = missing === missingAnswers(settledAmong(nodes));
       const diagnosis = isSilent
         ? describeProblem(home, record, groupTroubles(nodes))

@@ -48,17 +48,22 @@ export class FollowLimits {
     await work(signal).finally(() => this.reached.abort());
   }
 
-  /** Throws `TIMEOUT` if the time ran out before the limit was reached, or before the cluster had answered at all. */
-  requireMet(counted: string, hasAnswered = true): void {
-    const { limit = 0, time = 0 } = this.limits;
-    if (!this.isTimeUp || (hasAnswered && this.seen >= limit)) return;
-    const state = hasAnswered
-      ? `with ${this.seen} of ${limit} ${counted}`
-      : 'before the cluster had answered';
-    throw new UserError(
-      'TIMEOUT',
-      `Timed out after ${durationText(time)}, ${state}.`,
-      'To wait longer, raise --time.',
-    );
+  /** Throws `TIMEOUT` if the time ran out before the limit was reached, or while the command could not see the cluster. */
+  requireMet(counted: string, isConnected: boolean): void {
+    const { limit, time = 0 } = this.limits;
+    if (!this.isTimeUp || this.seen === limit) return;
+    const timedOut = `Timed out after ${durationText(time)}`;
+    if (!isConnected)
+      throw new UserError(
+        'TIMEOUT',
+        `${timedOut} while no node answered, so ${counted} may be missing.`,
+        'Check the cluster with "conclave status".',
+      );
+    if (limit !== undefined)
+      throw new UserError(
+        'TIMEOUT',
+        `${timedOut}, with ${this.seen} of ${limit} ${counted}.`,
+        'To wait longer, raise --time.',
+      );
   }
 }

@@ -30,7 +30,8 @@ export function parsePattern(text: string): RegExp {
 
 export const sinceFlag = custom<number>({
   parse: reading((text) => parseSince(text, Date.now())),
-  description: 'Show only what happened since this time: an age such as 5m, or a date.',
+  description:
+    'Show only what happened since this time: an age such as 5m, or a date such as 2026-03-01T14:02.',
   helpValue: 'TIME',
 });
 
