@@ -3,7 +3,7 @@
  * import into a call of a getter, which makes the simulator and the store several times slower, and takes long for so many files.
  */
 import { readdirSync } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { build } from 'rolldown';
 import type { Plugin } from 'vitest/config';
@@ -12,8 +12,19 @@ const ROOT = fileURLToPath(new URL('..', import.meta.url));
 const OUTPUT = join(ROOT, 'dist', 'modules');
 const TYPESCRIPT = /\.tsx?$/;
 
+const PACKAGE = /^(?!@oxc-project\/runtime|src\/|commands\/|test\/)[\w@#]/;
+/** These are compiled too, as for the package: Ink loads hundreds of files that it does not use, and React's development build is slow. */
+const INK_AND_REACT = /^(ink|ink-testing-library|react)(\/|$)/;
+const INK_FOR_TESTS = 'test/ui/ink.ts';
+
 /** Matches the compiled files, which Vitest must leave to Node.js. */
 export const NATIVE_SOURCES = /\/dist\/modules\//;
+
+function isLeftOut(id: string, importer = ''): boolean {
+  // Ink loads this file only for those who develop Ink.
+  if (importer.includes('/node_modules/')) return id === './devtools.js';
+  return PACKAGE.test(id) && !INK_AND_REACT.test(id);
+}
 
 /** Compiles the sources, and returns the plugin that leads the imports of tests to the result. */
 export async function nativeSources(): Promise<Plugin> {
@@ -23,18 +34,21 @@ export async function nativeSources(): Promise<Plugin> {
         join(folder, file),
       ),
     )
-    .filter((file) => TYPESCRIPT.test(file));
+    .filter((file) => TYPESCRIPT.test(file))
+    .concat(INK_FOR_TESTS);
   await build({
     cwd: ROOT,
     input: sources,
     platform: 'node',
-    external: /^(?!@oxc-project\/runtime|src\/|commands\/)[\w@#]/,
-    treeshake: false,
+    external: isLeftOut,
+    transform: { define: { 'process.env.NODE_ENV': '"production"' } },
     logLevel: 'silent',
     output: {
       dir: OUTPUT,
       preserveModules: true,
       preserveModulesRoot: ROOT,
+      // Within a folder of that name, Node.js would take the files for CommonJS.
+      entryFileNames: ({ name }) => `${name.replaceAll('node_modules', 'packages')}.js`,
       sourcemap: true,
       sourcemapExcludeSources: true,
     },
@@ -46,6 +60,10 @@ export async function nativeSources(): Promise<Plugin> {
     name: 'native-sources',
     enforce: 'pre',
     async resolveId(id, importer, options) {
+      // Most imports name a source by a relative path, which needs no search.
+      const named =
+        id.startsWith('.') && compiled.get(join(dirname(importer ?? ''), id.replace(/\.js$/, '.ts')));
+      if (named) return named;
       const resolved = await this.resolve(id, importer, options);
       return compiled.get(resolved?.id ?? '') ?? resolved;
     },

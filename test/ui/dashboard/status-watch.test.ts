@@ -1,9 +1,8 @@
 /** The view of `status --watch`: the header and the nodes of the dashboard. */
 import { stripVTControlCharacters } from 'node:util';
-import { renderToString } from 'ink';
-import { createElement } from 'react';
 import { expect, test } from 'vitest';
 import { StatusWatch } from '../../../src/ui/dashboard/status-watch.js';
+import { createElement, renderToString } from '../ink.js';
 import { HEALTHY, LEADERLESS, reported } from './cluster.js';
 import { Desk } from './hand-fed-source.js';
 

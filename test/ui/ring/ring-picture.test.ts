@@ -1,6 +1,5 @@
 /** The picture of the ring, its what-if, and its tour. */
-import { render } from 'ink-testing-library';
-import { createElement } from 'react';
+
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { printedLines, widthOf } from '../../../src/base/text/span.js';
 import { Ring } from '../../../src/protocols/ring/index.js';
@@ -17,6 +16,7 @@ import {
   whatIfAfter,
 } from '../../../src/ui/ring/what-if.js';
 import { UNICODE } from '../../../src/ui/terminal/glyphs.js';
+import { createElement, render } from '../ink.js';
 
 const NODES = ['n1', 'n2', 'n3'];
 const MEMBERS = { all: NODES, running: NODES };

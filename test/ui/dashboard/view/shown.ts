@@ -1,13 +1,12 @@
 /** A dashboard drawn without a terminal, for tests that read its screen and press keys. */
 import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises';
-import { Box, type DOMElement } from 'ink';
-import { render } from 'ink-testing-library';
-import { createElement, createRef } from 'react';
+import type { DOMElement } from 'ink';
 import { expect, onTestFinished } from 'vitest';
 import type { Caption } from '../../../../src/ui/dashboard/source.js';
 import { Dashboard } from '../../../../src/ui/dashboard/view/dashboard.js';
 import { ThemeContext, themeFor } from '../../../../src/ui/dashboard/view/theme.js';
 import { ESCAPE_MS } from '../../../../src/ui/terminal/key-decoder.js';
+import { Box, createElement, createRef, render } from '../../ink.js';
 import type { Desk } from '../hand-fed-source.js';
 
 interface Screen {
