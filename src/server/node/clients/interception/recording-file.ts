@@ -31,7 +31,10 @@ export class RecordingFile {
   private requests = 0;
   private readonly reached = new Set<Limit>();
 
-  constructor(file: string) {
+  constructor(
+    file: string,
+    private readonly frugalRequests = FRUGAL_REQUESTS,
+  ) {
     this.descriptor = openSync(file, 'w', 0o600);
     this.writeCounts({ commands: 0, connections: 0 });
   }
@@ -48,7 +51,7 @@ export class RecordingFile {
   add(request: Omit<SentRequest, 'digest'>, digest: () => string): number | null {
     const name = kindOfRequest(request);
     const kind = this.kinds.get(name) ?? { noted: 0, last: null };
-    const isFrugal = this.requests >= FRUGAL_REQUESTS || this.bytes >= FRUGAL_BYTES;
+    const isFrugal = this.requests >= this.frugalRequests || this.bytes >= FRUGAL_BYTES;
     if (!this.hasRoom || (isFrugal && kind.noted >= FRUGAL_KIND_REQUESTS)) {
       this.noteLimit('requests');
       if (kind.last !== null) this.write({ type: 'enough', number: kind.last });

@@ -10,20 +10,20 @@ import { sent } from '../../../../verify/explore/recorded.js';
 
 test('a long recording leaves out only frequent kinds of requests, says so, and needs no closing', () => {
   const folder = mkdtempSync(join(tmpdir(), 'conclave-recording-'));
-  const file = new RecordingFile(join(folder, 'file'));
+  const file = new RecordingFile(join(folder, 'file'), 200);
   onTestFinished(() => {
     file.close();
     rmSync(folder, { recursive: true });
   });
   const add = (name: string, key: string): unknown => file.add(sent(name, key), () => '');
-  for (let number = 0; number < 20_100; number += 1) add('SET', `order:${number}`);
+  for (let number = 0; number < 300; number += 1) add('SET', `order:${number}`);
   for (let number = 0; number < 3; number += 1) add('GET', 'a');
-  file.writeCounts({ commands: 20_103, connections: 1 });
+  file.writeCounts({ commands: 303, connections: 1 });
   const { commands, limits, requests } = decodeRecording([
     `${readFileSync(join(folder, 'file'), 'utf8')}{"cut`,
   ]);
-  expect([commands, limits, requests.length]).toEqual([20_103, ['requests'], 20_003]);
-  expect(requests.findIndex(({ isLastNoted }) => isLastNoted)).toBe(19_999);
+  expect([commands, limits, requests.length]).toEqual([303, ['requests'], 203]);
+  expect(requests.findIndex(({ isLastNoted }) => isLastNoted)).toBe(199);
 });
 
 test('a recording that the disk has cut short says so', () => {

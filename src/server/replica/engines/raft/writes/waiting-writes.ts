@@ -16,14 +16,18 @@ export class WaitingWrites {
   private count = 0;
   private bytes = 0;
 
-  constructor(private readonly timeoutMs: number) {}
+  constructor(
+    private readonly timeoutMs: number,
+    private readonly bytesMax = WAITING_BYTES_MAX,
+    private readonly writesMax = WAITING_WRITES_MAX,
+  ) {}
 
   get isEmpty(): boolean {
     return this.count === 0;
   }
 
   add(batch: WriteBatch): void {
-    if (this.count >= WAITING_WRITES_MAX || this.bytes > WAITING_BYTES_MAX) {
+    if (this.count >= this.writesMax || this.bytes > this.bytesMax) {
       batch.answerAll(tooManyWaiting());
       return;
     }

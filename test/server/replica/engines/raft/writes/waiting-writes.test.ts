@@ -35,11 +35,11 @@ it('each waiting write has its own timeout', () => {
 });
 
 it.each([
-  ['many', 100_000, 1],
-  ['large', 65, 1024 * 1024 - 4],
+  ['many', 100, 1],
+  ['large', 65, 1024 - 4],
 ])('waiting writes are rejected if there are too %s of them, until they are sent', (_what, count, bytes) => {
   replies.length = 0;
-  const waiting = new WaitingWrites(1000);
+  const waiting = new WaitingWrites(1000, 64 * 1024, 100);
   for (const _round of [1, 2]) {
     for (let number = 1; number <= count; number += 1) waiting.add(write(number, bytes));
     expect(replies).toEqual([]);
