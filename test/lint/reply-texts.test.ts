@@ -17,6 +17,7 @@ const MODULES = [
   'base/resp/catalog',
   'server/store',
 ];
+const FOREIGN = /[^\n -~]/;
 
 interface SyntaxNode {
   readonly type: string;
@@ -28,6 +29,8 @@ interface SyntaxNode {
 
 /** The texts that could be sent and have other characters than ASCII. */
 function foreignTexts(path: string, text: string): readonly string[] {
+  // Parsing takes long, and few files have such a character at all.
+  if (!FOREIGN.test(text)) return [];
   const found: string[] = [];
   const visit = (node: unknown): void => {
     if (typeof node !== 'object' || node === null) return;
@@ -35,7 +38,7 @@ function foreignTexts(path: string, text: string): readonly string[] {
     const isEncoded = type === 'CallExpression' && text.startsWith('Buffer.from(', start);
     // The syntax of a command is parsed, and never sent.
     if (isEncoded || type === 'BinaryExpression' || (type === 'Property' && key?.name === 'syntax')) return;
-    if (/[^\n -~]/.test(raw ?? '')) found.push(`${path}: ${raw}`);
+    if (FOREIGN.test(raw ?? '')) found.push(`${path}: ${raw}`);
     for (const part of Object.values(node)) visit(part);
   };
   visit(parseSync(path, text).program);

@@ -140,7 +140,8 @@ export class Chaos {
     const { ballot, key, value } = message;
     const name = `${key} ${ballot.counter} ${ballot.nodeId}`;
     const text = JSON.stringify(value);
-    expect(this.values.get(name) ?? text, `ballot ${name}`).toBe(text);
+    const earlier = this.values.get(name) ?? text;
+    if (earlier !== text) expect.fail(`ballot ${name} has the values ${earlier} and ${text}`);
     this.values.set(name, text);
   }
 

@@ -23,20 +23,23 @@ const WEIGHTED = MAKERS.filter(([name]) => name !== 'jump' && name !== 'multi-pr
 const NODES = Array.from({ length: 10 }, (_, number) => `node-${number}`);
 const KEYS = Array.from({ length: 50_000 }, (_, number) => `key:${number}`);
 
+const ownersIn = (placement: Placement): string[] => KEYS.map((key) => placement.lookup(key));
+
 function countsOf(placement: Placement): Map<string, number> {
   const counts = new Map<string, number>();
-  for (const key of KEYS) counts.set(placement.lookup(key), (counts.get(placement.lookup(key)) ?? 0) + 1);
+  for (const owner of ownersIn(placement)) counts.set(owner, (counts.get(owner) ?? 0) + 1);
   return counts;
 }
 
-function movesOf(before: Placement, after: Placement): { from: string; to: string }[] {
-  return KEYS.map((key) => ({ from: before.lookup(key), to: after.lookup(key) })).filter(
+function movesOf(before: readonly string[], after: Placement): { from: string; to: string }[] {
+  return KEYS.map((key, at) => ({ from: before[at]!, to: after.lookup(key) })).filter(
     ({ from, to }) => from !== to,
   );
 }
 
 describe.each(MAKERS)('%s', (method, make) => {
   const placement = make(NODES);
+  const owners = ownersIn(placement);
 
   test('spreads keys evenly, and treats a string like its bytes', () => {
     const counts = countsOf(placement);
@@ -52,7 +55,7 @@ describe.each(MAKERS)('%s', (method, make) => {
   });
 
   test('adding a node only moves keys to it, except with Maglev', () => {
-    const moves = movesOf(placement, placement.add('node-10'));
+    const moves = movesOf(owners, placement.add('node-10'));
     const stray = moves.filter(({ to }) => to !== 'node-10');
     expect(moves.length / KEYS.length).toBeGreaterThan(0.06);
     expect(moves.length / KEYS.length).toBeLessThan(0.2);
@@ -60,7 +63,7 @@ describe.each(MAKERS)('%s', (method, make) => {
   });
 
   test('removing a node only moves its own keys, except with jump hash and Maglev', () => {
-    const moves = movesOf(placement, placement.remove('node-4'));
+    const moves = movesOf(owners, placement.remove('node-4'));
     const stray = moves.filter(({ from }) => from !== 'node-4');
     if (method === 'jump') expect(new Set(stray.map(({ from }) => from))).toEqual(new Set(['node-9']));
     else if (method !== 'maglev') expect(stray).toEqual([]);
@@ -68,11 +71,11 @@ describe.each(MAKERS)('%s', (method, make) => {
   });
 
   test('removing a node undoes adding it', () => {
-    expect(movesOf(placement, placement.add('x').remove('x'))).toEqual([]);
+    expect(movesOf(owners, placement.add('x').remove('x'))).toEqual([]);
   });
 
   test('the order of the nodes does not matter', () => {
-    expect(movesOf(placement, make([...NODES].reverse()))).toEqual([]);
+    expect(movesOf(owners, make([...NODES].reverse()))).toEqual([]);
     expect(make([...NODES].reverse()).nodes).toEqual(placement.nodes);
   });
 

@@ -100,7 +100,10 @@ describe('the textbook ring', () => {
         })),
       )
       .sort((one, other) => one.token - other.token);
-    return (key) => (ring.find(({ token }) => token >= referenceCrc32(key)) ?? ring[0])?.name;
+    return (key) => {
+      const hash = referenceCrc32(key);
+      return (ring.find(({ token }) => token >= hash) ?? ring[0])?.name;
+    };
   }
 
   test.each([
@@ -110,7 +113,7 @@ describe('the textbook ring', () => {
   ])('%j with %i virtual nodes: 10,000 keys', (names, virtualNodes) => {
     const ring = Ring.of(names, { hash: 'crc32', virtualNodes });
     const expected = textbook(names, virtualNodes);
-    expect(KEYS.map((key) => ring.lookup(key))).toEqual(KEYS.map(expected));
+    expect(KEYS.find((key) => ring.lookup(key) !== expected(key))).toBeUndefined();
   });
 });
 
@@ -122,7 +125,7 @@ describe('ketama', () => {
       const names = Array.from({ length: count }, (_, number) => `10.0.${number}.1:11211`);
       const [ring, reference] = [Ring.of(names, { hash: 'ketama' }), new HashRing(names)];
       expect(ring.table.length).toBe(reference.size);
-      expect(KEYS.map((key) => ring.lookup(key))).toEqual(KEYS.map((key) => reference.get(key)));
+      expect(KEYS.find((key) => ring.lookup(key) !== reference.get(key))).toBeUndefined();
       for (const key of KEYS.slice(0, 200)) {
         expect(ring.preferenceList(key, 3)).toEqual(reference.range(key, 3));
       }
@@ -139,7 +142,7 @@ describe('ketama', () => {
       const nodes = Object.entries(weights).map(([name, weight]) => ({ name, weight }));
       const [ring, reference] = [Ring.of(nodes, { hash: 'ketama' }), new HashRing(weights)];
       expect(ring.table.length).toBe(reference.size);
-      expect(KEYS.map((key) => ring.lookup(key))).toEqual(KEYS.map((key) => reference.get(key)));
+      expect(KEYS.find((key) => ring.lookup(key) !== reference.get(key))).toBeUndefined();
     },
   );
 });

@@ -1,5 +1,6 @@
 /** The model answers like the store, although they share no code. */
 
+import { inspect } from 'node:util';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
@@ -161,8 +162,8 @@ describe('the model', () => {
               })),
             };
             const step = model.step(state, action);
-            const isSame = sameReply(step.reply, answer);
-            expect({ some, answer, isSame }).toEqual({ some, answer, isSame: true });
+            if (!sameReply(step.reply, answer))
+              expect.fail(inspect({ some, store: answer, model: step.reply }, { depth: null }));
             state = step.state;
           }
         }

@@ -19,34 +19,31 @@ const FILLING = [
   ...Array.from({ length: SIZE }, (_, at) => `XADD stream ${at + 1} f v`),
   'XGROUP CREATE stream fresh 0; XGROUP CREATE stream busy 0; XREADGROUP GROUP busy c STREAMS stream >',
 ].join('; ');
-const READS: Readonly<Record<string, string>> = {
-  string: 'GET @',
-  hash: 'HGETALL @',
-  list: 'LRANGE @ 0 -1',
-  set: 'SMEMBERS @',
-  zset: 'ZRANGE @ 0 -1 WITHSCORES',
-  stream: 'XINFO STREAM @ FULL COUNT 0',
+const FILLING_REQUESTS = requestsIn(FILLING, SIZE);
+const READS: Readonly<Record<string, readonly [size: string, value: string]>> = {
+  string: ['STRLEN', 'GET @'],
+  hash: ['HLEN', 'HGETALL @'],
+  list: ['LLEN', 'LRANGE @ 0 -1'],
+  set: ['SCARD', 'SMEMBERS @'],
+  zset: ['ZCARD', 'ZRANGE @ 0 -1 WITHSCORES'],
+  stream: ['XLEN', 'XINFO STREAM @ FULL COUNT 0'],
 };
 
 function stateOf(machine: Machine) {
   const keys = (machine.run('KEYS *') as string[]).sort();
-  const values = JSON.stringify(
-    keys.map((key) => [key, machine.run(`${READS[`${machine.run(`TYPE ${key}`)}`]}`.replace('@', key))]),
-  );
-  const sizes = keys.flatMap((key) =>
-    ['STRLEN', 'HLEN', 'LLEN', 'SCARD', 'ZCARD', 'XLEN'].map(
-      (name) => Number(machine.run(`${name} ${key}`)) || 0,
-    ),
-  );
-  const data = values + keys.map((key) => machine.run(`PTTL ${key}`)).join();
-  return {
-    keys,
-    values,
-    data,
-    size: sizes.reduce((sum, size) => sum + size, 0),
-    bytes: machine.store.dataBytes,
-  };
+  const contents: unknown[] = [];
+  let size = 0;
+  for (const key of keys) {
+    const [readSize, readValue] = READS[`${plain(machine.call('TYPE', key))}`] ?? expect.unreachable();
+    size += Number(machine.call(readSize, key));
+    contents.push([key, machine.run(readValue.replace('@', key))]);
+  }
+  const values = JSON.stringify(contents);
+  const data = values + keys.map((key) => machine.call('PTTL', key)).join();
+  return { keys, values, data, size, bytes: machine.store.dataBytes };
 }
+
+type State = ReturnType<typeof stateOf>;
 
 function isEmpty(reply: Reply): boolean {
   return (
@@ -56,11 +53,11 @@ function isEmpty(reply: Reply): boolean {
   );
 }
 
-function runAndCheck(machine: Machine, words: string[], isRepeat: boolean): void {
+/** Returns the state after the command. */
+function runAndCheck(machine: Machine, words: string[], before: State, isRepeat: boolean): State {
   const [name = ''] = words;
   const { description, lookup } = commandTable.get(name)?.specification ?? expect.unreachable();
   const keys = keysOf(description, words);
-  const before = stateOf(machine);
   const written: string[] = [];
   const stop = machine.store.changes.subscribe({
     changed: ({ changes }) =>
@@ -73,7 +70,7 @@ function runAndCheck(machine: Machine, words: string[], isRepeat: boolean): void
   const hasChanged = before.data !== after.data;
   const write = describedWrite(name);
   if (write === undefined || reply instanceof ErrorReply) expect(hasChanged).toBe(false);
-  if (reply instanceof ErrorReply) return;
+  if (reply instanceof ErrorReply) return after;
 
   const found = keys.map((key) => before.keys.includes(key));
   if (lookup === 'value') expect([reply !== null]).toEqual(found);
@@ -81,7 +78,7 @@ function runAndCheck(machine: Machine, words: string[], isRepeat: boolean): void
   if (lookup === 'count') expect(reply).toBe(found.filter(Boolean).length);
   if (lookup === 'whole') expect([!isEmpty(reply)]).toEqual(found);
   if (lookup === 'page') expect(reply).toEqual([expect.any(String), expect.any(Array)]);
-  if (write === undefined) return;
+  if (write === undefined) return after;
 
   const { effect, growth, proof = '' } = write;
   const holds: Record<WriteEffect, boolean> = {
@@ -115,6 +112,7 @@ function runAndCheck(machine: Machine, words: string[], isRepeat: boolean): void
       200 * words.length + (growth?.(words) ?? 0),
     );
   if (write.isLong) expect(longHandlerOf(name), 'a handler that pauses').not.toBeNull();
+  return after;
 }
 
 test.each([...commandTable.keys()].filter((name) => !isScriptCommand(name)))(
@@ -123,13 +121,14 @@ test.each([...commandTable.keys()].filter((name) => !isScriptCommand(name)))(
     const cases = CASES.filter((each) => commandOf(each) === name);
     expect(cases).not.toEqual([]);
     expect(mayBlock(name)).toBe(commandTable.get(name)?.specification.flags.includes('blocking'));
-    for (const text of cases.flatMap((each) => [each.text, `${FILLING}; ${each.text}`])) {
+    for (const requests of cases
+      .map(({ text }) => requestsIn(text, SIZE))
+      .flatMap((own) => [own, [...FILLING_REQUESTS, ...own]])) {
       const machine = new Machine();
-      const requests = requestsIn(text, SIZE);
       const words = requests.pop() ?? [];
       for (const request of requests) machine.call(...request);
-      runAndCheck(machine, words, false);
-      runAndCheck(machine, words, true);
+      const between = runAndCheck(machine, words, stateOf(machine), false);
+      runAndCheck(machine, words, between, true);
     }
   },
 );

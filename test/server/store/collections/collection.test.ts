@@ -17,7 +17,10 @@ function expectEntries(collection: Collection, expected: readonly Entry[]): void
   collection.forEachBackward(0, collection.size, (key, value) => backward.push([key, value]));
   const packed = collection.pack();
   const forms = [entriesOf(collection), backward.reverse(), entriesOf(Collection.unpack(packed))];
-  expect(forms.map((entries) => entries.join() === expected.join())).toEqual([true, true, true]);
+  const isExpected = (entries: readonly Entry[]): boolean =>
+    entries.length === expected.length &&
+    entries.every(([key, value], at) => key === expected[at]![0] && value === expected[at]![1]);
+  expect(forms.map(isExpected)).toEqual([true, true, true]);
   expect([collection.size, collection.packedBytes]).toEqual([expected.length, packed.length]);
 }
 

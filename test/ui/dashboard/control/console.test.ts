@@ -1,3 +1,4 @@
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import { expect, it, vi } from 'vitest';
 import { pasteKey } from '../../../../src/ui/terminal/key-input.js';
 import { Desk } from '../hand-fed-source.js';
@@ -100,7 +101,7 @@ it('keeps at most 2000 lines of scrollback, and the position in it', async () =>
   const { commands } = desk.controller;
   for (let count = 0; count < 1100; count += 1) {
     type(`x${count}\n`);
-    await expect.poll(() => commands!.current().isRunning, { interval: 0 }).toBe(false);
+    while (commands!.current().isRunning) await nextTurn();
   }
   expect(commands!.scrollback.lines).toHaveLength(2000);
   desk.press('pageup');

@@ -3,7 +3,7 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { Random } from '../../../../src/base/random/random.js';
-import { widthOf } from '../../../../src/base/text/span.js';
+import { type Line, widthOf } from '../../../../src/base/text/span.js';
 import { PlayKeys } from '../../../../src/ui/learn/play/play-keys.js';
 import { type Playing, PlaySession } from '../../../../src/ui/learn/play/play-session.js';
 import { findScenario, shippedScenarios } from '../../../../src/ui/learn/play/scenario-files.js';
@@ -14,6 +14,9 @@ import { emptyScenario } from '../../../../src/verify/sim/scenario/language/scen
 import { playScenario } from '../../../../src/verify/sim/scenario/play-scenario.js';
 import { TEST_SEED } from '../../../seed.js';
 import { temporaryFolder, temporaryUserFolder } from '../../../temporary-folder.js';
+
+const textOf = (lines: readonly Line[]): string =>
+  lines.map((line) => line.map(({ text }) => text).join('')).join('\n');
 
 async function open(
   named: ReturnType<typeof findScenario>,
@@ -34,10 +37,7 @@ async function open(
     type: (key: string, text: string) => press(key, ...text, 'return'),
     playing: () => session.playing as Playing,
     lines,
-    screen: () =>
-      lines()
-        .map((line) => line.map(({ text }) => text).join(''))
-        .join('\n'),
+    screen: () => textOf(lines()),
   };
 }
 
@@ -198,12 +198,13 @@ describe('a viewer', () => {
   it.each(shippedScenarios())(
     'sees the picture at every step of $name, on 80 columns and 24 rows',
     async (named) => {
-      const { lines, playing, press, screen } = await open(named, named.scenario.exposes[0]);
+      const { lines, playing, press } = await open(named, named.scenario.exposes[0]);
       for (const _ of playing().frames) {
-        expect(lines()).toHaveLength(23);
+        const shown = lines();
+        expect(shown).toHaveLength(23);
         // Seven nodes leave no room for the picture, so their logs take its place.
-        expect(screen()).toMatch(named.name === 'figure-7' ? /n7 +follower .*(.1.){3}/ : /[⠁-⣿]/);
-        expect(widthOf(lines()[0] ?? [])).toBeLessThanOrEqual(80);
+        expect(textOf(shown)).toMatch(named.name === 'figure-7' ? /n7 +follower .*(.1.){3}/ : /[⠁-⣿]/);
+        expect(widthOf(shown[0] ?? [])).toBeLessThanOrEqual(80);
         await press('return');
       }
     },

@@ -11,7 +11,7 @@ import {
   parseStatement,
 } from '../../../../src/verify/sim/scenario/language/parse-scenario.js';
 import type { Action } from '../../../../src/verify/sim/scenario/language/scenario.js';
-import { playScenario } from '../../../../src/verify/sim/scenario/play-scenario.js';
+import { type Played, playScenario } from '../../../../src/verify/sim/scenario/play-scenario.js';
 import { ALL_SCENARIOS, VIOLATIONS } from './scenario-files.js';
 
 async function play(text: string, bug: string | null = null) {
@@ -20,17 +20,27 @@ async function play(text: string, bug: string | null = null) {
   return { frames, stop, texts: notes.map((note) => note.text), problems: notes.filter(isProblem) };
 }
 
+const playedByName = new Map<string, Promise<Played>>();
+
+/** A scenario has the same frames each time, so the tests share one run. */
+function playOnce({ name, scenario }: ReturnType<typeof findScenario>, bug: string | null): Promise<Played> {
+  const key = `${name} ${bug}`;
+  const played = playedByName.get(key) ?? playScenario(scenario, bug);
+  playedByName.set(key, played);
+  return played;
+}
+
 async function transcriptOf(lesson: string, bug: string | null) {
-  const { frames } = await playScenario(findScenario(lesson).scenario, bug);
+  const { frames } = await playOnce(findScenario(lesson), bug);
   return transcriptLines(frames, 300)
     .flat()
     .map((span) => span.text)
     .join('\n');
 }
 
-describe.each(ALL_SCENARIOS)('$name', ({ scenario }) => {
+describe.each(ALL_SCENARIOS)('$name', ({ name, scenario }) => {
   it.each([null, ...scenario.exposes])('with the bug %s', async (bug) => {
-    const { frames, stop } = await playScenario(scenario, bug);
+    const { frames, stop } = await playOnce({ name, scenario }, bug);
     const problems = frames.flatMap(({ notes }) => notes.filter(isProblem));
     expect(stop).toBeNull();
     if (bug === null) expect(problems).toEqual([]);
@@ -47,9 +57,9 @@ it('has a scenario for each bug in the table of violations', () => {
 describe('the lessons', () => {
   it.each(shippedScenarios())(
     '$name explains each step in three lines, also with its bug',
-    async ({ scenario }) => {
+    async ({ name, scenario }) => {
       const runs = [];
-      for (const bug of [null, ...scenario.exposes]) runs.push(await playScenario(scenario, bug));
+      for (const bug of [null, ...scenario.exposes]) runs.push(await playOnce({ name, scenario }, bug));
       for (const { explanation, step } of runs.flatMap(({ frames }) => frames)) {
         expect(explanation, `${step}`).not.toBe('');
         expect(explanation.length, explanation).toBeLessThanOrEqual(225);

@@ -255,16 +255,14 @@ describe('a run in lanes', () => {
     const plan = drawPlan(1, { nodeCount, durationMs: 6_000 });
     const rows = new RowBuilder(plan.nodes, true);
     const lanes = new Lanes(rows, { ...unicode, width });
-    let lines = 0;
+    const lines: string[] = [];
     await simulate(plan, {
       onStep: (step) => {
         const row = rows.build(step);
-        for (const line of row === null ? [] : lanes.draw(row)) {
-          lines += 1;
-          expect(line.length, line).toBeLessThanOrEqual(width);
-        }
+        if (row !== null) lines.push(...lanes.draw(row));
       },
     });
-    expect(lines).toBeGreaterThan(10);
+    expect(lines.find((line) => line.length > width)).toBeUndefined();
+    expect(lines.length).toBeGreaterThan(10);
   });
 });

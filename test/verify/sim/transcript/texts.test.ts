@@ -185,15 +185,17 @@ describe('a client', () => {
 describe('a real run', () => {
   it('has a sentence for every step except messages', async () => {
     const plan = drawPlan(2, { nodeCount: 3 });
+    const sentences: string[] = [];
     const missing = new Set<Step['type']>();
     const described = new Set<Step['type']>();
     await simulate(plan, {
       onStep: (step) => {
         const sentence = stepSentence(step, plan.nodes);
         (sentence === null ? missing : described).add(step.type);
-        expect(sentence ?? '').not.toMatch(/undefined|\[object|\.$/);
+        sentences.push(sentence ?? '');
       },
     });
+    expect(sentences.find((each) => /undefined|\[object|\.$/.test(each))).toBeUndefined();
     expect([...missing].sort()).toEqual(['arrived', 'dropped', 'sent']);
     expect([...described].sort()).toEqual(['completed', 'event', 'fault', 'invoked', 'process']);
   });

@@ -223,7 +223,10 @@ export function busyRun(count: number, clients: number): TortureRun {
     const invokedMs = (number / count) * durationMs;
     const isUnknown = number % 1000 === 0;
     return {
-      ...{ client: String((number % clients) + 1), node: 'n1', invokedMs, endedMs: invokedMs + 0.7 },
+      client: String((number % clients) + 1),
+      node: 'n1',
+      invokedMs,
+      endedMs: invokedMs + 0.7,
       command: { kind: 'single', words: ['SET', `key:${number % 97}`, `value ${number}`] },
       outcome: isUnknown ? 'unknown' : 'acknowledged',
       response: isUnknown ? null : OK,
