@@ -30,9 +30,9 @@ const COMMON = {
 
 /**
  * Tests that are slow by nature: most of those with real processes or terminals, every command combined with every kind of
- * failure, large data, long runs of random faults, and third-party test suites.
+ * failure, large data, long runs of random faults, and third-party test suites. One example is such a test itself.
  */
-const LONG = 'test/**/*.long.test.ts';
+const LONG = ['test/**/*.long.test.ts', 'examples/**/*.test.js'];
 
 /** The campaigns also repeat every test that depends on the seed, itself or through one of these helpers. */
 const SEEDED_IMPORT = /from '(fast-check|.*\/(seed|kill-in-rounds|member-chaos|random-runs)\.js)'/;
@@ -64,8 +64,8 @@ const plugins =
 /** Some tests and examples install packages, which bring tests of their own. */
 const INSTALLED = '**/node_modules/**';
 
-/** All others, and an example that is a test itself. */
-const SHORT = ['test/**/*.test.ts', 'examples/**/*.test.js'];
+/** All others. */
+const SHORT = ['test/**/*.test.ts'];
 
 /**
  * `npm test` runs `short`, `npm run test:long` runs `long` and `alone`, and `npm run test:campaigns` the rest. Tests start real
@@ -81,11 +81,11 @@ export default defineConfig({
     projects: [
       {
         plugins,
-        test: { ...COMMON, name: 'short', include: SHORT, exclude: [LONG, INSTALLED, ...CAMPAIGNS] },
+        test: { ...COMMON, name: 'short', include: SHORT, exclude: [...LONG, INSTALLED, ...CAMPAIGNS] },
       },
       {
         plugins,
-        test: { ...COMMON, name: 'long', include: [LONG], exclude: [...ALONE, INSTALLED, ...CAMPAIGNS] },
+        test: { ...COMMON, name: 'long', include: LONG, exclude: [...ALONE, INSTALLED, ...CAMPAIGNS] },
       },
       { plugins, test: { ...COMMON, name: 'campaigns', include: CAMPAIGNS } },
       {

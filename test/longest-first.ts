@@ -33,7 +33,8 @@ const LONGEST = [
   'test/commands/pipes.long.test.ts',
   'test/commands/slow-clusters.long.test.ts',
   'test/process/redis-comparison.long.test.ts',
-  'test/commands/cluster.test.ts',
+  'test/commands/cluster.long.test.ts',
+  'test/commands/main-path.test.ts',
 ];
 
 export class LongestFirst extends BaseSequencer {

@@ -1,3 +1,4 @@
+/** The ring commands that work through many keys, or need a cluster. */
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { Conclave } from './conclave.js';
 
@@ -19,5 +20,24 @@ describe('without a cluster', () => {
     const { child, outcome } = conclave.start(['ring', 'lookup', '-', ...NODES], { input });
     child.stdout?.once('data', () => child.stdout?.destroy());
     expect(await outcome).toMatchObject({ code: 0, stderr: '' });
+  });
+
+  test('demo --ring tells its story in a pipe', async () => {
+    const text = await conclave.output('demo', '--ring');
+    expect(text).toMatch(/^1\. Find the owner of a key\n.*hash mod N.*\n6\. Remove a node\n/s);
+    expect(Buffer.from(text, 'latin1').toString()).toMatch(/^(.{0,80}\n)+$/);
+  });
+
+  test('compare and simulate print JSON', async () => {
+    expect(await conclave.json('ring', 'compare', '--keys', '1e4')).toMatchObject({ nodes: 10, leftOut: [] });
+    expect(await conclave.json('ring', 'simulate', ...NODES)).toMatchObject({ keys: 100_000, excess: 0.25 });
+  });
+});
+
+test('show uses the nodes of a stopped cluster', async () => {
+  await conclave.output('up', '--nodes', '3');
+  await conclave.output('down');
+  expect(await conclave.json('ring', 'show')).toMatchObject({
+    nodes: [{ name: 'n1' }, { name: 'n2' }, { name: 'n3' }],
   });
 });

@@ -37,12 +37,6 @@ describe('without a cluster', () => {
     expect(await conclave.output('ring', 'show', ...NODES)).toContain('3 nodes');
   });
 
-  test('demo --ring tells its story in a pipe', async () => {
-    const text = await conclave.output('demo', '--ring');
-    expect(text).toMatch(/^1\. Find the owner of a key\n.*hash mod N.*\n6\. Remove a node\n/s);
-    expect(Buffer.from(text, 'latin1').toString()).toMatch(/^(.{0,80}\n)+$/);
-  });
-
   test('diff warns of names with space around them in a file, and takes them as they are', async () => {
     const file = join(temporaryFolder(), 'ring.json');
     writeFileSync(
@@ -52,11 +46,6 @@ describe('without a cluster', () => {
     const { code, stderr, stdout } = await conclave.run(['ring', 'diff', ...NODES, '--to', file, '--json']);
     expect([code, stderr.match(/(?<=is not the node )"\w+"/g)]).toEqual([0, ['"n2"', '"n3"', '"n4"']]);
     expect(stdout).toContain('" n2 "');
-  });
-
-  test('compare and simulate print JSON', async () => {
-    expect(await conclave.json('ring', 'compare', '--keys', '1e4')).toMatchObject({ nodes: 10, leftOut: [] });
-    expect(await conclave.json('ring', 'simulate', ...NODES)).toMatchObject({ keys: 100_000, excess: 0.25 });
   });
 
   test.each([
@@ -74,13 +63,5 @@ describe('without a cluster', () => {
     [['simulate', ...NODES, '--excess', '0'], 'BAD_EXCESS'],
   ])('ring %j is wrong usage', async (args, code) => {
     expect(await conclave.failure('ring', ...args)).toMatchObject({ exit: 2, code });
-  });
-});
-
-test('show uses the nodes of a stopped cluster', async () => {
-  await conclave.output('up', '--nodes', '3');
-  await conclave.output('down');
-  expect(await conclave.json('ring', 'show')).toMatchObject({
-    nodes: [{ name: 'n1' }, { name: 'n2' }, { name: 'n3' }],
   });
 });

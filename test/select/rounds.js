@@ -1,7 +1,7 @@
 /** Runs the chosen tests in the order that shows a failure soonest. Each round is one run of Vitest. */
 
 const SCREENS = 'test/screens/screens.test.ts';
-const isLong = (test) => test.endsWith('.long.test.ts');
+const isLong = (test) => test.endsWith('.long.test.ts') || test.startsWith('examples/');
 
 /** Each round has a `title` and its `tests`. A test belongs to the first round that it fits. */
 export function planRounds(chosen, nearest) {

@@ -5,7 +5,7 @@ import { execa } from 'execa';
 import { buildRelease } from '../build-release.js';
 import { commandFacts, commandsOf, errorCodes, projectKeyFacts } from './command-facts.js';
 import { outputFacts } from './output-facts.js';
-import { LONG_SCRIPTS, QUICK_SCRIPTS } from './scripts.js';
+import { SCRIPTS } from './scripts.js';
 import { typeFacts } from './type-facts.js';
 
 const [commit, ...parts] = process.argv.slice(2);
@@ -26,7 +26,7 @@ await save('types', async () => {
   await execa('npm', ['run', 'build'], { cwd: root });
   return typeFacts(root, () => true);
 });
-for (const [part, lines] of Object.entries({ ...QUICK_SCRIPTS, ...LONG_SCRIPTS })) {
+for (const [part, lines] of Object.entries(SCRIPTS)) {
   await save(part, async () => {
     // What differs between two runs is not promised.
     const first = new Set(await outputFacts(lines, join(root, 'bin/run.js')));

@@ -21,7 +21,7 @@ const FAULTS = [
 ];
 const PLANTED = '--bug acknowledge-before-fsync';
 
-export const QUICK_SCRIPTS: Readonly<Record<string, readonly string[]>> = {
+export const SCRIPTS: Readonly<Record<string, readonly string[]>> = {
   'no-cluster': [
     'config set nodes 5',
     'config get nodes',
@@ -105,9 +105,6 @@ export const QUICK_SCRIPTS: Readonly<Record<string, readonly string[]>> = {
     'node kill n1',
     'down --wipe --yes',
   ],
-};
-
-export const LONG_SCRIPTS: Readonly<Record<string, readonly string[]>> = {
   raft: [
     '? up --election-timeout 1s',
     SETTLE,

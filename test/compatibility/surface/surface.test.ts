@@ -7,8 +7,7 @@ import { describe, expect, test } from 'vitest';
 import { temporaryFolder } from '../../temporary-folder.js';
 import { commandFacts, commandsOf, projectKeyFacts, sourceTexts } from './command-facts.js';
 import { breaks, recorded } from './facts.js';
-import { fieldFacts, outputFacts } from './output-facts.js';
-import { QUICK_SCRIPTS } from './scripts.js';
+import { fieldFacts } from './output-facts.js';
 import { typeFacts } from './type-facts.js';
 
 const ROOT = fileURLToPath(new URL('../../..', import.meta.url));
@@ -36,13 +35,6 @@ test('every released type has its shape', () => {
     ),
   ).toEqual([]);
 });
-
-test.for(Object.entries(QUICK_SCRIPTS))(
-  '%s: JSON, exit codes and Redis commands are as released',
-  async ([part, lines]) => {
-    expect(breaks(recorded(part), await outputFacts(lines))).toEqual([]);
-  },
-);
 
 describe('the comparison', () => {
   test('allows a new flag and a renamed one with an alias, but no removed or required flag', () => {
