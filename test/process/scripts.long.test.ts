@@ -15,7 +15,7 @@ test('a script without end changes nothing and causes no election', async () => 
     plain(await follower.call(words, ANSWER_MS_MAX));
   await cluster.converged();
   expect(await call('EVAL', "return redis.call('set', 'k', 'before')", '0')).toBe('OK');
-  // Each kind of work takes a good part of the time. `deadline.test.ts` lets each of them exceed its limit.
+  // Each kind of work takes a good part of the time. `deadline.long.test.ts` lets each of them exceed its limit.
   const endless = `redis.call('set', 'k', 'after')
     for i = 1, 3e5 do redis.call('get', 'k') end
     pcall(function() for i = 1, 1e8 do end end)

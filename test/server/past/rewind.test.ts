@@ -1,6 +1,5 @@
 /** The rules of a rewind, from the tool down to the store. `properties.long.test.ts` tries it on random keys of all types. */
 import { describe, expect, test } from 'vitest';
-import { VALUE_BYTES_MAX } from '../../../src/base/resp/limits.js';
 import { ErrorReply } from '../../../src/base/resp/reply.js';
 import { ClientError } from '../../../src/cluster/api/client-error.js';
 import type { Operation } from '../../../src/cluster/api/operation.js';
@@ -9,7 +8,6 @@ import { isBarrier } from '../../../src/server/replica/engines/raft/background-s
 import type { Commit } from '../../../src/server/store/changes/change.js';
 import { noticesOf } from '../../../src/server/store/changes/key-events.js';
 import { SnapshotLoader } from '../../../src/server/store/codec/snapshot-loader.js';
-import { singleCommand } from '../../../src/server/store/command.js';
 import { Speculation } from '../../../src/server/store/commands/scripts/speculation.js';
 import { hashText } from '../../../src/server/store/keyspace/key-hash.js';
 import { INTERNAL_DATABASE } from '../../../src/server/store/keyspace/keyspace.js';
@@ -20,26 +18,15 @@ import { Store } from '../../../src/server/store/store.js';
 import { agePins, listPins } from '../../../src/server/wal/pins.js';
 import { START_MS } from '../store/machine.js';
 import { History, NodeFiles, refusalOf } from './histories.js';
+import { clusterOf, FIRST, pairs, read, strings } from './rewind-data.js';
 import { RewoundCluster } from './rewound-cluster.js';
 
-const FIRST = { point: { revision: 1 } };
 const HOUR_MS = 3_600_000;
-
-const clusterOf = (...writes: string[]) => new RewoundCluster(new History().write(...writes));
 /** Its point has the keys `same`, `changed` and `removed`. */
 const usualCluster = () =>
   clusterOf('MSET same 1 changed 1 removed 1', 'MSET changed 2 added 2', 'DEL removed');
 const AT_POINT = { same: '1', changed: '1', removed: '1' };
 const BEFORE = { same: '1', changed: '2', added: '2' };
-
-function read({ history }: RewoundCluster, text: string, database = 0) {
-  return history.store.read(singleCommand(text.split(' '), database), history.nowMs, Math.random);
-}
-
-function strings(cluster: RewoundCluster, database = 0) {
-  const keys = read(cluster, 'KEYS *', database) as string[];
-  return Object.fromEntries(keys.map((key) => [key, read(cluster, `GET ${key}`, database)]));
-}
 
 const hasStage = ({ history }: RewoundCluster) =>
   history.store.appliedKeys.find(INTERNAL_DATABASE, STAGE_KEY) !== null;
@@ -52,9 +39,6 @@ function onFirst(cluster: RewoundCluster, subcommand: string, action: (words: re
     return action(words);
   };
 }
-
-const pairs = (count: number, prefix: string) =>
-  Array.from({ length: count }, (_, at) => `${prefix}${at} ${'v'.repeat(100)}`).join(' ');
 
 describe('one step', () => {
   test('clients see no change until one entry, which reports all changes and is synced', async () => {
@@ -143,19 +127,6 @@ describe('one step', () => {
       new Speculation(store.appliedKeys, 0, nowMs, Math.random).follow(entries.at(-1)!.data, nowMs),
     ).toBe(false);
   });
-
-  test('the longest value and a collection of several parts come back, in arguments that a node accepts', async () => {
-    const cluster = clusterOf(
-      `MULTI + SETRANGE long ${VALUE_BYTES_MAX - 1} x + HSET big ${pairs(12_000, 'f')} + EXEC`,
-    );
-    const hash = read(cluster, 'HGETALL big');
-    cluster.history.write('FLUSHALL');
-    cluster.beforeRequest = (_, words) =>
-      expect(words.filter(({ length }) => length > VALUE_BYTES_MAX).length).toBe(0);
-    await cluster.rewind(FIRST);
-    expect(read(cluster, 'STRLEN long')).toBe(VALUE_BYTES_MAX);
-    expect(read(cluster, 'HGETALL big')).toEqual(hash);
-  });
 });
 
 describe('beside an application', () => {
@@ -237,19 +208,6 @@ describe('beside an application', () => {
     await cluster.rewind(FIRST);
     expect(cluster.requests.join(' ')).toBe('BEGIN PART COMMIT PART HOLD COMMIT PART HOLD COMMIT HOLD');
     expect(cluster.isHolding).toBe(false);
-  });
-
-  test('a conflict costs a few spares, and clients that are not held do not keep a rewind from ending', async () => {
-    const cluster = clusterOf(`MSET ${pairs(2000, 'k')}`, 'SET added 1');
-    const point = { ...strings(cluster), added: undefined };
-    const partBytes: number[] = [];
-    cluster.beforeRequest = (subcommand, words) => {
-      if (subcommand === 'PART') partBytes.push(words[4]!.length);
-      else cluster.history.write(`SET k${cluster.requests.length} busy`);
-    };
-    await cluster.rewind(FIRST);
-    expect(strings(cluster)).toEqual(point);
-    expect(partBytes.map((bytes) => bytes > 10_000)).toEqual([false, false, false, false, true]);
   });
 
   test.each([
@@ -408,15 +366,6 @@ describe('failures', () => {
     expect(strings(cluster)).toEqual(present);
     await cluster.rewind({ point: { revision: 3 } });
     expect(read(cluster, 'DBSIZE')).toBe(100);
-  });
-
-  test('keys that fit come back in place of as many others, however long their names are', async () => {
-    const named = (prefix: string) =>
-      `MSET ${Array.from({ length: 900 }, (_, at) => `${prefix.repeat(1000)}${at} 1`).join(' ')}`;
-    const cluster = clusterOf(named('a'), 'FLUSHALL', named('b'));
-    cluster.dataBytesMax = cluster.history.store.dataBytes;
-    await cluster.rewind(FIRST);
-    expect([read(cluster, 'DBSIZE'), read(cluster, 'KEYS b*')]).toEqual([900, []]);
   });
 
   test('the stage itself has a limit', async () => {

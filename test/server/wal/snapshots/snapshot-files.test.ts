@@ -6,63 +6,10 @@ import { mkdtemp, readdir, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, describe, expect, test } from 'vitest';
-import type { SnapshotMetadata } from '../../../../src/protocols/consensus/types.js';
 import { DamagedSnapshotError, DiskFailureError } from '../../../../src/server/wal/errors.js';
 import { SnapshotFiles } from '../../../../src/server/wal/snapshots/snapshot-files.js';
 import { SimulatedDisk, seeded } from '../simulated-disk.js';
-
-const FOLDER = '/data/snapshots';
-
-const metadata = (index: number, term = 1): SnapshotMetadata => ({
-  index,
-  term,
-  configuration: {
-    voters: ['n1', 'n2', 'n3'],
-    votersOutgoing: [],
-    learners: ['n4'],
-    removed: [],
-    addresses: [],
-  },
-});
-
-function* contentOf(text: string, chunks = 3): Iterable<Uint8Array> {
-  const bytes = Buffer.from(text);
-  const size = Math.ceil(bytes.length / chunks);
-  for (let start = 0; start < bytes.length; start += size) yield bytes.subarray(start, start + size);
-}
-
-const open = (disk: SimulatedDisk) => SnapshotFiles.open(FOLDER, { fileSystem: disk });
-async function text(snapshots: SnapshotFiles): Promise<string> {
-  const content: Uint8Array[] = [];
-  const length = await snapshots.read((piece) => content.push(Buffer.from(piece)));
-  expect(length).toBe(Buffer.concat(content).length);
-  return Buffer.concat(content).toString();
-}
-
-function pieces(from: SnapshotFiles, index: number, bytesMax: number): Uint8Array[] {
-  const all: Uint8Array[] = [];
-  for (let offset = 0; ; ) {
-    const chunk = from.readChunk(index, offset, bytesMax);
-    if (chunk === null) throw new Error('no such snapshot');
-    all.push(chunk.data);
-    offset += chunk.data.length;
-    if (chunk.done) return all;
-  }
-}
-
-async function receive(
-  into: SnapshotFiles,
-  of: SnapshotMetadata,
-  all: readonly Uint8Array[],
-): Promise<boolean> {
-  into.receiver.begin(of);
-  let offset = 0;
-  for (const piece of all) {
-    into.receiver.append(offset, piece);
-    offset += piece.length;
-  }
-  return into.receiver.finish();
-}
+import { contentOf, FOLDER, metadata, open, pieces, receive, text } from './sample-snapshots.js';
 
 describe('a snapshot', () => {
   test('exists after writing and after a restart, with its configuration', async () => {
@@ -152,40 +99,6 @@ describe('a snapshot', () => {
     expect(await receive(follower, metadata(20), pieces(sender, 20, 1000))).toBe(true);
     expect(await text(follower)).toBe('twenty');
     expect(follower.latest()).toEqual(metadata(20));
-  });
-});
-
-describe('sending', () => {
-  const damageOne = (disk: SimulatedDisk, at: number): void => {
-    const [file] = [...disk.files()].filter(([path]) => path.endsWith('.snapshot')).map(([, bytes]) => bytes);
-    file![at] = file![at]! ^ 0x10;
-  };
-
-  test('a file damaged after it was opened is never sent completely and can be replaced', async () => {
-    const size = 300;
-    const content = 'ten'.repeat(size / 3);
-    const measured = new SimulatedDisk();
-    await (await open(measured)).write(metadata(10), contentOf(content));
-    const fileBytes = [...measured.files().values()][0]!.length;
-    for (let at = 0; at < fileBytes; at += 1) {
-      const disk = new SimulatedDisk();
-      const sender = await open(disk);
-      const found: DamagedSnapshotError[] = [];
-      sender.onDamage((error) => found.push(error));
-      await sender.write(metadata(10), contentOf(content));
-      expect(await sender.write(metadata(10), contentOf(content))).toBe(false);
-      damageOne(disk, at);
-      expect(() => pieces(sender, 10, 7)).toThrow('no such snapshot');
-      expect(found).toHaveLength(1);
-      expect(sender.readChunk(10, 0, 7)).toBeNull();
-      expect(found[1]).toBe(found[0]);
-      expect(await sender.write(metadata(10), contentOf(content))).toBe(true);
-      const follower = await open(new SimulatedDisk());
-      expect(await receive(follower, metadata(10), pieces(sender, 10, 7))).toBe(true);
-      expect(await text(follower)).toBe(content);
-      await sender.close();
-      expect(await text(await open(disk.afterPowerLoss(seeded(at))))).toBe(content);
-    }
   });
 });
 
@@ -333,54 +246,6 @@ describe('at start', () => {
     expect(await text(again)).toBe('twenty');
     expect([...disk.files().keys()]).toHaveLength(1);
   });
-
-  test('a power loss at any step leaves the old or the new snapshot; the new one if acknowledged', async () => {
-    const begin = async (): Promise<SimulatedDisk> => {
-      const disk = new SimulatedDisk();
-      const snapshots = await open(disk);
-      await snapshots.write(metadata(10), contentOf('ten'));
-      await snapshots.close();
-      return disk;
-    };
-    for (let step = 0, finished = false; !finished; step += 1) {
-      for (let seed = 0; seed < 30; seed += 1) {
-        const disk = await begin();
-        disk.stepsLeft = step;
-        let acknowledged = false;
-        const work = async () => {
-          acknowledged = await (await open(disk)).write(metadata(20), contentOf('twenty'.repeat(300)));
-          finished = true;
-        };
-        await Promise.race([work(), disk.powerIsOut]);
-        const after = disk.afterPowerLoss(seeded(1000 * step + seed));
-        const found = await open(after);
-        expect([10, 20]).toContain(found.latest()?.index);
-        if (acknowledged) expect(found.latest()?.index).toBe(20);
-        expect(await text(found)).toBe(found.latest()?.index === 10 ? 'ten' : 'twenty'.repeat(300));
-        expect([...after.files().keys()]).toHaveLength(1);
-      }
-    }
-  });
-});
-
-test('a snapshot still exists after a kill at any step, a restart and a power loss', async () => {
-  for (let step = 0, finished = false; !finished; step += 1) {
-    for (let seed = 0; seed < 30; seed += 1) {
-      const disk = new SimulatedDisk();
-      await (await open(disk)).write(metadata(10), contentOf('ten'));
-      disk.stepsLeft = step;
-      const work = async () => {
-        await (await open(disk)).write(metadata(20), contentOf('twenty'));
-        finished = true;
-      };
-      await Promise.race([work(), disk.powerIsOut]);
-      const restarted = disk.afterKill();
-      const seen = (await open(restarted)).latest()?.index;
-      const found = await open(restarted.afterPowerLoss(seeded(1000 * step + seed)));
-      expect(found.latest()?.index).toBe(seen);
-      expect(await text(found)).toBe(seen === 10 ? 'ten' : 'twenty');
-    }
-  }
 });
 
 describe('on a real disk', () => {

@@ -1,64 +1,11 @@
 /** Commands that are typed without the colon, and keys that are pressed alone. */
-import { afterEach, expect, it, onTestFinished, vi } from 'vitest';
-import { Random } from '../../../../src/base/random/random.js';
+import { afterEach, expect, it, vi } from 'vitest';
 import { SECOND_LETTER_MS } from '../../../../src/ui/dashboard/control/first-letters.js';
-import { pressAll } from '../../../../src/ui/dashboard/control/press.js';
 import { NO_CAPTION } from '../../../../src/ui/dashboard/source.js';
-import { VIEW_NAMES } from '../../../../src/ui/dashboard/view/view-table.js';
-import { firstWordsOf } from '../../../../src/ui/repl/panel-session.js';
-import { TEST_SEED } from '../../../seed.js';
-import { commandsInProcess } from '../../cli/commands-in-process.js';
-import { busyDesk } from '../busy-desk.js';
 import { membership, NOON_MS } from '../cluster.js';
-import { Shown } from '../view/shown.js';
+import { open } from './typing-desk.js';
 
 afterEach(() => void vi.useRealTimers());
-
-async function open(view = VIEW_NAMES[0]!, caption = NO_CAPTION) {
-  const names = firstWordsOf(await commandsInProcess());
-  const desk = await busyDesk({ endsCluster: true });
-  desk.commandLine.names.push(...names);
-  const { controller } = desk;
-  onTestFinished(() => controller.close());
-  controller.show(view);
-  if (view === 'keys') {
-    // Its keys need a selected row, and only a view that is drawn reads rows.
-    const shown = await Shown.open(desk);
-    await expect.poll(() => shown.text).toMatch(/▸ +greeting +string/);
-  }
-  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'setImmediate'] });
-  const send = (...keys: string[]) => pressAll(controller, keys, caption);
-  const type = (keys: Iterable<string>, pauseMs = () => 100) => {
-    for (const key of keys) {
-      send(key);
-      vi.advanceTimersByTime(pauseMs());
-    }
-    vi.advanceTimersByTime(SECOND_LETTER_MS);
-  };
-  const line = () =>
-    controller.commands!.current().isOpen ? controller.commands!.current().line.text : null;
-  return { controller, desk, line, names, send, type };
-}
-
-it.for(VIEW_NAMES)(
-  'in the view %s, the name of every command is text, and no letter of it acts',
-  async (view) => {
-    const { controller, desk, line, names, type } = await open(view);
-    expect(names).toEqual(
-      expect.arrayContaining(['put', 'kill', 'ring', 'dash', 'help', 'conclave', 'hset', 'hexpire']),
-    );
-    const random = new Random(TEST_SEED, view);
-    const before = controller.current();
-    // In the view of keys, v enters a line, and no supported command begins with it.
-    for (const name of names.filter((one) => !(view === 'keys' && one.startsWith('v')))) {
-      const text = `${name.replace(/./g, (letter) => (random.chance(0.5) ? letter.toUpperCase() : letter))} cart:add y`;
-      type(text, () => random.integer(0, 400));
-      expect([line(), desk.actions.asked, desk.copied, controller.current()]).toEqual([text, [], [], before]);
-      type(['escape']);
-    }
-    expect(desk.hasLeft).toBe(false);
-  },
-);
 
 it.for([
   ['K', 'kill n1', 'kill n1'],

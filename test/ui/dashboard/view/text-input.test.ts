@@ -5,7 +5,6 @@ import { Random } from '../../../../src/base/random/random.js';
 import type { CommandLine } from '../../../../src/ui/dashboard/command-line.js';
 import { Console } from '../../../../src/ui/dashboard/control/console.js';
 import { withTextJoined } from '../../../../src/ui/dashboard/control/key-names.js';
-import { VIEW_NAMES } from '../../../../src/ui/dashboard/view/view-table.js';
 import { History } from '../../../../src/ui/repl/prompt/history.js';
 import { LineEditor } from '../../../../src/ui/repl/prompt/line-editor.js';
 import { runLines } from '../../../../src/ui/repl/prompt/loop.js';
@@ -16,20 +15,12 @@ import { pasteKey } from '../../../../src/ui/terminal/key-input.js';
 import { TEST_SEED } from '../../../seed.js';
 import { verbs } from '../../repl/table.js';
 import { TerminalInProcess } from '../../terminal/terminal-in-process.js';
-import { HEALTHY } from '../cluster.js';
 import { Desk } from '../hand-fed-source.js';
+import { open, pasted, piecesOf } from './pastes.js';
 import { Shown } from './shown.js';
 
-const pasted = (text: string): string => `\u001b[200~${text}\u001b[201~`;
 const MOVES = ['[A', '[B', '[C', '[D', '[H', '[3~', '[1;5D', 'b', 'f', 'd'].map((end) => `\u001b${end}`);
 const KEYS = [...'ab 城:\r\u007f\u0001\u0005\u000b\u0012\u0015\u0017\u0019', ...MOVES, pasted('x\ty\r\nz')];
-const TEXT = [...'KpsaDydqWx:/ 18\r\n\t城👍\u001a\u202e', '\u001b[A', '\u001b'];
-
-function piecesOf(text: string, random: Random): string[] {
-  const [characters, pieces] = [[...text], [] as string[]];
-  while (characters.length > 0) pieces.push(characters.splice(0, random.integer(1, 20)).join(''));
-  return pieces;
-}
 
 function slowCommands(ran: string[], random: Random): Required<Omit<CommandLine, 'historyFile'>> {
   return {
@@ -82,35 +73,6 @@ it('both prompts run the same lines for random keys and pastes, once each and in
   });
   expect(inPanel).toEqual(inRepl);
   expect(inPanel.filter((line) => line.startsWith('put'))).toEqual(numbered);
-});
-
-async function open(size = {}) {
-  const desk = new Desk();
-  await desk.feed(...HEALTHY);
-  return { desk, run: vi.spyOn(desk.commandLine, 'run'), shown: await Shown.open(desk, size) };
-}
-
-it.for(VIEW_NAMES)('no random paste acts or crashes in the view %s, at random sizes', async (view) => {
-  const random = new Random(TEST_SEED, view);
-  for (const before of ['', '/', '?', 'D']) {
-    const { desk, run, shown } = await open({
-      columns: random.integer(10, 160),
-      rows: random.integer(4, 50),
-    });
-    desk.controller.show(view);
-    await shown.type(before);
-    const paste = (): string =>
-      pasted(Array.from({ length: random.integer(1, 80) }, () => random.pick(TEXT)).join(''));
-    await Promise.all(piecesOf(paste() + paste(), random).map((piece) => shown.type(piece)));
-    expect([desk.actions.asked, run.mock.calls, desk.hasLeft, desk.controller.current().view]).toEqual([
-      [],
-      [],
-      false,
-      view,
-    ]);
-    expect(desk.controller.isTyping).toBe(true);
-    expect(shown.text).not.toContain('ERROR');
-  }
 });
 
 it.for([pasted('put name Kim\nget name\n'), 'put name Kim\rget name\r'])(

@@ -1,10 +1,14 @@
 /** Random runs with shards violate nothing, and exercise what they are meant to. */
 
 import { expect, it } from 'vitest';
+import { OK } from '../../../../src/base/resp/reply.js';
 import { simulate } from '../../../../src/verify/sim/campaigns/simulate.js';
 import { addShardCounts, NO_SHARD_COUNTS } from '../../../../src/verify/sim/checkers/shard-counts.js';
 import { drawPlan } from '../../../../src/verify/sim/driver/draw-plan.js';
+import type { Step } from '../../../../src/verify/sim/driver/steps.js';
 import { SIMULATED_WORKLOADS } from '../../../../src/verify/sim/plan.js';
+import { RowBuilder } from '../../../../src/verify/sim/transcript/row-builder.js';
+import { stepToJson } from '../../../../src/verify/sim/transcript/step-json.js';
 import { IS_CAMPAIGN, TEST_SEED } from '../../../seed.js';
 import { planWith } from './shard-plans.js';
 
@@ -55,4 +59,27 @@ it.each([
   const plan = { ...planWith([['n2'], 0], [['n2'], 0], [['n2'], 0], [['n2'], 0]), tickMs: 200 };
   const { violation } = await simulate(plan, { sabotage: { shardRules } });
   expect(violation).toMatchObject({ invariant: 'liveness', message: expect.stringMatching(message) });
+});
+
+it('replicas leave a demoted node and return to it, and a node is demoted before it is removed', async () => {
+  const plan = planWith([['n2'], 0], [['n1'], 2]);
+  const steps: Step[] = [];
+  const result = await simulate(plan, { onStep: (step) => steps.push(step) });
+  const changes = steps.flatMap((step) =>
+    step.type === 'completed' && step.client === 'operator' && step.reply === OK && 'words' in step.command
+      ? step.command.words.join(' ').replace(/WEIGHT .*/, 'WEIGHT')
+      : [],
+  );
+  expect(changes).toEqual(['ADD n2 WEIGHT', 'PROMOTE n2 DEMOTE n1', 'PROMOTE n1 DEMOTE n2', 'REMOVE n2']);
+  expect(result).toMatchObject({ violation: null, shardCounts: { moves: 8, drops: 4, rejoins: 2 } });
+  expect(await simulate(plan)).toEqual(result);
+
+  const rows = new RowBuilder(plan.nodes, false);
+  const labels = steps.map((step) => rows.build(step)?.label);
+  expect(labels).toContain('leads shard 1 t1 on n1 n2');
+  expect(labels).toContainEqual(expect.stringMatching(/^shard 1: append /));
+  expect(labels).toContainEqual(expect.stringMatching(/^shard 1: became leader /));
+  expect(steps.map(stepToJson)).toContainEqual(
+    expect.objectContaining({ message: expect.objectContaining({ type: 'appendEntries', shard: 1 }) }),
+  );
 });

@@ -1,26 +1,9 @@
 /** Shrinks made-up violations with known causes, and one of a real run. */
 import { describe, expect, it } from 'vitest';
-import { RaftCore } from '../../../../src/protocols/raft/core.js';
 import { simulate } from '../../../../src/verify/sim/campaigns/simulate.js';
-import { drawPlan } from '../../../../src/verify/sim/driver/draw-plan.js';
-import {
-  type ShrinkOptions,
-  type Shrunk,
-  shrink,
-  type TryPlan,
-} from '../../../../src/verify/sim/driver/shrink.js';
+import { shrink } from '../../../../src/verify/sim/driver/shrink.js';
 import type { Plan, PlannedFault } from '../../../../src/verify/sim/plan.js';
-import { ViolationError } from '../../../../src/verify/sim/violation.js';
-import type { Sabotage } from '../../../../src/verify/sim/world/replicas.js';
-
-function fault(name: string, atMs: number, untilMs: number): PlannedFault {
-  return { name, atMs, untilMs, target: ['n2'], amount: 0 };
-}
-
-function planWith(faults: readonly PlannedFault[], sessions = 5): Plan {
-  const drawn = drawPlan(1, { nodeCount: 3, durationMs: 10_000, faults: [] });
-  return { ...drawn, faults, workload: { ...drawn.workload, sessions } };
-}
+import { fault, planWith, shrinkOrFail } from './shrinking.js';
 
 /** Twenty faults, one every 200 ms, each 150 ms long. `named` replaces the kind at some positions. */
 function schedule(named: Readonly<Record<number, string>>): readonly PlannedFault[] {
@@ -31,16 +14,6 @@ function schedule(named: Readonly<Record<number, string>>): readonly PlannedFaul
 
 function has(plan: Plan, name: string): boolean {
   return plan.faults.some((each) => each.name === name);
-}
-
-async function shrinkOrFail(
-  plan: Plan,
-  tryPlan: TryPlan,
-  options: ShrinkOptions = { runsMax: 1000 },
-): Promise<Shrunk> {
-  const shrunk = await shrink(plan, tryPlan, options);
-  if (shrunk === null) throw new Error('the plan violates nothing');
-  return shrunk;
 }
 
 describe('shrinking', () => {
@@ -135,36 +108,4 @@ describe('shrinking', () => {
       return has(each, 'crash') ? { invariant: 'made up', message: '', timeMs: 3_000 } : null;
     });
   });
-
-  it('finds the one fault that a real run needs', async () => {
-    const faults = [
-      ...['pause', 'loss', 'slow-disk', 'pause'].map((name, place) =>
-        fault(name, 600 * (place + 1), 600 * place + 900),
-      ),
-      fault('crash', 3500, 4500),
-      ...['partition', 'duplication'].map((name, place) =>
-        fault(name, 5000 + 600 * place, 5300 + 600 * place),
-      ),
-    ];
-    const shrunk = await shrinkOrFail(planWith(faults), async (plan) => {
-      const { violation } = await simulate(plan, { sabotage: failingRestarts(plan.nodes.length) });
-      return violation;
-    });
-    expect(shrunk.violation.invariant).toBe('no restarts');
-    expect(shrunk.plan.faults.map((each) => each.name)).toEqual(['crash']);
-    const again = await simulate(shrunk.plan, { sabotage: failingRestarts(3) });
-    expect(again.violation).toEqual(shrunk.violation);
-  });
 });
-
-/** Makes every node fail when it is started a second time. */
-function failingRestarts(nodes: number): Sabotage {
-  let starts = 0;
-  return {
-    makeCore: () => (options, recovered) => {
-      starts += 1;
-      if (starts > nodes) throw new ViolationError('no restarts', 'a node restarted');
-      return new RaftCore(options, recovered);
-    },
-  };
-}

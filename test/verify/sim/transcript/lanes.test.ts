@@ -5,8 +5,6 @@ import type { DiagramStyle } from '../../../../src/base/text/sequence-diagram.js
 import type { PaintTone } from '../../../../src/base/text/tones.js';
 import { EntryKind, LogEntry, type NodeId } from '../../../../src/protocols/consensus/types.js';
 import type { RaftMessage } from '../../../../src/protocols/raft/messages.js';
-import { simulate } from '../../../../src/verify/sim/campaigns/simulate.js';
-import { drawPlan } from '../../../../src/verify/sim/driver/draw-plan.js';
 import type { Step } from '../../../../src/verify/sim/driver/steps.js';
 import { Lanes } from '../../../../src/verify/sim/transcript/lanes.js';
 import { RowBuilder } from '../../../../src/verify/sim/transcript/row-builder.js';
@@ -241,28 +239,5 @@ describe('a run in lanes', () => {
     const bare = reportSteps(shortRun, nodes, ascii);
     expect(coloured.replaceAll(/[<>]/g, '')).toBe(bare.replaceAll(/[<>]/g, ''));
     expect([...tones].sort()).toEqual(['bad', 'change', 'client', 'good', 'leader', 'quiet']);
-  });
-
-  it.each([
-    [1, 80],
-    [3, 80],
-    [4, 80],
-    [5, 80],
-    [7, 80],
-    [3, 120],
-    [5, 60],
-  ])('fits: %i nodes in %i columns', async (nodeCount, width) => {
-    const plan = drawPlan(1, { nodeCount, durationMs: 6_000 });
-    const rows = new RowBuilder(plan.nodes, true);
-    const lanes = new Lanes(rows, { ...unicode, width });
-    const lines: string[] = [];
-    await simulate(plan, {
-      onStep: (step) => {
-        const row = rows.build(step);
-        if (row !== null) lines.push(...lanes.draw(row));
-      },
-    });
-    expect(lines.find((line) => line.length > width)).toBeUndefined();
-    expect(lines.length).toBeGreaterThan(10);
   });
 });

@@ -6,9 +6,6 @@ import { replyText } from '../../../../src/base/resp/reply-text.js';
 import { wrapWords } from '../../../../src/base/text/text-width.js';
 import type { RaftMessage } from '../../../../src/protocols/raft/messages.js';
 import { encodeCommand } from '../../../../src/server/store/codec/command-codec.js';
-import { simulate } from '../../../../src/verify/sim/campaigns/simulate.js';
-import { drawPlan } from '../../../../src/verify/sim/driver/draw-plan.js';
-import type { Step } from '../../../../src/verify/sim/driver/steps.js';
 import { VARIANTS } from '../../../../src/verify/sim/faults/variants.js';
 import type { PlannedFault } from '../../../../src/verify/sim/plan.js';
 import { commandText, payloadText } from '../../../../src/verify/sim/transcript/command-text.js';
@@ -16,7 +13,6 @@ import { faultClause, faultSentence } from '../../../../src/verify/sim/transcrip
 import { messageLabel } from '../../../../src/verify/sim/transcript/message-label.js';
 import { News } from '../../../../src/verify/sim/transcript/news.js';
 import { RowBuilder } from '../../../../src/verify/sim/transcript/row-builder.js';
-import { stepSentence } from '../../../../src/verify/sim/transcript/step-sentence.js';
 
 const nodes = ['n1', 'n2', 'n3', 'n4'];
 
@@ -179,53 +175,6 @@ describe('a client', () => {
     };
     expect(textAfter(20)).toMatchObject({ lane: 'n1', label: 's1.1 received k1 = nil' });
     expect(textAfter(6_000)).toMatchObject({ lane: 'n1', label: 's1.1 timed out' });
-  });
-});
-
-describe('a real run', () => {
-  it('has a sentence for every step except messages', async () => {
-    const plan = drawPlan(2, { nodeCount: 3 });
-    const sentences: string[] = [];
-    const missing = new Set<Step['type']>();
-    const described = new Set<Step['type']>();
-    await simulate(plan, {
-      onStep: (step) => {
-        const sentence = stepSentence(step, plan.nodes);
-        (sentence === null ? missing : described).add(step.type);
-        sentences.push(sentence ?? '');
-      },
-    });
-    expect(sentences.find((each) => /undefined|\[object|\.$/.test(each))).toBeUndefined();
-    expect([...missing].sort()).toEqual(['arrived', 'dropped', 'sent']);
-    expect([...described].sort()).toEqual(['completed', 'event', 'fault', 'invoked', 'process']);
-  });
-
-  it('leaves out most steps, but no election and no fault', async () => {
-    const plan = drawPlan(5, { nodeCount: 3, faults: ['crash', 'partition'] });
-    const rows = new RowBuilder(plan.nodes, false);
-    let rowCount = 0;
-    const leaders: string[] = [];
-    const dividers: string[] = [];
-    const steps: Step[] = [];
-    await simulate(plan, {
-      onStep: (step) => {
-        steps.push(step);
-        const row = rows.build(step);
-        if (row === null) return;
-        rowCount += 1;
-        if (row.type === 'note' && row.label.startsWith('became leader')) leaders.push(row.lane);
-        if (row.type === 'divider') dividers.push(row.label);
-      },
-    });
-    const won = steps.filter(
-      (each) => each.type === 'event' && each.event.type === 'roleChanged' && each.event.to === 'leader',
-    );
-    expect(rowCount).toBeGreaterThan(50);
-    expect(rowCount).toBeLessThan(steps.length / 2);
-    expect(leaders.length).toBeGreaterThan(0);
-    expect(leaders).toHaveLength(won.length);
-    expect(dividers).toHaveLength(steps.filter((each) => each.type === 'fault').length);
-    for (const node of plan.nodes) expect(rows.stateOf(node).process).toBe('up');
   });
 });
 

@@ -1,30 +1,13 @@
 /** What the picture of a run shows, and what it counts instead. */
 import { describe, expect, it } from 'vitest';
-import { checkHistory } from '../../../../src/verify/check/check-history.js';
 import type { RunOperation, TortureRun } from '../../../../src/verify/torture/run.js';
 import { incidentsOf } from '../../../../src/verify/torture/timeline/incidents.js';
 import { OUTCOMES, type Picture } from '../../../../src/verify/torture/timeline/picture.js';
 import { pictureOf } from '../../../../src/verify/torture/timeline/picture-of-run.js';
 import { spread } from '../../../../src/verify/torture/timeline/spread.js';
-import { busyRun, historyOf, sampleRun, violatedRun } from './sample-run.js';
+import { busyRun, sampleRun } from './sample-run.js';
 
 const draw = (run: TortureRun): Picture => pictureOf(run, incidentsOf(run, run.findings));
-
-/** The number of operations that the picture draws or counts, by lane. */
-function shownByLane({ lanes, operations, remainders }: Picture): Readonly<Record<string, number>> {
-  const shown: Record<string, number> = Object.fromEntries(lanes.map((lane) => [lane, 0]));
-  const add = (lane: number, count: number): void => {
-    shown[lanes[lane] ?? '?'] = (shown[lanes[lane] ?? '?'] ?? 0) + count;
-  };
-  for (const [lane] of operations) add(lane, 1);
-  for (const [lane, , ...counts] of remainders) for (const count of counts) add(lane, count);
-  return shown;
-}
-
-it('the sample run is legal, unless a stale read was asked for', () => {
-  expect(checkHistory(historyOf(sampleRun({ seed: 1 }).operations)).verdict).toBe('Ok');
-  expect(violatedRun().verdict).toBe('Illegal');
-});
 
 describe('a short run', () => {
   const run = sampleRun({ seed: 2, durationMs: 20_000 });
@@ -47,36 +30,6 @@ describe('a short run', () => {
   });
 });
 
-describe('a run with too many operations', () => {
-  const run = busyRun(100_000, 100);
-  const picture = draw(run);
-
-  it('draws some of them, and counts all others', () => {
-    expect(picture.operations.length).toBeGreaterThan(10_000);
-    expect(picture.operations.length).toBeLessThan(run.operations.length / 2);
-    const { '37 others': others, ...clients } = shownByLane(picture);
-    expect(Object.keys(clients)).toHaveLength(63);
-    expect(new Set(Object.values(clients))).toEqual(new Set([1000]));
-    expect(others).toBe(37 * 1000);
-  });
-
-  it('draws every unknown outcome', () => {
-    const unknown = run.operations.filter(
-      ({ client, outcome }) => outcome === 'unknown' && Number(client) < 64,
-    );
-    expect(unknown.length).toBeGreaterThan(90);
-    expect(picture.operations.filter(([, , , , outcome]) => OUTCOMES[outcome] === 'unknown')).toHaveLength(
-      unknown.length,
-    );
-  });
-
-  it('draws an even sample of the rest', () => {
-    const thirds = [0, 0, 0];
-    for (const [, , invokedMs] of picture.operations) thirds[Math.floor((3 * invokedMs) / run.endedMs)]! += 1;
-    expect(Math.min(...thirds) / Math.max(...thirds)).toBeGreaterThan(0.9);
-  });
-});
-
 it('clients that follow one another share a lane, and keep their names', () => {
   const run = busyRun(100, 2);
   const operations = run.operations.map((operation) => ({
@@ -87,19 +40,6 @@ it('clients that follow one another share a lane, and keep their names', () => {
   expect(picture.lanes).toEqual(['1', '2']);
   const nameOf = ([lane, , , , , , , client = picture.lanes[lane]]: Picture['operations'][number]) => client;
   expect(picture.operations.map(nameOf)).toEqual(operations.map(({ client }) => client));
-});
-
-describe('a violation', () => {
-  const run = violatedRun();
-  const [incident] = incidentsOf(run, run.findings);
-
-  it('has its place at the read that contradicts the others', () => {
-    const [read] = incident?.contradicting ?? [];
-    expect(read).toMatchObject({ outcome: 'acknowledged', endedMs: incident?.atMs });
-    expect(incident?.explanation?.last?.states.map(({ expected }) => expected)).not.toContain(read?.response);
-    expect(incident?.missed).toMatchObject({ command: { words: ['SET', 'k5', 'v1908'] } });
-    expect(incident?.fromMs).toBeLessThan(incident?.missed?.invokedMs ?? 0);
-  });
 });
 
 it('a wrong final value has its place at the last read of the key', () => {

@@ -3,18 +3,8 @@ import { connectToNode } from '../../../../../src/cluster/client/connect-to-node
 import type { ClusterRecord } from '../../../../../src/cluster/local/registry/cluster-record.js';
 import { queryNode } from '../../../../../src/cluster/local/state/node-probe.js';
 import { PROBE_NAME } from '../../../../../src/contracts/report/probe-name.js';
-import { type HostOptions, memberOf, startHost, until } from '../harness.js';
-
-async function monitored(options: HostOptions = {}) {
-  const host = await startHost(options);
-  const [monitor, client] = [await host.connect(), await host.connect()];
-  await monitor.ask('AUTH secret', 'MONITOR');
-  const lines = async (count: number): Promise<string[]> =>
-    (await monitor.next(count)).map((line) =>
-      String(line).replace(/^\d{10}\.\d{6} \[(\d+) 127\.0\.0\.1:\d+\]/, '$1'),
-    );
-  return { client, host, lines, monitor };
-}
+import { memberOf, startHost, until } from '../harness.js';
+import { followed, monitored } from './monitoring.js';
 
 it('shows commands as they were sent, and those of a transaction only if it runs', async () => {
   const { client, lines } = await monitored();
@@ -94,25 +84,6 @@ it('reports the commands of a second', async () => {
   await expect.poll(info, { timeout: 30_000 }).toMatch(/instantaneous_ops_per_sec:[1-9]/);
 });
 
-it('disconnects a monitor that does not read', async () => {
-  const { client, host, monitor } = await monitored({
-    limits: { outputBytesMax: 1 << 20, halfRequestMs: 600_000 },
-  });
-  monitor.socket.pause();
-  for (let sent = 0; sent < 1000 && host.warnings.length === 0; sent += 1)
-    await client.call(['EXISTS', '\0'.repeat(8000)]);
-  expect(host.warnings.join()).toContain('has too many unread replies');
-});
-
-async function followed(options: HostOptions = {}, request = 'TRACE COMMANDS') {
-  const host = await startHost(options);
-  const [follower, client] = [await host.connect(), await host.connect()];
-  await follower.ask(options.password ? 'HELLO 3 AUTH default secret' : 'HELLO 3', request);
-  const seen = () => follower.pushes.map(([, json]) => JSON.parse(String(json)));
-  const accountedFor = () => seen().reduce((sum, { count = 1 }) => sum + count, 0);
-  return { accountedFor, client, follower, host, seen };
-}
-
 it('TRACE COMMANDS reports a transaction as one command, and no password, even in an error', async () => {
   const { client, seen } = await followed({ password: 'secret' });
   await client.ask('auth secret', 'CONFIG SET requirepass secret', 'AUHT secret', 'HELLO 2 secret');
@@ -128,15 +99,6 @@ it('TRACE COMMANDS reports no error for the greeting of a current library', asyn
   await client.ask('HELLO 3', 'client SETINFO LIB-NAME ioredis', 'client MAINT_NOTIFICATIONS ON', 'PING');
   await until(() => seen().at(-1)?.words[0] === 'PING');
   expect(seen().map(({ isError }) => isError)).toEqual([false, false, false]);
-});
-
-it('a follower that does not read stays connected, and is told how many commands it has missed', async () => {
-  const { accountedFor, client, follower, host, seen } = await followed();
-  follower.socket.pause();
-  await client.ask(...Array(3000).fill(['EXISTS', 'k'.repeat(8000)]));
-  follower.socket.resume();
-  await until(() => seen().at(-1)?.type === 'missed');
-  expect([accountedFor(), host.warnings]).toEqual([3000, []]);
 });
 
 it('a follower with a rate gets the number of the other commands', async () => {

@@ -1,4 +1,4 @@
-/** The timer of a watch on a shard; `shards/waits.test.ts` has watches on whole nodes. */
+/** The timer of a watch on a shard; `shards/waits.long.test.ts` has watches on whole nodes. */
 import { expect, it } from 'vitest';
 import type { Shards } from '../../../../../src/server/replica/contract/engine.js';
 import { ShardWatchers } from '../../../../../src/server/replica/services/watch/shard-watchers.js';

@@ -1,7 +1,8 @@
-/** The responses to clients are linearizable in random runs: see `chaos.ts`. */
+/** The responses to clients are linearizable in random runs: see `chaos.ts` and `member-chaos.ts`. */
 import fc from 'fast-check';
 import { describe, it } from 'vitest';
 import { Chaos, expectLinearizable } from './chaos.js';
+import { expectSoundChanges } from './member-chaos.js';
 
 const RUNS = 60;
 
@@ -14,4 +15,8 @@ describe('chaos', () => {
       { numRuns: RUNS },
     );
   });
+});
+
+it('random runs with changes of the members are linearizable, and every change is completed', () => {
+  expectSoundChanges(40);
 });
