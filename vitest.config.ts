@@ -68,6 +68,12 @@ const INSTALLED = '**/node_modules/**';
 const SHORT = ['test/**/*.test.ts'];
 
 /**
+ * A short test is over before optimized code pays off, and V8 spends much less time on that code without inlining. The long tests, and
+ * all nodes and commands that tests start, run as they do for users.
+ */
+const CHEAPER_OPTIMIZATION = ['--no-turbo-inlining'];
+
+/**
  * `npm test` runs `short`, `npm run test:long` runs `long` and `alone`, and `npm run test:campaigns` the rest. Tests start real
  * nodes and commands, so all need `npm run build` first.
  */
@@ -81,7 +87,13 @@ export default defineConfig({
     projects: [
       {
         plugins,
-        test: { ...COMMON, name: 'short', include: SHORT, exclude: [...LONG, INSTALLED, ...CAMPAIGNS] },
+        test: {
+          ...COMMON,
+          name: 'short',
+          execArgv: CHEAPER_OPTIMIZATION,
+          include: SHORT,
+          exclude: [...LONG, INSTALLED, ...CAMPAIGNS],
+        },
       },
       {
         plugins,
