@@ -29,11 +29,14 @@ interface PossibleState {
 }
 
 /** Null if there are too many orders, or if several operations that completed at the same time are to blame. */
-export function possibleStates({ keys, prefix, prefixEnd }: Violation): LastOperation | null {
+export function possibleStates(
+  { keys, prefix, prefixEnd }: Violation,
+  stepsMax = STEPS_MAX,
+): LastOperation | null {
   const operations = prefix.map(compileOperation);
   const last = operations.filter(({ source }) => source.completed === prefixEnd);
   for (const suspect of last) {
-    const states = new Orders(keys, operations, suspect).statesBefore();
+    const states = new Orders(keys, operations, suspect, stepsMax).statesBefore();
     if (states.length > 0) return { operation: suspect.source, states };
   }
   return null;
@@ -61,6 +64,7 @@ class Orders {
     /** Sorted by `invoked`. */
     private readonly operations: readonly CompiledOperation[],
     private readonly suspect: CompiledOperation,
+    private readonly stepsMax: number,
   ) {
     this.model = new KeyValueModel(new Map(keys.map((key, number) => [key, number])));
     this.branches = [{ state: this.model.init(), done: [], found: null }];
@@ -74,7 +78,7 @@ class Orders {
         this.open = inserted(this.open, invoked);
       }
       this.complete(number);
-      if (this.steps > STEPS_MAX) return [];
+      if (this.steps > this.stepsMax) return [];
     }
     return this.found();
   }
@@ -107,7 +111,7 @@ class Orders {
       for (const number of this.open) {
         if (!branch.done.includes(number)) for (const next of this.after(branch, number)) add(next);
       }
-      if (this.steps > STEPS_MAX) return;
+      if (this.steps > this.stepsMax) return;
     }
     this.open = removed(this.open, target);
     this.branches = completed;
@@ -120,7 +124,7 @@ class Orders {
     const done = inserted(branch.done, number);
     for (const { state, reply } of this.model.possibleSteps(branch.state, operation.action)) {
       this.steps += 1;
-      if (this.steps > STEPS_MAX) return;
+      if (this.steps > this.stepsMax) return;
       if (operation === this.suspect) yield { state, done, found: branch.state };
       else if (operation.isKnown ? sameReply(reply, operation.source.response) : state !== branch.state)
         yield { ...branch, state, done };

@@ -34,6 +34,8 @@ it('an update is explained by the state that it changed', () => {
 });
 
 it('too many orders are not followed', () => {
-  const writes = Array.from({ length: 30 }, (_, number) => unknown(`SET k ${number}`, number));
-  expect(possibleStates(violationOf(...writes, known('GET k', 40, 41, 'other')))).toBeNull();
+  const writes = Array.from({ length: 8 }, (_, number) => unknown(`SET k ${number}`, number));
+  const violation = violationOf(...writes, known('GET k', 40, 41, 'other'));
+  expect(possibleStates(violation)).not.toBeNull();
+  expect(possibleStates(violation, 100)).toBeNull();
 });
