@@ -1,4 +1,4 @@
-/** `rewind` on real nodes, beside clients and failures. `test/server/past/rewind.test.ts` has its rules one by one. */
+/** `rewind` on real nodes, beside clients and failures. `test/server/past/rewind.long.test.ts` has its rules one by one. */
 import { execFileSync } from 'node:child_process';
 import { readdirSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';

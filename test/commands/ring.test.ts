@@ -1,4 +1,4 @@
-/** The ring commands with a cluster, without one, and in a pipe. */
+/** The ring commands without a cluster. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';

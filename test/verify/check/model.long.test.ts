@@ -1,4 +1,4 @@
-/** The checker's model and the real store get the same random commands. */
+/** The model answers like the store, although they share no code. */
 import { inspect } from 'node:util';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';

@@ -1,4 +1,4 @@
-/** The model answers like the store, although they share no code. */
+/** The states of the model, the commands that it refuses, and which replies count as equal. */
 
 import { describe, expect, it } from 'vitest';
 import {

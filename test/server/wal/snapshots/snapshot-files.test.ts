@@ -1,7 +1,4 @@
-/**
- * Snapshots are written, received, sent, replaced and checked for damage, and survive power loss at every
- * step.
- */
+/** Snapshots are written, received, sent, replaced and checked for damage. */
 import { mkdtemp, readdir, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

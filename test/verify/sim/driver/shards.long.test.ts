@@ -1,4 +1,4 @@
-/** Random runs with shards violate nothing, and exercise what they are meant to. */
+/** Whole runs with shards violate nothing, and exercise what they are meant to. */
 
 import { expect, it } from 'vitest';
 import { OK } from '../../../../src/base/resp/reply.js';

@@ -1,4 +1,4 @@
-/** Shrinks made-up violations with known causes, and one of a real run. */
+/** Shrinks made-up violations with known causes. */
 import { describe, expect, it } from 'vitest';
 import { simulate } from '../../../../src/verify/sim/campaigns/simulate.js';
 import { shrink } from '../../../../src/verify/sim/driver/shrink.js';

@@ -1,4 +1,4 @@
-/** A short made-up run, compared line by line; and real runs, in which every line must fit. */
+/** A short made-up run, compared line by line. */
 import { describe, expect, it } from 'vitest';
 import { OK } from '../../../../src/base/resp/reply.js';
 import type { DiagramStyle } from '../../../../src/base/text/sequence-diagram.js';

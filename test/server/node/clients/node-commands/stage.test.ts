@@ -1,4 +1,4 @@
-/** STAGE HOLD on real connections. `test/server/past/rewind.test.ts` has the other subcommands. */
+/** STAGE HOLD on real connections. `test/server/past/rewind.long.test.ts` has the other subcommands. */
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { startHost } from '../harness.js';
 
