@@ -26,9 +26,12 @@ for (const { isAvailable, name, open } of TABLES)
 
     test('shows how a process was started', async () => {
       const table = open();
-      const { pid } = await startShell(`exec "${process.execPath}" -p 'void(process.stdin.resume())' word`, {
-        SHOP: 'a b',
-      });
+      const { pid } = await startShell(
+        `exec "${process.execPath}" -e 'console.log(); process.stdin.resume()' word`,
+        {
+          SHOP: 'a b',
+        },
+      );
       const listed = (await table.list()).find((one) => one.pid === pid);
       expect(listed?.invocation().words.at(-1)).toBe('word');
       expect(listed?.invocation().variables).toContain('SHOP=a b');
