@@ -68,10 +68,16 @@ const INSTALLED = '**/node_modules/**';
 const SHORT = ['test/**/*.test.ts'];
 
 /**
- * A short test is over before optimized code pays off, and V8 spends much less time on that code without inlining. The long tests, and
- * all nodes and commands that tests start, run as they do for users.
+ * A short test is over before optimized code pays off, and V8 spends much less time on that code without inlining. It also collects
+ * garbage less often with a larger young generation, and its helper threads would find no free core.
+ * The long tests, and all nodes and commands that tests start, run as they do for users.
  */
-const CHEAPER_OPTIMIZATION = ['--no-turbo-inlining'];
+const SHORT_FLAGS = [
+  '--no-turbo-inlining',
+  '--min-semi-space-size=32',
+  '--max-semi-space-size=32',
+  '--single-threaded-gc',
+];
 
 /**
  * `npm test` runs `short`, `npm run test:long` runs `long` and `alone`, and `npm run test:campaigns` the rest. Tests start real
@@ -90,7 +96,7 @@ export default defineConfig({
         test: {
           ...COMMON,
           name: 'short',
-          execArgv: CHEAPER_OPTIMIZATION,
+          execArgv: SHORT_FLAGS,
           include: SHORT,
           exclude: [...LONG, INSTALLED, ...CAMPAIGNS],
         },
