@@ -53,7 +53,7 @@ const LAYERS = {
     settings: NODE,
     discovery: nodeWith('dotenv', 'jsonc-parser', 'yaml'),
     client: NODE,
-    local: nodeWith('execa', 'conf', 'valibot'),
+    local: nodeWith('conf', 'valibot'),
     endpoint: NODE,
     schedule: NODE,
     transfer: nodeWith('ioredis'),

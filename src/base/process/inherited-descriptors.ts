@@ -33,13 +33,11 @@ export function inheritedDescriptors(): readonly (number | 'ignore')[] {
  * The `stdio` for a process that outlives its command. It must not keep a lock or a pipe of the user's script open. Node.js passes on
  * most descriptors above 16 even if they are set to `ignore`, so each is replaced by /dev/null. On macOS, libuv closes them itself.
  */
-export function withoutInherited<const Streams extends [unknown, unknown, unknown]>(
-  standard: Streams,
-): Streams {
+export function withoutInherited<const Streams extends unknown[]>(standard: Streams): Streams {
   const inherited = (attempt(() => readdirSync(DETAILS)) ?? [])
     .map(Number)
     .filter((number) => number >= standard.length && survivesExec(number));
-  const stdio: Streams = [...standard];
+  const stdio = [...standard] as Streams;
   for (const number of inherited) {
     nullDevice ??= openSync('/dev/null', 'r');
     while (stdio.length < number) stdio.push('ignore');

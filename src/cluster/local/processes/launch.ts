@@ -1,10 +1,9 @@
 /** Starts node processes that outlive the command that started them, unless it keeps them in the foreground. */
 
-import { appendFileSync, createWriteStream, fstatSync, openSync, statSync } from 'node:fs';
-import { dirname } from 'node:path';
+import { type ChildProcess, spawn } from 'node:child_process';
+import { appendFileSync, closeSync, fstatSync, openSync, statSync } from 'node:fs';
 import type { Readable } from 'node:stream';
-import { execa } from 'execa';
-import { UserError, withFileErrors } from '../../../base/errors/user-error.js';
+import { errorMessage, UserError, withFileErrors } from '../../../base/errors/user-error.js';
 import { withoutInherited } from '../../../base/process/inherited-descriptors.js';
 import { ownEnvironment } from '../../../base/process/own-environment.js';
 import { identityOfChild, type ProcessIdentity } from '../../../base/process/process-identity.js';
@@ -92,49 +91,54 @@ function launchNode(context: LaunchContext, record: ClusterRecord, id: string): 
   writeNodeConfiguration(home, record, id);
   const logFile = home.nodeLogFile(record.name, id);
   // The child inherits it, so that its output does not pass through this process.
-  const descriptor = withFileErrors(logFile, () => openSync(logFile, 'a', 0o600));
-  const log = createWriteStream(logFile, { fd: descriptor });
+  const log = withFileErrors(logFile, () => openSync(logFile, 'a', 0o600));
   try {
-    const logOffset = fstatSync(descriptor).size;
-    const child = execa(
-      process.execPath,
-      [
-        ...NODE_FLAGS,
-        ...(record.sharding === undefined ? [] : SHARD_FLAGS),
-        context.entryFile,
-        home.nodeConfigurationFile(record.name, id),
-      ],
-      {
-        detached: true,
-        cleanup: false,
-        reject: false,
-        buffer: false,
-        stdio: withoutInherited(['ignore', onLog ? 'pipe' : log, onLog ? 'pipe' : log]),
-        // The node sees this channel close, even if this process is killed.
-        ipc: onLog !== undefined,
-        // Not the user's working directory, which must stay removable.
-        cwd: dirname(logFile),
-        env: {
-          ...ownEnvironment(),
-          GLIBC_TUNABLES: process.env.GLIBC_TUNABLES ?? ALLOCATOR_SETTINGS,
-          // Only gateways to etcd elsewhere use TLS. Reading certificates takes longer than all else at the start of a node.
-          ...(record.attached === undefined ? { NODE_EXTRA_CA_CERTS: undefined } : {}),
-        },
-      },
-    );
+    const logOffset = fstatSync(log).size;
+    const hasLogged = (): boolean => statSync(logFile, { throwIfNoEntry: false })?.size !== logOffset;
+    let child: ChildProcess;
+    try {
+      child = spawnNode(context, record, id, log);
+    } catch (error) {
+      // Node.js throws some failures at once, such as a lack of memory, and reports the others as an event.
+      return { id, identity: null, logOffset, ended: () => errorMessage(error), hasLogged };
+    }
     if (onLog === undefined) child.unref();
     else for (const output of [child.stdout, child.stderr]) copyLog(output, logFile, onLog);
     let end: string | null = null;
-    void child.then(({ exitCode, shortMessage, signal }) => {
-      end = signal ?? (exitCode === undefined ? (shortMessage ?? 'not started') : `exit code ${exitCode}`);
+    child.on('error', (error) => {
+      end ??= error.message;
+    });
+    child.on('close', (exitCode, signal) => {
+      end ??= signal ?? `exit code ${exitCode}`;
     });
     const identity = identityOfChild(child);
     if (identity !== null) recordProcess(home, record.name, id, identity);
-    const hasLogged = (): boolean => statSync(logFile, { throwIfNoEntry: false })?.size !== logOffset;
     return { id, identity, logOffset, ended: () => end, hasLogged };
   } finally {
-    log.destroy();
+    closeSync(log);
   }
+}
+
+function spawnNode(
+  { entryFile, home, onLog }: LaunchContext,
+  record: ClusterRecord,
+  id: string,
+  log: number,
+): ChildProcess {
+  const flags = [...NODE_FLAGS, ...(record.sharding === undefined ? [] : SHARD_FLAGS)];
+  return spawn(process.execPath, [...flags, entryFile, home.nodeConfigurationFile(record.name, id)], {
+    detached: true,
+    // A node in the foreground sees the IPC channel close, even if this process is killed.
+    stdio: withoutInherited(onLog ? ['ignore', 'pipe', 'pipe', 'ipc'] : ['ignore', log, log]),
+    // Not the user's working directory, which must stay removable.
+    cwd: home.nodeFolder(record.name, id),
+    env: {
+      ...ownEnvironment(),
+      GLIBC_TUNABLES: process.env.GLIBC_TUNABLES ?? ALLOCATOR_SETTINGS,
+      // Only gateways to etcd elsewhere use TLS. Reading certificates takes longer than all else at the start of a node.
+      ...(record.attached === undefined ? { NODE_EXTRA_CA_CERTS: undefined } : {}),
+    },
+  });
 }
 
 function copyLog(output: Readable | null, file: string, onLog: (text: string) => void): void {
