@@ -85,6 +85,7 @@ const SHORT_FLAGS = [
  */
 export default defineConfig({
   test: {
+    globalSetup: ['test/global-setup.ts'],
     maxWorkers: MAX_WORKERS,
     reporters: ['default', new RunReporter(`${IS_CAMPAIGN ? 'TEST_CAMPAIGN=1 ' : ''}TEST_SEED=${SEED}`)],
     sequence: { sequencer: LongestFirst },

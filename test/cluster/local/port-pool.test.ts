@@ -60,15 +60,23 @@ test('a cluster that has moved to other ports frees the former ones', async () =
   expect(await isOffered(port)).toBe(true);
 });
 
-test('removing a cluster removes its claims and those of deleted homes', async () => {
-  const [own, deleted, other] = [await claimed(), await claimed(), await claimed()];
-  rmSync(deleted.home.folder, { recursive: true });
+test('removing a cluster removes only its own claims', async () => {
+  const [own, other] = [await claimed(), await claimed()];
   removeCluster(own.home, name);
   const claims = new PortClaims({ home: newHome(), name });
-  const isClaimed = [own, deleted, other].map(({ home, port }) =>
+  const isClaimed = [own, other].map(({ home, port }) =>
     claims.rivals(port).some((one) => one.home.folder === home.folder),
   );
-  expect(isClaimed).toEqual([false, false, true]);
+  expect(isClaimed).toEqual([false, true]);
+});
+
+test('the claims of deleted homes do not pile up', () => {
+  const [folder, home] = [temporaryFolder(), newHome()];
+  new PortClaims({ home, name }, folder).add(7401);
+  expect(readdirSync(folder)).toHaveLength(1);
+  rmSync(home.folder, { recursive: true });
+  expect(new PortClaims({ home: newHome(), name }, folder).rivals(7401)).toEqual([]);
+  expect(readdirSync(folder)).toEqual([]);
 });
 
 test('of two clusters that have both seen a port free, only one gets it', async () => {

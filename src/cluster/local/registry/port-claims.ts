@@ -3,20 +3,14 @@
  * link to the folder of the cluster. It only points at the cluster's files, which decide whether it still holds. So claims may be lost or
  * left over, and no failure here stops a command.
  */
+
 import { createHash } from 'node:crypto';
-import {
-  existsSync,
-  lstatSync,
-  mkdirSync,
-  readdirSync,
-  readlinkSync,
-  symlinkSync,
-  unlinkSync,
-} from 'node:fs';
+import { lstatSync, mkdirSync, readdirSync, readlinkSync, symlinkSync, unlinkSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { attempt } from '../../../base/errors/user-error.js';
 import { namespaceOf } from '../../../base/process/namespaces.js';
 import { Home } from './home.js';
+import { isThere } from './presence.js';
 
 /** The network namespace, the port, and a digest of the cluster's folder. */
 const LINK_NAME = /^(\d+)-(\d+)-[0-9a-f]+$/;
@@ -55,13 +49,9 @@ export class PortClaims {
     if (link !== null) attempt(() => unlinkSync(link));
   }
 
-  /** Also removes the claims of homes that were deleted. */
   removeAll(): void {
-    for (const link of [...this.list().values()].flat()) {
-      const home = claimantOf(link)?.home.folder;
-      if (link.endsWith(this.digest) || (home !== undefined && !existsSync(home)))
-        attempt(() => unlinkSync(link));
-    }
+    for (const [port, links] of this.list())
+      if (links.some((link) => link.endsWith(this.digest))) this.remove(port);
   }
 
   /** The other clusters that claim the port. That includes all that did so before the last `add`. */
@@ -87,7 +77,12 @@ export class PortClaims {
   }
 }
 
+/** Null if its home was deleted. The link is then removed, since each job on a machine would otherwise leave more of them. */
 function claimantOf(link: string): Claimant | null {
   const target = attempt(() => readlinkSync(link));
-  return target === undefined ? null : { home: new Home(dirname(dirname(target))), name: basename(target) };
+  if (target === undefined) return null;
+  const home = new Home(dirname(dirname(target)));
+  if (attempt(() => isThere(home.folder)) ?? true) return { home, name: basename(target) };
+  attempt(() => unlinkSync(link));
+  return null;
 }
