@@ -1,7 +1,7 @@
 /** Compares the wall clock with that of etcd. Gateways do not know each other, but if two disagree, one disagrees with etcd. */
+
 import type { Host } from '../replica/contract/host.js';
-import { readTimeMs } from './member-metrics.js';
-import type { Certificates } from './settings.js';
+import type { Transport } from './client/transport.js';
 
 const INTERVAL_MS = 30_000;
 /** HTTP gives the time in whole seconds. */
@@ -14,7 +14,7 @@ export class ClockSkew {
   private dueMs = 0;
 
   constructor(
-    private readonly certificates: () => Certificates,
+    private readonly transport: Pick<Transport, 'readTimeMs'>,
     private readonly host: Pick<Host, 'nowMs' | 'wallMs'>,
   ) {}
 
@@ -27,7 +27,7 @@ export class ClockSkew {
     if (endpoint === null || this.host.nowMs() < this.dueMs) return;
     const sentMs = this.host.nowMs();
     this.dueMs = sentMs + INTERVAL_MS;
-    const theirsMs = await readTimeMs(endpoint, this.certificates());
+    const theirsMs = await this.transport.readTimeMs(endpoint);
     const errorMs = (this.host.nowMs() - sentMs + RESOLUTION_MS) / 2;
     const aheadMs = theirsMs === null ? 0 : this.host.wallMs() - theirsMs - errorMs;
     this.aheadMs = Math.abs(aheadMs) > errorMs + TOLERATED_MS ? aheadMs : 0;

@@ -22,6 +22,7 @@ import { Keyspace } from '../store/keyspace/keyspace.js';
 import { StoredKeys } from '../store/keyspace/stored-keys.js';
 import { ChangeWatch } from './change-watch.js';
 import { EtcdClient } from './client/etcd-client.js';
+import type { Transport } from './client/transport.js';
 import { ClockSkew } from './clock-skew.js';
 import { describeGateway } from './describe-gateway.js';
 import { notSupported, transferFailed, withObstacle } from './error-replies.js';
@@ -95,15 +96,16 @@ export class EtcdEngine implements EtcdNodeEngine {
   constructor(
     private readonly settings: EtcdSettings,
     private readonly host: Host,
+    transport?: Transport,
   ) {
     const { access, requestTimeoutMs: timeoutMs } = settings;
     this.names = new KeyNames(access.prefix);
     this.machine = new LocalScripts(host);
     const run = (command: KeyCommand, answer: Answer): void => this.enqueue(command, null, answer);
     this.scripts = new SharedScripts(host, { share: (_key, command, answer) => run(command, answer), run });
-    this.client = new EtcdClient(access, settings.pin, host);
+    this.client = new EtcdClient(access, settings.pin, host, transport);
     this.changes = new ChangeWatch(this.client, this.names, host);
-    this.skew = new ClockSkew(() => access.certificates, host);
+    this.skew = new ClockSkew(this.client.transport, host);
     const leases = new ExpiryLeases(this.client, host, timeoutMs, (lease) =>
       this.collector.add(lease, timeoutMs),
     );

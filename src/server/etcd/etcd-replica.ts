@@ -1,5 +1,6 @@
 import type { Host } from '../replica/contract/host.js';
 import { type NodeReplica, waitUntil } from '../replica/contract/node-replica.js';
+import type { Transport } from './client/transport.js';
 import { EtcdEngine } from './etcd-engine.js';
 import type { EtcdSettings } from './settings.js';
 
@@ -19,8 +20,9 @@ export class EtcdReplica implements NodeReplica {
   constructor(
     settings: EtcdSettings,
     private readonly host: Host,
+    transport?: Transport,
   ) {
-    this.engine = new EtcdEngine(settings, host);
+    this.engine = new EtcdEngine(settings, host, transport);
   }
 
   get term(): number {

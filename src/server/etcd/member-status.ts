@@ -6,8 +6,8 @@
 import { type Header, METHODS, type MemberStatus } from '../../contracts/etcd/messages.js';
 import type { CallFailure } from './client/call-failure.js';
 import type { EtcdClient } from './client/etcd-client.js';
-import { type MemberMetrics, readMetrics } from './member-metrics.js';
-import type { Certificates } from './settings.js';
+import type { Transport } from './client/transport.js';
+import type { MemberMetrics } from './member-metrics.js';
 
 /** Shorter than the tools wait for the status of a gateway, so that a member which hangs does not make it look dead. */
 export const ANSWER_MS_MAX = 300;
@@ -31,7 +31,7 @@ export class MemberStatuses {
 
   constructor(
     private readonly client: Pick<EtcdClient, 'callAt' | 'roundTripMsTo'>,
-    private readonly certificates: () => Certificates,
+    private readonly transport: Pick<Transport, 'readMetrics'>,
     private readonly nowMs: () => number,
   ) {}
 
@@ -74,7 +74,7 @@ export class MemberStatuses {
     const known = this.known.get(endpoint);
     const nowMs = this.nowMs();
     if (known?.term === term && nowMs - known.readMs < METRICS_AGE_MS_MAX) return known.metrics;
-    const metrics = await readMetrics(endpoint, this.certificates(), this.client.roundTripMsTo(endpoint));
+    const metrics = await this.transport.readMetrics(endpoint, this.client.roundTripMsTo(endpoint));
     // The leader of another term may not have led in this one.
     const isSameTerm = (await this.headerOf(endpoint))?.raftTerm === term;
     const found = isSameTerm ? metrics : null;

@@ -5,7 +5,6 @@ import type { EtcdMemberReport } from '../../contracts/report/etcd-report.js';
 import type { EtcdClient } from './client/etcd-client.js';
 import type { GrowthCompactor } from './growth-compactor.js';
 import { type Alarm, alarmsIn, listAlarms } from './member-alarms.js';
-import { readMetrics } from './member-metrics.js';
 import { ANSWER_MS_MAX, MemberStatuses } from './member-status.js';
 import { SeldomRead } from './seldom-read.js';
 import type { EtcdAccess } from './settings.js';
@@ -46,12 +45,12 @@ export class Members {
 
   constructor(
     private readonly client: EtcdClient,
-    private readonly access: Pick<EtcdAccess, 'certificates' | 'endpoints'>,
+    private readonly access: Pick<EtcdAccess, 'endpoints'>,
     private readonly nowMs: () => number,
     private readonly compactor: GrowthCompactor | null = null,
   ) {
     this.alarms = new SeldomRead(() => listAlarms(client), nowMs);
-    this.statuses = new MemberStatuses(client, () => access.certificates, nowMs);
+    this.statuses = new MemberStatuses(client, client.transport, nowMs);
   }
 
   /** The member at the first endpoint, which this gateway prefers. If that has been replaced, the one that it calls. */
@@ -123,7 +122,7 @@ export class Members {
 
   private quotaAt(endpoint: string): SeldomRead<number> {
     const read = async (): Promise<number | null> =>
-      (await readMetrics(endpoint, this.access.certificates, QUOTA_ROUND_TRIP_MS))?.quotaBytes ?? null;
+      (await this.client.transport.readMetrics(endpoint, QUOTA_ROUND_TRIP_MS))?.quotaBytes ?? null;
     const quota = this.quotas.get(endpoint) ?? new SeldomRead(read, this.nowMs);
     this.quotas.set(endpoint, quota);
     return quota;

@@ -1,4 +1,5 @@
 /** What a gateway finds out about members of etcd that refuse their status to its user. */
+
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { gzipSync } from 'node:zlib';
@@ -6,6 +7,7 @@ import { afterEach, expect, it } from 'vitest';
 import { METHODS, type MemberStatus } from '../../../src/contracts/etcd/messages.js';
 import { type CallFailure, failureOf } from '../../../src/server/etcd/client/call-failure.js';
 import type { EtcdClient } from '../../../src/server/etcd/client/etcd-client.js';
+import { networkTransport } from '../../../src/server/etcd/client/transport.js';
 import { MemberStatuses } from '../../../src/server/etcd/member-status.js';
 
 const FORBIDDEN = failureOf({ status: 7, text: 'etcdserver: permission denied', isUnsent: false });
@@ -73,11 +75,7 @@ const ask = (statuses: MemberStatuses, endpoint: string): Promise<MemberStatus |
 it('comes from their metrics, and the leader from its own', async () => {
   const [leader, follower] = [await serve(metricsOf(true)), await serve(metricsOf(false))];
   const client = clientOf({ [leader]: 1n, [follower]: 2n }, () => 3);
-  const statuses = new MemberStatuses(
-    client,
-    () => ({}),
-    () => 0,
-  );
+  const statuses = new MemberStatuses(client, networkTransport({ certificates: {} }), () => 0);
   expect(await ask(statuses, leader)).toMatchObject({
     ...{ leader: 1n, raftTerm: 3, raftIndex: 42, raftAppliedIndex: 41 },
     ...{ dbSizeBytes: 2 ** 31, version: '3.5.30', isLearner: false },
@@ -90,7 +88,7 @@ it('does not name the leader of another term', async () => {
   let term = 3;
   const statuses = new MemberStatuses(
     clientOf({ [leader]: 1n, [follower]: 2n }, () => term),
-    () => ({}),
+    networkTransport({ certificates: {} }),
     () => 0,
   );
   await ask(statuses, leader);
@@ -99,7 +97,7 @@ it('does not name the leader of another term', async () => {
   // The term changes while the metrics are read.
   const changing = new MemberStatuses(
     clientOf({ [leader]: 1n }, () => (term += 1)),
-    () => ({}),
+    networkTransport({ certificates: {} }),
     () => 0,
   );
   expect(await ask(changing, leader)).toMatchObject({ raftTerm: 5, leader: 0n });
@@ -111,7 +109,7 @@ it('shows that they answer, even without metrics', async () => {
     await ask(
       new MemberStatuses(
         clientOf({ [other]: 1n }, () => 3),
-        () => ({}),
+        networkTransport({ certificates: {} }),
         () => 0,
       ),
       other,
@@ -121,7 +119,7 @@ it('shows that they answer, even without metrics', async () => {
   });
   const silent = new MemberStatuses(
     clientOf({}, () => null),
-    () => ({}),
+    networkTransport({ certificates: {} }),
     () => 0,
   );
   expect(await ask(silent, other)).toBeNull();
@@ -135,7 +133,7 @@ it('reads the metrics again when they are old', async () => {
   let nowMs = 0;
   const statuses = new MemberStatuses(
     clientOf({ [endpoint]: 1n }, () => 3),
-    () => ({}),
+    networkTransport({ certificates: {} }),
     () => nowMs,
   );
   for (nowMs of [0, 100, 200, 5000]) await ask(statuses, endpoint);

@@ -9,7 +9,7 @@ import type { ClusterPin, EtcdAccess } from '../settings.js';
 import { mayTry } from './advertised-urls.js';
 import { type CallFailure, isAboutUser, misattached } from './call-failure.js';
 import type { Identity } from './identify.js';
-import { MemberConnection } from './member-connection.js';
+import type { Connection, Transport } from './transport.js';
 
 /** How long the first connections may take. */
 const START_MS_MAX = 2500;
@@ -17,7 +17,7 @@ const RETRY_MS = 200;
 const RETRY_MS_MAX = 3000;
 
 export interface Endpoint {
-  readonly connection: MemberConnection;
+  readonly connection: Connection;
   /** An advertised URL counts as learned once the pinned cluster has answered there. Until then, its failures mean nothing. */
   origin: 'given' | 'advertised' | 'learned';
   memberId: bigint | null;
@@ -43,7 +43,8 @@ export class Endpoints {
     private readonly access: EtcdAccess,
     private readonly pin: ClusterPin,
     private readonly host: Pick<Host, 'after' | 'log' | 'nowMs'>,
-    private readonly identify: (connection: MemberConnection) => Promise<Identity | CallFailure>,
+    private readonly transport: Pick<Transport, 'connect'>,
+    private readonly identify: (connection: Connection) => Promise<Identity | CallFailure>,
   ) {
     this.clusterId = pin.id === null ? null : BigInt(`0x${pin.id}`);
     this.startedMs = host.nowMs();
@@ -163,9 +164,8 @@ export class Endpoints {
   }
 
   private open(url: string, origin: Endpoint['origin']): Endpoint {
-    const connection: MemberConnection = new MemberConnection(
+    const connection: Connection = this.transport.connect(
       url,
-      () => this.access.certificates,
       () => void this.check(endpoint, connection.generation),
     );
     const endpoint: Endpoint = {

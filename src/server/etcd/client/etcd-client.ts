@@ -18,6 +18,7 @@ import { DatabaseGrowth } from './database-growth.js';
 import { type Endpoint, Endpoints } from './endpoints.js';
 import { identify, type Login } from './identify.js';
 import { UNREADABLE } from './member-connection.js';
+import { networkTransport, type Transport } from './transport.js';
 
 /** After a failure, other members are preferred for this long. */
 const AVOIDED_MS = 1000;
@@ -60,8 +61,9 @@ export class EtcdClient {
     private readonly access: EtcdAccess,
     pin: ClusterPin,
     private readonly host: Pick<Host, 'after' | 'defer' | 'log' | 'nowMs'>,
+    readonly transport: Transport = networkTransport(access),
   ) {
-    this.endpoints = new Endpoints(access, pin, host, async (connection) => {
+    this.endpoints = new Endpoints(access, pin, host, transport, async (connection) => {
       const { login } = this;
       const found = await identify(connection, this.token, login);
       // An unidentified server may belong to another cluster, so its rejection counts only if no member answers.

@@ -4,7 +4,7 @@
  */
 import { type Header, METHODS, type Member, type Method } from '../../../contracts/etcd/messages.js';
 import { type CallFailure, failureOf } from './call-failure.js';
-import type { MemberConnection } from './member-connection.js';
+import type { Connection } from './transport.js';
 
 const ANSWER_MS_MAX = 3000;
 
@@ -29,7 +29,7 @@ interface Answer {
 }
 
 export async function identify(
-  connection: MemberConnection,
+  connection: Connection,
   knownToken: string | null,
   login: Login | null,
 ): Promise<Identity | CallFailure> {

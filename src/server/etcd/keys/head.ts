@@ -5,11 +5,13 @@
  *
  * A head is a mark, its id and digest, the counts in `COUNTS`, and the tail. `stored-value.ts` seals it. Never change this layout.
  */
-import { createHash, randomBytes } from 'node:crypto';
+
+import { createHash } from 'node:crypto';
 import { PayloadReader } from '../../../base/bytes/payload-reader.js';
 import { PayloadWriter } from '../../../base/bytes/payload-writer.js';
 import type { BinaryString } from '../../../base/resp/reply.js';
 import { HEAD_ID_LENGTH, HEAD_MARK } from '../../../contracts/etcd/value-marks.js';
+import type { Host } from '../../replica/contract/host.js';
 import { type CollectionEncoding, Encoding, isCollection } from '../../store/keyspace/key-record.js';
 
 const DIGEST_BYTES = 16;
@@ -33,8 +35,8 @@ export interface Head {
   readonly tail: BinaryString;
 }
 
-export function newId(): string {
-  return randomBytes(HEAD_ID_LENGTH / 2).toString('hex');
+export function newId(host: Pick<Host, 'randomBytes'>): string {
+  return Buffer.from(host.randomBytes(HEAD_ID_LENGTH / 2)).toString('hex');
 }
 
 export function digestWith(digest: BinaryString, part: BinaryString): BinaryString {

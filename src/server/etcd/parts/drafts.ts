@@ -15,7 +15,6 @@ import {
 import type { ReadonlyCollection } from '../../store/collections/collection.js';
 import type { EtcdClient } from '../client/etcd-client.js';
 import { DRAFT_LOST } from '../error-replies.js';
-import { newId } from '../keys/head.js';
 import type { PartedRecord } from '../keys/parted-record.js';
 import type { RangePages } from '../reads/range-pages.js';
 import type { PartNames } from './part-layout.js';
@@ -54,7 +53,7 @@ export class DraftWriter {
 
   /** Rejects with an `ErrorReply`. No client sees a draft, so nothing was done then. */
   async write({ collection, origin, splices }: WantedDraft): Promise<Draft> {
-    const { id = newId(), tail = '' } = origin?.head ?? {};
+    const { id = this.names.newId(), tail = '' } = origin?.head ?? {};
     let draft: Draft = { collection, origin, id, folder: '', chunkCount: 0, addedBytes: lengthOf(splices) };
     for (const chunk of inChunks([Buffer.from(tail, 'latin1'), ...splices], this.options.chunkBytes)) {
       draft = await this.append(draft, chunk);
@@ -70,7 +69,7 @@ export class DraftWriter {
     let { folder } = draft;
     const { answers, succeeded } = await pages.retry<TransactionAnswer>((done, failed) => {
       // The first call is never repeated under the same name. Arriving late, it would make a published draft look abandoned.
-      if (chunkCount === 0) folder = newId();
+      if (chunkCount === 0) folder = names.newId();
       const key = names.draftOf(id, folder);
       const transaction = {
         compare: chunkCount === 0 ? [] : [isIntact(names, draft)],

@@ -17,7 +17,7 @@ interface Dependencies {
   readonly pages: RangePages;
   readonly names: KeyNames;
   readonly cache: KeyCache;
-  readonly host: Pick<Host, 'defer' | 'log' | 'nowMs'>;
+  readonly host: Pick<Host, 'defer' | 'log' | 'nowMs' | 'randomBytes'>;
   readonly timeoutMs: number;
   readonly wake: () => void;
 }
@@ -39,7 +39,7 @@ export class LargeCollections {
     const onProgress = (): void => {
       this.progressMs = host.nowMs();
     };
-    this.names = new PartNames(names);
+    this.names = new PartNames(names, host);
     this.layout = new PrefixLayout(pages, names.all, this.names.enabled, host, wake, keepsLayout);
     this.loader = new PartLoader(pages, host, this.names, cache, onProgress);
     this.planner = new PartPlanner(names, this.names, settings, () => this.areEnabled);

@@ -10,6 +10,8 @@
  *
  * Numbers in names have eight hexadecimal digits, and count from 0.
  */
+import type { Host } from '../../replica/contract/host.js';
+import { newId } from '../keys/head.js';
 import { CONTENT_NAME, type KeyNames, type NameRange, namesAfter } from '../keys/key-names.js';
 
 export const SPLICES = 's';
@@ -48,12 +50,20 @@ export class PartNames {
   readonly drafts: NameRange;
   private readonly content: string;
 
-  constructor(names: KeyNames) {
+  constructor(
+    names: KeyNames,
+    private readonly host: Pick<Host, 'randomBytes'>,
+  ) {
     this.enabled = names.withPrefix('parts/enabled');
     this.priority = names.withPrefix('parts/priority');
     this.owners = namesAfter(names.withPrefix('parts/owners/'));
     this.drafts = namesAfter(names.withPrefix('parts/drafts/'));
     this.content = names.withPrefix(CONTENT_NAME);
+  }
+
+  /** An id for a new log or draft. */
+  newId(): string {
+    return newId(this.host);
   }
 
   ownerOf(id: string): string {

@@ -3,7 +3,7 @@ import type { BinaryString } from '../../../base/resp/reply.js';
 import type { SentCompare, SentOperation } from '../../../contracts/etcd/messages.js';
 import type { CollectionEncoding } from '../../store/keyspace/key-record.js';
 import { SingleRecord } from '../../store/keyspace/single-record.js';
-import { digestWith, FIRST_DIGEST, type Head, newId } from '../keys/head.js';
+import { digestWith, FIRST_DIGEST, type Head } from '../keys/head.js';
 import { PartedRecord } from '../keys/parted-record.js';
 import { sealHead } from '../keys/stored-value.js';
 import { type Draft, isIntact } from './drafts.js';
@@ -57,7 +57,7 @@ export class PlannedRecord extends SingleRecord {
     const {
       baseBytes = logBytes,
       digest = FIRST_DIGEST,
-      id = draft?.id ?? newId(),
+      id = draft?.id ?? names.newId(),
       partCount = 0,
     } = origin?.head ?? {};
     const movesTail = hasRoom && tail.length > this.tailBytesMax;

@@ -15,7 +15,7 @@ const CLAIM_MS_MAX = 1500;
 const NAMES_MAX = 8;
 
 export class Priority {
-  private readonly id = newId();
+  private readonly id: string;
   /** That of the last claim that was seen. One from before the first call is over. */
   private revision: number | null = null;
   private yielded: readonly unknown[] = [];
@@ -24,9 +24,11 @@ export class Priority {
   constructor(
     private readonly client: Pick<EtcdClient, 'call'>,
     private readonly key: string,
-    private readonly host: Pick<Host, 'after'>,
+    private readonly host: Pick<Host, 'after' | 'randomBytes'>,
     private readonly wake: () => void,
-  ) {}
+  ) {
+    this.id = newId(host);
+  }
 
   isYielded(name: string): boolean {
     return this.yielded.includes(name);

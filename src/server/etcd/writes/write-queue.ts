@@ -40,7 +40,7 @@ const EXTENSION_MS_MAX = 60_000;
 export interface WriteParts extends PreparationParts {
   readonly client: EtcdClient;
   readonly collector: LeaseCollector;
-  readonly host: Pick<Host, 'after' | 'log' | 'nowMs' | 'random'>;
+  readonly host: Pick<Host, 'after' | 'log' | 'nowMs' | 'random' | 'randomBytes'>;
   readonly leader: Pick<LeaderWatch, 'isLost'>;
   readonly timeoutMs: number;
   /** Called when there may be something to send. */
