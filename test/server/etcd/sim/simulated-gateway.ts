@@ -1,0 +1,152 @@
+/** The shipped gateway in a simulated process, which a test can ask, pause and kill, and whose calls to etcd it can disturb. */
+import { flatReply } from '../../../../src/base/resp/flat-reply.js';
+import { ErrorReply, type Reply } from '../../../../src/base/resp/reply.js';
+import { newConfiguration } from '../../../../src/protocols/consensus/configuration.js';
+import type { Transport } from '../../../../src/server/etcd/client/transport.js';
+import type { EtcdEngine } from '../../../../src/server/etcd/etcd-engine.js';
+import { EtcdReplica } from '../../../../src/server/etcd/etcd-replica.js';
+import type { EtcdSettings } from '../../../../src/server/etcd/settings.js';
+import type { HistoryCommand } from '../../../../src/verify/check/history.js';
+import { NodeClock } from '../../../../src/verify/sim/world/clock.js';
+import type { EventQueue } from '../../../../src/verify/sim/world/event-queue.js';
+import { FrontEnd } from '../../../../src/verify/sim/world/front-end.js';
+import type { RandomStreams } from '../../../../src/verify/sim/world/random-streams.js';
+import { simulatedHost } from '../../../../src/verify/sim/world/simulated-host.js';
+import { UNTIMED } from '../../replica/script-cluster.js';
+import { plain } from '../../store/machine.js';
+import { type Call, ModelConnection, type ModelMember, Pausable } from './model-connection.js';
+
+const KILLED = new ErrorReply('UNKNOWNOUTCOME the gateway was killed');
+
+export interface GatewayOptions extends Partial<EtcdSettings> {
+  readonly prefix?: string;
+  /** The members that it calls, with the preferred one first. */
+  readonly members?: readonly ModelMember[];
+  /** The mean time of a message to or from etcd. */
+  readonly latencyMs?: number;
+}
+
+interface Surroundings {
+  readonly queue: EventQueue;
+  readonly random: RandomStreams;
+  readonly members: readonly ModelMember[];
+}
+
+export class SimulatedGateway extends Pausable {
+  readonly replica: EtcdReplica;
+  readonly engine: EtcdEngine;
+  readonly frontEnd: FrontEnd;
+  readonly clock: NodeClock;
+  /** Every call that it has made. */
+  readonly calls: Call[] = [];
+  intercept: (call: Call) => unknown = (call) => call.send();
+  isKilled = false;
+  private readonly pending = new Set<(reply: Reply) => void>();
+
+  constructor(
+    readonly id: string,
+    world: Surroundings,
+    { latencyMs = 1, members = world.members, prefix = 'p/', ...given }: GatewayOptions,
+  ) {
+    super(world.queue);
+    const random = world.random.of(id);
+    const trueClock = new NodeClock(() => world.queue.nowMs);
+    this.clock = new NodeClock(() => world.queue.nowMs);
+    const after = (delayMs: number, action: () => void) =>
+      this.after(delayMs, () => this.isKilled || action());
+    const host = simulatedHost({
+      id,
+      clock: this.clock,
+      random,
+      plan: after,
+      interpreter: UNTIMED,
+      witness: undefined,
+      // A gateway has no files and no peers.
+      fileSystem: undefined as never,
+      send: () => false,
+      record: () => {},
+      failed: (error) => {
+        throw error;
+      },
+    });
+    const caller = {
+      after,
+      latencyMs: () => latencyMs * random.of('network').between(0.5, 1.5),
+      dispatch: (call: Call) => {
+        this.calls.push(call);
+        this.intercept(call);
+      },
+    };
+    const transport: Transport = {
+      connect: (url, connected) =>
+        new ModelConnection(world.members.find((member) => member.url === url)!, caller, connected),
+      readMetrics: async () => null,
+      readTimeMs: async () => Math.floor(trueClock.wallMs() / 1000) * 1000,
+    };
+    const settings = {
+      id,
+      configuration: newConfiguration([id]),
+      requestTimeoutMs: 5000,
+      access: {
+        endpoints: members.map(({ url }) => url),
+        prefix,
+        user: null,
+        password: null,
+        certificates: {},
+      },
+      pin: { id: '7', save: () => {} },
+      ...given,
+    };
+    this.replica = new EtcdReplica(settings, host, transport);
+    this.engine = this.replica.engine;
+    this.frontEnd = new FrontEnd(this.engine, host, settings);
+    this.replica.start();
+  }
+
+  run(command: HistoryCommand): Promise<Reply> {
+    return new Promise((answer) => {
+      this.pending.add(answer);
+      this.after(0, () => {
+        if (this.isKilled) return answer(KILLED);
+        this.frontEnd.run(command, (reply) => {
+          if (!this.pending.delete(answer)) throw new Error(`${JSON.stringify(command)} was answered twice.`);
+          answer(reply);
+        });
+      });
+    });
+  }
+
+  /** Several lines are a transaction. An error becomes its text. */
+  async ask(...lines: (string | string[])[]): Promise<unknown> {
+    const commands = lines.map((line) => (Array.isArray(line) ? line : line.split(' ')));
+    const reply = await this.run(
+      commands.length > 1 ? { kind: 'transaction', commands } : { kind: 'single', words: commands[0]! },
+    );
+    return plain(reply instanceof ErrorReply ? reply : flatReply(reply));
+  }
+
+  /** Resolves with the next such call, which stays in the gateway until the test sends it. */
+  hold(pattern: RegExp): Promise<Call> {
+    const usual = this.intercept;
+    return new Promise((held) => {
+      this.intercept = (call) => {
+        if (!pattern.test(call.text)) return usual(call);
+        this.intercept = usual;
+        return held(call);
+      };
+    });
+  }
+
+  /** Resolves when etcd has handled the next such call. */
+  async next(pattern: RegExp): Promise<void> {
+    await (await this.hold(pattern)).send();
+  }
+
+  /** The calls that are on their way still arrive. */
+  kill(): void {
+    this.isKilled = true;
+    this.intercept = () => {};
+    this.engine.close();
+    for (const answer of this.pending) answer(KILLED);
+  }
+}
