@@ -1,8 +1,9 @@
-/** Random work on collections in parts: compared with Redis, and while gateways are killed. */
-import { setTimeout as sleep } from 'node:timers/promises';
-import { describe, expect, onTestFinished, test } from 'vitest';
+/** Random work on collections in parts, compared with Redis. */
+
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { Random } from '../../../../src/base/random/random.js';
 import type { Reply } from '../../../../src/base/resp/reply.js';
+import { EtcdClient } from '../../../../src/server/etcd/client/etcd-client.js';
 import type { EtcdEngine } from '../../../../src/server/etcd/etcd-engine.js';
 import { freePort } from '../../../cluster/local/free-ports.js';
 import { hasProgram } from '../../../process/cluster.js';
@@ -15,7 +16,7 @@ import { IS_CAMPAIGN, TEST_SEED } from '../../../seed.js';
 import { startHost } from '../../node/clients/harness.js';
 import { Etcd } from '../attached-etcd.js';
 import { hasEtcd } from '../etcd-cluster.js';
-import { items, SmallGateway, storedParts } from './small-parts.js';
+import { RealGateway } from './real-gateway.js';
 
 const host = '127.0.0.1';
 
@@ -45,11 +46,9 @@ describe.skipIf(!hasEtcd)(`collections in small parts (needs etcd; TEST_SEED=${T
       const random = new Random(TEST_SEED, 'two gateways');
       const [etcd, port] = [await Etcd.start(), await freePort()];
       onTestFinished(await startRedis(port));
-      const gateways = [0, 1].map(() => new SmallGateway(etcd, { chunkBytes: 1000 }));
-      let fetches = 0;
-      for (const gateway of gateways)
-        gateway.intercept = (request, send) =>
-          send(void (request.startsWith('{"key":"p/~parts') && fetches++));
+      const gateways = [0, 1].map(() => new RealGateway(etcd, { chunkBytes: 1000 }));
+      const calls = vi.spyOn(EtcdClient.prototype, 'call');
+      onTestFinished(() => calls.mockRestore());
       const node = await startHost({
         realEngine: inTurns(
           gateways.map(({ engine }) => engine),
@@ -68,82 +67,10 @@ describe.skipIf(!hasEtcd)(`collections in small parts (needs etcd; TEST_SEED=${T
           ).toEqual([]);
         }
       }
-      expect(fetches).toBeGreaterThan(50);
+      const fetches = calls.mock.calls.filter(([, request]) =>
+        (request as { key?: string }).key?.startsWith('p/~parts'),
+      );
+      expect(fetches.length).toBeGreaterThan(50);
     },
   );
-
-  test('gateways are killed between any two calls, while others read, write, collect and compact', async () => {
-    const etcd = await Etcd.start();
-    const acknowledged: string[] = [];
-    const refused: string[] = [];
-    let kills = 0;
-    const isOver = () => kills >= (IS_CAMPAIGN ? 300 : 25) && acknowledged.length > 100;
-
-    /** Each write adds its elements to a list and a set, and counts them in a string. */
-    const read = async (gateway: SmallGateway): Promise<boolean> => {
-      const earlier = [...acknowledged];
-      const reply = await gateway.ask('LRANGE list 0 -1', 'SMEMBERS set', 'GET count');
-      if (!Array.isArray(reply)) return expectFailure(reply);
-      const [list, set, count] = reply as [string[], string[], string | null];
-      const found = new Set(list);
-      expect([list.length, set.toSorted().join()]).toEqual([Number(count), list.toSorted().join()]);
-      expect([earlier.filter((one) => !found.has(one)), refused.filter((one) => found.has(one))]).toEqual([
-        [],
-        [],
-      ]);
-      return true;
-    };
-    const write = async (gateway: SmallGateway, added: string[], further: string[]): Promise<void> => {
-      const reply = await gateway.ask(
-        ['RPUSH', 'list', ...added],
-        ['SADD', 'set', ...added],
-        `INCRBY count ${added.length}`,
-        ...further,
-      );
-      if (Array.isArray(reply)) acknowledged.push(...added);
-      else if (!expectFailure(reply) && !String(reply).startsWith('UNKNOWNOUTCOME')) refused.push(...added);
-    };
-    const work = async (name: string): Promise<void> => {
-      const random = new Random(TEST_SEED, name);
-      for (let life = 0; !isOver(); life += 1, kills += 1) {
-        const gateway = new SmallGateway(etcd, { chunkBytes: 200 + 2 * acknowledged.length, sweepMs: 200 });
-        const fate = new Random(TEST_SEED, `${name} ${life}`);
-        let callsLeft = fate.integer(5, 120);
-        gateway.intercept = (_, send) => (--callsLeft > 0 ? send(fate.chance(0.02)) : gateway.kill());
-        for (let step = 0; !gateway.isKilled; step += 1) {
-          const further = random.pick([
-            [],
-            [],
-            ['COPY set spare REPLACE'],
-            ['RENAME list spare', 'COPY spare list'],
-            ['RENAME spare old', 'SUNIONSTORE set set'],
-          ]);
-          const writes = [0, 1].map((at) =>
-            write(
-              gateway,
-              items(random.pick([1, 1, 2, 12]), `${name}${life}.${step}.${at}.`),
-              at === 0 ? further : [],
-            ),
-          );
-          await Promise.all([...writes, read(gateway)]);
-        }
-      }
-    };
-    let isWorking = true;
-    const compact = async (): Promise<void> => {
-      for (; isWorking; await sleep(300)) await etcd.compact();
-    };
-    await Promise.all([Promise.all(['a', 'b', 'c'].map(work)).finally(() => (isWorking = false)), compact()]);
-
-    const last = new SmallGateway(etcd, { sweepMs: 50 });
-    await expect.poll(async () => (await storedParts(etcd)).join()).not.toContain('drafts');
-    expect(await read(last)).toBe(true);
-    await last.ask('DEL list set spare old');
-    await expect.poll(() => storedParts(etcd)).toEqual([]);
-  });
 });
-
-function expectFailure(reply: unknown): false {
-  expect(reply).toMatch(/^(UNKNOWNOUTCOME|TRYAGAIN) /);
-  return false;
-}

@@ -1,0 +1,186 @@
+/** The clients of a random run. Those of the history are judged at its end, and the others throw at a wrong reply. */
+
+import type { Random } from '../../../../src/base/random/random.js';
+import { isError, type Reply } from '../../../../src/base/resp/reply.js';
+import { ConnectionOrderChecker } from '../../../../src/verify/check/connection-order.js';
+import { FencingTokens } from '../../../../src/verify/check/fencing-tokens.js';
+import type { CommandWords, HistoryCommand } from '../../../../src/verify/check/history.js';
+import { APPLICATION_KINDS } from '../../../../src/verify/workload/application-source.js';
+import { plainReply } from '../../../../src/verify/workload/plain-reply.js';
+import { drawWorkload, OperationSource } from '../../../../src/verify/workload/workload.js';
+import type { SimulatedGateway } from './simulated-gateway.js';
+import type { ListStep, Theme } from './themes.js';
+import { isRefusal, isUnknown, type Timelines } from './timelines.js';
+import type { World } from './world.js';
+
+type Source = Pick<OperationSource, 'next' | 'noteUnknown' | 'reads'>;
+
+const UNKNOWN_WRITES_MAX = 4;
+
+/** Lists that need parts and drafts, and that change their names. All elements are equally long, so that only a digest tells two logs apart. */
+class LargeLists implements Source {
+  private elements = 0;
+  private unknownWrites = 0;
+  private readonly width: number;
+
+  constructor(
+    private readonly random: Random,
+    private readonly steps: readonly ListStep[],
+  ) {
+    this.width = random.pick([4, 20, 20, 20, 20]);
+  }
+
+  /** Each unknown outcome multiplies the work of the checker, so new keys replace those that have had a few. */
+  private get keys(): string[] {
+    return ['a', 'b'].map((letter) => letter + Math.floor(this.unknownWrites / UNKNOWN_WRITES_MAX));
+  }
+
+  get reads(): CommandWords[] {
+    return this.keys.map((key) => ['LRANGE', key, '0', '-1']);
+  }
+
+  next(): HistoryCommand {
+    const { keys, random, width } = this;
+    const [key, other] = (random.chance(0.15) ? keys.toReversed() : keys) as [string, string];
+    const push = (count: number) => [
+      random.pick(['LPUSH', 'RPUSH']),
+      key,
+      ...Array.from({ length: count }, () => String(++this.elements).padStart(width, 'e')),
+    ];
+    const commands: Record<ListStep, CommandWords> = {
+      push: push(1),
+      'long push': push(140 / width),
+      read: ['LRANGE', key, '0', '-1'],
+      rename: ['RENAME', key, other],
+      delete: ['DEL', other],
+      pop: ['LPOP', key],
+      trim: ['LTRIM', key, '3', '-4'],
+    };
+    return { kind: 'single', words: commands[random.pick(this.steps)] };
+  }
+
+  noteUnknown(): void {
+    this.unknownWrites += 1;
+  }
+}
+
+export class RandomClients {
+  private readonly random: Random;
+  private readonly sources: readonly Source[];
+  private readonly tokens = new FencingTokens<{ token: number }>();
+  private names = 0;
+
+  constructor(
+    private readonly world: World,
+    private readonly theme: Theme,
+    private readonly gateways: readonly SimulatedGateway[],
+    private readonly timelines: Timelines,
+  ) {
+    const random = world.random.of('clients');
+    this.random = random;
+    const { keys, weights } = drawWorkload(random);
+    const applications = random.sample(APPLICATION_KINDS, 2).map((kind) => [kind, 12] as const);
+    this.sources = [
+      new LargeLists(random, theme.listSteps),
+      new OperationSource(
+        { keys, weights: [...weights, ...applications], elementBytes: random.pick([0, 30]) },
+        random,
+      ),
+    ];
+  }
+
+  async work(): Promise<void> {
+    const clients = {
+      lists: () => this.session(this.sources[0]!),
+      commands: () => this.session(this.sources[1]!),
+      overwrite: () => Promise.all([1, 2, 3].map(() => this.repeat(1, () => this.overwrite()))),
+      pipeline: () => this.repeat(3, () => this.pipeline()),
+      lock: () => this.repeat(5, () => this.contend()),
+    };
+    await Promise.all(this.theme.clients.map((kind) => clients[kind]()));
+  }
+
+  /** Once the faults are over, a gateway must serve every key. */
+  async readAll(gateway: SimulatedGateway): Promise<void> {
+    const commands = [['INCR', 'c1'], ...this.sources.flatMap(({ reads }) => reads)];
+    const replies = await Promise.all(
+      commands.map((words) => this.record(this.newName(), gateway, { kind: 'single', words })),
+    );
+    const failure = replies.find((reply) => isRefusal(reply) || isUnknown(reply));
+    if (failure) throw new Error(`${gateway.id} does not recover: ${JSON.stringify(failure)}`);
+  }
+
+  private session(source: Source): Promise<void> {
+    let [client, gateway] = [this.newName(), this.random.pick(this.gateways)];
+    return this.repeat(20, async () => {
+      if (gateway.isKilled || this.random.chance(0.6)) gateway = this.random.pick(this.gateways);
+      const [command, restores] = [source.next(), this.restores];
+      if (!isUnknown(await this.record(client, gateway, command)) && restores === this.restores) return;
+      source.noteUnknown(command);
+      client = this.newName();
+    });
+  }
+
+  /** Linearizability lets a write of unknown outcome happen at any later time. The write barrier does not, once its gateway has written again. */
+  private async overwrite(): Promise<void> {
+    const [gateway, key, restores] = [this.random.pick(this.gateways), this.newName(), this.restores];
+    const replies = [];
+    for (const value of [1, 2, 3, 4]) replies.push(await gateway.ask(`SET ${key} ${value}`));
+    if (replies.some((reply) => reply !== 'OK')) await this.world.sleep(500);
+    const value = Number(await gateway.ask(`GET ${key}`));
+    if (value <= replies.lastIndexOf('OK') && restores === this.restores)
+      throw new Error(`A late call has undone a later write of ${key}.`);
+  }
+
+  private async pipeline(): Promise<void> {
+    const [gateway, checker, restores] = [
+      this.random.pick(this.gateways),
+      new ConnectionOrderChecker(this.newName()),
+      this.restores,
+    ];
+    const write = async (delayMs: number) => {
+      await this.world.sleep(delayMs);
+      const { command, end } = checker.next();
+      const reply = await gateway.run(command);
+      const failure = isUnknown(reply) ? 'unknown' : isRefusal(reply) && 'refused';
+      const problem = end(failure || { replaced: plainReply(reply) });
+      if (problem !== null && restores === this.restores)
+        throw new Error(`A pipeline lost its order: ${problem}.`);
+    };
+    await Promise.all([0, 0, 3, 6, 9].map(write));
+  }
+
+  private async contend(): Promise<void> {
+    const [owner, sentMs] = [this.newName(), this.world.nowMs];
+    const token = await this.random.pick(this.gateways).ask(`LOCK ACQUIRE lock ${owner} 1000 WAIT 200`);
+    if (typeof token !== 'number') return;
+    if (this.tokens.first.has(token) || this.tokens.newerThan(token, sentMs))
+      throw new Error(`The fencing token ${token} does not rise.`);
+    this.tokens.add({ token }, this.world.nowMs);
+    await this.random.pick(this.gateways).ask(`LOCK RELEASE lock ${owner}`);
+  }
+
+  private async record(client: string, gateway: SimulatedGateway, command: HistoryCommand): Promise<Reply> {
+    const end = this.timelines.invoke(client, command);
+    const reply = await gateway.run(command);
+    if (isError(reply, 'ERR') && /parts/.test(reply.message)) throw new Error(reply.message);
+    end(reply);
+    return reply;
+  }
+
+  private async repeat(times: number, step: () => Promise<void>): Promise<void> {
+    const pauseMsMax = this.random.pick([50, 500]) / times;
+    for (let left = times; left > 0; left -= 1) {
+      await this.world.sleep(this.random.between(0, pauseMsMax));
+      await step();
+    }
+  }
+
+  private get restores(): number {
+    return this.timelines.ended.length;
+  }
+
+  private newName(): string {
+    return `n${++this.names}`;
+  }
+}

@@ -1,0 +1,75 @@
+/** One seeded run: several gateways serve random clients under faults, and must then be right, recover, and leave no garbage. */
+
+import { PartedRecord } from '../../../../src/server/etcd/keys/parted-record.js';
+import { decodeValue } from '../../../../src/server/etcd/keys/stored-value.js';
+import { judgeMessages, type Subscription } from '../../../../src/verify/workload/judge-messages.js';
+import { SMALL_PARTS, STORED_PART } from '../parts/small-parts.js';
+import type { EtcdModel } from './etcd-model.js';
+import { Nemesis } from './nemesis.js';
+import { RandomClients } from './random-clients.js';
+import type { SimulatedGateway } from './simulated-gateway.js';
+import { themeOf } from './themes.js';
+import { Timelines } from './timelines.js';
+import { simulate } from './world.js';
+
+/** Rejects with the first broken rule. `plant` gets each new gateway. */
+export function randomRun(seed: number, plant?: (gateway: SimulatedGateway) => void) {
+  return simulate(async (world) => {
+    const { etcd, random } = world;
+    const theme = themeOf(seed, random);
+    etcd.operationsMax = random.pick([128, 128, 24]);
+    etcd.observers.add(
+      (events) => events.some(({ keyValue }) => keyValue.key.includes('parts/')) && checkParts(etcd),
+    );
+    const options = {
+      parts: { ...SMALL_PARTS, sweepMs: theme.sweepMs, slackBytes: random.pick([200, 5000]) },
+    };
+    const timelines = new Timelines(world);
+    const subscriptions: Subscription[] = [];
+    const nemesis = new Nemesis(world, theme, timelines, options, (gateway) => {
+      plant?.(gateway);
+      if (random.chance(0.3))
+        gateway.frontEnd.subscribe(
+          () => subscriptions[subscriptions.push({ node: gateway.id, messages: [] }) - 1]!.messages,
+        );
+    });
+    const clients = new RandomClients(world, theme, nemesis.gateways, timelines);
+    await clients.work();
+    await nemesis.heal();
+
+    const cold = world.gateway(options);
+    await Promise.all([...nemesis.gateways, cold].map((gateway) => clients.readAll(gateway)));
+    timelines.check();
+    const problem = timelines.ended.length === 0 && judgeMessages([...timelines.present], subscriptions);
+    if (problem) throw new Error(problem);
+    // A restore may have undone the mark that allows parts, and gateways collect only where it exists.
+    await cold.engine.enableParts();
+    await cold.ask('FLUSHALL');
+    await world.until(() => etcd.names(STORED_PART).length === 0);
+    return {
+      faults: nemesis.struck,
+      operations: timelines.present.size,
+      revision: etcd.store.revision,
+      endMs: world.nowMs,
+    };
+  }, seed);
+}
+
+/** At every revision, etcd has all parts and chunks that a head names. A client might notice a gap only after the caches are gone. */
+function checkParts({ store: { keys } }: EtcdModel): void {
+  for (const { key, value } of keys.values()) {
+    const record = key.startsWith('p/0/') && decodeValue(key, value, null);
+    if (!(record instanceof PartedRecord)) continue;
+    const read = (folder: string, count: number) =>
+      Array.from({ length: count }, (_, number) => {
+        const part = keys.get(`p/~parts/${record.head.id}/${folder}/${number.toString(16).padStart(8, '0')}`);
+        if (part === undefined)
+          throw new Error(`${key} has lost ${folder === 'log' ? 'a part' : 'a chunk'}.`);
+        return part.value;
+      });
+    for (const part of read('log', record.head.partCount)) {
+      const [, folder, count] = /^d(\w+)\/(\d+)$/.exec(part) ?? [];
+      if (folder) read(folder, Number(count));
+    }
+  }
+}

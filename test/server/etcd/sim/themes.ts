@@ -1,0 +1,113 @@
+/**
+ * What a random run consists of. Some bugs need three rare events in a row, which a run with everything hardly ever has. So every
+ * second seed has a theme: only a few kinds of clients and faults, which are aimed at a few kinds of calls.
+ */
+import type { Random } from '../../../../src/base/random/random.js';
+
+const FAULTS = [
+  'lost answer',
+  'late answer',
+  'lost call',
+  'slow call',
+  'late call',
+  'paused gateway',
+  'killed gateway',
+  'paused member',
+  'stopped member',
+  'compaction',
+  'restore',
+] as const;
+const LIST_STEPS = ['push', 'read', 'long push', 'rename', 'delete', 'pop', 'trim'] as const;
+export type Fault = (typeof FAULTS)[number];
+export type ListStep = (typeof LIST_STEPS)[number];
+
+export interface Theme {
+  readonly clients: readonly ('lists' | 'commands' | 'overwrite' | 'pipeline' | 'lock')[];
+  readonly listSteps: readonly ListStep[];
+  readonly faults: readonly Fault[];
+  /** Kinds of calls, each with the chance that one is struck. The first kind that matches counts. */
+  readonly targets: readonly (readonly [RegExp, number])[];
+  readonly sweepMs: number;
+}
+
+const COLLECTION = /deleteRange[^}]*~parts/;
+const PUBLICATION = /deleteRange[^}]*drafts.*"put"/;
+const BOOKKEEPING = /"put":{"key":"p\/(parts|turns)/;
+const WRITE = /"put":{"key":"p\/0/;
+const ANY = /"key"|ttlSeconds/;
+
+const THEMES = {
+  drafts: {
+    clients: ['lists'],
+    listSteps: ['long push', 'push', 'read'],
+    faults: ['slow call'],
+    targets: [
+      [PUBLICATION, 0.5],
+      [COLLECTION, 0.2],
+    ],
+    sweepMs: 50,
+  },
+  caches: {
+    clients: ['lists'],
+    listSteps: ['push', 'push', 'read'],
+    faults: ['restore'],
+    targets: [[WRITE, 0.4]],
+    sweepMs: 1000,
+  },
+  collectors: {
+    clients: ['lists'],
+    listSteps: ['push', 'push', 'push', 'rename', 'rename', 'delete'],
+    faults: ['restore'],
+    targets: [[COLLECTION, 1]],
+    sweepMs: 50,
+  },
+  'late calls': {
+    clients: ['overwrite', 'pipeline'],
+    listSteps: [],
+    faults: ['late call'],
+    targets: [[WRITE, 0.2]],
+    sweepMs: 1000,
+  },
+} as const satisfies Record<string, Theme>;
+export type ThemeName = keyof typeof THEMES;
+
+/** Undefined for a seed whose run may have anything. */
+export function themeNameOf(seed: number): ThemeName | undefined {
+  const names = Object.keys(THEMES) as ThemeName[];
+  return seed % 2 === 0 ? names[(seed / 2) % names.length] : undefined;
+}
+
+export function themeOf(seed: number, random: Random): Theme {
+  const name = themeNameOf(seed);
+  if (name !== undefined) return THEMES[name];
+  const some = <Item>(items: readonly Item[]) => random.sample(items, random.integer(1, items.length));
+  const targets = [
+    [COLLECTION, 0.8],
+    [PUBLICATION, 0.5],
+    [BOOKKEEPING, 0.1],
+    [WRITE, 0.08],
+    [ANY, 0.02],
+  ] as const;
+  return {
+    clients: [
+      'lists',
+      'commands',
+      ...some([
+        'lists',
+        'lists',
+        'lists',
+        'commands',
+        'commands',
+        'commands',
+        'overwrite',
+        'pipeline',
+        'lock',
+        'lock',
+      ] as const),
+    ],
+    listSteps: ['push', 'read', ...some(LIST_STEPS)],
+    faults: random.sample(FAULTS, random.integer(1, 5)),
+    targets: targets.map(([calls, chance]) => [calls, chance * random.pick([0, 0.3, 1, 1])]),
+    sweepMs: random.pick([100, 400]),
+  };
+}
