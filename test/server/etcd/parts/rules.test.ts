@@ -123,7 +123,7 @@ describe('large collections', () => {
       const keys = ['tail', 'part', 'moved'];
       for (const key of [...keys, 'renamed']) await gateway.ask(`COPY l ${key}`);
       const restore = world.snapshot();
-      const write = (writer: SmallGateway, letter: string) =>
+      const write = (writer: typeof gateway, letter: string) =>
         writer.ask(`RPUSH tail ${letter}`, `RPUSH part ${letter.repeat(20)}`, `RPUSH moved ${letter}`);
       await gateway.ask('EXISTS l');
       expect(await write(gateway, 'a')).toEqual([61, 61, 61]);

@@ -1,7 +1,7 @@
 /** The clients of a random run. Those of the history are judged at its end, and the others throw at a wrong reply. */
 
 import type { Random } from '../../../../src/base/random/random.js';
-import { isError, type Reply } from '../../../../src/base/resp/reply.js';
+import { ErrorReply, type Reply } from '../../../../src/base/resp/reply.js';
 import { ConnectionOrderChecker } from '../../../../src/verify/check/connection-order.js';
 import { FencingTokens } from '../../../../src/verify/check/fencing-tokens.js';
 import type { CommandWords, HistoryCommand } from '../../../../src/verify/check/history.js';
@@ -112,12 +112,19 @@ export class RandomClients {
 
   private session(source: Source): Promise<void> {
     let [client, gateway] = [this.newName(), this.random.pick(this.gateways)];
+    let restoresSeen = 0;
     return this.repeat(20, async () => {
       if (gateway.isKilled || this.random.chance(0.6)) gateway = this.random.pick(this.gateways);
       const [command, restores] = [source.next(), this.restores];
-      if (!isUnknown(await this.record(client, gateway, command)) && restores === this.restores) return;
-      source.noteUnknown(command);
-      client = this.newName();
+      if (isUnknown(await this.record(client, gateway, command)) || restores !== this.restores) {
+        source.noteUnknown(command);
+        client = this.newName();
+      } else if (restores > restoresSeen) {
+        // The first write after a restore reuses a revision, and any gateway may still have the lost one in its cache.
+        restoresSeen = restores;
+        const read = { kind: 'single', words: source.reads[0]! } as const;
+        await Promise.all(this.gateways.map((each) => this.record(this.newName(), each, read)));
+      }
     });
   }
 
@@ -163,7 +170,7 @@ export class RandomClients {
   private async record(client: string, gateway: SimulatedGateway, command: HistoryCommand): Promise<Reply> {
     const end = this.timelines.invoke(client, command);
     const reply = await gateway.run(command);
-    if (isError(reply, 'ERR') && /parts/.test(reply.message)) throw new Error(reply.message);
+    if (reply instanceof ErrorReply && /parts/.test(reply.message)) throw new Error(reply.message);
     end(reply);
     return reply;
   }

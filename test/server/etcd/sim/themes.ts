@@ -49,9 +49,9 @@ const THEMES = {
   },
   caches: {
     clients: ['lists'],
-    listSteps: ['push', 'push', 'read'],
+    listSteps: ['push', 'push', 'push', 'push', 'read'],
     faults: ['restore'],
-    targets: [[WRITE, 0.4]],
+    targets: [[WRITE, 0.5]],
     sweepMs: 1000,
   },
   collectors: {
