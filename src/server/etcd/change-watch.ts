@@ -7,6 +7,7 @@ import { countStep } from '../../base/progress/work-meter.js';
 import {
   DELETED,
   type Header,
+  type KeyValue,
   METHODS,
   type WatchAnswer,
   type WatchEvent,
@@ -18,7 +19,7 @@ import { ChangeListeners } from '../store/changes/change-listeners.js';
 import { isDue } from '../store/keyspace/key-record.js';
 import type { EtcdClient, OpenStream } from './client/etcd-client.js';
 import { STREAMED_BYTES_MAX } from './client/open-channel.js';
-import { heldKeyOf } from './keys/held-key.js';
+import { ABSENT, type HeldKey, heldKeyOf } from './keys/held-key.js';
 import type { KeyNames } from './keys/key-names.js';
 import { expiryOf } from './keys/lease-ids.js';
 import { decodeOverwritten, OVERWRITTEN_NAME } from './keys/overwritten.js';
@@ -37,6 +38,8 @@ type Position = Pick<Header, 'revision' | 'raftTerm'>;
 export class ChangeWatch implements ChangeFeed {
   /** Why changes were last skipped, if it was for their size. */
   excess: string | null = null;
+  /** Gets each event as etcd reports it, with the state of its key if that is in a database. */
+  onEvent: ((keyValue: KeyValue, held: HeldKey | null) => void) | null = null;
   private readonly listeners = new ChangeListeners(false);
   private stream: OpenStream | null = null;
   private isAsking = false;
@@ -210,6 +213,7 @@ export class ChangeWatch implements ChangeFeed {
     if (keyValue === null) return [];
     const place = this.names.placeOf(keyValue.key);
     if (place === null) {
+      this.onEvent?.(keyValue, null);
       const name = this.names.withoutPrefix(keyValue.key);
       const note = { kind: 'note', name, value: keyValue.value } as const;
       if (!name.startsWith(OVERWRITTEN_NAME)) return [note];
@@ -218,7 +222,9 @@ export class ChangeWatch implements ChangeFeed {
     // etcd keeps an expired key until its lease ends, or until it is overwritten.
     const hasExpired = previous !== null && isDue(expiryOf(previous.lease), this.host.wallMs());
     const expiry: Change[] = hasExpired ? [{ kind: 'expire', ...place }] : [];
-    const record = type === DELETED ? null : heldKeyOf(keyValue).record;
+    const held = type === DELETED ? ABSENT : heldKeyOf(keyValue);
+    this.onEvent?.(keyValue, held);
+    const { record } = held;
     if (record === null) return hasExpired ? expiry : [{ kind: 'delete', ...place, cause: null }];
     const isNew = hasExpired || keyValue.createRevision === keyValue.modRevision;
     return [...expiry, { kind: 'put', ...place, record, isNew, cause: null }];

@@ -54,6 +54,7 @@ import type { Write } from './writes/write.js';
 import { WriteQueue } from './writes/write-queue.js';
 
 const NO_KEYS: States = new Map();
+const NO_NAMES: Write['contested'] = new Set();
 const NO_DRAFTS: Write['drafts'] = new Map();
 /** Just long enough to find out that a member nearby hangs. */
 const PROBE_MS_MAX = ANSWER_MS_MAX + 50;
@@ -143,6 +144,7 @@ export class EtcdEngine implements EtcdNodeEngine {
     this.writes = new WriteQueue({
       ...common,
       machine,
+      changes: this.changes,
       large: this.large,
       leader: new LeaderWatch(this.members, client, host, wake),
       leases,
@@ -158,6 +160,11 @@ export class EtcdEngine implements EtcdNodeEngine {
 
   get unansweredWrites(): number {
     return this.unanswered;
+  }
+
+  /** Whether neither a client nor another gateway waits for this one. */
+  get isIdle(): boolean {
+    return this.unanswered === 0 && !this.writes.turns.hasClaim;
   }
 
   write(command: WriteCommand, answer: Answer, isWanted?: () => boolean): void {
@@ -353,6 +360,8 @@ export class EtcdEngine implements EtcdNodeEngine {
       names: [],
       known: NO_KEYS,
       conflicts: 0,
+      contested: NO_NAMES,
+      turn: 0,
       isAlone: false,
       keepsTails: false,
       trial: null,

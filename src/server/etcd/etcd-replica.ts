@@ -60,7 +60,7 @@ export class EtcdReplica implements NodeReplica {
   checkDisk(): void {}
 
   handOver(_isConnected: (peer: string) => boolean, timeoutMs: number): Promise<void> {
-    return waitUntil(() => this.engine.unansweredWrites === 0, timeoutMs, this.host);
+    return waitUntil(() => this.engine.isIdle, timeoutMs, this.host);
   }
 
   stop(): void {

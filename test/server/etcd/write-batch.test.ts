@@ -39,7 +39,7 @@ function add(batch: WriteBatch, text: string, known: Readonly<Record<string, Hel
   );
   const write: Write = {
     ...{ command, deletes: null, answer: () => undefined, nowMs: NOW_MS, startedMs: 0 },
-    ...{ names: trial.used, known: new Map(), conflicts: 0, isAlone: false },
+    ...{ names: trial.used, known: new Map(), conflicts: 0, contested: new Set(), turn: 0, isAlone: false },
     ...{ trial, keepsTails: false, drafts: new Map(), draftings: 0, attemptMs: 0 },
   };
   return batch.add(write, trial, (name) => preparation.leaseFor(trial, name)) && trial.reply;
@@ -104,13 +104,14 @@ describe('a batch of writes', () => {
     const batch = new WriteBatch(OPERATIONS_MAX, names);
     let count = 0;
     while (add(batch, `SET key:${count} x`) !== false) count += 1;
-    expect(count).toBe(127);
+    // Five operations stay free, for turns and for the quota.
+    expect(count).toBe(122);
     const several = new WriteBatch(OPERATIONS_MAX, names);
     expect(
       add(several, `MSET ${Array.from({ length: 100 }, (_, number) => `m:${number} x`).join(' ')}`),
     ).not.toBe(false);
     for (count = 0; add(several, `SET key:${count} x`) !== false; ) count += 1;
-    expect(count).toBe(27);
+    expect(count).toBe(22);
   });
 
   it('keeps the lease of a key whose expiry time stays the same, and drops it with SET', () => {

@@ -20,7 +20,7 @@ import type { RangePages } from '../reads/range-pages.js';
 import type { PartNames } from './part-layout.js';
 
 export interface WantedDraft {
-  /** The record whose log it continues; null if it is the base of a new log. */
+  /** The record to which its splices apply; null if it is the base of a new log. */
   readonly origin: PartedRecord | null;
   /** What the log gives with it. */
   readonly collection: ReadonlyCollection;
@@ -31,7 +31,6 @@ export interface Draft extends Omit<WantedDraft, 'splices'> {
   readonly id: string;
   readonly folder: string;
   readonly chunkCount: number;
-  /** It begins with the tail of its origin, which this leaves out. */
   readonly addedBytes: number;
 }
 
@@ -53,9 +52,9 @@ export class DraftWriter {
 
   /** Rejects with an `ErrorReply`. No client sees a draft, so nothing was done then. */
   async write({ collection, origin, splices }: WantedDraft): Promise<Draft> {
-    const { id = this.names.newId(), tail = '' } = origin?.head ?? {};
+    const id = origin?.head.id ?? this.names.newId();
     let draft: Draft = { collection, origin, id, folder: '', chunkCount: 0, addedBytes: lengthOf(splices) };
-    for (const chunk of inChunks([Buffer.from(tail, 'latin1'), ...splices], this.options.chunkBytes)) {
+    for (const chunk of inChunks(splices, this.options.chunkBytes)) {
       draft = await this.append(draft, chunk);
       this.options.onProgress();
     }

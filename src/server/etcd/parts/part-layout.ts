@@ -4,7 +4,7 @@
  *     parts/enabled               exists if all gateways of the prefix can read parts
  *     parts/owners/ID             the name of the key that has, or last had, the head with this id
  *     parts/drafts/ID/DRAFT       how many chunks an unpublished draft has
- *     parts/priority              see `writes/priority.ts`
+ *     parts/priority              see `turns/turn-claims.ts`
  *     ~parts/ID/log/NUMBER        a part: `s` and splices, or `d` and DRAFT/COUNT, which stands for the chunks of a published draft
  *     ~parts/ID/DRAFT/NUMBER      a chunk: a piece of splices, which may end within one
  *
@@ -45,7 +45,6 @@ export const PART_SETTINGS: PartSettings = {
 
 export class PartNames {
   readonly enabled: string;
-  readonly priority: string;
   readonly owners: NameRange;
   readonly drafts: NameRange;
   private readonly content: string;
@@ -55,7 +54,6 @@ export class PartNames {
     private readonly host: Pick<Host, 'randomBytes'>,
   ) {
     this.enabled = names.withPrefix('parts/enabled');
-    this.priority = names.withPrefix('parts/priority');
     this.owners = namesAfter(names.withPrefix('parts/owners/'));
     this.drafts = namesAfter(names.withPrefix('parts/drafts/'));
     this.content = names.withPrefix(CONTENT_NAME);

@@ -1,5 +1,5 @@
 /** Decides how each collection that a write has changed is stored: as one value, as more splices of its log, or as the base of a new log. */
-import type { ErrorReply } from '../../../base/resp/reply.js';
+import type { BinaryString, ErrorReply } from '../../../base/resp/reply.js';
 import type { ReadonlyCollection } from '../../store/collections/collection.js';
 import { splicesBetween } from '../../store/collections/splices.js';
 import { isCollection } from '../../store/keyspace/key-record.js';
@@ -19,7 +19,7 @@ type Logged = PartedRecord | PlannedRecord;
 /** A plan, and the splices that it still lacks. */
 type Step = readonly [plan: Plan, splices: readonly Uint8Array[]];
 
-const NEW_LOG: Plan = { origin: null, draft: null, splices: '' };
+const NEW_LOG: Plan = { origin: null, undo: '', draft: null, splices: '' };
 const NO_DRAFTS: ReadonlyMap<string, WantedDraft> = new Map();
 
 export class PartPlanner {
@@ -43,27 +43,35 @@ export class PartPlanner {
     }
     if (large.length === 0) return NO_DRAFTS;
     const predecessors = predecessorsOf(large, trial);
+    // A script that takes the name of a key from a counter stores the same content under another name after a lost race.
+    const spareBases = [...drafts].flatMap(([name, draft]) =>
+      draft.origin === null && !trial.changes.has(name) ? [draft] : [],
+    );
     const wanted = new Map<string, WantedDraft>();
     for (const [name, record] of large) {
       const before = predecessors.get(name);
       if (before === undefined && (record.valueLength <= wholeBytesMax || !this.isEnabled())) continue;
       if (record.valueLength > PARTED_BYTES_MAX) return collectionTooLarge(PARTED_BYTES_MAX);
       const collection = record.read();
-      const step = (before && this.continued(before, collection)) ?? [
-        NEW_LOG,
-        splicesBetween(null, collection),
-      ];
-      const [plan, splices] = withDraft(step, collection, drafts.get(name));
-      const bytes = lengthOf(splices);
-      if (bytes > Math.max(roomBytes, tailBytesMax))
-        wanted.set(name, { origin: step[0].origin, collection, splices: step[1] });
+      const draft = drafts.get(name) ?? (before === undefined ? spareBases.shift() : undefined);
+      const drafted = draft && withDraft(draft, before, collection);
+      const bytesMax = Math.max(roomBytes, tailBytesMax);
+      const undoBytes = drafted?.[0].undo.length ?? 0;
+      const usesDraft = drafted && undoBytes + lengthOf(drafted[1]) <= bytesMax;
+      const [plan, splices] = usesDraft ? drafted : this.withoutDraft(before, collection);
+      const bytes = lengthOf(splices) + (usesDraft ? undoBytes : 0);
+      if (bytes > bytesMax) wanted.set(name, { origin: plan.origin, collection, splices });
       else {
         roomBytes -= bytes;
-        const longer = { ...plan, splices: plan.splices + Buffer.concat(splices).toString('latin1') };
+        const longer = { ...plan, splices: plan.splices + joined(splices) };
         trial.changes.set(name, new PlannedRecord(record, longer, this.names, tailBytesMax));
       }
     }
     return wanted;
+  }
+
+  private withoutDraft(before: Logged | undefined, collection: ReadonlyCollection): Step {
+    return (before && this.continued(before, collection)) ?? [NEW_LOG, splicesBetween(null, collection)];
   }
 
   /**
@@ -80,11 +88,22 @@ export class PartPlanner {
   }
 }
 
-/** A base stays useful although others change the collection meanwhile. Any other draft must directly follow the head that it was made for. */
-function withDraft(step: Step, collection: ReadonlyCollection, draft: Draft | undefined): Step {
-  const [{ origin }] = step;
-  if (draft === undefined || draft.origin?.stored !== origin?.stored) return step;
-  return [{ origin, draft, splices: '' }, splicesBetween(draft.collection, collection)];
+/**
+ * A draft stays useful although others have changed the collection since it was made. The log takes their changes back, continues with the
+ * draft, and then makes them again. A base needs only the last of these steps. Null if the draft belongs to a log that has ended.
+ */
+function withDraft(draft: Draft, before: Logged | undefined, collection: ReadonlyCollection): Step | null {
+  let plan = { ...NEW_LOG, draft };
+  if (draft.origin !== null) {
+    const origin = before instanceof PlannedRecord ? before.plan.origin : before;
+    if (origin?.head.id !== draft.id) return null;
+    plan = { ...plan, origin, undo: joined(splicesBetween(origin.read(), draft.origin.read())) };
+  }
+  return [plan, splicesBetween(draft.collection, collection)];
+}
+
+function joined(splices: readonly Uint8Array[]): BinaryString {
+  return Buffer.concat(splices).toString('latin1');
 }
 
 /**

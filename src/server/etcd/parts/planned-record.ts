@@ -1,6 +1,8 @@
 /** A large collection as a write leaves it, with what its log gains. It turns that into the operations of a transaction. */
+
 import type { BinaryString } from '../../../base/resp/reply.js';
 import type { SentCompare, SentOperation } from '../../../contracts/etcd/messages.js';
+import { invariant } from '../../../protocols/consensus/invariant.js';
 import type { CollectionEncoding } from '../../store/keyspace/key-record.js';
 import { SingleRecord } from '../../store/keyspace/single-record.js';
 import { digestWith, FIRST_DIGEST, type Head } from '../keys/head.js';
@@ -12,8 +14,10 @@ import { CHUNKS, LOG, type PartNames, SPLICES } from './part-layout.js';
 export interface Plan {
   /** The record whose log continues; null for a new log. The same transaction compares its key, and changes or deletes it. */
   readonly origin: PartedRecord | null;
+  /** The splices before the draft. They take back what others have changed since it was made. */
+  readonly undo: BinaryString;
   readonly draft: Draft | null;
-  /** They follow the draft. */
+  /** The splices after the draft. */
   readonly splices: BinaryString;
 }
 
@@ -24,8 +28,15 @@ export interface Publication {
   readonly success: readonly SentOperation[];
 }
 
-export function logBytesOf({ draft, origin, splices }: Plan): number {
-  return (origin?.head.logBytes ?? 0) + (draft?.addedBytes ?? 0) + splices.length;
+export function logBytesOf({ draft, origin, splices, undo }: Plan): number {
+  return (origin?.head.logBytes ?? 0) + undo.length + (draft?.addedBytes ?? 0) + splices.length;
+}
+
+/** The tail of the origin must come before the draft, so it becomes a part. */
+function partsForDraft({ draft, origin, undo }: Plan): BinaryString[] {
+  if (draft === null) return [];
+  const before = (origin?.head.tail ?? '') + undo;
+  return [...(before === '' ? [] : [SPLICES + before]), `${CHUNKS}${draft.folder}/${draft.chunkCount}`];
 }
 
 export class PlannedRecord extends SingleRecord {
@@ -38,13 +49,18 @@ export class PlannedRecord extends SingleRecord {
     super(record.edit(), record.encoding, record.expiresAtMs);
   }
 
-  /** At most so many are added to that of the head: a part and the owner, and for a draft another part and its count. */
+  /** At most so many are added to that of the head: a part and the owner, and for a draft two more parts and its count. */
   get furtherOperations(): number {
-    return this.plan.draft === null ? 2 : 4;
+    return this.plan.draft === null ? 2 : 5;
   }
 
-  /** The splices that travel in the transaction. */
-  get tail(): BinaryString {
+  /** The length of the splices that travel in the transaction. */
+  get sentBytes(): number {
+    const { origin, splices, undo } = this.plan;
+    return (origin?.head.tail.length ?? 0) + undo.length + splices.length;
+  }
+
+  private get tail(): BinaryString {
     const { draft, origin, splices } = this.plan;
     return draft === null && origin !== null ? origin.head.tail + splices : splices;
   }
@@ -61,7 +77,8 @@ export class PlannedRecord extends SingleRecord {
       partCount = 0,
     } = origin?.head ?? {};
     const movesTail = hasRoom && tail.length > this.tailBytesMax;
-    const parts = draft === null ? [] : [`${CHUNKS}${draft.folder}/${draft.chunkCount}`];
+    invariant(draft === null || draft.id === id, 'a draft is published in another log than its own');
+    const parts = partsForDraft(plan);
     if (movesTail) parts.push(SPLICES + tail);
     const collection = this.edit();
     const head: Head = {

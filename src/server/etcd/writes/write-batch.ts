@@ -15,6 +15,7 @@ import {
   type TransactionAnswer,
   VALUE,
 } from '../../../contracts/etcd/messages.js';
+import { invariant } from '../../../protocols/consensus/invariant.js';
 import type { SingleRecord } from '../../store/keyspace/single-record.js';
 import { ABSENT, type HeldKey, heldKeyOf, isSame } from '../keys/held-key.js';
 import type { KeyNames } from '../keys/key-names.js';
@@ -36,6 +37,8 @@ const KEY_BYTES = 64;
 const COMPARED_BYTES_MAX = 4096;
 /** Its revision, value and lease. */
 const COMPARES_PER_KEY = 3;
+/** A batch of several writes leaves room for what turns add. A gateway under full load would otherwise never learn that others wait. */
+const SPARE_OPERATIONS = 4;
 
 interface UnitKey {
   /** What must still be so; null if the result does not depend on it. */
@@ -146,6 +149,7 @@ export class WriteBatch {
 
   /** Adds a write that was tried on the keys of this batch. Returns false if it has to wait for the next one. */
   add(write: Write, trial: Trial, leaseFor: (name: string) => bigint | undefined): boolean {
+    invariant(trial.missing.size === 0, 'a write is sent although it lacks keys');
     const names = trial.used;
     const units = new Set(names.flatMap((name) => this.unitOf.get(name) ?? []));
     const previous = write.place?.pipeline.before(write.place);
@@ -170,7 +174,8 @@ export class WriteBatch {
         Number(overwritten !== '' && unit.overwritten === null),
     );
     const longest = Math.max(this.longest, operations);
-    const isTooMuch = operationsOf(this.units.length + 1 - units.size, longest) > this.operationsMax;
+    const spare = this.operationsMax > 2 * SPARE_OPERATIONS ? SPARE_OPERATIONS : 0;
+    const isTooMuch = operationsOf(this.units.length + 1 - units.size, longest) > this.operationsMax - spare;
     const bytes = this.bytes + bytesOf(names, trial, unit) + overwritten.length;
     if (!this.isEmpty && (isTooMuch || bytes > BYTES_MAX || this.writeCount === WRITES_MAX)) {
       this.isFull = true;
@@ -189,7 +194,7 @@ export class WriteBatch {
     }
     for (const [name, record] of trial.changes) {
       const key = unit.keys.get(name);
-      if (key === undefined) continue;
+      invariant(key !== undefined, 'a write changes a key outside its unit');
       key.after = record;
       key.lease = leaseFor(name) ?? 0n;
     }
@@ -197,9 +202,15 @@ export class WriteBatch {
     return true;
   }
 
-  /** Whether any of its writes depends on a key. */
-  get isConditional(): boolean {
-    return this.units.some(({ keys }) => [...keys.values()].some(({ expected }) => expected !== null));
+  /**
+   * Whether a turn may end with it. A hand-over shares the fate of a single unit, but happens even if one of several loses. A write that has
+   * lost before must not risk that, or it could lose in every turn.
+   */
+  get mayEndTurn(): boolean {
+    return (
+      this.units.length === 1 ||
+      this.units.every(({ writes }) => writes.every(({ write }) => write.conflicts === 0))
+    );
   }
 
   /** Call it once, after the last write was added. */
@@ -261,6 +272,7 @@ export class WriteBatch {
   }
 
   private newKey(key: string, expected: HeldKey | null, keyCount: number): UnitKey {
+    invariant(expected?.modRevision !== TO_BE_DECIDED, 'a write depends on one that is not in its unit');
     const compare: SentCompare[] = expected
       ? [{ target: MOD_REVISION, key, modRevision: expected.modRevision }]
       : [];
@@ -274,9 +286,9 @@ export class WriteBatch {
   }
 }
 
-/** etcd subtracts the number of outer operations from what it allows within each. */
+/** etcd subtracts the number of outer operations from what it allows within each. One more is for `wrapForQuota`. */
 function operationsOf(unitCount: number, longest: number): number {
-  return unitCount > 1 ? unitCount + longest : longest;
+  return unitCount > 1 ? unitCount + longest + 1 : longest;
 }
 
 function newUnit(): Unit {
@@ -295,7 +307,7 @@ function furtherOf(record: SingleRecord | null | undefined): number {
 }
 
 function sentBytes(record: SingleRecord | null | undefined): number {
-  if (record instanceof PlannedRecord) return record.tail.length;
+  if (record instanceof PlannedRecord) return record.sentBytes;
   return record instanceof PartedRecord ? record.stored.length : (record?.valueLength ?? 0);
 }
 
@@ -330,6 +342,11 @@ function transactionOf({ keys, overwritten, writes }: Unit): SentTransaction {
       failure.push({ range: { key: name } });
     }
     if (key.after instanceof PlannedRecord) {
+      const { origin } = key.after.plan;
+      invariant(
+        origin === null || (keys.get(origin.name)?.compare.length ?? 0) > 0,
+        'a log grows although its head is not compared',
+      );
       const publication = key.after.publish(name, !writes.some(({ write }) => write.keepsTails));
       compare.push(...publication.compare);
       success.push(...publication.success);

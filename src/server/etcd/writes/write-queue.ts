@@ -8,19 +8,20 @@
 
 import { ErrorReply, OK } from '../../../base/resp/reply.js';
 import { METHODS } from '../../../contracts/etcd/messages.js';
+import { invariant } from '../../../protocols/consensus/invariant.js';
 import { tooManyWaiting, WITHDRAWN } from '../../replica/contract/error-replies.js';
 import type { Host } from '../../replica/contract/host.js';
 import { hasTimedOut, timeLeftMs } from '../../replica/contract/timeouts.js';
-import { isCollection } from '../../store/keyspace/key-record.js';
-import { type CallFailure, isPermissionDenied, isTooLong, TOO_LARGE } from '../client/call-failure.js';
+import type { ChangeWatch } from '../change-watch.js';
+import { type CallFailure, isPermissionDenied, isTooLong } from '../client/call-failure.js';
 import type { EtcdClient } from '../client/etcd-client.js';
-import { NEEDS_PARTS, noMajority, outcomeUnknown, tooBusy, tooManyKeys } from '../error-replies.js';
-import { isForeign } from '../keys/lease-ids.js';
+import { noMajority, outcomeUnknown, tooBusy } from '../error-replies.js';
 import { ContentNeeded } from '../keys/parted-record.js';
 import type { LeaderWatch } from '../leader-watch.js';
+import { TurnTaker } from '../turns/turn-taker.js';
+import { BatchCall } from './batch-call.js';
 import { deleteRanges } from './delete-ranges.js';
 import type { LeaseCollector } from './lease-collector.js';
-import { Priority } from './priority.js';
 import { QuotaAlarm } from './quota-alarm.js';
 import type { Write } from './write.js';
 import { WriteBarrier } from './write-barrier.js';
@@ -39,6 +40,7 @@ const EXTENSION_MS_MAX = 60_000;
 
 export interface WriteParts extends PreparationParts {
   readonly client: EtcdClient;
+  readonly changes: ChangeWatch;
   readonly collector: LeaseCollector;
   readonly host: Pick<Host, 'after' | 'log' | 'nowMs' | 'random' | 'randomBytes'>;
   readonly leader: Pick<LeaderWatch, 'isLost'>;
@@ -56,6 +58,7 @@ interface BeforeCall {
 
 export class WriteQueue {
   readonly statistics = { calls: 0, commands: 0, conflicts: 0 };
+  readonly turns: TurnTaker;
   private waiting: Write[] = [];
   /** Keys in a call, and keys of writes that wait for an answer before they can be sent. */
   private readonly busy = new Set<string>();
@@ -70,20 +73,19 @@ export class WriteQueue {
   private readonly preparation: WritePreparation;
   private readonly alarm: QuotaAlarm;
   private readonly barrier: WriteBarrier;
-  private readonly priority: Priority;
   private readonly conflicts: WriteConflicts;
 
   constructor(private readonly parts: WriteParts) {
     this.alarm = new QuotaAlarm(parts.client);
     this.barrier = new WriteBarrier(parts.client, parts.names.withPrefix('write-barrier'), parts.timeoutMs);
-    this.priority = new Priority(parts.client, parts.large.names.priority, parts.host, parts.wake);
+    this.turns = new TurnTaker(parts, this.busy);
     const queue: LeftQueue = {
       hold: (write) => this.hold(write),
       resume: (writes) => this.resume(writes),
       pause: () => this.pause(),
     };
     this.preparation = new WritePreparation(parts, queue);
-    this.conflicts = new WriteConflicts(parts, queue, this.priority);
+    this.conflicts = new WriteConflicts(parts, queue, this.turns);
   }
 
   add(write: Write): void {
@@ -99,7 +101,9 @@ export class WriteQueue {
   /** Sends what can be sent. Call it once everything that has arrived is handled, and from time to time. */
   startDue(): void {
     this.endOverdue();
-    while (this.waiting.length > 0 && this.mayStart) {
+    this.turns.update();
+    while (this.waiting.length > 0) {
+      if (!this.mayStart) return;
       if (this.barrier.isDue) {
         this.barrier.write((refusal) => {
           if (refusal !== undefined) this.refuse(this.waiting.splice(0), refusal, false);
@@ -108,10 +112,12 @@ export class WriteQueue {
         });
         return;
       }
-      const batch = this.compose();
-      if (batch.isEmpty) return;
-      this.send(batch);
+      const blocked = new Set<string>();
+      const batch = this.compose(blocked);
+      if (batch.isEmpty) break;
+      this.send(batch, blocked);
     }
+    this.turns.settle();
   }
 
   private get mayStart(): boolean {
@@ -119,12 +125,11 @@ export class WriteQueue {
     return !this.isDeleting && this.cancelPause === null && this.calls < CALLS_MAX;
   }
 
-  /** Runs the writes whose keys are free. The others stay, in their order. */
-  private compose(): WriteBatch {
+  /** Runs the writes whose keys are free. The others stay, in their order, and their keys are added to `blocked`. */
+  private compose(blocked: Set<string>): WriteBatch {
     const batch = new WriteBatch(this.parts.client.operationsMax, this.parts.names);
-    const blocked = new Set<string>();
-    const isBlocked = (name: string): boolean =>
-      this.busy.has(name) || blocked.has(name) || this.priority.isYielded(name);
+    const isTaken = (name: string): boolean => this.busy.has(name) || blocked.has(name);
+    const isBlocked = (write: Write): boolean => write.names.some(isTaken) || !this.turns.admits(write);
     const { waiting } = this;
     const left: Write[] = [];
     this.waiting = left;
@@ -138,7 +143,7 @@ export class WriteQueue {
       }
       const previous = write.place?.pipeline.before(write.place);
       if (previous === undefined || batch.has(previous)) {
-        if (!write.names.some(isBlocked) && this.place(write, batch, isBlocked)) continue;
+        if (!isBlocked(write) && this.place(write, batch, isBlocked)) continue;
         for (const name of write.names) blocked.add(name);
       }
       left.push(write);
@@ -147,7 +152,7 @@ export class WriteQueue {
   }
 
   /** Returns false if the write has to wait. */
-  private place(write: Write, batch: WriteBatch, isBlocked: (name: string) => boolean): boolean {
+  private place(write: Write, batch: WriteBatch, isBlocked: (write: Write) => boolean): boolean {
     if (write.isWanted?.() === false) {
       write.answer(WITHDRAWN);
       return true;
@@ -167,7 +172,7 @@ export class WriteQueue {
     const leases = this.preparation.missingLeases(trial);
     // etcd can create the leases while the write waits for its turn.
     for (const timeMs of leases) this.parts.leases.grant(timeMs, write.nowMs, () => undefined);
-    if (write.names.some(isBlocked)) return false;
+    if (isBlocked(write)) return false;
     // A write that follows others in this batch keeps its place.
     const isNext = (): boolean =>
       write.place?.pipeline.before(write.place) === undefined &&
@@ -188,8 +193,10 @@ export class WriteQueue {
       if (wanted instanceof ErrorReply) write.answer(wanted);
       else if (wanted.size === 0)
         return batch.add(write, trial, (name) => this.preparation.leaseFor(trial, name));
-      else if (isNext()) void this.preparation.writeDrafts(write, wanted);
-      else return false;
+      else if (!isNext() || !this.conflicts.mayDraft(write)) return false;
+      // A draft costs too much to rest on a guess.
+      else if (write.known.size === 0) this.preparation.readKeys(write);
+      else void this.preparation.writeDrafts(write, wanted);
       return true;
     }
     if (!isNext()) return false;
@@ -254,13 +261,19 @@ export class WriteQueue {
     });
   }
 
-  private send(batch: WriteBatch): void {
+  private send(batch: WriteBatch, blocked: ReadonlySet<string>): void {
     const { client, host, timeoutMs } = this.parts;
     const sentMs = host.nowMs();
     const sinceMs = Math.min(...batch.writes.map((write) => this.countedFrom(write)));
     this.calls += 1;
     this.statistics.calls += 1;
-    for (const name of batch.names) this.busy.add(name);
+    invariant(!this.barrier.isDue && !this.isDeleting, 'a write overtakes the barrier or a flush');
+    const piggyback = this.turns.piggyback(batch.mayEndTurn, (name) => batch.isFull || blocked.has(name));
+    const call = new BatchCall(batch, this.barrier, piggyback);
+    for (const name of batch.names) {
+      invariant(!this.busy.has(name), 'a key is in two calls at once');
+      this.busy.add(name);
+    }
     const end = (): void => {
       this.calls -= 1;
       for (const name of batch.names) this.busy.delete(name);
@@ -268,53 +281,45 @@ export class WriteQueue {
     };
     const before = this.beforeCall();
     const settled = this.parts.collector.sending(batch.leased());
-    const transaction = this.barrier.guard(batch.toTransaction());
-    // Only a batch that fills a transaction of the usual length may lack room for one more operation.
-    const hasRoom =
-      batch.operations < batch.operationsMax ||
-      (transaction.compare?.length ?? 0) > (transaction.success?.length ?? 0) + 1;
-    const looks = this.parts.large.areEnabled && hasRoom && batch.isConditional;
     client.call(
       METHODS.transaction,
-      looks ? this.priority.withLook(transaction) : transaction,
+      call.request,
       { timeoutMs: Math.max(CALL_MS_MIN, timeLeftMs(host, sinceMs, timeoutMs)) },
       (answer) => {
         end();
-        if (looks) this.priority.notice(answer);
-        for (const outcome of batch.outcomes(answer)) this.finish(outcome, host.nowMs() - sentMs);
+        for (const outcome of call.answered(answer)) this.finish(outcome, host.nowMs() - sentMs);
         settled();
       },
-      (failure) => {
+      (reported) => {
         end();
+        const failure = call.failed(reported, this.parts.large.areEnabled);
         for (const name of batch.names) this.parts.cache.doubt(name);
         if (failure.type !== 'unknown') settled();
-        // A batch above its own limit is a single write that cannot be shortened.
-        if (isTooLong(failure) && batch.operations > 1 && batch.operations <= batch.operationsMax) {
-          client.shortenBelow(batch.operations);
-          this.resume(batch.writes);
-        } else if (isTooLong(failure) && batch.hasOptionalParts) {
-          for (const write of batch.writes) write.keepsTails = true;
-          this.resume(batch.writes);
-        } else this.handle(batch.writes, this.explained(failure, batch), before);
+        // The operations for turns may be all that etcd objects to. The next calls go without them.
+        const mayBePiggyback =
+          call.hasPiggyback &&
+          failure.type === 'refused' &&
+          (failure.isAboutOne || (failure.isFull && before.wasFull));
+        if (mayBePiggyback || (isTooLong(failure) && this.shorten(batch))) this.resume(batch.writes);
+        else this.handle(batch.writes, failure, before);
       },
     );
   }
 
-  /** Adds what helps, if etcd has refused the size of a write. */
-  private explained(failure: CallFailure, { operations, writes: [write] }: WriteBatch): CallFailure {
-    if (failure.type !== 'refused' || write === undefined) return failure;
-    if (isTooLong(failure)) return { ...failure, reply: tooManyKeys(write.names.length, operations) };
-    const hasCollection = [...(write.trial?.changes.values() ?? [])].some((record) =>
-      isCollection(record?.encoding ?? 0),
-    );
-    return failure.reply === TOO_LARGE && hasCollection && !this.parts.large.areEnabled
-      ? { ...failure, reply: NEEDS_PARTS }
-      : failure;
+  /** Makes the next transaction for these writes shorter. Returns false if that is impossible. */
+  private shorten(batch: WriteBatch): boolean {
+    // A batch above its own limit is a single write.
+    if (batch.operations > 1 && batch.operations <= batch.operationsMax)
+      this.parts.client.shortenBelow(batch.operations);
+    else if (batch.hasOptionalParts) for (const write of batch.writes) write.keepsTails = true;
+    else return false;
+    return true;
   }
 
   private finish({ isDone, states, writes }: Outcome, callMs: number): void {
     for (const [name, held] of states) {
-      this.parts.cache.put(name, held);
+      if (isDone) this.turns.feed.noteWritten(name, held);
+      else this.parts.cache.put(name, held);
       this.parts.collector.note(name, held.lease);
     }
     if (isDone) {
@@ -322,13 +327,10 @@ export class WriteQueue {
       for (const { reply, write } of writes) write.answer(reply);
       return;
     }
-    // The end of another program's lease is not in the answer, so such a key is read again.
-    const known = new Map(states.filter(([, { lease }]) => !isForeign(lease)));
-    for (const { write } of writes) write.known = known;
     this.statistics.conflicts += writes.length;
     this.conflicts.runAgain(
       writes.map(({ write }) => write),
-      known,
+      new Map(states),
       callMs,
     );
   }
@@ -353,7 +355,11 @@ export class WriteQueue {
       this.pause();
       this.resume(writes);
     } else if (failure.type === 'refused' && (!failure.isFull || wasFull)) {
-      this.refuse(writes, failure.reply, failure.isAboutOne);
+      this.refuse(
+        writes,
+        failure.reply,
+        failure.isAboutOne || (failure.isFull && writes.some(storesNothing)),
+      );
     } else {
       if (failure.type === 'refused') this.alarm.check();
       else this.barrier.isDue = true;
@@ -391,4 +397,9 @@ export class WriteQueue {
       answer(refusal(nowMs - startedMs));
     }
   }
+}
+
+/** A full etcd takes such a write if it comes by itself. */
+function storesNothing({ trial }: Write): boolean {
+  return [...(trial?.changes.values() ?? [])].every((record) => record === null);
 }

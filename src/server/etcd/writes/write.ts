@@ -5,9 +5,10 @@ import type { HeldKey } from '../keys/held-key.js';
 import type { NameRange } from '../keys/key-names.js';
 import type { KeyCommand, Trial } from '../keys/trial.js';
 import type { Draft } from '../parts/drafts.js';
+import type { Contender } from '../turns/turn-taker.js';
 import type { Place } from './script-pipeline.js';
 
-export interface Write {
+export interface Write extends Contender {
   readonly command: KeyCommand;
   /** Not null for a command that deletes every key in these ranges, whatever it is. */
   readonly deletes: readonly NameRange[] | null;
@@ -20,8 +21,6 @@ export interface Write {
   nowMs: number;
   /** When it arrived, on the monotonic clock. */
   readonly startedMs: number;
-  /** The keys that it used when it ran last. */
-  names: readonly string[];
   /** What etcd had when its keys were read last. */
   known: ReadonlyMap<string, HeldKey>;
   /** How often another client has changed its keys first. */
