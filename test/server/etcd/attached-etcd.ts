@@ -240,18 +240,18 @@ export function numbered(count: number): string[] {
 }
 
 /** Returns the keys, in order. */
-export async function fill({ ask }: Gateway, count: number): Promise<string[]> {
+export async function fill(gateway: Pick<Gateway, 'ask'>, count: number): Promise<string[]> {
   const keys = numbered(count);
   for (let start = 0; start < count; start += 100) {
-    expect(await ask(`MSET ${keys.slice(start, start + 100).join(' 1 ')} 1`)).toBe('OK');
+    expect(await gateway.ask(`MSET ${keys.slice(start, start + 100).join(' 1 ')} 1`)).toBe('OK');
   }
   return keys;
 }
 
 /** Scans at the gateways in turn, and returns the keys in order. */
 export async function scan(
-  gateways: readonly Gateway[],
-  between?: (page: readonly string[]) => Promise<unknown>,
+  gateways: readonly Pick<Gateway, 'ask'>[],
+  between?: (page: readonly string[]) => unknown,
 ): Promise<string[]> {
   const found: string[] = [];
   for (let turn = 0, cursor = '0'; turn === 0 || cursor !== '0'; turn += 1) {
