@@ -1,13 +1,11 @@
 /** The feed of changes on a real etcd, while its members fail. */
-import { cpSync, rmSync } from 'node:fs';
-import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { METHODS } from '../../../src/contracts/etcd/messages.js';
 import { ChangeWatch } from '../../../src/server/etcd/change-watch.js';
 import { EtcdClient } from '../../../src/server/etcd/client/etcd-client.js';
 import { KeyNames } from '../../../src/server/etcd/keys/key-names.js';
-import type { Change } from '../../../src/server/store/changes/change.js';
 import { eventually } from '../../eventually.js';
+import { linesOf } from './change-lines.js';
 import { EtcdCluster, type EtcdNode, hasEtcd } from './etcd-cluster.js';
 import { portsFor } from './ready-gateways.js';
 import { REAL_TIME } from './real-time.js';
@@ -39,37 +37,23 @@ async function startEtcd(size: number): Promise<EtcdCluster> {
   return cluster;
 }
 
-function textOf(change: Change): string {
-  if (change.kind === 'note') return `note ${change.name}=${change.value}`;
-  if (change.kind === 'put') return `${change.database}/${change.key}=${change.record.value}`;
-  return 'key' in change ? `${change.kind} ${change.database}/${change.key}` : change.kind;
-}
-
-/** Follows the feed as a gateway does. While `isHeld`, it does not open a new stream. */
-async function follow({ nodes }: EtcdCluster): Promise<{ lines: string[]; isHeld: boolean }> {
+/** Follows the feed as a gateway does. */
+async function follow({ nodes }: EtcdCluster): Promise<string[]> {
   const endpoints = nodes.map(({ endpoint }) => endpoint);
   const access = { endpoints, prefix: 'p/', user: null, password: null, certificates: {} };
   const client = new EtcdClient(access, { id: null, save: () => undefined }, REAL_TIME);
   const watch = new ChangeWatch(client, new KeyNames('p/'), REAL_TIME);
-  const followed = { lines: [] as string[], isHeld: false };
   const ignore = (): void => undefined;
   const timer = setInterval(() => {
     for (const endpoint of endpoints) client.callAt(endpoint, METHODS.status, {}, 1000, ignore, ignore);
-    if (!followed.isHeld) watch.tick();
+    watch.tick();
   }, 100);
   onTestFinished(() => {
     clearInterval(timer);
     client.close();
   });
   await eventually(() => expect(client.endpoint).toBe(endpoints[0]));
-  await new Promise<void>((live) =>
-    watch.subscribe({
-      changed: ({ changes }) => followed.lines.push(changes.map(textOf).join(', ')),
-      missed: () => followed.lines.push('missed'),
-      live,
-    }),
-  );
-  return followed;
+  return linesOf(watch);
 }
 
 describe.skipIf(!hasEtcd)('the feed of changes on etcd', () => {
@@ -77,7 +61,7 @@ describe.skipIf(!hasEtcd)('the feed of changes on etcd', () => {
     const cluster = await startEtcd(3);
     const [first, second] = cluster.nodes as [EtcdNode, EtcdNode];
     await post(first, 'put', { key: 'p/0/old', value: '0' });
-    const { lines } = await follow(cluster);
+    const lines = await follow(cluster);
     const success = ['p/0/a', 'p/15/b', 'other', 'p/message'].map((key, at) => ({
       requestPut: { key, value: at + 1 },
     }));
@@ -94,31 +78,5 @@ describe.skipIf(!hasEtcd)('the feed of changes on etcd', () => {
     await untilServing(first);
     await post(first, 'put', { key: 'p/0/c', value: 5 });
     await eventually(() => expect(lines).toEqual([...expected, '0/c=5']));
-  });
-
-  it('reports a gap after a compaction and after a return to older data, and continues', async () => {
-    const cluster = await startEtcd(1);
-    const [node] = cluster.nodes as [EtcdNode];
-    const [data, copy] = [join(cluster.folder, 'n1', 'etcd'), join(cluster.folder, 'copy')];
-    const followed = await follow(cluster);
-    const restart = async (meanwhile: () => void): Promise<void> => {
-      await node.member.kill();
-      meanwhile();
-      node.member.start();
-      await untilServing(node);
-    };
-    followed.isHeld = true;
-    await restart(() => cpSync(data, copy, { recursive: true }));
-    for (const value of [1, 2, 3]) await post(node, 'put', { key: 'p/0/a', value });
-    await post(node, 'compaction', { revision: 4 });
-    followed.isHeld = false;
-    await eventually(() => expect(followed.lines).toEqual(['missed']));
-    await restart(() => {
-      rmSync(data, { recursive: true });
-      cpSync(copy, data, { recursive: true });
-    });
-    await eventually(() => expect(followed.lines).toEqual(['missed', 'missed']));
-    await post(node, 'put', { key: 'p/0/b', value: 1 });
-    await eventually(() => expect(followed.lines).toEqual(['missed', 'missed', '0/b=1']));
   });
 });

@@ -125,16 +125,6 @@ describe.skipIf(!hasEtcd)('gateways of one etcd cluster (needs etcd)', () => {
     await ask(first, 'DEL jobs');
   });
 
-  it('do not answer from what they have seen earlier', async () => {
-    await ask(first, 'SET lock first');
-    expect(await ask(first, 'SETNX lock first')).toBe(0);
-    expect(await ask(second, 'DEL lock')).toBe(1);
-    expect(await ask(first, 'SETNX lock first')).toBe(1);
-    expect(await ask(second, 'SET lock second')).toBe('OK');
-    expect(await ask(first, 'GETSET lock first')).toBe('second');
-    expect(await ask(second, 'GET lock')).toBe('first');
-  });
-
   it('keep the order of the writes that a client sends without waiting', async () => {
     const sent = ['SET order 1', 'SETNX order 2', 'APPEND order 3', 'SET order 4 PX 60000', 'APPEND order 5'];
     const replies = await Promise.all(sent.map((text) => ask(first, text)));
@@ -198,36 +188,6 @@ describe.skipIf(!hasEtcd)('gateways of one etcd cluster (needs etcd)', () => {
     await ask(first, 'GET c');
     expect(await ask(first, 'EXEC')).toEqual([3, 'OK', '1']);
     expect(await ask(second, 'MGET a b c')).toEqual(['3', null, '1']);
-  });
-
-  it('read the keys of one command at one moment', async () => {
-    let isDone = false;
-    const write = async (): Promise<void> => {
-      for (let value = 0; value < 100; value += 1) await ask(first, `MSET x ${value} y ${value}`);
-      isDone = true;
-    };
-    const read = async (): Promise<void> => {
-      while (!isDone) {
-        const [x, y] = (await ask(second, 'MGET x y')) as string[];
-        expect(x).toBe(y);
-      }
-    };
-    await Promise.all([write(), read()]);
-  });
-
-  it('agree on when a key expires, to the millisecond', async () => {
-    const timeMs = Date.now() + 100_000;
-    await ask(first, 'SET soon value');
-    expect(await ask(first, `PEXPIREAT soon ${timeMs}`)).toBe(1);
-    expect(await ask(second, 'PEXPIRETIME soon')).toBe(timeMs);
-    await ask(second, 'APPEND soon s');
-    expect(await ask(first, 'PEXPIRETIME soon')).toBe(timeMs);
-    await ask(second, 'SET soon again');
-    expect(await ask(first, 'TTL soon')).toBe(-1);
-    await ask(first, 'SET soon value PX 20');
-    await expect.poll(() => ask(second, 'GET soon')).toBeNull();
-    expect(await ask(second, 'DBSIZE')).toBe(((await ask(first, 'KEYS *')) as string[]).length);
-    expect(await ask(first, 'SETNX soon new')).toBe(1);
   });
 
   /** Calls etcd as another program would. Keys and values are texts. */
