@@ -1,6 +1,7 @@
 /** LOCK and FENCE on a gateway. The queues are in etcd, and the feed of changes tells waiting calls when theirs has moved. */
 import { LOCKS_LISTED_MAX } from '../../../base/resp/lock-limits.js';
 import type { BinaryString, Reply } from '../../../base/resp/reply.js';
+import { invariant } from '../../../protocols/consensus/invariant.js';
 import type { Answer } from '../../replica/contract/engine.js';
 import type { LockRequest, Locks } from '../../replica/contract/lock-request.js';
 import { ReplicatedLocks } from '../../replica/shared/locks/replicated-locks.js';
@@ -92,6 +93,7 @@ export class EtcdLocks implements Locks {
   private countWaiting(name: BinaryString, change: number): void {
     const { shared, waiting } = this;
     const count = (waiting.get(name) ?? 0) + change;
+    invariant(count >= 0, 'a call that waits for a lock is answered only once');
     if (count > 0) waiting.set(name, count);
     else waiting.delete(name);
     if (waiting.size === 0) {

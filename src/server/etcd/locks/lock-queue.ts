@@ -17,6 +17,7 @@ import {
   type SentTransaction,
   type TransactionAnswer,
 } from '../../../contracts/etcd/messages.js';
+import { invariant } from '../../../protocols/consensus/invariant.js';
 import { FREE, type Lease, type Lock } from '../../store/locks/lock.js';
 import { LOCK_LOST, TOO_MANY_LOCKS, TOO_MANY_WAITERS } from '../../store/locks/rules.js';
 import { type Claim, claimIn, encodeClaim, encodeToken, type StoredClaim, unchanged } from './claim.js';
@@ -120,6 +121,7 @@ export class LockQueue {
   ): Promise<Reply> {
     const { calls } = this;
     for (let view = first; ; calls.checkTime()) {
+      invariant(view.claims[0]?.token !== 0, 'a lock is granted before a claim on it is judged');
       const reply = objection(view);
       if (reply !== undefined) return reply;
       const { own } = view;
@@ -147,6 +149,7 @@ export class LockQueue {
 
   private store(view: View, lease: Lease, id: bigint): Step {
     const { count, own, revision } = view;
+    invariant(own === undefined || lease.ttlMs >= own.lease.ttlMs, 'a renewal never shortens a lease');
     if (own !== undefined) return { compare: unchanged(own), success: this.puts({ ...own, lease }, id) };
     const claims = this.parts.names.claimsOf(this.name);
     // A token can be chosen only once the claim is first: until then, others may take and release the lock unnoticed.
@@ -162,6 +165,7 @@ export class LockQueue {
   /** Deletes a claim. If it is the holder's, the same transaction grants the lock to the next. */
   private async remove(choose: (view: View) => StoredClaim | undefined): Promise<StoredClaim | undefined> {
     for (let view = await this.settle(); ; this.calls.checkTime()) {
+      invariant(view.claims[0]?.token !== 0, 'a lock is granted before a claim on it is removed');
       const claim = choose(view);
       if (claim === undefined) return undefined;
       const { compare, success } = claim.token === 0 ? { compare: [], success: [] } : this.handOver(view);

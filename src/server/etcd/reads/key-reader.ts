@@ -10,6 +10,7 @@ import {
   type RangeAnswer,
   type TransactionAnswer,
 } from '../../../contracts/etcd/messages.js';
+import { invariant } from '../../../protocols/consensus/invariant.js';
 import type { Host } from '../../replica/contract/host.js';
 import { hasTimedOut } from '../../replica/contract/timeouts.js';
 import { type CallFailure, isTooLong } from '../client/call-failure.js';
@@ -89,6 +90,7 @@ export class KeyReader {
   }
 
   private start({ names, requests }: ReturnType<KeyReader['takeBatch']>): void {
+    invariant(requests.length > 0, 'a batch of reads takes at least the first request that waits');
     const cached = names.map((name) => this.cache.find(name));
     this.call(names, 0, requests, (answer) => {
       this.foreign.resolve(
@@ -133,6 +135,7 @@ export class KeyReader {
     const { mayBeStale, timeoutMs } = this.options;
     this.calls += 1;
     const end = (): void => {
+      invariant(this.calls > 0, 'a call that reads keys ends only once');
       this.calls -= 1;
       this.options.wake();
     };

@@ -2,6 +2,7 @@
 
 import { ErrorReply } from '../../../base/resp/reply.js';
 import type { Consistency } from '../../../contracts/report/engines.js';
+import { invariant } from '../../../protocols/consensus/invariant.js';
 import type { Host } from '../../replica/contract/host.js';
 import { hasTimedOut } from '../../replica/contract/timeouts.js';
 import { noMajority, partsMissing, writtenByOthers } from '../error-replies.js';
@@ -56,6 +57,10 @@ export class TrialReader {
 
   private run(reading: Reading, states: States): void {
     const { names, request } = reading;
+    invariant(
+      names.every((name) => states.has(name)),
+      'a read returns the state of every key that it was asked for',
+    );
     const trial = request.run(states);
     if (trial.reply instanceof ContentNeeded) void this.load(reading, states, trial.reply);
     else if (trial.missing.size === 0) request.done(trial, states);
