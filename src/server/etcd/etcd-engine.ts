@@ -23,8 +23,6 @@ import { StoredKeys } from '../store/keyspace/stored-keys.js';
 import { ChangeWatch } from './change-watch.js';
 import { EtcdClient } from './client/etcd-client.js';
 import type { Transport } from './client/transport.js';
-import { ClockSkew } from './clock-skew.js';
-import { describeGateway } from './describe-gateway.js';
 import { notSupported, transferFailed, withObstacle } from './error-replies.js';
 import { type CopyParts, EtcdCopy } from './etcd-copy.js';
 import { EtcdHistory } from './etcd-history.js';
@@ -35,10 +33,12 @@ import type { States } from './keys/held-key.js';
 import { KeyCache } from './keys/key-cache.js';
 import { KeyNames, type NameRange } from './keys/key-names.js';
 import { type KeyCommand, Trial } from './keys/trial.js';
-import { LeaderWatch } from './leader-watch.js';
 import { EtcdLocks } from './locks/etcd-locks.js';
-import { ANSWER_MS_MAX } from './member-status.js';
-import { Members } from './members.js';
+import { ClockSkew } from './members/clock-skew.js';
+import { describeGateway } from './members/describe-gateway.js';
+import { LeaderWatchdog } from './members/leader-watchdog.js';
+import { ANSWER_MS_MAX } from './members/member-status.js';
+import { Members } from './members/members.js';
 import { LargeCollections } from './parts/large-collections.js';
 import { ForeignLeases } from './reads/foreign-leases.js';
 import { KeyListing } from './reads/key-listing.js';
@@ -146,7 +146,7 @@ export class EtcdEngine implements EtcdNodeEngine {
       machine,
       changes: this.changes,
       large: this.large,
-      leader: new LeaderWatch(this.members, client, host, wake),
+      leader: new LeaderWatchdog(this.members, client, host, wake),
       leases,
       clock,
       collector: this.collector,

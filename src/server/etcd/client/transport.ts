@@ -1,5 +1,5 @@
 /** All the ways in which a gateway reaches etcd. The tests put a model of etcd behind them, and run everything above on virtual time. */
-import { type MemberMetrics, readMetrics, readTimeMs } from '../member-metrics.js';
+import { type MemberMetrics, readMetrics, readTimeMs } from '../members/member-metrics.js';
 import type { EtcdAccess } from '../settings.js';
 import { MemberConnection } from './member-connection.js';
 

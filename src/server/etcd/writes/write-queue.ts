@@ -17,7 +17,7 @@ import { type CallFailure, isPermissionDenied, isTooLong } from '../client/call-
 import type { EtcdClient } from '../client/etcd-client.js';
 import { noMajority, outcomeUnknown, tooBusy } from '../error-replies.js';
 import { ContentNeeded } from '../keys/parted-record.js';
-import type { LeaderWatch } from '../leader-watch.js';
+import type { LeaderWatchdog } from '../members/leader-watchdog.js';
 import { TurnTaker } from '../turns/turn-taker.js';
 import { BatchCall } from './batch-call.js';
 import { deleteRanges } from './delete-ranges.js';
@@ -43,7 +43,7 @@ export interface WriteParts extends PreparationParts {
   readonly changes: ChangeWatch;
   readonly collector: LeaseCollector;
   readonly host: Pick<Host, 'after' | 'log' | 'nowMs' | 'random' | 'randomBytes'>;
-  readonly leader: Pick<LeaderWatch, 'isLost'>;
+  readonly leader: Pick<LeaderWatchdog, 'isLost'>;
   readonly timeoutMs: number;
   /** Called when there may be something to send. */
   readonly wake: () => void;

@@ -1,13 +1,13 @@
 /** What the members of etcd report about themselves, asked regularly and on demand. */
 
-import { METHODS, type Member, type MemberStatus } from '../../contracts/etcd/messages.js';
-import type { EtcdMemberReport } from '../../contracts/report/etcd-report.js';
-import type { EtcdClient } from './client/etcd-client.js';
-import type { GrowthCompactor } from './growth-compactor.js';
+import { METHODS, type Member, type MemberStatus } from '../../../contracts/etcd/messages.js';
+import type { EtcdMemberReport } from '../../../contracts/report/etcd-report.js';
+import type { EtcdClient } from '../client/etcd-client.js';
+import type { GrowthCompactor } from '../growth-compactor.js';
+import type { EtcdAccess } from '../settings.js';
 import { type Alarm, alarmsIn, listAlarms } from './member-alarms.js';
 import { ANSWER_MS_MAX, MemberStatuses } from './member-status.js';
 import { SeldomRead } from './seldom-read.js';
-import type { EtcdAccess } from './settings.js';
 
 /** How old quotas and alarms may be. A tool that asks gets newer alarms. */
 const ROUTINE_AGE_MS_MAX = 30_000;

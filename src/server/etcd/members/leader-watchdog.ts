@@ -3,10 +3,10 @@
  * whose outcome would stay unknown. So writes wait for the next leader instead.
  */
 
-import { SLOW_MACHINE } from '../../base/progress/timeouts.js';
-import type { Host } from '../replica/contract/host.js';
-import { hasTimedOut } from '../replica/contract/timeouts.js';
-import type { EtcdClient } from './client/etcd-client.js';
+import { SLOW_MACHINE } from '../../../base/progress/timeouts.js';
+import type { Host } from '../../replica/contract/host.js';
+import { hasTimedOut } from '../../replica/contract/timeouts.js';
+import type { EtcdClient } from '../client/etcd-client.js';
 import { leaderAmong } from './describe-gateway.js';
 import type { Members } from './members.js';
 
@@ -14,7 +14,7 @@ import type { Members } from './members.js';
 const PATIENCE_MS = 2000;
 const ASK_MS = 50;
 
-export class LeaderWatch {
+export class LeaderWatchdog {
   /** When the leader was found to be missing; null while it is there. */
   private lostMs: number | null = null;
   private isWaiting = false;

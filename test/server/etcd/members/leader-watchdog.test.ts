@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
-import { LeaderWatch } from '../../../src/server/etcd/leader-watch.js';
-import type { Members } from '../../../src/server/etcd/members.js';
+import { LeaderWatchdog } from '../../../../src/server/etcd/members/leader-watchdog.js';
+import type { Members } from '../../../../src/server/etcd/members/members.js';
 
 function start(): {
-  readonly watch: LeaderWatch;
+  readonly watch: LeaderWatchdog;
   readonly world: { nowMs: number; leader: string | null; isConnected: boolean; woken: number };
   readonly runTimers: () => void;
 } {
@@ -30,7 +30,7 @@ function start(): {
       return () => undefined;
     },
   };
-  const watch = new LeaderWatch(members, client, host, () => {
+  const watch = new LeaderWatchdog(members, client, host, () => {
     world.woken += 1;
   });
   return { watch, world, runTimers: () => timers.splice(0).forEach((action) => void action()) };

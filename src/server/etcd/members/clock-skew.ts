@@ -1,7 +1,7 @@
 /** Compares the wall clock with that of etcd. Gateways do not know each other, but if two disagree, one disagrees with etcd. */
 
-import type { Host } from '../replica/contract/host.js';
-import type { Transport } from './client/transport.js';
+import type { Host } from '../../replica/contract/host.js';
+import type { Transport } from '../client/transport.js';
 
 const INTERVAL_MS = 30_000;
 /** HTTP gives the time in whole seconds. */

@@ -1,10 +1,10 @@
 /** What a gateway reports about itself and about etcd. */
 
-import type { EtcdStatus } from '../../contracts/report/etcd-report.js';
-import { quotaWarnings } from '../../contracts/report/etcd-storage.js';
-import type { EtcdClient } from './client/etcd-client.js';
+import type { EtcdStatus } from '../../../contracts/report/etcd-report.js';
+import { quotaWarnings } from '../../../contracts/report/etcd-storage.js';
+import type { EtcdClient } from '../client/etcd-client.js';
+import type { EtcdSettings } from '../settings.js';
 import type { Members } from './members.js';
-import type { EtcdSettings } from './settings.js';
 
 /** Counted since the gateway started. */
 type WriteStatistics = Pick<EtcdStatus, 'calls' | 'commands' | 'conflicts'>;

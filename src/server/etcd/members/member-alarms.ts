@@ -1,6 +1,6 @@
 /** The alarms of etcd. Every status holds those of all members; a user who may not read the status has to ask for them. */
-import { METHODS, type MemberStatus, NO_SPACE } from '../../contracts/etcd/messages.js';
-import type { EtcdClient } from './client/etcd-client.js';
+import { METHODS, type MemberStatus, NO_SPACE } from '../../../contracts/etcd/messages.js';
+import type { EtcdClient } from '../client/etcd-client.js';
 
 const ANSWER_MS_MAX = 2000;
 

@@ -3,10 +3,10 @@
  * the role root. For others it is put together from what every user may see: the term of the member, and its metrics.
  */
 
-import { type Header, METHODS, type MemberStatus } from '../../contracts/etcd/messages.js';
-import type { CallFailure } from './client/call-failure.js';
-import type { EtcdClient } from './client/etcd-client.js';
-import type { Transport } from './client/transport.js';
+import { type Header, METHODS, type MemberStatus } from '../../../contracts/etcd/messages.js';
+import type { CallFailure } from '../client/call-failure.js';
+import type { EtcdClient } from '../client/etcd-client.js';
+import type { Transport } from '../client/transport.js';
 import type { MemberMetrics } from './member-metrics.js';
 
 /** Shorter than the tools wait for the status of a gateway, so that a member which hangs does not make it look dead. */

@@ -4,11 +4,11 @@ import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { gzipSync } from 'node:zlib';
 import { afterEach, expect, it } from 'vitest';
-import { METHODS, type MemberStatus } from '../../../src/contracts/etcd/messages.js';
-import { type CallFailure, failureOf } from '../../../src/server/etcd/client/call-failure.js';
-import type { EtcdClient } from '../../../src/server/etcd/client/etcd-client.js';
-import { networkTransport } from '../../../src/server/etcd/client/transport.js';
-import { MemberStatuses } from '../../../src/server/etcd/member-status.js';
+import { METHODS, type MemberStatus } from '../../../../src/contracts/etcd/messages.js';
+import { type CallFailure, failureOf } from '../../../../src/server/etcd/client/call-failure.js';
+import type { EtcdClient } from '../../../../src/server/etcd/client/etcd-client.js';
+import { networkTransport } from '../../../../src/server/etcd/client/transport.js';
+import { MemberStatuses } from '../../../../src/server/etcd/members/member-status.js';
 
 const FORBIDDEN = failureOf({ status: 7, text: 'etcdserver: permission denied', isUnsent: false });
 const servers: Server[] = [];
