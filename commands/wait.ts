@@ -80,5 +80,6 @@ function describe(status: ClusterStatus, { shard, type }: Condition): string {
   }
   const chosen = shard === undefined ? undefined : shards[chooseShard(shard, sharding?.shards ?? 1)];
   const { commitIndex, leader, term } = chosen ?? status;
-  return `${leader === null ? 'no leader' : `leader ${leader}`}, term ${term ?? '-'}, commit index ${commitIndex ?? '-'}`;
+  const unnamed = status.leaderUnknown ? 'leader unknown' : 'no leader';
+  return `${leader === null ? unnamed : `leader ${leader}`}, term ${term ?? '-'}, commit index ${commitIndex ?? '-'}`;
 }

@@ -2,6 +2,7 @@
 
 import { type Applying, describeApplying } from '../../contracts/report/applying.js';
 import type { EngineName } from '../../contracts/report/engines.js';
+import type { Health } from '../../contracts/report/etcd-report.js';
 import type { PaxosFigures } from '../../contracts/report/paxos-report.js';
 import type { RaftReport } from '../../contracts/report/raft-report.js';
 import type { ShardingReport } from '../../contracts/report/shard-report.js';
@@ -51,6 +52,8 @@ export interface NodeStatus extends Reported {
   readonly port: number;
   /** Null for a node that conclave did not start. */
   readonly peerPort: number | null;
+  /** Only for a member of an attached etcd: whether it serves the calls of the gateway. */
+  readonly health?: Health;
   /** Only under etcd: what the member beside the node, or behind the gateway, reports of its data. */
   readonly etcd?: {
     readonly version: string;
@@ -131,9 +134,11 @@ export interface ClusterStatus extends Mode {
   readonly outOfSight?: true;
   /** Present if the gateway to an attached etcd has found something to fix, such as a wrong clock. */
   readonly warnings?: readonly string[];
-  /** Present if certificates keep that gateway from etcd, which may have a quorum all the same. `warnings` has the cause. */
+  /** Present if certificates or a password keep that gateway from etcd, which may have a quorum all the same. */
   readonly quorumUnknown?: true;
-  /** Present if that gateway cannot read the alarms or the quota: a sentence for each. */
+  /** Present if `leader` is null only because that gateway cannot see who leads. */
+  readonly leaderUnknown?: true;
+  /** Present if that gateway cannot see the leader, some members, the alarms or the quota: a sentence for each. */
   readonly unknown?: readonly string[];
   /** The shortest time without a leader after which a node starts an election. */
   readonly electionTimeoutMs: number;

@@ -12,12 +12,19 @@ import {
   mapOf,
   number,
   oneOf,
+  optional,
   optionalList,
   orElse,
   text,
   textOrNull,
 } from './fields.js';
 import { PROCESS_FIELDS, type ProcessReport } from './process-report.js';
+
+const HEALTHS = ['healthy', 'failing', 'unknown'] as const;
+const QUORUM_STATES = ['confirmed', 'lost', 'unknown'] as const;
+
+export type Health = (typeof HEALTHS)[number];
+export type QuorumState = (typeof QUORUM_STATES)[number];
 
 /** A member of etcd. The figures of one that does not answer are those of its last answer, or 0. */
 const ETCD_MEMBER_FIELDS = {
@@ -28,6 +35,8 @@ const ETCD_MEMBER_FIELDS = {
   /** The URL at which the gateway calls it; empty if it has none. */
   endpoint: text,
   reachable: flag,
+  /** Whether it serves calls that need a majority. It is unknown for learners and hidden members, and null in earlier releases. */
+  health: optional(oneOf(HEALTHS)),
   /** The name of the leader, as this member knows it. */
   leader: textOrNull,
   term: number,
@@ -52,7 +61,7 @@ export const ETCD_FIELDS = {
   engine: oneOf(['etcd']),
   role: inInfo(oneOf(ROLES)),
   term: inInfo(number),
-  /** The name of the member that leads. */
+  /** The name of the member that leads; null if there is none, or if the gateway cannot see it. */
   leader: inInfo(textOrNull),
   commitIndex: inInfo(number),
   lastApplied: inInfo(number),
@@ -91,6 +100,10 @@ export const ETCD_FIELDS = {
   commands: inInfo(number),
   /** Commands that ran again because another client had changed their keys first. */
   conflicts: inInfo(number),
+  /** It is `confirmed` while a member serves calls that need a majority, and `lost` while all connected members fail them. */
+  quorum: inInfo(orElse(oneOf(QUORUM_STATES), 'unknown')),
+  /** Whether etcd's gRPC proxy hides the members. `etcdMembers` then describes the endpoints. */
+  proxied: orElse(flag, false),
   etcdMembers: listOf(mapOf(ETCD_MEMBER_FIELDS)),
   ...PROCESS_FIELDS,
 };
@@ -99,3 +112,8 @@ export type EtcdReport = Described<typeof ETCD_FIELDS>;
 
 /** The part that the engine provides. */
 export type EtcdStatus = Omit<EtcdReport, keyof ProcessReport>;
+
+/** Whether etcd can decide. Calls show that better than the name of a leader, which may be hidden or out of date. */
+export function isServing({ leader, quorum }: Pick<EtcdStatus, 'leader' | 'quorum'>): boolean {
+  return quorum === 'unknown' ? leader !== null : quorum === 'confirmed';
+}

@@ -1,5 +1,7 @@
 /** Decides from the reports of nodes who leads a group, and whether it has a quorum. Every tool takes these figures from here. */
+
 import { describeNodeFault } from '../faults/node-fault.js';
+import { mayHideLeader, provenQuorum } from './attached-etcd.js';
 import { isLedReport } from './engines.js';
 import { canExchange, isCutOff, type LinkedNode } from './links.js';
 import type { Electorates, Observed } from './membership.js';
@@ -58,9 +60,16 @@ export function leadershipOf(
     const own = claims.get(node.id);
     if (own !== undefined) return own.role === 'leader' && own.term === term;
     const isFollowed = all.some((claim) => claim.term === term && claim.leader === node.id);
-    return isFollowed && (refusesClients(node) || node.isHidden === true);
+    return (
+      isFollowed && (refusesClients(node) || node.isHidden === true || provenQuorum(nodes) === 'confirmed')
+    );
   };
   return { leader: nodes.find(leads)?.id ?? null, term };
+}
+
+/** Whether an attached etcd does not show who leads it. That is not the same as having no leader. */
+export function isLeaderUnknown(nodes: readonly SeenNode[]): boolean {
+  return mayHideLeader(nodes) && leadershipOf(nodes).leader === null;
 }
 
 /** Counts, in each electorate, the voters that can exchange messages with the best connected voter. A recovering node has no vote. */
@@ -73,13 +82,17 @@ export function countVotes(
     .filter((node) => (node.report === null ? takesPart(node, nodes) : canVote(node.report)))
     .map(({ id, report }): LinkedNode => report ?? { id, peers: [] })
     .filter(({ id }) => electorates.some((voters) => voters.includes(id)));
+  const proven = provenQuorum(nodes);
   // A leader of etcd steps down without a majority, so it vouches for members that cannot be asked.
-  const isVouchedFor = nodes.some(({ isHidden }) => isHidden) && leadershipOf(nodes).leader !== null;
+  const isVouchedFor =
+    proven === 'confirmed' || (nodes.some(({ isHidden }) => isHidden) && leadershipOf(nodes).leader !== null);
   const votesOf = (group: readonly LinkedNode[]): readonly Votes[] =>
     electorates.map((voters) => {
       const needed = Math.floor(voters.length / 2) + 1;
       const seen = group.filter(({ id }) => voters.includes(id)).length;
-      return { all: voters.length, needed, present: Math.max(seen, isVouchedFor ? needed : 0) };
+      const present =
+        proven === 'lost' ? Math.min(seen, needed - 1) : Math.max(seen, isVouchedFor ? needed : 0);
+      return { all: voters.length, needed, present };
     });
   return able
     .filter((node) => !isCutOff(node, able, electorates))

@@ -22,7 +22,11 @@ export type ObservedRaft = RaftStatus &
     readonly unknown?: readonly (keyof RaftStatus)[];
   };
 export type ObservedPaxos = PaxosStatus & ObservedProcess;
-export type ObservedEtcd = EtcdStatus & ObservedProcess;
+export type ObservedEtcd = EtcdStatus &
+  ObservedProcess & {
+    /** Only in the report on a member of an attached etcd, which the tools derive from the report of the gateway. */
+    readonly isOfMember?: true;
+  };
 
 const PARSERS: { readonly [Engine in EngineName]: (reply: Reply) => Reports[Engine] } = {
   raft: (reply) => readFields(RAFT_FIELDS, reply),

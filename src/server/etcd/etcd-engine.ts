@@ -6,7 +6,7 @@
 import { ErrorReply, OK, type Reply } from '../../base/resp/reply.js';
 import { METHODS } from '../../contracts/etcd/messages.js';
 import type { Consistency } from '../../contracts/report/engines.js';
-import type { EtcdStatus } from '../../contracts/report/etcd-report.js';
+import { type EtcdStatus, isServing } from '../../contracts/report/etcd-report.js';
 import type { Configuration, NodeId } from '../../protocols/consensus/types.js';
 import type { Answer, EtcdNodeEngine, KeyCopy } from '../replica/contract/engine.js';
 import { asReadReply, stopping } from '../replica/contract/error-replies.js';
@@ -264,14 +264,15 @@ export class EtcdEngine implements EtcdNodeEngine {
   probe(answer: (status: EtcdStatus) => void, isRoutine = false): void {
     void new Promise<void>((resolve) => {
       this.host.after(PROBE_MS_MAX, resolve);
+      const checked = this.members.checkHealth(isRoutine);
       this.members.ask(() => {
         const { layout } = this.large;
         // The tools ask a gateway that has just started how it stores collections.
-        const isSettled = layout.isSettled || this.status().leader === null;
-        void Promise.all([isSettled || layout.refresh(), this.members.askStorage(isRoutine)]).then(() =>
-          resolve(),
+        const isSettled = layout.isSettled || !isServing(this.status());
+        void Promise.all([checked, isSettled || layout.refresh(), this.members.askStorage(isRoutine)]).then(
+          () => resolve(),
         );
-      });
+      }, isRoutine);
     }).then(() => answer(this.status()));
   }
 

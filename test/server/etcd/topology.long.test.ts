@@ -136,8 +136,11 @@ describe.skipIf(!hasEtcd)('a gateway (needs etcd)', () => {
     proxy.start();
     onTestFinished(() => proxy.kill());
     await eventually(() => fetch(`${url}/health`));
-    const { ask } = await attach({ url }, [], conclave);
+    const { ask, result } = await attach({ url }, [], conclave);
     expect([await ask('INCR a'), await ask('INCR a'), await ask('KEYS *')]).toEqual([1, 2, ['a']]);
+    expect(result.status).toMatchObject({ quorum: true, leader: null, leaderUnknown: true });
+    expect(await conclave.output('wait', '--for', 'healthy')).toContain('leader unknown');
+    expect(JSON.stringify(await ask('INFO'))).toContain('master_link_status:up');
   });
 
   test('calls a voter instead of a learner, and asks for one if it has none', async () => {

@@ -12,6 +12,7 @@ import { describeOverlaps } from '../attached/shared-keys.js';
 import { type ClusterRecord, isBeingChanged, readableRecords } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
 import { readLock } from '../registry/operation-lock.js';
+import { isQuorumUnknown } from '../state/observed-node.js';
 import { otherVersionsOf } from '../state/other-versions.js';
 import {
   membersAmong,
@@ -44,7 +45,7 @@ const KINDS = {
   unseen: 'out of sight',
   isolated: 'isolated node',
   recovering: 'recovering node',
-} as const satisfies Readonly<Record<Exclude<Trouble, 'stopped'>, string>>;
+} as const satisfies Readonly<Record<Exclude<Trouble, 'stopped' | 'failing'>, string>>;
 
 /** A node that was stopped on purpose is not a problem; a cluster without quorum is. */
 export async function findTroubledNodes(home: Home, { earlier }: Examination): Promise<readonly Problem[]> {
@@ -104,6 +105,8 @@ function describeNode(
   // What is wrong with a node that is not a member does not matter.
   if (group === undefined || group.trouble === 'stopped' || node.membership !== undefined) return [];
   const { trouble } = group;
+  // The finding on the lost quorum names these members.
+  if (trouble === 'failing') return [];
   // A node that has made progress while it was asked is only busy.
   if (trouble === 'silent' && Date.now() - (node.progressedAtMs ?? 0) < answerTimeoutMs(record)) return [];
   if (trouble === 'crashed' && isBeingChanged(record, node.member.id)) return [];
@@ -196,7 +199,7 @@ function describeQuorum(
   failed: readonly string[],
 ): readonly Problem[] {
   const isUp = nodes.some(({ process }) => process === 'running' || process === 'paused');
-  if (!isUp || canServe(nodes) || nodes[0]?.obstacle) return [];
+  if (!isUp || canServe(nodes) || isQuorumUnknown(nodes)) return [];
   const group = record.sharding === undefined ? '' : 'The metadata group of ';
   const message = `${group}"${record.name}" has no quorum: ${describeTroubles(groupTroubles(nodes))}.`;
   const startable = settledAmong(nodes).filter((node) => !failed.includes(node.member.id));

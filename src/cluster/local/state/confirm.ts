@@ -2,6 +2,8 @@
 
 import { ErrorReply } from '../../../base/resp/reply.js';
 import { poll } from '../../../base/system/poll.js';
+import { provenQuorum } from '../../../contracts/report/attached-etcd.js';
+import { leadershipOf } from '../../../contracts/report/leadership.js';
 import type { NodeReport } from '../../../contracts/report/node-report.js';
 import type { ShardId } from '../../../contracts/shards/slots.js';
 import { keyInShard } from '../../../contracts/shards/slots.js';
@@ -14,7 +16,7 @@ import { quorumRead } from '../../client/quorum-read.js';
 import type { ClusterRecord, MemberAddress } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
 import { clientPassword } from '../registry/password.js';
-import { applyingOf } from './observed-node.js';
+import { applyingOf, asSeen } from './observed-node.js';
 import { type ShardGroup, shardGroups } from './shard-status.js';
 import { findLeader, hasQuorum, isIsolated, ledReportOf, type ObservedNode, observeNodes } from './status.js';
 import { noLeaderError } from './trouble.js';
@@ -44,7 +46,7 @@ export async function missingRound(
     return scope === 'leader' ? null : missingReads(record, nodes, shards, readMsOf(record, nodes));
   }
   const leader = findLeader(nodes);
-  const asked = scope === 'leader' ? nodes.filter((node) => node === leader) : nodes;
+  const asked = nodes.filter((node) => (scope !== 'leader' || node === leader) && !isVouchedFor(node, nodes));
   const rounds = await Promise.all(asked.map((node) => isConfirmed(record, node, readMsOf(record, nodes))));
   const cutOff = asked.filter((_, position) => rounds[position] === false).map(({ member }) => member.id);
   if (cutOff.length === 0) return null;
@@ -70,6 +72,8 @@ export async function confirmedLeader(
       const voters = group?.nodes ?? nodes;
       const node = findLeader(voters);
       const term = ledReportOf(node?.report ?? null)?.term;
+      if (node !== null && isVouchedFor(node, nodes))
+        return { leader: node.member.id, term: leadershipOf(nodes.map(asSeen)).term ?? 0 };
       if (node !== null && term !== undefined) {
         const canRead = record.sharding === undefined && applyingOf(node) === null;
         const holds = canRead ? await isConfirmed(record, node, readMsOf(record, nodes)) : isFollowed(voters);
@@ -96,6 +100,11 @@ export function isFollowed(nodes: readonly ObservedNode[]): boolean {
     return node === leader || (report?.leader === leader.member.id && report.term === term);
   });
   return hasQuorum(nodes, following);
+}
+
+/** A member of etcd that cannot be asked needs no round, if the gateway has just made one for its report. */
+function isVouchedFor({ report }: ObservedNode, nodes: readonly ObservedNode[]): boolean {
+  return report === null && provenQuorum(nodes) === 'confirmed';
 }
 
 /** How long a read may take. */

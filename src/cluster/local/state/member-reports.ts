@@ -9,6 +9,8 @@ export interface MemberView<Report> {
   readonly port: number;
   /** Whether the gateway has no address for it, as behind a tunnel to another member. */
   readonly isHidden?: boolean;
+  /** Left out until the gateway has listed the members. */
+  readonly health?: Member['health'];
   /** Null if the member does not answer the gateway. */
   readonly report: Report | null;
 }
@@ -25,6 +27,7 @@ export function membersBehind<Report extends ObservedEtcd>(
   return members.map((member) => ({
     ...placeOf(member.endpoint),
     id: nameOf(member),
+    health: member.health,
     isHidden:
       ![...endpoints, ...gateway.learned].includes(member.endpoint) ||
       gateway.unrelated.includes(member.endpoint),
@@ -39,6 +42,7 @@ function reportOf<Report extends ObservedEtcd>(member: Member, gateway: Report):
   const id = nameOf(member);
   return {
     ...gateway,
+    isOfMember: true,
     id,
     role: isLearner ? 'learner' : leader === id ? 'leader' : 'follower',
     term,

@@ -2,6 +2,7 @@
 
 import type { ProcessIdentity } from '../../../base/process/process-identity.js';
 import type { Applying } from '../../../contracts/report/applying.js';
+import type { Health } from '../../../contracts/report/etcd-report.js';
 import { type SeenNode, takesPart } from '../../../contracts/report/leadership.js';
 import { electoratesOf } from '../../../contracts/report/membership.js';
 import type { NodeReport } from '../../../contracts/report/node-report.js';
@@ -24,6 +25,8 @@ export interface ObservedNode extends Omit<SeenNode, 'id'> {
   readonly membership?: PartialMembership;
   /** Where a node listens that conclave did not start. Its `member` has the address of the gateway to it. */
   readonly place?: { readonly host: string; readonly port: number };
+  /** Whether it serves the calls of the gateway to it. */
+  readonly health?: Health | null | undefined;
   /** Those of the gateway to it. */
   readonly warnings?: readonly string[];
   /** Why that gateway cannot connect to any member, as in its report. */
@@ -32,6 +35,16 @@ export interface ObservedNode extends Omit<SeenNode, 'id'> {
 
 export function asSeen(node: ObservedNode): SeenNode {
   return { ...node, id: node.member.id };
+}
+
+/** Whether certificates or a password keep the gateway from an attached etcd, which may have a quorum all the same. */
+export function isQuorumUnknown(nodes: readonly ObservedNode[]): boolean {
+  return (
+    nodes.length > 0 &&
+    nodes.every(
+      ({ obstacle, place, report, wantsPassword }) => obstacle || (place && wantsPassword && !report),
+    )
+  );
 }
 
 export function hasStarted(node: ObservedNode, nodes: readonly ObservedNode[]): boolean {

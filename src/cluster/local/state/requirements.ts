@@ -1,5 +1,12 @@
 /** What each condition of `wait` requires of the nodes of one group: a cluster, or one of its shards. */
+
 import { usageError } from '../../../base/errors/user-error.js';
+import {
+  isProxied,
+  memberReportsAmong,
+  provenQuorum,
+  unknownMembers,
+} from '../../../contracts/report/attached-etcd.js';
 import { ENGINES, type EngineName } from '../../../contracts/report/engines.js';
 import type { ShardId } from '../../../contracts/shards/slots.js';
 import { type Condition, DIFFERENT_STATES } from '../../api/condition.js';
@@ -74,13 +81,18 @@ function missingConnections(nodes: readonly ObservedNode[], status: ClusterStatu
 }
 
 export function missingAnswers(nodes: readonly ObservedNode[]): string | null {
-  const silent = nodes.filter((node) => node.report === null).map((node) => node.member.id);
+  const unknown = unknownMembers(nodes);
+  const silent = nodes
+    .filter((node) => node.report === null)
+    .map((node) => node.member.id)
+    .filter((id) => !unknown.includes(id));
   return silent.length === 0
     ? null
     : `${silent.join(', ')} ${silent.length === 1 ? 'does' : 'do'} not answer`;
 }
 
-function missingLeader(nodes: readonly ObservedNode[]): string | null {
+function missingLeader(nodes: readonly ObservedNode[], status: ClusterStatus): string | null {
+  if (status.leaderUnknown) return provenQuorum(nodes) === 'confirmed' ? null : 'the leader is unknown';
   return findLeader(nodes) === null ? 'there is no leader' : null;
 }
 
@@ -97,9 +109,11 @@ function missingHealth(nodes: readonly ObservedNode[], status: ClusterStatus): s
   const silence = missingAnswers(nodes);
   if (silence !== null) return silence;
   const notFollowing = nodes
-    .filter((node) => ledReportOf(node.report)?.leader !== status.leader)
+    .filter((node) => node.report !== null && ledReportOf(node.report)?.leader !== status.leader)
     .map((node) => node.member.id);
-  if (status.leader === null) return 'there is no leader';
+  if (status.leader === null && !status.leaderUnknown) return 'there is no leader';
+  const failing = nodes.filter(({ health }) => health === 'failing').map(({ member }) => member.id);
+  if (failing.length > 0) return `${failing.join(', ')} ${failing.length === 1 ? 'does' : 'do'} not serve`;
   const recovery = missingRecovery(status);
   if (recovery !== null) return recovery;
   return notFollowing.length > 0
@@ -110,6 +124,13 @@ function missingHealth(nodes: readonly ObservedNode[], status: ClusterStatus): s
 function missingConvergence(nodes: readonly ObservedNode[], status: ClusterStatus): string | null {
   const health = missingHealth(nodes, status);
   if (health !== null) return health;
+  // An index of 0 stands for one that etcd does not show.
+  if (
+    isProxied(nodes) ||
+    unknownMembers(nodes).length > 0 ||
+    memberReportsAmong(nodes).some(({ lastApplied }) => lastApplied === 0)
+  )
+    return 'the gateway cannot see what every member has applied';
   const reports = nodes.map(({ member, report }) => ({ id: member.id, report: ledReportOf(report) }));
   const most = Math.max(
     ...reports.flatMap(({ report }) => [report?.lastApplied ?? 0, report?.lastLogIndex ?? 0]),

@@ -2,10 +2,16 @@
 
 import { type ProcessIdentity, refreshStates, stateOf } from '../../../base/process/process-identity.js';
 import { progressedAtMs } from '../../../contracts/liveness/cluster-witness.js';
+import { hiddenLeaderReason, unknownMembers } from '../../../contracts/report/attached-etcd.js';
 import { type EngineName, isLedReport } from '../../../contracts/report/engines.js';
 import type { EtcdReport } from '../../../contracts/report/etcd-report.js';
 import { describeUnknownStorage, quotaWarnings } from '../../../contracts/report/etcd-storage.js';
-import { countVotes, leadershipOf, shortfallOf } from '../../../contracts/report/leadership.js';
+import {
+  countVotes,
+  isLeaderUnknown,
+  leadershipOf,
+  shortfallOf,
+} from '../../../contracts/report/leadership.js';
 import { isCutOff } from '../../../contracts/report/links.js';
 import {
   bestInformed,
@@ -28,7 +34,14 @@ import type { Home } from '../registry/home.js';
 import { unfinishedOf } from '../registry/operations.js';
 import { membersBehind } from './member-reports.js';
 import { type QueryOptions, queryNode } from './node-probe.js';
-import { applyingOf, asSeen, hasStarted, type ObservedNode, reportsOf } from './observed-node.js';
+import {
+  applyingOf,
+  asSeen,
+  hasStarted,
+  isQuorumUnknown,
+  type ObservedNode,
+  reportsOf,
+} from './observed-node.js';
 import { otherVersionsOf } from './other-versions.js';
 import { describeShards } from './shard-status.js';
 
@@ -80,7 +93,7 @@ function nodesBehind({ attached }: ClusterRecord): (gateway: ObservedNode) => re
   return ({ member, outOfSight, report }) => {
     const gateway = report?.engine === 'etcd' ? report : null;
     return membersBehind(gateway, attached?.access.endpoints ?? []).map(
-      ({ host, id, isHidden = false, port, report: own }) => ({
+      ({ health, host, id, isHidden = false, port, report: own }) => ({
         member: { ...member, id },
         process: 'running',
         identity: null,
@@ -88,6 +101,7 @@ function nodesBehind({ attached }: ClusterRecord): (gateway: ObservedNode) => re
         ...(gateway?.rejected ? { wantsPassword: true } : {}),
         place: { host, port },
         isHidden,
+        health,
         ...(outOfSight && { outOfSight }),
         warnings: gateway?.warnings ?? [],
         obstacle: gateway?.obstacle ?? undefined,
@@ -197,13 +211,25 @@ function etcdMembersAmong(nodes: readonly ObservedNode[]): EtcdReport['etcdMembe
   return reportsOf(nodes).find((report) => report.engine === 'etcd')?.etcdMembers ?? [];
 }
 
+/** Sentences on what the gateway to an attached etcd cannot see. */
+function describeUnknown(nodes: readonly ObservedNode[]): readonly string[] {
+  const hidden = unknownMembers(nodes);
+  return [
+    ...(isLeaderUnknown(nodes.map(asSeen)) ? [`The leader is unknown: ${hiddenLeaderReason(nodes)}.`] : []),
+    ...(hidden.length === 0
+      ? []
+      : [`The health of ${hidden.join(', ')} is unknown: no endpoint of the gateway leads there.`]),
+    ...describeUnknownStorage(etcdMembersAmong(nodes)),
+  ];
+}
+
 export function summarize(record: ClusterRecord, nodes: readonly ObservedNode[]): ClusterStatus {
   const commits = nodes.flatMap(({ report }) => ledReportOf(report)?.commitIndex ?? []);
   const commitIndex = commits.length === 0 ? null : Math.max(...commits);
   const described = nodes.map((node) => describeNode(record.engine, node, commitIndex));
   const otherVersions = otherVersionsOf(record, reportsOf(nodes));
   const warnings = warningsAmong(nodes);
-  const unknown = record.attached === undefined ? [] : describeUnknownStorage(etcdMembersAmong(nodes));
+  const unknown = record.attached === undefined ? [] : describeUnknown(nodes);
   const figures = described.flatMap(({ paxos }) => paxos ?? []);
   const ring = record.sharding && newestSharding(reportsOf(nodes));
   const status = {
@@ -216,7 +242,8 @@ export function summarize(record: ClusterRecord, nodes: readonly ObservedNode[])
     ...(nodes.some(({ outOfSight }) => outOfSight) && { outOfSight: true as const }),
     ...(warnings.length === 0 ? {} : { warnings }),
     ...(unknown.length === 0 ? {} : { unknown }),
-    ...(nodes[0]?.obstacle ? { quorumUnknown: true as const } : {}),
+    ...(isQuorumUnknown(nodes) ? { quorumUnknown: true as const } : {}),
+    ...(isLeaderUnknown(nodes.map(asSeen)) && { leaderUnknown: true as const }),
     electionTimeoutMs: record.electionTimeoutMs,
     ...(record.password === undefined ? {} : { password: true as const }),
     ...(record.skipsSync ? { skipsSync: true as const } : {}),
@@ -281,6 +308,7 @@ function describeNode(engine: EngineName, node: ObservedNode, commitIndex: numbe
     id: member.id,
     process,
     reachable: report !== null,
+    ...(node.health && { health: node.health }),
     role: led?.role ?? null,
     term: led?.term ?? null,
     leader: led?.leader ?? null,

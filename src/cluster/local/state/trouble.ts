@@ -2,7 +2,8 @@
 
 import { UserError } from '../../../base/errors/user-error.js';
 import { shellWord } from '../../../base/text/shell-word.js';
-import { refusesClients } from '../../../contracts/report/leadership.js';
+import { hiddenLeaderReason, provenQuorum, unknownMembers } from '../../../contracts/report/attached-etcd.js';
+import { isLeaderUnknown, refusesClients } from '../../../contracts/report/leadership.js';
 import { cuttersOf } from '../../../contracts/report/links.js';
 import type { NodeReport } from '../../../contracts/report/node-report.js';
 import { clusterOption } from '../../api/clusters.js';
@@ -17,6 +18,7 @@ import {
 } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
 import { canStart, lossHint, withoutRemovedVoters } from '../registry/intact-data.js';
+import { asSeen } from './observed-node.js';
 import type { ShardGroup } from './shard-status.js';
 import {
   electoratesAmong,
@@ -31,6 +33,7 @@ import {
  * `locked`: it needs a different password than the record of the cluster has. `refusing`: an injected fault keeps all clients
  * out. `silent`: it runs but does not answer. `isolated`: it answers, but injected faults keep it out of every majority.
  * `unseen`: it runs in another container or sandbox, and does not answer here.
+ * `failing`: a member of an attached etcd answers, but serves no call that needs a majority.
  * `recovering`: it may have lost acknowledged writes, and does not count toward a quorum until the others have restored them.
  */
 export type Trouble = (typeof TROUBLES)[number];
@@ -51,6 +54,7 @@ const TROUBLES = [
   'refusing',
   'silent',
   'unseen',
+  'failing',
   'isolated',
   'recovering',
 ] as const;
@@ -66,6 +70,7 @@ const DESCRIPTIONS: Readonly<Record<Trouble, readonly [one: string, several: str
   refusing: ['refuses clients', 'refuse clients'],
   silent: ['does not answer', 'do not answer'],
   unseen: ['runs out of sight', 'run out of sight'],
+  failing: ['answers but does not serve', 'answer but do not serve'],
   isolated: ['is isolated', 'are isolated'],
   recovering: ['is recovering', 'are recovering'],
 };
@@ -75,7 +80,9 @@ export function troubleOf(node: ObservedNode, nodes: readonly ObservedNode[]): T
   if (node.process !== 'running') return node.process;
   if (node.wantsPassword) return 'locked';
   if (refusesClients(node)) return 'refusing';
+  if (unknownMembers(nodes).includes(node.member.id)) return null;
   if (node.report === null) return node.outOfSight ? 'unseen' : 'silent';
+  if (provenQuorum(nodes) === 'lost') return 'failing';
   if (isIsolated(node, nodes)) return 'isolated';
   return node.report.recovering === null ? null : 'recovering';
 }
@@ -242,6 +249,12 @@ export function noLeaderError(
   nodes: readonly ObservedNode[],
   shard?: ShardGroup,
 ): UserError {
+  if (isLeaderUnknown(nodes.map(asSeen)))
+    return new UserError(
+      'NO_LEADER',
+      `The leader of "${record.name}" is unknown: ${hiddenLeaderReason(nodes)}.`,
+      "Ask a member directly, as etcd's user root: etcdctl endpoint status --cluster",
+    );
   const diagnosis =
     shard === undefined ? diagnose(home, record, nodes) : diagnoseShards(home, record, [shard]);
   const whole = record.sharding === undefined ? 'The cluster' : 'The metadata group of';

@@ -122,6 +122,11 @@ export function isAboutUser(failure: CallFailure): boolean {
   return failure.type === 'refused' && failure.reply.code === 'NOPERM' && !failure.isAboutOne;
 }
 
+/** Whether the call needs a new login. */
+export function isAboutToken(failure: CallFailure): boolean {
+  return failure.type === 'notDone' && failure.reason === 'token';
+}
+
 /** The user has no right to one of the keys of the call. */
 export function isPermissionDenied(failure: CallFailure): boolean {
   return failure.type === 'refused' && failure.reply.code === 'NOPERM' && failure.isAboutOne;

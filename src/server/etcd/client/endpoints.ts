@@ -2,9 +2,11 @@
  * Which endpoints may be used. An address proves nothing: behind a tunnel or a port mapping, it may lead to an unrelated etcd. So
  * each new connection has to show the pinned cluster id first.
  */
+
 import { errorMessage } from '../../../base/errors/user-error.js';
 import type { Member } from '../../../contracts/etcd/messages.js';
 import type { Host } from '../../replica/contract/host.js';
+import { MemberHealth } from '../members/member-health.js';
 import type { ClusterPin, EtcdAccess } from '../settings.js';
 import { mayTry } from './advertised-urls.js';
 import { type CallFailure, isAboutUser, misattached } from './call-failure.js';
@@ -27,7 +29,7 @@ export interface Endpoint {
   failure: CallFailure | null;
   /** A learner serves only its status and stale reads. */
   isLearner: boolean;
-  avoidedUntilMs: number;
+  readonly health: MemberHealth;
   /** Whether it does not know the token, as after a restart. The others may. */
   refusesToken: boolean;
 }
@@ -35,6 +37,8 @@ export interface Endpoint {
 export class Endpoints {
   /** Those that the user gave come first, and are never dropped. */
   all: readonly Endpoint[];
+  /** For each endpoint that waits for another attempt to identify it, the function that starts the attempt. */
+  private readonly retries = new WeakMap<Endpoint, () => void>();
   private isClosed = false;
   private clusterId: bigint | null;
   private readonly startedMs: number;
@@ -158,16 +162,25 @@ export class Endpoints {
     if (gone.length > 0) this.saveLearned();
   }
 
+  /** Call it when there is a new password. */
+  retryRejected(): void {
+    for (const endpoint of this.all) {
+      if (endpoint.failure === null || !isAboutUser(endpoint.failure)) continue;
+      endpoint.failure = null;
+      this.retries.get(endpoint)?.();
+    }
+  }
+
   close(): void {
     this.isClosed = true;
     for (const { connection } of this.all) connection.close();
   }
 
   private open(url: string, origin: Endpoint['origin']): Endpoint {
-    const connection: Connection = this.transport.connect(
-      url,
-      () => void this.check(endpoint, connection.generation),
-    );
+    const connection: Connection = this.transport.connect(url, () => {
+      endpoint.health.reconnected();
+      void this.check(endpoint, connection.generation);
+    });
     const endpoint: Endpoint = {
       connection,
       origin,
@@ -175,7 +188,7 @@ export class Endpoints {
       identified: null,
       failure: null,
       isLearner: false,
-      avoidedUntilMs: 0,
+      health: new MemberHealth(),
       refusesToken: false,
     };
     return endpoint;
@@ -220,10 +233,13 @@ export class Endpoints {
         return;
       }
     }
-    this.host.after(
-      retryMs,
-      () => void this.check(endpoint, generation, Math.min(2 * retryMs, RETRY_MS_MAX)),
-    );
+    const retry = (): void => {
+      if (this.retries.get(endpoint) !== retry) return;
+      this.retries.delete(endpoint);
+      void this.check(endpoint, generation, Math.min(2 * retryMs, RETRY_MS_MAX));
+    };
+    this.retries.set(endpoint, retry);
+    this.host.after(retryMs, retry);
   }
 
   /** Only the first URL was certainly given by the user. While it is down, a cluster that has a member there counts, too. */

@@ -1,5 +1,5 @@
 /**
- * Calls etcd at the preferred member, or at another one while that does not answer. It never repeats a call: only the
+ * Calls etcd at the preferred member, or at another one while that does not serve. It never repeats a call: only the
  * caller knows whether that is harmless.
  */
 
@@ -10,20 +10,28 @@ import {
   type Method,
   OPERATIONS_MAX,
 } from '../../../contracts/etcd/messages.js';
+import { invariant } from '../../../protocols/consensus/invariant.js';
 import type { Host } from '../../replica/contract/host.js';
+import { KeyNames } from '../keys/key-names.js';
+import { isAboutMember, provesHealth, writesKeys } from '../members/call-kinds.js';
+import { HealthChecker } from '../members/health-checker.js';
 import type { ClusterPin, EtcdAccess } from '../settings.js';
-import { type CallError, type CallFailure, failureOf, isAboutUser } from './call-failure.js';
+import {
+  type CallError,
+  type CallFailure,
+  failureOf,
+  isAboutToken,
+  isAboutUser,
+  isPermissionDenied,
+} from './call-failure.js';
 import { CertificateCheck } from './certificate-check.js';
 import { DatabaseGrowth } from './database-growth.js';
 import { type Endpoint, Endpoints } from './endpoints.js';
-import { identify, type Login } from './identify.js';
+import { Logins } from './logins.js';
 import { UNREADABLE } from './member-connection.js';
 import { networkTransport, type Transport } from './transport.js';
 
-/** After a failure, other members are preferred for this long. */
-const AVOIDED_MS = 1000;
-const AUTHENTICATION_MS_MAX = 2000;
-const NOT_ENABLED = 'authentication is not enabled';
+const CHECK_MS_MAX = 2000;
 const UNREACHABLE: CallFailure = { type: 'notDone', reason: 'unreachable' };
 
 export interface CallRequest {
@@ -34,7 +42,7 @@ export interface CallRequest {
 }
 
 export interface OpenStream {
-  /** False once its member has stopped answering, which the stream itself would not show. */
+  /** False once its member has stopped serving, which the stream itself would not show. */
   isUsable(): boolean;
   /** Whether calls go to its member now. */
   isPreferred(): boolean;
@@ -43,16 +51,18 @@ export interface OpenStream {
 
 export class EtcdClient {
   readonly endpoints: Endpoints;
+  readonly health: HealthChecker;
   readonly certificates: CertificateCheck;
   /** How long a transaction of several requests may be; a single write may be longer. It falls when etcd refuses one. */
   operationsMax = OPERATIONS_MAX;
   /** That of the last answer. */
   revision = 0;
+  /** The header of the last answer that needed a majority. */
+  decidedHeader: Header | null = null;
   private readonly growths = new WeakMap<Endpoint, DatabaseGrowth>();
-  private token: string | null = null;
-  private isAuthenticating = false;
-  /** Why etcd rejected the user; null if it did not. */
-  private rejection: CallFailure | null = null;
+  private readonly logins: Logins;
+  /** A key that even the most limited user of a gateway may read. */
+  private readonly checkedKey: string;
   private isClosed = false;
   /** When etcd has last answered a call that needs a majority, in monotonic milliseconds. */
   decidedMs = Number.NEGATIVE_INFINITY;
@@ -63,13 +73,12 @@ export class EtcdClient {
     private readonly host: Pick<Host, 'after' | 'defer' | 'log' | 'nowMs'>,
     readonly transport: Transport = networkTransport(access),
   ) {
-    this.endpoints = new Endpoints(access, pin, host, transport, async (connection) => {
-      const { login } = this;
-      const found = await identify(connection, this.token, login);
-      // An unidentified server may belong to another cluster, so its rejection counts only if no member answers.
-      const isRenewed = 'type' in found && !this.endpoints.hasUsable && this.renewAfter(found, login);
-      return isRenewed ? identify(connection, null, this.login) : found;
-    });
+    this.endpoints = new Endpoints(access, pin, host, transport, (connection) =>
+      this.logins.identify(connection),
+    );
+    this.logins = new Logins(access, this.endpoints, host);
+    this.checkedKey = new KeyNames(access.prefix).rangeOf(0).key;
+    this.health = new HealthChecker(this.endpoints, host, (member) => this.check(member));
     this.certificates = new CertificateCheck(access, this.endpoints);
   }
 
@@ -80,7 +89,7 @@ export class EtcdClient {
 
   /** Whether etcd has rejected the user or its password, so that all calls fail. */
   get isRejected(): boolean {
-    return isAboutUser(this.rejection ?? this.endpoints.refusal ?? UNREACHABLE);
+    return isAboutUser(this.logins.rejection ?? this.endpoints.refusal ?? UNREACHABLE);
   }
 
   /** Call it when etcd has refused a transaction of this length. */
@@ -92,7 +101,10 @@ export class EtcdClient {
     return this.endpoints.find(endpoint)?.connection.roundTripMs ?? 0;
   }
 
-  /** Calls the best member. `failed` gets whether anything may have been done. Both are called in a later turn. */
+  /**
+   * Calls the best member. If even that one is failing, a write is not sent. `failed` gets whether anything may have been done. Both
+   * are called in a later turn.
+   */
   call<Request, Answer>(
     method: Method<Request, Answer>,
     request: Request,
@@ -101,8 +113,19 @@ export class EtcdClient {
     failed: (failure: CallFailure) => void,
   ): void {
     const member = this.choose();
-    if (member === null) this.host.defer(() => failed(this.endpoints.refusal ?? UNREACHABLE));
-    else this.callMember(member, method, request, options, done, failed);
+    if (member !== null) this.health.checkRivalsOf(member);
+    if (member === null || (member.health.state === 'failing' && writesKeys(method.path, request))) {
+      if (this.isRejected) this.logins.renewPassword();
+      this.host.defer(() =>
+        failed((member && this.logins.rejection) ?? this.endpoints.refusal ?? UNREACHABLE),
+      );
+      return;
+    }
+    const answered = (answer: Answer): void => {
+      if (!options.mayBeStale) this.decidedMs = this.host.nowMs();
+      done(answer);
+    };
+    this.callMember(member, method, request, options, answered, failed);
   }
 
   /** Calls one member, whether it answered before or not. */
@@ -132,12 +155,12 @@ export class EtcdClient {
   ): OpenStream | null {
     const member = this.choose();
     if (member === null) return null;
-    const { connection } = member;
+    const { connection, health } = member;
     const { generation } = connection;
     const cancel = connection.stream(
       method,
       request,
-      this.token,
+      this.logins.token,
       (answer) => {
         const clusterId = answer.header?.clusterId;
         if (!clusterId || this.endpoints.confirm(member, clusterId)) received(answer);
@@ -147,14 +170,19 @@ export class EtcdClient {
         }
       },
       (error) => {
-        if (error !== UNREADABLE) member.avoidedUntilMs = this.host.nowMs() + AVOIDED_MS;
+        // A proxy may end streams and still serve calls, so this must not keep writes from the last member.
+        if (error !== UNREADABLE && this.health.hasAlternativeTo(member))
+          health.failed(health.epoch, this.host.nowMs());
         ended(error === UNREADABLE);
       },
     );
     return {
       cancel,
       isPreferred: () => this.choose() === member,
-      isUsable: () => connection.generation === generation && this.endpoints.isUsable(member),
+      isUsable: () =>
+        connection.generation === generation &&
+        this.endpoints.isUsable(member) &&
+        !(health.state === 'failing' && this.health.hasAlternativeTo(member)),
     };
   }
 
@@ -177,18 +205,6 @@ export class EtcdClient {
     this.endpoints.close();
   }
 
-  private get login(): Login | null {
-    const { password, user } = this.access;
-    return user === null ? null : { name: user, password: password ?? '' };
-  }
-
-  /** Returns whether there is another password to try. One that works is kept, because the file may change before etcd does. */
-  private renewAfter(failure: CallFailure, tried: Login | null): boolean {
-    if (!isAboutUser(failure)) return false;
-    this.access.renewPassword?.();
-    return this.login?.password !== tried?.password;
-  }
-
   private growthOf(member: Endpoint): DatabaseGrowth {
     const growth = this.growths.get(member) ?? new DatabaseGrowth();
     this.growths.set(member, growth);
@@ -196,13 +212,23 @@ export class EtcdClient {
   }
 
   private choose(): Endpoint | null {
-    if (this.isClosed) return null;
-    const nowMs = this.host.nowMs();
-    const ready = this.endpoints.all.filter((member) => this.endpoints.isUsable(member));
-    const voters = ready.filter(({ isLearner }) => !isLearner);
-    const isFit = ({ avoidedUntilMs, refusesToken }: Endpoint): boolean =>
-      avoidedUntilMs <= nowMs && !refusesToken;
-    return voters.find(isFit) ?? voters[0] ?? ready[0] ?? null;
+    return this.isClosed ? null : this.health.best;
+  }
+
+  private check(member: Endpoint): Promise<void> {
+    const { health } = member;
+    const { epoch } = health;
+    return new Promise((resolve) => {
+      const failed = (failure: CallFailure): void => {
+        // etcd confirms a read with a majority before it looks at the permissions.
+        if (isPermissionDenied(failure)) health.served(epoch, this.host.nowMs());
+        else if (failure.type === 'refused') health.refused(epoch);
+        else if (isAboutToken(failure)) health.doubt();
+        resolve();
+      };
+      const request = { key: this.checkedKey, keysOnly: true };
+      this.callMember(member, METHODS.range, request, { timeoutMs: CHECK_MS_MAX }, () => resolve(), failed);
+    });
   }
 
   private callMember<Request, Answer>(
@@ -213,11 +239,15 @@ export class EtcdClient {
     done: (answer: Answer) => void,
     failed: (failure: CallFailure) => void,
   ): void {
-    const { token } = this;
+    const { logins } = this;
+    const { token } = logins;
+    const { health } = member;
+    const { epoch } = health;
+    const isFailing = health.state === 'failing';
+    invariant(!(isFailing && writesKeys(method.path, request)), 'a write was sent to a failing member');
     if (this.access.user !== null && (token === null || member.refusesToken)) {
-      if (this.rejection !== null && this.renewAfter(this.rejection, this.login)) this.rejection = null;
-      this.authenticate(member.isLearner ? (this.choose() ?? member) : member);
-      const failure = this.rejection ?? this.endpoints.refusal ?? { type: 'notDone', reason: 'token' };
+      logins.logIn(member.isLearner || isFailing ? (this.choose() ?? member) : member);
+      const failure = logins.rejection ?? this.endpoints.refusal ?? { type: 'notDone', reason: 'token' };
       this.host.defer(() => failed(failure));
       return;
     }
@@ -234,16 +264,20 @@ export class EtcdClient {
         this.revision = header?.revision || this.revision;
         if (header && usedBytes) this.growthOf(member).note(header.revision, usedBytes);
         member.isLearner = isLearner ?? member.isLearner;
-        member.avoidedUntilMs = 0;
-        this.rejection = null;
-        if (!mayBeStale) this.decidedMs = this.host.nowMs();
+        if (!mayBeStale && provesHealth(method.path)) {
+          health.served(epoch, this.host.nowMs());
+          this.decidedHeader = header ?? null;
+          logins.rejection = null;
+        }
         done(answer);
       },
       (error) => {
         const failure = this.explain(error);
-        if (isAboutToken(failure) && this.token === token) member.refusesToken = true;
-        if (isAboutUser(failure)) this.rejection = failure;
-        if (isAboutMember(failure)) member.avoidedUntilMs = this.host.nowMs() + AVOIDED_MS;
+        if (isAboutToken(failure) && logins.token === token) member.refusesToken = true;
+        if (isAboutUser(failure)) logins.rejection = failure;
+        // A status gets so little time that a member which is only busy may miss it.
+        if (isAboutMember(failure) && mayBeStale && !provesHealth(method.path)) health.doubt();
+        else if (isAboutMember(failure)) health.failed(epoch, this.host.nowMs());
         const isLearner = failure.type === 'notDone' && failure.reason === 'learner';
         member.isLearner ||= isLearner;
         failed((isLearner && this.endpoints.refusal) || failure);
@@ -257,46 +291,4 @@ export class EtcdClient {
     const isJustRequired = this.access.user !== null && isAboutUser(failure);
     return isJustRequired ? { type: 'notDone', reason: 'token' } : failure;
   }
-
-  /** Calls fail until it is done. */
-  private authenticate({ connection }: Endpoint): void {
-    const { user } = this.access;
-    const { login } = this;
-    if (this.isAuthenticating || login === null) return;
-    this.isAuthenticating = true;
-    const options = { timeoutMs: AUTHENTICATION_MS_MAX, token: null, needsLeader: true };
-    connection.call(
-      METHODS.authenticate,
-      login,
-      options,
-      ({ token }) => this.authenticated(token),
-      (error) => {
-        if (error.text.includes(NOT_ENABLED)) {
-          this.authenticated('');
-          return;
-        }
-        this.isAuthenticating = false;
-        this.host.log.warn({ user, reason: error.text }, 'could not log in to etcd');
-        const failure = failureOf(error);
-        this.rejection = isAboutUser(failure) && !this.renewAfter(failure, login) ? failure : null;
-      },
-    );
-  }
-
-  private authenticated(token: string): void {
-    this.isAuthenticating = false;
-    this.token = token;
-    for (const member of this.endpoints.all) member.refusesToken = false;
-    this.rejection = null;
-  }
-}
-
-function isAboutToken(failure: CallFailure): boolean {
-  return failure.type === 'notDone' && failure.reason === 'token';
-}
-
-/** Whether another member may do better. */
-function isAboutMember(failure: CallFailure): boolean {
-  if (failure.type === 'notDone') return failure.reason === 'unreachable' || failure.reason === 'noLeader';
-  return failure.type === 'unknown';
 }

@@ -3,7 +3,7 @@
  * versions of etcd answer only users. The token and the password are sent last, because the server may be the wrong one.
  */
 import { type Header, METHODS, type Member, type Method } from '../../../contracts/etcd/messages.js';
-import { type CallFailure, failureOf } from './call-failure.js';
+import { type CallFailure, failureOf, isAboutToken } from './call-failure.js';
 import type { Connection } from './transport.js';
 
 const ANSWER_MS_MAX = 3000;
@@ -51,8 +51,7 @@ export async function identify(
     // etcd's gRPC proxy makes up a list of its own, without a header.
     return list?.header ? list : ask(METHODS.status, {}, token);
   };
-  const wantsUser = (): boolean =>
-    failure.type === 'refused' || (failure.type === 'notDone' && failure.reason === 'token');
+  const wantsUser = (): boolean => failure.type === 'refused' || isAboutToken(failure);
 
   let answer = await describe(null);
   if (answer === null && wantsUser() && knownToken) answer = await describe(knownToken);

@@ -1,4 +1,4 @@
-/** Compares the wall clock with that of etcd. Gateways do not know each other, but if two disagree, one disagrees with etcd. */
+/** Compares the wall clock with that of etcd. If two gateways disagree, one disagrees with etcd. */
 
 import type { Host } from '../../replica/contract/host.js';
 import type { Transport } from '../client/transport.js';

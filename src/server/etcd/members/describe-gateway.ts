@@ -11,8 +11,8 @@ type WriteStatistics = Pick<EtcdStatus, 'calls' | 'commands' | 'conflicts'>;
 
 export function describeGateway(
   { access, configuration, id }: EtcdSettings,
-  { isConnecting, preferred, reports }: Members,
-  client: Pick<EtcdClient, 'certificates' | 'endpoint' | 'endpoints' | 'isRejected'>,
+  { isConnecting, isProxied, preferred, reports }: Members,
+  client: Pick<EtcdClient, 'certificates' | 'endpoint' | 'endpoints' | 'health' | 'isRejected'>,
   statistics: WriteStatistics,
   skewMs: number,
 ): Omit<EtcdStatus, 'collections'> {
@@ -25,6 +25,8 @@ export function describeGateway(
     // That of the leader. The preferred member may have ended in an earlier one.
     term: newestTerm(reports),
     leader,
+    quorum: client.health.quorum,
+    proxied: isProxied,
     commitIndex: preferred?.raftIndex ?? 0,
     lastApplied: preferred?.raftAppliedIndex ?? 0,
     lastLogIndex: preferred?.raftIndex ?? 0,
@@ -39,13 +41,29 @@ export function describeGateway(
     unrelated: client.endpoints.unrelated,
     learned: client.endpoints.learned,
     obstacle: client.certificates.obstacle,
-    warnings: [...client.certificates.warnings, ...warningsOf(client, skewMs), ...quotaWarnings(reports)],
+    warnings: [
+      ...client.certificates.warnings,
+      ...warningsOf(client, skewMs),
+      ...healthWarnings(reports),
+      ...quotaWarnings(reports),
+    ],
     dbSizeBytes: preferred?.dbSizeBytes ?? 0,
     version: preferred?.version ?? '',
     alarms: preferred?.alarms ?? [],
     ...statistics,
     etcdMembers: reports,
   };
+}
+
+/** Without a healthy member, the lost quorum is the better explanation. */
+function healthWarnings(reports: Members['reports']): readonly string[] {
+  if (!reports.some(({ health }) => health === 'healthy')) return [];
+  return reports
+    .filter(({ health, reachable }) => reachable && health === 'failing')
+    .map(
+      ({ name }) =>
+        `${name} answers but does not serve, so the gateway uses another member. Check whether it is cut off from the others or being defragmented.`,
+    );
 }
 
 function warningsOf(

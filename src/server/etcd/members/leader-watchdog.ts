@@ -11,7 +11,7 @@ import { leaderAmong } from './describe-gateway.js';
 import type { Members } from './members.js';
 
 /** This gateway may have lost its connection to a leader that the members still follow. */
-const PATIENCE_MS = 2000;
+const WAIT_MS_MAX = 2000;
 const ASK_MS = 50;
 
 export class LeaderWatchdog {
@@ -32,13 +32,15 @@ export class LeaderWatchdog {
     const { reports } = this.members;
     const leader = leaderAmong(reports);
     const report = reports.find(({ name }) => name === leader);
-    if (report === undefined || (report.reachable && this.client.isConnectedTo(report.endpoint))) {
+    // Only the connection counts. A leader that is hidden or being defragmented gives no status, but still leads.
+    if (report === undefined || this.client.isConnectedTo(report.endpoint)) {
       this.lostMs = null;
       return false;
     }
     this.lostMs ??= this.host.nowMs();
+    if (hasTimedOut(this.host, this.lostMs, WAIT_MS_MAX, SLOW_MACHINE)) return false;
     this.askSoon();
-    return !hasTimedOut(this.host, this.lostMs, PATIENCE_MS, SLOW_MACHINE);
+    return true;
   }
 
   private askSoon(): void {

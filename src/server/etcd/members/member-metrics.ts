@@ -14,6 +14,8 @@ const TIME_MS_MAX = 5000;
 const TEXT_BYTES_MAX = 16 * 1024 * 1024;
 
 export interface MemberMetrics {
+  /** Whose metrics these are, if they say so. A load balancer may send each request to another member. */
+  readonly memberId?: bigint;
   readonly isLeader: boolean;
   readonly hasLeader: boolean;
   readonly isLearner: boolean;
@@ -55,7 +57,9 @@ function parseMetrics(text: string): MemberMetrics | null {
   const gauge = (name: string): number => Number(new RegExp(`^${name} (\\S+)$`, 'm').exec(text)?.[1] ?? 0);
   const version = /^etcd_server_version\{server_version="([^"]+)"\} 1$/m.exec(text)?.[1];
   if (version === undefined) return null;
+  const id = /^etcd_server_id\{server_id="([0-9a-f]+)"\} 1$/m.exec(text)?.[1];
   return {
+    ...(id !== undefined && { memberId: BigInt(`0x${id}`) }),
     isLeader: gauge('etcd_server_is_leader') === 1,
     hasLeader: gauge('etcd_server_has_leader') === 1,
     isLearner: gauge('etcd_server_is_learner') === 1,

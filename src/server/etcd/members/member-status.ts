@@ -7,16 +7,21 @@ import { type Header, METHODS, type MemberStatus } from '../../../contracts/etcd
 import type { CallFailure } from '../client/call-failure.js';
 import type { EtcdClient } from '../client/etcd-client.js';
 import type { Transport } from '../client/transport.js';
+import { Backoff } from './backoff.js';
 import type { MemberMetrics } from './member-metrics.js';
 
 /** Shorter than the tools wait for the status of a gateway, so that a member which hangs does not make it look dead. */
 export const ANSWER_MS_MAX = 300;
 /** Metrics are long, and a production cluster has better things to do than to write them all the time. */
-const METRICS_AGE_MS_MAX = 300;
+const ROUTINE_AGE_MS_MAX = 60_000;
+const ASKED_AGE_MS_MAX = 300;
 
 interface KnownMetrics {
   readonly readMs: number;
   readonly term: number;
+  readonly memberId: bigint;
+  /** Paces further reads in this term while the metrics show no leader. */
+  readonly backoff: Backoff;
   /** Null if the member does not show them. */
   readonly metrics: MemberMetrics | null;
 }
@@ -30,36 +35,43 @@ export class MemberStatuses {
   private leader = { term: 0, id: 0n };
 
   constructor(
-    private readonly client: Pick<EtcdClient, 'callAt' | 'roundTripMsTo'>,
+    private readonly client: Pick<EtcdClient, 'callAt' | 'decidedHeader' | 'roundTripMsTo'>,
     private readonly transport: Pick<Transport, 'readMetrics'>,
     private readonly nowMs: () => number,
   ) {}
 
-  /** `done` gets null if the member does not answer. */
-  ask(endpoint: string, done: (status: MemberStatus | null) => void): void {
+  /** `done` gets null if the member does not answer. Unless a tool asks, metrics are seldom read again within a term. */
+  ask(endpoint: string, done: (status: MemberStatus | null) => void, isRoutine = false): void {
     const answered = (status: MemberStatus): void => {
       this.isDenied = false;
       done(status);
     };
     const failed = (failure: CallFailure): void => {
       if (failure.type === 'refused' && failure.reply.code === 'NOPERM')
-        void this.compose(endpoint).then(done);
+        void this.compose(endpoint, isRoutine).then(done);
       else done(null);
     };
     this.client.callAt(endpoint, METHODS.status, {}, ANSWER_MS_MAX, answered, failed);
   }
 
-  private async compose(endpoint: string): Promise<MemberStatus | null> {
+  /** The leader of a term, as far as metrics have shown it; otherwise 0. */
+  leaderIn(term: number): bigint {
+    return this.leader.term === term ? this.leader.id : 0n;
+  }
+
+  private async compose(endpoint: string, isRoutine: boolean): Promise<MemberStatus | null> {
     const header = await this.headerOf(endpoint);
     if (header === null) return null;
     this.isDenied = true;
     const { raftTerm: term } = header;
-    const metrics = await this.metricsOf(endpoint, term);
-    if (metrics?.isLeader) this.leader = { term, id: header.memberId };
+    const found = await this.metricsOf(endpoint, header, isRoutine);
+    const id = found?.memberId ?? header.memberId;
+    if (found?.isLeader) this.leader = { term, id };
+    const metrics = id === header.memberId || header.memberId === 0n ? found : null;
     return {
       header,
       raftTerm: term,
-      leader: metrics?.hasLeader && this.leader.term === term ? this.leader.id : 0n,
+      leader: found?.hasLeader ? this.leaderIn(term) : 0n,
       raftIndex: metrics?.committed ?? 0,
       raftAppliedIndex: metrics?.applied ?? 0,
       dbSizeBytes: metrics?.dbSizeBytes ?? 0,
@@ -70,23 +82,38 @@ export class MemberStatuses {
     };
   }
 
-  private async metricsOf(endpoint: string, term: number): Promise<MemberMetrics | null> {
+  private async metricsOf(
+    endpoint: string,
+    { memberId, raftTerm: term }: Header,
+    isRoutine: boolean,
+  ): Promise<MemberMetrics | null> {
     const known = this.known.get(endpoint);
     const nowMs = this.nowMs();
-    if (known?.term === term && nowMs - known.readMs < METRICS_AGE_MS_MAX) return known.metrics;
+    const isCurrent = known?.term === term && known.memberId === memberId;
+    if (isCurrent && nowMs < dueMsOf(known, isRoutine)) return known.metrics;
+    const backoff = isCurrent ? known.backoff : new Backoff(ASKED_AGE_MS_MAX, ROUTINE_AGE_MS_MAX);
+    backoff.pause(nowMs);
     const metrics = await this.transport.readMetrics(endpoint, this.client.roundTripMsTo(endpoint));
     // The leader of another term may not have led in this one.
     const isSameTerm = (await this.headerOf(endpoint))?.raftTerm === term;
     const found = isSameTerm ? metrics : null;
-    if (isSameTerm) this.known.set(endpoint, { readMs: nowMs, term, metrics });
+    if (isSameTerm) this.known.set(endpoint, { readMs: nowMs, term, memberId, backoff, metrics });
     return found;
   }
 
   /** Null if the member does not answer. */
   private headerOf(endpoint: string): Promise<Header | null> {
     return new Promise((resolve) => {
-      const done = ({ header }: { readonly header: Header | null }): void => resolve(header);
+      // The list of etcd's gRPC proxy has no header. The proxy stands for no single member.
+      const { decidedHeader } = this.client;
+      const done = ({ header }: { readonly header: Header | null }): void =>
+        resolve(header ?? (decidedHeader && { ...decidedHeader, memberId: 0n }));
       this.client.callAt(endpoint, METHODS.memberList, {}, ANSWER_MS_MAX, done, () => resolve(null));
     });
   }
+}
+
+function dueMsOf({ backoff, metrics, readMs }: KnownMetrics, isRoutine: boolean): number {
+  if (!isRoutine) return readMs + ASKED_AGE_MS_MAX;
+  return metrics?.hasLeader ? readMs + ROUTINE_AGE_MS_MAX : backoff.dueMs;
 }

@@ -1,46 +1,35 @@
 /** What the members of etcd report about themselves, asked regularly and on demand. */
 
-import { METHODS, type Member, type MemberStatus } from '../../../contracts/etcd/messages.js';
-import type { EtcdMemberReport } from '../../../contracts/report/etcd-report.js';
+import { METHODS, type MemberStatus } from '../../../contracts/etcd/messages.js';
+import type { EtcdMemberReport, Health } from '../../../contracts/report/etcd-report.js';
+import { invariant } from '../../../protocols/consensus/invariant.js';
 import type { EtcdClient } from '../client/etcd-client.js';
 import type { GrowthCompactor } from '../growth-compactor.js';
 import type { EtcdAccess } from '../settings.js';
 import { type Alarm, alarmsIn, listAlarms } from './member-alarms.js';
+import { reportsOf, type Survey } from './member-reports.js';
 import { ANSWER_MS_MAX, MemberStatuses } from './member-status.js';
 import { SeldomRead } from './seldom-read.js';
 
-/** How old quotas and alarms may be. A tool that asks gets newer alarms. */
+/** How often the alarms and an unknown quota are read. A tool that asks gets newer alarms. */
 const ROUTINE_AGE_MS_MAX = 30_000;
 const ASKED_AGE_MS_MAX = 1000;
 /** No status waits long for the quota, so a member gets as much time as if it were far away. */
 const QUOTA_ROUND_TRIP_MS = 1000;
-
-const UNKNOWN_MEMBER = {
-  leader: null,
-  term: 0,
-  raftIndex: 0,
-  raftAppliedIndex: 0,
-  dbSizeBytes: 0,
-  version: '',
-};
-
-interface Answers {
-  readonly members: readonly Member[];
-  /** By endpoint; null if the member does not answer. */
-  readonly statuses: ReadonlyMap<string, MemberStatus | null>;
-}
+/** A quota changes only when its member restarts, which the connection normally shows. */
+const QUOTA_AGE_MS_MAX = 600_000;
 
 export class Members {
   /** In the order of their names. Empty until a member has answered. */
   reports: readonly EtcdMemberReport[] = [];
   /** Whether members may be missing from the reports only because the gateway has just started. */
   isConnecting = true;
-  private known: Answers = { members: [], statuses: new Map() };
+  private known: Survey = { members: [], isProxied: false, statuses: new Map() };
   private isAsking = false;
   private readonly waiting: (() => void)[] = [];
   private readonly alarms: SeldomRead<readonly Alarm[]>;
   /** By endpoint. */
-  private readonly quotas = new Map<string, SeldomRead<number>>();
+  private readonly quotas = new Map<string, { generation: number | undefined; bytes: SeldomRead<number> }>();
   private readonly statuses: MemberStatuses;
 
   constructor(
@@ -60,23 +49,38 @@ export class Members {
     return at(this.access.endpoints[0]) ?? at(this.client.endpoint) ?? null;
   }
 
+  get isProxied(): boolean {
+    return this.known.isProxied;
+  }
+
+  /** Brings the health of the members up to date. */
+  async checkHealth(isRoutine: boolean): Promise<void> {
+    await this.client.health.checkAll(isRoutine);
+    this.report();
+  }
+
   /** Asks every member, then calls `done`. */
-  ask(done: () => void): void {
+  ask(done: () => void, isRoutine = true): void {
     this.waiting.push(done);
     if (this.isAsking) return;
     this.isAsking = true;
     const statuses = new Map<string, MemberStatus | null>();
     const { isConnecting } = this.client.endpoints;
-    let { members } = this.known;
+    let { isProxied, members } = this.known;
     const endpoints = this.client.endpoints.all.map(({ connection }) => connection.endpoint);
     let left = endpoints.length + 1;
     const end = (): void => {
+      invariant(left > 0, 'a call to a member of etcd ended twice');
       left -= 1;
       if (left > 0) return;
-      this.known = { members, statuses };
+      this.known = {
+        members,
+        isProxied,
+        statuses: new Map(endpoints.map((url) => [url, statuses.get(url) ?? null])),
+      };
       // A member may come back with another quota.
-      for (const endpoint of this.quotas.keys())
-        if (!this.client.endpoints.find(endpoint)?.connection.isReady) this.quotas.delete(endpoint);
+      for (const [endpoint, { generation }] of this.quotas)
+        if (this.generationAt(endpoint) !== generation) this.quotas.delete(endpoint);
       this.report();
       this.isConnecting = isConnecting;
       this.isAsking = false;
@@ -88,20 +92,25 @@ export class Members {
       {},
       options,
       (answer) => {
-        members = answer.members;
         // etcd's gRPC proxy lists itself, without a header.
-        if (answer.header) this.client.endpoints.follow(members);
+        isProxied = !answer.header;
+        members = isProxied ? [] : answer.members;
+        if (!isProxied) this.client.endpoints.follow(members);
         end();
       },
       end,
     );
     for (const endpoint of endpoints) {
-      this.statuses.ask(endpoint, (status) => {
-        statuses.set(endpoint, status);
-        if (status?.header && endpoint === endpoints[0])
-          this.compactor?.note(status.header.revision, status.usedBytes);
-        end();
-      });
+      this.statuses.ask(
+        endpoint,
+        (status) => {
+          statuses.set(endpoint, status);
+          if (status?.header && endpoint === endpoints[0])
+            this.compactor?.note(status.header.revision, status.usedBytes);
+          end();
+        },
+        isRoutine,
+      );
     }
   }
 
@@ -109,7 +118,8 @@ export class Members {
   async askStorage(isRoutine: boolean): Promise<void> {
     const reads = this.reports
       .filter(({ reachable }) => reachable)
-      .map(({ endpoint }) => this.quotaAt(endpoint).refresh(ROUTINE_AGE_MS_MAX));
+      .map(({ endpoint }) => this.quotaAt(endpoint))
+      .map((quota) => quota.refresh(quota.value === null ? ROUTINE_AGE_MS_MAX : QUOTA_AGE_MS_MAX));
     if (this.statuses.isDenied)
       reads.push(this.alarms.refresh(isRoutine ? ROUTINE_AGE_MS_MAX : ASKED_AGE_MS_MAX));
     await Promise.all(reads.map((read) => read.then(() => this.report())));
@@ -123,60 +133,55 @@ export class Members {
   private quotaAt(endpoint: string): SeldomRead<number> {
     const read = async (): Promise<number | null> =>
       (await this.client.transport.readMetrics(endpoint, QUOTA_ROUND_TRIP_MS))?.quotaBytes ?? null;
-    const quota = this.quotas.get(endpoint) ?? new SeldomRead(read, this.nowMs);
+    const quota = this.quotas.get(endpoint) ?? {
+      generation: this.generationAt(endpoint),
+      bytes: new SeldomRead(read, this.nowMs),
+    };
     this.quotas.set(endpoint, quota);
-    return quota;
+    return quota.bytes;
+  }
+
+  private generationAt(endpoint: string): number | undefined {
+    return this.client.endpoints.find(endpoint)?.connection.generation;
+  }
+
+  private isKnown(url: string): boolean {
+    const { endpoints } = this.client;
+    return (
+      (endpoints.find(url)?.origin ?? 'advertised') !== 'advertised' && !endpoints.unrelated.includes(url)
+    );
+  }
+
+  private healthAt(url: string): Health {
+    const { endpoints } = this.client;
+    const endpoint = endpoints.find(url);
+    if (endpoint === undefined || !this.isKnown(url)) return 'unknown';
+    if (!endpoints.isUsable(endpoint)) return 'failing';
+    return endpoint.isLearner ? 'unknown' : endpoint.health.state;
+  }
+
+  /** A status that was put together from metrics may be old, or lack the leader, so the quorum corrects it. */
+  private leaderIn({ leader, raftTerm }: MemberStatus): bigint {
+    if (!this.statuses.isDenied) return leader;
+    const { quorum } = this.client.health;
+    if (quorum !== 'confirmed') return quorum === 'lost' ? 0n : leader;
+    const [voter, ...others] = this.known.members.filter(({ isLearner }) => !isLearner);
+    return voter !== undefined && others.length === 0 ? voter.id : this.statuses.leaderIn(raftTerm);
   }
 
   private report(): void {
     const alarms = this.statuses.isDenied
       ? this.alarms.value
       : [...this.known.statuses.values()].flatMap((status) => (status === null ? [] : alarmsIn(status)));
-    this.reports = reportsOf(this.known, this.reports, alarms, this.quotas);
+    this.reports = reportsOf(this.known, {
+      before: this.reports,
+      alarms,
+      endpointOf: (id) =>
+        this.client.endpoints.all.find(({ memberId }) => memberId === id)?.connection.endpoint,
+      isKnown: (endpoint) => this.isKnown(endpoint),
+      healthAt: (endpoint) => this.healthAt(endpoint),
+      quotaBytesAt: (endpoint) => this.quotas.get(endpoint)?.bytes.value ?? 0,
+      leaderIn: (status) => this.leaderIn(status),
+    });
   }
-}
-
-/** `before` has the last figures of members that do not answer now. */
-function reportsOf(
-  { members, statuses }: Answers,
-  before: readonly EtcdMemberReport[],
-  alarms: readonly Alarm[] | null,
-  quotas: ReadonlyMap<string, SeldomRead<number>>,
-): readonly EtcdMemberReport[] {
-  const nameOf = (id: bigint): string | null => members.find((member) => member.id === id)?.name || null;
-  const ordered = members.toSorted((one, other) => (one.name < other.name ? -1 : 1));
-  return ordered.map((member) => {
-    const found = [...statuses].find(([, status]) => status?.header?.memberId === member.id);
-    const id = member.id.toString(16);
-    const earlier = before.find((one) => one.id === id);
-    const status = found?.[1] ?? null;
-    const figures =
-      status === null
-        ? (earlier ?? UNKNOWN_MEMBER)
-        : {
-            leader: nameOf(status.leader),
-            term: status.raftTerm,
-            raftIndex: status.raftIndex,
-            raftAppliedIndex: status.raftAppliedIndex,
-            dbSizeBytes: status.dbSizeBytes,
-            version: status.version,
-          };
-    return {
-      ...figures,
-      id,
-      name: member.name,
-      endpoint: found?.[0] ?? (earlier?.endpoint || member.clientUrls[0]) ?? '',
-      reachable: status !== null,
-      isLearner: member.isLearner,
-      alarms: alarmsOf(member.id, members, alarms ?? []),
-      alarmsKnown: alarms !== null,
-      quotaBytes: Math.max(0, quotas.get(found?.[0] ?? '')?.value ?? 0),
-    };
-  });
-}
-
-/** An alarm outlasts the member that raised it, and still stops all writes. It then counts for every member. */
-function alarmsOf(id: bigint, members: readonly Member[], alarms: readonly Alarm[]): readonly string[] {
-  const own = alarms.filter(({ memberId }) => memberId === id || !members.some((one) => one.id === memberId));
-  return [...new Set(own.map(({ name }) => name))];
 }

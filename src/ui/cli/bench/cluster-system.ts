@@ -37,7 +37,9 @@ export async function withClusterSystem<T>(
 
 /** The leader comes first, if there is one. */
 async function targetOf({ backend, isSpread, timeoutMs }: ClusterSystemOptions): Promise<LoadTarget> {
-  const leader = backend.traits.hasLeader ? (await backend.leader(timeoutMs)).leader : null;
+  // All requests to an attached etcd go to its gateway, so a leader that is hidden does not matter.
+  const isHidden = backend.isAttached && (await backend.describe(timeoutMs)).leaderUnknown;
+  const leader = backend.traits.hasLeader && !isHidden ? (await backend.leader(timeoutMs)).leader : null;
   const ordered = [...backend.nodes].sort(
     (one, other) => Number(other.id === leader) - Number(one.id === leader),
   );

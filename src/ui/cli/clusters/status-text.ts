@@ -122,7 +122,7 @@ export function formatStatus(
   const columns = status.sharding === undefined ? ENGINE_TEXTS[status.engine].columns : shardColumns(status);
   const table = formatFittingTable(
     [...FIRST_COLUMNS, ...columns, ...LAST_COLUMNS],
-    status.nodes.map((node) => formatNode(node, columns, paint)),
+    status.nodes.map((node) => formatNode(node, status, columns, paint)),
     width,
     EXPENDABLE_COLUMNS,
   );
@@ -216,9 +216,13 @@ function formatHeadline(status: ClusterStatus, paint: Paint, option: string): st
   ].join('\n');
 }
 
-function describeLed({ commitIndex, leader, term }: ClusterStatus, paint: Paint): readonly string[] {
+function describeLed(
+  { commitIndex, leader, leaderUnknown, term }: ClusterStatus,
+  paint: Paint,
+): readonly string[] {
+  const unnamed = leaderUnknown ? 'leader unknown' : paint('red', 'no leader');
   return [
-    leader === null ? paint('red', 'no leader') : `leader ${paint('bold', leader)}`,
+    leader === null ? unnamed : `leader ${paint('bold', leader)}`,
     `term ${term ?? '-'}`,
     `commit ${commitIndex ?? '-'}`,
   ];
@@ -235,11 +239,13 @@ function describePaxos({ paxos }: ClusterStatus): readonly string[] {
 }
 
 function describeProcess(
-  { outOfSight, process, reachable, wantsPassword }: NodeStatus,
+  { health, outOfSight, process, reachable, wantsPassword }: NodeStatus,
   paint: Paint,
 ): string {
   if (outOfSight && process === 'running') return paint('yellow', 'out of sight');
   if (wantsPassword) return paint('yellow', 'wrong password');
+  if (health === 'unknown' && !reachable) return paint('dim', 'unknown');
+  if (health === 'failing' && reachable) return paint('yellow', 'failing');
   const isUnresponsive = process === 'running' && !reachable;
   return isUnresponsive ? paint('yellow', 'no answer') : paint(PROCESS_COLOURS[process], process);
 }
@@ -255,11 +261,18 @@ function conditionsOf({ etcd, faults, membership, recovering }: NodeStatus): rea
   ];
 }
 
-function formatNode(node: NodeStatus, columns: readonly EngineColumn[], paint: Paint): readonly string[] {
+function formatNode(
+  node: NodeStatus,
+  status: ClusterStatus,
+  columns: readonly EngineColumn[],
+  paint: Paint,
+): readonly string[] {
+  // Any voter may be the leader that the gateway cannot see.
+  const shown = status.leaderUnknown && node.role === 'follower' ? { ...node, role: null } : node;
   return [
     node.id,
     [describeProcess(node, paint), ...conditionsOf(node).map((text) => paint('yellow', text))].join(', '),
-    ...columns.map((column) => column.text(node, paint)),
+    ...columns.map((column) => column.text(shown, paint)),
     String(node.port),
     String(node.peerPort ?? '-'),
     String(node.pid ?? '-'),

@@ -2,9 +2,11 @@
 
 import type { EndpointStatus, Mode } from '../../../cluster/api/status.js';
 import { describesLinks } from '../../../contracts/faults/node-fault.js';
+import { isProxied, unknownMembers } from '../../../contracts/report/attached-etcd.js';
 import { type EngineName, isLedReport } from '../../../contracts/report/engines.js';
 import {
   countVotes,
+  isLeaderUnknown,
   leadershipOf,
   type SeenNode,
   shortfallOf,
@@ -272,6 +274,22 @@ export function newestTerm(state: ClusterState): number | null {
 export function leaderOf(state: ClusterState): NodeState | null {
   const { leader } = leadershipOf(claimantsIn(state));
   return state.nodes.find(({ id }) => id === leader) ?? null;
+}
+
+/** Whether there may be a leader although the reports name none. */
+export function hidesLeader(state: ClusterState): boolean {
+  return isUnknownToAll(state, 'role') || isLeaderUnknown(seenNow(state.nodes));
+}
+
+/** Whether the node is a member of a working etcd that the gateway has no way to. */
+export function isUnknownMember({ id }: NodeState, state: ClusterState): boolean {
+  return state.engine === 'etcd' && unknownMembers(seenNow(state.nodes)).includes(id);
+}
+
+/** Whether a count of the voters would be a guess, because the gateway to etcd does not see them all. */
+export function hidesVoters(state: ClusterState): boolean {
+  const nodes = seenNow(state.nodes);
+  return isProxied(nodes) || unknownMembers(nodes).length > 0;
 }
 
 /** Someone else's program may lack PreVote. A node of it that is cut off then raises its term again and again, but deposes no one. */

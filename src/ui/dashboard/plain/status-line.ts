@@ -8,9 +8,12 @@ import {
   type ClusterState,
   faultsOf,
   figuresOfNode,
+  hidesLeader,
+  hidesVoters,
   highestCommit,
   isIsolated,
   isPresent,
+  isUnknownMember,
   leaderOf,
   ledReport,
   type NodeState,
@@ -55,7 +58,7 @@ function shardsLine(state: ClusterState, shards: number): string {
 function leaderFacts(state: ClusterState): readonly string[] {
   const leader = leaderOf(state);
   return [
-    leader === null ? 'no leader' : `leader ${leader.id}`,
+    leader === null ? (hidesLeader(state) ? 'leader unknown' : 'no leader') : `leader ${leader.id}`,
     `term ${newestTerm(state) ?? '-'}`,
     quorumText(state),
     `commit ${highestCommit(state)}`,
@@ -76,7 +79,8 @@ function proposalFacts(state: ClusterState): readonly string[] {
 function quorumText(state: ClusterState): string {
   if (state.nodes[0]?.obstacle) return 'quorum unknown';
   const counts = votesIn(state).map(({ all, present }) => `${present} of ${all}`);
-  return `${votesMissing(state) === 0 ? 'quorum' : 'no quorum'} ${counts.join(' and ')}`;
+  const verdict = votesMissing(state) === 0 ? 'quorum' : 'no quorum';
+  return hidesVoters(state) ? verdict : `${verdict} ${counts.join(' and ')}`;
 }
 
 /** The same fields as `status --json`, except that counters continue across restarts of nodes. */
@@ -88,6 +92,7 @@ export function toJson(state: ClusterState): Readonly<Record<string, unknown>> {
     ...(state.absent === null ? {} : { absent: state.absent }),
     engine: state.engine,
     leader: leaderOf(state)?.id ?? null,
+    ...(hidesLeader(state) && { leaderUnknown: true }),
     term: newestTerm(state),
     commitIndex: hasSharedLog ? highestCommit(state) : null,
     ...(hasSharedLog ? {} : { paxos: paxosFigures(state) }),
@@ -130,8 +135,9 @@ function nodeText(
   cluster: ClusterState,
   part: string | undefined = ledReport(node)?.role,
 ): string {
+  if (isUnknownMember(node, cluster)) return `${node.id} unknown`;
   const state = node.process === 'running' && !isPresent(node) ? 'does not answer' : node.process;
-  const role = isPresent(node) ? part : undefined;
+  const role = isPresent(node) && !(part === 'follower' && hidesLeader(cluster)) ? part : undefined;
   const faults = [...(isIsolated(node, cluster) ? ['isolated'] : []), ...ownFaults(node)];
   return `${node.id} ${role ?? state}${faults.length === 0 ? '' : ` (${faults.join(', ')})`}`;
 }

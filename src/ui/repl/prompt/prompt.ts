@@ -27,6 +27,7 @@ function leaderText(facts: PromptFacts, paint: Paint): string {
   if (engine !== null && !ENGINES[engine].hasLeader) {
     return quorum ? paint('green', engine) : paint('red', `${engine}, no quorum`);
   }
+  if (facts.leaderUnknown) return `leader unknown, term ${term}`;
   if (leader === null) return paint('red', term === null ? 'no answer' : `no leader, term ${term}`);
   return `${paint('green', leader)} term ${term}`;
 }

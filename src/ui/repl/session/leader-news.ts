@@ -8,6 +8,8 @@ import type { ShardId, Sharding } from '../../../contracts/shards/slots.js';
 
 export interface SeenLeader {
   readonly leader: string | null;
+  /** Present if an attached etcd does not show who leads it. */
+  readonly leaderUnknown?: true;
   readonly term: number | null;
   /** A majority of the nodes answers. */
   readonly quorum: boolean;
@@ -78,14 +80,16 @@ class LeaderNews {
     if (missingText(seen) !== null || !this.isWaiting) return;
     this.isWaiting = false;
     const { leader, sharding, term } = seen;
-    const found = sharding === undefined ? `leader ${leader} (term ${term})` : 'a leader for every shard';
+    const named = leader === null ? 'a leader' : `leader ${leader}`;
+    const found = sharding === undefined ? `${named} (term ${term})` : 'a leader for every shard';
     this.report(`Found ${found} after ${seconds(performance.now() - this.startedMs)}.`);
   }
 }
 
 /** Null if no leader is missing. */
 function missingText(seen: SeenLeader): string | null {
-  if (seen.sharding === undefined) return seen.leader === null ? 'No leader; waiting for one …' : null;
+  if (seen.sharding === undefined)
+    return seen.leader === null && !seen.leaderUnknown ? 'No leader; waiting for one …' : null;
   const shards = leaderlessShards(seen).map(String);
   if (shards.length === 0) return null;
   if (shards.length === 1) return `No leader for shard ${shards[0]}; its keys wait for one …`;

@@ -30,6 +30,8 @@ export interface PromptFacts {
   readonly quorum: boolean;
   /** Null if there was no leader at the last poll. */
   readonly leader: string | null;
+  /** Present if an attached etcd does not show who leads it. */
+  readonly leaderUnknown?: true;
   readonly term: number | null;
   /** Present if the cluster has shards: their number, and how many had no leader at the last poll. */
   readonly shards?: { readonly all: number; readonly leaderless: number };
@@ -94,6 +96,7 @@ class Session implements ReplSession {
       engine: seen?.engine ?? null,
       quorum: seen?.quorum ?? false,
       leader: seen?.leader ?? null,
+      ...(seen?.leaderUnknown && { leaderUnknown: true }),
       term: seen?.term ?? null,
       ...(seen?.sharding && {
         shards: { all: seen.sharding.shards, leaderless: leaderlessShards(seen).length },

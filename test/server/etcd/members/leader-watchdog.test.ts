@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { LeaderWatchdog } from '../../../../src/server/etcd/members/leader-watchdog.js';
 import type { Members } from '../../../../src/server/etcd/members/members.js';
 
-function start(): {
+function start(givesStatus = true): {
   readonly watch: LeaderWatchdog;
   readonly world: { nowMs: number; leader: string | null; isConnected: boolean; woken: number };
   readonly runTimers: () => void;
@@ -13,7 +13,7 @@ function start(): {
     name,
     endpoint: name,
     term: 1,
-    reachable: true,
+    reachable: givesStatus || name !== 'n2',
     leader: world.leader,
   });
   const members = {
@@ -64,4 +64,8 @@ it('writes do not wait for a leader that was never known', () => {
   world.leader = null;
   world.isConnected = false;
   expect(watch.isLost).toBe(false);
+});
+
+it('writes do not wait for a leader that is connected but gives no status', () => {
+  expect(start(false).watch.isLost).toBe(false);
 });

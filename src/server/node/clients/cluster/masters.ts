@@ -2,6 +2,7 @@
 
 import { createHash } from 'node:crypto';
 import { ENGINES, isLedReport } from '../../../../contracts/report/engines.js';
+import { isServing } from '../../../../contracts/report/etcd-report.js';
 import type { ProcessReport } from '../../../../contracts/report/process-report.js';
 import type { SlotRange } from '../../../../contracts/shards/slots.js';
 import { isQuorum, isVoter, majorityOf } from '../../../../protocols/consensus/quorum.js';
@@ -71,6 +72,7 @@ export function epochOf({ server }: Client): number {
 /** Whether there is a leader or, under Paxos, a connected majority. */
 export function canServe({ server }: Client): boolean {
   const status = server.engine.status();
+  if (status.engine === 'etcd') return isServing(status);
   if (isLedReport(status)) return status.leader !== null;
   return 1 + connectedMembers(server.information).length >= majorityOf(status.nodes.length);
 }

@@ -2,10 +2,11 @@
  * INFO [section…]: the fields that monitoring tools read, and a section for the engine, `# Raft`, `# Paxos`
  * or `# Etcd`.
  */
+
 import { REDIS_VERSION } from '../../../../base/resp/redis-version.js';
 import { VerbatimReply } from '../../../../base/resp/reply.js';
 import { isLedReport } from '../../../../contracts/report/engines.js';
-import { ETCD_FIELDS } from '../../../../contracts/report/etcd-report.js';
+import { ETCD_FIELDS, isServing } from '../../../../contracts/report/etcd-report.js';
 import { infoFields } from '../../../../contracts/report/fields.js';
 import { PAXOS_FIELDS, roundsPerOperation } from '../../../../contracts/report/paxos-report.js';
 import { RAFT_FIELDS } from '../../../../contracts/report/raft-report.js';
@@ -226,11 +227,13 @@ function replicationFields(client: Client): readonly Field[] {
     ];
   }
   const leader = information.members().find((member) => member.id === status.leader);
+  // The leader of an attached etcd is no node that a client could connect to.
+  const isLinked = leader !== undefined || (status.engine === 'etcd' && isServing(status));
   return [
     ['role', 'slave'],
     ['master_host', leader?.host ?? ''],
     ['master_port', leader?.clientPort ?? 0],
-    ['master_link_status', leader === undefined ? 'down' : 'up'],
+    ['master_link_status', isLinked ? 'up' : 'down'],
     ['slave_repl_offset', status.lastApplied],
     ['connected_slaves', 0],
   ];

@@ -6,9 +6,10 @@ import { describeEndpoint } from '../../../../cluster/api/status.js';
 import { ENGINES } from '../../../../contracts/report/engines.js';
 import {
   type ClusterState,
+  hidesLeader,
+  hidesVoters,
   isIsolated,
   isPresent,
-  isUnknownToAll,
   leaderOf,
   votesMissing,
 } from '../../model/cluster-state.js';
@@ -69,10 +70,11 @@ function missingText(state: ClusterState): string | null {
   const missing = votesMissing(state);
   const isolated = state.nodes.filter((node) => isIsolated(node, state));
   if (missing > 0 && missing <= isolated.length) return 'No quorum: no group has a majority.';
+  if (missing > 0 && hidesVoters(state)) return 'No quorum: etcd serves no request that needs a majority.';
   if (missing > 0) {
     return `No quorum: ${missing === 1 ? 'one more node is' : `${missing} more nodes are`} needed to serve ${state.shard === null ? 'requests' : 'this shard'}.`;
   }
-  return ENGINES[state.engine].hasLeader && leaderOf(state) === null && !isUnknownToAll(state, 'role')
+  return ENGINES[state.engine].hasLeader && leaderOf(state) === null && !hidesLeader(state)
     ? 'No leader: waiting for an election.'
     : null;
 }

@@ -12,6 +12,8 @@ import { totalKeys, totalLoad } from '../../model/application.js';
 import {
   type ClusterState,
   focusOf,
+  hidesLeader,
+  hidesVoters,
   highestCommit,
   isPresent,
   isUnknownToAll,
@@ -160,7 +162,7 @@ function leaderFacts(state: ClusterState, glyphs: Glyphs): Facts {
           { text: ' leads' },
         ];
   const essential = [
-    isUnknownToAll(state, 'role') ? figure('leader', UNKNOWN) : who,
+    hidesLeader(state) ? figure('leader', UNKNOWN) : who,
     figure('term', isUnknownToAll(state, 'term') ? UNKNOWN : String(newestTerm(state) ?? '-')),
     figure('commit', isUnknownToAll(state, 'commitIndex') ? UNKNOWN : formatNumber(highestCommit(state))),
   ];
@@ -203,7 +205,7 @@ function quorumOf(state: ClusterState): Span {
   if (state.nodes[0]?.obstacle) return { text: 'quorum unknown', colour: 'yellow' };
   const votes = votesIn(state);
   const counts = votes.map(({ all, present }) => `${present}/${all}`).join(' + ');
-  const text = `${votes.length > 1 ? 'joint ' : ''}quorum ${counts}`;
+  const text = hidesVoters(state) ? 'quorum' : `${votes.length > 1 ? 'joint ' : ''}quorum ${counts}`;
   return votesMissing(state) === 0
     ? { text, colour: 'green' }
     : { text: `no ${text}`, colour: 'red', bold: true };

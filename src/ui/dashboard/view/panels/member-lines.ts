@@ -59,8 +59,11 @@ function numberColumn(title: string, width: number, read: (member: Member) => st
   return { title, width, alignRight: true, cell };
 }
 
-function stateCell({ isLearner, leader, name, reachable }: Member): Span {
+function stateCell({ health, isLearner, leader, name, reachable }: Member): Span {
+  if (!reachable && health === 'unknown') return { text: 'unknown', dim: true };
   if (!reachable) return { text: 'no answer', colour: 'red' };
+  if (health === 'failing') return { text: 'failing', colour: 'red' };
+  if (health === 'healthy' && leader === null) return { text: 'healthy' };
   return { text: isLearner ? 'learner' : name === leader ? 'leader' : 'follower' };
 }
 

@@ -10,11 +10,13 @@ import type { Selection } from '../../control/view-state.js';
 import {
   type ClusterState,
   figuresOfNode,
+  hidesLeader,
   isIsolated,
   isMember,
   isPresent,
   isRecovering,
   isUnknown,
+  isUnknownMember,
   ledReport,
   type NodeState,
   ownFaults,
@@ -158,6 +160,7 @@ function processCell({ state, node, glyphs }: Row): Span {
     case 'running':
       if (isIsolated(node, state)) return { text: `${glyphs.cut} isolated`, colour: 'yellow', bold: true };
       if (isRecovering(node)) return { text: `${glyphs.unknown} recovering`, colour: 'yellow', bold: true };
+      if (isUnknownMember(node, state)) return { text: `${glyphs.unknown} unknown`, dim: true };
       if (!node.isReachable) return { text: `${glyphs.unknown} no answer`, colour: 'yellow', bold: true };
       return faultsSpan(node, glyphs) ?? { text: `${glyphs.running} running`, colour: 'green' };
   }
@@ -174,7 +177,8 @@ export function faultsSpan(node: NodeState, glyphs: Glyphs): Span | null {
 function roleCell({ node, state, glyphs }: Row): Span {
   const report = ledReport(node);
   if (!isMember(node, state)) return { text: 'not a member', dim: true };
-  if (isUnknown(node, 'role')) return { text: `  ${UNKNOWN}`, dim: true };
+  if (isUnknown(node, 'role') || (report?.role === 'follower' && hidesLeader(state)))
+    return { text: `  ${UNKNOWN}`, dim: true };
   if (report === null || !isPresent(node))
     return ofReport(node, report, ({ role }) => `was ${role}`.slice(0, ROLE_COLUMNS));
   if (report.role === 'leader')

@@ -1,0 +1,118 @@
+/** Logs in to etcd. Each attempt costs a member a bcrypt, so attempts with the same password back off. A new one is tried at once. */
+import { METHODS } from '../../../contracts/etcd/messages.js';
+import { invariant } from '../../../protocols/consensus/invariant.js';
+import type { Host } from '../../replica/contract/host.js';
+import { Backoff } from '../members/backoff.js';
+import { isAboutMember } from '../members/call-kinds.js';
+import type { EtcdAccess } from '../settings.js';
+import { type CallFailure, failureOf, isAboutToken, isAboutUser } from './call-failure.js';
+import type { Endpoint, Endpoints } from './endpoints.js';
+import { type Identity, identify, type Login } from './identify.js';
+import type { Connection } from './transport.js';
+
+const ANSWER_MS_MAX = 2000;
+const PAUSE_MS_MIN = 100;
+const PAUSE_MS_MAX = 1000;
+const NOT_ENABLED = 'authentication is not enabled';
+
+/** How a server that is not identified yet has rejected a password. */
+interface Rejection {
+  readonly password: string;
+  readonly failure: CallFailure;
+  readonly retryMs: number;
+}
+
+export class Logins {
+  token: string | null = null;
+  /** Why etcd rejected the user; null if it did not. */
+  rejection: CallFailure | null = null;
+  private isLoggingIn = false;
+  /** Successful logins count too, because a member may refuse every token that it gets. */
+  private readonly backoff = new Backoff(PAUSE_MS_MIN, PAUSE_MS_MAX);
+  /** An unidentified server may belong to another cluster, so its rejection must not delay logins elsewhere. */
+  private readonly unidentified = new WeakMap<Connection, Rejection>();
+
+  constructor(
+    private readonly access: EtcdAccess,
+    private readonly endpoints: Pick<Endpoints, 'all' | 'hasUsable' | 'retryRejected'>,
+    private readonly host: Pick<Host, 'log' | 'nowMs'>,
+  ) {}
+
+  /** Asks a server for its cluster, and logs in to it if it answers only users. */
+  async identify(connection: Connection): Promise<Identity | CallFailure> {
+    const { endpoints, host, login } = this;
+    const last = this.unidentified.get(connection);
+    const mustWait = last !== undefined && last.password === login?.password && host.nowMs() < last.retryMs;
+    const found = await identify(connection, this.token, mustWait ? null : login);
+    if (!('type' in found) || login === null) return found;
+    const failure = mustWait && (found.type === 'refused' || isAboutToken(found)) ? last.failure : found;
+    if (!isAboutUser(failure)) return failure;
+    // All endpoints together keep to the rate of one.
+    const retryMs = host.nowMs() + PAUSE_MS_MAX * endpoints.all.length;
+    if (!mustWait) this.unidentified.set(connection, { password: login.password, failure, retryMs });
+    if (!endpoints.hasUsable) this.renewPassword();
+    return this.login?.password === login.password ? failure : this.identify(connection);
+  }
+
+  /** Call it only after a rejection. A password that works is kept, because the file may change before etcd does. */
+  renewPassword(): void {
+    const { password } = this.access;
+    this.access.renewPassword?.();
+    if (this.access.password === password) return;
+    this.rejection = null;
+    this.backoff.reset();
+    this.endpoints.retryRejected();
+  }
+
+  /** Asks for a new token, unless an attempt is under way or has just ended. */
+  logIn({ connection, health }: Endpoint): void {
+    if (this.rejection !== null) this.renewPassword();
+    const { host, login } = this;
+    invariant(login !== null, 'a gateway without a user tried to log in');
+    if (this.isLoggingIn || host.nowMs() < this.backoff.dueMs) return;
+    this.isLoggingIn = true;
+    const { epoch } = health;
+    connection.call(
+      METHODS.authenticate,
+      login,
+      { timeoutMs: ANSWER_MS_MAX, token: null, needsLeader: true },
+      ({ token }) => this.succeeded(token),
+      (error) => {
+        if (error.text.includes(NOT_ENABLED)) return this.succeeded('');
+        host.log.warn({ user: login.name, reason: error.text }, 'could not log in to etcd');
+        const failure = failureOf(error);
+        if (isAboutMember(failure)) health.failed(epoch, host.nowMs());
+        this.failed(failure, login);
+      },
+    );
+  }
+
+  private get login(): Login | null {
+    const { password, user } = this.access;
+    return user === null ? null : { name: user, password: password ?? '' };
+  }
+
+  private succeeded(token: string): void {
+    this.endAttempt();
+    this.token = token;
+    for (const member of this.endpoints.all) member.refusesToken = false;
+  }
+
+  private failed(failure: CallFailure, tried: Login): void {
+    // A member without a leader refuses before it looks at the password, so the shortest pause is enough.
+    if (failure.type === 'notDone') this.backoff.reset();
+    this.endAttempt();
+    if (tried.password !== this.login?.password) this.backoff.reset();
+    else if (isAboutUser(failure)) {
+      this.rejection = failure;
+      this.renewPassword();
+    }
+  }
+
+  private endAttempt(): void {
+    invariant(this.isLoggingIn, 'a login ended twice');
+    this.isLoggingIn = false;
+    this.rejection = null;
+    this.backoff.pause(this.host.nowMs());
+  }
+}

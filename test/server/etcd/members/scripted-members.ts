@@ -1,0 +1,116 @@
+/** A client before members whose answers a test chooses, on a fake clock. They keep no keys. */
+import { onTestFinished, vi } from 'vitest';
+import { METHODS } from '../../../../src/contracts/etcd/messages.js';
+import { EtcdClient } from '../../../../src/server/etcd/client/etcd-client.js';
+import type { Connection, Transport } from '../../../../src/server/etcd/client/transport.js';
+import type { MemberMetrics } from '../../../../src/server/etcd/members/member-metrics.js';
+import { Members } from '../../../../src/server/etcd/members/members.js';
+import type { Host } from '../../../../src/server/replica/contract/host.js';
+
+export const urlOf = (member: number): string => `http://m${member}:2379`;
+
+const LISTED = [1, 2, 3].map((id) => ({ id: BigInt(id), name: `m${id}`, clientUrls: [], isLearner: false }));
+
+export class ScriptedMembers {
+  /** Calls such as `1 Put`, in the order in which they were sent. */
+  readonly calls: string[] = [];
+  /** Matches the calls that get no answer. */
+  hanging = /^$/;
+  denied = /^$/;
+  isProxied = false;
+  /** The password that etcd expects. It is also the only valid token. */
+  password = 'old';
+  passwordInFile = 'old';
+  metrics: Partial<MemberMetrics> | null = { hasLeader: true, quotaBytes: 1, version: '3.5.30' };
+  readonly client: EtcdClient;
+  readonly members: Members;
+
+  /** The gateway has endpoints for `count` of the three members. */
+  constructor(count: number) {
+    vi.useFakeTimers();
+    onTestFinished(() => void vi.useRealTimers());
+    const after = (delayMs: number, action: () => void): unknown => setTimeout(action, delayMs);
+    const defer = (action: () => void): unknown => after(0, action);
+    const host = { after, defer, log: { warn: vi.fn() }, nowMs: Date.now } as unknown as Host;
+    const access = {
+      endpoints: [1, 2, 3].slice(0, count).map(urlOf),
+      prefix: '',
+      user: 'app',
+      password: 'old',
+      certificates: {},
+      renewPassword: (): void => {
+        access.password = this.passwordInFile;
+      },
+    };
+    const transport: Transport = {
+      connect: (endpoint, connected) => {
+        defer(connected);
+        return this.connect(access.endpoints.indexOf(endpoint) + 1);
+      },
+      readMetrics: async () => {
+        this.calls.push('metrics');
+        return this.metrics as MemberMetrics | null;
+      },
+      readTimeMs: async () => null,
+    };
+    this.client = new EtcdClient(access, { id: '1', save: vi.fn() }, host, transport);
+    this.members = new Members(this.client, access, Date.now);
+  }
+
+  count(calls: RegExp): number {
+    return this.calls.filter((call) => calls.test(call)).length;
+  }
+
+  /** Surveys the members once a second, as an idle gateway does. */
+  async idle(seconds: number): Promise<void> {
+    for (let second = 0; second < seconds; second += 1) {
+      void this.members.checkHealth(true);
+      this.members.ask(() => void this.members.askStorage(true));
+      await vi.advanceTimersByTimeAsync(1000);
+    }
+  }
+
+  /** Writes every 100 ms. Returns `done`, or the type of the failure, for each write. */
+  async write(count: number): Promise<string[]> {
+    const outcomes: string[] = [];
+    for (let write = 0; write < count; write += 1) {
+      this.client.call(
+        METHODS.put,
+        { key: 'a' },
+        { timeoutMs: 50 },
+        () => outcomes.push('done'),
+        ({ type }) => outcomes.push(type),
+      );
+      await vi.advanceTimersByTimeAsync(100);
+    }
+    return outcomes;
+  }
+
+  private connect(member: number): Connection {
+    const call: Connection['call'] = ({ path }, request, { timeoutMs, token }, done, failed) => {
+      const name = `${member} ${path.split('/').at(-1)}`;
+      this.calls.push(name);
+      const fail = (text: string, delayMs = 1): unknown =>
+        setTimeout(failed, delayMs, { status: 2, text, isUnsent: false });
+      const { password } = request as { password?: string };
+      if (this.hanging.test(name)) return fail('there was no answer in time', timeoutMs);
+      if ((password ?? token) !== this.password)
+        return fail(password ? 'authentication failed' : 'invalid auth token');
+      if (this.denied.test(name)) return fail('permission denied');
+      const hasHeader = !this.isProxied || path !== METHODS.memberList.path;
+      const header = hasHeader ? { clusterId: 1n, memberId: BigInt(member), raftTerm: 2, revision: 1 } : null;
+      const answer = {
+        header,
+        token: password,
+        members: LISTED,
+        leader: 2n,
+        raftTerm: 2,
+        errors: [],
+        alarms: [],
+      };
+      return setTimeout(() => done(answer as never), 1);
+    };
+    const state = { endpoint: urlOf(member), generation: 0, roundTripMs: 0, isReady: true, hasFailed: false };
+    return { ...state, call, stream: () => vi.fn(), retryIfRenewed: vi.fn(), close: vi.fn() };
+  }
+}
