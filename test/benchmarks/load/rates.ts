@@ -29,17 +29,22 @@ export function hasBullMq(): boolean {
 }
 
 export function jobsPerSecond(port: number, jobs: number): Promise<number> {
-  return reportedRate(port, 'bullmq-speed.js', [jobs, CLIENTS]);
+  return reportOf(port, 'bullmq-speed.js', [jobs, CLIENTS]);
 }
 
 /** With only one producer, in a queue that keeps its completed jobs. */
 export function keptJobsPerSecond(port: number, queue: string, jobs: number): Promise<number> {
-  return reportedRate(port, 'bullmq-aged.js', [queue, jobs]);
+  return reportOf(port, 'bullmq-aged.js', [queue, jobs]);
 }
 
-async function reportedRate(port: number, file: string, args: readonly (string | number)[]): Promise<number> {
+/** Runs one of the programs on the server at this port. */
+export async function reportOf<Report>(
+  port: number,
+  file: string,
+  args: readonly (string | number)[],
+): Promise<Report> {
   const words = [join(PROGRAMS, file), ...args.map(String)];
-  return Number(
+  return JSON.parse(
     await program(process.execPath, words, { ...process.env, REDIS_URL: `redis://127.0.0.1:${port}` }),
   );
 }

@@ -1,0 +1,261 @@
+/**
+ * Three machines, each with a BullMQ worker and a producer, on one gateway or on three. It needs etcd, redis-benchmark and BullMQ.
+ *
+ * `npm run benchmark -- gateways [SECTION...] [--other OTHER/bin/run.js] [--rounds 3] [--seconds 8] [--concurrency 4]`
+ *
+ * - `queue`: jobs a second on three gateways against one, and the lost races for each job.
+ * - `adds`: the slowest `add` on three gateways, beside a backlog and beside a producer that adds in bulk.
+ * - `holder`: the longest wait after the holder of a turn is paused or killed.
+ * - `rates`: one gateway, and three on separate keys, against the other build.
+ * - `mixed`: one queue on gateways of both builds.
+ *
+ * The gateways are attached to an etcd of one member that syncs.
+ */
+import { setTimeout as sleep } from 'node:timers/promises';
+import { parseArgs } from 'node:util';
+import { Redis } from 'ioredis';
+import { alternately, BenchmarkCluster, median, RUN, report, requireProgram, timed } from './harness.js';
+import { commandsPerSecond, hasBullMq, reportOf } from './load/rates.js';
+
+interface Gateway {
+  readonly port: number;
+  readonly redis: Redis;
+}
+
+interface MachineReport {
+  readonly completed: number;
+  readonly added: number;
+  readonly slowestAddMs: number;
+  readonly errors: readonly string[];
+}
+
+const SECTIONS = { queue, adds, holder, rates, mixed };
+const THREE = [RUN, RUN, RUN];
+const BACKLOG = 20_000;
+const { positionals, values } = parseArgs({
+  args: process.argv.slice(3),
+  allowPositionals: true,
+  options: {
+    other: { type: 'string' },
+    rounds: { type: 'string', default: '3' },
+    seconds: { type: 'string', default: '8' },
+    concurrency: { type: 'string', default: '4' },
+  },
+});
+const [rounds, seconds] = [Number(values.rounds), Number(values.seconds)];
+const sum = (numbers: readonly number[]): number => numbers.reduce((total, one) => total + one, 0);
+let names = 0;
+
+if (positionals.some((name) => !(name in SECTIONS))) {
+  console.error(`The sections are ${Object.keys(SECTIONS).join(', ')}.`);
+  process.exit(2);
+}
+requireProgram('etcd');
+requireProgram('redis-benchmark');
+if (!hasBullMq()) process.exit(1);
+if (values.other === undefined)
+  console.log('To compare with another build, name it: --other OTHER/bin/run.js');
+for (const [name, section] of Object.entries(SECTIONS)) {
+  if (positionals.length > 0 && !positionals.includes(name)) continue;
+  await BenchmarkCluster.run(async (cluster) => {
+    await cluster.conclave('up', '--engine', 'etcd', '--nodes', '1');
+    await section(`http://127.0.0.1:${cluster.members[0]!.etcdPort}`);
+  });
+}
+
+async function queue(etcd: string): Promise<void> {
+  for (const build of [RUN, values.other ?? []].flat()) {
+    await withGateways(etcd, [build, build, build], (three) =>
+      withGateways(etcd, [build], async (one) => {
+        const lostRaces: number[] = [];
+        const onThree = async (): Promise<number> => {
+          const { lostPerJob, rate } = await work(three);
+          lostRaces.push(lostPerJob);
+          return rate;
+        };
+        const title = `three gateways and one of ${build === RUN ? 'this' : 'the other'} build`;
+        report(
+          title,
+          await afterWarmingUp(onThree, async () => (await work(one)).rate),
+          'jobs/s',
+          'at least 0.6',
+        );
+        console.log(
+          `  lost races for each job: ${median(lostRaces.slice(1)).toFixed(2)} (goal: at most 0.5)`,
+        );
+      }),
+    );
+  }
+}
+
+function adds(etcd: string): Promise<void> {
+  return withGateways(etcd, THREE, async (gateways) => {
+    const show = (title: string, { errors, rate, slowestAddMs }: Awaited<ReturnType<typeof work>>): void =>
+      console.log(
+        `slowest add ${title}: ${slowestAddMs} ms and ${errors} errors, at ${Math.round(rate)} jobs/s (goal: 1000 ms and none)`,
+      );
+    const shared = () => 'backlog';
+    // The bulk producer leaves the backlog behind.
+    while ((await gateways[0]!.redis.llen('bull:backlog:wait')) < BACKLOG)
+      show('beside a bulk producer', await work(gateways, shared, 1000));
+    for (let round = 0; round < rounds; round += 1)
+      show(`beside a backlog of ${BACKLOG}`, await work(gateways, shared));
+  });
+}
+
+/** Busy gateways are always in the queue, so the turn comes to the one that has stopped if it does not have it already. */
+async function holder(etcd: string): Promise<void> {
+  for (const signal of ['SIGSTOP', 'SIGKILL'] as const) {
+    const waits: number[] = [];
+    while (waits.length < rounds)
+      await withGateways(etcd, THREE, async ([victim, ...others]) => {
+        const pid = await figureOf(victim!, 'process_id');
+        const endMs = performance.now() + 5000;
+        const count = async ({ redis }: Gateway): Promise<number> => {
+          let longestMs = 0;
+          while (performance.now() < endMs)
+            longestMs = Math.max(longestMs, await timed(() => redis.incr('count')));
+          return longestMs;
+        };
+        count(victim!).catch(() => undefined);
+        const counting = Promise.all(others.map(count));
+        await sleep(1500);
+        process.kill(pid, signal);
+        waits.push(
+          Math.max(...(await counting.finally(() => signal === 'SIGSTOP' && process.kill(pid, 'SIGCONT')))),
+        );
+      });
+    console.log(`longest wait after ${signal}: ${waits.map(Math.round).join(', ')} ms (goal: at most 3000)`);
+  }
+}
+
+async function rates(etcd: string): Promise<void> {
+  const { other } = values;
+  if (other === undefined) return;
+  const increments = async (gateways: readonly Gateway[]): Promise<number> =>
+    sum(
+      await Promise.all(
+        gateways.map(({ port }) =>
+          commandsPerSecond(port, `INCR ${port}:__rand_int__`, {
+            keys: 1000,
+            requests: 18_000 / gateways.length,
+          }),
+        ),
+      ),
+    );
+  const jobs = async (gateways: readonly Gateway[]): Promise<number> =>
+    (await work(gateways, gateways.length === 1 ? undefined : newName)).rate;
+  for (const [title, count] of [
+    ['one gateway', 1],
+    ['three gateways on separate keys', 3],
+  ] as const) {
+    await withGateways(etcd, Array(count).fill(RUN), (ours) =>
+      withGateways(etcd, Array(count).fill(other), async (theirs) => {
+        for (const [rateOf, unit] of [
+          [increments, 'INCR/s'],
+          [jobs, 'jobs/s'],
+        ] as const)
+          report(
+            `${title}, this build and the other`,
+            await afterWarmingUp(
+              () => rateOf(ours),
+              () => rateOf(theirs),
+            ),
+            unit,
+            'at least 0.95',
+          );
+      }),
+    );
+  }
+}
+
+async function mixed(etcd: string): Promise<void> {
+  if (values.other === undefined) return;
+  for (const middle of [RUN, values.other]) {
+    await withGateways(etcd, [RUN, middle, values.other], async (gateways) => {
+      await work(gateways);
+      const { errors, rate, slowestAddMs } = await work(gateways);
+      console.log(
+        `${middle === RUN ? 'one' : 'two'} of three gateways of the other build: ${Math.round(rate)} jobs/s, slowest add ${slowestAddMs} ms, ${errors} errors`,
+      );
+    });
+  }
+}
+
+/** Runs the three machines. Unless `queueOf` names their queues, they share a new one. The first adds `bulk` jobs at once. */
+async function work(gateways: readonly Gateway[], queueOf?: () => string, bulk = 1) {
+  const lostRaces = async (): Promise<number> =>
+    sum(await Promise.all(gateways.map((gateway) => figureOf(gateway, 'conflicts'))));
+  const [before, shared, startMs] = [await lostRaces(), newName(), Date.now() + 2000];
+  const reports = await Promise.all(
+    [bulk, 1, 1].map((count, at) =>
+      reportOf<MachineReport>(gateways[at % gateways.length]!.port, 'bullmq-shared.js', [
+        queueOf?.() ?? shared,
+        seconds,
+        values.concurrency,
+        count,
+        startMs,
+      ]),
+    ),
+  );
+  const errors = reports.flatMap((one) => one.errors);
+  for (const error of new Set(errors)) console.log(`  error: ${error}`);
+  const jobs = sum(reports.map(({ completed }) => completed));
+  if (process.env.V)
+    console.log(
+      JSON.stringify(reports),
+      (await lostRaces()) - before,
+      await Promise.all(gateways.map((gateway) => figureOf(gateway, '_calls'))),
+    );
+  return {
+    rate: jobs / seconds,
+    lostPerJob: ((await lostRaces()) - before) / jobs,
+    slowestAddMs: Math.round(Math.max(...reports.map(({ slowestAddMs }) => slowestAddMs))),
+    errors: errors.length,
+  };
+}
+
+async function afterWarmingUp(
+  one: () => Promise<number>,
+  other: () => Promise<number>,
+): Promise<[number, number]> {
+  await alternately(one, other, 1);
+  return alternately(one, other, rounds);
+}
+
+/** Attaches a gateway of each build to a new prefix, each from a home of its own. */
+function withGateways(
+  etcd: string,
+  builds: readonly string[],
+  use: (gateways: readonly Gateway[]) => Promise<void>,
+  prefix = `${newName()}/`,
+): Promise<void> {
+  const [build, ...rest] = builds;
+  if (build === undefined) return use([]);
+  return BenchmarkCluster.run(async (home) => {
+    const { port } = JSON.parse(
+      await home.conclave('attach', '--etcd', etcd, '--prefix', prefix, '--gateway', '--json'),
+    );
+    const redis = new Redis(port, { host: '127.0.0.1', lazyConnect: true, retryStrategy: () => null }).on(
+      'error',
+      () => undefined,
+    );
+    try {
+      await withGateways(etcd, rest, (others) => use([{ port, redis }, ...others]), prefix);
+    } finally {
+      redis.disconnect();
+      await home.conclave('detach');
+    }
+  }, build);
+}
+
+async function figureOf({ redis }: Gateway, name: string): Promise<number> {
+  const found = new RegExp(`${name}:(\\d+)`).exec(await redis.info());
+  if (found === null) throw new Error(`The gateway does not report ${name}.`);
+  return Number(found[1]);
+}
+
+function newName(): string {
+  names += 1;
+  return `name${names}`;
+}
