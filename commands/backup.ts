@@ -16,7 +16,7 @@ export default class Backup extends BaseCommand {
   static override description =
     `The file holds keys, values, expiry times and databases, with checksums, and nothing of the engine: "conclave restore" makes a new cluster of any engine and size from it. The cluster keeps serving meanwhile.
 
-Under Raft, the file shows all keys at one moment, with every write that was acknowledged before the command began. With shards, that holds for each shard by itself; if one cannot be read, the backup fails. Under Paxos, which has no common log, that holds for each key by itself: keys that change during the backup may be from different moments.
+Under Raft and on etcd, the file shows all keys at one moment, with every write that was acknowledged before the command began. With shards, that holds for each shard by itself; if one cannot be read, the backup fails. Under Paxos, which has no common log, that holds for each key by itself: keys that change during the backup may be from different moments.
 
 The file appears under its name only once it is complete, and replaces an older one, whose permissions it keeps.`;
   static override examples = [

@@ -37,7 +37,24 @@ describe.skipIf(!hasHistory || !hasEtcd)('beside 0.8.0 (needs etcd and the Git h
     const short = { message: expect.stringContaining('--max-txn-ops 16384') };
     expect(result.advice).toMatchObject([whole, short]);
     await conclave.output('upgrade', '--keep-layout', '--yes');
-    expect(await conclave.output('upgrade')).toMatch(/must run conclave 0\.9\.0.*conclave upgrade --yes/s);
+    const behind = {
+      host: 'far',
+      port: 1,
+      pid: 2,
+      release: '0.0.1',
+      reads: { keys: 2, values: 2, leases: 2 },
+    };
+    await etcd.call('lease/grant', { TTL: 500, ID: 77 });
+    await etcd.put('conclave/gateways/far', JSON.stringify(behind), 77);
+    await expect.poll(() => conclave.output('status')).toMatch(/cannot be seen.*far:1 +conclave 0\.0\.1/s);
+    expect(await conclave.failure('upgrade', '--yes')).toMatchObject({
+      code: 'UPGRADE_NEEDED',
+      message: expect.stringMatching(/back:\n {2}far:1 .*pid 2$/),
+    });
+    await etcd.call('lease/revoke', { ID: 77 });
+    expect(await conclave.output('upgrade')).toMatch(
+      /cannot be seen.*must run conclave 0\.9\.0.*conclave upgrade --yes/s,
+    );
     expect(await conclave.json('doctor')).toMatchObject({ healthy: true, advice: [whole, short] });
     await ask('RPUSH list new');
     await old.ask('RPUSH list old');

@@ -10,6 +10,7 @@ import type { ShardState } from '../../contracts/report/shard-state.js';
 import type { StoredSettings } from '../../contracts/settings/cluster-settings.js';
 import type { Sharding } from '../../contracts/shards/slots.js';
 import type { ClusterFault } from './faults/fault-control.js';
+import type { PrefixGateways } from './gateways.js';
 import type { UnfinishedOperation } from './operation.js';
 import type { OtherVersion } from './upgrade.js';
 
@@ -140,6 +141,9 @@ export interface ClusterStatus extends Mode {
   readonly leaderUnknown?: true;
   /** Present if that gateway cannot see the leader, some members, the alarms or the quota: a sentence for each. */
   readonly unknown?: readonly string[];
+  /** Both are present under etcd, if a member answers. */
+  readonly gateways?: PrefixGateways['gateways'];
+  readonly gatewaysVisibleFrom?: string;
   /** The shortest time without a leader after which a node starts an election. */
   readonly electionTimeoutMs: number;
   /** Present if clients need a password. */

@@ -1,5 +1,8 @@
 /** Nodes that run another version of conclave than the installed one, and what an upgrade reports. */
 
+import type { GatewayReport } from '../../contracts/report/etcd-report.js';
+import type { PrefixGateways } from './gateways.js';
+
 export interface OtherVersion {
   readonly version: string;
   /** Of an attached cluster, the gateway to it. */
@@ -16,7 +19,8 @@ export interface UpgradedNode {
   readonly pid: number | null;
 }
 
-export interface UpgradeResult {
+/** It has the gateways if `collections` is known. */
+export interface UpgradeResult extends Partial<PrefixGateways> {
   readonly cluster: string;
   /** The installed version. */
   readonly version: string;
@@ -27,6 +31,8 @@ export interface UpgradeResult {
   readonly nodes: readonly UpgradedNode[];
   /** How etcd now stores large collections. Left out for other engines, and if the layout was to be kept. */
   readonly collections?: 'parts' | 'whole' | 'unknown';
+  /** Present if the prefix cannot get parts, because these gateways do not read them. */
+  readonly heldBackBy?: readonly GatewayReport[];
   /** The command that gives parts to a shared prefix, if that step was not confirmed. */
   readonly remaining?: string;
 }

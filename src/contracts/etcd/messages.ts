@@ -56,6 +56,8 @@ export const METHODS = {
   watch: method('Watch/Watch', 'WatchRequest', 'WatchResponse'),
   leaseGrant: method('Lease/LeaseGrant', 'LeaseGrantRequest', 'LeaseGrantResponse'),
   leaseRevoke: method('Lease/LeaseRevoke', 'LeaseRevokeRequest', 'Empty'),
+  /** A stream, with one answer for each request. */
+  leaseKeepAlive: method('Lease/LeaseKeepAlive', 'LeaseKeepAliveRequest', 'LeaseKeepAliveResponse'),
   leaseTimeToLive: method('Lease/LeaseTimeToLive', 'LeaseTimeToLiveRequest', 'LeaseTimeToLiveResponse'),
   memberList: method('Cluster/MemberList', 'Empty', 'MemberListResponse'),
   status: method('Maintenance/Status', 'Empty', 'StatusResponse'),

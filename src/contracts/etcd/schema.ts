@@ -37,7 +37,8 @@ export const SCHEMA = {
   },
   /** `count` is that of all keys in the range, whatever the limit. */
   RangeResponse: { header, keyValues: [2, 'KeyValue', 'repeated'], more: [3, 'bool'], count: [4, 'number'] },
-  PutRequest: { key: [1, 'bytes'], value: [2, 'bytes'], lease: [3, 'id'] },
+  /** With `ignoreLease`, the key must exist, and keeps its lease. */
+  PutRequest: { key: [1, 'bytes'], value: [2, 'bytes'], lease: [3, 'id'], ignoreLease: [6, 'bool'] },
   PutResponse: { header },
   DeleteRangeRequest: { key: [1, 'bytes'], rangeEnd: [2, 'bytes'] },
   DeleteRangeResponse: { header, deleted: [2, 'number'] },
@@ -96,6 +97,9 @@ export const SCHEMA = {
   LeaseGrantRequest: { ttlSeconds: [1, 'number'], id: [2, 'id'] },
   LeaseGrantResponse: { header },
   LeaseRevokeRequest: { id: [1, 'id'] },
+  LeaseKeepAliveRequest: { id: [1, 'id'] },
+  /** The time to live is 0 if the lease does not exist. */
+  LeaseKeepAliveResponse: { header, ttlSeconds: [3, 'number'] },
   LeaseTimeToLiveRequest: { id: [1, 'id'] },
   LeaseTimeToLiveResponse: { header, ttlSeconds: [3, 'number'], grantedSeconds: [4, 'number'] },
 

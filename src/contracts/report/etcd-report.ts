@@ -56,6 +56,20 @@ const ETCD_MEMBER_FIELDS = {
 
 export type EtcdMemberReport = Described<typeof ETCD_MEMBER_FIELDS>;
 
+/** A gateway of the same prefix, as it describes itself. */
+const GATEWAY_FIELDS = {
+  /** The name of its machine. */
+  host: text,
+  port: number,
+  pid: number,
+  /** Its version of conclave. */
+  release: text,
+  /** The newest versions that it reads of the formats in etcd. */
+  reads: mapOf({ keys: number, values: number, leases: number }),
+};
+
+export type GatewayReport = Described<typeof GATEWAY_FIELDS>;
+
 export const ETCD_FIELDS = {
   id: inInfo(text),
   engine: oneOf(['etcd']),
@@ -78,6 +92,8 @@ export const ETCD_FIELDS = {
   prefix: inInfo(text),
   /** How large collections are stored under the prefix. `ETCD UPGRADE` changes `whole` to `parts`. */
   collections: orElse(oneOf(['parts', 'whole', 'unknown'] as const), 'whole'),
+  /** The gateways of the prefix, with this one; null if they are unknown. */
+  gateways: optional(listOf(mapOf(GATEWAY_FIELDS))),
   /** The URL of the member that the gateway currently calls; null if none answers. */
   endpoint: inInfo(textOrNull),
   /** Whether etcd rejected the user of the gateway, or its password. */

@@ -48,12 +48,14 @@ export const FORMATS = {
   /** Version 1 has only strings. */
   backup: { version: 2, title: 'backup', code: 'BACKUP_TOO_NEW' },
   // Version 2 adds names outside the databases, for scripts, messages, locks and watchers. Version 3 adds parts. Older gateways ignore them.
-  etcdKeys: { version: 3, title: 'key names in etcd', code: 'DATA_TOO_NEW' },
+  // Version 4 adds `gateways/` and `turns/`, which they ignore too.
+  etcdKeys: { version: 4, title: 'key names in etcd', code: 'DATA_TOO_NEW' },
   // Version 1 has only strings. Its gateways see the bytes of a collection: see `server/etcd/keys/stored-value.ts`.
   // Version 3 adds the heads of large collections, but only where `server/etcd/parts/prefix-layout.ts` allows them.
   etcdValues: { version: 3, title: 'values in etcd', code: 'DATA_TOO_NEW' },
   // A lease of a later format counts as that of another program: see `server/etcd/keys/lease-ids.ts`.
-  etcdLease: { version: 2, title: 'lease id in etcd', code: 'DATA_TOO_NEW' },
+  // Version 3 adds pledges, which have no keys, and wide ids.
+  etcdLease: { version: 3, title: 'lease id in etcd', code: 'DATA_TOO_NEW' },
   /** Version 3 adds `sentFrom` and `undecided`. A release that ignored them would accept too much. Only a file with the harm `half done` has version 4. */
   accepted: { version: 4, title: 'accepted findings', code: 'ACCEPTED_TOO_NEW' },
   ring: { version: 1, title: 'ring', code: 'RING_TOO_NEW' },

@@ -26,12 +26,14 @@ import type { Transport } from './client/transport.js';
 import { notSupported, transferFailed, withObstacle } from './error-replies.js';
 import { type CopyParts, EtcdCopy } from './etcd-copy.js';
 import { EtcdHistory } from './etcd-history.js';
+import { GatewayRegistry } from './gateways/gateway-registry.js';
 import { GrowthCompactor } from './growth-compactor.js';
 import { ExpiryClock } from './keys/expiry-clock.js';
 import { ExpiryLeases } from './keys/expiry-leases.js';
 import type { States } from './keys/held-key.js';
 import { KeyCache } from './keys/key-cache.js';
 import { KeyNames, type NameRange } from './keys/key-names.js';
+import { OpenLeases } from './keys/open-leases.js';
 import { type KeyCommand, Trial } from './keys/trial.js';
 import { EtcdLocks } from './locks/etcd-locks.js';
 import { ClockSkew } from './members/clock-skew.js';
@@ -75,6 +77,7 @@ export class EtcdEngine implements EtcdNodeEngine {
   readonly history: EtcdHistory;
   readonly messages: WatchedMessages;
   readonly locks: EtcdLocks;
+  readonly registry: GatewayRegistry | undefined;
   private readonly client: EtcdClient;
   private readonly clock: ExpiryClock;
   private readonly skew: ClockSkew;
@@ -107,8 +110,12 @@ export class EtcdEngine implements EtcdNodeEngine {
     this.client = new EtcdClient(access, settings.pin, host, transport);
     this.changes = new ChangeWatch(this.client, this.names, host);
     this.skew = new ClockSkew(this.client.transport, host);
-    const leases = new ExpiryLeases(this.client, host, timeoutMs, (lease) =>
-      this.collector.add(lease, timeoutMs),
+    const leases = new ExpiryLeases(
+      this.client,
+      host,
+      timeoutMs,
+      (lease) => this.collector.add(lease, timeoutMs),
+      new OpenLeases(this.client, access, timeoutMs),
     );
     this.clock = new ExpiryClock(this.client, host, () => {
       leases.forget();
@@ -131,6 +138,7 @@ export class EtcdEngine implements EtcdNodeEngine {
     const common = { cache, client, host, names, timeoutMs, wake };
     this.large = new LargeCollections({ ...common, pages }, settings);
     const { layout, loader } = this.large;
+    this.registry = settings.identity && new GatewayRegistry({ ...common, layout }, settings.identity);
     this.locks = new EtcdLocks({ client, host, layout, timeoutMs }, names, this.changes);
     const trialReader = (consistency: Consistency): TrialReader =>
       new TrialReader(this.readers[consistency], loader, cache, host, { consistency, timeoutMs });
@@ -245,7 +253,9 @@ export class EtcdEngine implements EtcdNodeEngine {
       this.writes.statistics,
       this.skew.aheadMs,
     );
-    return { ...status, collections: this.large.layout.collections };
+    // With an alarm, etcd refuses the entries of gateways that start.
+    const gateways = status.alarms.length > 0 ? null : (this.registry?.gateways ?? null);
+    return { ...status, gateways, collections: this.large.layout.collections };
   }
 
   enableParts(): Promise<Reply> {
@@ -268,9 +278,11 @@ export class EtcdEngine implements EtcdNodeEngine {
       this.members.ask(() => {
         const { layout } = this.large;
         // The tools ask a gateway that has just started how it stores collections.
-        const isSettled = layout.isSettled || !isServing(this.status());
-        void Promise.all([checked, isSettled || layout.refresh(), this.members.askStorage(isRoutine)]).then(
-          () => resolve(),
+        const serves = isServing(this.status());
+        const settled = serves && !layout.isSettled && layout.refresh();
+        const listed = serves && !isRoutine && this.registry?.refresh();
+        void Promise.all([checked, listed, settled, this.members.askStorage(isRoutine)]).then(() =>
+          resolve(),
         );
       }, isRoutine);
     }).then(() => answer(this.status()));
@@ -321,6 +333,7 @@ export class EtcdEngine implements EtcdNodeEngine {
       this.large.layout.checkSoon();
     }
     this.large.tick();
+    this.registry?.tick();
     void this.skew.measureIfDue(endpoint);
     this.clock.tick();
     this.messages.tick();

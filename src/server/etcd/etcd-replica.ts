@@ -69,6 +69,7 @@ export class EtcdReplica implements NodeReplica {
   }
 
   async close(): Promise<void> {
+    await this.engine.registry?.leave();
     this.engine.close();
   }
 

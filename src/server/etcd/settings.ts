@@ -2,6 +2,7 @@
 
 import type { SecureContextOptions } from 'node:tls';
 import type { Configuration, NodeId } from '../../protocols/consensus/types.js';
+import type { GatewayIdentity } from './gateways/gateway-entry.js';
 import type { PartSettings } from './parts/part-layout.js';
 
 export interface EtcdSettings {
@@ -11,6 +12,8 @@ export interface EtcdSettings {
   readonly requestTimeoutMs: number;
   readonly access: EtcdAccess;
   readonly pin: ClusterPin;
+  /** What the other gateways of the prefix see of this one. Left out, it has no entry and lists none. */
+  readonly identity?: GatewayIdentity;
   /** Only for an etcd that conclave has started. The history of any other belongs to its operator. */
   readonly quotaBytes?: number | undefined;
   /** Even an empty prefix gets parts only on request, because earlier releases may use it. */

@@ -61,7 +61,7 @@ describe('messages of etcd', () => {
 
   it('are decoded even if they have unknown fields of any type', () => {
     const newer = Buffer.from('4a0178' + '5007' + '590102030405060708' + '5d01020304' + '0a0161', 'hex');
-    expect(put.request.decode(newer)).toEqual({ key: 'a', value: '', lease: 0n });
+    expect(put.request.decode(newer)).toEqual({ key: 'a', value: '', lease: 0n, ignoreLease: false });
   });
 
   it('are rejected if they end too early', () => {

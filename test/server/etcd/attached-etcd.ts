@@ -18,13 +18,14 @@ const ANSWER_MS_MAX = 20_000;
 const LOG_END_LENGTH = 3000;
 
 export const freeUrl = async (): Promise<string> => `http://127.0.0.1:${await freePort()}`;
+const isOfGateway = (lease: bigint): boolean => lease >> 48n === 0x6371n;
 const base64 = (text: string): string => Buffer.from(text).toString('base64');
 
 interface JsonAnswer {
   readonly header: { readonly revision: string; readonly member_id: string };
   readonly kvs?: readonly { readonly key: string; readonly value: string; readonly lease?: string }[];
   readonly dbSize?: string;
-  readonly leases?: readonly unknown[];
+  readonly leases?: readonly { readonly ID: string }[];
   readonly member?: { readonly ID: string };
 }
 
@@ -101,8 +102,14 @@ export class Etcd {
     return (await this.call('kv/range', { key: base64(key) })).kvs?.[0];
   }
 
+  /** Without those of the gateways' own entries. */
+  async leases(): Promise<string[]> {
+    const { leases = [] } = await this.call('lease/leases');
+    return leases.map(({ ID }) => ID).filter((id) => !isOfGateway(BigInt(id)));
+  }
+
   async countLeases(): Promise<number> {
-    return (await this.call('lease/leases')).leases?.length ?? 0;
+    return (await this.leases()).length;
   }
 
   /** Discards every revision that exists now. */

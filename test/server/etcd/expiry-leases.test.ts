@@ -4,6 +4,7 @@ import type { CallFailure } from '../../../src/server/etcd/client/call-failure.j
 import type { EtcdClient } from '../../../src/server/etcd/client/etcd-client.js';
 import { ExpiryLeases } from '../../../src/server/etcd/keys/expiry-leases.js';
 import { privateLease, sharedLease } from '../../../src/server/etcd/keys/lease-ids.js';
+import { OpenLeases } from '../../../src/server/etcd/keys/open-leases.js';
 
 const TIMEOUT_MS = 1000;
 
@@ -24,7 +25,9 @@ function start() {
     failed: SentCall['failed'],
   ) => void calls.push({ request, done, failed });
   const host = { nowMs: () => clock.timeMs, random: () => 0 };
-  const leases = new ExpiryLeases({ call } as unknown as EtcdClient, host, TIMEOUT_MS, () => undefined);
+  const client = { call } as unknown as EtcdClient;
+  const open = new OpenLeases(client, { certificates: {}, prefix: 'p/', user: null }, TIMEOUT_MS);
+  const leases = new ExpiryLeases(client, host, TIMEOUT_MS, () => undefined, open);
   const outcomes: string[] = [];
   const grant = (expiresAtMs: number): void => {
     leases.grant(expiresAtMs, 0, (refusal) =>

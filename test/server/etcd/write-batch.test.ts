@@ -15,7 +15,7 @@ import { SingleRecord } from '../../../src/server/store/keyspace/single-record.j
 const NOW_MS = 1_700_000_000_000;
 const names = new KeyNames('p/');
 const machine = new FetchedKeysMachine(() => 0.5);
-const leases = { find: sharedLease };
+const leases = { take: sharedLease };
 const preparation = new WritePreparation({ leases } as never, null as never);
 
 function held(value: string, modRevision: number, expiresAtMs: number | null = null): HeldKey {
@@ -121,9 +121,10 @@ describe('a batch of writes', () => {
     add(batch, 'GETSET dropped 1', { 'p/0/dropped': foreign });
     add(batch, 'SET timed 1 PX 500');
     const leases = batch.toTransaction().success?.map(({ put, transaction }) => {
-      return (put ?? transaction?.success?.[0]?.put)?.lease;
+      const { ignoreLease, lease } = (put ?? transaction?.success?.[0]?.put)!;
+      return lease ?? { ignoreLease };
     });
-    expect(leases).toEqual([77n, 0n, sharedLease(NOW_MS + 500)]);
+    expect(leases).toEqual([{ ignoreLease: true }, 0n, sharedLease(NOW_MS + 500)]);
   });
 });
 

@@ -4,6 +4,7 @@ import { errorMessage } from '../../../base/errors/user-error.js';
 import { ErrorReply } from '../../../base/resp/reply.js';
 import { clusterOption } from '../../api/clusters.js';
 import type { Patience } from '../../api/control.js';
+import { cannotReadParts, gatewaysAmong } from '../../api/gateways.js';
 import {
   describeDataUpgrade,
   type OnUpgradeStep,
@@ -37,15 +38,18 @@ export async function upgradeLayout(
 
 async function enableParts(
   home: Home,
-  result: UpgradeResult,
+  restarted: UpgradeResult,
   options: Patience & UpgradeOptions,
   onStep: OnUpgradeStep,
 ): Promise<UpgradeResult> {
-  const record = requireClusterRecord(home, result.cluster);
+  const record = requireClusterRecord(home, restarted.cluster);
   const gateways = await informedGateways(home, record, options);
   if (gateways.length === 0) throw new Error('no gateway can read from etcd');
   const hasParts = gateways.every(({ report }) => report.collections === 'parts');
   const isShared = record.attached !== undefined;
+  const result = { ...restarted, ...gatewaysAmong(gateways.map(({ report }) => report)) };
+  const heldBackBy = result.gateways?.filter(cannotReadParts) ?? [];
+  if (!hasParts && heldBackBy.length > 0) return { ...result, collections: 'whole', heldBackBy };
   if (!hasParts && isShared && !options.isConfirmed) return { ...result, collections: 'whole' };
   options.signal?.throwIfAborted();
   // Earlier releases must be shut out before the first part is stored.

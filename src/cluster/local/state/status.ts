@@ -23,6 +23,7 @@ import type { NodeReport } from '../../../contracts/report/node-report.js';
 import { figuresOf, sumOfFigures } from '../../../contracts/report/paxos-report.js';
 import type { RaftReport } from '../../../contracts/report/raft-report.js';
 import { newestSharding } from '../../../contracts/report/shard-state.js';
+import { gatewaysAmong } from '../../api/gateways.js';
 import type { ClusterStatus, NodeProcessState, NodeStatus } from '../../api/status.js';
 import { modeOf } from '../../api/status.js';
 import type { ReportDetail } from '../../client/node-report.js';
@@ -231,6 +232,7 @@ export function summarize(record: ClusterRecord, nodes: readonly ObservedNode[])
   const warnings = warningsAmong(nodes);
   const unknown = record.attached === undefined ? [] : describeUnknown(nodes);
   const figures = described.flatMap(({ paxos }) => paxos ?? []);
+  const gateways = reportsOf(nodes).filter((report) => report.engine === 'etcd');
   const ring = record.sharding && newestSharding(reportsOf(nodes));
   const status = {
     cluster: record.name,
@@ -249,6 +251,7 @@ export function summarize(record: ClusterRecord, nodes: readonly ObservedNode[])
     ...(record.skipsSync ? { skipsSync: true as const } : {}),
     ...modeOf(record),
     ...(otherVersions.length === 0 ? {} : { otherVersions }),
+    ...(gateways.length > 0 && gatewaysAmong(gateways)),
     nodes: described,
     ...(record.sharding === undefined ? {} : { sharding: record.sharding }),
     ...(ring ? { holders: ring.holders } : {}),

@@ -1,6 +1,7 @@
 /**
  * Creates the leases by which etcd deletes keys a few seconds after they expire. Keys of this gateway that expire in the same
- * millisecond share one. A lease that exists already is avoided: it may belong to another user, or end by another clock.
+ * millisecond share one, unless `LeaseRotation` spreads them. A lease that exists already is avoided unless it is open: it may
+ * belong to another user, or end by another clock.
  */
 
 import type { ErrorReply } from '../../../base/resp/reply.js';
@@ -8,16 +9,14 @@ import { METHODS } from '../../../contracts/etcd/messages.js';
 import type { Host } from '../../replica/contract/host.js';
 import { hasTimedOut } from '../../replica/contract/timeouts.js';
 import type { EtcdClient } from '../client/etcd-client.js';
-import { expiryOf, privateLease, sharedLease } from './lease-ids.js';
+import { expiryOf, privateLease, sharedLease, ttlSecondsFor } from './lease-ids.js';
+import { LeaseRotation } from './lease-rotation.js';
+import type { OpenLeases } from './open-leases.js';
 
 /** A lease that ends this soon is not worth revoking, so it can have the format that every release reads exactly. */
 const SHORT_MS_MAX = 60_000;
-/** If all these ids are taken, the shared lease is used after all. */
-const ATTEMPTS_MAX = 6;
-/** etcd deletes a key at least this long after its expiry time, so no gateway misses it too early. */
-const MARGIN_SECONDS = 2;
-/** The most that etcd accepts. */
-const TTL_SECONDS_MAX = 9_000_000_000;
+/** If all these ids are taken, the shared lease is used after all. Open leases of other prefixes may have three ids in four. */
+const ATTEMPTS_MAX = 32;
 const GRANTED_MAX = 50_000;
 /** etcd decides on each lease by itself. With more at once, other calls would wait too long behind them. */
 const CALLS_MAX = 64;
@@ -34,7 +33,7 @@ interface Grant {
 
 export class ExpiryLeases {
   /** By expiry time. */
-  private readonly granted = new Map<number, bigint>();
+  private readonly granted = new Map<number, LeaseRotation>();
   /** What to call once a lease is created. */
   private readonly requested = new Map<number, LeaseDone[]>();
   /** Requested, but not sent yet. */
@@ -47,11 +46,18 @@ export class ExpiryLeases {
     private readonly timeoutMs: number,
     /** Called with each private lease that was created. */
     private readonly created: (lease: bigint) => void,
+    private readonly open: OpenLeases,
   ) {}
 
   /** Undefined if it has to be created first. */
   find(expiresAtMs: number): bigint | undefined {
-    return this.granted.get(expiresAtMs);
+    return this.granted.get(expiresAtMs)?.lease;
+  }
+
+  /** Like `find`, for a key that is about to be attached. `nowMs` is the time at which its command runs. */
+  take(expiresAtMs: number, nowMs: number): bigint | undefined {
+    if (!this.open.areNeeded) return this.find(expiresAtMs);
+    return this.granted.get(expiresAtMs)?.take(nowMs, this.open, () => this.host.random());
   }
 
   /** Creates a lease, once for all that ask for it meanwhile. `nowMs` is the time at which the command runs. */
@@ -74,7 +80,7 @@ export class ExpiryLeases {
   /** No more keys are attached to it. */
   retire(lease: bigint): void {
     const expiresAtMs = expiryOf(lease) ?? 0;
-    if (this.granted.get(expiresAtMs) === lease) this.granted.delete(expiresAtMs);
+    if (this.find(expiresAtMs) === lease) this.granted.delete(expiresAtMs);
   }
 
   /** After etcd has reported that a lease does not exist, or the clock has stepped. */
@@ -97,7 +103,7 @@ export class ExpiryLeases {
     const own =
       isFirstOfShort || attempts === ATTEMPTS_MAX ? null : privateLease(expiresAtMs, this.host.random());
     const id = own ?? sharedLease(expiresAtMs);
-    const ttlSeconds = Math.min(TTL_SECONDS_MAX, Math.ceil(leftMs / 1000) + MARGIN_SECONDS);
+    const ttlSeconds = ttlSecondsFor(leftMs);
     this.calls += 1;
     this.client.call(
       METHODS.leaseGrant,
@@ -112,7 +118,8 @@ export class ExpiryLeases {
       (failure) => {
         this.calls -= 1;
         const exists = failure.type === 'notDone' && failure.reason === 'leaseExists';
-        if (exists && (own !== null || isFirstOfShort))
+        if (exists && own !== null && this.open.areNeeded) this.joinIfOpen(grant, own);
+        else if (exists && (own !== null || isFirstOfShort))
           this.waiting.unshift({ ...grant, attempts: attempts + 1 });
         else this.end(grant, exists ? id : null, failure.type === 'refused' ? failure.reply : null);
         this.callNext();
@@ -120,11 +127,22 @@ export class ExpiryLeases {
     );
   }
 
-  private end({ expiresAtMs }: Grant, lease: bigint | null, refusal: ErrorReply | null): void {
+  private joinIfOpen(grant: Grant, lease: bigint): void {
+    this.calls += 1;
+    this.open.check(lease, grant.leftMs, (isUsable) => {
+      this.calls -= 1;
+      if (isUsable) this.end(grant, lease, null);
+      else this.waiting.unshift({ ...grant, attempts: grant.attempts + 1 });
+      this.callNext();
+    });
+  }
+
+  private end({ expiresAtMs, leftMs }: Grant, lease: bigint | null, refusal: ErrorReply | null): void {
     const waiting = this.requested.get(expiresAtMs) ?? [];
     this.requested.delete(expiresAtMs);
     if (this.granted.size >= GRANTED_MAX) this.granted.clear();
-    if (lease !== null) this.granted.set(expiresAtMs, lease);
+    if (lease !== null)
+      this.granted.set(expiresAtMs, new LeaseRotation(lease, expiresAtMs, expiresAtMs - leftMs));
     for (const done of waiting) done(refusal);
   }
 }

@@ -4,14 +4,37 @@
  * - Format 1, shared: a mark of 16 bits, then 48 bits of milliseconds. Any gateway may attach keys, so it is never revoked.
  * - Format 2, private: the next mark, a tag of 6 bits, then 42 bits of milliseconds. Only its creator attaches keys. To a gateway
  *   that knows only format 1, it is the lease of another program.
- * - The lease of a lock: a third mark, then 48 random bits. Only etcd knows its end.
+ * - Format 3, wide: another mark, a tag of 12 bits, 35 bits of seconds, and a bit that adds 999 milliseconds. A shorter mark would leave room
+ *   for any time, but more leases of other programs would have it. To a gateway that knows only format 2, it is such a lease.
+ * - A pledge, which lets any gateway attach keys to a lease of format 2 or 3 (see `open-leases.ts`): its own mark, then a hash.
+ * - The lease of a lock: another mark, then 48 random bits. Only etcd knows its end.
+ * - The lease of a gateway's entry: likewise.
  */
+import { createHash } from 'node:crypto';
+import type { Host } from '../../replica/contract/host.js';
+
 const SHARED = 0x636cn;
 const PRIVATE = 0x636dn;
 const LOCK = 0x636en;
+const PLEDGE = 0x6370n;
+const GATEWAY = 0x6371n;
+const WIDE = 0x6372n;
+const WIDE_TIME_BITS = 36;
+export const WIDE_TAGS = 4096;
 const BODY_BITS = 48;
 const PRIVATE_TIME_BITS = 42;
 const TAGS = 2 ** (BODY_BITS - PRIVATE_TIME_BITS);
+/** Open leases of format 2 have the tags below this one. The rest stay free for other prefixes and earlier releases. */
+export const OPEN_TAGS = 48;
+/** etcd deletes a key at least this long after its expiry time, so no gateway misses it too early. */
+const MARGIN_SECONDS = 2;
+/** The most that etcd accepts. */
+const TTL_SECONDS_MAX = 9_000_000_000;
+
+/** The time to live of a lease whose keys expire in `leftMs`. */
+export function ttlSecondsFor(leftMs: number): number {
+  return Math.min(TTL_SECONDS_MAX, Math.ceil(leftMs / 1000) + MARGIN_SECONDS);
+}
 
 /** Times after the year 10889 count as that one. */
 export function sharedLease(expiresAtMs: number): bigint {
@@ -20,8 +43,26 @@ export function sharedLease(expiresAtMs: number): bigint {
 
 /** `random` is in [0, 1). Null for times after the year 2109. */
 export function privateLease(expiresAtMs: number, random: number): bigint | null {
+  return taggedLease(expiresAtMs, Math.floor(random * TAGS));
+}
+
+/** Null for times after the year 2109. */
+export function taggedLease(expiresAtMs: number, tag: number): bigint | null {
   const limitMs = 2 ** PRIVATE_TIME_BITS;
-  return expiresAtMs < limitMs ? idOf(PRIVATE, Math.floor(random * TAGS) * limitMs + expiresAtMs) : null;
+  return expiresAtMs < limitMs ? idOf(PRIVATE, tag * limitMs + expiresAtMs) : null;
+}
+
+/** Null for times after the year 3058, and unless it is the first or the last millisecond of a second, as the end of a day is. */
+export function wideLease(expiresAtMs: number, tag: number): bigint | null {
+  const time = Math.floor(expiresAtMs / 500) % 2 ** WIDE_TIME_BITS;
+  const lease = idOf(WIDE, tag * 2 ** WIDE_TIME_BITS + time);
+  return expiryOf(lease) === expiresAtMs ? lease : null;
+}
+
+/** The lease whose existence declares `lease` open to the gateways of this prefix and user. */
+export function pledgeOf(lease: bigint, prefix: string, user: string | null): bigint {
+  const hash = createHash('sha256').update(JSON.stringify([String(lease), prefix, user]));
+  return idOf(PLEDGE, hash.digest().readUIntBE(0, BODY_BITS / 8));
 }
 
 /** `random` is in [0, 1). */
@@ -29,12 +70,18 @@ export function lockLease(random: number): bigint {
   return idOf(LOCK, Math.floor(random * 2 ** BODY_BITS));
 }
 
+export function gatewayLease(host: Pick<Host, 'randomBytes'>): bigint {
+  return idOf(GATEWAY, Buffer.from(host.randomBytes(BODY_BITS / 8)).readUIntBE(0, BODY_BITS / 8));
+}
+
 /** When keys with this lease expire. Null without a lease, and for that of another program: only etcd knows its end. */
 export function expiryOf(lease: bigint): number | null {
   if (lease === 0n) return null;
   const mark = lease >> BigInt(BODY_BITS);
   if (mark === SHARED) return Number(BigInt.asUintN(BODY_BITS, lease));
-  return mark === PRIVATE ? Number(BigInt.asUintN(PRIVATE_TIME_BITS, lease)) : null;
+  if (mark === PRIVATE) return Number(BigInt.asUintN(PRIVATE_TIME_BITS, lease));
+  const time = BigInt.asUintN(WIDE_TIME_BITS, lease);
+  return mark === WIDE ? Number(1000n * (time >> 1n) + 999n * (time & 1n)) : null;
 }
 
 /** Whether another program has created the lease. */

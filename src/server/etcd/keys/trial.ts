@@ -48,7 +48,7 @@ export class Trial implements Keys {
   /** `find` returns undefined for a key that is not known. */
   constructor(
     command: KeyCommand,
-    private readonly nowMs: number,
+    readonly nowMs: number,
     machine: Pick<LocalScripts, 'run' | 'runAll'> & Partial<Pick<LocalScripts, 'isRunaway'>>,
     private readonly names: KeyNames,
     private readonly findKnown: (name: string) => HeldKey | undefined,

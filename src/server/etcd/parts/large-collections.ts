@@ -40,7 +40,7 @@ export class LargeCollections {
       this.progressMs = host.nowMs();
     };
     this.names = new PartNames(names, host);
-    this.layout = new PrefixLayout(pages, names.all, this.names.enabled, host, wake, keepsLayout);
+    this.layout = new PrefixLayout(pages, names, this.names.enabled, host, wake, keepsLayout);
     this.loader = new PartLoader(pages, host, this.names, cache, onProgress);
     this.planner = new PartPlanner(names, this.names, settings, () => this.areEnabled);
     this.drafts = new DraftWriter(client, pages, this.names, { ...settings, timeoutMs, onProgress });

@@ -9,7 +9,8 @@ import type { EtcdStatus } from '../../../contracts/report/etcd-report.js';
 import { FORMATS } from '../../../contracts/versions/formats.js';
 import type { Host } from '../../replica/contract/host.js';
 import { DENIED, FULL } from '../client/call-failure.js';
-import type { NameRange } from '../keys/key-names.js';
+import { GATEWAYS_NAME } from '../gateways/gateway-entry.js';
+import { type KeyNames, type NameRange, namesAfter } from '../keys/key-names.js';
 import { type RangePages, resultOf } from '../reads/range-pages.js';
 
 /** Parts are only ever disabled by a restore of etcd, or by deleting the prefix. */
@@ -21,10 +22,12 @@ export class PrefixLayout {
   isSettled = false;
   private checkedMs = Number.NEGATIVE_INFINITY;
   private check: Promise<void> | null = null;
+  /** A key that the prefix had when it was last looked at. */
+  private witness: string | undefined;
 
   constructor(
     private readonly pages: RangePages,
-    private readonly prefix: NameRange,
+    private readonly names: KeyNames,
     private readonly key: string,
     private readonly host: Pick<Host, 'nowMs'>,
     private readonly wake: () => void,
@@ -42,6 +45,16 @@ export class PrefixLayout {
     this.checkedMs = Number.NEGATIVE_INFINITY;
   }
 
+  /** Whether the prefix has any key besides the entries of gateways. It rejects with an `ErrorReply`. */
+  async isUsed(): Promise<boolean> {
+    if (this.collections === 'parts') {
+      if (await this.hasKeys({ key: this.key, rangeEnd: '' })) return true;
+      this.checkSoon();
+      await this.refresh();
+    }
+    return this.hasData();
+  }
+
   async enableParts(): Promise<Reply> {
     const failure = await resultOf(() => this.mark());
     // The mark may have been stored before etcd ceased to answer.
@@ -55,7 +68,7 @@ export class PrefixLayout {
     const found = await resultOf(async () => {
       if (await this.hasKeys({ key: this.key, rangeEnd: '' })) return true;
       if (this.keepsLayout || this.collections === 'whole') return false;
-      if (!(await this.hasKeys(this.prefix))) await this.mark();
+      if (!(await this.hasData())) await this.mark();
       // Another new gateway may have been faster.
       return this.hasKeys({ key: this.key, rangeEnd: '' });
     });
@@ -68,10 +81,24 @@ export class PrefixLayout {
     this.wake();
   }
 
+  /** etcd counts all keys of a range whatever the limit, so the key that was found last is tried first. */
+  private async hasData(): Promise<boolean> {
+    if (this.witness !== undefined && (await this.hasKeys({ key: this.witness, rangeEnd: '' }))) return true;
+    const { all } = this.names;
+    const entries = namesAfter(this.names.withPrefix(GATEWAYS_NAME));
+    this.witness =
+      (await this.firstKey({ ...all, key: entries.rangeEnd })) ??
+      (await this.firstKey({ ...all, rangeEnd: entries.key }));
+    return this.witness !== undefined;
+  }
+
   private async hasKeys(range: NameRange): Promise<boolean> {
-    return (
-      (await this.pages.read(range, { consistency: 'linearizable', keysOnly: true, limit: 1 })).count > 0
-    );
+    return (await this.firstKey(range)) !== undefined;
+  }
+
+  private async firstKey(range: NameRange): Promise<string | undefined> {
+    const page = await this.pages.read(range, { consistency: 'linearizable', keysOnly: true, limit: 1 });
+    return page.keyValues[0]?.key;
   }
 
   private mark(): Promise<unknown> {

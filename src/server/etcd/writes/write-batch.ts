@@ -354,10 +354,15 @@ function transactionOf({ keys, overwritten, writes }: Unit): SentTransaction {
     }
     if (key.after === null) success.push({ deleteRange: { key: name } });
     else if (key.after !== undefined) {
-      success.push({ put: { key: name, value: encodeValue(name, key.after), lease: key.lease } });
+      success.push({ put: { key: name, value: encodeValue(name, key.after), ...leaseOfPut(key) } });
     }
   }
   return { compare, success, failure };
+}
+
+/** etcd may check the user's right to every key of a lease that a put names, so a key that keeps its lease does not name it. */
+function leaseOfPut({ expected, lease }: UnitKey): { lease: bigint } | { ignoreLease: true } {
+  return lease !== 0n && lease === expected?.lease ? { ignoreLease: true } : { lease };
 }
 
 function outcomeOf(

@@ -74,22 +74,26 @@ export class WritePreparation {
   }
 
   /**
-   * The lease of a changed key; undefined if it has to be created. A key whose expiry time stays the same keeps its lease, which
-   * may be that of another program.
+   * The lease of a changed key that joins a batch; undefined if it has to be created. A key whose expiry time stays the same keeps
+   * its lease, which may be that of another program.
    */
-  leaseFor({ changes, looked }: Trial, name: string): bigint | undefined {
+  leaseFor({ changes, looked, nowMs }: Trial, name: string): bigint | undefined {
     const expiresAtMs = changes.get(name)?.expiresAtMs ?? null;
     if (expiresAtMs === null) return 0n;
     const before = looked.get(name);
-    return before?.record?.expiresAtMs === expiresAtMs ? before.lease : this.parts.leases.find(expiresAtMs);
+    return before?.record?.expiresAtMs === expiresAtMs
+      ? before.lease
+      : this.parts.leases.take(expiresAtMs, nowMs);
   }
 
   /** The expiry times for which the changes need new leases. */
   missingLeases(trial: Trial): readonly number[] {
     if (trial.missing.size > 0) return [];
-    return [...trial.changes].flatMap(([name, record]) =>
-      this.leaseFor(trial, name) === undefined ? (record?.expiresAtMs ?? []) : [],
-    );
+    return [...trial.changes].flatMap(([name, record]) => {
+      const timeMs = record?.expiresAtMs ?? null;
+      if (timeMs === null || trial.looked.get(name)?.record?.expiresAtMs === timeMs) return [];
+      return this.parts.leases.find(timeMs) === undefined ? timeMs : [];
+    });
   }
 
   /** Then the write returns to the queue. */

@@ -1,8 +1,10 @@
 /** The settings of a gateway to etcd, with the contents of its files. */
 
 import { existsSync } from 'node:fs';
+import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { ETCD_QUOTA_BYTES } from '../../../base/resp/limits.js';
+import { packageVersion } from '../../../base/system/package-version.js';
 import { ETCD_CLUSTER_FILE, type NodeConfiguration } from '../../../contracts/configuration/configuration.js';
 import { newConfiguration } from '../../../protocols/consensus/configuration.js';
 import type { ClusterPin, EtcdSettings } from '../../etcd/settings.js';
@@ -28,6 +30,12 @@ export async function etcdSettings(configuration: NodeConfiguration): Promise<Et
     ),
     requestTimeoutMs: limits.requestTimeoutMs,
     pin: readPin(configuration),
+    identity: {
+      host: hostname(),
+      port: members.find(({ id }) => id === nodeId)?.clientPort ?? 0,
+      pid: process.pid,
+      release: packageVersion(),
+    },
     quotaBytes: configuration.etcdProgram ? ETCD_QUOTA_BYTES : undefined,
     keepsLayout: !configuration.hasParts,
     access: new AccessFiles(etcd),

@@ -11,14 +11,16 @@ import type { SavedKeys } from '../../../cluster/transfer/backup/save-keys.js';
 import type { TakenSnapshots } from '../../../cluster/transfer/backup/take-snapshots.js';
 
 export function formatSaved(
-  { name }: Backend,
+  { engine, name }: Backend,
   file: string,
   { bytes, index, keys, shards, term }: SavedKeys,
 ): string {
+  const withoutIndex =
+    engine === 'etcd' ? 'All keys are from one moment.' : 'Each key is as it was when it was read.';
   const moment = shards
     ? 'Each shard is as it was at one moment.'
     : index === null
-      ? 'Each key is as it was when it was read.'
+      ? withoutIndex
       : `It contains every write up to log entry ${index}${term === null ? '' : ` of term ${term}`}.`;
   return `Saved ${formatCount(keys, 'key')} of cluster "${name}" to ${file === '-' ? 'standard output' : file} (${sizeText(bytes)}). ${moment}
 Restore it into a new cluster with: conclave restore ${shellWord(file)} --cluster NAME${shards ? ` --shards ${shards.length}` : ''}

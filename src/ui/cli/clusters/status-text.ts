@@ -6,6 +6,7 @@ import type { Paint, Style } from '../../../base/text/paint.js';
 import { type Column, fitsWidth, formatFittingTable } from '../../../base/text/table.js';
 import { clusterOption } from '../../../cluster/api/clusters.js';
 import { bracketed } from '../../../cluster/api/environment.js';
+import { describeGateways } from '../../../cluster/api/gateways.js';
 import { describeUnfinished, finishingAdvice } from '../../../cluster/api/operation.js';
 import { describeSharding } from '../../../cluster/api/sharding.js';
 import {
@@ -148,8 +149,9 @@ export function formatStatus(
     notes.length === 0 ? '' : `\n${notes.map((text) => `${paint('yellow', text)}\n`).join('')}`;
   const mode = describeMode(status);
   const shards = status.sharding === undefined ? '' : `\n${formatShards(status, paint)}`;
+  const gateways = status.gateways === undefined ? '' : `\n${describeGateways(status.gateways)}\n`;
   const head = `${formatHeadline(status, paint, option)}\n${formatEndpoint(status, paint)}${mode && `mode ${mode}\n`}`;
-  return `${head.replaceAll(/.+/g, (line) => foldedFacts(line, width))}\n${table}${shards}${paragraph}`;
+  return `${head.replaceAll(/.+/g, (line) => foldedFacts(line, width))}\n${table}${shards}${gateways}${paragraph}`;
 }
 
 /** Breaks a line that is too wide between its facts. */

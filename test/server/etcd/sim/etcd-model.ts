@@ -142,6 +142,11 @@ export class EtcdModel {
       this.revoke(id);
       return {};
     },
+    leaseKeepAlive: ({ id }) => {
+      const ttlSeconds = this.leases.get(id)?.ttlSeconds ?? 0;
+      if (ttlSeconds > 0) this.leases.set(id, { ttlSeconds, sinceMs: this.nowMs() });
+      return { ttlSeconds };
+    },
     leaseTimeToLive: ({ id }) => {
       const lease = this.leases.get(id);
       return lease

@@ -209,7 +209,10 @@ export class ModelConnection implements Connection {
       member.after(0, () => caller.after(latencyMs, () => isOpen && received(method.answer.decode(answer))));
     failures.add(fail);
     member.after(latencyMs, () => {
-      if (isOpen) endWatch = member.etcd.watch(method.request.encode(request), pass, member.id);
+      if (!isOpen) return;
+      const bytes = method.request.encode(request);
+      if (methodAt(method.path) === 'watch') endWatch = member.etcd.watch(bytes, pass, member.id);
+      else pass(member.etcd.call(method.path, bytes, member.id));
     });
     return () => {
       close();

@@ -73,7 +73,10 @@ export class ModelStore {
   apply(transaction: Transaction, checkLease: (id: bigint) => void): Sent['TxnResponse'] {
     const chosen: Operation[] = [];
     const run = this.choose(transaction, chosen);
-    for (const { put } of chosen) if (put?.lease) checkLease(put.lease);
+    for (const { put } of chosen) {
+      if (put?.ignoreLease && !this.keys.has(put.key)) throw new EtcdError(3, 'key not found');
+      if (put?.lease) checkLease(put.lease);
+    }
     for (const { range } of chosen)
       if (range?.revision) this.checkRevision(range.revision, this.compactedRevision);
     const { length } = this.events;
@@ -117,12 +120,12 @@ export class ModelStore {
     if (range) return { range: this.read(range) };
     const modRevision = this.revision + 1;
     if (put) {
-      const { key, lease, value } = put;
+      const { ignoreLease, key, lease, value } = put;
       const previous = this.keys.get(key) ?? null;
       const keyValue = {
         key,
         value,
-        lease,
+        lease: ignoreLease ? previous!.lease : lease,
         modRevision,
         createRevision: previous?.createRevision ?? modRevision,
       };

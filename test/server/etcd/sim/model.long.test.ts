@@ -185,8 +185,17 @@ describe.skipIf(!hasEtcd)(`the model answers like etcd (needs etcd; TEST_SEED=${
     for (const restore of restores) await restore();
     await connected(2);
     const compareEvents = watch({ ...ALL, startRevision: 2 });
+    await call('leaseGrant', { id: 4n, ttlSeconds: 9000 });
+    await call('put', { key: 'c', lease: 4n });
+    for (const key of ['c', 'missing']) {
+      const success = [{ put: { key, value: 'kept', ignoreLease: true } }];
+      const compare = [{ target: LEASE, key, lease: 4n }];
+      await call('transaction', { success });
+      await call('transaction', { success: [{ transaction: {} }, { transaction: { compare, success } }] });
+    }
     await call('leaseGrant', { id: 5n, ttlSeconds: 3 });
     await call('transaction', { success: ['b', 'a'].map((key) => ({ put: { key, lease: 5n } })) });
+    for (const id of [4n, 6n]) await call('leaseKeepAlive', { id });
     clock.nowMs = 3000;
     model.expireLeases();
     await compareEvents();

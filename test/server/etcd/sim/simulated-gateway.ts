@@ -95,6 +95,7 @@ export class SimulatedGateway extends Pausable {
         certificates: {},
       },
       pin: { id: '7', save: () => {} },
+      identity: { host: id, port: 6379, pid: 1, release: 'simulated' },
       ...given,
     };
     this.replica = new EtcdReplica(settings, host, transport);

@@ -1,0 +1,42 @@
+/** The gateways that share a prefix of etcd, as `status` and `upgrade` report them. */
+
+import type { GatewayReport } from '../../contracts/report/etcd-report.js';
+
+/** The first release whose gateways have an entry in etcd. */
+const VISIBLE_FROM = '0.10.0';
+/** The version of the values in etcd that has brought parts. */
+const VALUES_WITH_PARTS = 3;
+
+export interface PrefixGateways {
+  /** Null if they are unknown. */
+  readonly gateways: readonly GatewayReport[] | null;
+  /** Gateways of releases before this one are never listed. */
+  readonly gatewaysVisibleFrom: string;
+}
+
+/** Takes the list of the first gateway that has one. */
+export function gatewaysAmong(reports: readonly Pick<PrefixGateways, 'gateways'>[]): PrefixGateways {
+  return {
+    gateways: reports.find(({ gateways }) => gateways !== null)?.gateways ?? null,
+    gatewaysVisibleFrom: VISIBLE_FROM,
+  };
+}
+
+export function cannotReadParts({ reads }: GatewayReport): boolean {
+  return reads.values < VALUES_WITH_PARTS;
+}
+
+/** One indented line for each. */
+export function listGateways(gateways: readonly GatewayReport[]): string {
+  const rows = gateways.map((one) => ({ ...one, address: `${one.host}:${one.port}` }));
+  const width = Math.max(...rows.map(({ address }) => address.length));
+  return rows
+    .map(({ address, pid, release }) => `  ${address.padEnd(width)}   conclave ${release}   pid ${pid}`)
+    .join('\n');
+}
+
+export function describeGateways(gateways: PrefixGateways['gateways']): string {
+  return gateways === null
+    ? `The gateways of this prefix are unknown. Listing them needs a gateway of ${VISIBLE_FROM}\nor later that can write the keys "gateways/" under the prefix.`
+    : `Gateways of this prefix (releases earlier than ${VISIBLE_FROM} cannot be seen):\n${listGateways(gateways)}`;
+}

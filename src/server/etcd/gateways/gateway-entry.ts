@@ -1,0 +1,38 @@
+/** The entry by which a gateway shows itself to the others of its prefix. It is JSON, to which later releases may only add fields. */
+
+import { attempt } from '../../../base/errors/user-error.js';
+import type { GatewayReport } from '../../../contracts/report/etcd-report.js';
+import { FORMATS } from '../../../contracts/versions/formats.js';
+
+/** Under the prefix. The id of the entry's lease follows, in hexadecimal. */
+export const GATEWAYS_NAME = 'gateways/';
+const TEXT_LENGTH_MAX = 64;
+
+export type GatewayIdentity = Omit<GatewayReport, 'reads'>;
+
+export function encodeEntry(identity: GatewayIdentity): string {
+  const { etcdKeys, etcdLease, etcdValues } = FORMATS;
+  const reads = { keys: etcdKeys.version, values: etcdValues.version, leases: etcdLease.version };
+  return Buffer.from(JSON.stringify({ ...identity, reads })).toString('latin1');
+}
+
+/** Null if the value is not an entry. Any user of the prefix may have written it, so its texts are made safe for a terminal. */
+export function decodeEntry(value: string): GatewayReport | null {
+  const { host, pid, port, reads, release } = fieldsOf(attempt((): unknown => JSON.parse(value)));
+  const { keys, leases, values } = fieldsOf(reads);
+  if (typeof host !== 'string' || typeof release !== 'string' || !isCount(port) || !isCount(pid)) return null;
+  if (!isCount(keys) || !isCount(values) || !isCount(leases)) return null;
+  return { host: printable(host), port, pid, release: printable(release), reads: { keys, values, leases } };
+}
+
+function fieldsOf(value: unknown): Readonly<Record<string, unknown>> {
+  return typeof value === 'object' ? { ...value } : {};
+}
+
+function isCount(value: unknown): value is number {
+  return Number.isSafeInteger(value) && Number(value) >= 0;
+}
+
+function printable(text: string): string {
+  return text.slice(0, TEXT_LENGTH_MAX).replaceAll(/[^!-~]/g, '?');
+}
