@@ -14,6 +14,9 @@ import { HEAD_ID_LENGTH, HEAD_MARK } from '../../../contracts/etcd/value-marks.j
 import type { Host } from '../../replica/contract/host.js';
 import { type CollectionEncoding, Encoding, isCollection } from '../../store/keyspace/key-record.js';
 
+/** The first byte of a part says whether it has splices itself, or stands for the chunks of a draft. */
+export const SPLICES = 's';
+export const CHUNKS = 'd';
 const DIGEST_BYTES = 16;
 export const FIRST_DIGEST: BinaryString = '\0'.repeat(DIGEST_BYTES);
 const COUNTS = ['encoding', 'layout', 'packedBytes', 'partCount', 'logBytes', 'baseBytes'] as const;
@@ -44,6 +47,13 @@ export function digestWith(digest: BinaryString, part: BinaryString): BinaryStri
     .update(digest + part, 'latin1')
     .digest('binary')
     .slice(0, DIGEST_BYTES);
+}
+
+/** The splices that lead from an earlier head of the same log to this one; null if parts must be fetched for that. */
+export function splicesSince({ digest, partCount, tail }: Head, head: Head): BinaryString | null {
+  if (head.digest === digest) return head.tail.startsWith(tail) ? head.tail.slice(tail.length) : null;
+  const hasTailMoved = head.partCount === partCount + 1 && head.digest === digestWith(digest, SPLICES + tail);
+  return hasTailMoved ? head.tail : null;
 }
 
 export function encodeHead(head: Head): BinaryString {

@@ -4,7 +4,7 @@ import type { Collection, ReadonlyCollection } from '../../store/collections/col
 import { applySplices } from '../../store/collections/splices.js';
 import { ScriptAborted } from '../../store/commands/scripts/interpreter.js';
 import { SingleRecord } from '../../store/keyspace/single-record.js';
-import type { Head } from './head.js';
+import { type Head, splicesSince } from './head.js';
 
 /** Ends a trial, which runs again once the record is loaded. */
 export class ContentNeeded extends ErrorReply {
@@ -55,17 +55,18 @@ export class PartedRecord extends SingleRecord {
     return this.known.collection;
   }
 
-  /** Uses what another record has, if that is an earlier version. It is then loaded if only the tail has grown since. */
+  /** Uses what another record has, if that is an earlier version. It is then loaded if its head has all that is new. */
   continueFrom(other: SingleRecord | null | undefined): this {
     const { head } = this;
     const earlier = other instanceof PartedRecord ? other.known : null;
     if (this.isLoaded || earlier?.head.id !== head.id) return this;
-    const { digest, logBytes, tail } = earlier.head;
+    const { logBytes } = earlier.head;
     if (logBytes > head.logBytes || logBytes < (this.known?.head.logBytes ?? 0)) return this;
     this.known = earlier;
-    if (digest !== head.digest || !head.tail.startsWith(tail)) return this;
+    const splices = splicesSince(earlier.head, head);
+    if (splices === null) return this;
     const collection = earlier.collection.fork();
-    applySplices(collection, Buffer.from(head.tail.slice(tail.length), 'latin1'));
+    applySplices(collection, Buffer.from(splices, 'latin1'));
     return this.load(collection);
   }
 

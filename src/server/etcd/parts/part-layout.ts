@@ -14,8 +14,6 @@ import type { Host } from '../../replica/contract/host.js';
 import { newId } from '../keys/head.js';
 import { CONTENT_NAME, type KeyNames, type NameRange, namesAfter } from '../keys/key-names.js';
 
-export const SPLICES = 's';
-export const CHUNKS = 'd';
 /** The folder of the parts, beside those of the drafts. */
 export const LOG = 'log';
 

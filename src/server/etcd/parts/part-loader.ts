@@ -4,12 +4,12 @@ import type { BinaryString } from '../../../base/resp/reply.js';
 import type { Host } from '../../replica/contract/host.js';
 import { Collection } from '../../store/collections/collection.js';
 import { applySplices } from '../../store/collections/splices.js';
-import { digestWith, FIRST_DIGEST, type Head } from '../keys/head.js';
+import { digestWith, FIRST_DIGEST, type Head, SPLICES } from '../keys/head.js';
 import type { KeyCache } from '../keys/key-cache.js';
 import type { PartedRecord, Version } from '../keys/parted-record.js';
 import { RangeBatcher } from '../reads/range-batcher.js';
 import type { RangePages, ReadSource } from '../reads/range-pages.js';
-import { LOG, type PartNames, SPLICES } from './part-layout.js';
+import { LOG, type PartNames } from './part-layout.js';
 
 /** So much is fetched by one call, and applied without a pause. */
 export const PAGE_BYTES = 1024 * 1024;

@@ -5,11 +5,14 @@ import type { SentCompare, SentOperation } from '../../../contracts/etcd/message
 import { invariant } from '../../../protocols/consensus/invariant.js';
 import type { CollectionEncoding } from '../../store/keyspace/key-record.js';
 import { SingleRecord } from '../../store/keyspace/single-record.js';
-import { digestWith, FIRST_DIGEST, type Head } from '../keys/head.js';
+import { CHUNKS, digestWith, FIRST_DIGEST, type Head, SPLICES } from '../keys/head.js';
 import { PartedRecord } from '../keys/parted-record.js';
 import { sealHead } from '../keys/stored-value.js';
 import { type Draft, isIntact } from './drafts.js';
-import { CHUNKS, LOG, type PartNames, SPLICES } from './part-layout.js';
+import { LOG, type PartNames } from './part-layout.js';
+
+/** The tail of a contested collection may be this many times as long. Its head is then still short enough for etcd to compare. */
+const CONTESTED_TAIL_FACTOR = 3;
 
 export interface Plan {
   /** The record whose log continues; null for a new log. The same transaction compares its key, and changes or deletes it. */
@@ -65,8 +68,19 @@ export class PlannedRecord extends SingleRecord {
     return draft === null && origin !== null ? origin.head.tail + splices : splices;
   }
 
+  /**
+   * How much of the tail becomes a part. Gateways that take turns on a collection have seen its last head. If the part is exactly the
+   * tail of that head, they need not fetch it.
+   */
+  private movedBytes(isContested: boolean): number {
+    const { plan, tail, tailBytesMax } = this;
+    if (tail.length <= tailBytesMax) return 0;
+    const keepsSplices = isContested && plan.splices.length <= CONTESTED_TAIL_FACTOR * tailBytesMax;
+    return tail.length - (keepsSplices ? plan.splices.length : 0);
+  }
+
   /** Unless the transaction `hasRoom` for further operations, a long tail stays in the head until a later write. */
-  publish(name: string, hasRoom: boolean): Publication {
+  publish(name: string, hasRoom: boolean, isContested: boolean): Publication {
     const { names, plan, tail } = this;
     const { draft, origin } = plan;
     const logBytes = logBytesOf(plan);
@@ -76,10 +90,10 @@ export class PlannedRecord extends SingleRecord {
       id = draft?.id ?? names.newId(),
       partCount = 0,
     } = origin?.head ?? {};
-    const movesTail = hasRoom && tail.length > this.tailBytesMax;
+    const movedBytes = hasRoom ? this.movedBytes(isContested) : 0;
     invariant(draft === null || draft.id === id, 'a draft is published in another log than its own');
     const parts = partsForDraft(plan);
-    if (movesTail) parts.push(SPLICES + tail);
+    if (movedBytes > 0) parts.push(SPLICES + tail.slice(0, movedBytes));
     const collection = this.edit();
     const head: Head = {
       id,
@@ -90,7 +104,7 @@ export class PlannedRecord extends SingleRecord {
       partCount: partCount + parts.length,
       logBytes,
       baseBytes,
-      tail: movesTail ? '' : tail,
+      tail: tail.slice(movedBytes),
     };
     const success: SentOperation[] = parts.map((value, at) => ({
       put: { key: names.numbered(id, LOG, partCount + at), value },

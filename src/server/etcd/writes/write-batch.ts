@@ -347,7 +347,11 @@ function transactionOf({ keys, overwritten, writes }: Unit): SentTransaction {
         origin === null || (keys.get(origin.name)?.compare.length ?? 0) > 0,
         'a log grows although its head is not compared',
       );
-      const publication = key.after.publish(name, !writes.some(({ write }) => write.keepsTails));
+      const publication = key.after.publish(
+        name,
+        !writes.some(({ write }) => write.keepsTails),
+        writes.some(({ write }) => write.turn !== 0),
+      );
       compare.push(...publication.compare);
       success.push(...publication.success);
       key.after = publication.record;

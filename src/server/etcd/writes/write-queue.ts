@@ -188,7 +188,8 @@ export class WriteQueue {
     }
     const isKnown =
       trial.missing.size === 0 && !(trial.reply instanceof ContentNeeded) && batch.canCheck(write, trial);
-    if (isKnown && (trial.changes.size > 0 || batch.decides(write.names))) {
+    // In a turn, a write that changes nothing is compared along with the others, because a read would keep them all waiting.
+    if (isKnown && (trial.changes.size > 0 || write.turn !== 0 || batch.decides(write.names))) {
       const wanted = large.planner.plan(trial, write.drafts);
       if (wanted instanceof ErrorReply) write.answer(wanted);
       else if (wanted.size === 0)
