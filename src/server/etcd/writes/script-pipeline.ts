@@ -7,6 +7,8 @@ import { isError, type Reply } from '../../../base/resp/reply.js';
 /** The place of a script. It has one before its text has been fetched, which may take longer than for those after it. */
 export interface Place {
   readonly pipeline: ScriptPipeline;
+  /** Whether the script has got the time at which it runs. */
+  hasTime: boolean;
 }
 
 export class ScriptPipeline {
@@ -16,7 +18,7 @@ export class ScriptPipeline {
   private nowMs = 0;
 
   enter(): Place {
-    const place = { pipeline: this };
+    const place = { pipeline: this, hasTime: false };
     this.places.push(place);
     return place;
   }
@@ -33,6 +35,7 @@ export class ScriptPipeline {
   /** The time at which a script runs. Those that have waited together get the same one, so that their keys can share a lease. */
   timeOf(place: Place, arrivalMs: number, nowMs: number): number {
     if (place === this.places[0] || arrivalMs > this.nowMs) this.nowMs = nowMs;
+    place.hasTime = true;
     return this.nowMs;
   }
 }

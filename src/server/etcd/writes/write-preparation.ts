@@ -15,6 +15,7 @@ import type { WantedDraft } from '../parts/drafts.js';
 import type { LargeCollections } from '../parts/large-collections.js';
 import { resultOf } from '../reads/range-pages.js';
 import type { TrialReader } from '../reads/trial-reader.js';
+import { ScriptForecasts } from '../turns/script-forecasts.js';
 import type { Write } from './write.js';
 import type { WriteBatch } from './write-batch.js';
 
@@ -44,16 +45,33 @@ export interface LeftQueue {
 }
 
 export class WritePreparation {
+  private readonly forecasts: ScriptForecasts;
+
   constructor(
     private readonly parts: PreparationParts,
     private readonly queue: LeftQueue,
-  ) {}
+  ) {
+    this.forecasts = new ScriptForecasts(parts.names);
+  }
+
+  /** Gives a new script the keys and the lease that it probably needs. */
+  forecast(write: Write): void {
+    const { command, place } = write;
+    // The times of a connection's scripts must not go back.
+    if (place?.pipeline.before(place)?.hasTime === false) return;
+    write.names = this.forecasts.namesOf(command);
+    const ttlMs = this.forecasts.ttlMsOf(command);
+    if (write.names.length === 0 || ttlMs === null) return;
+    this.fixTime(write);
+    const { leases } = this.parts;
+    if (leases.find(write.nowMs + ttlMs) === undefined)
+      leases.grant(write.nowMs + ttlMs, write.nowMs, () => undefined);
+  }
 
   /** Runs a write on keys as `find` knows them, after the writes that `earlier` has. */
   try(write: Write, find: (name: string) => HeldKey | undefined, earlier?: WriteBatch): Trial {
     const { clock, host, machine, names } = this.parts;
-    if (write.place !== undefined && write.trial === null)
-      write.nowMs = write.place.pipeline.timeOf(write.place, write.nowMs, clock.nowMs());
+    this.fixTime(write);
     const { command, nowMs } = write;
     const findHeld = (name: string): HeldKey | undefined =>
       earlier?.find(name) ?? clock.view(name, find(name), nowMs);
@@ -61,6 +79,7 @@ export class WritePreparation {
     const startedMs = host.nowMs();
     const trial = new Trial(command, nowMs, machine, names, findHeld, host.log);
     trial.assumeMissing();
+    if (write.turn !== 0) this.forecasts.learn(command, trial);
     write.trial = trial;
     write.attemptMs += host.nowMs() - startedMs;
     return trial;
@@ -154,6 +173,12 @@ export class WritePreparation {
         write.answer(reply);
       },
     });
+  }
+
+  private fixTime(write: Write): void {
+    const { place } = write;
+    if (place?.hasTime === false)
+      write.nowMs = place.pipeline.timeOf(place, write.nowMs, this.parts.clock.nowMs());
   }
 }
 

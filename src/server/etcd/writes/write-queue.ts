@@ -94,6 +94,7 @@ export class WriteQueue {
       return;
     }
     this.statistics.commands += 1;
+    if (this.turns.hasClaim) this.preparation.forecast(write);
     this.waiting.push(write);
     this.parts.wake();
   }
