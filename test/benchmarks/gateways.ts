@@ -1,7 +1,7 @@
 /**
  * Three machines, each with a BullMQ worker and a producer, on one gateway or on three. It needs etcd, redis-benchmark and BullMQ.
  *
- * `npm run benchmark -- gateways [SECTION...] [--other OTHER/bin/run.js] [--rounds 3] [--seconds 8] [--concurrency 4]`
+ * `npm run benchmark -- gateways [SECTION...] [--other OTHER/bin/run.js] [--rounds 5] [--seconds 8] [--concurrency 4]`
  *
  * - `queue`: jobs a second on three gateways against one, and the lost races for each job.
  * - `adds`: the slowest `add` on three gateways, beside a backlog and beside a producer that adds in bulk.
@@ -37,7 +37,7 @@ const { positionals, values } = parseArgs({
   allowPositionals: true,
   options: {
     other: { type: 'string' },
-    rounds: { type: 'string', default: '3' },
+    rounds: { type: 'string', default: '5' },
     seconds: { type: 'string', default: '8' },
     concurrency: { type: 'string', default: '4' },
   },
@@ -74,12 +74,10 @@ async function queue(etcd: string): Promise<void> {
           return rate;
         };
         const title = `three gateways and one of ${build === RUN ? 'this' : 'the other'} build`;
-        report(
-          title,
-          await afterWarmingUp(onThree, async () => (await work(one)).rate),
-          'jobs/s',
-          'at least 0.6',
-        );
+        // Three gateways compile the same code three times, so they take longer to reach their speed.
+        const onOne = async (): Promise<number> => (await work(one)).rate;
+        report(`${title}, just started`, await alternately(onThree, onOne, 1), 'jobs/s', 'none');
+        report(title, await alternately(onThree, onOne, rounds), 'jobs/s', 'at least 0.6');
         console.log(
           `  lost races for each job: ${median(lostRaces.slice(1)).toFixed(2)} (goal: at most 0.5)`,
         );
@@ -88,19 +86,22 @@ async function queue(etcd: string): Promise<void> {
   }
 }
 
-function adds(etcd: string): Promise<void> {
-  return withGateways(etcd, THREE, async (gateways) => {
-    const show = (title: string, { errors, rate, slowestAddMs }: Awaited<ReturnType<typeof work>>): void =>
-      console.log(
-        `slowest add ${title}: ${slowestAddMs} ms and ${errors} errors, at ${Math.round(rate)} jobs/s (goal: 1000 ms and none)`,
-      );
-    const shared = () => 'backlog';
-    // The bulk producer leaves the backlog behind.
+/** The bulk producer leaves a backlog behind, which new gateways then meet with empty caches. */
+async function adds(etcd: string): Promise<void> {
+  const measure = async (title: string, gateways: readonly Gateway[], bulk: number): Promise<void> => {
+    const { errors, rate, slowestAddMs } = await work(gateways, () => 'backlog', bulk);
+    console.log(
+      `slowest add beside ${title}: ${slowestAddMs} ms and ${errors} errors, at ${Math.round(rate)} jobs/s (goal: 1000 ms and none)`,
+    );
+  };
+  const fill = async (gateways: readonly Gateway[]): Promise<void> => {
     while ((await gateways[0]!.redis.llen('bull:backlog:wait')) < BACKLOG)
-      show('beside a bulk producer', await work(gateways, shared, 1000));
-    for (let round = 0; round < rounds; round += 1)
-      show(`beside a backlog of ${BACKLOG}`, await work(gateways, shared));
-  });
+      await measure('a bulk producer', gateways, 1000);
+  };
+  const drain = async (gateways: readonly Gateway[]): Promise<void> => {
+    for (let round = 0; round < rounds; round += 1) await measure(`a backlog of ${BACKLOG}`, gateways, 1);
+  };
+  for (const phase of [fill, drain]) await withGateways(etcd, THREE, phase, 'adds/');
 }
 
 /** Busy gateways are always in the queue, so the turn comes to the one that has stopped if it does not have it already. */
@@ -186,7 +187,7 @@ async function mixed(etcd: string): Promise<void> {
 async function work(gateways: readonly Gateway[], queueOf?: () => string, bulk = 1) {
   const lostRaces = async (): Promise<number> =>
     sum(await Promise.all(gateways.map((gateway) => figureOf(gateway, 'conflicts'))));
-  const [before, shared, startMs] = [await lostRaces(), newName(), Date.now() + 2000];
+  const [before, shared, startMs] = [await lostRaces(), newName(), Date.now() + 2500];
   const reports = await Promise.all(
     [bulk, 1, 1].map((count, at) =>
       reportOf<MachineReport>(gateways[at % gateways.length]!.port, 'bullmq-shared.js', [
@@ -201,12 +202,6 @@ async function work(gateways: readonly Gateway[], queueOf?: () => string, bulk =
   const errors = reports.flatMap((one) => one.errors);
   for (const error of new Set(errors)) console.log(`  error: ${error}`);
   const jobs = sum(reports.map(({ completed }) => completed));
-  if (process.env.V)
-    console.log(
-      JSON.stringify(reports),
-      (await lostRaces()) - before,
-      await Promise.all(gateways.map((gateway) => figureOf(gateway, '_calls'))),
-    );
   return {
     rate: jobs / seconds,
     lostPerJob: ((await lostRaces()) - before) / jobs,

@@ -11,13 +11,14 @@ const [seconds, concurrency, bulk, startMs] = process.argv.slice(3).map(Number);
 const results = { completed: 0, added: 0, slowestAddMs: 0, errors: [] };
 const failed = (error) => results.errors.push(error.message);
 const queue = new Queue(name, { connection: address }).on('error', failed);
-await queue.waitUntilReady();
-await sleep(Math.max(0, startMs - Date.now()));
-
 const isRunning = () => Date.now() < startMs + 1000 * seconds;
-new Worker(name, async () => undefined, { connection: address, concurrency })
+const worker = new Worker(name, async () => undefined, { connection: address, concurrency, autorun: false })
   .on('completed', () => (results.completed += Number(isRunning())))
   .on('error', failed);
+await Promise.all([queue.waitUntilReady(), worker.waitUntilReady()]);
+await sleep(Math.max(0, startMs - Date.now()));
+
+worker.run().catch(failed);
 while (isRunning()) {
   const sentMs = performance.now();
   if (bulk > 1) await queue.addBulk(numbers(bulk).map((to) => ({ name: 'send', data: { to } }))).catch(failed);

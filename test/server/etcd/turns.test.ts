@@ -1,5 +1,8 @@
 /** Gateways take turns on contested keys. */
-import { describe, expect, test } from 'vitest';
+
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
+import { UNTIMED } from '../replica/script-cluster.js';
+import { SMALL_PARTS } from './parts/small-parts.js';
 import type { GatewayOptions, SimulatedGateway } from './sim/simulated-gateway.js';
 import { simulate, type World } from './sim/world.js';
 
@@ -63,6 +66,29 @@ describe('turns', () => {
       expect(lostRaces(gateways)).toBe(before.lost);
       await expectEachCountedOnce(clients);
       await world.until(() => claims(world).length === 0, 200);
+    }));
+
+  test('of a queue run each script once, and wait for no part, read or lease', () =>
+    simulate(async (world) => {
+      const gateways = await start(world, 3, { latencyMs: 4, parts: { ...SMALL_PARTS, slackBytes: 9000 } });
+      const take = 'redis.call("RPUSH",KEYS[1],"job-of-some-length")redis.call("SET",ARGV[1],1,"PX",9000)';
+      const clients = gateways.map((gateway) => {
+        keepSending(world, gateway, 'LREM q 1 absent');
+        return keepSending(world, gateway, `EVAL ${take} 1 q lock-${gateway.id}`);
+      });
+      await world.sleep(400);
+      const runs = vi.spyOn(UNTIMED, 'withinTime');
+      onTestFinished(() => runs.mockRestore());
+      for (const list of [...gateways.map(({ calls }) => calls), ...clients.map(({ replies }) => replies)])
+        list.length = 0;
+      await world.sleep(150);
+      const jobs = clients.flatMap(({ replies }) => replies).length;
+      const calls = gateways
+        .flatMap((gateway) => gateway.calls)
+        .filter(({ text }) => /p\/0\/q|~parts/.test(text));
+      // One round trip of 8 ms for each job would give 18.
+      expect(jobs).toBeGreaterThanOrEqual(15);
+      expect(Math.max(calls.length, runs.mock.calls.length)).toBeLessThanOrEqual(jobs + 1);
     }));
 
   test('cost no call for keys that nobody contests, even if the cache is out of date', () =>

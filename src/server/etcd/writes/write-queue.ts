@@ -3,7 +3,7 @@
  * the same key keep their order: a key is in one call at a time.
  *
  * A write that depends on a key which this gateway has not seen reads it first. So does one that would change nothing: its
- * answer must not rest on a guess.
+ * answer must not rest on a guess. Writes of keys that other gateways contest wait for a turn (`turns/turn-taker.ts`).
  */
 
 import { ErrorReply, OK } from '../../../base/resp/reply.js';
