@@ -37,6 +37,6 @@ export function listGateways(gateways: readonly GatewayReport[]): string {
 
 export function describeGateways(gateways: PrefixGateways['gateways']): string {
   return gateways === null
-    ? `The gateways of this prefix are unknown. Listing them needs a gateway of ${VISIBLE_FROM}\nor later that can write the keys "gateways/" under the prefix.`
+    ? `The gateways of this prefix are unknown. Listing them needs an etcd that accepts\nwrites, and a gateway of ${VISIBLE_FROM} or later with the right to the keys "gateways/".`
     : `Gateways of this prefix (releases earlier than ${VISIBLE_FROM} cannot be seen):\n${listGateways(gateways)}`;
 }

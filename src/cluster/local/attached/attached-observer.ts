@@ -1,4 +1,5 @@
 /** Observes an attached cluster through the gateway to it. */
+import type { ObservedEtcd } from '../../../contracts/report/node-report.js';
 import type { ClusterEvent } from '../../../contracts/trace/events.js';
 import type { Observation } from '../../api/observation.js';
 import type {
@@ -15,7 +16,7 @@ import type {
 import { LocalObserver } from '../backend/observers/local-observer.js';
 import type { ClusterRecord } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
-import { membersBehind } from '../state/member-reports.js';
+import { type MemberView, membersBehind } from '../state/member-reports.js';
 import { ensureGateway } from './gateway.js';
 
 export class AttachedObserver extends LocalObserver {
@@ -75,16 +76,29 @@ export class AttachedObserver extends LocalObserver {
   }
 }
 
+/** Why the gateway says nothing about the members, as the end of a sentence that begins with "The gateway". */
+function obstacleOf(gateway: ObservedEtcd | null): string | undefined {
+  if (gateway === null) return 'does not answer, so the state of etcd is unknown';
+  return gateway.rejected
+    ? 'cannot log in: etcd rejects its user or password'
+    : (gateway.obstacle ?? undefined);
+}
+
 /** Turns what is observed of the gateway into observations of the members of etcd. */
-function observingMembers(
+export function observingMembers(
   { attached, clusterId: identity, engine, name: cluster }: ClusterRecord,
   observe: (observation: Observation) => void,
 ): (observation: Observation) => void {
   let known: string | null = null;
+  let members: readonly MemberView<ObservedEtcd>[] = [];
   const observeReport = ({ report, timeMs }: Observation & { readonly type: 'report' }): void => {
     const gateway = report?.engine === 'etcd' ? report : null;
     if (gateway === null && known === null) return;
-    const members = membersBehind(gateway, attached?.access.endpoints ?? []);
+    // A gateway that is down, or has just restarted, lists no members, but that does not remove them from etcd.
+    members =
+      known === null || gateway?.etcdMembers.length
+        ? membersBehind(gateway, attached?.access.endpoints ?? [])
+        : members.map((member) => ({ ...member, report: null }));
     const nodes = members.map(({ id, port }) => ({ id, port }));
     if (known !== JSON.stringify(nodes)) {
       known = JSON.stringify(nodes);
@@ -101,7 +115,7 @@ function observingMembers(
         pid: null,
         report: elsewhere,
         isHidden,
-        obstacle: gateway?.obstacle ?? undefined,
+        obstacle: obstacleOf(gateway),
       });
     }
   };

@@ -224,8 +224,15 @@ function describeUnknown(nodes: readonly ObservedNode[]): readonly string[] {
   ];
 }
 
+/** The log of etcd is never empty, so a member with an index of 0 has not shown its indexes to the gateway. */
+function indexesOf(report: ObservedNode['report']): ReturnType<typeof ledReportOf> {
+  return report?.engine === 'etcd' && report.isOfMember && report.commitIndex === 0
+    ? null
+    : ledReportOf(report);
+}
+
 export function summarize(record: ClusterRecord, nodes: readonly ObservedNode[]): ClusterStatus {
-  const commits = nodes.flatMap(({ report }) => ledReportOf(report)?.commitIndex ?? []);
+  const commits = nodes.flatMap(({ report }) => indexesOf(report)?.commitIndex ?? []);
   const commitIndex = commits.length === 0 ? null : Math.max(...commits);
   const described = nodes.map((node) => describeNode(record.engine, node, commitIndex));
   const otherVersions = otherVersionsOf(record, reportsOf(nodes));
@@ -305,6 +312,7 @@ function describeNode(engine: EngineName, node: ObservedNode, commitIndex: numbe
   const applying = applyingOf(node);
   const isAlive = process === 'running' || process === 'paused';
   const led = ledReportOf(report);
+  const indexes = indexesOf(report);
   // The process of a gateway says nothing about a node elsewhere.
   const ofProcess = place === undefined ? report : null;
   return {
@@ -315,10 +323,10 @@ function describeNode(engine: EngineName, node: ObservedNode, commitIndex: numbe
     role: led?.role ?? null,
     term: led?.term ?? null,
     leader: led?.leader ?? null,
-    commitIndex: led?.commitIndex ?? null,
-    lastApplied: led?.lastApplied ?? null,
+    commitIndex: indexes?.commitIndex ?? null,
+    lastApplied: indexes?.lastApplied ?? null,
     lastLogIndex: report?.lastLogIndex ?? null,
-    lag: led === null ? null : Math.max(0, (commitIndex ?? 0) - led.lastApplied),
+    lag: indexes === null ? null : Math.max(0, (commitIndex ?? 0) - indexes.lastApplied),
     ...(engine === 'paxos' ? { paxos: report?.engine === 'paxos' ? figuresOf(report) : null } : {}),
     pid: isAlive ? (identity?.pid ?? null) : null,
     ...(node.outOfSight && { outOfSight: true }),

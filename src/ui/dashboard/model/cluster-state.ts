@@ -278,7 +278,11 @@ export function leaderOf(state: ClusterState): NodeState | null {
 
 /** Whether there may be a leader although the reports name none. */
 export function hidesLeader(state: ClusterState): boolean {
-  return isUnknownToAll(state, 'role') || isLeaderUnknown(seenNow(state.nodes));
+  return (
+    Boolean(state.nodes[0]?.obstacle) ||
+    isUnknownToAll(state, 'role') ||
+    isLeaderUnknown(seenNow(state.nodes))
+  );
 }
 
 /** Whether the node is a member of a working etcd that the gateway has no way to. */
