@@ -21,7 +21,8 @@ await sleep(Math.max(0, startMs - Date.now()));
 worker.run().catch(failed);
 while (isRunning()) {
   const sentMs = performance.now();
-  if (bulk > 1) await queue.addBulk(numbers(bulk).map((to) => ({ name: 'send', data: { to } }))).catch(failed);
+  if (bulk > 1)
+    await queue.addBulk(numbers(bulk).map((to) => ({ name: 'send', data: { to } }))).catch(failed);
   else {
     await queue.add('send', { to: results.added }).catch(failed);
     results.slowestAddMs = Math.max(results.slowestAddMs, performance.now() - sentMs);

@@ -112,11 +112,6 @@ export class Etcd {
     return (await this.leases()).length;
   }
 
-  /** Discards every revision that exists now. */
-  async compact(): Promise<void> {
-    await this.call('kv/compaction', { revision: (await this.put('other', '')).header.revision });
-  }
-
   /** Returns the function that restores it. */
   async snapshot(): Promise<() => Promise<void>> {
     await this.process.kill();

@@ -178,6 +178,48 @@ describe('turns', () => {
       );
     }));
 
+  test('a gateway that is denied the claims again after its pause fails no write', () =>
+    simulate(async (world) => {
+      const [gateway] = await start(world, 1);
+      gateway.intercept = (call) =>
+        call.text.includes('p/turns') ? call.fail('etcdserver: permission denied') : call.send();
+      for (const count of [1, 2]) {
+        world.queue.standStill(11_000);
+        await world.sleep(100);
+        expect(await gateway.ask('INCR n')).toBe(count);
+      }
+    }));
+
+  test('a holder keeps its turn until a write that guesses wrong has succeeded', () =>
+    simulate(async (world) => {
+      const [worker, other] = await start(world, 2, { latencyMs: 20 });
+      for (let id = 0; id < 40; id += 1) world.etcd.put(`p/0/job${id}`, 'data');
+      keepSending(world, other);
+      const take = 'EVAL return(redis.call("GET","job"..redis.call("INCR","n"))) 0';
+      for (const _ of [1, 2]) expect(await worker.ask(take)).toBe('data');
+    }));
+
+  test('a write with more contested keys than a claim can name gets its turn', () =>
+    simulate(async (world) => {
+      const gateways = await start(world, 2, { latencyMs: 10 });
+      const lines = Array.from({ length: 70 }, (_, at) => `INCR ${at}`);
+      const replies = await Promise.all(gateways.map((gateway) => gateway.ask(...lines)));
+      expect(replies.map((reply) => (reply as number[])[69]).sort()).toEqual([1, 2]);
+    }));
+
+  test('a write that changes nothing is compared in the call of its turn, and notices a stale guess', () =>
+    simulate(async (world) => {
+      const gateways = await start(world, 2);
+      const [own] = gateways.map((gateway) => keepSending(world, gateway));
+      await world.sleep(150);
+      await own!.stop();
+      const reply = gateways[0].ask('SET n 1 NX GET');
+      const call = await gateways[0].hold(/p\/0\/n"[,}]/);
+      world.etcd.put('p/0/n', '-1000');
+      await call.send();
+      expect([CLAIM.test(call.text), await reply]).toEqual([true, '-1000']);
+    }));
+
   test('go on after a restore of etcd has taken their revisions back', () =>
     simulate(async (world) => {
       const gateways = await start(world, 2, { latencyMs: 5 });

@@ -100,6 +100,15 @@ describe('a batch of writes', () => {
     expect(outcomes[1]?.states[0]?.[1].record?.value).toBe('9');
   });
 
+  it('carries no hand-over that would happen although a write loses again', () => {
+    const batch = new WriteBatch(OPERATIONS_MAX, names);
+    add(batch, 'INCR a');
+    batch.writes[0]!.conflicts = 1;
+    expect(batch.mayEndTurn).toBe(true);
+    add(batch, 'INCR b');
+    expect(batch.mayEndTurn).toBe(false);
+  });
+
   it('is full when etcd would refuse more operations, because it adds up outer and inner ones', () => {
     const batch = new WriteBatch(OPERATIONS_MAX, names);
     let count = 0;

@@ -12,13 +12,14 @@ const SETTINGS = { slackBytes: 100_000, chunkBytes: 5000, inlineBytesMax: 200 };
 const draftsOf = ({ calls }: SimulatedGateway) =>
   calls.filter(({ text }) => /"put":{"key":"p\/parts\/drafts[^}]*"1"/.test(text)).length;
 
-/** Before each attempt of the write, another gateway, which ignores turns, runs one of the lines. */
+/** Before each attempt of the write, another gateway, which ignores turns, runs the commands of one line. */
 async function race(world: World, fill: string[], write: string[], lines: string[]) {
   const [writer, other] = [smallGateway(world, SETTINGS), smallGateway(world, SETTINGS)];
   other.intercept = (call) => (call.text.includes('p/turns') ? call.fail('permission denied') : call.send());
   await other.ask(fill);
   writer.intercept = async (call) => {
-    if (PUBLICATION.test(call.text) && lines.length > 0) await other.ask(lines.shift()!);
+    if (PUBLICATION.test(call.text) && lines.length > 0)
+      for (const line of lines.shift()!.split(',')) await other.ask(line);
     await call.send();
   };
   return { reply: await writer.ask(write), writer, other, cold: smallGateway(world) };
@@ -76,20 +77,41 @@ describe('a draft that loses races', () => {
       ]);
     }));
 
-  test('is stored again if its collection is replaced, and the next one waits for a turn and a read', () =>
+  test.each([
+    ['"job" .. id, "copy" .. id', ['job3', 'copy3']],
+    ['"copy" .. id, "fixed"', ['copy3', 'fixed']],
+  ])('is never published under two keys: %s', (names, keys) =>
+    simulate(async (world) => {
+      // Only the second attempt also writes the copy.
+      const script = `local id = redis.call("INCR", "id") for _, key in ipairs({${names}}) do if key ~= "copy2" then redis.call("HSET", key, "f", ARGV[1]) end end`;
+      const { cold, reply, writer } = await race(
+        world,
+        ['INCR', 'id'],
+        ['EVAL', script, '0', LARGE],
+        ['INCR id'],
+      );
+      expect([reply, draftsOf(writer), await cold.ask(...keys.map((key) => `HGET ${key} f`))]).toEqual([
+        null,
+        2,
+        [LARGE, LARGE],
+      ]);
+    }),
+  );
+
+  test('is stored again if its log has ended, and the next one waits for a turn and a read', () =>
     simulate(async (world) => {
       const { cold, other, writer } = await race(
         world,
         ['RPUSH', 'l', ...LIST],
         ['RPUSH', 'l', LARGE],
-        ['EVAL redis.call("COPY","l","m")redis.call("LPOP","m")redis.call("DEL","l") 0'],
+        ['COPY l m,RENAME m l'],
       );
-      expect([draftsOf(writer), await cold.ask('LRANGE l 0 -1')]).toEqual([2, [LARGE]]);
+      expect([draftsOf(writer), await cold.ask('LRANGE l 0 -1')]).toEqual([2, [...LIST, LARGE]]);
       await world.sleep(1500);
-      await other.ask('RENAME m l');
+      for (const line of ['COPY l m', 'RENAME m l']) await other.ask(line);
       const reply = writer.ask(['RPUSH', 'l', LARGE]);
       await writer.next(/parts\/drafts/);
       expect(world.etcd.names(/^p\/turns/)).toHaveLength(1);
-      expect([await reply, draftsOf(writer)]).toEqual([400, 3]);
+      expect([await reply, draftsOf(writer)]).toEqual([LIST.length + 2, 3]);
     }));
 });
