@@ -226,7 +226,7 @@ function describeUnknown(nodes: readonly ObservedNode[]): readonly string[] {
 
 /** The log of etcd is never empty, so a member with an index of 0 has not shown its indexes to the gateway. */
 function indexesOf(report: ObservedNode['report']): ReturnType<typeof ledReportOf> {
-  return report?.engine === 'etcd' && report.isOfMember && report.commitIndex === 0
+  return report?.engine === 'etcd' && 'isOfMember' in report && report.commitIndex === 0
     ? null
     : ledReportOf(report);
 }
