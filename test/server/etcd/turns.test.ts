@@ -2,7 +2,7 @@
 
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { UNTIMED } from '../replica/script-cluster.js';
-import { SMALL_PARTS } from './parts/small-parts.js';
+import { items, SMALL_PARTS } from './parts/small-parts.js';
 import type { GatewayOptions, SimulatedGateway } from './sim/simulated-gateway.js';
 import { simulate, type World } from './sim/world.js';
 
@@ -218,6 +218,27 @@ describe('turns', () => {
       world.etcd.put('p/0/n', '-1000');
       await call.send();
       expect([CLAIM.test(call.text), await reply]).toEqual([true, '-1000']);
+    }));
+
+  test('a gateway whose calls are all taken by other keys still claims its turn', () =>
+    simulate(async (world) => {
+      const [busy, ...others] = await start(world, 3, { latencyMs: 40 });
+      for (const gateway of others) keepSending(world, gateway);
+      await world.sleep(600);
+      for (let key = 0; key < 12; key += 1)
+        keepSending(world, busy, `MSET ${items(122, `${key}.`).join(' 1 ')} 1`);
+      expect(await timeOf(world, busy.ask('INCR n'))).toBeLessThan(1500);
+    }));
+
+  test('a transaction that changes nothing may have more keys than etcd compares, also in a turn', () =>
+    simulate(async (world) => {
+      const [gateway] = await start(world, 1);
+      const lines = Array.from({ length: 130 }, (_, at) => `DEL ${at}`);
+      await gateway.ask(...lines);
+      world.etcd.put('p/turns/x', '["x",50,"p/0/1"]');
+      await world.sleep(20);
+      await gateway.ask('INCR n');
+      expect(await gateway.ask(...lines)).toEqual(lines.map(() => 0));
     }));
 
   test('go on after a restore of etcd has taken their revisions back', () =>

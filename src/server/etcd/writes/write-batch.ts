@@ -147,6 +147,11 @@ export class WriteBatch {
     return true;
   }
 
+  /** Whether one transaction can compare the content of so many keys. */
+  canCompare(keyCount: number): boolean {
+    return COMPARES_PER_KEY * keyCount <= this.operationsMax;
+  }
+
   /** Adds a write that was tried on the keys of this batch. Returns false if it has to wait for the next one. */
   add(write: Write, trial: Trial, leaseFor: (name: string) => bigint | undefined): boolean {
     invariant(trial.missing.size === 0, 'a write is sent although it lacks keys');
@@ -267,7 +272,7 @@ export class WriteBatch {
       record !== null &&
       sentBytes(record) <= COMPARED_BYTES_MAX &&
       hasOneForm(record) &&
-      COMPARES_PER_KEY * keyCount <= this.operationsMax
+      this.canCompare(keyCount)
     );
   }
 

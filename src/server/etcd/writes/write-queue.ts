@@ -103,8 +103,9 @@ export class WriteQueue {
   startDue(): void {
     this.endOverdue();
     this.turns.update();
-    while (this.waiting.length > 0) {
-      if (!this.mayStart) return;
+    // Until the waiting writes have been looked at, it is not known whether they need a turn.
+    if (this.waiting.length > 0 && !this.mayStart) return;
+    while (this.waiting.length > 0 && this.mayStart) {
       if (this.barrier.isDue) {
         this.barrier.write((refusal) => {
           if (refusal !== undefined) this.refuse(this.waiting.splice(0), refusal, false);
@@ -190,7 +191,8 @@ export class WriteQueue {
     const isKnown =
       trial.missing.size === 0 && !(trial.reply instanceof ContentNeeded) && batch.canCheck(write, trial);
     // In a turn, a write that changes nothing is compared along with the others, because a read would keep them all waiting.
-    if (isKnown && (trial.changes.size > 0 || write.turn !== 0 || batch.decides(write.names))) {
+    const joinsTurn = write.turn !== 0 && batch.canCompare(write.names.length);
+    if (isKnown && (trial.changes.size > 0 || joinsTurn || batch.decides(write.names))) {
       const wanted = large.planner.plan(trial, write.drafts);
       if (wanted instanceof ErrorReply) write.answer(wanted);
       else if (wanted.size === 0)
