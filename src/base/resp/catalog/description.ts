@@ -104,3 +104,5 @@ export const ON_ALL_SHARDS: readonly Tip[] = ['request_policy:all_shards', 'resp
 export const APPLICATIONS_VERSION = 3;
 /** The cluster version that introduced HyperLogLog, SORT, more conditions of SET, and the batches of streams. */
 export const COMMON_COMMANDS_VERSION = 4;
+/** The cluster version that introduced what Redis 8 and Valkey 9 add to Redis 7.0, such as hash fields that expire, and the geo commands. */
+export const NEWER_REDIS_VERSION = 8;
