@@ -69,7 +69,7 @@ test('a typed U+FFFD is a normal character, and empty input is an empty value', 
 });
 
 test('an unsupported Redis command is not treated as a typo', async () => {
-  const { code, stderr } = await conclave.run(['exec', '--', 'GEOADD', 'k', 'v']);
+  const { code, stderr } = await conclave.run(['exec', '--', 'FCALL', 'k', 'v']);
   expect(code).toBe(1);
   expect(stderr).toContain('does not support');
   expect(stderr).toContain('conclave exec -- COMMAND LIST');

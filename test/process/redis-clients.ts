@@ -74,7 +74,7 @@ function testLibraries({ ioredis, nodeRedis }: Clients, role: string, portOf: ()
     expect(executed?.[3]?.[0]?.message).toBe('ERR value is not an integer or out of range');
     await expect(client.incr('m')).rejects.toThrow('ERR value is not an integer or out of range');
     await expect(client.call('NOSUCH')).rejects.toThrow("ERR unknown command 'NOSUCH'");
-    await expect(client.geoadd('places', 0, 0, 'x')).rejects.toThrow('ERR unknown command');
+    await expect(client.dump('places')).rejects.toThrow('ERR unknown command');
     expect((await client.scanStream({ match: `${key}:*`, count: 100 }).toArray()).flat()).toHaveLength(100);
   });
 

@@ -79,7 +79,7 @@ test('every hint names a command and flags that exist, and only words that delet
   }
 });
 
-test.each(['hexpire', 'JSON.GET', 'client no-touch'])('the shell says that conclave lacks %s', (name) => {
+test.each(['vadd', 'JSON.GET', 'memory doctor'])('the shell says that conclave lacks %s', (name) => {
   expect(unknownCommand([...name.split(' '), 'k'], known).message).toBe(
     `conclave does not support the Redis command "${name}".${name.includes('.') ? " It has none of the commands of Redis's modules." : ''}`,
   );

@@ -171,7 +171,7 @@ test('each bad line is listed with an excerpt that shows the place, and with its
   expect(error.hint).toMatch(/For line 3: Did you mean SET.*add --skip-invalid\.$/s);
 });
 
-test.each(['BF.ADD', 'hexpire', 'FUNCTION LOAD'])(
+test.each(['BF.ADD', 'vadd', 'FUNCTION LOAD'])(
   '%s is called a command that conclave lacks, and no typo',
   async (name) => {
     const { hint, message } = await check(`${name} seen a`).catch((thrown) => thrown);

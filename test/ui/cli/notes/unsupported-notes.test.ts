@@ -35,10 +35,10 @@ function follow(file: string, notes = new UnsupportedNotes()) {
 test('each unsupported command gets one note at once, with a page and without its arguments', async () => {
   const { file, send } = await startNode();
   const { end, texts } = follow(file);
-  await send('hExpire secret', 'HEXPIRE secret', 'function load secret', 'delifeq secret', 'SAVE');
+  await send('reStore secret', 'RESTORE secret', 'function load secret', 'delifeq secret', 'SAVE');
   await send('MULTI', 'json.set secret', 'CL.THROTTLE secret', 'EXEC');
   await eventually(() => expect(texts).toHaveLength(6));
-  expect(end()).toEqual(['HEXPIRE', 'FUNCTION LOAD', 'DELIFEQ', 'SAVE', 'JSON.SET', 'CL.THROTTLE']);
+  expect(end()).toEqual(['RESTORE', 'FUNCTION LOAD', 'DELIFEQ', 'SAVE', 'JSON.SET', 'CL.THROTTLE']);
   expect(texts.join()).not.toMatch(/secret/i);
   for (const text of texts) expect(existsSync(/See (.*)/.exec(text)![1]!)).toBe(true);
 });
@@ -46,27 +46,27 @@ test('each unsupported command gets one note at once, with a page and without it
 test("repeats, typos, probes, ordinary errors and conclave's own clients add nothing to the file", async () => {
   const { file, send } = await startNode();
   follow(file);
-  await send('HTTL a', 'HTTL b', 'HEXPIER a', 'JSON.SETT a', 'FUNCTION LAOD', 'GET', 'PAXOS STATUS');
+  await send('VSIM a', 'VSIM b', 'HEXPIER a', 'JSON.SETT a', 'FUNCTION LAOD', 'GET', 'PAXOS STATUS');
   await send(
     'CLIENT CAPA redirect',
     'CLIENT MAINT_NOTIFICATIONS ON',
     `CLIENT SETNAME ${TOOL_NAME}`,
     'DUMP a',
   );
-  expect(readFileSync(file, 'utf8')).toBe('missing\tHTTL\t\n');
+  expect(readFileSync(file, 'utf8')).toBe('missing\tVSIM\t\n');
 });
 
 test('a second dev notes only what is sent after it began, and the first one goes on', async () => {
   const { file, send } = await startNode();
-  await send('GEOADD a');
+  await send('FCALL a');
   expect(existsSync(file)).toBe(false);
   const first = follow(file);
-  await send('HTTL a', 'DUMP a');
+  await send('VSIM a', 'DUMP a');
   await eventually(() => expect(first.texts).toHaveLength(2));
   const second = follow(file);
-  await send('HTTL a', 'VADD a');
-  expect(second.end()).toEqual(['HTTL', 'VADD']);
-  expect(first.end()).toEqual(['HTTL', 'DUMP', 'VADD']);
+  await send('VSIM a', 'VADD a');
+  expect(second.end()).toEqual(['VSIM', 'VADD']);
+  expect(first.end()).toEqual(['VSIM', 'DUMP', 'VADD']);
 });
 
 test('a series of runs gets each note once, even if a cluster is deleted right after the command', () => {
@@ -78,7 +78,7 @@ test('a series of runs gets each note once, even if a cluster is deleted right a
     rmSync(file);
     return end();
   };
-  expect([run('HTTL'), run('HTTL', 'DUMP')]).toEqual([['HTTL'], ['DUMP']]);
+  expect([run('VSIM'), run('VSIM', 'DUMP')]).toEqual([['VSIM'], ['DUMP']]);
 });
 
 test('only the first CROSSSLOT explains hash tags', async () => {

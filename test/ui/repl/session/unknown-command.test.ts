@@ -14,7 +14,7 @@ const rejected = new UserError('REFUSED', "The cluster rejected the command: unk
 const explain = (name: string): unknown =>
   explainUnknownCommand(rejected, [name, 'key'], new Verbs({ entries: [], standalone: [] }));
 
-it.each(['GEOADD', 'geoadd', 'RESTORE', 'dump'])('%s is not mistaken for a typo', (name) => {
+it.each(['FCALL', 'fcall', 'RESTORE', 'dump'])('%s is not mistaken for a typo', (name) => {
   expect(explain(name)).toMatchObject({
     code: 'UNKNOWN_COMMAND',
     message: `conclave does not support the Redis command "${name}".`,
@@ -25,12 +25,12 @@ it.each(['GEOADD', 'geoadd', 'RESTORE', 'dump'])('%s is not mistaken for a typo'
 it('says that it lacks the newer commands of Redis and those of its modules, wherever one is named', async () => {
   const { ask } = await openTestSession();
   for (const name of [
-    'HEXPIRE',
-    'hgetdel',
+    'XDELEX',
+    'xackdel',
     'vsim',
     'BF.ADD',
     'json.set',
-    'CLUSTER MYSHARDID',
+    'CLUSTER SLOT-STATS',
     'function load',
   ]) {
     for (const line of [name, `exec ${name} k`, `help ${name}`])
