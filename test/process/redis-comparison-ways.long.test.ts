@@ -1,7 +1,8 @@
 /**
- * Sends random commands on every way that they can take through a cluster, and expects the replies of `redis-server`. Only some ways
+ * Sends random commands on every way that they can take through a cluster, and expects the replies of Redis and Valkey. Only some ways
  * encode a reply for another node, and only real nodes do that with bytes.
  */
+
 import { Redis } from 'ioredis';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { Random } from '../../src/base/random/random.js';
@@ -10,15 +11,15 @@ import { PushReply } from '../../src/base/resp/reply.js';
 import type { ClusterStatus } from '../../src/cluster/api/status.js';
 import { shardOfKey } from '../../src/contracts/shards/slots.js';
 import { commandTable } from '../../src/server/store/commands/command-table.js';
-import { freePort } from '../cluster/local/free-ports.js';
 import { IS_CAMPAIGN, TEST_SEED } from '../seed.js';
 import { TestClient, until } from '../server/node/clients/harness.js';
 import { Cluster, hasProgram } from './cluster.js';
-import { differencesBetween, type ServerAddress, startRedis } from './redis-comparison/comparison.js';
+import type { ServerAddress } from './redis-comparison/comparison.js';
 import { playAtOnce } from './redis-comparison/conversation.js';
 import { SCRIPTS, STRINGS, TRANSACTIONS } from './redis-comparison/random/any-type.js';
 import { FAMILIES } from './redis-comparison/random/families.js';
 import { HASH_TAG, randomScript } from './redis-comparison/random/random-script.js';
+import { hasRivals, NEEDS_RIVALS, Rivals } from './redis-comparison/rivals.js';
 
 const HOST = '127.0.0.1';
 const ALL_FAMILIES = [...FAMILIES, STRINGS, TRANSACTIONS, SCRIPTS];
@@ -33,7 +34,6 @@ interface Setup {
   readonly name: string;
   readonly nodes: number;
   readonly flags: readonly string[];
-  /** Errors for what the cluster does not offer. They promise that nothing was done, so Redis does not get these commands. */
   readonly refusal?: RegExp;
   readonly ways: Readonly<Record<string, (status: Status) => { readonly port: number } | undefined>>;
 }
@@ -96,68 +96,67 @@ it('the random commands include all commands on keys whose reply is certain', ()
     ),
   );
   const missing = [...commandTable.keys()].filter((name) => !words.has(name));
-  // Redis 7.0 does not have the first two: as-redis.test.ts has the replies of a later release.
+  // Valkey does not have the first two: as-redis.test.ts has the replies of Redis.
   expect(missing).toEqual(['DELEX', 'DIGEST', 'FLUSHALL', 'FUNCTION', 'MEMORY', 'RANDOMKEY', 'SWAPDB']);
 });
 
 for (const { flags, name, nodes, refusal, ways } of SETUPS) {
-  const canRun = hasProgram('redis-server') && (name !== 'etcd' || hasProgram('etcd'));
-  describe.skipIf(!canRun)(`${name} answers like redis-server (TEST_SEED=${TEST_SEED})`, () => {
-    let cluster: Cluster;
-    let redis: ServerAddress;
-    let stopRedis: () => Promise<void>;
+  const canRun = hasRivals && (name !== 'etcd' || hasProgram('etcd'));
+  describe.skipIf(!canRun)(
+    `${name} answers like Redis and Valkey (${NEEDS_RIVALS}; TEST_SEED=${TEST_SEED})`,
+    () => {
+      let cluster: Cluster;
+      let rivals: Rivals;
 
-    beforeAll(async () => {
-      redis = { host: HOST, port: await freePort() };
-      stopRedis = await startRedis(redis.port);
-      cluster = await Cluster.upForAll({ nodes, flags: [...flags, '--endpoint'] });
-    });
-
-    afterAll(async () => {
-      await stopRedis();
-      await cluster.close();
-    });
-
-    for (const [way, find] of Object.entries(ways)) {
-      const families = familiesFor(name, way).filter((family) => name !== 'Paxos' || family !== TRANSACTIONS);
-      it(`through ${way}: slots, links, memory and a transaction that subscribes`, async () => {
-        const client = await TestClient.open(
-          find(JSON.parse(await cluster.command('status', '--json')))!.port,
-        );
-        onTestFinished(() => client.destroy());
-        await client.call('HELLO 3');
-        await checkInspection(
-          client,
-          name === 'etcd' ? 0 : nodes - 1,
-          name !== 'shards' || way === 'the leader' || way === 'a follower',
-        );
-        if (name !== 'Paxos') await checkSubscribing(client);
+      beforeAll(async () => {
+        rivals = await Rivals.start();
+        cluster = await Cluster.upForAll({ nodes, flags: [...flags, '--endpoint'] });
       });
 
-      it.each(families)(`through ${way}: $name`, async (family) => {
-        const node = { host: HOST, port: find(JSON.parse(await cluster.command('status', '--json')))!.port };
-        const random = new Random(TEST_SEED, `${name} ${way} ${family.name}`);
-        for (let round = 0; round < RANDOM_SCRIPTS; round += 1) {
-          const protocol = random.pick([2, 3] as const);
-          const script = randomScript(family, random, RANDOM_SCRIPT_LINES);
-          if (name === 'Paxos') await deleteEachKey(node);
-          const answers = await playAtOnce(script, node, protocol);
-          const isDone = (_: unknown, at: number): boolean => refusal?.test(answers[at] ?? '') !== true;
-          const done = { ...script, lines: script.lines.filter(isDone) };
-          const expected = await playAtOnce(done, redis, protocol);
-          const found = differencesBetween(
-            done,
-            expected,
-            answers.filter(isDone),
-            new Set(),
-            family.differences ?? [],
+      afterAll(async () => {
+        await rivals.stop();
+        await cluster.close();
+      });
+
+      for (const [way, find] of Object.entries(ways)) {
+        const families = familiesFor(name, way).filter(
+          (family) => name !== 'Paxos' || family !== TRANSACTIONS,
+        );
+        it(`through ${way}: slots, links, memory and a transaction that subscribes`, async () => {
+          const client = await TestClient.open(
+            find(JSON.parse(await cluster.command('status', '--json')))!.port,
           );
-          expect(found.slice(0, 3).map((text) => text.slice(0, 2000))).toEqual([]);
-          expect(done.lines.length).toBeGreaterThan(script.lines.length / 2);
-        }
-      });
-    }
-  });
+          onTestFinished(() => client.destroy());
+          await client.call('HELLO 3');
+          await checkInspection(
+            client,
+            name === 'etcd' ? 0 : nodes - 1,
+            name !== 'shards' || way === 'the leader' || way === 'a follower',
+          );
+          if (name !== 'Paxos') await checkSubscribing(client);
+        });
+
+        it.each(families)(`through ${way}: $name`, async (family) => {
+          const node = {
+            host: HOST,
+            port: find(JSON.parse(await cluster.command('status', '--json')))!.port,
+          };
+          const random = new Random(TEST_SEED, `${name} ${way} ${family.name}`);
+          for (let round = 0; round < RANDOM_SCRIPTS; round += 1) {
+            const protocol = random.pick([2, 3] as const);
+            const script = randomScript(family, random, RANDOM_SCRIPT_LINES);
+            if (name === 'Paxos') await deleteEachKey(node);
+            const found = await rivals.differencesInRandom(
+              script,
+              (agreed) => playAtOnce(agreed, node, protocol),
+              { protocol, refusal, differences: family.differences },
+            );
+            expect(found).toEqual([]);
+          }
+        });
+      }
+    },
+  );
 }
 
 /** Paxos has no FLUSHALL. A spoiled command may have made a key whose name is not UTF-8. */

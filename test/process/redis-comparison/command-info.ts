@@ -6,7 +6,6 @@ type Value = readonly [head: string, ...items: Value[]];
 
 const KEY_SPECIFICATIONS = 9;
 const SUBCOMMANDS = 10;
-const NEWER_THAN_REDIS = 'client|setinfo';
 
 /** Without the notes of key specifications and the subcommands that only one side has. Subcommands are sorted. */
 export function comparableCommands(answer: string): string {
@@ -24,7 +23,6 @@ function comparable(command: Value): Value {
 }
 
 function isShared([, name]: Value): boolean {
-  if (textOf(name) === NEWER_THAN_REDIS) return false;
   const [command = '', subcommand = ''] = textOf(name).toUpperCase().split('|');
   return commandCatalog.find(command)?.subcommands?.has(subcommand) === true;
 }

@@ -1,12 +1,11 @@
-/** Sends the same script to a `redis-server` and to a node, and lists the replies that differ without a reason. */
+/** Starts a real server, and lists the replies of a node that differ from recorded ones without a reason. */
 import { spawn } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { requireListening } from '../../cluster/local/free-ports.js';
 import { eventually } from '../../eventually.js';
-import { play } from './conversation.js';
-import { type Answers, type IntendedDifference, intendedDifference } from './meant-differences.js';
+import { type IntendedDifference, intendedDifference } from './meant-differences.js';
 import type { Script } from './script.js';
 
 const HOST = '127.0.0.1';
@@ -16,41 +15,33 @@ export interface ServerAddress {
   readonly port: number;
 }
 
-/** Adds the reasons of intended differences to `used`. `further`: those of one engine. */
-export async function differencesIn(
-  script: Script,
-  protocol: 2 | 3,
-  redis: ServerAddress,
-  node: ServerAddress,
-  used: Set<string>,
-  further: readonly IntendedDifference[] = [],
-): Promise<string[]> {
-  const [expected, actual] = await Promise.all([play(script, redis, protocol), play(script, node, protocol)]);
-  return differencesBetween(script, expected, actual, used, further);
-}
-
-/** Like `differencesIn`, for replies that have been recorded. */
+/** `expected` has the replies of each rival, of which one must match. Adds the reasons of intended differences to `used`. */
 export function differencesBetween(
-  script: Script,
-  expected: readonly string[],
+  { lines, title }: Script,
+  expected: readonly (readonly string[])[],
   actual: readonly string[],
-  used: Set<string>,
-  further: readonly IntendedDifference[],
+  further: readonly IntendedDifference[] = [],
+  used: Set<string> = new Set(),
 ): string[] {
   const found: string[] = [];
-  for (let at = 0; at < Math.max(expected.length, actual.length); at += 1) {
-    const line = script.lines[at]?.source ?? '(after the last line)';
-    const answers = { title: script.title, line, redis: expected[at] ?? '', conclave: actual[at] ?? '' };
-    if (answers.redis === answers.conclave) continue;
-    const intended = intendedDifference(answers, further);
-    if (intended === null) found.push(shown(answers));
+  for (let at = 0; at < Math.max(actual.length, ...expected.map(({ length }) => length)); at += 1) {
+    const line = lines[at]?.source ?? '(after the last line)';
+    const conclave = actual[at] ?? '';
+    const rivals = expected.map((replies) => replies[at] ?? '');
+    if (rivals.includes(conclave)) continue;
+    const [intended] = rivals.flatMap(
+      (redis) => intendedDifference({ title, line, redis, conclave }, further) ?? [],
+    );
+    if (intended === undefined) found.push(`${title}: ${line}${shown([...rivals, conclave])}`);
     else used.add(intended.why);
   }
   return found;
 }
 
-function shown({ title, line, redis, conclave }: Answers): string {
-  return `${title}: ${line}\n  redis-server: ${JSON.stringify(redis)}\n  node:         ${JSON.stringify(conclave)}`;
+function shown(replies: readonly string[]): string {
+  return ['Redis: ', 'Valkey:', 'node:  ']
+    .map((name, at) => `\n  ${name} ${JSON.stringify(replies[at])}`)
+    .join('');
 }
 
 /** Starts redis-server without persistence. Resolves once it listens, with a function that stops it. */

@@ -1,5 +1,5 @@
 /**
- * Every intended difference between the replies of Redis 7.0 and those of a node, with its reason. All others
+ * Every intended difference between the replies of Redis 8 and Valkey 9 and those of a node, with its reason. All others
  * are bugs.
  */
 import { comparableCommands } from './command-info.js';
@@ -9,6 +9,7 @@ export interface Answers {
   readonly title: string;
   /** The line of the script. */
   readonly line: string;
+  /** The reply of Redis or of Valkey. */
   readonly redis: string;
   readonly conclave: string;
 }
@@ -62,7 +63,7 @@ export const INTENDED_DIFFERENCES: readonly IntendedDifference[] = [
   },
   {
     line: /^(HELLO( |$)|EXEC$)/,
-    why: 'a follower is the replica of a cluster, and numbers its connections itself',
+    why: 'a follower is the replica of a cluster, numbers its connections itself, and has its own version and no modules',
     without: asReplica,
   },
   {
@@ -107,18 +108,12 @@ export const INTENDED_DIFFERENCES: readonly IntendedDifference[] = [
   },
   {
     line: /^(\d: )?CLIENT (LIST|INFO)/,
-    why: 'ids, addresses, times and the sizes of buffers differ, and the fields of the library are those of Redis 7.2',
+    why: 'ids, addresses, times and the sizes of buffers differ, and each rival has fields of its own',
     without: (answer) =>
       answer
         .replace(/^([$=])\d+/, '$1')
         .replace(VARYING_CLIENT_FIELDS, '$1=')
-        .replace(/ lib-name=\S* lib-ver=\S*$/gm, ''),
-  },
-  {
-    line: /^CLIENT SETINFO LIB-NAME x$/,
-    why: 'libraries send it on each connection, so it is accepted as in Redis 7.2',
-    redis: /^-ERR unknown subcommand 'SETINFO'/,
-    conclave: /^\+OK\r\n$/,
+        .replace(/ (capa|tot-net-in|tot-net-out|tot-cmds)=\S*/g, ''),
   },
   {
     line: /^COMMAND INFO /,
@@ -174,9 +169,9 @@ export const INTENDED_DIFFERENCES: readonly IntendedDifference[] = [
     conclave: /conclave trace/,
   },
   {
-    line: /^INFO keyspace$/i,
-    why: 'conclave computes the average time to live on request, Redis only periodically',
-    without: (answer) => answer.replace(/avg_ttl=\d+/g, 'avg_ttl=').replace(/^([$=])\d+/, '$1'),
+    line: /^INFO keyspace/i,
+    why: 'conclave computes the average time to live on request, Redis only periodically, and the rivals disagree on what follows',
+    without: (answer) => answer.replace(/avg_ttl=.*/g, 'avg_ttl=').replace(/^([$=])\d+/, '$1'),
   },
   {
     line: /^PEXPIRETIME k$/,
@@ -235,12 +230,15 @@ export function intendedDifference(
   );
 }
 
-/** Removes the id, the mode and the role from replies to HELLO. */
+/** Removes the version, the id, the mode, the role and the modules from replies to HELLO. */
 function asReplica(answer: string): string {
-  return answer.replace(
-    /id\r\n:\d+\r\n\$4\r\nmode\r\n\$\d+\r\n(standalone|cluster)\r\n\$4\r\nrole\r\n\$\d\r\n(master|replica)\r\n/g,
-    '',
-  );
+  return answer
+    .replace(/version\r\n\$\d+\r\n[\d.]+/g, '')
+    .replace(/modules\r\n\*(0|1.*?args\r\n\*0)/gs, '')
+    .replace(
+      /id\r\n:\d+\r\n\$4\r\nmode\r\n\$\d+\r\n(standalone|cluster)\r\n\$4\r\nrole\r\n\$\d\r\n(master|replica)\r\n/g,
+      '',
+    );
 }
 
 /** The reply to CONFIG GET as `name=value`, sorted. */

@@ -1,9 +1,8 @@
-/** A gateway to etcd answers like `redis-server` and like the other engines, apart from what etcd cannot do. */
+/** A gateway to etcd answers like Redis, Valkey and the other engines, apart from what etcd cannot do. */
+
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { freePort } from '../../cluster/local/free-ports.js';
-import { hasProgram } from '../../process/cluster.js';
-import { differencesIn, startRedis } from '../../process/redis-comparison/comparison.js';
 import type { IntendedDifference } from '../../process/redis-comparison/meant-differences.js';
+import { hasRivals, NEEDS_RIVALS, Rivals } from '../../process/redis-comparison/rivals.js';
 import { readThemes, type Script } from '../../process/redis-comparison/script.js';
 import { EtcdCluster, hasEtcd, PATIENT } from './etcd-cluster.js';
 import { portsFor, ready } from './ready-gateways.js';
@@ -25,25 +24,23 @@ const IMPOSSIBLE = [
   /^WATCH on keys that are created, deleted or flushed/,
 ];
 
-describe.skipIf(!hasEtcd || !hasProgram('redis-server'))(
-  'replies of a gateway are the same as those of redis-server (needs etcd and redis-server)',
+describe.skipIf(!hasEtcd || !hasRivals)(
+  `replies of a gateway are those of Redis and Valkey (${NEEDS_RIVALS}, and etcd)`,
   () => {
     let cluster: EtcdCluster;
     let gateway: { readonly host: string; readonly port: number };
-    let redis: { readonly host: string; readonly port: number };
-    let stopRedis: () => Promise<void>;
+    let rivals: Rivals;
 
     beforeAll(async () => {
       cluster = EtcdCluster.start(await portsFor(1), PATIENT);
       cluster.startGateways();
       gateway = { host: '127.0.0.1', port: cluster.nodes[0]!.port };
       await ready(cluster);
-      redis = { host: '127.0.0.1', port: await freePort() };
-      stopRedis = await startRedis(redis.port);
+      rivals = await Rivals.start();
     });
 
     afterAll(async () => {
-      await stopRedis();
+      await rivals.stop();
       await cluster.stop();
     });
 
@@ -51,7 +48,9 @@ describe.skipIf(!hasEtcd || !hasProgram('redis-server'))(
       it(name, async () => {
         const differences: string[] = [];
         for (const script of scripts.filter(isPossible)) {
-          differences.push(...(await differencesIn(script, 3, redis, gateway, new Set(), OF_ETCD)));
+          differences.push(
+            ...(await rivals.differencesIn(script, gateway, { protocol: 3, differences: OF_ETCD })),
+          );
         }
         expect(differences).toEqual([]);
       });

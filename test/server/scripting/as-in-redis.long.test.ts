@@ -1,19 +1,19 @@
-/** The language and its libraries beside those of a real redis-server. */
+/** The language and its libraries beside those of Redis 8 and Valkey 9. */
+
+import { isDeepStrictEqual } from 'node:util';
 import fc from 'fast-check';
 import { Redis } from 'ioredis';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { ErrorReply, type Reply, SimpleString } from '../../../src/base/resp/reply.js';
+import { ErrorReply, SimpleString } from '../../../src/base/resp/reply.js';
 import { createInterpreter } from '../../../src/server/scripting/interpreter.js';
-import { freePort } from '../../cluster/local/free-ports.js';
-import { hasProgram } from '../../process/cluster.js';
-import { startRedis } from '../../process/redis-comparison/comparison.js';
+import { hasRivals, NEEDS_RIVALS, Rivals } from '../../process/redis-comparison/rivals.js';
 import { TEST_SEED } from '../../seed.js';
 import { evaluate } from './evaluate.js';
 import { SCRIPTS } from './scripts.js';
 
 const interpreter = createInterpreter();
-let redis: Redis;
-let stopRedis: () => Promise<void>;
+let rivals: Rivals;
+let clients: Redis[];
 
 function plain(reply: unknown): unknown {
   if (Array.isArray(reply)) return reply.map(plain);
@@ -23,11 +23,14 @@ function plain(reply: unknown): unknown {
   return reply === null ? null : String(reply);
 }
 
+/** The actual and the expected reply. Where the rivals disagree, that of either is right. */
 async function compare(text: string, values: readonly string[] = []): Promise<[unknown, unknown]> {
   const bytes = values.map((value) => Buffer.from(value, 'latin1'));
-  const expected = await redis.callBuffer('EVAL', text, 0, ...bytes).catch((error: unknown) => error);
-  const actual: Reply = evaluate(interpreter, text, values);
-  return [plain(actual), plain(expected)];
+  const expected = await Promise.all(
+    clients.map((client) => client.callBuffer('EVAL', text, 0, ...bytes).then(plain, plain)),
+  );
+  const actual = plain(evaluate(interpreter, text, values));
+  return [actual, expected.find((reply) => isDeepStrictEqual(reply, actual)) ?? { oneOf: expected }];
 }
 
 async function holdsFor(text: string, inputs: fc.Arbitrary<string[]>): Promise<void> {
@@ -62,16 +65,15 @@ const SHOW = `local function show(v)
   return '{' .. table.concat(parts, ',') .. '}'
 end `;
 
-describe.skipIf(!hasProgram('redis-server'))('beside redis-server (needs redis-server)', () => {
+describe.skipIf(!hasRivals)(`beside Redis and Valkey (${NEEDS_RIVALS})`, () => {
   beforeAll(async () => {
-    const port = await freePort();
-    stopRedis = await startRedis(port);
-    redis = new Redis({ port, host: '127.0.0.1', protocol: 2, stringNumbers: true });
+    rivals = await Rivals.start();
+    clients = rivals.addresses.map((address) => new Redis({ ...address, protocol: 2, stringNumbers: true }));
   });
 
   afterAll(async () => {
-    redis.disconnect();
-    await stopRedis();
+    for (const client of clients) client.disconnect();
+    await rivals.stop();
   });
 
   test('scripts give the replies and errors that they give in Redis', async () => {

@@ -5,13 +5,11 @@ import { Random } from '../../../../src/base/random/random.js';
 import type { Reply } from '../../../../src/base/resp/reply.js';
 import { EtcdClient } from '../../../../src/server/etcd/client/etcd-client.js';
 import type { EtcdEngine } from '../../../../src/server/etcd/etcd-engine.js';
-import { freePort } from '../../../cluster/local/free-ports.js';
-import { hasProgram } from '../../../process/cluster.js';
-import { differencesBetween, startRedis } from '../../../process/redis-comparison/comparison.js';
 import { playAtOnce } from '../../../process/redis-comparison/conversation.js';
 import { TRANSACTIONS } from '../../../process/redis-comparison/random/any-type.js';
 import { FAMILIES } from '../../../process/redis-comparison/random/families.js';
 import { randomScript } from '../../../process/redis-comparison/random/random-script.js';
+import { hasRivals, NEEDS_RIVALS, Rivals } from '../../../process/redis-comparison/rivals.js';
 import { IS_CAMPAIGN, TEST_SEED } from '../../../seed.js';
 import { startHost } from '../../node/clients/harness.js';
 import { Etcd } from '../attached-etcd.js';
@@ -40,37 +38,33 @@ function inTurns(engines: readonly EtcdEngine[], random: Random): EtcdEngine {
 }
 
 describe.skipIf(!hasEtcd)(`collections in small parts (needs etcd; TEST_SEED=${TEST_SEED})`, () => {
-  test.skipIf(!hasProgram('redis-server'))(
-    'two gateways answer like redis-server (needs redis-server)',
-    async () => {
-      const random = new Random(TEST_SEED, 'two gateways');
-      const [etcd, port] = [await Etcd.start(), await freePort()];
-      onTestFinished(await startRedis(port));
-      const gateways = [0, 1].map(() => new RealGateway(etcd, { chunkBytes: 1000 }));
-      const calls = vi.spyOn(EtcdClient.prototype, 'call');
-      onTestFinished(() => calls.mockRestore());
-      const node = await startHost({
-        realEngine: inTurns(
-          gateways.map(({ engine }) => engine),
-          new Random(TEST_SEED, 'turns'),
-        ),
-      });
-      for (const family of [...FAMILIES, TRANSACTIONS]) {
-        for (let round = 0; round < (IS_CAMPAIGN ? 8 : 1); round += 1) {
-          const script = randomScript(family, random, 150);
-          const answers = await playAtOnce(script, { host, port: node.port }, 3);
-          const isDone = (_: unknown, at: number) => !answers[at]?.startsWith('-NOTSUPPORTED');
-          const done = { ...script, lines: script.lines.filter(isDone) };
-          const expected = await playAtOnce(done, { host, port }, 3);
-          expect(
-            differencesBetween(done, expected, answers.filter(isDone), new Set(), family.differences ?? []),
-          ).toEqual([]);
-        }
+  test.skipIf(!hasRivals)(`two gateways answer like Redis and Valkey (${NEEDS_RIVALS})`, async () => {
+    const random = new Random(TEST_SEED, 'two gateways');
+    const [etcd, rivals] = [await Etcd.start(), await Rivals.start()];
+    onTestFinished(() => rivals.stop());
+    const gateways = [0, 1].map(() => new RealGateway(etcd, { chunkBytes: 1000 }));
+    const calls = vi.spyOn(EtcdClient.prototype, 'call');
+    onTestFinished(() => calls.mockRestore());
+    const node = await startHost({
+      realEngine: inTurns(
+        gateways.map(({ engine }) => engine),
+        new Random(TEST_SEED, 'turns'),
+      ),
+    });
+    for (const family of [...FAMILIES, TRANSACTIONS]) {
+      for (let round = 0; round < (IS_CAMPAIGN ? 8 : 1); round += 1) {
+        const script = randomScript(family, random, 150);
+        const found = await rivals.differencesInRandom(
+          script,
+          (agreed) => playAtOnce(agreed, { host, port: node.port }, 3),
+          { protocol: 3, refusal: /^-NOTSUPPORTED/, differences: family.differences },
+        );
+        expect(found).toEqual([]);
       }
-      const fetches = calls.mock.calls.filter(([, request]) =>
-        (request as { key?: string }).key?.startsWith('p/~parts'),
-      );
-      expect(fetches.length).toBeGreaterThan(50);
-    },
-  );
+    }
+    const fetches = calls.mock.calls.filter(([, request]) =>
+      (request as { key?: string }).key?.startsWith('p/~parts'),
+    );
+    expect(fetches.length).toBeGreaterThan(50);
+  });
 });
