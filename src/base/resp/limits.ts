@@ -62,3 +62,8 @@ export const TOO_MANY_ARGUMENTS = new ErrorReply(
 export function valueBytes(length: number): number {
   return Math.min(Math.abs(length) || 0, VALUE_BYTES_MAX);
 }
+
+/** The latest time that a client can give a key. */
+export const EXPIRY_MS_MAX = 2 ** 63;
+/** The same for a field of a hash. As in Redis, it is in the year 4199. */
+export const FIELD_EXPIRY_MS_MAX = 2 ** 46 - 1;

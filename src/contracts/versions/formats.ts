@@ -20,7 +20,8 @@ export const FORMATS = {
   /** Version 3 is only in a log that is synced in the background, until it is closed. */
   durableMark: { version: 3, title: 'durable mark', code: 'DATA_TOO_NEW', magic: 'DRB' },
   snapshot: { version: 1, title: 'snapshot file', code: 'DATA_TOO_NEW', magic: 'CONCSNP' },
-  store: { version: 2, title: 'Raft store', code: 'DATA_TOO_NEW', magic: 'conclave machine ' },
+  /** Version 1 has only strings. Only a store with hash fields that expire has version 3. */
+  store: { version: 3, title: 'Raft store', code: 'DATA_TOO_NEW', magic: 'conclave machine ' },
   /** Only in a cluster with shards. */
   sharedLog: { version: 2, title: 'log of shards', code: 'DATA_TOO_NEW', magic: 'CONCGRP' },
   registers: { version: 1, title: 'Paxos registers', code: 'DATA_TOO_NEW', magic: 'CONCPAX' },

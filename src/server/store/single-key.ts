@@ -17,6 +17,7 @@ import type { SingleCommand } from './command.js';
 import { checkArity, unknownCommand } from './commands/arity.js';
 import { commandTable } from './commands/command-table.js';
 import { Execution } from './commands/execution.js';
+import { sweepKey } from './commands/hashes/fields.js';
 import { internalCommands } from './commands/internal-commands.js';
 import { RECORD_READ } from './commands/internal-reads.js';
 import { NO_MESSAGES } from './commands/publish.js';
@@ -130,6 +131,8 @@ export class SingleKeyMachine {
     execution.nowMs = Math.floor(nowMs);
     const before = state === null ? null : decodeState(state);
     this.key.record = isDue(before?.expiresAtMs ?? null, execution.nowMs) ? null : before;
+    // What a read has found due goes for good, or a node with a slower clock would show it again.
+    sweepKey(execution, '', Number.POSITIVE_INFINITY);
     const reply = this.reply(command);
     const after = this.key.record;
     if (after === before && before !== null) return { state, reply };

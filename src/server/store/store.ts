@@ -52,7 +52,7 @@ import { countedBytes } from './revised-commands.js';
 import { STAGE_KEY } from './rewind/names.js';
 
 /**
- * How many expired keys are removed before an entry is applied. If more are due, they no longer exist for any
+ * How many expired keys and fields are removed before an entry is applied. If more are due, they no longer exist for any
  * command, but still take memory. An entry that only advances the clock leaves time for more.
  */
 const EXPIRED_BY_ENTRY_MAX = 32;
@@ -109,7 +109,7 @@ export class Store {
     return this.clockMs;
   }
 
-  /** When the next key expires, in milliseconds since the epoch; Infinity if no key does. */
+  /** When the next key or field expires, in milliseconds since the epoch; Infinity if none does. */
   get nextExpiryMs(): number {
     return this.keyspace.nextExpiryMs;
   }
@@ -121,6 +121,11 @@ export class Store {
 
   get expiredKeys(): number {
     return this.recorder.expiredKeys;
+  }
+
+  /** It grows whenever keys or fields are removed because they were due. */
+  get expiries(): number {
+    return this.recorder.expiredKeys + this.recorder.sweeps;
   }
 
   /** The memory that all keys and values take. The stage of a rewind is left out, so that it never makes clients' writes fail. */
@@ -263,22 +268,27 @@ export class Store {
   /** The history must be the same whichever way a node applies a SET. */
   private recordIfExpired(database: number, { bytes, length, start }: PlainSet['key']): void {
     const key = Buffer.from(bytes.buffer, bytes.byteOffset + start, length).toString('latin1');
-    if (this.stored.find(database, key) !== null && this.findOld(database, key) === null)
-      this.recorder.add({ kind: 'expire', database, key });
+    const old = this.stored.find(database, key);
+    if (old !== null && this.findOld(database, key) === null) this.recorder.expired(database, key, old);
   }
 
   /** Removes keys that are due by now. Returns true if there are so many that some may be left for later entries. */
   private passTime(timeMs: number, expiredMax: number): boolean {
     if (timeMs > this.clockMs) this.clockMs = Math.floor(timeMs);
     if (!this.keyspace.hasExpired(this.clockMs)) return false;
-    return this.keyspace.expire(this.clockMs, expiredMax) === expiredMax;
+    return this.expire(expiredMax);
+  }
+
+  private expire(countMax: number): boolean {
+    // A hash that loses fields gets the version of the entry that is being applied.
+    this.stored.index = this.appliedIndex + 1;
+    return this.stored.expire(this.clockMs, countMax) === countMax;
   }
 
   /** Keys that have expired but still take memory are removed first, or they would exist again. */
   private *setClockBack(timeMs: number): LongTask<void> {
     if (timeMs >= this.clockMs) return;
-    while (this.keyspace.expire(this.clockMs, EXPIRED_BY_CLOCK_ENTRY_MAX) === EXPIRED_BY_CLOCK_ENTRY_MAX)
-      yield;
+    while (this.expire(EXPIRED_BY_CLOCK_ENTRY_MAX)) yield;
     this.clockMs = Math.floor(timeMs);
   }
 

@@ -7,6 +7,7 @@ import { counterCommands } from './counters.js';
 import { databaseCommands } from './databases.js';
 import type { CommandDescription } from './description.js';
 import { expiryCommands } from './expiry.js';
+import { fieldExpiryCommands } from './field-expiry.js';
 import { hashCommands } from './hashes.js';
 import { hyperLogLogCommands } from './hyperloglog.js';
 import { keyCommands } from './keys.js';
@@ -33,6 +34,7 @@ const ALL: readonly CommandDescription[] = [
   ...databaseCommands,
   ...expiryCommands,
   ...hashCommands,
+  ...fieldExpiryCommands,
   ...hyperLogLogCommands,
   ...keyCommands,
   ...listCommands,

@@ -59,7 +59,7 @@ export interface WriteTraits {
   /** By default the reply proves nothing, and a fault needs a dry run to learn what the write did. */
   readonly proof?: Proof;
   /** Its keyspace event, or null for none. The default is its name in lower case. */
-  readonly event?: string | null | ((words: Words, key: string, isDeleted: boolean) => Words);
+  readonly event?: string | null | ((words: Words, key: string, isDeleted: boolean, nowMs: number) => Words);
   /** The letter of the event in `notify-keyspace-events`. The default follows from the group. */
   readonly eventClass?: string;
   /** It can set a time to live along with the value, which adds the event `expire`. */

@@ -45,6 +45,10 @@ export class PartedRecord extends SingleRecord {
     return this.head.packedBytes;
   }
 
+  override get layout(): number {
+    return this.head.layout;
+  }
+
   override copy(): Collection {
     return this.edit();
   }

@@ -1,6 +1,8 @@
 /** Writes the changes of each log entry to the history while it is applied, and collects them for listeners. */
+
 import type { BinaryString } from '../../../base/resp/reply.js';
 import type { SingleCommand } from '../command.js';
+import { ownExpiry, SweptRecord } from '../commands/hashes/field-times.js';
 import type { ByteRange } from '../keyspace/key-bytes.js';
 import { isCollection, isDue, type KeyRecord } from '../keyspace/key-record.js';
 import { DATABASE_COUNT } from '../keyspace/keyspace.js';
@@ -11,6 +13,8 @@ export class ChangeRecorder implements Recorder {
   /** Null if no one listens. */
   changes: Change[] | null = null;
   expiredKeys = 0;
+  /** How often a hash has lost fields that were due, or has ended with them. */
+  sweeps = 0;
   private cause: SingleCommand | null = null;
   private nowMs = 0;
 
@@ -26,12 +30,17 @@ export class ChangeRecorder implements Recorder {
     const { history } = this;
     this.changes?.push(change);
     if (!('database' in change) || change.database >= DATABASE_COUNT) return;
-    if (change.kind === 'expire') this.expiredKeys += 1;
+    if (change.kind === 'expire') this[change.isByFields ? 'sweeps' : 'expiredKeys'] += 1;
     const key = 'key' in change ? change.key : '';
     const isString = change.kind === 'put' && !isCollection(change.record.encoding);
     history.add(change.kind, change.database, key, isString ? change.record.string : null);
     if (change.kind === 'swap' && change.other !== change.database)
       history.add('swap', change.other, '', null);
+  }
+
+  expired(database: number, key: BinaryString, record: KeyRecord): void {
+    const isByFields = ownExpiry(record) !== record.expiresAtMs;
+    this.add(isByFields ? { kind: 'expire', database, key, isByFields } : { kind: 'expire', database, key });
   }
 
   addBytes(database: number, key: ByteRange, value: ByteRange): boolean {
@@ -48,11 +57,16 @@ export class ChangeRecorder implements Recorder {
   }
 
   replacing(database: number, key: BinaryString, old: KeyRecord | null, record: KeyRecord | null): void {
-    const { cause } = this;
-    const hasExpired = old !== null && isDue(old.expiresAtMs, this.nowMs);
+    if (record instanceof SweptRecord) {
+      this.sweeps += 1;
+      this.add({ kind: 'put', database, key, record, isNew: false, cause: null });
+      return;
+    }
+    const { cause, nowMs } = this;
+    const hasExpired = old !== null && isDue(old.expiresAtMs, nowMs);
     const isNew = old === null || hasExpired;
-    if (hasExpired) this.add({ kind: 'expire', database, key });
-    if (record !== null) this.add({ kind: 'put', database, key, record, isNew, cause });
-    else if (!isNew) this.add({ kind: 'delete', database, key, cause });
+    if (hasExpired) this.expired(database, key, old);
+    if (record !== null) this.add({ kind: 'put', database, key, record, isNew, cause, nowMs });
+    else if (!isNew) this.add({ kind: 'delete', database, key, cause, nowMs });
   }
 }

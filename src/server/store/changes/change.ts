@@ -11,8 +11,10 @@ interface AboutKey {
 }
 
 interface Caused {
-  /** The same object for all changes of one command, also within a transaction. Null on etcd, which does not keep it. */
+  /** The same object for all changes of one command, also within a transaction. Null on etcd, which does not keep it, and for a sweep of fields. */
   readonly cause: SingleCommand | null;
+  /** When the command ran, by the machine's clock. */
+  readonly nowMs?: number;
 }
 
 interface Put extends AboutKey, Caused {
@@ -29,6 +31,8 @@ interface Delete extends AboutKey, Caused {
 /** Reported when the key is removed, which may be a little after it has ceased to exist for commands. */
 interface Expire extends AboutKey {
   readonly kind: 'expire';
+  /** Set for a hash that has ended with its last field. */
+  readonly isByFields?: true;
 }
 
 /** All keys of a database that had any. etcd reports the deletion of each key instead. */
@@ -64,6 +68,8 @@ export interface Commit {
 /** Is told of each change while an entry is applied. */
 export interface Recorder {
   add(change: Change): void;
+  /** A record that is due is about to be removed. */
+  expired(database: number, key: BinaryString, record: KeyRecord): void;
   /** A command is about to replace `old`, which may have expired without being removed. Null is no record. */
   replacing(database: number, key: BinaryString, old: KeyRecord | null, record: KeyRecord | null): void;
   /** A short way to report a string that replaces no expired key. It does nothing and returns false if listeners need more than bytes. */

@@ -3,6 +3,7 @@
 import { describedWrite } from '../../../base/resp/catalog/catalog.js';
 import type { BinaryString } from '../../../base/resp/reply.js';
 import { EVICTION_TIME } from '../../../contracts/faults/redis-rule.js';
+import { SweptRecord } from '../commands/hashes/field-times.js';
 import { isCollection } from '../keyspace/key-record.js';
 import { DATABASE_COUNT } from '../keyspace/keyspace.js';
 import { RewindCommand } from '../rewind/names.js';
@@ -17,6 +18,7 @@ type Write = Extract<Change, { readonly kind: 'put' | 'delete' }>;
 const EXPIRED: readonly KeyEvent[] = [['x', 'expired']];
 const EVICTED: readonly KeyEvent[] = [['e', 'evicted']];
 const DELETED: KeyEvent = ['g', 'del'];
+const FIELDS_EXPIRED: KeyEvent = ['h', 'hexpired'];
 const COLLECTION_CLASSES: Readonly<Record<string, string>> = {
   list: 'l',
   set: 's',
@@ -29,7 +31,8 @@ const COLLECTION_CLASSES: Readonly<Record<string, string>> = {
 export function noticesOf(changes: readonly Change[]): readonly KeyNotice[] {
   return inAnnouncedOrder(changes).flatMap((change) => {
     if (!('key' in change) || change.database >= DATABASE_COUNT) return [];
-    const events = change.kind === 'expire' ? EXPIRED : eventsOf(change);
+    const events =
+      change.kind !== 'expire' ? eventsOf(change) : change.isByFields ? [FIELDS_EXPIRED, DELETED] : EXPIRED;
     return events.map((event): KeyNotice => [change.database, change.key, ...event]);
   });
 }
@@ -46,6 +49,7 @@ function inAnnouncedOrder(changes: readonly Change[]): readonly Change[] {
 }
 
 function eventsOf(change: Write): readonly KeyEvent[] {
+  if (change.kind === 'put' && change.record instanceof SweptRecord) return [FIELDS_EXPIRED];
   const words = change.cause?.arguments ?? [];
   const [name = ''] = words;
   if (name === 'PEXPIREAT' && words[2] === EVICTION_TIME) return EVICTED;
@@ -80,11 +84,11 @@ function rewindEventsOf(change: Write): readonly KeyEvent[] {
   return [...created, ['$', 'set'], ...(expiresAtMs === null ? [] : [['g', 'expire'] as const])];
 }
 
-function namesOf({ cause, key, kind }: Write): readonly string[] {
+function namesOf({ cause, key, kind, nowMs = 0 }: Write): readonly string[] {
   const words = cause?.arguments ?? [];
   const [name = ''] = words;
   const event = describedWrite(name)?.event;
-  if (typeof event === 'function') return event(words, key, kind === 'delete');
+  if (typeof event === 'function') return event(words, key, kind === 'delete', nowMs);
   return event === null ? [] : [event ?? name.toLowerCase()];
 }
 

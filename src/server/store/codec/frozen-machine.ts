@@ -2,7 +2,7 @@
 
 import type { FrozenTable } from '../keyspace/frozen-table.js';
 import { INTERNAL_DATABASE, type Keyspace } from '../keyspace/keyspace.js';
-import { hasOnlyStrings } from './snapshot-format.js';
+import { markFor } from './snapshot-format.js';
 
 export interface FrozenDatabase {
   readonly number: number;
@@ -14,7 +14,7 @@ export interface FrozenDatabase {
 export interface FrozenMachine {
   readonly lastApplied: number;
   readonly timeMs: number;
-  readonly hasOnlyStrings: boolean;
+  readonly snapshotMark: string;
   /** Those that were ever used. */
   readonly databases: readonly FrozenDatabase[];
 }
@@ -38,7 +38,7 @@ export function freeze(
   return {
     lastApplied,
     timeMs,
-    hasOnlyStrings: hasOnlyStrings(keyspace, databases.at(-1)?.number),
+    snapshotMark: markFor(keyspace, databases.at(-1)?.number),
     databases,
   };
 }

@@ -8,14 +8,20 @@
 import { FORMATS, magicOf } from '../../../contracts/versions/formats.js';
 import { INTERNAL_DATABASE, type Keyspace } from '../keyspace/keyspace.js';
 
-export const SNAPSHOT_MARK = magicOf('store');
-/** A store that has only strings keeps the first format, which older nodes can receive during an upgrade. */
-export const STRINGS_SNAPSHOT_MARK = `${FORMATS.store.magic}1`;
+export const SNAPSHOT_MARKS: readonly string[] = [
+  `${FORMATS.store.magic}1`,
+  `${FORMATS.store.magic}2`,
+  magicOf('store'),
+];
 export const END_OF_DATABASES = 255;
 
-/** `lastNumber` is that of the last database in the snapshot. */
-export function hasOnlyStrings(keyspace: Keyspace, lastNumber: number | undefined): boolean {
-  return (
-    lastNumber !== INTERNAL_DATABASE && keyspace.databases.every(({ keys }) => keys.collectionCount === 0)
-  );
+/**
+ * A snapshot has the oldest version that can hold it, so that older nodes can receive it during an upgrade. `lastNumber` is that of its last
+ * database.
+ */
+export function markFor({ databases }: Keyspace, lastNumber: number | undefined): string {
+  if (databases.some(({ keys }) => keys.fields?.size)) return magicOf('store');
+  const hasOnlyStrings =
+    lastNumber !== INTERNAL_DATABASE && databases.every(({ keys }) => keys.collectionCount === 0);
+  return `${FORMATS.store.magic}${hasOnlyStrings ? 1 : 2}`;
 }

@@ -15,7 +15,7 @@ import { isCollection } from '../keyspace/key-record.js';
 import type { NewRecord } from '../keyspace/key-table.js';
 import { INTERNAL_DATABASE, Keyspace } from '../keyspace/keyspace.js';
 import { encodingIn, expiresIn } from './record-head.js';
-import { END_OF_DATABASES, hasOnlyStrings, SNAPSHOT_MARK, STRINGS_SNAPSHOT_MARK } from './snapshot-format.js';
+import { END_OF_DATABASES, markFor, SNAPSHOT_MARKS } from './snapshot-format.js';
 
 export interface RestoredMachine {
   readonly keyspace: Keyspace;
@@ -44,7 +44,7 @@ export class SnapshotLoader {
     const { keyspace, lastApplied, pieces, timeMs } = this;
     if (this.readPart !== null) throw new TruncatedBytesError(pieces.undecodedBytes);
     if (pieces.undecodedBytes > 0) throw new MalformedBytesError('unexpected bytes after the end', 0);
-    if (hasOnlyStrings(keyspace, this.number) !== (this.mark === STRINGS_SNAPSHOT_MARK))
+    if (markFor(keyspace, this.number) !== this.mark)
       throw new MalformedBytesError('the format does not match the content', 0);
     return { keyspace, lastApplied, timeMs };
   }
@@ -56,8 +56,7 @@ export class SnapshotLoader {
 
   private readBeginning(reader: PayloadReader): void {
     const mark = reader.readString();
-    if (mark !== SNAPSHOT_MARK && mark !== STRINGS_SNAPSHOT_MARK)
-      reader.fail('it is not a snapshot of this machine');
+    if (!SNAPSHOT_MARKS.includes(mark)) reader.fail('it is not a snapshot of this machine');
     this.mark = mark;
     this.lastApplied = readWhole(reader);
     this.timeMs = readWhole(reader);

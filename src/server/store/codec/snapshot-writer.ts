@@ -6,7 +6,7 @@ import type { RecordMemory } from '../keyspace/record-memory.js';
 import type { Address } from '../keyspace/slabs.js';
 import { deletionsOf, type FrozenDatabase, type FrozenMachine } from './frozen-machine.js';
 import { recordHead } from './record-head.js';
-import { END_OF_DATABASES, SNAPSHOT_MARK, STRINGS_SNAPSHOT_MARK } from './snapshot-format.js';
+import { END_OF_DATABASES } from './snapshot-format.js';
 
 const SLICE_BYTES = 64 * 1024;
 
@@ -22,7 +22,7 @@ export function* serialise(
   lifetime: SliceLifetime,
 ): Generator<Uint8Array, void, undefined> {
   const output = new OutputBuffer();
-  output.writeString(machine.hasOnlyStrings ? STRINGS_SNAPSHOT_MARK : SNAPSHOT_MARK);
+  output.writeString(machine.snapshotMark);
   output.writeFloat64(machine.lastApplied);
   output.writeFloat64(machine.timeMs);
   try {

@@ -22,6 +22,7 @@ import type { Keyspace } from '../keyspace/keyspace.js';
 import { SingleRecord } from '../keyspace/single-record.js';
 import { StoredKeys } from '../keyspace/stored-keys.js';
 import { refuse } from '../refusal.js';
+import { hasFieldTimes, settleExpiry } from './hashes/field-times.js';
 
 /** A command may take a millisecond without a step of its own, but most take less time than a report of progress. */
 const COMMAND_STEPS = 16;
@@ -149,7 +150,10 @@ export class Execution {
 
   /** Changes the expiry time of a key, whose record is given. */
   expireAt(key: BinaryString, record: KeyRecord, expiresAtMs: number | null): void {
-    this.put(key, record.copy(), expiresAtMs, record.encoding);
+    if (hasFieldTimes(record)) {
+      const hash = record.read().fork();
+      this.put(key, hash, settleExpiry(hash, expiresAtMs), Encoding.Hash);
+    } else this.put(key, record.copy(), expiresAtMs, record.encoding);
   }
 
   /** Returns whether the key existed. */
@@ -159,7 +163,8 @@ export class Execution {
     return true;
   }
 
-  private findOfType(key: BinaryString, encoding: CollectionEncoding): KeyRecord | null {
+  /** Like `find`, but refuses the command if the key holds another type. */
+  findOfType(key: BinaryString, encoding: CollectionEncoding): KeyRecord | null {
     const record = this.find(key);
     return record === null || record.encoding === encoding ? record : refuse(WRONG_TYPE);
   }

@@ -1,9 +1,11 @@
 /** Commands about the expiry of keys. */
+
 import type { expiryCommands } from '../../../base/resp/catalog/expiry.js';
 import { type BinaryString, ErrorReply, type Reply } from '../../../base/resp/reply.js';
 import { upperCase } from '../../../base/resp/upper-case.js';
 import { upToZero } from '../errors.js';
 import type { Execution, Handler, Handlers } from './execution.js';
+import { ownExpiry } from './hashes/field-times.js';
 import { INTEGER_MAX, narrow } from './integers.js';
 import { anyExpiry, type TimeUnit } from './time-arguments.js';
 
@@ -32,7 +34,7 @@ function expiring(command: string, unit: TimeUnit): Handler {
     const expiresAtMs = anyExpiry(time, unit, execution.nowMs, command);
     if (expiresAtMs instanceof ErrorReply) return expiresAtMs;
     const record = execution.find(key);
-    if (record === null || !conditionsHold(conditions, record.expiresAtMs, expiresAtMs)) return 0;
+    if (record === null || !conditionsHold(conditions, ownExpiry(record), expiresAtMs)) return 0;
     execution.expireAt(key, record, expiresAtMs);
     return 1;
   };
@@ -65,7 +67,11 @@ function parseConditions(commandArguments: readonly BinaryString[]): ExpiryCondi
 }
 
 /** A key that does not expire counts as having an infinite expiry time. */
-function conditionsHold(conditions: ExpiryConditions, current: number | null, wanted: number): boolean {
+export function conditionsHold(
+  conditions: ExpiryConditions,
+  current: number | null,
+  wanted: number,
+): boolean {
   if (conditions.nx && current !== null) return false;
   if (conditions.xx && current === null) return false;
   if (conditions.gt && (current === null || wanted <= current)) return false;
@@ -74,7 +80,7 @@ function conditionsHold(conditions: ExpiryConditions, current: number | null, wa
 
 function persist(execution: Execution, [, key = '']: readonly BinaryString[]): Reply {
   const record = execution.find(key);
-  if (record === null || record.expiresAtMs === null) return 0;
+  if (record === null || ownExpiry(record) === null) return 0;
   execution.expireAt(key, record, null);
   return 1;
 }
@@ -83,8 +89,9 @@ function expiryReader(unit: TimeUnit): Handler {
   return (execution, [, key = '']) => {
     const record = execution.find(key);
     if (record === null) return -2;
-    if (record.expiresAtMs === null) return -1;
-    return inUnit(record.expiresAtMs - (unit.fromNow ? execution.nowMs : 0), unit);
+    const expiresAtMs = ownExpiry(record);
+    if (expiresAtMs === null) return -1;
+    return inUnit(expiresAtMs - (unit.fromNow ? execution.nowMs : 0), unit);
   };
 }
 

@@ -5,6 +5,7 @@
 import { type BinaryString, DoubleReply } from '../../../base/resp/reply.js';
 import type { Encoding } from '../keyspace/key-record.js';
 import type { Handler } from './execution.js';
+import { hasDueFields } from './hashes/field-times.js';
 import { atOnce, COUNT_KEYS_IN_SLOT_READ, countKeysInSlot } from './long-handlers.js';
 import { readSupply, SUPPLY_READ } from './supply.js';
 
@@ -17,7 +18,8 @@ export const VERSION_READ = '#VERSION';
 export const EXACT_VERSION = 'EXACT';
 
 /**
- * Used by INFO: the number of keys, how many of them expire, and their average time to live in milliseconds.
+ * Used by INFO: the number of keys, how many of them expire, their average time to live in milliseconds, and how many hashes have
+ * fields that expire.
  */
 export const KEYSPACE_READ = '#KEYSPACE';
 
@@ -26,16 +28,20 @@ export const RECORD_READ = '#RECORD';
 export type RecordReply = [value: BinaryString, expiresAtMs: number | null, encoding: Encoding] | null;
 
 const keyspaceFigures: Handler = ({ database, keyspace, nowMs }) => {
-  const { expiry } = database.keys;
+  const { expiry, fields } = database.keys;
   return [
     keyspace.countAt(database, nowMs),
-    expiry.size - expiry.countDue(nowMs),
+    Math.max(0, expiry.size - expiry.countDue(nowMs) - (fields?.onlyByFieldsCount ?? 0)),
     expiry.averageLeftMs(nowMs),
+    fields?.size ?? 0,
   ];
 };
 
 const version: Handler = (execution, [, key = '', option]) => {
-  const exact = execution.keys.version(execution.databaseNumber, key, execution.nowMs);
+  const current = execution.keys.version(execution.databaseNumber, key, execution.nowMs);
+  const record = Number.isInteger(current) ? null : execution.find(key);
+  // Further fields could become due without a new version. So the watch gets the version from before the first, which never returns.
+  const exact = record !== null && hasDueFields(record, execution.nowMs) ? Math.floor(current) : current;
   return option === EXACT_VERSION ? new DoubleReply(exact) : Math.floor(exact);
 };
 

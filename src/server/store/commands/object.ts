@@ -5,8 +5,9 @@ import { upperCase } from '../../../base/resp/upper-case.js';
 import { SYNTAX_ERROR } from '../errors.js';
 import { Encoding, type KeyRecord } from '../keyspace/key-record.js';
 import { integerArgument } from './arguments.js';
-import { Layout } from './elements/dictionary.js';
+import { isHashed, Layout } from './elements/dictionary.js';
 import type { Execution } from './execution.js';
+import { hasFieldTimes } from './hashes/field-times.js';
 import { parseInteger } from './integers.js';
 import { isSmallSortedSet } from './sorted-sets/members.js';
 
@@ -80,7 +81,7 @@ function referenceCount(record: KeyRecord): number {
 function encodingName(record: KeyRecord): string {
   switch (record.encoding) {
     case Encoding.Hash:
-      return record.read().layout === Layout.Hashed ? 'hashtable' : 'listpack';
+      return isHashed(record.read()) ? 'hashtable' : hasFieldTimes(record) ? 'listpackex' : 'listpack';
     case Encoding.List:
       return 'quicklist';
     case Encoding.Set:

@@ -11,6 +11,7 @@ import type { LongTask } from '../long-task.js';
 import { wrongArity } from './arity.js';
 import { type Comparison, compares, isComparison, newerComparisonIn, valueDigest } from './conditions.js';
 import type { Execution, Handlers } from './execution.js';
+import { ownExpiry } from './hashes/field-times.js';
 import { atOnce, createKeys, setKeys } from './long-handlers.js';
 import { positiveExpiry, TIME_OPTIONS, type TimeUnit } from './time-arguments.js';
 
@@ -74,7 +75,7 @@ function setWithOptions(execution: Execution, commandArguments: readonly BinaryS
   const allowed = conditionHolds(options, old);
   const oldValue = options.returnsOld ? (old?.reply ?? null) : null;
   if (allowed) {
-    if (options.keepsExpiry) expiresAtMs = old?.expiresAtMs ?? null;
+    if (options.keepsExpiry) expiresAtMs = old && ownExpiry(old);
     execution.put(key, value, expiresAtMs);
   }
   if (options.returnsOld) return oldValue;

@@ -9,7 +9,7 @@
  *
  * A key of version v that expires leaves v + 1/2, not the index at which it was removed. So a key that had
  * already expired when it was watched has the same version before and after its removal. Redis does not abort
- * in that case either.
+ * in that case either. A hash also has v + 1/2 while it has fields that are due but not swept.
  */
 import type { BinaryString } from '../../../base/resp/reply.js';
 import { KeyBytes } from './key-bytes.js';
@@ -57,7 +57,7 @@ export class Database {
     const version = this.versionOf(address);
     return isDue(this.keys.memory.expiresAtMs(address), nowMs)
       ? Math.max(deleted, version + EXPIRED)
-      : version;
+      : version + (this.keys.fields?.isDue(key, nowMs) ? EXPIRED : 0);
   }
 
   /** Like `versionAt`, and prepares `renew`. */

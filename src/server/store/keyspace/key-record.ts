@@ -53,8 +53,10 @@ export interface KeyRecord {
   read(): ReadonlyCollection;
   /** Only if the value is a collection. The result may be the stored collection itself: save it after any change. */
   edit(): Collection;
+  /** Only if the value is a collection. It costs less than reading that. */
+  readonly layout: number;
   readonly encoding: Encoding;
-  /** Milliseconds since the epoch; null if the key does not expire. */
+  /** Milliseconds since the epoch; null if the key does not expire. A hash may have it from its last field: see `ownExpiry`. */
   readonly expiresAtMs: number | null;
 }
 

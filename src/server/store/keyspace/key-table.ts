@@ -2,12 +2,17 @@
  * The keys of a database: records in memory outside the JavaScript heap, found by hash and by expiry time. No
  * change visits more than a few records, regardless of their number.
  */
+
+import { latin1Text } from '../../../base/bytes/latin1-text.js';
 import { Collection } from '../collections/collection.js';
+import { hasAppendix } from '../commands/elements/dictionary.js';
+import { nextFieldTime, ownExpiryIn } from '../commands/hashes/field-times.js';
 import { ExpiryHeap } from './expiry-heap.js';
+import { FieldSchedule } from './field-schedule.js';
 import { FrozenTable } from './frozen-table.js';
 import { HashIndex } from './hash-index.js';
 import type { KeyBytes } from './key-bytes.js';
-import { type Encoding, isCollection } from './key-record.js';
+import { Encoding, isCollection } from './key-record.js';
 import {
   LONG_VALUE_BYTES_MIN,
   RecordMemory,
@@ -39,6 +44,8 @@ export interface NewRecord {
 export class KeyTable {
   readonly memory = new RecordMemory();
   readonly expiry = new ExpiryHeap(this.memory);
+  /** Null until a hash has a field that expires. */
+  fields: FieldSchedule | null = null;
   private readonly index = new HashIndex(this.memory);
   /** The number of keys that hold a collection. */
   collectionCount = 0;
@@ -54,6 +61,11 @@ export class KeyTable {
   /** The memory that the keys take, without space that is waiting to be used again. */
   get dataBytes(): number {
     return this.memory.liveBytes + this.size * INDEXED_BYTES;
+  }
+
+  /** When the next key or field is due; Infinity if none ever is. */
+  get nextExpiryMs(): number {
+    return this.fields === null ? this.expiry.nextMs : Math.min(this.expiry.nextMs, this.fields.nextMs);
   }
 
   /** The share of one record in `dataBytes`. */
@@ -76,6 +88,9 @@ export class KeyTable {
     const shape = { hash, keyLength, valueLength: storedLength(value), encoding, expiresAtMs, version };
     const existing = this.find(key);
     if (isCollection(encoding)) this.collectionCount += 1;
+    const timed = encoding === Encoding.Hash ? withFieldTimes(value) : null;
+    if (timed !== null) this.schedule(key, timed, expiresAtMs);
+    else if (existing !== NO_RECORD) this.unschedule(existing);
     if (existing === NO_RECORD) this.insert(key, value, shape);
     else this.replace(existing, key, value, shape);
   }
@@ -88,6 +103,7 @@ export class KeyTable {
 
   remove(address: Address): void {
     this.retire(address);
+    this.unschedule(address);
     if (this.memory.expiresAtMs(address) !== null) this.expiry.remove(address);
     this.index.remove(address);
     this.release(address);
@@ -113,6 +129,20 @@ export class KeyTable {
   /** All records, some at a time, in no certain order. The table must not change meanwhile. */
   unordered(): Iterable<readonly Address[]> {
     return this.index.unordered();
+  }
+
+  private schedule({ bytes, length, start }: KeyBytes, hash: Collection, expiresAtMs: number | null): void {
+    const endsOnlyByFields = expiresAtMs !== null && ownExpiryIn(hash) === null;
+    this.fields ??= new FieldSchedule();
+    this.fields.set(latin1Text(bytes, start, start + length), nextFieldTime(hash), endsOnlyByFields);
+  }
+
+  private unschedule(address: Address): void {
+    const { fields, memory } = this;
+    if (fields === null || fields.size === 0 || memory.encoding(address) !== Encoding.Hash) return;
+    // A large hash changes in place, so only a small one still shows whether it had times.
+    if (memory.largeCollection(address) !== null || hasAppendix({ layout: memory.firstByte(address) }))
+      fields.delete(memory.keyText(address));
   }
 
   private insert(key: KeyBytes, value: RecordValue, shape: RecordShape): void {
@@ -169,6 +199,14 @@ export class KeyTable {
     if (memory.expiresAtMs(moved) !== null) this.expiry.update(moved);
     memory.release(address);
   };
+}
+
+/** Null unless the value of a hash has fields that expire. */
+function withFieldTimes(value: RecordValue): Collection | null {
+  if (value instanceof Collection) return hasAppendix(value) ? value : null;
+  return typeof value === 'string' && hasAppendix({ layout: value.charCodeAt(0) })
+    ? Collection.unpack(value)
+    : null;
 }
 
 /** A large collection is stored as a tree, even if it is given packed. */

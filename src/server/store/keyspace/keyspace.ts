@@ -1,10 +1,12 @@
 /** All databases and the expiry of their keys. Every change to a key is made here. */
+
 import { DATABASE_COUNT } from '../../../base/resp/limits.js';
 import { InvariantError } from '../../../protocols/consensus/invariant.js';
 import type { Recorder } from '../changes/change.js';
 import { Database } from './database.js';
 import { KeyTable } from './key-table.js';
 import { NO_RECORD } from './slabs.js';
+import { StoredRecord } from './stored-record.js';
 
 export { DATABASE_COUNT };
 /** One more database, for replicated state that is not a client's key, such as scripts. Only internal commands change it. */
@@ -21,10 +23,10 @@ export class Keyspace {
   /** A lower bound of `nextExpiryMs`. */
   private noExpiryBeforeMs = Number.NEGATIVE_INFINITY;
 
-  /** When the next key expires, in milliseconds since the epoch; Infinity if no key does. */
+  /** When the next key or field expires, in milliseconds since the epoch; Infinity if none does. */
   get nextExpiryMs(): number {
     let nextMs = Number.POSITIVE_INFINITY;
-    for (const { keys } of this.databases) if (keys.isUsed) nextMs = Math.min(nextMs, keys.expiry.nextMs);
+    for (const { keys } of this.databases) if (keys.isUsed) nextMs = Math.min(nextMs, keys.nextExpiryMs);
     return nextMs;
   }
 
@@ -35,13 +37,13 @@ export class Keyspace {
     return bytes;
   }
 
-  /** Whether a key is due at `nowMs`. Every entry asks, so it looks at the databases only if one may be. */
+  /** Whether a key or a field is due at `nowMs`. Every entry asks, so it looks at the databases only if one may be. */
   hasExpired(nowMs: number): boolean {
     if (this.noExpiryBeforeMs <= nowMs) this.noExpiryBeforeMs = this.nextExpiryMs;
     return this.noExpiryBeforeMs <= nowMs;
   }
 
-  /** Call it when a key gets an expiry time. */
+  /** Call it when a key or a field gets an expiry time. */
   noteExpiry(expiresAtMs: number): void {
     this.noExpiryBeforeMs = Math.min(this.noExpiryBeforeMs, expiresAtMs);
   }
@@ -63,11 +65,12 @@ export class Keyspace {
       const { expiry } = database.keys;
       for (let due = expiry.firstDue(nowMs); due !== NO_RECORD; due = expiry.firstDue(nowMs)) {
         if (count === countMax) return count;
-        this.recorder?.add({
-          kind: 'expire',
-          database: this.databases.indexOf(database),
-          key: database.keys.memory.keyText(due),
-        });
+        const { keys } = database;
+        this.recorder?.expired(
+          this.databases.indexOf(database),
+          keys.memory.keyText(due),
+          new StoredRecord(keys, due),
+        );
         database.removeExpired(due);
         count += 1;
       }

@@ -261,6 +261,11 @@ export class RecordMemory extends Slabs {
     return { bytes: this.bytes(address), start: this.keyStart(address) + this.keyLength(address), length };
   }
 
+  /** Only for a value that is neither long nor empty. */
+  firstByte(address: Address): number {
+    return this.bytes(address)[this.keyStart(address) + this.keyLength(address)] as number;
+  }
+
   /** Part of the value. Empty unless `start` is below `end`, which must not exceed its length. */
   valueText(address: Address, start: number, end: number): BinaryString {
     if (start >= end) return '';

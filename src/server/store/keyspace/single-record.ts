@@ -24,6 +24,10 @@ export class SingleRecord implements KeyRecord {
     return this.content instanceof Collection ? this.content.packedBytes : this.content.length;
   }
 
+  get layout(): number {
+    return this.content instanceof Collection ? this.content.layout : this.value.charCodeAt(0);
+  }
+
   get reply(): BinaryString {
     return this.value;
   }

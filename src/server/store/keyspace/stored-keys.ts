@@ -1,6 +1,7 @@
 /** The keys in a node's own memory. */
 
 import type { BinaryString } from '../../../base/resp/reply.js';
+import { sweepFields } from '../commands/hashes/field-times.js';
 import type { LockListener } from '../locks/lock.js';
 import type { Publication } from '../publication.js';
 import { KeyBytes } from './key-bytes.js';
@@ -33,7 +34,27 @@ export class StoredKeys implements Keys, Databases {
       const { content, encoding, expiresAtMs } = record;
       if (expiresAtMs !== null) this.keyspace.noteExpiry(expiresAtMs);
       target.keys.put(KeyBytes.of(key), { value: content, encoding, expiresAtMs, version: this.index });
+      if (target.keys.fields !== null) this.keyspace.noteExpiry(target.keys.fields.nextMs);
     }
+  }
+
+  /** Removes keys that are due, and then fields, at most `countMax` in all. Returns how many it removed. */
+  expire(nowMs: number, countMax: number): number {
+    let removed = this.keyspace.expire(nowMs, countMax);
+    for (let database = 0; database < DATABASE_COUNT; database += 1) {
+      const { fields } = this.keyspace.database(database).keys;
+      while (fields !== null && fields.nextMs <= nowMs && removed < countMax) {
+        const key = fields.first;
+        const { count, swept } = sweepFields(
+          this.find(database, key) as KeyRecord,
+          nowMs,
+          countMax - removed,
+        );
+        this.put(database, key, swept);
+        removed += count;
+      }
+    }
+    return removed;
   }
 
   version(database: number, key: BinaryString, nowMs: number): number {

@@ -52,6 +52,10 @@ export class StoredRecord implements KeyRecord {
     return this.table.isFrozen(this.address) ? large.fork() : large;
   }
 
+  get layout(): number {
+    return this.large?.layout ?? this.memory.firstByte(this.address);
+  }
+
   get encoding(): Encoding {
     return this.memory.encoding(this.current) as Encoding;
   }

@@ -6,21 +6,23 @@
  * each key of the base must be unchanged, or have a step that decides it. With a conflict nothing is done, and the plan can be given
  * spare copies of the keys in question.
  */
+
 import { countStep } from '../../../base/progress/work-meter.js';
 import { compileNameGlob } from '../../../base/resp/glob.js';
+import { EXPIRY_MS_MAX } from '../../../base/resp/limits.js';
 import type { BinaryString } from '../../../base/resp/reply.js';
 import { Collection } from '../collections/collection.js';
 import type { Execution } from '../commands/execution.js';
+import { hasFieldTimes, shiftTimes } from '../commands/hashes/field-times.js';
 import { KeyBytes } from '../keyspace/key-bytes.js';
 import { type Content, isCollection, isDue } from '../keyspace/key-record.js';
 import { DATABASE_COUNT, type Keyspace } from '../keyspace/keyspace.js';
+import { SingleRecord } from '../keyspace/single-record.js';
 import { NO_RECORD } from '../keyspace/slabs.js';
 import type { LongTask } from '../long-task.js';
 import { type Base, type PlanHeader, RANGE_COUNT, rangeOf, StepKind, StepReader } from './plan.js';
 
 const KEYS_BETWEEN_PAUSES = 512;
-/** The latest time that a client can give a key. */
-const EXPIRY_MS_MAX = 2 ** 63;
 
 export interface Plan extends PlanHeader {
   readonly parts: readonly Buffer[];
@@ -83,7 +85,7 @@ export function* carryOut(execution: Execution, plan: Plan): LongTask<readonly n
   return [];
 }
 
-/** Each key gets the time to live that it had at the point. */
+/** Each key and each field gets the time to live that it had at the point. */
 function takeSteps(execution: Execution, plan: Plan): LongTask<void> {
   const shiftMs = execution.nowMs - plan.pointMs;
   let entries: Collection | null = null;
@@ -102,7 +104,8 @@ function takeSteps(execution: Execution, plan: Plan): LongTask<void> {
       if (record !== null) execution.put(key, record.copy(), expiresAtMs, record.encoding, database);
     } else if (kind !== StepKind.Spare || !isKept(execution, plan, database, keyBytes)) {
       const content = putBytes(execution, step, expiresAtMs) ? null : contentOf(step, entries);
-      if (content !== null) execution.put(step.key, content, expiresAtMs, step.encoding, database);
+      if (content !== null)
+        execution.put(step.key, shifted(content, step, shiftMs), expiresAtMs, step.encoding, database);
     }
     entries = null;
   });
@@ -129,6 +132,14 @@ function contentOf({ encoding, value }: StepReader, entries: Collection | null):
   if (entries === null || entries.size === 0) return value.length > 1 ? value : null;
   entries.layout = value.charCodeAt(0) || 0;
   return entries;
+}
+
+function shifted(content: Content, { encoding }: StepReader, byMs: number): Content {
+  const record = new SingleRecord(content, encoding, null);
+  if (!hasFieldTimes(record)) return content;
+  const hash = record.edit();
+  shiftTimes(hash, byMs);
+  return hash;
 }
 
 function* forEachStep(plan: Plan, visit: (step: StepReader) => void): LongTask<void> {

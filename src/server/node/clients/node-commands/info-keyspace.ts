@@ -15,6 +15,8 @@ interface Figures {
   expires: number;
   /** The sum of the times to live. */
   leftMs: number;
+  /** The hashes with fields that expire. */
+  subexpiry: number;
 }
 
 /**
@@ -32,15 +34,23 @@ export function countKeys(
   groups: readonly Group[],
   done: (totals: readonly Figures[]) => void,
 ): void {
-  const totals = Array.from({ length: DATABASE_COUNT }, () => ({ keys: 0, expires: 0, leftMs: 0 }));
+  const totals = Array.from({ length: DATABASE_COUNT }, () => ({
+    keys: 0,
+    expires: 0,
+    leftMs: 0,
+    subexpiry: 0,
+  }));
   let left = groups.length * DATABASE_COUNT;
   const count = (group: Group): void => {
     for (const [database, total] of totals.entries()) {
       group.read(singleCommand([KEYSPACE_READ], database), 'stale', (reply) => {
-        const [keys = 0, expires = 0, averageMs = 0] = Array.isArray(reply) ? reply.map(Number) : [];
+        const [keys = 0, expires = 0, averageMs = 0, subexpiry = 0] = Array.isArray(reply)
+          ? reply.map(Number)
+          : [];
         total.keys += keys;
         total.expires += expires;
         total.leftMs += expires * averageMs;
+        total.subexpiry += subexpiry;
         left -= 1;
         if (left === 0) done(totals);
       });
@@ -59,7 +69,11 @@ function groupsOf(client: Client): readonly Group[] {
   return coveredShards(client).filter((shard) => topology.reachesReplicaOf(shard));
 }
 
-function fieldsOf({ expires, keys, leftMs }: Figures, database: number): readonly KeyspaceField[] {
+function fieldsOf({ expires, keys, leftMs, subexpiry }: Figures, database: number): readonly KeyspaceField[] {
   const averageMs = expires === 0 ? 0 : Math.round(leftMs / expires);
-  return keys === 0 ? [] : [[`db${database}`, `keys=${keys},expires=${expires},avg_ttl=${averageMs}`]];
+  // Only Raft counts such hashes, so a 0 could be wrong.
+  const hashes = subexpiry === 0 ? '' : `,subexpiry=${subexpiry}`;
+  return keys === 0
+    ? []
+    : [[`db${database}`, `keys=${keys},expires=${expires},avg_ttl=${averageMs}${hashes}`]];
 }

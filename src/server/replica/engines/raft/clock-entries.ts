@@ -12,7 +12,7 @@ export type Expiry = 'done' | 'pending' | 'notLeader';
 export class ClockEntries {
   /** The newest one proposed here. */
   private last = { index: 0, term: 0, timeMs: 0 };
-  /** The count of expired keys, and an index by which it had been reached. */
+  /** The count of expiries, and an index by which it had been reached. */
   private expired = { count: 0, index: 0 };
 
   constructor(private readonly parts: RaftParts) {}
@@ -35,8 +35,8 @@ export class ClockEntries {
   /** Entries were applied. Each removes only some of the keys that are due. */
   applied(): void {
     const { store } = this.parts;
-    if (store.expiredKeys !== this.expired.count)
-      this.expired = { count: store.expiredKeys, index: store.lastApplied };
+    if (store.expiries !== this.expired.count)
+      this.expired = { count: store.expiries, index: store.lastApplied };
     if (store.hasExpiredKeys) this.proposeDue();
   }
 

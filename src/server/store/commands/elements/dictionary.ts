@@ -2,6 +2,9 @@
  * Hashes and sets as collections of names with values; the values of a set are empty. A small one has the order that
  * users see in Redis. A large one is sorted by the hashes of its names, so a cursor stays valid whatever changes. As in
  * Redis, it never returns to a small layout. The layouts and their limits are part of the stored format.
+ *
+ * A hash may have an _appendix_ after its names, for `hashes/field-times.ts`. Its keys are sorted, and greater than that of any name, so
+ * a binary search finds them even if the names are in no order.
  */
 import type { BinaryString } from '../../../../base/resp/reply.js';
 import { Collection, type ReadonlyCollection } from '../../collections/collection.js';
@@ -23,6 +26,35 @@ export const SMALL_SIZE_MAX = 512;
 export const LISTED_BYTES_MAX = 64;
 export const HASH_PREFIX_BYTES = 4;
 
+/** The least key of an appendix. No hash of a name begins with such a byte, and no text in UTF-8 has one. */
+export const APPENDIX = '\xfd';
+/** This bit is added to the layout. */
+const WITH_APPENDIX = 128;
+
+export function hasAppendix({ layout }: { readonly layout: number }): boolean {
+  return layout >= WITH_APPENDIX;
+}
+
+export function isHashed({ layout }: ReadonlyCollection): boolean {
+  return (layout & ~WITH_APPENDIX) === Layout.Hashed;
+}
+
+export function nameCount(dictionary: ReadonlyCollection): number {
+  return hasAppendix(dictionary) ? dictionary.rankOf(APPENDIX) : dictionary.size;
+}
+
+export function addAppendix(dictionary: Collection): void {
+  let fits = true;
+  if (!isHashed(dictionary)) forEachName(dictionary, (name) => (fits = name < APPENDIX));
+  if (!fits) rehash(dictionary);
+  dictionary.layout |= WITH_APPENDIX;
+}
+
+export function removeAppendix(dictionary: Collection): void {
+  dictionary.removeRange(nameCount(dictionary), dictionary.size);
+  dictionary.layout &= ~WITH_APPENDIX;
+}
+
 export function newDictionary(layout: number): Collection {
   const dictionary = new Collection();
   dictionary.layout = layout;
@@ -39,8 +71,13 @@ export function hashPrefix(hash: number): BinaryString {
 }
 
 /** Negative if the name is missing. */
-function findName(dictionary: ReadonlyCollection, name: BinaryString): number {
-  return dictionary.layout === Layout.Hashed ? dictionary.find(hashedKey(name)) : dictionary.indexOf(name);
+export function findName(dictionary: ReadonlyCollection, name: BinaryString): number {
+  if (isHashed(dictionary)) return dictionary.find(hashedKey(name));
+  return looksAppended(dictionary, name) ? -1 : dictionary.indexOf(name);
+}
+
+function looksAppended(dictionary: ReadonlyCollection, name: BinaryString): boolean {
+  return hasAppendix(dictionary) && name >= APPENDIX;
 }
 
 export function hasName(dictionary: ReadonlyCollection | null, name: BinaryString): boolean {
@@ -62,7 +99,7 @@ export function forEachName(
   dictionary: ReadonlyCollection,
   visit: (name: BinaryString, value: BinaryString, rank: number) => unknown,
   start = 0,
-  end: number = dictionary.size,
+  end: number = nameCount(dictionary),
 ): void {
   const skipped = prefixBytes(dictionary);
   dictionary.forEach(start, end, (key, value, rank) => visit(key.slice(skipped), value, rank));
@@ -70,7 +107,7 @@ export function forEachName(
 
 /** Returns whether the name is new. */
 export function setName(dictionary: Collection, name: BinaryString, value: BinaryString): boolean {
-  if (dictionary.layout !== Layout.Hashed) {
+  if (!isHashed(dictionary)) {
     const rank = dictionary.indexOf(name);
     if (staysSmall(dictionary, name, value, rank < 0)) {
       if (rank < 0) dictionary.insertAt(rankForNew(dictionary, name), name, value);
@@ -89,23 +126,23 @@ export function deleteName(dictionary: Collection, name: BinaryString): boolean 
   return rank >= 0;
 }
 
-function prefixBytes({ layout }: ReadonlyCollection): number {
-  return layout === Layout.Hashed ? HASH_PREFIX_BYTES : 0;
+function prefixBytes(dictionary: ReadonlyCollection): number {
+  return isHashed(dictionary) ? HASH_PREFIX_BYTES : 0;
 }
 
 function staysSmall(
-  { layout, size }: Collection,
+  dictionary: Collection,
   name: BinaryString,
   value: BinaryString,
   isNew: boolean,
 ): boolean {
-  if (isNew && size >= SMALL_SIZE_MAX) return false;
-  if (layout === Layout.Integers) return parseInteger(name) !== null;
+  if ((isNew && nameCount(dictionary) >= SMALL_SIZE_MAX) || looksAppended(dictionary, name)) return false;
+  if (dictionary.layout === Layout.Integers) return parseInteger(name) !== null;
   return name.length <= LISTED_BYTES_MAX && value.length <= LISTED_BYTES_MAX;
 }
 
 function rankForNew(dictionary: Collection, name: BinaryString): number {
-  if (dictionary.layout === Layout.Listed) return dictionary.size;
+  if (dictionary.layout !== Layout.Integers) return nameCount(dictionary);
   const integer = parseInteger(name) ?? 0;
   let low = 0;
   for (let high = dictionary.size; low < high; ) {
@@ -118,8 +155,8 @@ function rankForNew(dictionary: Collection, name: BinaryString): number {
 
 function rehash(dictionary: Collection): void {
   const small = dictionary.fork();
-  dictionary.removeRange(0, dictionary.size);
-  dictionary.layout = Layout.Hashed;
+  dictionary.removeRange(0, nameCount(dictionary));
+  dictionary.layout = Layout.Hashed | (dictionary.layout & WITH_APPENDIX);
   forEachName(small, (name, value) => {
     dictionary.set(hashedKey(name), value);
   });

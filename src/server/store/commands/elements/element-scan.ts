@@ -9,7 +9,7 @@ import type { CollectionEncoding } from '../../keyspace/key-record.js';
 import { refuse } from '../../refusal.js';
 import type { Execution } from '../execution.js';
 import { INVALID_CURSOR, PAGE_BYTES_MAX, parseCursor, parseScanOptions } from '../scan.js';
-import { forEachName, hashPrefix, Layout } from './dictionary.js';
+import { forEachName, hashPrefix, isHashed } from './dictionary.js';
 import { ReplyBudget } from './reply-budget.js';
 
 /** `value` is null if the reply has none. Returns false to stop. */
@@ -22,10 +22,12 @@ export interface Scanner {
   isSmall(collection: ReadonlyCollection): boolean;
   /** Visits all of a small collection. In a large one, it starts at `prefix` and follows the order of `hashedKey`. */
   walk(collection: ReadonlyCollection, prefix: BinaryString, visit: ScanVisit): void;
+  /** Tells the elements that have expired. They count as work, like those that do not match. */
+  expiredAt?(collection: ReadonlyCollection, nowMs: number): (name: BinaryString) => boolean;
 }
 
 export function dictionaryScanner(encoding: CollectionEncoding, hasValues: boolean): Scanner {
-  const isSmall = ({ layout }: ReadonlyCollection): boolean => layout !== Layout.Hashed;
+  const isSmall = (dictionary: ReadonlyCollection): boolean => !isHashed(dictionary);
   return {
     encoding,
     isSmall,
@@ -52,6 +54,7 @@ export function scanElements(
   const isSmall = scanner.isSmall(collection);
   const budget = new ReplyBudget(execution);
   const matches = compileNameGlob(options.pattern);
+  const hasExpired = scanner.expiredAt?.(collection, execution.nowMs);
   const found: BinaryString[] = [];
   let seen = 0;
   let bytes = 0;
@@ -67,7 +70,7 @@ export function scanElements(
     seen += 1;
     bytes += name.length + (value?.length ?? 0);
     last = name;
-    if (!matches(name)) return true;
+    if (!matches(name) || hasExpired?.(name)) return true;
     found.push(budget.take(name));
     if (value !== null) found.push(budget.take(value));
     return true;

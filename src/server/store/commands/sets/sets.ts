@@ -7,7 +7,6 @@ import { SYNTAX_ERROR } from '../../errors.js';
 import { Encoding } from '../../keyspace/key-record.js';
 import type { LongTask } from '../../long-task.js';
 import { countArgument } from '../arguments.js';
-import { deletingNames } from '../elements/deleting-names.js';
 import { deleteName, hasName, Layout, nameAt, newDictionary, setName } from '../elements/dictionary.js';
 import { dictionaryScanner, scanElements } from '../elements/element-scan.js';
 import { ReplyBudget } from '../elements/reply-budget.js';
@@ -31,7 +30,7 @@ export const setHandlers: Handlers<typeof setCommands> = {
   SMOVE: smove,
   SPOP: spop,
   SRANDMEMBER: srandmember,
-  SREM: deletingNames(Encoding.Set),
+  SREM: atOnce(srem),
   SSCAN: (execution, commandArguments) => scanElements(execution, commandArguments, SCANNER),
   SUNION: listing(union),
   SUNIONSTORE: storing(union),
@@ -41,6 +40,19 @@ const SCANNER = dictionaryScanner(Encoding.Set, false);
 
 function editOrCreate(execution: Execution, key: BinaryString): Collection {
   return execution.edit(key, Encoding.Set) ?? newDictionary(Layout.Integers);
+}
+
+function* srem(execution: Execution, commandArguments: readonly BinaryString[]): LongTask<number> {
+  const key = commandArguments[1] ?? '';
+  const set = execution.edit(key, Encoding.Set);
+  if (set === null) return 0;
+  const { size } = set;
+  for (let at = 2; at < commandArguments.length; at += 1) {
+    deleteName(set, commandArguments[at] ?? '');
+    if (at % SLICE_ARGUMENTS === 0) yield;
+  }
+  if (set.size < size) execution.save(key, Encoding.Set, set);
+  return size - set.size;
 }
 
 function* sadd(execution: Execution, commandArguments: readonly BinaryString[]): LongTask<Reply> {

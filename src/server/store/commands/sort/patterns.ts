@@ -4,9 +4,9 @@ import { hasHashTag, keySlot } from '../../../../base/resp/key-slot.js';
 import { type BinaryString, ErrorReply } from '../../../../base/resp/reply.js';
 import { upToZero } from '../../errors.js';
 import { Encoding, isCollection } from '../../keyspace/key-record.js';
-import { valueOfName } from '../elements/dictionary.js';
 import type { WorkBudget } from '../elements/work-budget.js';
 import type { Execution } from '../execution.js';
+import { Fields } from '../hashes/fields.js';
 
 /** Returns null if the key or the field is missing, or the key has another type. */
 export type Lookup = (element: BinaryString) => BinaryString | null;
@@ -29,7 +29,9 @@ export function lookupFor(execution: Execution, pattern: BinaryString, budget: W
     const record = execution.find(budget.take(prefix + element + suffix));
     if (record === null) return null;
     if (field === null) return isCollection(record.encoding) ? null : record.value;
-    return record.encoding === Encoding.Hash ? valueOfName(record.read(), budget.take(field)) : null;
+    return record.encoding === Encoding.Hash
+      ? new Fields(record.read(), execution.nowMs).get(budget.take(field))
+      : null;
   };
 }
 
