@@ -13,7 +13,7 @@ export const MEMORY_PER_LOG_BYTE = 4;
 const EXPANDING: ReadonlySet<string> = new Set(COMMAND_NAMES.filter((name) => describedWrite(name)?.growth));
 
 /** A transaction is searched for these. Names with a common part share one search. */
-const NAME_PARTS = [...new Set([...EXPANDING].map((name) => /BIT|PF|STORE/.exec(name)?.[0] ?? name))];
+const NAME_PARTS = [...new Set([...EXPANDING].map((name) => /BIT|GEO|PF|STORE/.exec(name)?.[0] ?? name))];
 
 /** Whether Redis rejects the command when its memory is full. */
 export function mayGrow(command: StoredCommand): boolean {

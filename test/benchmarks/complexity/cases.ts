@@ -17,6 +17,7 @@ const CONSTANT = `
   SETBIT string % 1 | SETBIT new %00 1 | GETBIT string % | BITCOUNT string -9 -1 | BITPOS string 1 -9 -1
   BITPOS string 1 | BITFIELD string INCRBY u8 % 1 | BITFIELD_RO string GET u8 %
   SET string v | SETEX string 9 v | PSETEX string 9 v | SETNX string v | DELEX string IFEQ v | GET key%
+  MSETEX 2 string v new v EX 9 | MSETEX 1 new v NX
   INCR new | INCRBY new 2 | INCRBYFLOAT new 0.5 | DECR new | DECRBY new 2
   PFADD counter new | PFCOUNT counter | PFCOUNT counter new | PFMERGE new counter | PFDEBUG ENCODING counter
   DBSIZE | RANDOMKEY | SCAN 0 | PUBLISH channel message | SPUBLISH channel message | FUNCTION FLUSH
@@ -38,6 +39,10 @@ const CONSTANT = `
   ZREMRANGEBYRANK zset % % | ZREMRANGEBYSCORE zset % % | ZREMRANGEBYLEX words [m% [m%
   ZADD new 1 m1; ZINTER 2 zset new | ZADD new 1 m1; ZINTER 2 set new | ZADD new 1 m1; ZDIFF 2 new zset
   ZINTERCARD 2 zset words LIMIT 5
+  GEOADD zset 13 52 new | GEODIST zset m1 m% | GEOHASH zset m% | GEOPOS zset m%
+  GEOSEARCH zset FROMMEMBER m% BYRADIUS 9 km COUNT 9 | GEOSEARCHSTORE new words FROMMEMBER m% BYBOX 9 9 km COUNT 9
+  GEORADIUS zset -180 -85 99 km COUNT 9 ANY STORE new | GEORADIUS_RO zset 0 0 9 km
+  GEORADIUSBYMEMBER zset m% 0.1 m STOREDIST new | GEORADIUSBYMEMBER_RO zset m% 0.1 m
   XADD stream * f v | XADD stream MINID 2 * f v | XADD stream MAXLEN ~ % LIMIT 100 * f v | XTRIM stream MINID 5
   XDEL stream % | XLEN stream | XSETID stream 9999999 | XRANGE stream % + COUNT 9 | XREVRANGE stream % - COUNT 9
   XREAD COUNT 9 STREAMS stream % | XREADGROUP GROUP fresh c COUNT 9 STREAMS stream >
@@ -69,6 +74,7 @@ const LINEAR = `
   ZADD new <# m#> | ZREM zset <m#> | ZRANGE zset 0 -1 WITHSCORES | ZPOPMIN zset % | ZREMRANGEBYRANK zset 0 %
   ZRANDMEMBER zset % | ZUNION 2 zset set | ZINTER 2 zset words | ZDIFF 2 zset words | ZUNIONSTORE new 2 zset words
   ZINTERSTORE new 2 zset words | ZDIFFSTORE new 2 zset new
+  GEOADD new <1.# 2.# m#> | GEOSEARCH zset FROMMEMBER m% BYRADIUS 9 km ASC
   XRANGE stream - + | XTRIM stream MAXLEN % | XDEL stream <#> | XACK stream busy <#> | XCLAIM stream busy other 0 <#>
   XREADGROUP GROUP fresh c STREAMS stream > | XGROUP DELCONSUMER stream busy c | XGROUP DESTROY stream busy`;
 

@@ -8,6 +8,7 @@ import { databaseCommands } from './databases.js';
 import type { CommandDescription } from './description.js';
 import { expiryCommands } from './expiry.js';
 import { fieldExpiryCommands } from './field-expiry.js';
+import { geoCommands } from './geo.js';
 import { hashCommands } from './hashes.js';
 import { hyperLogLogCommands } from './hyperloglog.js';
 import { keyCommands } from './keys.js';
@@ -24,7 +25,7 @@ import { sortedSetRangeCommands } from './sorted-set-ranges.js';
 import { sortedSetCommands } from './sorted-sets.js';
 import { streamCommands } from './streams.js';
 import { stringCommands } from './strings.js';
-import type { WriteTraits } from './traits.js';
+import type { Words, WriteTraits } from './traits.js';
 import { transactionCommands } from './transactions.js';
 
 const ALL: readonly CommandDescription[] = [
@@ -33,6 +34,7 @@ const ALL: readonly CommandDescription[] = [
   ...counterCommands,
   ...databaseCommands,
   ...expiryCommands,
+  ...geoCommands,
   ...hashCommands,
   ...fieldExpiryCommands,
   ...hyperLogLogCommands,
@@ -77,6 +79,12 @@ export function describedCommand(name: string): CommandDescription | undefined {
 export function describedWrite(name: string): (CommandDescription & WriteTraits) | undefined {
   const command = byName.get(name);
   return command?.kind === 'write' ? command : undefined;
+}
+
+/** Gives a write that only reads, such as SORT without STORE, the name of its read-only form. Any other command is returned as it is. */
+export function asReadIfPossible(words: Words): Words {
+  const name = words[0] ?? '';
+  return describedWrite(name)?.onlyReads?.(words) ? words.with(0, `${name}_RO`) : words;
 }
 
 /** The syntax of a command's arguments; undefined if there is no such command. */

@@ -23,7 +23,13 @@ export interface KeyRange {
 
 type KeyPlace =
   | ({ readonly type: 'range' } & KeyRange)
-  | { readonly type: 'counted'; readonly position: number }
+  | { readonly type: 'counted'; readonly position: number; readonly step: number }
+  | {
+      readonly type: 'keyword';
+      readonly keyword: string;
+      readonly earliest: number;
+      readonly find: (words: Words) => Words;
+    }
   | { readonly type: 'streams'; readonly earliest: number }
   | { readonly type: 'unknown'; readonly find: (words: Words) => Words };
 
@@ -48,8 +54,18 @@ export function keysFrom(
 }
 
 /** Keys that follow their number, which is at `position`. */
-export function countedKeys(position: number, use: KeyUse): KeySpecification {
-  return { type: 'counted', position, use };
+export function countedKeys(position: number, use: KeyUse, step = 1): KeySpecification {
+  return { type: 'counted', position, step, use };
+}
+
+/** An optional key after `keyword`, which is at `earliest` or later. `find` tells the keyword from a value that is spelled like it. */
+export function keyAfter(
+  keyword: string,
+  earliest: number,
+  use: KeyUse,
+  find: (words: Words) => Words,
+): KeySpecification {
+  return { type: 'keyword', keyword, earliest, find, use };
 }
 
 /** The first half of the arguments after STREAMS, which is at `earliest` or later. */
@@ -65,21 +81,25 @@ export function searchedKeys(use: KeyUse, find: (words: Words) => Words = () => 
 /** Empty if the arguments are too malformed to tell. */
 export function findKeys(specification: KeySpecification, words: Words): Words {
   switch (specification.type) {
-    case 'range': {
-      const { first, last, step } = specification;
-      const range = words.slice(first, last < 0 ? words.length + last + 1 : last + 1);
-      return step === 1 ? range : range.filter((_, at) => at % step === 0);
-    }
+    case 'range':
+      return wordsIn(words, specification);
     case 'counted': {
       const first = specification.position + 1;
-      const end = first + Number.parseInt(words[first - 1] ?? '', 10);
-      return end > first && end <= words.length ? words.slice(first, end) : [];
+      const { step } = specification;
+      const last = first + step * (Number.parseInt(words[first - 1] ?? '', 10) - 1);
+      return last >= first && last < words.length ? wordsIn(words, { first, last, step }) : [];
     }
     case 'streams':
       return findStreams(words);
+    case 'keyword':
     case 'unknown':
       return specification.find(words);
   }
+}
+
+function wordsIn(words: Words, { first, last, step }: KeyRange): Words {
+  const range = words.slice(first, last < 0 ? words.length + last + 1 : last + 1);
+  return step === 1 ? range : range.filter((_, at) => at % step === 0);
 }
 
 /** A group or a consumer may be named STREAMS too. */

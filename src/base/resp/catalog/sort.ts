@@ -30,6 +30,7 @@ export const sortCommands = inGroup(SORTING, [
     eventClass: 'l',
     growth: () => Number.POSITIVE_INFINITY,
     isLong: true,
+    onlyReads: (words) => sortOptionsIn(words).every(([option]) => option !== 'STORE'),
   },
   {
     name: 'SORT_RO',

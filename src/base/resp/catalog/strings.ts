@@ -1,7 +1,7 @@
 /** Commands that read, write and replace whole values. */
 import { upperCase } from '../upper-case.js';
-import { COMMON_COMMANDS_VERSION, inGroup } from './description.js';
-import { type KeyUse, keyAt, keysFrom } from './key-specification.js';
+import { COMMON_COMMANDS_VERSION, inGroup, NEWER_REDIS_VERSION } from './description.js';
+import { countedKeys, type KeyUse, keyAt, keysFrom } from './key-specification.js';
 
 export const stringCommands = inGroup({ group: 'string' }, [
   {
@@ -105,6 +105,23 @@ export const stringCommands = inGroup({ group: 'string' }, [
     proof: 'always-writes',
     event: 'set',
     choosesKeys: false,
+  },
+  {
+    name: 'MSETEX',
+    kind: 'write',
+    arity: -4,
+    flags: ['denyoom'],
+    keys: [countedKeys(1, 'OW update', 2)],
+    tips: ['request_policy:multi_shard', 'response_policy:all_succeeded'],
+    syntax: 'numkeys key value … [NX|XX] [EX seconds|PX milliseconds|EXAT unix-time|PXAT unix-time|KEEPTTL]',
+    since: '8.4.0',
+    clusterVersion: NEWER_REDIS_VERSION,
+    summary: 'Writes several values atomically, with one time to live',
+    effect: 'replaces',
+    optionsIn: (words) => words.slice(2 + 2 * Number(words[1])),
+    proof: 'counts-writes',
+    event: 'set',
+    setsExpiry: true,
   },
   {
     name: 'MSETNX',

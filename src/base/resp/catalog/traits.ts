@@ -68,6 +68,8 @@ export interface WriteTraits {
   readonly growth?: (words: Words) => number;
   /** Its time depends on the data, not on its arguments, so its handler must pause. */
   readonly isLong?: true;
+  /** Whether a call stores nothing, so that it can run as the read whose name adds `_RO`. */
+  readonly onlyReads?: (words: Words) => boolean;
   /** Whether the data may decide which keys it uses. That is the default if it names several. */
   readonly choosesKeys?: boolean;
 }

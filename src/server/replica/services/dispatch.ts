@@ -2,6 +2,7 @@
  * Decides what the engine does with the words of a client: a read, a write, a blocking command, a lock or a transaction. The sessions of a
  * node and the simulator both use it. Words have their name in upper case and have passed the checks of the catalog.
  */
+import { asReadIfPossible } from '../../../base/resp/catalog/catalog.js';
 import { choosesKeys, coversDatabases } from '../../../base/resp/catalog/command-keys.js';
 import { isScriptCommand } from '../../../base/resp/catalog/scripts.js';
 import type { CommandSpecification } from '../../../base/resp/catalog/specification.js';
@@ -10,7 +11,6 @@ import type { Consistency } from '../../../contracts/report/engines.js';
 import type { SingleCommand, TransactionCommand, WatchedKey } from '../../store/command.js';
 import { commandTable } from '../../store/commands/command-table.js';
 import { databaseNumberOf } from '../../store/commands/databases.js';
-import { asReadIfPossible } from '../../store/commands/sort/sort.js';
 import { FENCE_CHECK } from '../../store/locks/handlers.js';
 import { commandFor } from '../../store/revised-commands.js';
 import type { Answer, Engine } from '../contract/engine.js';
@@ -98,7 +98,8 @@ export class Dispatcher {
     command: SingleCommand,
     consistency: Consistency,
   ): ReadRequest | WriteRequest | BlockingRequest {
-    const route = sent.specification.name === 'SORT' ? (routeOf(command.arguments[0] ?? '') ?? sent) : sent;
+    const name = command.arguments[0] ?? '';
+    const route = name === sent.specification.name ? sent : (routeOf(name) ?? sent);
     const wait = route.mayBlock ? waitOf(command) : null;
     if (wait !== null) return { type: 'blocking', wait };
     if (route.isWrite)

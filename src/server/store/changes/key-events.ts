@@ -24,6 +24,7 @@ const COLLECTION_CLASSES: Readonly<Record<string, string>> = {
   set: 's',
   hash: 'h',
   'sorted-set': 'z',
+  geo: 'z',
   stream: 't',
 };
 

@@ -9,6 +9,7 @@ import { databaseCommands } from '../../../base/resp/catalog/databases.js';
 import type { MachineCommandDescription } from '../../../base/resp/catalog/description.js';
 import { expiryCommands } from '../../../base/resp/catalog/expiry.js';
 import { fieldExpiryCommands } from '../../../base/resp/catalog/field-expiry.js';
+import { geoCommands } from '../../../base/resp/catalog/geo.js';
 import { hashCommands } from '../../../base/resp/catalog/hashes.js';
 import { hyperLogLogCommands } from '../../../base/resp/catalog/hyperloglog.js';
 import { keyCommands } from '../../../base/resp/catalog/keys.js';
@@ -35,6 +36,7 @@ import { counterHandlers } from './counters.js';
 import { databaseHandlers } from './databases.js';
 import type { Handler } from './execution.js';
 import { expiryHandlers } from './expiry.js';
+import { geoHandlers } from './geo/geo.js';
 import { fieldExpiryHandlers } from './hashes/field-expiry.js';
 import { hashHandlers } from './hashes/hashes.js';
 import { hyperLogLogHandlers } from './hyperloglog/hyperloglog.js';
@@ -69,6 +71,7 @@ export const commandTable: ReadonlyMap<string, StoreCommand> = new Map(
     ...define(databaseCommands, databaseHandlers),
     ...define(expiryCommands, expiryHandlers),
     ...define(fieldExpiryCommands, fieldExpiryHandlers),
+    ...define(geoCommands, geoHandlers),
     ...define(hashCommands, hashHandlers),
     ...define(hyperLogLogCommands, hyperLogLogHandlers),
     ...define(keyCommands, keyHandlers),

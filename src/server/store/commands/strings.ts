@@ -8,8 +8,10 @@ import { upperCase } from '../../../base/resp/upper-case.js';
 import { REPLY_TOO_LONG, SYNTAX_ERROR } from '../errors.js';
 import { isCollection, type KeyRecord } from '../keyspace/key-record.js';
 import type { LongTask } from '../long-task.js';
+import { countArgument } from './arguments.js';
 import { wrongArity } from './arity.js';
 import { type Comparison, compares, isComparison, newerComparisonIn, valueDigest } from './conditions.js';
+import { countInSlices, inSlices } from './elements/slices.js';
 import type { Execution, Handlers } from './execution.js';
 import { ownExpiry } from './hashes/field-times.js';
 import { atOnce, createKeys, setKeys } from './long-handlers.js';
@@ -24,6 +26,7 @@ export const stringHandlers: Handlers<typeof stringCommands> = {
   GETSET: getset,
   MGET: mget,
   MSET: atOnce(setKeys),
+  MSETEX: atOnce(msetex),
   MSETNX: atOnce(createKeys),
   PSETEX: psetex,
   SET: set,
@@ -33,6 +36,8 @@ export const stringHandlers: Handlers<typeof stringCommands> = {
 
 const NOT_A_STRING = new ErrorReply('ERR Key should be of string type if conditions are specified');
 const BAD_CONDITION = new ErrorReply('ERR Invalid condition. Use IFEQ, IFNE, IFDEQ, or IFDNE');
+const BAD_KEY_COUNT = new ErrorReply('ERR invalid numkeys value');
+const TOO_FEW_PAIRS = new ErrorReply('ERR wrong number of key-value pairs');
 
 const SECONDS_FROM_NOW: TimeUnit = { inSeconds: true, fromNow: true };
 const MILLISECONDS_FROM_NOW: TimeUnit = { inSeconds: false, fromNow: true };
@@ -61,7 +66,7 @@ interface SetOptions {
 
 function setWithOptions(execution: Execution, commandArguments: readonly BinaryString[]): Reply {
   const [, key = '', value = ''] = commandArguments;
-  const options = parseSetOptions(commandArguments);
+  const options = parseSetOptions(commandArguments, 3);
   if (options === null) return SYNTAX_ERROR;
   if (!execution.isRevised && newerComparisonIn(commandArguments) !== null) return SYNTAX_ERROR;
   let expiresAtMs: number | null = null;
@@ -82,7 +87,29 @@ function setWithOptions(execution: Execution, commandArguments: readonly BinaryS
   return allowed ? OK : null;
 }
 
-function parseSetOptions(commandArguments: readonly BinaryString[]): SetOptions | null {
+function* msetex(execution: Execution, words: readonly BinaryString[]): LongTask<Reply> {
+  const count = countArgument(words[1], BAD_KEY_COUNT, 1);
+  const firstOption = 2 + 2 * count;
+  if (firstOption > words.length) return count < 2 ** 31 ? TOO_FEW_PAIRS : BAD_KEY_COUNT;
+  const options = parseSetOptions(words, firstOption);
+  if (options === null || options.returnsOld || options.comparison !== null) return SYNTAX_ERROR;
+  const { existence, keepsExpiry, time, timeUnit } = options;
+  const expiresAtMs = timeUnit === null ? null : positiveExpiry(time, timeUnit, execution.nowMs, 'msetex');
+  if (expiresAtMs instanceof ErrorReply) return expiresAtMs;
+  const keys = Array.from({ length: count }, (_, at) => words[2 + 2 * at] ?? '');
+  const isAllowed = (key: BinaryString): boolean => conditionHolds(options, execution.find(key));
+  if (existence !== null && (yield* countInSlices(keys, isAllowed)) < count) return 0;
+  yield* inSlices(count, (from, to) => {
+    for (let at = from; at < to; at += 1) {
+      const key = keys[at] ?? '';
+      const old = keepsExpiry ? execution.find(key) : null;
+      execution.put(key, words[3 + 2 * at] ?? '', old === null ? expiresAtMs : ownExpiry(old));
+    }
+  });
+  return 1;
+}
+
+function parseSetOptions(commandArguments: readonly BinaryString[], first: number): SetOptions | null {
   const options: SetOptions = {
     existence: null,
     comparison: null,
@@ -92,7 +119,7 @@ function parseSetOptions(commandArguments: readonly BinaryString[]): SetOptions 
     timeUnit: null,
     time: '',
   };
-  for (let at = 3; at < commandArguments.length; ) {
+  for (let at = first; at < commandArguments.length; ) {
     const taken = takeSetOption(options, commandArguments, at);
     if (taken === 0) return null;
     at += taken;

@@ -43,6 +43,8 @@ export const STRINGS: Family = {
     'GET|GETDEL|STRLEN|TYPE <key>',
     '! GETEX <key> [ PXAT <timeMs> ]',
     'GETSET|SETNX|APPEND <key> <value>',
+    'MSETEX 1 <key> <value> [ NX|xx ] [ KEEPTTL ]',
+    '! MSETEX 2 <key> <value> <key> <value> [ NX|XX ] EXAT 0|4000000000|4000000001 [ [ KEEPTTL|GET ] ] ; EXPIRETIME <key>',
     'MSET|MSETNX <key> <value> [ <key> <value> ]',
     'MGET|EXISTS|TOUCH|UNLINK <key> [ <key> ]',
     'INCR|DECR <key>',

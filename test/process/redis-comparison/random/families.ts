@@ -2,6 +2,7 @@
 
 import { BITS, HASHES, LISTS, SETS } from './basic-types.js';
 import { HYPERLOGLOGS, SORTING, trimming } from './derived-types.js';
+import { PLACES } from './places.js';
 import type { Family } from './random-script.js';
 import { SORTED_SETS, STREAMS } from './sorted-types.js';
 
@@ -10,6 +11,7 @@ export const FAMILIES: readonly Family[] = [
   HASHES,
   HYPERLOGLOGS,
   LISTS,
+  PLACES,
   SETS,
   SORTED_SETS,
   SORTING,

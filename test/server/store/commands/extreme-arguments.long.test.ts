@@ -26,6 +26,7 @@ const VERSION = FORMATS.clusterVersion.version;
 
 /** Of each type, a packed key and a tree. */
 const KEYS: Readonly<Record<string, readonly string[]>> = {
+  geo: ['z', 'Z'],
   hash: ['h', 'H'],
   hyperloglog: ['p', 'missing', 'text'],
   list: ['l', 'L'],

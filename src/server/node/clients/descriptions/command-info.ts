@@ -54,7 +54,12 @@ function searchSteps(specification: KeySpecification): readonly [Reply, Reply] {
     case 'counted':
       return [
         searchStep('index', { index: specification.position }),
-        searchStep('keynum', { keynumidx: 0, firstkey: 1, keystep: 1 }),
+        searchStep('keynum', { keynumidx: 0, firstkey: 1, keystep: specification.step }),
+      ];
+    case 'keyword':
+      return [
+        searchStep('keyword', { keyword: specification.keyword, startfrom: specification.earliest }),
+        searchStep('range', { lastkey: 0, keystep: 1, limit: 0 }),
       ];
     case 'streams':
       return [

@@ -1,7 +1,9 @@
 /** Counts and notes what applications send, while a tool asks for it; see `contracts/recording/recording.ts`. */
+
 import { createHash } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { describedWrite } from '../../../../base/resp/catalog/catalog.js';
 import type { BinaryString, Reply } from '../../../../base/resp/reply.js';
 import { replyText } from '../../../../base/resp/reply-text.js';
 import {
@@ -202,8 +204,8 @@ function writes(command: SentCommand): boolean {
 }
 
 function setsExpiry({ specification: { name }, words }: SentCommand): boolean {
-  if (name === 'SET' || name === 'GETEX') {
-    const options = words.slice(name === 'SET' ? 3 : 2);
+  if (name === 'SET' || name === 'MSETEX' || name === 'GETEX') {
+    const options = describedWrite(name)?.optionsIn?.(words) ?? words.slice(2);
     // The word after a comparison such as IFEQ is a value.
     return options.some(
       (word, at) => /^[EP]X(AT)?$/i.test(word) && !/^IFD?(EQ|NE)$/i.test(options[at - 1] ?? ''),

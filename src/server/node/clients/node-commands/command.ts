@@ -103,7 +103,7 @@ function getKeys(
   if (checkArity(command, words) !== null)
     return new ErrorReply('ERR Invalid number of arguments specified for command');
   const found = specifications.map((each) => ({ ...each, keys: findKeys(each, words) }));
-  if (found.some(({ keys, type }) => keys.length === 0 && type !== 'unknown')) {
+  if (found.some(({ keys, type }) => keys.length === 0 && type !== 'unknown' && type !== 'keyword')) {
     return called.flags.includes('no_mandatory_keys')
       ? []
       : new ErrorReply('ERR Invalid arguments specified for command');

@@ -1,6 +1,6 @@
 /** `redis.call` during one run of a script: which commands it may use, and how they run. */
 
-import { describedCommand } from '../../../../base/resp/catalog/catalog.js';
+import { asReadIfPossible, describedCommand } from '../../../../base/resp/catalog/catalog.js';
 import { calledIn } from '../../../../base/resp/catalog/specification.js';
 import {
   REQUEST_ARGUMENTS_MAX,
@@ -26,7 +26,6 @@ import { checkSizes, checkVersion } from '../command-checks.js';
 import { commandTable, type StoreCommand } from '../command-table.js';
 import { databaseNumberOf } from '../databases.js';
 import type { Execution, Handler } from '../execution.js';
-import { asReadIfPossible } from '../sort/sort.js';
 import type { Effects } from './effects.js';
 import { type Invocation, ScriptAborted } from './interpreter.js';
 import type { ScriptSlots } from './script-slots.js';

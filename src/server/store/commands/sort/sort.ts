@@ -49,12 +49,6 @@ interface Item {
   readonly text: BinaryString;
 }
 
-/** SORT without STORE changes nothing, so it can run as SORT_RO. Any other command is returned as it is. */
-export function asReadIfPossible(words: readonly BinaryString[]): readonly BinaryString[] {
-  if (words[0] !== 'SORT' || sortOptionsIn(words).some(([option]) => option === 'STORE')) return words;
-  return words.with(0, 'SORT_RO');
-}
-
 /** With patterns, it reads keys after pauses, so nothing else may use the store until it ends: see `needsStoreAlone`. */
 function* sort(execution: Execution, words: readonly BinaryString[]): LongTask<Reply> {
   const options = parseOptions(words);

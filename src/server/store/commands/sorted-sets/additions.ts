@@ -29,15 +29,15 @@ const INCR = 32;
 const OPTIONS: ReadonlyMap<string, number> = new Map(Object.entries({ NX, XX, GT, LT, CH, INCR }));
 const LAST_DIGIT = 57;
 
-export const zadd: Handler = atOnce((execution, commandArguments) => add(execution, commandArguments, 0));
+export const zadd: Handler = atOnce(addMembers);
 export const zincrby: Handler = atOnce((execution, commandArguments) =>
-  add(execution, commandArguments, INCR),
+  addMembers(execution, commandArguments, INCR),
 );
 
-function* add(
+export function* addMembers(
   execution: Execution,
   commandArguments: readonly BinaryString[],
-  implied: number,
+  implied = 0,
 ): LongTask<Reply> {
   const { first, options, scores } = parseAddition(commandArguments, implied);
   const key = commandArguments[1] ?? '';
