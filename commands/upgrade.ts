@@ -4,7 +4,7 @@ import { UserError } from '../src/base/errors/user-error.js';
 import { controlOf } from '../src/cluster/api/backend.js';
 import { clusterOption } from '../src/cluster/api/clusters.js';
 import { describeGateways, listGateways } from '../src/cluster/api/gateways.js';
-import { PARTS_REQUIREMENT, type UpgradeResult } from '../src/cluster/api/upgrade.js';
+import { PREFIX_REQUIREMENT, type UpgradeResult } from '../src/cluster/api/upgrade.js';
 import { BaseCommand } from '../src/ui/cli/base-command.js';
 import { ignored, withAny } from '../src/ui/cli/flags/ignored-flags.js';
 
@@ -13,7 +13,7 @@ export default class Upgrade extends BaseCommand {
   static override description =
     `Starts the nodes that are down, then restarts the outdated ones one at a time, the leader last. Before each, it waits up to --timeout for a healthy cluster. With three or more voters, the cluster keeps serving, unless its nodes are too old to connect to new ones. For an attached cluster, only the gateway restarts.
 
-On etcd, it then lets the prefix store large collections in parts, which gateways before 0.9.0 cannot read. Other machines may use the prefix of an attached cluster, so there it asks first. Without a terminal or --yes, it leaves that prefix as it is, names the remaining step, and exits with code 0. It lists the gateways of the prefix, but cannot see those before 0.10.0. If a listed one cannot read parts, the prefix stays as it is, and --yes exits with code 1.
+On etcd, it then lets the prefix store hash fields that expire, which gateways before 0.10.0 cannot read, and large collections in parts. Other machines may use the prefix of an attached cluster, so there it asks first. Without a terminal or --yes, it leaves that prefix as it is, names the remaining step, and exits with code 0. It lists the gateways of the prefix, but cannot see those before 0.10.0. If a listed one is too old, the prefix stays as it is, and --yes exits with code 1.
 
 Safe to interrupt: run it again to finish. An upgraded cluster cannot go back to an earlier version.`;
   static override examples = [
@@ -28,7 +28,7 @@ Safe to interrupt: run it again to finish. An upgraded cluster cannot go back to
     }),
     yes: boolean({
       char: 'y',
-      description: 'Confirm that all gateways of an attached prefix run 0.9.0 or later.',
+      description: 'Confirm that all gateways of an attached prefix run 0.10.0 or later.',
       ...ignored(['with --keep-layout, there is nothing to confirm.', withAny('keep-layout')]),
     }),
   };
@@ -44,10 +44,10 @@ Safe to interrupt: run it again to finish. An upgraded cluster cannot go back to
     const result = await upgrade(flags.yes);
     this.print(`Cluster "${result.cluster}" ${OUTCOMES[result.outcome]} conclave ${result.version}.\n`);
     if (result.gateways !== undefined) this.print(`\n${describeGateways(result.gateways)}\n`);
-    if (result.collections !== 'whole') return result;
+    if (result.expiringFields !== false) return result;
     const remaining = `conclave upgrade --yes${clusterOption(backend)}`;
     if (flags.yes) return unlessHeldBack(result, remaining);
-    this.print(REMAINING_STEP);
+    this.print(remainingStep(result));
     if (result.heldBackBy) this.print(`${HELD_BACK}\n${listGateways(result.heldBackBy)}\n`);
     else if (await this.isConfirmed()) return unlessHeldBack(await upgrade(true), remaining);
     this.print(`The prefix is unchanged. Once all gateways are upgraded, run:\n  ${remaining}\n`);
@@ -76,13 +76,17 @@ function unlessHeldBack(result: UpgradeResult, command: string): UpgradeResult {
   );
 }
 
-const HELD_BACK = 'These gateways cannot read parts, and hold the upgrade of the prefix back:';
-const REMAINING_STEP = `
-One step remains: storing large collections in parts. It cannot be undone.
-${PARTS_REQUIREMENT}
+function remainingStep({ collections }: UpgradeResult): string {
+  const parts = collections === 'whole' ? 'storing large collections in parts,\nand ' : '';
+  return `
+One step remains: ${parts}allowing hash fields that expire. It cannot be undone.
+${PREFIX_REQUIREMENT}
 An application behind an earlier gateway would get errors and could lose data.
 `;
-const QUESTION = 'Do all gateways run 0.9.0 or later? If so, change the prefix for good?';
+}
+
+const HELD_BACK = 'These gateways are too old, and hold the upgrade of the prefix back:';
+const QUESTION = 'Do all gateways run 0.10.0 or later? If so, change the prefix for good?';
 
 const OUTCOMES: Readonly<Record<UpgradeResult['outcome'], string>> = {
   upgraded: 'now runs',

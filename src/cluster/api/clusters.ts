@@ -170,7 +170,7 @@ export interface AttachResult {
 
 /** What limits some uses of an etcd cluster. That is no fault, and so no finding. */
 export interface Advice {
-  readonly kind: 'short transactions' | 'unknown storage' | 'whole collections';
+  readonly kind: 'no expiring fields' | 'short transactions' | 'unknown storage' | 'whole collections';
   readonly cluster: string;
   readonly message: string;
 }

@@ -1,11 +1,10 @@
 /** The gateways that share a prefix of etcd, as `status` and `upgrade` report them. */
 
 import type { GatewayReport } from '../../contracts/report/etcd-report.js';
+import { FORMATS } from '../../contracts/versions/formats.js';
 
 /** The first release whose gateways have an entry in etcd. */
 const VISIBLE_FROM = '0.10.0';
-/** The version of the values in etcd that has brought parts. */
-const VALUES_WITH_PARTS = 3;
 
 export interface PrefixGateways {
   /** Null if they are unknown. */
@@ -22,8 +21,8 @@ export function gatewaysAmong(reports: readonly Pick<PrefixGateways, 'gateways'>
   };
 }
 
-export function cannotReadParts({ reads }: GatewayReport): boolean {
-  return reads.values < VALUES_WITH_PARTS;
+export function holdsUpgradeBack({ reads }: GatewayReport): boolean {
+  return reads.values < FORMATS.etcdValues.version;
 }
 
 /** One indented line for each. */

@@ -31,21 +31,23 @@ export interface UpgradeResult extends Partial<PrefixGateways> {
   readonly nodes: readonly UpgradedNode[];
   /** How etcd now stores large collections. Left out for other engines, and if the layout was to be kept. */
   readonly collections?: 'parts' | 'whole' | 'unknown';
-  /** Present if the prefix cannot get parts, because these gateways do not read them. */
+  /** Whether the prefix now allows hash fields that expire. Present if `collections` is known. */
+  readonly expiringFields?: boolean;
+  /** Present if the prefix cannot be upgraded, because these gateways would not read it. */
   readonly heldBackBy?: readonly GatewayReport[];
-  /** The command that gives parts to a shared prefix, if that step was not confirmed. */
+  /** The command that upgrades a shared prefix, if that step was not confirmed. */
   readonly remaining?: string;
 }
 
 export interface UpgradeOptions {
   /** On etcd, upgrades only the gateways, because those of other machines may still be older. */
   readonly keepsLayout?: boolean | undefined;
-  /** The user has confirmed `PARTS_REQUIREMENT`. Without that, the prefix of an attached cluster keeps its layout. */
+  /** The user has confirmed `PREFIX_REQUIREMENT`. Without that, the prefix of an attached cluster keeps its layout. */
   readonly isConfirmed?: boolean | undefined;
 }
 
-export const PARTS_REQUIREMENT =
-  'Every gateway that uses this prefix, also on other machines,\nmust run conclave 0.9.0 or later.';
+export const PREFIX_REQUIREMENT =
+  'Every gateway that uses this prefix, also on other machines,\nmust run conclave 0.10.0 or later.';
 
 /** Receives a sentence before each step. */
 export type OnUpgradeStep = (text: string) => void;

@@ -92,6 +92,8 @@ export const ETCD_FIELDS = {
   prefix: inInfo(text),
   /** How large collections are stored under the prefix. `ETCD UPGRADE` changes `whole` to `parts`. */
   collections: orElse(oneOf(['parts', 'whole', 'unknown'] as const), 'whole'),
+  /** Whether the prefix allows hash fields that expire. `ETCD UPGRADE` allows them. */
+  expiringFields: orElse(flag, false),
   /** The gateways of the prefix, with this one; null if they are unknown. */
   gateways: optional(listOf(mapOf(GATEWAY_FIELDS))),
   /** The URL of the member that the gateway currently calls; null if none answers. */

@@ -53,7 +53,8 @@ export const FORMATS = {
   etcdKeys: { version: 4, title: 'key names in etcd', code: 'DATA_TOO_NEW' },
   // Version 1 has only strings. Its gateways see the bytes of a collection: see `server/etcd/keys/stored-value.ts`.
   // Version 3 adds the heads of large collections, but only where `server/etcd/parts/prefix-layout.ts` allows them.
-  etcdValues: { version: 3, title: 'values in etcd', code: 'DATA_TOO_NEW' },
+  // Version 4 adds hash fields that expire, likewise.
+  etcdValues: { version: 4, title: 'values in etcd', code: 'DATA_TOO_NEW' },
   // A lease of a later format counts as that of another program: see `server/etcd/keys/lease-ids.ts`.
   // Version 3 adds pledges, which have no keys, and wide ids.
   etcdLease: { version: 3, title: 'lease id in etcd', code: 'DATA_TOO_NEW' },

@@ -49,6 +49,10 @@ export function notSupported(reason: string): ErrorReply {
   return new ErrorReply(`NOTSUPPORTED ${reason}`);
 }
 
+export const FIELDS_NEED_UPGRADE: ErrorReply = notSupported(
+  'this prefix of etcd does not allow hash fields that expire yet; nothing was done. Once all its gateways run 0.10.0 or later, run: conclave upgrade',
+);
+
 export function tooManyKeys(keyCount: number, operations: number): ErrorReply {
   const advised = Math.max(OPERATIONS_ADVISED, 2 ** Math.ceil(Math.log2(operations + 1)));
   return notSupported(

@@ -50,6 +50,7 @@ import { probeTransactions } from './reads/transaction-probe.js';
 import { TrialReader } from './reads/trial-reader.js';
 import type { EtcdSettings } from './settings.js';
 import { WatchedMessages } from './watched-messages.js';
+import { FieldSweeper } from './writes/field-sweeper.js';
 import { LeaseCollector } from './writes/lease-collector.js';
 import { type Place, ScriptPipeline } from './writes/script-pipeline.js';
 import type { Write } from './writes/write.js';
@@ -82,6 +83,7 @@ export class EtcdEngine implements EtcdNodeEngine {
   private readonly clock: ExpiryClock;
   private readonly skew: ClockSkew;
   private readonly collector: LeaseCollector;
+  private readonly sweeper: FieldSweeper;
   private readonly names: KeyNames;
   private readonly machine: LocalScripts;
   private readonly scripts: SharedScripts;
@@ -125,6 +127,7 @@ export class EtcdEngine implements EtcdNodeEngine {
     const { wake } = this.turns;
     this.batcher = new RequestBatcher(host, wake);
     const { client, clock, machine, names } = this;
+    this.sweeper = new FieldSweeper(names, clock, (command, answer) => this.write(command, answer));
     const cache = new KeyCache();
     const foreign = new ForeignLeases(client, host);
     this.readers = {
@@ -235,7 +238,10 @@ export class EtcdEngine implements EtcdNodeEngine {
       else
         this.trialReaders[consistency].read(first.used, {
           run,
-          done: (trial) => reply(trial.reply),
+          done: (trial) => {
+            this.sweeper.note(trial);
+            reply(trial.reply);
+          },
           failed: reply,
         });
     });
@@ -255,11 +261,20 @@ export class EtcdEngine implements EtcdNodeEngine {
     );
     // With an alarm, etcd refuses the entries of gateways that start.
     const gateways = status.alarms.length > 0 ? null : (this.registry?.gateways ?? null);
-    return { ...status, gateways, collections: this.large.layout.collections };
+    return {
+      ...status,
+      gateways,
+      collections: this.large.layout.collections,
+      expiringFields: this.hasExpiringFields,
+    };
   }
 
-  enableParts(): Promise<Reply> {
-    return this.large.layout.enableParts();
+  get hasExpiringFields(): boolean {
+    return this.large.layout.hasExpiringFields;
+  }
+
+  upgradeLayout(): Promise<Reply> {
+    return this.large.layout.upgrade();
   }
 
   probeTransactions(): Promise<Reply> {
@@ -340,6 +355,7 @@ export class EtcdEngine implements EtcdNodeEngine {
     this.changes.tick();
     this.history.tick();
     this.collector.tick();
+    this.sweeper.tick();
     this.listing.tick();
     this.turns.wake();
   }
@@ -364,12 +380,15 @@ export class EtcdEngine implements EtcdNodeEngine {
     isWanted?: () => boolean,
     place?: Place,
   ): void {
-    const write = {
+    const write: Write = {
       command,
       deletes,
       isWanted,
       place,
-      answer: this.counted(answer),
+      answer: this.counted((reply) => {
+        if (write.trial !== null) this.sweeper.note(write.trial);
+        answer(reply);
+      }),
       startedMs: this.host.nowMs(),
       names: [],
       known: NO_KEYS,

@@ -1,10 +1,10 @@
-/** The last step of an upgrade on etcd: it lets all gateways of the prefix store large collections in parts. */
+/** The last step of an upgrade on etcd: it lets all gateways of the prefix store large collections in parts, and hash fields that expire. */
 
 import { errorMessage } from '../../../base/errors/user-error.js';
 import { ErrorReply } from '../../../base/resp/reply.js';
 import { clusterOption } from '../../api/clusters.js';
 import type { Patience } from '../../api/control.js';
-import { cannotReadParts, gatewaysAmong } from '../../api/gateways.js';
+import { gatewaysAmong, holdsUpgradeBack } from '../../api/gateways.js';
 import {
   describeDataUpgrade,
   type OnUpgradeStep,
@@ -26,17 +26,17 @@ export async function upgradeLayout(
   const record = requireClusterRecord(home, result.cluster);
   try {
     if (result.outcome === 'not running') throw new Error('no gateway is running');
-    return await enableParts(home, result, options, onStep);
+    return await upgradePrefix(home, result, options, onStep);
   } catch (error) {
     options.signal?.throwIfAborted();
     onStep(
-      `Could not make sure that large collections are stored in parts: ${errorMessage(error).replace(/\.$/, '')}.\nOnce the cluster accepts writes, run: conclave upgrade${options.isConfirmed ? ' --yes' : ''}${clusterOption(record)}`,
+      `Could not make sure that the prefix in etcd is upgraded: ${errorMessage(error).replace(/\.$/, '')}.\nOnce the cluster accepts writes, run: conclave upgrade${options.isConfirmed ? ' --yes' : ''}${clusterOption(record)}`,
     );
     return { ...result, collections: 'unknown' };
   }
 }
 
-async function enableParts(
+async function upgradePrefix(
   home: Home,
   restarted: UpgradeResult,
   options: Patience & UpgradeOptions,
@@ -46,11 +46,14 @@ async function enableParts(
   const gateways = await informedGateways(home, record, options);
   if (gateways.length === 0) throw new Error('no gateway can read from etcd');
   const hasParts = gateways.every(({ report }) => report.collections === 'parts');
+  const isCurrent = gateways.every(({ report }) => report.expiringFields);
   const isShared = record.attached !== undefined;
   const result = { ...restarted, ...gatewaysAmong(gateways.map(({ report }) => report)) };
-  const heldBackBy = result.gateways?.filter(cannotReadParts) ?? [];
-  if (!hasParts && heldBackBy.length > 0) return { ...result, collections: 'whole', heldBackBy };
-  if (!hasParts && isShared && !options.isConfirmed) return { ...result, collections: 'whole' };
+  const heldBackBy = result.gateways?.filter(holdsUpgradeBack) ?? [];
+  const kept = { ...result, collections: hasParts ? 'parts' : 'whole', expiringFields: isCurrent } as const;
+  if (!isCurrent && heldBackBy.length > 0) return { ...kept, heldBackBy };
+  const isUnconfirmed = !isCurrent && isShared && !options.isConfirmed;
+  if (isUnconfirmed && !hasParts) return kept;
   options.signal?.throwIfAborted();
   // Earlier releases must be shut out before the first part is stored.
   if (!record.hasParts) {
@@ -61,12 +64,14 @@ async function enableParts(
         : describeDataUpgrade(record.name, result.version),
     );
   }
-  if (hasParts) return { ...result, collections: 'parts' };
+  if (isCurrent || isUnconfirmed) return kept;
   // One would do, but the others would notice only after this command has ended.
   for (const gateway of gateways) {
     const reply = await askGateway(record, gateway, 'UPGRADE', options.timeoutMs);
     if (reply instanceof ErrorReply) throw new Error(reply.message);
   }
-  onStep(`Large collections under "${gateways[0]?.report.prefix}" are stored in parts from now on.`);
-  return { ...result, outcome: 'upgraded', collections: 'parts' };
+  const prefix = gateways[0]?.report.prefix;
+  if (!hasParts) onStep(`Large collections under "${prefix}" are stored in parts from now on.`);
+  onStep(`Hash fields under "${prefix}" can expire from now on.`);
+  return { ...result, outcome: 'upgraded', collections: 'parts', expiringFields: true };
 }

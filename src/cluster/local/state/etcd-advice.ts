@@ -5,7 +5,7 @@ import { poll } from '../../../base/system/poll.js';
 import { OPERATIONS_ADVISED } from '../../../contracts/etcd/messages.js';
 import { describeUnknownStorage } from '../../../contracts/report/etcd-storage.js';
 import { type Advice, clusterOption } from '../../api/clusters.js';
-import { PARTS_REQUIREMENT } from '../../api/upgrade.js';
+import { PREFIX_REQUIREMENT } from '../../api/upgrade.js';
 import { type ClusterRecord, readableRecords } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
 import { askGateway, connectedGateways } from './etcd-gateways.js';
@@ -28,10 +28,14 @@ async function adviceFor(home: Home, record: ClusterRecord): Promise<readonly Ad
   // A gateway of an earlier release knows neither answer.
   if (gateway === undefined || otherVersionsOf(record, [gateway.report]).length > 0) return [];
   const advice: Advice[] = [];
+  const requirement = attached === undefined ? 'Run' : `${PREFIX_REQUIREMENT}\nOnce they do, run`;
+  const remedy = `${requirement}: conclave upgrade${clusterOption(record)}`;
   if (gateway.report.collections === 'whole') {
-    const requirement = attached === undefined ? '' : `\n${PARTS_REQUIREMENT}`;
-    const message = `"${cluster}" stores each collection as one value, which limits its size and speed. An upgrade stores large ones in parts.${requirement}\n${requirement ? 'Once they do, run' : 'Run'}: conclave upgrade${clusterOption(record)}`;
+    const message = `"${cluster}" stores each collection as one value, which limits its size and speed. An upgrade stores large ones in parts.\n${remedy}`;
     advice.push({ kind: 'whole collections', cluster, message });
+  } else if (gateway.report.collections === 'parts' && !gateway.report.expiringFields) {
+    const message = `"${cluster}" reports Redis 7.0 until an upgrade allows hash fields that expire.\n${remedy}`;
+    advice.push({ kind: 'no expiring fields', cluster, message });
   }
   if (
     attached !== undefined &&

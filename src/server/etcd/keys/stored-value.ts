@@ -1,6 +1,7 @@
 /**
  * The bytes of a value in etcd. A string is stored as it is. A collection is sealed: a mark, a byte for its type, its packed
  * form, and the SHA-256 of the name of its key and all that. The head of a large collection is sealed in the same way.
+ * A hash with fields that expire is first put into an envelope: see `envelope.ts`.
  *
  * Whatever is not sealed for its own key is a string, even a copy of a collection under another name. A string that a client
  * has made to look sealed is sealed once more, as a string. Never change this layout.
@@ -10,8 +11,10 @@ import { createHash } from 'node:crypto';
 import { MalformedBytesError } from '../../../base/bytes/payload-reader.js';
 import type { BinaryString } from '../../../base/resp/reply.js';
 import { HEAD_MARK, WHOLE_MARK } from '../../../contracts/etcd/value-marks.js';
+import { hasFieldTimes } from '../../store/commands/hashes/field-times.js';
 import { Encoding, isCollection } from '../../store/keyspace/key-record.js';
 import { SingleRecord } from '../../store/keyspace/single-record.js';
+import { inEnvelope, outOfEnvelope } from './envelope.js';
 import { decodeHead, encodeHead, type Head } from './head.js';
 import { PartedRecord } from './parted-record.js';
 
@@ -21,8 +24,9 @@ const SEAL_BYTES = 32;
 export function encodeValue(name: string, record: SingleRecord): BinaryString {
   if (record instanceof PartedRecord) return record.stored;
   const { encoding, value } = record;
-  if (isCollection(encoding)) return seal(name, encoding, value);
-  return isSealed(name, value) ? seal(name, Encoding.Automatic, value) : value;
+  if (hasFieldTimes(record)) return seal(name, inEnvelope(wholeBody(encoding, value)));
+  if (isCollection(encoding)) return seal(name, wholeBody(encoding, value));
+  return isSealed(name, value) ? seal(name, wholeBody(Encoding.Automatic, value)) : value;
 }
 
 export function decodeValue(name: string, stored: BinaryString, expiresAtMs: number | null): SingleRecord {
@@ -42,15 +46,18 @@ export function hasOneForm(record: SingleRecord): boolean {
 
 export function sealHead(name: string, head: Head): BinaryString {
   const body = encodeHead(head);
-  return body + sealOf(name, body);
+  return seal(name, hasFieldTimes(head) ? inEnvelope(body, head.id) : body);
 }
 
 function isMarked(value: BinaryString): boolean {
   return value.startsWith(WHOLE_MARK) || value.startsWith(HEAD_MARK);
 }
 
-function seal(name: string, encoding: Encoding, content: BinaryString): BinaryString {
-  const body = WHOLE_MARK + String.fromCharCode(encoding) + content;
+function wholeBody(encoding: Encoding, content: BinaryString): BinaryString {
+  return WHOLE_MARK + String.fromCharCode(encoding) + content;
+}
+
+function seal(name: string, body: BinaryString): BinaryString {
   return body + sealOf(name, body);
 }
 
@@ -61,10 +68,10 @@ function isSealed(name: string, stored: BinaryString): boolean {
 
 /** If no gateway can have written it, this returns null or throws `MalformedBytesError`. */
 function unseal(name: string, stored: BinaryString, expiresAtMs: number | null): SingleRecord | null {
-  if (stored.startsWith(HEAD_MARK))
-    return new PartedRecord(name, stored, decodeHead(stored.slice(0, -SEAL_BYTES)), expiresAtMs);
-  const encoding = stored.charCodeAt(WHOLE_MARK.length);
-  const content = stored.slice(WHOLE_MARK.length + 1, -SEAL_BYTES);
+  const body = outOfEnvelope(stored.slice(0, -SEAL_BYTES));
+  if (body.startsWith(HEAD_MARK)) return new PartedRecord(name, stored, decodeHead(body), expiresAtMs);
+  const encoding = body.charCodeAt(WHOLE_MARK.length);
+  const content = body.slice(WHOLE_MARK.length + 1);
   if (encoding === Encoding.Automatic) {
     return isSealed(name, content) ? new SingleRecord(content, encoding, expiresAtMs) : null;
   }

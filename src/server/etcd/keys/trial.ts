@@ -6,6 +6,7 @@
 import { createHash } from 'node:crypto';
 import { type ErrorReply, NULL_ARRAY, OK, type Reply } from '../../../base/resp/reply.js';
 import type { SingleCommand, TransactionCommand } from '../../store/command.js';
+import { countDueFields, hasFieldTimes } from '../../store/commands/hashes/field-times.js';
 import { ScriptAborted } from '../../store/commands/scripts/interpreter.js';
 import type { LocalScripts } from '../../store/commands/scripts/local-scripts.js';
 import { hasScripts } from '../../store/commands/scripts/script-entries.js';
@@ -120,8 +121,9 @@ export class Trial implements Keys {
     if (held.modRevision === TO_BE_DECIDED) return TO_BE_DECIDED;
     const { lease, modRevision, record } = held;
     if (record === null || isDue(record.expiresAtMs, this.nowMs)) return 0;
+    const dueFields = hasFieldTimes(record) ? countDueFields(record.read(), this.nowMs) : 0;
     return createHash('sha256')
-      .update(`${modRevision} ${lease} ${typeName(record.encoding)} `)
+      .update(`${modRevision} ${lease} ${dueFields} ${typeName(record.encoding)} `)
       .update(contentOrHead(record), 'latin1')
       .digest()
       .readUIntBE(0, 6);

@@ -15,7 +15,7 @@ export function describeGateway(
   client: Pick<EtcdClient, 'certificates' | 'endpoint' | 'endpoints' | 'health' | 'isRejected'>,
   statistics: WriteStatistics,
   skewMs: number,
-): Omit<EtcdStatus, 'collections' | 'gateways'> {
+): Omit<EtcdStatus, 'collections' | 'expiringFields' | 'gateways'> {
   const leader = leaderAmong(reports);
   const isLeader = preferred?.reachable === true && preferred.name === leader;
   return {

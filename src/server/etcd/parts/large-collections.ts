@@ -42,7 +42,7 @@ export class LargeCollections {
     this.names = new PartNames(names, host);
     this.layout = new PrefixLayout(pages, names, this.names.enabled, host, wake, keepsLayout);
     this.loader = new PartLoader(pages, host, this.names, cache, onProgress);
-    this.planner = new PartPlanner(names, this.names, settings, () => this.areEnabled);
+    this.planner = new PartPlanner(names, this.names, settings, this.layout);
     this.drafts = new DraftWriter(client, pages, this.names, { ...settings, timeoutMs, onProgress });
     this.collector = new PartCollector(pages, this.names, host, settings.sweepMs);
   }

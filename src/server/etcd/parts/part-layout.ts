@@ -1,7 +1,7 @@
 /**
  * Where the parts of large collections are, after the prefix. Never change this layout.
  *
- *     parts/enabled               exists if all gateways of the prefix can read parts
+ *     parts/enabled               exists if all gateways of the prefix can read parts, and has the version of the values that they read
  *     parts/owners/ID             the name of the key that has, or last had, the head with this id
  *     parts/drafts/ID/DRAFT       how many chunks an unpublished draft has
  *     parts/priority              see `turns/turn-claims.ts`

@@ -1,10 +1,10 @@
 /**
- * Whether collections may be stored in parts. A prefix that has keys may also have gateways of an earlier release, which cannot read
- * parts, so only its user can allow them. An empty prefix gets them at once, but only from a new cluster or attachment: the
- * queue that two machines share may be empty just when one of them restarts its gateway.
+ * Which version of the values a prefix allows: collections in parts need 3, and hash fields that expire need 4. A prefix that has keys may
+ * also have gateways of an earlier release, which cannot read such values, so only its user can allow them. An empty prefix gets them at
+ * once, but only from a new cluster or attachment: the queue that two machines share may be empty just when one of them restarts its gateway.
  */
 import { ErrorReply, OK, type Reply } from '../../../base/resp/reply.js';
-import { CREATE_REVISION, METHODS } from '../../../contracts/etcd/messages.js';
+import { CREATE_REVISION, LESS, METHODS, VALUE } from '../../../contracts/etcd/messages.js';
 import type { EtcdStatus } from '../../../contracts/report/etcd-report.js';
 import { FORMATS } from '../../../contracts/versions/formats.js';
 import type { Host } from '../../replica/contract/host.js';
@@ -13,11 +13,13 @@ import { GATEWAYS_NAME } from '../gateways/gateway-entry.js';
 import { type KeyNames, type NameRange, namesAfter } from '../keys/key-names.js';
 import { type RangePages, resultOf } from '../reads/range-pages.js';
 
-/** Parts are only ever disabled by a restore of etcd, or by deleting the prefix. */
-const CHECK_MS = { unknown: 0, whole: 1000, parts: 30_000 };
+/** A version is only ever taken back by a restore of etcd, or by deleting the prefix. */
+const CHECK_MS = { unknown: 0, earlier: 1000, current: 30_000 };
+const Version = { Whole: 2, Parts: 3, ExpiringFields: 4 } as const;
 
 export class PrefixLayout {
-  collections: EtcdStatus['collections'] = 'unknown';
+  /** Null while it is unknown. */
+  private version: number | null = null;
   /** Writes wait until this is true, because the first one would make an empty prefix look used. */
   isSettled = false;
   private checkedMs = Number.NEGATIVE_INFINITY;
@@ -34,9 +36,19 @@ export class PrefixLayout {
     private readonly keepsLayout: boolean,
   ) {}
 
+  get collections(): EtcdStatus['collections'] {
+    if (this.version === null) return 'unknown';
+    return this.version < Version.Parts ? 'whole' : 'parts';
+  }
+
+  get hasExpiringFields(): boolean {
+    return this.version !== null && this.version >= Version.ExpiringFields;
+  }
+
   /** Call it regularly. It resolves when no check is running. */
   async refresh(): Promise<void> {
-    if (this.check === null && this.host.nowMs() - this.checkedMs >= CHECK_MS[this.collections])
+    const state = this.version === null ? 'unknown' : this.hasExpiringFields ? 'current' : 'earlier';
+    if (this.check === null && this.host.nowMs() - this.checkedMs >= CHECK_MS[state])
       this.check = this.find();
     await this.check;
   }
@@ -55,25 +67,27 @@ export class PrefixLayout {
     return this.hasData();
   }
 
-  async enableParts(): Promise<Reply> {
-    const failure = await resultOf(() => this.mark());
+  async upgrade(): Promise<Reply> {
+    const { version } = FORMATS.etcdValues;
+    const failure = await resultOf(() => this.mark(version, true));
     // The mark may have been stored before etcd ceased to answer.
     if (failure instanceof ErrorReply) return failure.code === 'CLUSTERDOWN' ? UNCONFIRMED : failure;
     await this.check;
-    this.collections = 'parts';
+    this.version = version;
     return OK;
   }
 
   private async find(): Promise<void> {
     const found = await resultOf(async () => {
-      if (await this.hasKeys({ key: this.key, rangeEnd: '' })) return true;
-      if (this.keepsLayout || this.collections === 'whole') return false;
-      if (!(await this.hasData())) await this.mark();
+      const marked = await this.readMark();
+      if (marked !== Version.Whole || this.keepsLayout || this.version === Version.Whole) return marked;
+      // A prefix that was emptied still has its gateways, so it gets no later version than it had.
+      if (!(await this.hasData())) await this.mark(this.version ?? FORMATS.etcdValues.version, false);
       // Another new gateway may have been faster.
-      return this.hasKeys({ key: this.key, rangeEnd: '' });
+      return this.readMark();
     });
-    if (found === true) this.collections = 'parts';
-    else if (found === false || found === DENIED || found === FULL) this.collections = 'whole';
+    if (typeof found === 'number') this.version = found;
+    else if (found === DENIED || found === FULL) this.version = Version.Whole;
     // If etcd refuses this gateway, writes are to get that error too.
     this.isSettled ||= !(found instanceof ErrorReply) || found.code !== 'CLUSTERDOWN';
     this.checkedMs = this.host.nowMs();
@@ -101,12 +115,26 @@ export class PrefixLayout {
     return page.keyValues[0]?.key;
   }
 
-  private mark(): Promise<unknown> {
-    const { key } = this;
-    return this.pages.call(METHODS.transaction, {
+  private async readMark(): Promise<number> {
+    const range = { key: this.key, rangeEnd: '' };
+    const [mark] = (await this.pages.read(range, { consistency: 'linearizable', limit: 1 })).keyValues;
+    return mark === undefined ? Version.Whole : Math.max(Number(mark.value) || 0, Version.Parts);
+  }
+
+  /** It never lowers a version. etcd compares them as texts, which is right while they have one digit. */
+  private async mark(version: number, raises: boolean): Promise<void> {
+    const { key, pages } = this;
+    const value = String(version);
+    const success = [{ put: { key, value } }];
+    await pages.call(METHODS.transaction, {
       compare: [{ target: CREATE_REVISION, key, createRevision: 0 }],
-      success: [{ put: { key, value: String(FORMATS.etcdValues.version) } }],
+      success,
     });
+    if (raises)
+      await pages.call(METHODS.transaction, {
+        compare: [{ result: LESS, target: VALUE, key, value }],
+        success,
+      });
   }
 }
 

@@ -206,8 +206,10 @@ export interface EtcdNodeEngine extends ReplicatedMachine {
   probe(answer: (status: EtcdStatus) => void): void;
   /** The keys of all databases, as one member has them. */
   countKeys(): Promise<number | ErrorReply>;
-  /** Lets all gateways of the prefix store large collections in parts. */
-  enableParts(): Promise<Reply>;
+  /** Whether the prefix is known to allow hash fields that expire. */
+  readonly hasExpiringFields: boolean;
+  /** Lets all gateways of the prefix store such fields, and large collections in parts. */
+  upgradeLayout(): Promise<Reply>;
   /** How many operations etcd allows in a transaction, up to `OPERATIONS_ADVISED`. */
   probeTransactions(): Promise<Reply>;
   transferLeadership(target: NodeId, answer: Answer): void;

@@ -25,6 +25,10 @@ export class FieldSchedule {
     return this.byTime.keyAt(0).slice(TIME_BYTES);
   }
 
+  get last(): BinaryString {
+    return this.byTime.keyAt(this.size - 1).slice(TIME_BYTES);
+  }
+
   isDue(name: BinaryString, nowMs: number): boolean {
     const entry = this.nextMs <= nowMs ? this.byName.get(name) : null;
     return entry !== null && readTime(entry) <= nowMs;

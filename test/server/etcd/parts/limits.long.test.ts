@@ -26,7 +26,7 @@ describe.skipIf(!hasEtcd)('large collections (needs etcd)', () => {
     await one.ask(['RPUSH', 'l', ...LIST]);
     expect(await one.ask(['RPUSH', 'l', ...items(3000)])).toMatch(/too large .* "conclave upgrade"/);
     expect(await storedParts(etcd)).toEqual([]);
-    await other.engine.enableParts();
+    await other.engine.upgradeLayout();
     await expect.poll(() => one.engine.status().collections).toBe('parts');
     await one.ask(['RPUSH', 'l', ...items(3000)]);
     expect(await other.ask('LRANGE l 0 -1')).toEqual([...LIST, ...items(3000)]);

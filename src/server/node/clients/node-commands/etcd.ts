@@ -12,7 +12,7 @@ const HELP: readonly string[] = [
   'ETCD STATUS: the state of this gateway, and of every member of etcd.',
   'ETCD LEADER: the leader of etcd and its term.',
   'ETCD TRANSFER member: hand the leadership of etcd to another member.',
-  'ETCD UPGRADE: store large collections in parts, which gateways before 0.9.0 cannot read.',
+  'ETCD UPGRADE: allow expiring hash fields and large collections. All gateways need 0.10.0 or later.',
   'ETCD PROBE: the --max-txn-ops of etcd, up to the value that queue libraries need.',
   ...MEMBER_HELP.etcd,
 ];
@@ -40,7 +40,7 @@ export const etcd: NodeBehaviour = {
         engine.transferLeadership(rest[0] ?? '', answer);
         return;
       case 'UPGRADE':
-        void engine.enableParts().then(answer);
+        void engine.upgradeLayout().then(answer);
         return;
       case 'PROBE':
         void engine.probeTransactions().then(answer);

@@ -44,7 +44,7 @@ const FIELD_START = BY_TIME.length + TIME_BYTES + HASH_PREFIX_BYTES;
 export class SweptRecord extends SingleRecord {}
 
 /** It needs no content, so on etcd it fetches no parts. */
-export function hasFieldTimes(record: KeyRecord): boolean {
+export function hasFieldTimes(record: Pick<KeyRecord, 'encoding' | 'layout'>): boolean {
   return record.encoding === Encoding.Hash && hasAppendix(record);
 }
 
