@@ -3,6 +3,7 @@
  * It is plain data, so that it can be displayed, shrunk and replayed.
  */
 
+import { findKind } from '../../contracts/faults/catalogue.js';
 import type { StepPlan } from '../../contracts/faults/plan-fault.js';
 import type { OwnEngineName } from '../../contracts/report/engines.js';
 import type { Sharding } from '../../contracts/shards/slots.js';
@@ -10,8 +11,8 @@ import type { NodeId } from '../../protocols/consensus/types.js';
 import type { PaxosReplicaSettings } from '../../server/replica/engines/paxos/paxos-parts.js';
 import { WORKLOAD_NAMES, type Workload } from '../workload/workload.js';
 
-/** `locks`: strings, and clients that compete for locks. `watch`: all types, and clients that watch keys. `cache`: strings, and clients with caches. `order`: strings, and clients that do not wait for replies. */
-export const SIMULATED_WORKLOADS = [...WORKLOAD_NAMES, 'locks', 'watch', 'cache', 'order'] as const;
+/** `locks`: strings, and clients that compete for locks. `watch`: all types, and clients that watch keys. `cache`: strings, and clients with caches. `order`: strings, and clients that do not wait for replies. `expiry`: strings, and hash fields that expire. */
+export const SIMULATED_WORKLOADS = [...WORKLOAD_NAMES, 'locks', 'watch', 'cache', 'order', 'expiry'] as const;
 export type SimulatedWorkload = (typeof SIMULATED_WORKLOADS)[number];
 
 export type PlannedSharding = Pick<Sharding, 'replicas' | 'shards'>;
@@ -55,6 +56,8 @@ export interface Plan {
   readonly watchers?: number | undefined;
   /** The number of clients of each node that cache keys. */
   readonly caches?: number | undefined;
+  /** The number of clients that let hash fields expire. */
+  readonly expiryClients?: number | undefined;
   /** The most writes that a pipelining client of each node sends in a row. */
   readonly burstMax?: number | undefined;
   readonly faults: readonly PlannedFault[];
@@ -147,4 +150,8 @@ export interface LockPlan {
   readonly contenders: number;
   readonly locks: number;
   readonly ttlMs: number;
+}
+
+export function hasWrongClocks({ faults }: Plan): boolean {
+  return faults.some(({ name }) => findKind(name)?.name === 'clock');
 }

@@ -90,6 +90,7 @@ const anyPlan: v.GenericSchema<unknown, Plan> = fields({
   ),
   watchers: v.optional(whole(1, 1000)),
   burstMax: v.optional(whole(1, 1000)),
+  expiryClients: v.optional(whole(1, 1000)),
   caches: v.optional(whole(1, 1000)),
   faults: v.array(v.lazy((fault) => ('words' in Object(fault) ? scheduledFault : drawnFault))),
   lasting: v.optional(fields({ delayMs: number(0, LASTING_MS_MAX), diskMs: number(0, LASTING_MS_MAX) })),

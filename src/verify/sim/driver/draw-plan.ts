@@ -39,6 +39,7 @@ const LOCK_RUNS = 0.4;
 /** The share of the runs with all types in which clients watch keys. */
 const WATCH_RUNS = 0.5;
 const CACHES_PER_NODE = 2;
+const EXPIRY_CLIENTS = 3;
 /** The share of runs that check the order within a connection. */
 const ORDER_RUNS = 0.25;
 /**
@@ -130,6 +131,7 @@ function withWorkload(plan: Plan, choices: PlanChoices): Plan {
   if (name === 'strings' || name === 'order') return plan;
   const traits = ENGINES[plan.engine];
   if (name === 'cache') return traits.hasSharedLog ? { ...plan, caches: CACHES_PER_NODE } : plan;
+  if (name === 'expiry') return { ...plan, expiryClients: EXPIRY_CLIENTS };
   if (name === 'locks') return { ...plan, locks: drawLockPlan(new Random(plan.seed, 'locks')) };
   const workload = withApplications(plan.workload, traits, new Random(plan.seed, 'applications'));
   const chunkBytesMin = workload.elementBytes === 0 ? 0 : LONG_ELEMENTS_CHUNK_BYTES_MIN;

@@ -27,6 +27,7 @@ import { foundersOf, type Plan } from '../plan.js';
 import type { Violation, ViolationError } from '../violation.js';
 import { CacheClients } from '../workload/cache-clients.js';
 import { type ClientObserver, type ClientPorts, Clients } from '../workload/clients.js';
+import { ExpiryClients } from '../workload/expiry-clients.js';
 import { keyPrefixesOf } from '../workload/key-prefixes.js';
 import { LockClients } from '../workload/lock-clients.js';
 import { PipeliningClients } from '../workload/pipelining-clients.js';
@@ -99,6 +100,7 @@ export class Simulation {
   private readonly watchClients: WatchClients | null;
   private readonly cacheClients: CacheClients | null;
   private readonly pipeliningClients: PipeliningClients;
+  private readonly expiryClients: ExpiryClients;
   private readonly nemesis: Nemesis;
   private readonly leaderReturns: LeaderReturns | null;
   private readonly noRequestFails: NoRequestFails;
@@ -136,6 +138,7 @@ export class Simulation {
     this.watchClients = watchers === undefined ? null : new WatchClients(plan, watchers, ports('watchers'));
     this.cacheClients = caches === undefined ? null : new CacheClients(plan, caches, ports('caches'));
     this.pipeliningClients = new PipeliningClients(plan, ports('pipelining clients'));
+    this.expiryClients = new ExpiryClients(plan, ports('expiry clients'));
     this.nemesis = this.createNemesis(streams('faults'));
     this.noRequestFails = new NoRequestFails(plan, this.queue, (error) => this.violated(error));
     this.leaderReturns =
@@ -357,6 +360,7 @@ export class Simulation {
     this.watchClients?.stop();
     this.cacheClients?.stop();
     this.pipeliningClients.stop();
+    this.expiryClients.stop();
     for (const node of this.nodes) {
       node.resume();
       node.start();

@@ -189,6 +189,7 @@ describe('a plan file', () => {
     { faults: ['delay'] },
     { workload: 'all' },
     { workload: 'cache' },
+    { workload: 'expiry' },
     { workload: 'order' },
     { leaseReads: true },
     { adaptiveHeartbeat: true },

@@ -1,9 +1,9 @@
 /** What is checked once the faults and clients of a run have stopped. The first violation ends the checks. */
 
-import { findKind } from '../../../../contracts/faults/catalogue.js';
 import { checkHistory } from '../../../check/check-history.js';
 import type { CheckResult } from '../../../check/verdict.js';
 import { judgeMessages } from '../../../workload/judge-messages.js';
+import { hasWrongClocks } from '../../plan.js';
 import { ViolationError } from '../../violation.js';
 import { everyPrefixOf, keyPrefixesOf } from '../../workload/key-prefixes.js';
 import type { EndingRun } from './ending-run.js';
@@ -52,8 +52,7 @@ async function checkLeasesEnd(run: EndingRun): Promise<void> {
 
 async function checkTime(run: EndingRun): Promise<void> {
   const { clients, clientObserver, engine, nodes, plan, violated } = run;
-  const hadWrongClocks = plan.faults.some(({ name }) => findKind(name)?.name === 'clock');
-  if (run.hasViolation() || !hadWrongClocks) return;
+  if (run.hasViolation() || !hasWrongClocks(plan)) return;
   const members = engine.membersAmong(nodes);
   const check = new TimeCheck(nodes, members, clients, clientObserver, violated, keyPrefixesOf(plan)[0]);
   await runWithinDeadline(run, () => check.isOver);
