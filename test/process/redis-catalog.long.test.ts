@@ -1,27 +1,26 @@
-/** Compares what COMMAND says about every command and subcommand with what a `redis-server` of version 7.0 says. */
+/** Compares what COMMAND says about every command and subcommand with what Redis 8 and Valkey 9 say. One of them must match. */
+
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
+import { isDeepStrictEqual } from 'node:util';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { Random } from '../../src/base/random/random.js';
 import { describedCommand } from '../../src/base/resp/catalog/catalog.js';
 import { keysOf } from '../../src/base/resp/catalog/command-keys.js';
 import { MISSING_COMMANDS } from '../../src/base/resp/catalog/missing-commands.js';
 import { commandCatalog } from '../../src/server/node/clients/catalog/command-catalog.js';
-import { freePort } from '../cluster/local/free-ports.js';
 import { TEST_SEED } from '../seed.js';
 import { startHost, TestClient } from '../server/node/clients/harness.js';
-import { hasProgram } from './cluster.js';
 import { comparableCommands } from './redis-comparison/command-info.js';
-import { startRedis } from './redis-comparison/comparison.js';
+import { hasRivals, NEEDS_RIVALS, Rivals } from './redis-comparison/rivals.js';
 
 const OURS = commandCatalog.all().flatMap((command) => [command, ...(command.subcommands?.values() ?? [])]);
 const OUR_NAMES = new Set(OURS.map(({ name }) => name.toLowerCase()));
-const CURRENT_REDIS = process.env.CONCLAVE_CURRENT_REDIS ?? '';
 const PAGE = fileURLToPath(new URL('../../docs/reference/redis-commands.md', import.meta.url));
 const MISSING_LIST = /(?<=^#+ Commands that conclave lacks\n[^#]*```text\n)[^`]*/m;
 /** Numbers of keys, and the options that decide where keys are or what happens to them. */
 const WORDS = ['a', 'b', '0', '1', '2', '3', '-1', 'get', 'SET', 'OVERFLOW', 'STORE', 'BY', 'LIMIT'];
-/** Redis 7.0 mistakes such a destination for an option, and then names a key that the command does not write. */
+/** Redis mistakes such a destination for an option, and then names a key that the command does not write. */
 const MISREAD_SORT = /^sort .+ STORE (get|STORE|BY|LIMIT) /;
 const STREAM_READS = [
   'XREAD STREAMS a 0',
@@ -31,23 +30,25 @@ const STREAM_READS = [
   'XREADGROUP GROUP streams STREAMS NOACK STREAMS a b > >',
 ];
 
-describe.skipIf(!hasProgram('redis-server'))('COMMAND answers like redis-server (needs redis-server)', () => {
-  let port: number;
-  let stopRedis: () => Promise<void>;
+describe.skipIf(!hasRivals)(`COMMAND answers like Redis and Valkey (${NEEDS_RIVALS})`, () => {
+  let rivals: Rivals;
 
   beforeAll(async () => {
-    port = await freePort();
-    stopRedis = await startRedis(port);
+    rivals = await Rivals.start();
   });
-  afterAll(() => stopRedis());
+  afterAll(() => rivals.stop());
 
+  /** `all` has clients of the node, Redis and Valkey. `names` are the commands of both rivals. */
   async function connect(protocol: 2 | 3) {
-    const redis = await TestClient.open(port);
-    onTestFinished(() => redis.destroy());
-    const node = await (await startHost()).connect();
-    await Promise.all([redis, node].map((each) => each.call(`HELLO ${protocol}`)));
-    const names = ((await redis.call('COMMAND LIST')) as string[]).sort();
-    return { redis, node, names, shared: names.filter((name) => OUR_NAMES.has(name)) };
+    const clients = await Promise.all(rivals.addresses.map(({ port }) => TestClient.open(port)));
+    for (const client of clients) onTestFinished(() => client.destroy());
+    const all = [await (await startHost()).connect(), ...clients];
+    await Promise.all(all.map((each) => each.call(`HELLO ${protocol}`)));
+    const [ofRedis = [], ofValkey = []] = (await Promise.all(
+      clients.map((each) => each.call('COMMAND LIST')),
+    )) as string[][];
+    const names = ofRedis.filter((name) => ofValkey.includes(name)).sort();
+    return { all, ofRedis, names, shared: names.filter((name) => OUR_NAMES.has(name)) };
   }
 
   async function bytesOf(client: TestClient, words: readonly string[]): Promise<string> {
@@ -57,17 +58,19 @@ describe.skipIf(!hasProgram('redis-server'))('COMMAND answers like redis-server 
   }
 
   it.each([2, 3] as const)('INFO has the same bytes in RESP%i', async (protocol) => {
-    const { node, redis, shared } = await connect(protocol);
+    const { all, shared } = await connect(protocol);
     expect(shared.length).toBeGreaterThan(250);
     for (const name of shared) {
       const words = ['COMMAND', 'INFO', name];
-      const [expected, actual] = await Promise.all([bytesOf(redis, words), bytesOf(node, words)]);
-      expect.soft(comparableCommands(actual), name).toEqual(comparableCommands(expected));
+      const [actual, ...expected] = await Promise.all(
+        all.map((each) => bytesOf(each, words).then(comparableCommands)),
+      );
+      expect.soft(actual, name).toEqual(expected.find((each) => each === actual) ?? expected[0]);
     }
   });
 
   it(`GETKEYS and GETKEYSANDFLAGS find the same keys in valid and invalid calls (TEST_SEED=${TEST_SEED})`, async () => {
-    const { node, redis, shared } = await connect(3);
+    const { all, shared } = await connect(3);
     const random = new Random(TEST_SEED, 'keys');
     const calls = shared.flatMap((name) =>
       Array.from({ length: 24 }, (_, round) =>
@@ -77,24 +80,24 @@ describe.skipIf(!hasProgram('redis-server'))('COMMAND answers like redis-server 
     const requests = [...calls.filter((call) => !MISREAD_SORT.test(call)), ...STREAM_READS].flatMap(
       (call) => [`COMMAND GETKEYS ${call}`, `COMMAND GETKEYSANDFLAGS ${call}`],
     );
-    const [expected = [], actual = []] = await Promise.all(
-      [redis, node].map((each) => each.ask(...requests)),
+    const [actual = [], redis = [], valkey = []] = await Promise.all(
+      all.map((each) => each.ask(...requests)),
     );
     const differences = requests
-      .map((request, at) => ({ request, redis: expected[at], node: actual[at] }))
-      .filter((each) => JSON.stringify(each.redis) !== JSON.stringify(each.node));
+      .map((request, at) => ({ request, rivals: [redis[at], valkey[at]], node: actual[at] }))
+      .filter((each) => !each.rivals.some((reply) => isDeepStrictEqual(reply, each.node)));
     expect(differences.slice(0, 10)).toEqual([]);
     const misrouted = requests.filter((request, at) => {
       const [, subcommand, ...words] = request.split(' ');
-      if (subcommand !== 'GETKEYS' || !Array.isArray(expected[at])) return false;
-      return String(keysOf(describedCommand(words[0]!)!, words)) !== String(expected[at]);
+      if (subcommand !== 'GETKEYS' || !Array.isArray(actual[at])) return false;
+      return String(keysOf(describedCommand(words[0]!)!, words)) !== String(actual[at]);
     });
     expect(misrouted.slice(0, 10), 'nodes route by other keys').toEqual([]);
   });
 
   it('LIST selects the same commands by every category and by patterns', async () => {
-    const { node, redis, shared } = await connect(2);
-    const categories = (await redis.call('ACL CAT')) as string[];
+    const { all, shared } = await connect(2);
+    const categories = (await all[2]!.call('ACL CAT')) as string[];
     const filters = [
       ...categories.map((each) => `ACLCAT ${each}`),
       'ACLCAT Hash',
@@ -102,13 +105,14 @@ describe.skipIf(!hasProgram('redis-server'))('COMMAND answers like redis-server 
       'PATTERN X[G-I]*',
     ];
     for (const filter of filters) {
-      const [expected, actual] = await Promise.all(
-        [redis, node].map(async (each) => {
+      const [actual = [], redis = [], valkey = []] = await Promise.all(
+        all.map(async (each) => {
           const listed = (await each.call(`COMMAND LIST FILTERBY ${filter}`)) as string[];
           return listed.filter((name) => shared.includes(name)).sort();
         }),
       );
-      expect.soft(actual, filter).toEqual(expected);
+      const isAgreed = (name: string): boolean => redis.includes(name) === valkey.includes(name);
+      expect.soft(actual.filter(isAgreed), filter).toEqual(redis.filter(isAgreed));
     }
   });
 
@@ -120,21 +124,14 @@ describe.skipIf(!hasProgram('redis-server'))('COMMAND answers like redis-server 
     const missing = names.filter((name) => !OUR_NAMES.has(name));
     await expect(page.replace(MISSING_LIST, missingList(missing))).toMatchFileSnapshot(PAGE);
   });
-});
 
-it.skipIf(CURRENT_REDIS === '')(
-  'conclave has or knows that it lacks each command of Redis 8.8 (needs CONCLAVE_CURRENT_REDIS)',
-  async () => {
-    const port = await freePort();
-    onTestFinished(await startRedis(port, CURRENT_REDIS));
-    const redis = await TestClient.open(port);
-    onTestFinished(() => redis.destroy());
-    const missing = ((await redis.call('COMMAND LIST')) as string[])
+  it('conclave has or knows that it lacks each command of Redis 8.8', async () => {
+    const missing = (await connect(2)).ofRedis
       .filter((name) => !OUR_NAMES.has(name) && (!name.includes('|') || OUR_NAMES.has(name.split('|')[0]!)))
       .map((name) => name.toUpperCase());
     expect(MISSING_COMMANDS.toSorted()).toEqual(missing.sort());
-  },
-);
+  });
+});
 
 /** Whole commands first, then a line for each command that lacks only some subcommands. */
 function missingList(names: readonly string[]): string {

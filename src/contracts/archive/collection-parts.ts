@@ -2,7 +2,7 @@
  * Reads a collection of any size part by part, with the commands of Redis. It does no I/O, so a node runs it on a frozen key,
  * and a move on a server of Redis. If the collection changes meanwhile, the parts are still those of a valid collection.
  */
-import { formatDouble } from '../../base/resp/double.js';
+import { formatRounded } from '../../base/resp/double.js';
 import { type BinaryString, ErrorReply, type Reply } from '../../base/resp/reply.js';
 import { type CollectionType, type Element, packElement } from './elements.js';
 import { RecentNames } from './recent-names.js';
@@ -193,7 +193,7 @@ export function fieldsOf(reply: Reply): (name: string) => BinaryString {
   return (name) => String(items.find((_, at) => at % 2 === 1 && items[at - 1] === name) ?? -1);
 }
 
-/** Versions and layouts differ in their digits, and in whether they keep the sign of zero. */
+/** Versions and layouts differ in their digits, and in whether they keep the sign of zero. Stored fingerprints need 17 digits. */
 function scoreText(score: BinaryString): BinaryString {
-  return score.endsWith('inf') ? score : formatDouble(Number(score) + 0);
+  return score.endsWith('inf') ? score : formatRounded(Number(score) + 0);
 }

@@ -9,6 +9,8 @@ export interface SingleCommand {
   readonly arguments: readonly BinaryString[];
   /** See `revised-commands.ts`. */
   readonly isRevised?: true;
+  /** The second mark, which only a revised command can have. */
+  readonly isNewer?: true;
   /** Only for a read by which conclave looks at the cluster, and which should leave no trace in its figures. */
   readonly isProbe?: true;
   /** Only for a script, so it is never stored: its writes fail as on a replica of Redis. */

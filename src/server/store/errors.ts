@@ -27,3 +27,13 @@ export function upToZero(text: BinaryString): BinaryString {
   const end = text.indexOf('\0');
   return end === -1 ? text : text.slice(0, end);
 }
+
+/** An error in place of which earlier releases give another. In a transaction it uses up the room of that one, so all releases agree. */
+export class RewordedError extends ErrorReply {
+  constructor(
+    message: `ERR ${string}`,
+    readonly former: ErrorReply,
+  ) {
+    super(message);
+  }
+}

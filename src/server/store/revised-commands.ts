@@ -5,12 +5,17 @@
  *
  * Since version 5, commands with many elements in their reply count its true size against the limit, and no longer an estimate. That
  * decides whether a pop takes effect, and how much room a read leaves for the writes of its transaction.
+ *
+ * Since version 8, some commands act or answer as in Redis 8 and Valkey 9, and no longer as in Redis 7.0. Most of them had the mark
+ * already, so they get a second one. Reads need it too, because the length of their replies decides about that room.
  */
-import { COMMON_COMMANDS_VERSION } from '../../base/resp/catalog/description.js';
+
+import { COMMON_COMMANDS_VERSION, NEWER_REDIS_VERSION } from '../../base/resp/catalog/description.js';
 import type { BinaryString, Reply } from '../../base/resp/reply.js';
 import { replyBytes, replyBytesMax } from '../../base/resp/reply-size.js';
 import type { SingleCommand } from './command.js';
 import { newerComparisonIn } from './commands/conditions.js';
+import { RewordedError } from './errors.js';
 
 const TRUE_SIZES_VERSION = 5;
 const COUNTING_TRUE_SIZES: ReadonlySet<string> = new Set([
@@ -35,6 +40,10 @@ const COUNTING_TRUE_SIZES: ReadonlySet<string> = new Set([
   ...['GEORADIUS', 'GEORADIUS_RO', 'GEORADIUSBYMEMBER', 'GEORADIUSBYMEMBER_RO'],
   ...['XAUTOCLAIM', 'XCLAIM', 'XPENDING', 'XRANGE', 'XREAD', 'XREADGROUP', 'XREVRANGE'],
 ]);
+const NEWER: ReadonlySet<string> = new Set([
+  ...['HSCAN', 'OBJECT', 'ZSCAN'],
+  ...['XAUTOCLAIM', 'XCLAIM', 'XGROUP', 'XINFO', 'XREAD', 'XREADGROUP'],
+]);
 
 /** The command for the words of a client, whose name is in upper case. */
 export function commandFor(
@@ -42,8 +51,28 @@ export function commandFor(
   words: readonly BinaryString[],
   clusterVersion: number,
 ): SingleCommand {
-  const command = { kind: 'single', database, arguments: words } as const;
-  return needsMark(words, clusterVersion) ? { ...command, isRevised: true } : command;
+  return markedCommand(
+    database,
+    words,
+    needsMark(words, clusterVersion),
+    needsSecondMark(words, clusterVersion),
+  );
+}
+
+export function markedCommand(
+  database: number,
+  words: readonly BinaryString[],
+  isRevised: boolean,
+  isNewer: boolean,
+): SingleCommand {
+  if (isNewer) return { kind: 'single', database, arguments: words, isRevised: true, isNewer };
+  return isRevised
+    ? { kind: 'single', database, arguments: words, isRevised }
+    : { kind: 'single', database, arguments: words };
+}
+
+export function needsSecondMark(words: readonly BinaryString[], clusterVersion: number): boolean {
+  return clusterVersion >= NEWER_REDIS_VERSION && NEWER.has(words[0] ?? '');
 }
 
 export function needsMark(words: readonly BinaryString[], clusterVersion: number): boolean {
@@ -55,5 +84,6 @@ export function needsMark(words: readonly BinaryString[], clusterVersion: number
 
 /** How much of the limit on replies the reply to a command uses up. */
 export function countedBytes({ arguments: [name = ''], isRevised }: SingleCommand, reply: Reply): number {
+  if (reply instanceof RewordedError) return replyBytesMax(reply.former);
   return isRevised && COUNTING_TRUE_SIZES.has(name) ? replyBytes(reply) : replyBytesMax(reply);
 }

@@ -148,6 +148,7 @@ export class SingleKeyMachine {
     if (this.scripts !== null && isScriptCommand(name))
       return this.scripts.run(command, confined(this.key, command), this.execution.nowMs);
     this.execution.isRevised = command.isRevised === true;
+    this.execution.isNewer = command.isNewer === true;
     const known = commandTable.get(name);
     if (known === undefined && !internalCommands.has(name)) return unknownCommand(command.arguments);
     if (known === undefined) return internalCommands.get(name)?.(this.execution, command.arguments) ?? null;

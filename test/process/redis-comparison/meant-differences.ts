@@ -28,6 +28,8 @@ export interface IntendedDifference {
   readonly redis?: RegExp;
   /** How far apart two integer replies may be. */
   readonly tolerance?: number;
+  /** The node would have other data afterwards, so a random script loses the line if `line` and `redis` match. */
+  readonly divertsData?: true;
   /** It depends on timing, so it may not occur. */
   readonly isRare?: true;
 }
@@ -207,9 +209,20 @@ export const INTENDED_DIFFERENCES: readonly IntendedDifference[] = [
     conclave: /^-ERR Protocol error: this port speaks RESP, not HTTP\r\n$/,
   },
   {
-    line: /^SET k \w+ IFEQ \w+$/,
-    why: 'SET with IFEQ is an extension of conclave',
-    conclave: /^(\+OK|\$-1|_)\r\n$/,
+    line: /^SCAN (""|-1|"\\x00")/,
+    why: 'an empty or negative cursor is accepted, as in earlier releases',
+    redis: /^-ERR invalid cursor/,
+    conclave: /^\*2/,
+  },
+  {
+    line: /^SORT spaced$/,
+    why: 'a number may be empty, begin with spaces or end at a zero byte, as in earlier releases',
+    conclave: /^\*5\r\n\$0\r\n.*2.*3.* 7.*8/s,
+  },
+  {
+    line: /^SCAN " 0"$/,
+    why: 'a cursor cannot begin with a space',
+    conclave: /^-ERR invalid cursor/,
   },
 ];
 

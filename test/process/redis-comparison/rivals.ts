@@ -27,7 +27,7 @@ interface Played {
   readonly script: Script;
   /** The replies of each rival. */
   readonly expected: readonly (readonly string[])[];
-  /** The positions of the lines on which they disagree. */
+  /** The positions of the lines on which they disagree, or after which a node is meant to have other data. */
   readonly disputed: readonly number[];
 }
 
@@ -113,6 +113,8 @@ export class Rivals {
     );
     const disputed = script.lines.flatMap(({ source }, at) => {
       const [redis = '', valkey = ''] = expected.map((replies) => replies[at]);
+      if (differences.some((each) => each.divertsData && each.line.test(source) && each.redis?.test(redis)))
+        return [at];
       const answers = { title: script.title, line: source, redis, conclave: valkey };
       return redis === valkey || intendedDifference(answers, differences) !== null ? [] : [at];
     });
@@ -121,5 +123,5 @@ export class Rivals {
 }
 
 function isRead(line: string): boolean {
-  return describedCommand(line.split(' ', 1)[0]!)?.flags.includes('readonly') === true;
+  return describedCommand(line.split(' ', 1)[0]!)?.kind === 'read';
 }

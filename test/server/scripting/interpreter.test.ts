@@ -44,7 +44,7 @@ describe('values', () => {
   test('numbers keep their digits', () => {
     const text =
       "return {redis.call('ECHO', 2^53 - 1), redis.call('ECHO', 0.1), string.format('%d', 2^40), 2^60}";
-    expect(run(text)).toEqual(['9007199254740991', '0.10000000000000001', '1099511627776', 2n ** 60n]);
+    expect(run(text)).toEqual(['9007199254740991', '0.1', '1099511627776', 2n ** 60n]);
   });
 
   const pair: [Reply, Reply][] = [['a', new DoubleReply(1.5)]];

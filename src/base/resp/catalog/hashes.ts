@@ -133,7 +133,7 @@ export const hashCommands = inGroup(HASH, [
     arity: -3,
     keys: [keyAt(1, 'RO access')],
     tips: ['nondeterministic_output'],
-    syntax: 'key cursor [MATCH pattern] [COUNT number]',
+    syntax: 'key cursor [MATCH pattern] [COUNT number] [NOVALUES]',
     since: '2.8.0',
     summary: 'Reads a hash page by page',
     lookup: 'page',

@@ -75,7 +75,7 @@ export const setCommands = inGroup(SET, [
     kind: 'write',
     arity: -3,
     flags: ['denyoom'],
-    keys: [keyAt(1, 'RW update'), keysFrom(2, 'RO access')],
+    keys: [keyAt(1, 'OW update'), keysFrom(2, 'RO access')],
     syntax: 'destination key …',
     since: '1.0.0',
     summary: 'Stores the members that all sets have',

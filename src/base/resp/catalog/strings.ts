@@ -129,7 +129,6 @@ export const stringCommands = inGroup({ group: 'string' }, [
     arity: -3,
     flags: ['denyoom'],
     keys: [keysFrom(1, 'OW insert', { step: 2 })],
-    tips: ['request_policy:multi_shard', 'response_policy:agg_min'],
     syntax: 'key value …',
     since: '1.0.1',
     summary: 'Writes several values if none of the keys exists',

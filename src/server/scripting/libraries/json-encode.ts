@@ -1,6 +1,6 @@
 /** `cjson.encode`. Bytes above 127 pass as they are, and an empty table is an object. */
 
-import { formatDouble } from '../../../base/resp/double.js';
+import { formatRounded } from '../../../base/resp/double.js';
 import { LuaType } from '../machine/c-api.js';
 import type { Stack } from '../machine/stack.js';
 import type { Encoded } from './encoded.js';
@@ -57,7 +57,7 @@ export class JsonEncoder {
     const value = this.lua.numberAt(index);
     const { encodesInvalidNumbers, precision } = this.settings;
     if (Number.isFinite(value) || encodesInvalidNumbers === Switch.On) {
-      this.output.addText(formatDouble(value, precision));
+      this.output.addText(formatRounded(value, precision));
     } else if (encodesInvalidNumbers === Switch.AsNull) this.output.addText('null');
     else this.refuse(index, 'must not be NaN or Inf');
   }

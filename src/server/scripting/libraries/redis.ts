@@ -36,7 +36,8 @@ function commandOnStack(lua: Stack): BinaryString[] | ErrorReply {
   for (let position = 1; position <= count; position += 1) {
     // Lua itself would keep only 14 digits of a number.
     const isNumber = lua.typeAt(position) === LuaType.Number;
-    const text = isNumber ? formatDouble(lua.numberAt(position)) : lua.textAt(position);
+    // Adding zero drops the sign of minus zero, as Redis does.
+    const text = isNumber ? formatDouble(lua.numberAt(position) + 0) : lua.textAt(position);
     if (text === null) return BAD_ARGUMENT;
     if (text.length > VALUE_BYTES_MAX) return STRING_TOO_LONG;
     totalBytes += text.length;

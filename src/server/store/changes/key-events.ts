@@ -6,6 +6,7 @@ import { EVICTION_TIME } from '../../../contracts/faults/redis-rule.js';
 import { SweptRecord } from '../commands/hashes/field-times.js';
 import { isCollection } from '../keyspace/key-record.js';
 import { DATABASE_COUNT } from '../keyspace/keyspace.js';
+import { RecordWithEvent } from '../keyspace/single-record.js';
 import { RewindCommand } from '../rewind/names.js';
 import type { Change } from './change.js';
 
@@ -59,7 +60,7 @@ function eventsOf(change: Write): readonly KeyEvent[] {
   if (command === undefined) return [];
   const collectionClass = COLLECTION_CLASSES[command.group];
   const eventClass = command.eventClass ?? collectionClass ?? (command.group === 'generic' ? 'g' : '$');
-  const own = namesOf(change).map((event): KeyEvent => [eventClass, event]);
+  const own = withSideEvent(namesOf(change), change).map((event): KeyEvent => [eventClass, event]);
   if (change.kind === 'put') {
     const expires =
       change.record.expiresAtMs !== null &&
@@ -91,6 +92,11 @@ function namesOf({ cause, key, kind, nowMs = 0 }: Write): readonly string[] {
   const event = describedWrite(name)?.event;
   if (typeof event === 'function') return event(words, key, kind === 'delete', nowMs);
   return event === null ? [] : [event ?? name.toLowerCase()];
+}
+
+function withSideEvent(names: readonly string[], change: Write): readonly string[] {
+  if (change.kind !== 'put' || !(change.record instanceof RecordWithEvent)) return names;
+  return names.includes(change.record.event) ? names : [...names, change.record.event];
 }
 
 function isMovedAway(change: Write): boolean {

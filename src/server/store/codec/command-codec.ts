@@ -6,7 +6,7 @@
  * From cluster version 2, a time may be negated: it then sets the machine's clock even if that is later. From version 4, the
  * high bit of a database marks a revised command (see `revised-commands.ts`). Another bit marks a script that runs as on a
  * replica of Redis. It is only forwarded, and only under a fault that all nodes know. From version 6, a third bit asks for the calls of a
- * forwarded script.
+ * forwarded script. From version 8, that bit together with the high one is the second mark of a revised command.
  */
 
 import { readList } from '../../../base/bytes/composite-fields.js';
@@ -21,6 +21,7 @@ const TIME_BYTES = 8;
 const HIGH_BIT = 0x80;
 const REPLICA_BIT = 0x20;
 const CALLS_BIT = 0x40;
+const NEWER_BITS = HIGH_BIT | CALLS_BIT;
 /** Stored on disk and sent to peers: never renumber. */
 const KIND_SINGLE = 0;
 const KIND_TRANSACTION = 1;
@@ -236,6 +237,7 @@ function writeSingle(writer: PayloadWriter, command: SingleCommand): void {
   writer.writeByte(
     command.database |
       (command.isRevised ? HIGH_BIT : 0) |
+      (command.isNewer ? NEWER_BITS : 0) |
       (command.isOnReplica ? REPLICA_BIT : 0) |
       (command.showsCalls ? CALLS_BIT : 0),
   );
@@ -258,6 +260,14 @@ function readSingle(reader: PayloadReader, wordsMax?: number): SingleCommand {
       arguments: commandArguments,
       ...((database & REPLICA_BIT) !== 0 && { isOnReplica: true }),
       ...((database & CALLS_BIT) !== 0 && { showsCalls: true }),
+    };
+  if (database >= NEWER_BITS)
+    return {
+      kind: 'single',
+      database: database - NEWER_BITS,
+      arguments: commandArguments,
+      isRevised: true,
+      isNewer: true,
     };
   return { kind: 'single', database: database - HIGH_BIT, arguments: commandArguments, isRevised: true };
 }

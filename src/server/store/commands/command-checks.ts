@@ -1,13 +1,13 @@
 /** Checks that commands of clients and scripts must pass before they reach the store or the log. */
 
 import { keysOf } from '../../../base/resp/catalog/command-keys.js';
-import { COMMON_COMMANDS_VERSION } from '../../../base/resp/catalog/description.js';
 import type { CommandSpecification } from '../../../base/resp/catalog/specification.js';
 import { checkPattern } from '../../../base/resp/glob.js';
 import { KEY_BYTES_MAX, PATTERN_REST_BYTES_MAX } from '../../../base/resp/limits.js';
 import { type BinaryString, ErrorReply } from '../../../base/resp/reply.js';
 import { upperCase } from '../../../base/resp/upper-case.js';
-import { newerComparisonIn } from './conditions.js';
+import { NEWER_OPTIONS } from './newer-options.js';
+import { scanOptionsIn } from './scan.js';
 
 type Words = readonly BinaryString[];
 
@@ -33,10 +33,11 @@ export function checkVersion(
   words: Words,
   inForce: number,
 ): ErrorReply | null {
-  const comparison = name === 'SET' ? newerComparisonIn(words) : null;
-  const clusterVersion = comparison === null ? (description.clusterVersion ?? 1) : COMMON_COMMANDS_VERSION;
+  const newer = NEWER_OPTIONS.get(name);
+  const option = newer !== undefined && newer.clusterVersion > inForce ? newer.find(words) : null;
+  const clusterVersion = (option === null ? description : newer)?.clusterVersion ?? 1;
   if (clusterVersion <= inForce) return null;
-  const subject = comparison === null ? name : `SET with ${comparison}`;
+  const subject = option === null ? name : `${name} with ${option}`;
   return new ErrorReply(
     `NOTSUPPORTED ${subject} needs cluster version ${clusterVersion}, but this cluster has ${inForce}; nothing was done. Start all its nodes, then run: conclave upgrade`,
   );
@@ -62,11 +63,8 @@ export function checkSizes(
 
 /** As in Redis, only the last MATCH counts. */
 function matchOption(words: Words, firstOption: number): Words {
-  const at = words.findLastIndex(
-    (word, position) =>
-      position >= firstOption && (position - firstOption) % 2 === 0 && upperCase(word) === 'MATCH',
-  );
-  return at === -1 ? [] : words.slice(at + 1, at + 2);
+  const pattern = scanOptionsIn(words.slice(firstOption)).findLast(([name]) => name === 'MATCH')?.[1];
+  return pattern === undefined ? [] : [pattern];
 }
 
 function checkPatterns(patterns: Words): ErrorReply | null {

@@ -50,8 +50,9 @@ export class Execution {
   replyBytesLeft: number = REPLY_BYTES_MAX;
   /** Runs EVAL and its relatives. A log has only their effects, so applying it needs no interpreter. */
   runScript: Handler = () => NO_INTERPRETER;
-  /** That of the running command: see `revised-commands.ts`. */
+  /** The marks of the running command: see `revised-commands.ts`. */
   isRevised = false;
+  isNewer = false;
   /** See `SingleCommand`. */
   isOnReplica = false;
   showsCalls = false;
@@ -80,10 +81,11 @@ export class Execution {
   }
 
   /** Call it before each command that is not part of a script. */
-  prepare({ database, isOnReplica, isRevised, showsCalls }: SingleCommand): void {
+  prepare({ database, isNewer, isOnReplica, isRevised, showsCalls }: SingleCommand): void {
     countStep(COMMAND_STEPS);
     this.databaseNumber = database;
     this.isRevised = isRevised === true;
+    this.isNewer = isNewer === true;
     this.isOnReplica = isOnReplica === true;
     this.showsCalls = showsCalls === true;
     this.isInScript = false;

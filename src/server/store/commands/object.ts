@@ -5,15 +5,15 @@ import { upperCase } from '../../../base/resp/upper-case.js';
 import { SYNTAX_ERROR } from '../errors.js';
 import { Encoding, type KeyRecord } from '../keyspace/key-record.js';
 import { integerArgument } from './arguments.js';
-import { isHashed, Layout } from './elements/dictionary.js';
+import { forEachName, isHashed, Layout, LISTED_BYTES_MAX } from './elements/dictionary.js';
 import type { Execution } from './execution.js';
 import { hasFieldTimes } from './hashes/field-times.js';
 import { parseInteger } from './integers.js';
 import { isSmallSortedSet } from './sorted-sets/members.js';
 
-/** Redis shares the objects of smaller integers and reports an infinite reference count for them. */
-const SHARED_INTEGERS = 10_000;
-const SHARED_REFERENCES = 2 ** 31 - 1;
+/** Redis's defaults for `set-max-listpack-entries` and `list-max-listpack-size`. */
+const LISTED_MEMBERS_MAX = 128;
+const LISTPACK_BYTES_MAX = 8192;
 /** Redis stores longer values in a separate block of memory. */
 const EMBEDDED_BYTES_MAX = 44;
 
@@ -53,8 +53,9 @@ export function object(execution: Execution, [, subcommand = '', key = '']: read
   if (name === 'HELP') return HELP;
   const record = execution.find(key);
   if (record === null) return null;
-  if (name === 'ENCODING') return encodingName(record);
-  if (name === 'REFCOUNT') return referenceCount(record);
+  if (name === 'ENCODING')
+    return execution.isNewer && fitsListpack(record) ? 'listpack' : encodingName(record);
+  if (name === 'REFCOUNT') return 1;
   return name === 'FREQ' ? FREQUENCY_NOT_TRACKED : 0;
 }
 
@@ -72,10 +73,18 @@ export function memoryUsage(
   return record === null ? null : RECORD_BYTES + key.length + record.valueLength;
 }
 
-function referenceCount(record: KeyRecord): number {
-  const shared =
-    encodingName(record) === 'int' && Number(record.value) >= 0 && Number(record.value) < SHARED_INTEGERS;
-  return shared ? SHARED_REFERENCES : 1;
+/** Redis also considers how large a set or a list has been, which is not stored here. */
+function fitsListpack(record: KeyRecord): boolean {
+  if (record.encoding === Encoding.List) return record.read().packedBytes <= LISTPACK_BYTES_MAX;
+  if (record.encoding !== Encoding.Set) return false;
+  const set = record.read();
+  if (set.layout !== Layout.Hashed || set.size > LISTED_MEMBERS_MAX) return false;
+  let fits = true;
+  forEachName(set, (member) => {
+    fits = member.length <= LISTED_BYTES_MAX;
+    return fits;
+  });
+  return fits;
 }
 
 function encodingName(record: KeyRecord): string {

@@ -7,7 +7,7 @@ import type { scanCommands } from '../../../base/resp/catalog/scan.js';
 import { compileNameGlob } from '../../../base/resp/glob.js';
 import { type BinaryString, ErrorReply, type Reply } from '../../../base/resp/reply.js';
 import { upperCase } from '../../../base/resp/upper-case.js';
-import { NOT_AN_INTEGER, SYNTAX_ERROR, upToZero } from '../errors.js';
+import { NOT_AN_INTEGER, RewordedError, SYNTAX_ERROR, upToZero } from '../errors.js';
 import { HASH_LIMIT } from '../keyspace/key-hash.js';
 import { type Encoding, isDue, typeName } from '../keyspace/key-record.js';
 import type { Execution, Handlers } from './execution.js';
@@ -21,6 +21,7 @@ export const scanHandlers: Handlers<typeof scanCommands> = {
 };
 
 export const INVALID_CURSOR = new ErrorReply('ERR invalid cursor');
+const ONLY_FOR_HASHES = new RewordedError('ERR NOVALUES option can only be used in HSCAN', SYNTAX_ERROR);
 const CURSOR = /^[+-]?\d+$/;
 const CURSOR_MAX = 2n ** 64n - 1n;
 const COUNT_DEFAULT = 10;
@@ -58,6 +59,7 @@ interface ScanOptions {
   count: number;
   pattern: BinaryString;
   type: BinaryString | null;
+  omitsValues?: true;
 }
 
 /** SCAN cursor [MATCH pattern] [COUNT count] [TYPE type]. As in Redis, COUNT limits the keys visited. */
@@ -103,13 +105,16 @@ export function parseScan(commandArguments: readonly BinaryString[]): ScanOption
 }
 
 /** Parses the arguments after a cursor, or returns Redis's error. */
-export function parseScanOptions(cursor: number, words: readonly BinaryString[]): ScanOptions | ErrorReply {
+export function parseScanOptions(
+  cursor: number,
+  words: readonly BinaryString[],
+  mayOmitValues = false,
+): ScanOptions | ErrorReply {
   const options: ScanOptions = { cursor, count: COUNT_DEFAULT, pattern: '*', type: null };
-  for (let at = 0; at < words.length; at += 2) {
-    const option = upperCase(words[at] ?? '');
-    const value = words[at + 1];
-    if (value === undefined) return SYNTAX_ERROR;
-    if (option === 'COUNT') {
+  for (const [option, value] of scanOptionsIn(words)) {
+    if (option === 'NOVALUES' && mayOmitValues) options.omitsValues = true;
+    else if (value === undefined) return option === 'NOVALUES' ? ONLY_FOR_HASHES : SYNTAX_ERROR;
+    else if (option === 'COUNT') {
       const count = parseInteger(value);
       if (count === null) return NOT_AN_INTEGER;
       if (count < 1) return SYNTAX_ERROR;
@@ -117,6 +122,18 @@ export function parseScanOptions(cursor: number, words: readonly BinaryString[])
     } else if (option === 'MATCH') options.pattern = value;
     else if (option === 'TYPE') options.type = upperCase(value);
     else return SYNTAX_ERROR;
+  }
+  return options;
+}
+
+type ScanOption = readonly [name: string, value: BinaryString | undefined];
+
+/** Splits the arguments after a cursor. The names are in upper case. */
+export function scanOptionsIn(words: readonly BinaryString[]): readonly ScanOption[] {
+  const options: ScanOption[] = [];
+  for (let at = 0; at < words.length; at += 1) {
+    const name = upperCase(words[at] ?? '');
+    options.push([name, name === 'NOVALUES' ? undefined : words[++at]]);
   }
   return options;
 }

@@ -50,3 +50,15 @@ export class SingleRecord implements KeyRecord {
     return this.read().fork();
   }
 }
+
+/** Carries a keyspace event that the words of its command do not show. */
+export class RecordWithEvent extends SingleRecord {
+  constructor(
+    content: Content,
+    encoding: Encoding,
+    expiresAtMs: number | null,
+    readonly event: string,
+  ) {
+    super(content, encoding, expiresAtMs);
+  }
+}

@@ -3,6 +3,8 @@ import type { Random } from '../../../../src/base/random/random.js';
 import type { IntendedDifference } from '../meant-differences.js';
 import type { Family } from './random-script.js';
 
+const unique = (random: Random): string => String(random.integer(0, 1e9));
+
 /** Mostly one of a few, so that they meet. Some are binary, and some longer than a page. */
 function element(random: Random): string {
   if (random.chance(0.5)) return random.pick(['a', 'b', 'c', '', '1', '\0\xff']);
@@ -24,7 +26,7 @@ function unordered(line: RegExp, linesPerItem: number): IntendedDifference {
 
 export const LISTS: Family = {
   name: 'lists',
-  words: { key: ['l1', 'l2', 'l3'], element },
+  words: { key: ['l1', 'l2', 'l3'], element, page: ['long'.repeat(1500)] },
   templates: [
     'LPUSH|RPUSH <key> { <element> }',
     'LPUSH|RPUSH <key> { <element> }',
@@ -46,14 +48,21 @@ export const LISTS: Family = {
     '! RPUSH l2 a ; BLMPOP <timeout>|<badTimeout> 2 <key> l2 LEFT|RIGHT|UP [ COUNT <count> ]',
     '! RPUSH l3 a ; BLMOVE l3 <key>|text LEFT|RIGHT LEFT|RIGHT|UP <timeout>|<badTimeout>',
     '! RPUSH l3 a ; BRPOPLPUSH l3 <key>|text <timeout>|<badTimeout>',
-    '! OBJECT ENCODING <key>',
+    '! DEL new ; RPUSH new <element> [ <page> <page> ] ; OBJECT ENCODING new',
   ],
   dumps: ['LRANGE <key> 0 -1'],
+  // The rivals refuse this count, which earlier releases accept.
+  leftOut: /^LREM \S+ -9223372036854775808 /,
 };
 
 export const HASHES: Family = {
   name: 'hashes',
-  words: { key: ['h1', 'h2', 'h3'], element, float: ['1.5', '-0.25', '1e3', '0.1', 'inf', '1e4932', '3'] },
+  words: {
+    key: ['h1', 'h2', 'h3'],
+    element,
+    unique,
+    float: ['1.5', '-0.25', '1e3', '0.1', 'inf', '1e4932', '3'],
+  },
   templates: [
     'HSET|HMSET <key> { <element> <element>|<integer> }',
     'HSET <key> { <element> <element> }',
@@ -66,15 +75,20 @@ export const HASHES: Family = {
     '! HRANDFIELD <key>|text 0|100000|x|-9223372036854775808 [ x ]',
     '! HRANDFIELD <key> 0|4611686018427387904|-4611686018427387904 WITHVALUES [ x ]',
     '! HSCAN <key>|text 0|0|0|x COUNT 10000|10000|0 [ MATCH *1*|?|* ] [ [ TYPE hash ] ]',
-    '! OBJECT ENCODING <key>',
+    '! HSCAN <key>|text 0 NOVALUES|novalues COUNT 10000 [ MATCH *1*|NOVALUES ] [ [ NOVALUES|x ] ]',
+    '! DEL many ; HSET many { <unique> 1 } a <element> ; OBJECT ENCODING many',
   ],
   dumps: ['HGETALL <key>'],
-  differences: [unordered(/^(HGETALL|HSCAN) /, 2), unordered(/^(HKEYS|HVALS|HRANDFIELD) /, 1)],
+  differences: [
+    unordered(/^(HGETALL|HSCAN) (?!.*NOVALUES)/i, 2),
+    unordered(/^HSCAN .*NOVALUES/i, 1),
+    unordered(/^(HKEYS|HVALS|HRANDFIELD) /, 1),
+  ],
 };
 
 export const SETS: Family = {
   name: 'sets',
-  words: { key: ['s1', 's2', 's3', 's4'], element },
+  words: { key: ['s1', 's2', 's3', 's4'], element, unique },
   templates: [
     'SADD <key> { <element> }',
     'SADD <key> { <index>|<index>|<integer> }',
@@ -87,8 +101,10 @@ export const SETS: Family = {
     'SINTERSTORE|SUNIONSTORE|SDIFFSTORE <key> <key> <key> [ <key> ]',
     'SINTERCARD 2 <key> <key> [ LIMIT <count> ]',
     '! SPOP|SRANDMEMBER <key>|text 0|0|100000|x|-9223372036854775808 [ x ]',
-    '! SSCAN <key>|text 0 COUNT 10000 [ MATCH *1*|? ]',
-    '! DEL s4 ; SADD s4 { <index>|<integer> } [ <element> ] ; OBJECT ENCODING s4',
+    '! SSCAN <key>|text 0 COUNT 10000 [ MATCH *1*|? ] [ [ NOVALUES ] ]',
+    // The rivals also choose an encoding by the number of arguments, even if many are the same.
+    '! DEL s4 ; SADD s4 <index>|<integer> [ <element> ] ; OBJECT ENCODING s4',
+    '! DEL many ; SADD many { <unique> } ; [ SADD many a ] ; OBJECT ENCODING many',
   ],
   dumps: ['SMEMBERS <key>'],
   differences: [unordered(/^(SMEMBERS|SINTER|SUNION|SDIFF|SPOP|SRANDMEMBER|SSCAN) /, 1)],
@@ -129,6 +145,14 @@ export const BITS: Family = {
     'BITFIELD|BITFIELD_RO <key> [ GET <type> <offset> ] [ [ SET u8 0 1 ] ]',
   ],
   dumps: ['GET <key>'],
+  differences: [
+    {
+      line: /^BIT(COUNT|POS) /,
+      why: 'as in earlier releases, the key and an empty range are considered before the other arguments are checked',
+      redis: /^-ERR (syntax error|value is not an integer)/,
+      conclave: /^(:0\r|:-1\r|-WRONGTYPE)/,
+    },
+  ],
   // Its own arithmetic overflows for the most negative value, which it then saturates to the largest one.
   leftOut: /^BITFIELD .*SET i\d+ \S+ -9223372036854775808/,
 };

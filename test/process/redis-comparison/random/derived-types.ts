@@ -28,7 +28,7 @@ export const HYPERLOGLOGS: Family = {
   dumps: [...COUNTER_DUMPS, 'PFCOUNT <key>'],
 };
 
-const ELEMENTS = ['1', '2', '10', '-3', '1.0', '2.5', '1e1', '0x10', 'inf', '-inf', '', ' 7', '3\0a', '-0'];
+const ELEMENTS = ['1', '2', '10', '-3', '1.0', '2.5', '1e1', 'inf', '-inf', '-0'];
 const ORDER = '[ ASC|desc ] [ LIMIT <index> <index> ]';
 const GETS = '[ GET #|<weights>|<fields>|none [ GET <weights>|# ] ]';
 
@@ -57,6 +57,8 @@ export const SORTING: Family = {
     `! SORT set|sorted|<key> ALPHA ${ORDER} STORE <key> ; LTRIM <key> 0 40`,
   ],
   dumps: ['LRANGE <key> 0 -1'],
+  // The rivals do not take these elements for numbers, or only one of them does. See scripts/collections.txt.
+  leftOut: /^RPUSH.* ( |$)/,
 };
 
 /** Texts and integers of each size that Redis distinguishes. */

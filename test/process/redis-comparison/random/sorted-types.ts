@@ -8,9 +8,25 @@ function member(random: Random): string {
   return random.chance(0.005) ? 'long'.repeat(1500) : `m${random.integer(0, 2000)}`;
 }
 
-const ODD_SCORES =
-  '-inf +inf Infinity 0.1 -2.5 .5 1. 1e21 1e17 1E-5 5e-324 0x1.8p3 1125899906842624.25 -0'.split(' ');
-const BAD_SCORES = ['nan', '1e999', '1e-999', '0x', '1e', '.', ' 1', '1 ', '1\0', '(1', '0b1', '1_0', ''];
+const ODD_SCORES = '-inf +inf Infinity 0.1 -2.5 .5 1. 1e21 1e17 1E-5 5e-324 1125899906842624.25 -0'.split(
+  ' ',
+);
+const BAD_SCORES = [
+  'nan',
+  '1e999',
+  '1e-999',
+  '0x',
+  '1e',
+  '.',
+  ' 1',
+  '1 ',
+  '1\0',
+  '(1',
+  '0b1',
+  '1_0',
+  '',
+  '0x1.8p3',
+];
 
 function score(random: Random): string {
   if (random.chance(0.7)) return String(random.integer(-5, 5));
@@ -41,6 +57,7 @@ export const SORTED_SETS: Family = {
     'ZINCRBY <key> <score>|<score>|<bad> <member>',
     'ZREM|ZMSCORE <key> { <member> }',
     'ZSCORE|ZRANK|ZREVRANK <key> <member>',
+    'ZRANK|ZREVRANK <key> <member> WITHSCORE|withscore',
     'ZCARD <key>',
     'ZCOUNT|ZCOUNT|ZREMRANGEBYSCORE <key> <min> <min>',
     'ZREMRANGEBYRANK <key> <index> <index>',
@@ -119,8 +136,8 @@ export const STREAMS: Family = {
     'XDEL <key> <id> [ <id> ]',
     'XLEN <key>',
     'XRANGE|XREVRANGE <key> <bound>|-|+ <bound>|+|- [ COUNT <index> ]',
-    'XREAD [ COUNT <index> ] STREAMS <key> <key> <id>|0|$ <id>|<id>|>',
-    '! XADD ready 1-* f v ; XREAD BLOCK 0|5|-1|1.5 COUNT 1 [ [ NOACK ] ] STREAMS ready 0',
+    'XREAD [ COUNT <index> ] STREAMS <key> <key> <id>|0|$|+ <id>|<id>|>',
+    '! XADD ready 1-* f v ; XREAD BLOCK 0|5|-1|1.5 COUNT 1 [ [ NOACK ] ] STREAMS ready 0|+',
     'XSETID <key> <id> [ ENTRIESADDED <count>|-1|100 ] [ MAXDELETEDID <id> ]',
     '! DEL odd ; XADD odd <oddId> f v ; XADD odd <oddId> f v ; XADD odd <oddId> f v ; XRANGE odd <bound> +',
     'XGROUP CREATE <key> <group> 0|$|<id> [ MKSTREAM ] [ [ ENTRIESREAD <index> ] ]',
@@ -130,7 +147,7 @@ export const STREAMS: Family = {
     'XGROUP CREATECONSUMER|CREATECONSUMER|DELCONSUMER <key> <group> <consumer>',
     'XREADGROUP GROUP <group> <consumer> [ COUNT <count> ] [ [ NOACK ] ] STREAMS <key> >',
     'XREADGROUP GROUP g <consumer> [ COUNT <count> ] STREAMS <key> >|0|<id>',
-    'XREADGROUP GROUP g <consumer> COUNT <count> STREAMS <key> <key> >|0 >|>|0|$',
+    'XREADGROUP GROUP g <consumer> COUNT <count> STREAMS <key> <key> >|0 >|>|>|0|$|+',
     'XACK <key> <group> <id> [ <id> ]',
     'XPENDING <key> <group> [ <bound>|- <bound>|+ <count> [ <consumer> ] ]',
     '! XPENDING <key> <group> IDLE <idle> - + [ 9 [ <consumer> ] ]',
@@ -149,11 +166,20 @@ export const STREAMS: Family = {
       without: (answer) => answer.replace(/^-ERR (Elements are too large|The ID .* is equal).*/, 'too small'),
     },
     {
+      line: /^XSETID /,
+      why: 'the last ID may be lowered below that of a deleted entry, as in earlier releases',
+      redis: /current max_deleted_entry_id/,
+      conclave: /^\+OK/,
+      divertsData: true,
+    },
+    {
       line: /^(XINFO|XPENDING) /,
-      why: 'times differ, and a stream has no radix tree',
+      why: 'times differ, a stream has no radix tree, and only Redis has the fields of IDMP and XNACK',
       without: (answer) =>
         answer
-          .replace(/(idle|radix-tree-keys|radix-tree-nodes)\r\n:\d+/g, '$1')
+          .replace(/\$\d+\r\n(idmp-\w+|[pi]ids-\w+|nacked-count)\r\n:\d+\r\n/g, '')
+          .replace(/([*%])\d+(?=\r\n\$\d\r\n(length|name)\r\n)/g, '$1')
+          .replace(/(idle|inactive|radix-tree-keys|radix-tree-nodes)\r\n:\d+/g, '$1')
           .replace(/:\d{13}\r\n/g, 'time')
           .replace(/(\*4\r\n\$\d+\r\n\d+-\d+\r\n\$\d+\r\n[^\r]*\r\n):\d+/g, '$1'),
     },

@@ -1,5 +1,5 @@
 /**
- * Compares replies with those of Redis 7.0.15, and of 8.8.0 for later commands, byte by byte, in both versions of the protocol.
+ * Compares replies with those of Redis 7.0.15, and of 8.8.0 for later commands and REFCOUNT, byte by byte, in both versions of the protocol.
  * Each line of a table has a request, the reply in RESP2, and the reply in RESP3 if it differs. Each group starts with
  * an empty machine. Times are absolute and far in the future, so the replies do not depend on the clock.
  */

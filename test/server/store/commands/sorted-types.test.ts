@@ -119,10 +119,10 @@ describe('streams', () => {
     expect(machine.store.dataBytes).toBeLessThan(200 * 150);
   });
 
-  it('an XREADGROUP that finds nothing changes nothing, so it wakes no other reader', () => {
+  it('an XREADGROUP that finds nothing for a consumer that was just seen changes nothing, so it wakes no other reader', () => {
     const machine = filled(1);
     const version = machine.version('x');
-    machine.run('XREADGROUP GROUP g newcomer BLOCK 0 STREAMS x >');
+    machine.run('XREADGROUP GROUP g c BLOCK 0 STREAMS x >');
     expect(machine.version('x')).toBe(version);
   });
 

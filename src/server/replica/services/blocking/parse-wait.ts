@@ -1,15 +1,17 @@
 /** Finds out from the arguments of a command what it waits for. */
 
 import type { BinaryString } from '../../../../base/resp/reply.js';
-import { ErrorReply } from '../../../../base/resp/reply.js';
 import type { SingleCommand } from '../../../store/command.js';
 import {
   multiplePopArguments,
   timeoutArgument,
   wordArgument,
 } from '../../../store/commands/elements/pop-arguments.js';
+import { noSuchGroupToRead } from '../../../store/commands/streams/errors.js';
 import { parseStreamRead } from '../../../store/commands/streams/read-arguments.js';
-import { formatId, idArgument, LAST_ID } from '../../../store/commands/streams/stream-id.js';
+import { FIRST_ID, formatId, idArgument, LAST_ID } from '../../../store/commands/streams/stream-id.js';
+import { readerOf } from '../../../store/commands/supply.js';
+import { WRONG_TYPE } from '../../../store/errors.js';
 import { Encoding } from '../../../store/keyspace/key-record.js';
 import { Refusal } from '../../../store/refusal.js';
 import type { Wait } from './wait.js';
@@ -82,13 +84,10 @@ function pop(encoding: Encoding, parse: (words: Words) => PopArguments): (comman
   };
 }
 
-const STREAM_GONE = new ErrorReply('UNBLOCKED the stream key no longer exists');
-const GROUP_GONE = new ErrorReply('NOGROUP the consumer group this client was blocked on no longer exists');
-
 function streamWait(given: SingleCommand): Wait | null {
   const { blockMs, ids, keys } = parseStreamRead(given.arguments);
   if (blockMs === null) return null;
-  const afterIds = ids.map((id) => (id === '$' ? null : idArgument(id)));
+  const afterIds = ids.map((id) => (id === '$' || id === '+' ? null : idArgument(id)));
   const words = [...given.arguments];
   return {
     command: { ...given, arguments: words },
@@ -98,12 +97,13 @@ function streamWait(given: SingleCommand): Wait | null {
     count: 0,
     group: null,
     destination: null,
-    // `$` is fixed once, or each attempt would skip the entry that woke it.
+    // `$` is fixed once, or each attempt would skip the entry that woke it. On an empty stream, `+` is like `$`.
     start: (supplies) => {
-      for (const [at, { lastId }] of supplies.entries()) {
+      for (const [at, { lastId, size }] of supplies.entries()) {
         if (afterIds[at] !== null) continue;
-        afterIds[at] = lastId;
-        words[words.length - ids.length + at] = formatId(lastId);
+        const hasNewest = ids[at] === '+' && size > 0;
+        afterIds[at] = hasNewest ? FIRST_ID : lastId;
+        if (!hasNewest) words[words.length - ids.length + at] = formatId(lastId);
       }
     },
     available: ({ newestId }, position) => (newestId > (afterIds[position] ?? LAST_ID) ? 1 : 0),
@@ -113,7 +113,7 @@ function streamWait(given: SingleCommand): Wait | null {
 }
 
 function groupWait(command: SingleCommand): Wait | null {
-  const { blockMs, count, group, ids, keys } = parseStreamRead(command.arguments);
+  const { blockMs, consumer, count, group, ids, keys } = parseStreamRead(command.arguments);
   // Any other ID asks for the history of the consumer, which always has an answer.
   if (blockMs === null || ids.some((id) => id !== '>' && idArgument(id) !== LAST_ID)) return null;
   return {
@@ -123,12 +123,13 @@ function groupWait(command: SingleCommand): Wait | null {
     timeoutMs: blockMs,
     count,
     group,
+    ...(command.isNewer && { reader: readerOf(group, consumer) }),
     destination: null,
     available: ({ undelivered }) => undelivered.get(group) ?? 0,
     answersAtOnce: ({ undelivered }) => !undelivered.has(group),
-    interruption: ({ encoding, undelivered }) => {
-      if (encoding !== Encoding.Stream) return STREAM_GONE;
-      return undelivered.has(group) ? null : GROUP_GONE;
+    interruption: ({ encoding, undelivered }, position) => {
+      if (encoding !== null && encoding !== Encoding.Stream) return WRONG_TYPE;
+      return undelivered.has(group) ? null : noSuchGroupToRead(keys[position] ?? '', group);
     },
   };
 }

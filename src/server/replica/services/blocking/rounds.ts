@@ -1,6 +1,7 @@
 /**
  * Serves the waiters of a node in rounds, one at a time. A round reads what the changed keys have, and then runs the commands of as
  * many waiters as will get something, in their order. Waiting itself writes nothing, so a failover leaves no outcome unknown.
+ * Only a consumer that its group has not seen lately makes an attempt before it waits, so that XINFO shows it.
  *
  * A waiter whose command found nothing, or certainly did nothing, keeps its place. Any other reply goes to its client.
  */
@@ -8,14 +9,15 @@
 import { SLOW_MACHINE } from '../../../../base/progress/timeouts.js';
 import { type BinaryString, ErrorReply, isError, type Reply } from '../../../../base/resp/reply.js';
 import type { ChangeListener } from '../../../store/changes/change.js';
-import { SUPPLY_READ, type Supply, supplyOf } from '../../../store/commands/supply.js';
+import type { ReadCommand } from '../../../store/command.js';
+import { SUPPLY_READ, type Supply, supplyOf, supplyRead } from '../../../store/commands/supply.js';
 import { Encoding } from '../../../store/keyspace/key-record.js';
 import type { Engine } from '../../contract/engine.js';
 import { changesUnseen } from '../../contract/error-replies.js';
 import type { Host } from '../../contract/host.js';
 import { hasTimedOut } from '../../contract/timeouts.js';
 import { askEach } from '../../shared/ask-all.js';
-import { isNothing } from './wait.js';
+import { isNothing, type Wait } from './wait.js';
 import type { Line, Waiter, WaitingLines } from './waiting-lines.js';
 
 /** A node that is cut off gets no changes, and would not notice. So it asks a majority this often while clients wait. */
@@ -138,11 +140,7 @@ export class Rounds {
 
   /** Without a line, it only shows that a majority answers. */
   private read(round: Round, line: Line | null, done: () => void): void {
-    const groups = [...(line?.groups.keys() ?? [])];
-    const command =
-      line === null
-        ? ANY_READ
-        : { ...ANY_READ, database: line.database, arguments: [SUPPLY_READ, line.key, ...groups] };
+    const command = line === null ? ANY_READ : readOf(line);
     this.parts.engine.read(command, round.isConfirmed ? 'linearizable' : 'stale', (reply) => {
       if (reply instanceof ErrorReply) this.readFailed(round, line, reply);
       else if (line !== null) round.supplies.set(line, supplyOf(reply));
@@ -252,6 +250,16 @@ export class Rounds {
   }
 }
 
+function readOf({ database, groups, key, waiters }: Line): ReadCommand {
+  const arrivals = groups.size === 0 ? [] : [...waiters].filter(({ isBlocked }) => !isBlocked);
+  return supplyRead(
+    database,
+    key,
+    [...groups.keys()],
+    arrivals.flatMap(({ wait }) => wait.reader ?? []),
+  );
+}
+
 /** Whether nothing was done, and the same command may succeed later. */
 function mayPass(error: ErrorReply): boolean {
   return isError(error, 'CLUSTERDOWN') || isError(error, 'TRYAGAIN');
@@ -290,7 +298,7 @@ class Allotment {
       const supply = this.supplies.get(line);
       if (supply === undefined) continue;
       if (!isBlocked && wait.answersAtOnce(supply)) return 'attempt';
-      const interruption = isBlocked ? wait.interruption(supply) : null;
+      const interruption = isBlocked ? wait.interruption(supply, position) : null;
       if (interruption !== null) return interruption;
       const available = wait.available(supply, position);
       if (available === 0) continue;
@@ -302,6 +310,10 @@ class Allotment {
       this.promised.set(line, promised.set(wait.group, taken + wait.count));
       return 'attempt';
     }
-    return verdict;
+    return verdict === 'empty' && !isBlocked && this.isUnseen(wait, lines) ? 'attempt' : verdict;
+  }
+
+  private isUnseen({ reader }: Wait, lines: readonly Line[]): boolean {
+    return reader !== undefined && lines.some((line) => this.supplies.get(line)?.unseen.has(reader));
   }
 }

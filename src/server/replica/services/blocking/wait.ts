@@ -16,6 +16,8 @@ export interface Wait {
   readonly count: number;
   /** The consumer group that it reads for. Only clients of the same group compete for entries. */
   readonly group: BinaryString | null;
+  /** Its consumer, if an attempt notes that one even when it finds nothing. See `readerOf`. */
+  readonly reader?: BinaryString;
   /** The list that it moves the element to. */
   readonly destination: BinaryString | null;
   /** Gets what its keys have, in their order, before it is judged for the first time. */
@@ -25,7 +27,7 @@ export interface Wait {
   /** Whether the command answers at once although there is no element, as for a key of another type. */
   answersAtOnce(supply: Supply): boolean;
   /** The error that ends a client that is already blocked on this key; null if it keeps waiting. */
-  interruption(supply: Supply): ErrorReply | null;
+  interruption(supply: Supply, position: number): ErrorReply | null;
 }
 
 /** Whether an attempt has found nothing. */

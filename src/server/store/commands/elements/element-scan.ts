@@ -5,7 +5,7 @@ import { type BinaryString, ErrorReply, type Reply } from '../../../../base/resp
 import type { ReadonlyCollection } from '../../collections/collection.js';
 import { SYNTAX_ERROR } from '../../errors.js';
 import { hashText } from '../../keyspace/key-hash.js';
-import type { CollectionEncoding } from '../../keyspace/key-record.js';
+import { type CollectionEncoding, Encoding } from '../../keyspace/key-record.js';
 import { refuse } from '../../refusal.js';
 import type { Execution } from '../execution.js';
 import { INVALID_CURSOR, PAGE_BYTES_MAX, parseCursor, parseScanOptions } from '../scan.js';
@@ -38,7 +38,7 @@ export function dictionaryScanner(encoding: CollectionEncoding, hasValues: boole
   };
 }
 
-/** Runs `key cursor [MATCH pattern] [COUNT count]`. */
+/** Runs `key cursor [MATCH pattern] [COUNT count] [NOVALUES]`. */
 export function scanElements(
   execution: Execution,
   commandArguments: readonly BinaryString[],
@@ -48,7 +48,8 @@ export function scanElements(
   const cursor = parseCursor(position) ?? refuse(INVALID_CURSOR);
   const collection = execution.read(key, scanner.encoding);
   if (collection === null) return ['0', []];
-  const options = parseScanOptions(cursor, commandArguments.slice(3));
+  const mayOmitValues = execution.isNewer && scanner.encoding === Encoding.Hash;
+  const options = parseScanOptions(cursor, commandArguments.slice(3), mayOmitValues);
   if (options instanceof ErrorReply) return options;
   if (options.type !== null) return SYNTAX_ERROR;
   const isSmall = scanner.isSmall(collection);
@@ -72,7 +73,7 @@ export function scanElements(
     last = name;
     if (!matches(name) || hasExpired?.(name)) return true;
     found.push(budget.take(name));
-    if (value !== null) found.push(budget.take(value));
+    if (value !== null && !options.omitsValues) found.push(budget.take(value));
     return true;
   });
   return [String(next), found];

@@ -1,24 +1,26 @@
 /** Parses the arguments that the commands which pop from lists and sorted sets have in common. */
 import { type BinaryString, ErrorReply } from '../../../../base/resp/reply.js';
 import { upperCase } from '../../../../base/resp/upper-case.js';
-import { SYNTAX_ERROR } from '../../errors.js';
+import { RewordedError, SYNTAX_ERROR } from '../../errors.js';
 import { refuse } from '../../refusal.js';
 import { countArgument } from '../arguments.js';
 import { formatLongDouble, parseLongDouble } from '../long-double.js';
 
 const BAD_TIMEOUT = new ErrorReply('ERR timeout is not a float or out of range');
 const NEGATIVE_TIMEOUT = new ErrorReply('ERR timeout is negative');
+const ENDLESS_TIMEOUT = new RewordedError('ERR timeout is out of range', NEGATIVE_TIMEOUT);
 const BAD_KEY_COUNT = new ErrorReply('ERR numkeys should be greater than 0');
 const BAD_COUNT = new ErrorReply('ERR count should be greater than 0');
 const PLAIN_SECONDS = /^\d{1,9}(\.\d{1,9})?$/;
 
-/** Converts seconds to milliseconds; 0 means no limit. As in Redis, a time beyond 64 bits counts as negative. */
+/** Converts seconds to milliseconds; 0 means no limit. */
 export function timeoutArgument(text: BinaryString = ''): number {
   const seconds = PLAIN_SECONDS.test(text)
     ? text
     : formatLongDouble(parseLongDouble(text) ?? refuse(BAD_TIMEOUT));
   const timeoutMs = Math.ceil(Number(seconds) * 1000);
-  return timeoutMs >= 0 && timeoutMs < 2 ** 63 ? Math.abs(timeoutMs) : refuse(NEGATIVE_TIMEOUT);
+  if (timeoutMs >= 0 && timeoutMs < 2 ** 63) return Math.abs(timeoutMs);
+  return refuse(text.startsWith('-') ? NEGATIVE_TIMEOUT : ENDLESS_TIMEOUT);
 }
 
 export function keyCountArgument(text: BinaryString | undefined): number {

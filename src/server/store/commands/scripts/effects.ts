@@ -9,7 +9,7 @@ import { encodePart, type TransactionPart } from '../../codec/command-codec.js';
 import type { SingleCommand } from '../../command.js';
 import { REPLY_TOO_LONG } from '../../errors.js';
 import { wouldExceed } from '../../reply-room.js';
-import { countedBytes } from '../../revised-commands.js';
+import { countedBytes, markedCommand } from '../../revised-commands.js';
 import type { Execution, Handler } from '../execution.js';
 import { ScriptAborted } from './interpreter.js';
 import { encodeEffects } from './script-entries.js';
@@ -58,10 +58,8 @@ export class Effects {
 
   /** Runs a write and records it. Throws `ScriptAborted`. */
   write(execution: Execution, run: Handler, words: readonly BinaryString[]): Reply {
-    const { databaseNumber: database, isRevised, random, replyBytesLeft } = execution;
-    const command: SingleCommand = isRevised
-      ? { kind: 'single', database, arguments: words, isRevised }
-      : { kind: 'single', database, arguments: words };
+    const { databaseNumber: database, isNewer, isRevised, random, replyBytesLeft } = execution;
+    const command = markedCommand(database, words, isRevised, isNewer);
     if (this.replyRoom < 2 * VALUE_BYTES_MAX) this.checkOldValue(execution, command);
     execution.random = this.random;
     execution.replyBytesLeft = Math.min(replyBytesLeft, this.replyRoom);

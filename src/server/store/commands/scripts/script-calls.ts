@@ -19,7 +19,7 @@ import {
 import { upperCase } from '../../../../base/resp/upper-case.js';
 import { OUT_OF_MEMORY, READ_ONLY_REPLICA } from '../../errors.js';
 import { isGrowing } from '../../growth.js';
-import { needsMark } from '../../revised-commands.js';
+import { needsMark, needsSecondMark } from '../../revised-commands.js';
 import { checkArity } from '../arity.js';
 import { CLUSTER_COMMANDS, NO_CLUSTER } from '../cluster-support.js';
 import { checkSizes, checkVersion } from '../command-checks.js';
@@ -97,7 +97,8 @@ export class ScriptCalls implements Invocation {
     if (refusal !== null) return refusal;
     this.shown?.add(this.execution.databaseNumber, words.with(0, spelling));
     this.execution.isInScript = true;
-    this.execution.isRevised = needsMark(words, this.permissions.clusterVersion);
+    this.execution.isNewer = needsSecondMark(words, this.permissions.clusterVersion);
+    this.execution.isRevised = this.execution.isNewer || needsMark(words, this.permissions.clusterVersion);
     if (command.kind === 'read' || asReadIfPossible(words) !== words)
       return command.run(this.execution, words);
     this.hasWritten = true;

@@ -1,12 +1,14 @@
 /** Commands on single members of a sorted set. */
 
 import type { sortedSetCommands } from '../../../../base/resp/catalog/sorted-sets.js';
-import { formatDouble } from '../../../../base/resp/double.js';
-import { type BinaryString, DoubleReply, type Reply } from '../../../../base/resp/reply.js';
+import { EXACT_INTEGER_MAX, formatDouble, formatRounded } from '../../../../base/resp/double.js';
+import { type BinaryString, DoubleReply, NULL_ARRAY, type Reply } from '../../../../base/resp/reply.js';
 import type { ReadonlyCollection } from '../../collections/collection.js';
 import { Encoding } from '../../keyspace/key-record.js';
 import type { LongTask } from '../../long-task.js';
+import { wrongArity } from '../arity.js';
 import { type Scanner, scanElements } from '../elements/element-scan.js';
+import { wordArgument } from '../elements/pop-arguments.js';
 import { randomRank, sampleArguments, sampleRanks } from '../elements/sampling.js';
 import { countInSlices } from '../elements/slices.js';
 import type { Execution, Handler, Handlers } from '../execution.js';
@@ -28,16 +30,17 @@ import {
 const SMALL_MEMBERS_MAX = 128;
 const SMALL_BYTES_MAX = 32 * 1024;
 
-const scanner: Scanner = {
+/** Even Redis 8 and Valkey 9 scan a large set with 17 digits. */
+const scannerWith = (formatListed: (score: number) => BinaryString): Scanner => ({
   encoding: Encoding.SortedSet,
   isSmall: isSmallSortedSet,
   walk(set, prefix, visit): void {
     if (isSmallSortedSet(set)) {
       const ranks = { start: 0, end: memberCount(set) };
       forEachMember(set, ranks, (member, score) => visit(member, formatListed(score)));
-    } else forEachByHash(set, prefix, (member, score) => visit(member, formatDouble(score)));
+    } else forEachByHash(set, prefix, (member, score) => visit(member, formatRounded(score)));
   },
-};
+});
 
 export const sortedSetHandlers: Handlers<typeof sortedSetCommands> = {
   BZMPOP: atOnce(bzmpop),
@@ -57,7 +60,8 @@ export const sortedSetHandlers: Handlers<typeof sortedSetCommands> = {
   ZRANK: rank(false),
   ZREM: atOnce(zrem),
   ZREVRANK: rank(true),
-  ZSCAN: (execution, commandArguments) => scanElements(execution, commandArguments, scanner),
+  ZSCAN: (execution, commandArguments) =>
+    scanElements(execution, commandArguments, scannerWith(execution.isNewer ? formatDouble : formatAsBefore)),
   ZSCORE: (execution, [, key = '', member = '']) =>
     scoreReply(execution.read(key, Encoding.SortedSet), member),
 };
@@ -67,9 +71,11 @@ export function isSmallSortedSet(set: ReadonlyCollection): boolean {
   return memberCount(set) <= SMALL_MEMBERS_MAX && set.packedBytes <= SMALL_BYTES_MAX;
 }
 
-/** A listpack has whole scores as integers, and ZSCAN shows them so. */
-function formatListed(score: number): BinaryString {
-  return Number.isInteger(score) && Math.abs(score) <= 2 ** 62 ? String(BigInt(score)) : formatDouble(score);
+/** How ZSCAN of Redis 7.0 shows the scores of a small set. */
+function formatAsBefore(score: number): BinaryString {
+  return Number.isInteger(score) && Math.abs(score) <= EXACT_INTEGER_MAX
+    ? String(BigInt(score))
+    : formatRounded(score);
 }
 
 function scoreReply(set: ReadonlyCollection | null, member: BinaryString): Reply {
@@ -78,10 +84,14 @@ function scoreReply(set: ReadonlyCollection | null, member: BinaryString): Reply
 }
 
 function rank(isReverse: boolean): Handler {
-  return (execution, [, key = '', member = '']) => {
+  return (execution, [name = '', key = '', member = '', option, extra]) => {
+    if (extra !== undefined) return wrongArity(name);
+    if (option !== undefined) wordArgument(option, ['WITHSCORE']);
     const set = execution.read(key, Encoding.SortedSet);
     const found = set === null ? null : rankOfMember(set, member);
-    return found !== null && isReverse ? memberCount(set) - 1 - found : found;
+    if (found === null) return option === undefined ? null : NULL_ARRAY;
+    const position = isReverse ? memberCount(set) - 1 - found : found;
+    return option === undefined ? position : [position, scoreReply(set, member)];
   };
 }
 

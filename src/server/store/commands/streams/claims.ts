@@ -74,10 +74,11 @@ class Claims {
     }
     yield* countInSlices([...deleted], (id) => group.acknowledge(id));
     if (claimed.size > 0) {
-      const owner = group.meet(consumerName, execution.nowMs).number;
+      const owner = group.meet(consumerName, execution, true).number;
       yield* countInSlices([...claimed.values()], (pending) => group.assign({ ...pending, owner }));
     }
-    if (hasMoved || claimed.size + deleted.size > 0) group.stream.save(execution, key);
+    const hasMet = claimed.size > 0 || group.notePoll(consumerName, execution);
+    if (hasMoved || hasMet || deleted.size > 0) group.stream.save(execution, key);
   }
 }
 

@@ -6,6 +6,10 @@ export function noSuchKeyOrGroup(key: BinaryString, group: BinaryString, context
   return new ErrorReply(`NOGROUP No such key '${shown(key)}' or consumer group '${shown(group)}'${context}`);
 }
 
+export function noSuchGroupToRead(key: BinaryString, group: BinaryString): ErrorReply {
+  return noSuchKeyOrGroup(key, group, ' in XREADGROUP with GROUP option');
+}
+
 export function noSuchGroup(key: BinaryString, group: BinaryString): ErrorReply {
   return new ErrorReply(`NOGROUP No such consumer group '${shown(group)}' for key name '${shown(key)}'`);
 }

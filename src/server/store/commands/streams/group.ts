@@ -3,16 +3,19 @@
  * times are decimal. G and C are the numbers of a group and of a consumer, each an `orderedNumber`.
  *
  *     0x02 name         -> [G, last delivered ID, entries read or nothing if unknown]
- *     0x03 G "c" name   -> [C, time last seen]
+ *     0x03 G "c" name   -> [C, time last seen, time last active or -1]
  *     0x03 G "n" C      -> name
  *     0x03 G "o" C ID   -> nothing: the pending entries that a consumer owns
  *     0x03 G "p" ID     -> [C, time of delivery, deliveries]
+ *
+ * Only commands with the second mark store the active time. Earlier releases ignore it, and without it the time last seen counts.
  */
 
 import type { BinaryString } from '../../../../base/resp/reply.js';
 import type { ReadonlyCollection } from '../../collections/collection.js';
 import type { LongTask } from '../../long-task.js';
 import { inSlices, SLICE_ELEMENTS } from '../elements/slices.js';
+import type { Execution } from '../execution.js';
 import { type Integer, parseInteger } from '../integers.js';
 import { packTexts, unpackTexts } from './packed-texts.js';
 import type { EditedStream, Stream } from './stream.js';
@@ -22,11 +25,18 @@ const GROUPS = '\x02';
 const CONTENTS = '\x03';
 /** Sorts after every ID. */
 export const PAST_IDS = '\xff';
+export const NEVER_ACTIVE = -1;
+/** To note a request that finds nothing changes the key, so a consumer that polls is noted at most this often. */
+const POLL_NOTE_MS = 100;
+
+type Moment = Pick<Execution, 'isNewer' | 'nowMs'>;
 
 export interface Consumer {
   readonly name: BinaryString;
   readonly number: BinaryString;
   readonly seenMs: number;
+  /** When an entry last became pending for it. */
+  readonly activeMs: number;
 }
 
 /** An entry that was delivered but not acknowledged. */
@@ -69,6 +79,10 @@ export class Group<Owner extends Stream = Stream> {
     this.elements.forEach(start, start + this.consumerCount, (key, value) =>
       visit(decodeConsumer(key.slice(first.length), value)),
     );
+  }
+
+  hasSeenAfter(name: BinaryString, timeMs: number): boolean {
+    return (this.consumer(name)?.seenMs ?? timeMs) > timeMs;
   }
 
   ownerName({ owner }: Pending): BinaryString {
@@ -141,13 +155,25 @@ export class Group<Owner extends Stream = Stream> {
   }
 
   /** Creates a consumer, or notes that it was seen. */
-  meet(this: EditedGroup, name: BinaryString, nowMs: number): Consumer {
+  meet(this: EditedGroup, name: BinaryString, { isNewer, nowMs }: Moment, isActive = false): Consumer {
     const { elements } = this.stream;
     const known = this.consumer(name);
     const number = known?.number ?? this.stream.takeNumber();
-    if (known === null) elements.set(`${this.prefix}n${number}`, name);
-    elements.set(`${this.prefix}c${name}`, packTexts([number, `${nowMs}`]));
-    return { name, number, seenMs: nowMs };
+    if (known === null) {
+      elements.set(`${this.prefix}n${number}`, name);
+      this.stream.sideEvent = 'xgroup-createconsumer';
+    }
+    const activeMs = isActive ? nowMs : (known?.activeMs ?? NEVER_ACTIVE);
+    const times = isNewer ? [`${nowMs}`, `${activeMs}`] : [`${nowMs}`];
+    elements.set(`${this.prefix}c${name}`, packTexts([number, ...times]));
+    return { name, number, seenMs: nowMs, activeMs };
+  }
+
+  /** Like `meet`, for a request that has found nothing. Returns whether it has changed anything. */
+  notePoll(this: EditedGroup, name: BinaryString, moment: Moment): boolean {
+    if (!moment.isNewer || this.hasSeenAfter(name, moment.nowMs - POLL_NOTE_MS)) return false;
+    this.meet(name, moment);
+    return true;
   }
 
   /** Also forgets its pending entries. Returns their number. */
@@ -233,8 +259,8 @@ function decodeGroup<Owner extends Stream>(
 }
 
 function decodeConsumer(name: BinaryString, value: BinaryString): Consumer {
-  const [number = '', seenMs] = unpackTexts(value);
-  return { name, number, seenMs: Number(seenMs) };
+  const [number = '', seenMs, activeMs = seenMs] = unpackTexts(value);
+  return { name, number, seenMs: Number(seenMs), activeMs: Number(activeMs) };
 }
 
 function decodePending(id: StreamId, value: BinaryString): Pending {

@@ -70,7 +70,7 @@ function createConsumer(
   name: BinaryString,
 ): Reply {
   if (group.consumer(name) !== null) return 0;
-  group.meet(name, execution.nowMs);
+  group.meet(name, execution);
   group.stream.save(execution, key);
   return 1;
 }

@@ -12,7 +12,15 @@ import type { Execution } from '../execution.js';
 import { batchCount } from './batches.js';
 import { rangeReply } from './entry-replies.js';
 import { noSuchGroup } from './errors.js';
-import { type Consumer, findGroup, forEachGroup, type Group, groupCount, PAST_IDS } from './group.js';
+import {
+  type Consumer,
+  findGroup,
+  forEachGroup,
+  type Group,
+  groupCount,
+  NEVER_ACTIVE,
+  PAST_IDS,
+} from './group.js';
 import { PENDING_BYTES } from './pending.js';
 import { lagOf } from './progress.js';
 import { readStream, type Stream } from './stream.js';
@@ -49,6 +57,9 @@ export function xinfo(
     return listConsumers(group, budget, (consumer) => ({
       pending: group.pendingCount(consumer),
       idle: Math.max(execution.nowMs - consumer.seenMs, 0),
+      ...(execution.isNewer && {
+        inactive: consumer.activeMs === NEVER_ACTIVE ? -1 : Math.max(execution.nowMs - consumer.activeMs, 0),
+      }),
     }));
   }
   if (words.length === 0) return describeBriefly(stream, budget);
@@ -56,7 +67,12 @@ export function xinfo(
   if (upperCase(first) !== 'FULL' || (words.length > 1 && !hasCount))
     return subcommandSyntaxError('XINFO', subcommand);
   const count = hasCount ? integerArgument(third) : COUNT_DEFAULT;
-  return describeFully(stream, budget, count < 0 ? COUNT_DEFAULT : count || Number.POSITIVE_INFINITY);
+  return describeFully(
+    stream,
+    budget,
+    count < 0 ? COUNT_DEFAULT : count || Number.POSITIVE_INFINITY,
+    execution.isNewer,
+  );
 }
 
 type Description = Readonly<Record<string, Reply>>;
@@ -91,7 +107,7 @@ function describeBriefly(stream: Stream, budget: ReplyBudget): Reply {
 }
 
 /** `count` limits each list of entries. */
-function describeFully(stream: Stream, budget: ReplyBudget, count: number): Reply {
+function describeFully(stream: Stream, budget: ReplyBudget, count: number, isNewer: boolean): Reply {
   const pendingOf = (group: Group, consumer: Consumer | null): Description => {
     const listed: Reply[] = [];
     group.forEachPending(consumer, FIRST_ID, PAST_IDS, (pending) => {
@@ -109,6 +125,7 @@ function describeFully(stream: Stream, budget: ReplyBudget, count: number): Repl
       ...pendingOf(group, null),
       consumers: listConsumers(group, budget, (consumer) => ({
         'seen-time': consumer.seenMs,
+        ...(isNewer && { 'active-time': consumer.activeMs }),
         ...pendingOf(group, consumer),
       })),
     })),

@@ -5,16 +5,19 @@ import type { Stream } from './stream.js';
 import { FIRST_ID, type StreamId } from './stream-id.js';
 
 /** Moves a group to the entry that is delivered to it. */
-export function advance(group: Group, id: StreamId): void {
-  const { entriesRead, stream } = group;
-  if (entriesRead !== null && !hasGapFrom(stream, id)) group.entriesRead = addIntegers(entriesRead, 1);
+export function advance(group: Group, id: StreamId, isNewer: boolean): void {
+  const { entriesRead, lastId, stream } = group;
+  // Redis 7.0 overlooks the entries that were deleted or trimmed between the two IDs.
+  const isNext = isNewer ? lastId >= stream.firstId && !hasGapFrom(stream, lastId) : !hasGapFrom(stream, id);
+  if (entriesRead !== null && isNext) group.entriesRead = addIntegers(entriesRead, 1);
   else if (stream.entriesAdded !== 0) group.entriesRead = addedThrough(stream, id);
   group.lastId = id;
 }
 
 /** The number of entries that a group has yet to read, or null if it is unknown. */
 export function lagOf({ entriesRead, lastId, stream }: Group): Integer | null {
-  if (stream.entriesAdded === 0) return 0;
+  if (stream.length === 0) return 0;
+  if (lastId < stream.firstId && stream.maxDeletedId < stream.firstId) return stream.length;
   const read =
     entriesRead !== null && !hasGapFrom(stream, lastId) ? entriesRead : addedThrough(stream, lastId);
   return read === null ? null : addIntegers(stream.entriesAdded, -read);

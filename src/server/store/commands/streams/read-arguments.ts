@@ -1,13 +1,13 @@
-/** Parses the arguments of XREAD and XREADGROUP. The IDs stay text, since `$` and `>` depend on the stream. */
+/** Parses the arguments of XREAD and XREADGROUP. The IDs stay text, since `$`, `+` and `>` depend on the stream. */
 import { type BinaryString, ErrorReply } from '../../../../base/resp/reply.js';
 import { upperCase } from '../../../../base/resp/upper-case.js';
-import { SYNTAX_ERROR } from '../../errors.js';
+import { RewordedError, SYNTAX_ERROR } from '../../errors.js';
 import { refuse } from '../../refusal.js';
 import { integerArgument } from '../arguments.js';
 
 const BAD_TIMEOUT = new ErrorReply('ERR timeout is not an integer or out of range');
 const NEGATIVE_TIMEOUT = new ErrorReply('ERR timeout is negative');
-const UNBALANCED = new ErrorReply(
+const FORMER_UNBALANCED = new ErrorReply(
   "ERR Unbalanced XREAD list of streams: for each stream key an ID or '$' must be specified.",
 );
 const MISSING_GROUP = new ErrorReply('ERR Missing GROUP option for XREADGROUP');
@@ -46,7 +46,8 @@ export function parseStreamRead(commandArguments: readonly BinaryString[]): Stre
     else names = [commandArguments[++at] ?? '', commandArguments[++at] ?? ''];
   }
   const keyCount = (commandArguments.length - at - 1) / 2;
-  if (!Number.isInteger(keyCount)) refuse(UNBALANCED);
+  if (!Number.isInteger(keyCount))
+    refuse(isForGroup ? unbalanced('xreadgroup', '>') : unbalanced('xread', '$'));
   if (isForGroup && names.length === 0) refuse(MISSING_GROUP);
   const [group = '', consumer = ''] = names;
   return {
@@ -68,5 +69,12 @@ function blockArgument(text: BinaryString | undefined): number {
 function onlyForGroups(option: string): ErrorReply {
   return new ErrorReply(
     `ERR The ${option} option is only supported by XREADGROUP. You called XREAD instead.`,
+  );
+}
+
+function unbalanced(command: string, id: string): ErrorReply {
+  return new RewordedError(
+    `ERR Unbalanced '${command}' list of streams: for each stream key an ID or '${id}' must be specified.`,
+    FORMER_UNBALANCED,
   );
 }

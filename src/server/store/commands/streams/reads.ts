@@ -1,4 +1,4 @@
-/** XREAD and XREADGROUP. Neither waits: that is up to the node. If they find nothing, they change nothing. */
+/** XREAD and XREADGROUP. Neither waits: that is up to the node. If they find nothing, at most the consumer changes. */
 
 import {
   type BinaryString,
@@ -15,7 +15,7 @@ import { countInSlices, inSlices } from '../elements/slices.js';
 import type { Execution } from '../execution.js';
 import { addIntegers } from '../integers.js';
 import { entryReply, rangeReply } from './entry-replies.js';
-import { noSuchKeyOrGroup } from './errors.js';
+import { noSuchGroupToRead } from './errors.js';
 import { type EditedGroup, findGroup, type Pending } from './group.js';
 import { advance } from './progress.js';
 import { parseStreamRead, type StreamRead } from './read-arguments.js';
@@ -25,22 +25,21 @@ import { idArgument, justAfter, LAST_ID, type StreamId } from './stream-id.js';
 const NEW_WITHOUT_GROUP = new ErrorReply(
   'ERR The > ID can be specified only when calling XREADGROUP using the GROUP <group> <consumer> option.',
 );
-const LAST_WITH_GROUP = new ErrorReply(
-  'ERR The $ ID is meaningless in the context of XREADGROUP: you want to read the history of this consumer by specifying a proper ID, or use the > ID to get new messages. The $ ID would just return an empty result set.',
-);
 
 export function xread(execution: Execution, commandArguments: readonly BinaryString[]): Reply {
   const { count, ids, keys } = parseStreamRead(commandArguments);
-  const afterIds = keys.map((key, at) => {
-    readStream(execution, key);
+  const starts = keys.map((key, at) => {
+    const stream = readStream(execution, key);
     if (ids[at] === '>') refuse(NEW_WITHOUT_GROUP);
-    return ids[at] === '$' ? LAST_ID : idArgument(ids[at]);
+    if (ids[at] === '+' && execution.isNewer) return Math.max((stream?.length ?? 0) - 1, 0);
+    const after = ids[at] === '$' ? LAST_ID : idArgument(ids[at]);
+    return stream?.positionOf(justAfter(after)) ?? 0;
   });
   const budget = new ReplyBudget(execution);
   const found: [Reply, Reply][] = [];
   for (const [at, key] of keys.entries()) {
     const stream = readStream(execution, key);
-    const start = stream?.positionOf(justAfter(afterIds[at] ?? LAST_ID)) ?? 0;
+    const start = starts[at] ?? 0;
     if (stream === null || start === stream.length) continue;
     const entries = rangeReply(budget, stream, start, Math.min(start + count, stream.length));
     found.push([budget.take(key, 2 * FRAME_BYTES), entries]);
@@ -58,25 +57,34 @@ export function* xreadgroup(
     const group = groups.get(key) ?? openGroup(execution, key, read);
     groups.set(key, group);
     const id = read.ids[at];
-    if (id === '$') refuse(LAST_WITH_GROUP);
+    if (id === '$' || (id === '+' && execution.isNewer)) refuse(meaninglessWithGroup(id));
     return { key, group, after: id === '>' ? LAST_ID : idArgument(id) };
   });
   const budget = new ReplyBudget(execution);
   for (const key of read.keys) budget.take(key, 2 * FRAME_BYTES);
   const found: [BinaryString, Reply][] = [];
   for (const { after, group, key } of requests) {
-    const delivery = { budget, group, nowMs: execution.nowMs, read };
+    const delivery = { budget, execution, group, read };
     const entries = yield* after === LAST_ID ? deliverNew(delivery) : deliverAgain(delivery, after);
     if (entries !== null) found.push([key, entries]);
   }
-  for (const key of new Set(found.map(([served]) => served))) groups.get(key)?.stream.save(execution, key);
+  const served = new Set(found.map(([key]) => key));
+  for (const key of served) groups.get(key)?.stream.save(execution, key);
+  for (const [key, group] of groups)
+    if (!served.has(key) && group.notePoll(read.consumer, execution)) group.stream.save(execution, key);
   return found.length === 0 ? NULL_ARRAY : new NestedMapReply(found);
+}
+
+function meaninglessWithGroup(id: string): ErrorReply {
+  return new ErrorReply(
+    `ERR The ${id} ID is meaningless in the context of XREADGROUP: you want to read the history of this consumer by specifying a proper ID, or use the > ID to get new messages. The ${id} ID would just return an empty result set.`,
+  );
 }
 
 interface Delivery {
   readonly budget: ReplyBudget;
   readonly group: EditedGroup;
-  readonly nowMs: number;
+  readonly execution: Execution;
   readonly read: StreamRead;
 }
 
@@ -84,11 +92,11 @@ interface Delivery {
 function openGroup(execution: Execution, key: BinaryString, { group, keys }: StreamRead): EditedGroup {
   const stream = editStream(execution, key);
   const opened = stream !== null && keys.length > 1 ? new EditedStream(stream.elements.fork()) : stream;
-  return findGroup(opened, group) ?? refuse(noSuchKeyOrGroup(key, group, ' in XREADGROUP with GROUP option'));
+  return findGroup(opened, group) ?? refuse(noSuchGroupToRead(key, group));
 }
 
 /** Null if there are none. */
-function* deliverNew({ budget, group, nowMs, read }: Delivery): LongTask<Reply | null> {
+function* deliverNew({ budget, execution, group, read }: Delivery): LongTask<Reply | null> {
   const { stream } = group;
   const start = stream.positionOf(justAfter(group.lastId));
   const count = Math.min(read.count, stream.length - start);
@@ -101,17 +109,17 @@ function* deliverNew({ budget, group, nowMs, read }: Delivery): LongTask<Reply |
       entries.push(entryReply(budget, id, fields));
     }),
   );
-  const owner = group.meet(read.consumer, nowMs).number;
+  const owner = group.meet(read.consumer, execution, read.needsAcknowledgment).number;
   yield* countInSlices(ids, (id) => {
-    advance(group, id);
-    if (read.needsAcknowledgment) group.assign({ id, owner, deliveredMs: nowMs, deliveries: 1 });
+    advance(group, id, execution.isNewer);
+    if (read.needsAcknowledgment) group.assign({ id, owner, deliveredMs: execution.nowMs, deliveries: 1 });
   });
   group.store();
   return entries;
 }
 
 /** The entries that are pending for the consumer. */
-function* deliverAgain({ budget, group, nowMs, read }: Delivery, after: StreamId): LongTask<Reply> {
+function* deliverAgain({ budget, execution, group, read }: Delivery, after: StreamId): LongTask<Reply> {
   const entries: Reply[] = [];
   const delivered: Pending[] = [];
   const consumer = group.consumer(read.consumer);
@@ -122,10 +130,10 @@ function* deliverAgain({ budget, group, nowMs, read }: Delivery, after: StreamId
       return entries.push(entryReply(budget, pending.id, fields)) < read.count;
     });
   }
-  group.meet(read.consumer, nowMs);
+  group.meet(read.consumer, execution);
   yield* countInSlices(delivered, (pending) => {
     const deliveries = addIntegers(pending.deliveries, 1) ?? pending.deliveries;
-    group.assign({ ...pending, deliveredMs: nowMs, deliveries });
+    group.assign({ ...pending, deliveredMs: execution.nowMs, deliveries });
   });
   return entries;
 }

@@ -14,6 +14,7 @@
 import type { BinaryString } from '../../../../base/resp/reply.js';
 import { Collection, type ReadonlyCollection } from '../../collections/collection.js';
 import { Encoding } from '../../keyspace/key-record.js';
+import { RecordWithEvent } from '../../keyspace/single-record.js';
 import type { Execution } from '../execution.js';
 import { addIntegers, type Integer, parseInteger } from '../integers.js';
 import { BATCH_BYTES_MAX, BATCH_ENTRIES_MAX, dropBatchesThrough, dropBatchIfEmpty } from './batches.js';
@@ -107,6 +108,9 @@ export class Stream<Elements extends ReadonlyCollection = ReadonlyCollection> {
 
 /** Changes may take effect at once: check everything first, and call `save` after the last one. */
 export class EditedStream extends Stream<Collection> {
+  /** A keyspace event for what a command has done on the side. */
+  sideEvent: 'xgroup-createconsumer' | 'xtrim' | null = null;
+
   /** The ID must be greater than the last. The fields are the arguments from `first` on. */
   append(id: StreamId, commandArguments: readonly BinaryString[], first: number): void {
     let names = '';
@@ -137,6 +141,7 @@ export class EditedStream extends Stream<Collection> {
     const newest = this.idAt(count - 1);
     this.elements.removeRange(this.base, this.base + count);
     this.length -= count;
+    this.sideEvent = 'xtrim';
     dropBatchesThrough(this.elements, newest);
   }
 
@@ -152,7 +157,12 @@ export class EditedStream extends Stream<Collection> {
       HEADER_RANK,
       packTexts([lastId, maxDeletedId, `${entriesAdded}`, `${length}`, `${lastNumber}`]),
     );
-    execution.save(key, Encoding.Stream, elements);
+    if (this.sideEvent === null) execution.save(key, Encoding.Stream, elements);
+    else {
+      const expiresAtMs = execution.find(key)?.expiresAtMs ?? null;
+      const record = new RecordWithEvent(elements, Encoding.Stream, expiresAtMs, this.sideEvent);
+      execution.keys.put(execution.databaseNumber, key, record);
+    }
   }
 
   /** 0 if there is no room for another shape. Shapes are forgotten once no entry is left. */

@@ -3,7 +3,7 @@
 import type { streamCommands } from '../../../../base/resp/catalog/streams.js';
 import { type BinaryString, ErrorReply, NULL_ARRAY, OK, type Reply } from '../../../../base/resp/reply.js';
 import { upperCase } from '../../../../base/resp/upper-case.js';
-import { NO_SUCH_KEY, NOT_AN_INTEGER, SYNTAX_ERROR } from '../../errors.js';
+import { NO_SUCH_KEY, NOT_AN_INTEGER, RewordedError, SYNTAX_ERROR } from '../../errors.js';
 import type { LongTask } from '../../long-task.js';
 import { refuse } from '../../refusal.js';
 import { integerArgument } from '../arguments.js';
@@ -29,6 +29,7 @@ const BELOW_DELETED = new ErrorReply(
 const BELOW_LAST = new ErrorReply(
   'ERR The ID specified in XSETID is smaller than the target stream top item',
 );
+const BELOW_STORED_DELETED = 'ERR The ID specified in XSETID is smaller than current max_deleted_entry_id';
 const BELOW_LENGTH = new ErrorReply(
   'ERR The entries_added specified in XSETID is smaller than the target stream length',
 );
@@ -93,8 +94,11 @@ function xsetid(execution: Execution, [, key = '', text, ...words]: readonly Bin
     if (id < deletedId) return BELOW_DELETED;
   }
   const stream = editStream(execution, key) ?? refuse(NO_SUCH_KEY);
-  if (stream.length > 0 && id < stream.idAt(stream.length - 1)) return BELOW_LAST;
-  if (added !== null && added < stream.length) return BELOW_LENGTH;
+  // Redis refuses every ID below a deleted one. Earlier releases accept that, so it only chooses the error.
+  const failure = (error: ErrorReply): Reply =>
+    id < stream.maxDeletedId ? new RewordedError(BELOW_STORED_DELETED, error) : error;
+  if (stream.length > 0 && id < stream.idAt(stream.length - 1)) return failure(BELOW_LAST);
+  if (added !== null && added < stream.length) return failure(BELOW_LENGTH);
   stream.lastId = id;
   stream.entriesAdded = added ?? stream.entriesAdded;
   if (deletedId !== FIRST_ID) stream.maxDeletedId = deletedId;

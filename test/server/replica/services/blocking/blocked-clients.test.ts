@@ -1,4 +1,5 @@
 /** Blocked clients on real replicas in virtual time: order, number of attempts, failovers and partitions. */
+
 import { expect, it } from 'vitest';
 import { NULL_ARRAY, type Reply } from '../../../../../src/base/resp/reply.js';
 import type { Engine } from '../../../../../src/server/replica/contract/engine.js';
@@ -10,8 +11,9 @@ import type { BlockingEngine } from '../../../../../src/server/replica/services/
 import type { Wait } from '../../../../../src/server/replica/services/blocking/wait.js';
 import type { EndWait } from '../../../../../src/server/replica/services/blocking/waiting-room.js';
 import type { ChangeListener } from '../../../../../src/server/store/changes/change.js';
+import { commandFor } from '../../../../../src/server/store/revised-commands.js';
 import { plain } from '../../../store/machine.js';
-import { single, VirtualCluster } from '../../virtual-cluster.js';
+import { VirtualCluster } from '../../virtual-cluster.js';
 
 interface Call {
   /** Undefined until it is answered. */
@@ -75,9 +77,9 @@ class Waiting {
     });
   }
 
-  call(text: string): Call {
+  call(text: string, clusterVersion = 1): Call {
     const call: Call = { reply: undefined, end: () => undefined };
-    call.end = this.clients.add(waitOf(single(text)) as Wait, {
+    call.end = this.clients.add(waitOf(commandFor(0, text.split(' '), clusterVersion)) as Wait, {
       answer: (reply) => {
         expect(call.reply).toBeUndefined();
         call.reply = reply === NULL_ARRAY ? 'nothing' : plain(reply);
@@ -179,12 +181,34 @@ it('every reader of a stream gets a new entry, and one consumer of each group', 
   expect(waiting.writes).toBe(2);
 });
 
+it('a consumer that begins to wait is noted by one write, and at most once a second', async () => {
+  const [cluster, waiting] = await start();
+  await cluster.ask('n1', 'XGROUP CREATE s g $ MKSTREAM');
+  const writes: number[] = [];
+  for (const blockMs of [300, 5000, 300]) {
+    waiting.call(`XREADGROUP GROUP g a BLOCK ${blockMs} STREAMS s >`, 8);
+    await cluster.pass(blockMs + 50);
+    writes.push(waiting.writes);
+  }
+  expect(writes).toEqual([1, 1, 2]);
+});
+
+it('a reader of + gets the newest entry, or waits for the first', async () => {
+  const [cluster, waiting] = await start();
+  await cluster.ask('n1', 'XADD s 1 f v', 'XADD s 2 f v');
+  const calls = ['s', 'later'].map((key) => waiting.call(`XREAD BLOCK 0 STREAMS ${key} +`, 8));
+  await cluster.pass(50);
+  await cluster.ask('n1', 'XADD later 3 f v');
+  await cluster.pass(50);
+  expect(repliesOf(calls)).toEqual([[['s', [['2-0', ['f', 'v']]]]], [['later', [['3-0', ['f', 'v']]]]]]);
+});
+
 it.each([
-  ['DEL s', /^UNBLOCKED/],
-  ['SET s 1', /^UNBLOCKED/],
-  ['PEXPIRE s 10', /^UNBLOCKED/],
-  ['FLUSHALL', /^UNBLOCKED/],
-  ['SWAPDB 0 1', /^UNBLOCKED/],
+  ['DEL s', /^NOGROUP/],
+  ['SET s 1', /^WRONGTYPE/],
+  ['PEXPIRE s 10', /^NOGROUP/],
+  ['FLUSHALL', /^NOGROUP/],
+  ['SWAPDB 0 1', /^NOGROUP/],
   ['XGROUP DESTROY s g', /^NOGROUP/],
 ])('%s ends the wait of a consumer, but not that of a reader', async (command, error) => {
   const [cluster, waiting] = await start();
