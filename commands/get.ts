@@ -23,7 +23,7 @@ export default class Get extends KeyCommand {
   static override description =
     `Prints the exact bytes of the value. On a terminal, adds a line break, indents JSON, decodes compressed and serialized values, and quotes values with control characters. With --json, a value that is not UTF-8 is in "valueBase64" instead of "value".
 
-Of a hash, list, set, sorted set or stream, prints one element per line, with tabs between its parts; on a terminal, a hash, sorted set or stream is a table. With --json, they are in "elements", beside "type" and "size".
+Of a hash, list, set, sorted set or stream, prints one element per line, with tabs between its parts; on a terminal, a hash, sorted set or stream is a table. With --json, they are in "elements", beside "type" and "size". A field that expires has its time to live in the table, and in "ttlMs".
 
 Exits with code 1 if the key does not exist.`;
   static override examples = [
@@ -95,8 +95,8 @@ Exits with code 1 if the key does not exist.`;
     limit: number,
     formatValue: FormatValue,
   ): Record<string, unknown> {
-    const { elements, size, type } = collection;
-    const table = this.context.showsTables ? collectionTable(type, elements, formatValue) : null;
+    const { elements, size, ttls, type } = collection;
+    const table = this.context.showsTables ? collectionTable(type, elements, formatValue, ttls) : null;
     this.print(table ?? elements.map((element) => `${element.map(formatValue).join('\t')}\n`).join(''));
     if (elements.length < size) {
       const remedy = elements.length === limit ? 'raise --limit' : 'use a Redis client';

@@ -1,4 +1,5 @@
 /** A move deletes only what it knows to be absent from its source, and names the real cause if it cannot finish. */
+
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { keySlot } from '../../src/base/resp/key-slot.js';
@@ -15,6 +16,7 @@ import {
 } from '../cluster/transfer/redis/redis-servers.js';
 import type { Send } from '../cluster/transfer/sample-keys.js';
 import { eventually } from '../eventually.js';
+import { hasRivals, NEEDS_RIVALS } from '../process/redis-comparison/rivals.js';
 import { EtcdCluster, hasEtcd } from '../server/etcd/etcd-cluster.js';
 import { Conclave, type Failure, type Outcome } from './conclave.js';
 
@@ -166,21 +168,23 @@ describe.skipIf(!hasRedis)('a server as the source (needs redis-server)', () => 
     }
   });
 
-  test('leaves out and names only the hashes of the move whose fields really expire', async () => {
+  test('leaves out and names only the hashes whose fields really expire, if the target cannot hold them', async () => {
     const [source, target] = [await start([]), await start([])];
     for (const key of ['a:persisted', 'b:expiring', 'b:too'])
       await source.send(['HSET', key, 'field', 'value']);
     const likeRedis8 = await startProxy(source.port, async (command, send) => {
       if (command[0] === 'HPEXPIRETIME') return [command[1]!.startsWith('b:') ? 4_000_000_000_000 : -1];
-      if (command.at(-1) === 'NOVALUES') return ['0', await send(['HKEYS', command[1]!])];
       const reply = await send(command);
       return command[0] === 'INFO' ? String(reply).replace(/^db0:.*/m, '$&,subexpiry=2') : reply;
     });
     const other = await start(['b:too']);
-    const { code, hint, message } = await conclave.failure(...wipeArguments(likeRedis8, other.port));
+    const likeRedis7 = await startProxy(other.port, (command, send) =>
+      send(command[0] === 'HPEXPIREAT' ? ['NOSUCHCOMMAND'] : command),
+    );
+    const { code, hint, message } = await conclave.failure(...wipeArguments(likeRedis8, likeRedis7));
     expect([code, hint]).toEqual(['NOT_SUPPORTED', expect.stringContaining('HPERSIST')]);
     expect(message.match(/(?<=^ {2}).*/gm)?.sort()).toEqual(['b:expiring', 'b:too']);
-    expect(await keysOf(other)).toEqual(['a:persisted', 'b:too']);
+    expect(await keysOf(other)).toEqual(['a:persisted']);
     expect((await wipe(likeRedis8, target.port, '--prefix', 'a:')).code).toBe(0);
     expect(await keysOf(target)).toEqual(['a:persisted']);
   });
@@ -418,5 +422,19 @@ describe.skipIf(!hasRedis || CURRENT_REDIS === '')(
       expect(await keysOf(target)).toEqual(['same']);
       expect(await target.send(['HTTL', 'same', 'FIELDS', '1', 'a'])).toEqual([-1]);
     });
+  },
+);
+
+test.skipIf(!hasRivals)(
+  `the times of fields move from Valkey to Redis, unless they are too late (${NEEDS_RIVALS})`,
+  async () => {
+    const valkey = serverAt(await startProgram(process.env.CONCLAVE_VALKEY ?? ''));
+    const redis = serverAt(await startProgram(CURRENT_REDIS));
+    for (const [key, timeMs] of Object.entries({ early: 4e12, late: 4e15 }))
+      await valkey.send(['HSETEX', key, 'PXAT', String(timeMs), 'FIELDS', '1', 'f', 'v']);
+    const { message } = await conclave.failure(...wipeArguments(valkey.port, redis.port));
+    expect(message).toMatch(/expires later than the target allows.* {2}late$/ms);
+    expect(await keysOf(redis)).toEqual(['early']);
+    expect(await redis.send(['HPEXPIRETIME', 'early', 'FIELDS', '1', 'f'])).toEqual([4e12]);
   },
 );

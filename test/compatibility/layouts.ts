@@ -142,11 +142,20 @@ function backup(): Buffer {
   beginRecord(record, 3, START_MS);
   record.writeString(key);
   record.writeString('value');
-  return Buffer.concat([
+  const file = Buffer.concat([
     ...writer.begin({ cluster: 'default', engine: 'raft', savedAt: '2026-01-01T00:00:00Z', ...position }),
     ...writer.add({ keyCount: 1, bytes: Buffer.concat(record.take()) }),
     ...writer.end(),
   ]);
+  file.set(writer.finalBeginning());
+  return file;
+}
+
+function expiringField(): Buffer {
+  const output = new OutputBuffer();
+  const part = { type: 'hash', isFirst: true, isLast: true, hasFieldTimes: true } as const;
+  writeRecord(output, { database: 3, key, expiresAtMs: null, value: packElement(['f', 'v', '17']), part });
+  return Buffer.concat(output.take());
 }
 
 function collectionPart(): Buffer {
@@ -328,6 +337,7 @@ export const LAYOUTS: Readonly<Record<string, Uint8Array>> = {
   'parts of the shared log, version 2': encodeCheckpoint(PARTS),
   backup: backup(),
   'collection in a backup': collectionPart(),
+  'expiring field in a backup': expiringField(),
   ...Object.fromEntries(
     FRAMES.map((frame) => [
       `message ${('message' in frame ? frame.message : frame).type}`,

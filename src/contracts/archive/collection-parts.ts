@@ -21,20 +21,27 @@ const PAGE_SIZE_MAX = 1000;
 const LAST_ID = '18446744073709551615-18446744073709551615';
 const SCANS = { hash: 'HSCAN', set: 'SSCAN', zset: 'ZSCAN' } as const;
 
-/** `nowMs` is the clock of whoever answers. A key that no longer exists has no parts. */
-export function readParts(head: KeyHead, type: CollectionType, nowMs: () => number): Reading {
-  return new PartReader(head, type, nowMs).read();
+/** `nowMs` is the clock of whoever answers. A key that no longer exists has no parts. The times of fields cost a command for each page. */
+export function readParts(
+  head: KeyHead,
+  type: CollectionType,
+  nowMs: () => number,
+  withFieldTimes = false,
+): Reading {
+  return new PartReader(head, type, nowMs, withFieldTimes && type === 'hash').read();
 }
 
 class PartReader {
   private packed = '';
   private isFirst = true;
+  private hasFieldTimes = false;
   private pageSize = FIRST_PAGE_SIZE;
 
   constructor(
     private readonly head: KeyHead,
     private readonly type: CollectionType,
     private readonly nowMs: () => number,
+    private readonly withFieldTimes: boolean,
   ) {}
 
   *read(): Reading {
@@ -73,9 +80,22 @@ class PartReader {
         if (!recent.isNew(name)) continue;
         elements.push(type === 'set' ? [name] : type === 'hash' ? [name, value] : [scoreText(value), name]);
       }
-      yield* this.addPage(elements);
+      yield* this.addPage(
+        this.withFieldTimes && elements.length > 0 ? yield* this.timed(elements) : elements,
+      );
       cursor = String(items[0]);
     } while (cursor !== '0');
+  }
+
+  /** Adds the times of those fields that expire, and leaves out those that have gone since the scan. */
+  private *timed(elements: readonly Element[]): Reading<readonly Element[]> {
+    const fields = elements.map(([field = '']) => field);
+    const times = yield* ask(['HPEXPIRETIME', this.head.key, 'FIELDS', String(fields.length), ...fields]);
+    return elements.flatMap((element, at) => {
+      const time = String(times[at] ?? -1);
+      if (time === '-2') return [];
+      return [time === '-1' ? element : [...element, time]];
+    });
   }
 
   private *readStream(): Reading {
@@ -164,16 +184,20 @@ class PartReader {
       if (this.packed.length >= PART_BYTES) yield this.cut(false);
       const packed = packElement(element);
       this.packed += packed;
+      this.hasFieldTimes ||= this.withFieldTimes && element.length > 2;
       bytes += packed.length;
     }
     return bytes;
   }
 
   private cut(isLast: boolean): ReadingStep {
-    const { head, isFirst, packed: value, type } = this;
+    const { hasFieldTimes, head, isFirst, packed: value, type } = this;
     this.packed = '';
     this.isFirst = false;
-    return { record: { ...head, value, part: { type, isFirst, isLast } } };
+    this.hasFieldTimes = false;
+    return {
+      record: { ...head, value, part: { type, isFirst, isLast, ...(hasFieldTimes && { hasFieldTimes }) } },
+    };
   }
 }
 

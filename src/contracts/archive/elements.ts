@@ -3,7 +3,7 @@
  *
  * | type   | words                                                                                 |
  * | ------ | ------------------------------------------------------------------------------------- |
- * | hash   | field, value                                                                          |
+ * | hash   | field, value, and its expiry time if it has one                                       |
  * | list   | element                                                                               |
  * | set    | member                                                                                |
  * | zset   | score, member                                                                         |
@@ -56,7 +56,8 @@ export function unpackElements(type: CollectionType, packed: BinaryString): read
 
 function isElementOf(type: CollectionType, element: Element): boolean {
   const { 0: kind = '', length } = element;
-  if (type !== 'stream') return length === WORDS[type];
+  if (type !== 'stream')
+    return length === WORDS[type] || (type === 'hash' && length === 3 && /^\d+$/.test(element[2] ?? ''));
   return kind === 'entry' ? length >= 4 && length % 2 === 0 : length === STREAM_WORDS.get(kind);
 }
 

@@ -26,6 +26,7 @@ import { FORMATS } from '../versions/formats.js';
 export type Checksum = (bytes: Uint8Array) => number;
 
 export const FORMAT_VERSION = FORMATS.backup.version;
+export const VERSION_WITHOUT_FIELD_TIMES = 2;
 export const BEGINNING_BYTES = 16;
 export const PART_HEADER_BYTES = 17;
 const MAGIC = 'CONCBKUP';
@@ -47,10 +48,10 @@ export interface PartHeader {
   readonly contentChecksum: number;
 }
 
-export function encodeBeginning(checksum: Checksum): Buffer {
+export function encodeBeginning(checksum: Checksum, version: number = FORMAT_VERSION): Buffer {
   const bytes = Buffer.alloc(BEGINNING_BYTES);
   bytes.write(MAGIC, 'latin1');
-  bytes.writeUInt32LE(FORMAT_VERSION, VERSION_AT);
+  bytes.writeUInt32LE(version, VERSION_AT);
   bytes.writeUInt32LE(checksum(bytes.subarray(0, BEGINNING_CHECKSUM_AT)), BEGINNING_CHECKSUM_AT);
   return bytes;
 }

@@ -4,6 +4,7 @@
  *
  * A collection has one or more consecutive records, its parts. The value of each is a byte for the type and the place of the
  * part, then packed elements. Format 1 has only strings; its readers take a part for a key of a database that does not exist.
+ * Format 3 adds the flag for fields that expire; earlier readers refuse such a part, because they take it for an unknown type.
  */
 import type { OutputBuffer } from '../../base/bytes/output-buffer.js';
 import { PayloadReader } from '../../base/bytes/payload-reader.js';
@@ -14,6 +15,8 @@ export interface CollectionPart {
   readonly type: CollectionType;
   readonly isFirst: boolean;
   readonly isLast: boolean;
+  /** Without it, no element of this part has an expiry time. */
+  readonly hasFieldTimes?: true;
 }
 
 export interface ArchivedKey {
@@ -41,6 +44,7 @@ const EXPIRES_FLAG = 128;
 const COLLECTION_FLAG = 64;
 const FIRST_FLAG = 128;
 const LAST_FLAG = 64;
+const FIELD_TIMES_FLAG = 32;
 
 export function beginsKey({ part }: ArchivedKey): boolean {
   return part?.isFirst ?? true;
@@ -84,6 +88,20 @@ export function readRecords(bytes: Uint8Array): readonly ArchivedKey[] {
   return found;
 }
 
+/** Whether any of the records has a field that expires. It skips their keys and values, so it costs much less than `readRecords`. */
+export function containsFieldTimes(bytes: Uint8Array): boolean {
+  const reader = new PayloadReader(bytes);
+  while (reader.position < bytes.length) {
+    const head = reader.readByte();
+    if (head >= EXPIRES_FLAG) reader.readFloat64();
+    reader.pass(reader.readCount());
+    const valueBytes = reader.readCount();
+    if (head & COLLECTION_FLAG && (bytes[reader.position] ?? 0) & FIELD_TIMES_FLAG) return true;
+    reader.pass(valueBytes);
+  }
+  return false;
+}
+
 /** A filter for consecutive records that keeps or drops all parts of a key, as `isWanted` decides at the first. */
 export function byWholeKeys(isWanted: (first: ArchivedKey) => boolean): (record: ArchivedKey) => boolean {
   let isKept = false;
@@ -93,11 +111,19 @@ export function byWholeKeys(isWanted: (first: ArchivedKey) => boolean): (record:
   };
 }
 
-function partByte({ isFirst, isLast, type }: CollectionPart): number {
-  return COLLECTION_TYPES.indexOf(type) + (isFirst ? FIRST_FLAG : 0) + (isLast ? LAST_FLAG : 0);
+function partByte({ hasFieldTimes, isFirst, isLast, type }: CollectionPart): number {
+  return (
+    COLLECTION_TYPES.indexOf(type) +
+    (isFirst ? FIRST_FLAG : 0) +
+    (isLast ? LAST_FLAG : 0) +
+    (hasFieldTimes ? FIELD_TIMES_FLAG : 0)
+  );
 }
 
 function partIn(byte: number): CollectionPart | null {
-  const type = COLLECTION_TYPES[byte % LAST_FLAG];
-  return type === undefined ? null : { type, isFirst: byte >= FIRST_FLAG, isLast: (byte & LAST_FLAG) !== 0 };
+  const type = COLLECTION_TYPES[byte % FIELD_TIMES_FLAG];
+  if (type === undefined) return null;
+  const part = { type, isFirst: byte >= FIRST_FLAG, isLast: (byte & LAST_FLAG) !== 0 };
+  if ((byte & FIELD_TIMES_FLAG) === 0) return part;
+  return type === 'hash' ? { ...part, hasFieldTimes: true } : null;
 }

@@ -46,8 +46,8 @@ export const FORMATS = {
   /** Version 2 has the inode of the clone, and is only read. Version 1 is written, so that every release can share the file. */
   trust: { version: 2, title: 'trust', code: 'HOME_TOO_NEW' },
   reservation: { version: 1, title: 'reserved address', code: 'HOME_TOO_NEW' },
-  /** Version 1 has only strings. */
-  backup: { version: 2, title: 'backup', code: 'BACKUP_TOO_NEW' },
+  /** Version 1 has only strings, and version 2 no fields that expire. */
+  backup: { version: 3, title: 'backup', code: 'BACKUP_TOO_NEW' },
   // Version 2 adds names outside the databases, for scripts, messages, locks and watchers. Version 3 adds parts. Older gateways ignore them.
   // Version 4 adds `gateways/` and `turns/`, which they ignore too.
   etcdKeys: { version: 4, title: 'key names in etcd', code: 'DATA_TOO_NEW' },

@@ -119,11 +119,11 @@ it('rejects parts that are missing, repeated, exchanged or added', async () => {
 
 it('names the format of a newer file, and other files', async () => {
   const newer = archiveOf(PARTS);
-  newer.writeUInt32LE(3, 8);
+  newer.writeUInt32LE(4, 8);
   newer.writeUInt32LE(crc32(newer.subarray(0, 12)), 12);
   const { fault, reason } = await faultOf(newer);
   expect(fault).toBe('newer');
-  expect(reason).toBe('it has format 3, but this version of conclave reads formats 1 to 2');
+  expect(reason).toBe('it has format 4, but this version of conclave reads formats 1 to 3');
   expect((await faultOf(Buffer.from('{"version": 1}'))).fault).toBe('foreign');
 });
 

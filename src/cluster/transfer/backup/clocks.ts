@@ -7,8 +7,14 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { keySlot } from '../../../base/resp/key-slot.js';
 import type { BinaryString, Reply } from '../../../base/resp/reply.js';
 import { Deadline } from '../../../base/system/poll.js';
-import { packElement, unpackElements } from '../../../contracts/archive/elements.js';
-import type { ArchivedKey } from '../../../contracts/archive/record.js';
+import {
+  type CollectionType,
+  type Element,
+  packElement,
+  unpackElements,
+} from '../../../contracts/archive/elements.js';
+import { fieldExpiry } from '../../../contracts/archive/expiring-fields.js';
+import type { ArchivedKey, CollectionPart } from '../../../contracts/archive/record.js';
 import { hasOwnLog } from '../../../contracts/report/engines.js';
 import { readFields, textOrNull } from '../../../contracts/report/fields.js';
 import { shardOfSlot } from '../../../contracts/shards/slots.js';
@@ -153,24 +159,34 @@ async function convert<Key extends ArchivedKey>(
 }
 
 function hasTimes({ expiresAtMs, part }: ArchivedKey): boolean {
-  return expiresAtMs !== null || part?.type === 'stream';
+  return expiresAtMs !== null || (part !== undefined && hasTimedElements(part));
 }
 
-/** Adds to its expiry time, and to the times at which the entries of a stream were delivered. */
+function hasTimedElements({ hasFieldTimes, type }: CollectionPart): boolean {
+  return hasFieldTimes ?? type === 'stream';
+}
+
+function endsWithTime(type: CollectionType, element: Element): boolean {
+  return type === 'stream' ? element[0] === 'pending' : Number.isSafeInteger(fieldExpiry(element));
+}
+
+/** Adds to its expiry time, to those of its fields, and to the times at which the entries of a stream were delivered. */
 function shifted<Key extends ArchivedKey>(record: Key, byMs: number): Key {
   if (byMs === 0 || !hasTimes(record)) return record;
   const { expiresAtMs, part, value } = record;
   // A larger number is not exact, so it would not come back the same.
   const shift = (timeMs: number): number =>
     Number.isSafeInteger(timeMs) ? Math.max(timeMs + byMs, 1) : timeMs;
-  const shiftDeliveries = (): BinaryString =>
-    unpackElements('stream', value)
-      .map((words) => (words[0] === 'pending' ? words.with(-1, String(shift(Number(words.at(-1))))) : words))
+  const shiftElements = ({ type }: CollectionPart): BinaryString =>
+    unpackElements(type, value)
+      .map((words) =>
+        endsWithTime(type, words) ? words.with(-1, String(shift(Number(words.at(-1))))) : words,
+      )
       .map(packElement)
       .join('');
   return {
     ...record,
     expiresAtMs: expiresAtMs === null ? null : shift(expiresAtMs),
-    value: part?.type === 'stream' ? shiftDeliveries() : value,
+    value: part !== undefined && hasTimedElements(part) ? shiftElements(part) : value,
   };
 }

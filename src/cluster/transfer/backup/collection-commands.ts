@@ -35,13 +35,17 @@ export function partCommands(
   ];
 }
 
-/** Like `partCommands`, without the expiry time. A command takes further elements until it has `commandBytes`. */
+/**
+ * Like `partCommands`, without the key's expiry time. A command takes further elements until it has `commandBytes`. `expiringFields` says
+ * whether the times of fields are absolute or relative.
+ */
 export function contentCommands(
   key: BinaryString,
   { isFirst, type }: Omit<CollectionPart, 'isLast'>,
   elements: readonly Element[],
   commandBytes: number,
   hasScripts: boolean,
+  expiringFields: 'HPEXPIREAT' | 'HPEXPIRE' = 'HPEXPIREAT',
 ): readonly Command[] {
   // XSETID needs a stream, and no group or entry creates this one. The placeholder is trimmed by the command that adds it.
   const isBare = isFirst && type === 'stream' && elements[0]?.[0] === 'state';
@@ -50,26 +54,51 @@ export function contentCommands(
     ...(isBare ? [['XADD', key, 'MAXLEN', '0', '0-1', ...PLACEHOLDER]] : []),
     ...(type === 'stream'
       ? streamCommands(key, elements, hasScripts)
-      : additions([ADDITIONS[type], key], elements, commandBytes)),
+      : inGroups(elements, commandBytes).flatMap((group) =>
+          additions(ADDITIONS[type], key, group, expiringFields),
+        )),
   ];
 }
 
-function additions(
-  beginning: Command,
-  elements: readonly Element[],
-  commandBytes: number,
-): readonly Command[] {
-  const commands: Command[] = [];
-  let bytes = commandBytes;
+function inGroups(elements: readonly Element[], groupBytes: number): readonly (readonly Element[])[] {
+  const groups: Element[][] = [];
+  let bytes = groupBytes;
   for (const element of elements) {
-    if (bytes >= commandBytes) {
-      commands.push([...beginning]);
+    if (bytes >= groupBytes) {
+      groups.push([]);
       bytes = 0;
     }
-    commands.at(-1)?.push(...element);
+    groups.at(-1)?.push(element);
     bytes += element.reduce((sum, word) => sum + word.length, ELEMENT_BYTES);
   }
-  return commands;
+  return groups;
+}
+
+/** Fields get their times from further commands, because Redis 7.4 has no HSETEX. */
+function additions(
+  name: string,
+  key: BinaryString,
+  elements: readonly Element[],
+  expiringFields: string,
+): readonly Command[] {
+  const addition = [name, key];
+  const fieldsByTime = new Map<string, BinaryString[]>();
+  for (const [first = '', second, time] of elements) {
+    addition.push(first);
+    if (second !== undefined) addition.push(second);
+    if (time === undefined) continue;
+    if (!fieldsByTime.has(time)) fieldsByTime.set(time, []);
+    fieldsByTime.get(time)?.push(first);
+  }
+  const times = [...fieldsByTime].map(([time, fields]) => [
+    expiringFields,
+    key,
+    time,
+    'FIELDS',
+    String(fields.length),
+    ...fields,
+  ]);
+  return [addition, ...times];
 }
 
 /**

@@ -7,6 +7,7 @@ import { quoteBytes, toPrintable } from '../../../base/text/printable.js';
 import { fieldsOf } from '../../../contracts/archive/collection-parts.js';
 import type { ArchivedKey, CollectionPart } from '../../../contracts/archive/record.js';
 import { ClientError } from '../../api/client-error.js';
+import { isServerTooOld } from '../../api/field-ttls.js';
 import type { Keys } from '../../api/keys.js';
 import { allEnded } from './all-ended.js';
 import { partCommands } from './collection-commands.js';
@@ -85,7 +86,10 @@ export class CollectionLoader {
         await allEnded(some.map((command) => this.keys.send(command, BOUND)));
       }
     } catch (error) {
-      throw explainLoweredId(error, record.key, commands) ?? error;
+      throw (
+        (part.hasFieldTimes ? explainFieldTimes(error) : explainLoweredId(error, record.key, commands)) ??
+        error
+      );
     }
     if (part.type === 'stream') await this.checkEntriesRead(record.key, commands);
   }
@@ -144,5 +148,22 @@ function explainLoweredId(
     'NOT_SUPPORTED',
     `The last id of the stream ${toPrintable(key)} is below that of its deleted entry ${deletedId}, which the target does not allow.`,
     `Raise it in the source: XSETID ${quoteBytes(key)} ${deletedId}`,
+  );
+}
+
+function explainFieldTimes(error: unknown): UserError | null {
+  const persist = 'make the fields permanent in the source: HPERSIST KEY FIELDS 1 FIELD';
+  if (isServerTooOld(error))
+    return new UserError(
+      'NOT_SUPPORTED',
+      'The target cannot hold a hash with fields that expire.',
+      `Upgrade the target (to Redis 7.4, to Valkey 9, or with conclave upgrade), or ${persist}`,
+    );
+  // Valkey allows later times than Redis and conclave do.
+  if (!(error instanceof UserError && error.message.includes('invalid expire time'))) return null;
+  return new UserError(
+    'NOT_SUPPORTED',
+    'A field expires later than the target allows.',
+    `Set an earlier time, or ${persist}`,
   );
 }

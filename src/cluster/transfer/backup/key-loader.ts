@@ -4,6 +4,7 @@ import { UserError } from '../../../base/errors/user-error.js';
 import { KEY_BYTES_MAX } from '../../../base/resp/limits.js';
 import { replyText } from '../../../base/resp/reply-text.js';
 import { markStep } from '../../../base/system/step.js';
+import { LiveFields } from '../../../contracts/archive/expiring-fields.js';
 import { type ArchivedKey, byWholeKeys, endsKey } from '../../../contracts/archive/record.js';
 import type { EngineTraits } from '../../../contracts/report/engines.js';
 import type { Backend } from '../../api/backend.js';
@@ -53,6 +54,9 @@ export class KeyLoader {
     this.counts.expired += 1;
     return false;
   });
+  private readonly liveFields = new LiveFields(() => {
+    this.counts.expired += 1;
+  });
 
   constructor(
     private readonly keys: Pick<Keys, 'send'>,
@@ -88,7 +92,7 @@ export class KeyLoader {
   /** Resolves once there is room for more. Pass all parts of a collection, in their order, with times by this machine's clock. */
   async load(records: readonly ArchivedKey[]): Promise<void> {
     const { clocks } = this.options;
-    const alive = records.filter(this.isAlive);
+    const alive = this.liveFields.filter(records.filter(this.isAlive), Date.now());
     await this.send(clocks === undefined ? alive : await toServerClock(alive, clocks), 'written');
   }
 

@@ -51,6 +51,10 @@ export class NewFile {
     });
   }
 
+  async replaceBeginning(bytes: Buffer): Promise<void> {
+    await this.attempt(async () => void (await this.file.write(bytes, 0, bytes.length, 0)));
+  }
+
   /** The file is complete: makes it durable and gives it its name. */
   async finish(): Promise<void> {
     await this.attempt(async () => {

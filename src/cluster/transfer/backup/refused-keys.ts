@@ -8,7 +8,7 @@ import type { Keys } from '../../api/keys.js';
 
 export type KeyName = Pick<KeyHead, 'database' | 'key'>;
 
-export type Refusal = Pick<UserError, 'code' | 'hint' | 'message'>;
+type Refusal = Pick<UserError, 'code' | 'hint' | 'message'>;
 export interface RefusedKey extends KeyName, Refusal {}
 
 const SHOWN_KEY_BYTES = 200;
@@ -62,6 +62,6 @@ export function shownKeyName({ database, key }: KeyName): string {
   return database === 0 ? name : `${name} (database ${database})`;
 }
 
-function idOf({ database, key }: KeyName): string {
+export function idOf({ database, key }: KeyName): string {
   return `${database} ${key}`;
 }

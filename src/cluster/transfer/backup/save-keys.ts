@@ -10,7 +10,8 @@ import type { KeyCopies, ShardMoment } from './copied-keys.js';
 import type { NewFile } from './new-file.js';
 
 /** A new file, or a stream. */
-export type BackupSink = Pick<NewFile, 'discard' | 'finish' | 'length' | 'write'>;
+export type BackupSink = Pick<NewFile, 'discard' | 'finish' | 'length' | 'write'> &
+  Partial<Pick<NewFile, 'replaceBeginning'>>;
 
 /** What was saved, as `--json` prints it. */
 export interface SavedKeys {
@@ -58,6 +59,7 @@ export async function saveKeys(
   }
   const ending = await copy.ending?.();
   await file.write(writer.end(ending?.highestToken));
+  await file.replaceBeginning?.(writer.finalBeginning());
   await file.finish();
   return {
     keys: writer.keyCount,

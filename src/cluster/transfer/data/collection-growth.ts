@@ -11,6 +11,7 @@ import type { BinaryString } from '../../../base/resp/reply.js';
 import { upperCase } from '../../../base/resp/upper-case.js';
 import { sizeText } from '../../../base/text/figures.js';
 import { toPrintable } from '../../../base/text/printable.js';
+import { LiveFields } from '../../../contracts/archive/expiring-fields.js';
 import type { ArchivedKey } from '../../../contracts/archive/record.js';
 import type { EngineName } from '../../../contracts/report/engines.js';
 import { partCommands } from '../backup/collection-commands.js';
@@ -40,6 +41,7 @@ class Growth {
 
 export class CollectionGrowth {
   private readonly followed = new Map<string, Growth>();
+  private readonly liveFields = new LiveFields();
   private database = '0';
   private slowKey: BinaryString | null = null;
 
@@ -70,7 +72,7 @@ export class CollectionGrowth {
 
   /** Like `add`, for the records of the backup `name`, but throws. */
   addRecords(records: readonly ArchivedKey[], name: string): void {
-    for (const record of records) {
+    for (const record of this.liveFields.filter(records, Date.now())) {
       if (record.part === undefined || (record.expiresAtMs ?? Number.POSITIVE_INFINITY) <= Date.now())
         continue;
       for (const words of partCommands(record, record.part)) {

@@ -46,6 +46,10 @@ const OPTIONS: ReadonlyMap<string, Words | null> = new Map(
     return [name, ENDS_WITH_OPTIONS.test(syntax) ? syntax.match(/[A-Z_]+/g) : null];
   }),
 );
+/** These commands say how many fields or pairs follow. */
+const COUNTED: ReadonlySet<string> = new Set(
+  COMMAND_NAMES.filter((name) => /numfields|^numkeys key value/.test(redisSyntax(name) ?? '')),
+);
 
 /**
  * Files for Redis often have these commands and subcommands. They only ask, save, or concern the connection, so they are never sent.
@@ -69,6 +73,15 @@ function inSteps(command: FileCommand): readonly FileCommand[] {
   if (state === null) return [command];
   const [, lastId = '', added = '', deletedId = ''] = state;
   return stateCommands(key, lastId, added, deletedId).map((words) => ({ ...command, words }));
+}
+
+/** Only an option may follow the counted words. */
+function hasCountedWords(syntax: string, words: Words): boolean {
+  const countAt = syntax.startsWith('numkeys')
+    ? 1
+    : 1 + words.findIndex((word, at) => at > 1 && upperCase(word) === 'FIELDS');
+  const end = countAt + 1 + Number(words[countAt]) * (syntax.includes(' value …') ? 2 : 1);
+  return end === words.length || (syntax.match(/[A-Z]+/g)?.includes(upperCase(words[end] ?? '')) ?? false);
 }
 
 function changesNothing(name: string, words: Words): boolean {
@@ -235,9 +248,10 @@ export class CommandChecker {
 
   private checkArguments({ arity, name, syntax }: CommandDescription, words: Words): void {
     const surplus = words.length - Math.abs(arity);
-    if (surplus === 0) return;
+    const isMiscounted = COUNTED.has(name) && !hasCountedWords(syntax, words);
+    if (surplus === 0 && !isMiscounted) return;
     const hint = `Write: ${name} ${syntax}\nPut a value with spaces in quotes.`;
-    if (surplus < 0 || arity > 0 || (surplus % 2 === 1 && ENDS_WITH_PAIRS.test(syntax)))
+    if (isMiscounted || surplus < 0 || arity > 0 || (surplus % 2 === 1 && ENDS_WITH_PAIRS.test(syntax)))
       this.fail(`${name} has the wrong number of arguments`, hint);
     const option = words[-arity] ?? '';
     if (OPTIONS.get(name)?.includes(option.toUpperCase()) === false)

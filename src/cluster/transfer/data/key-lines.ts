@@ -19,7 +19,7 @@ export function compareBytes(one: BinaryString, other: BinaryString): number {
   return one < other ? -1 : Number(one > other);
 }
 
-/** `elements` are all those of a collection. The lines replace the key, so loading them twice does no harm. */
+/** `elements` are all those of a collection, and fields have the time that they have left. The lines replace the key, so loading them twice does no harm. */
 export function keyLines(
   { key, part, value }: ArchivedKey,
   elements: readonly Element[],
@@ -36,7 +36,7 @@ export function keyLines(
     at === null ? elements : elements.toSorted((one, other) => compareBytes(one[at] ?? '', other[at] ?? ''));
   const commandBytes = elements.length > SINGLE_ELEMENTS_MAX ? COMMAND_BYTES : 0;
   return [
-    ...contentCommands(key, { type: part.type, isFirst: true }, sorted, commandBytes, true),
+    ...contentCommands(key, { type: part.type, isFirst: true }, sorted, commandBytes, true, 'HPEXPIRE'),
     ...(ttlMs === null ? [] : [['PEXPIRE', key, String(ttlMs)]]),
   ].map(lineOf);
 }

@@ -9,10 +9,12 @@ import { tmpdir } from 'node:os';
 import { gzipSync } from 'node:zlib';
 import { writeFailure } from '../../../base/input/user-file.js';
 import { compileNameGlob, type Glob } from '../../../base/resp/glob.js';
+import { FIELD_EXPIRY_MS_MAX } from '../../../base/resp/limits.js';
 import type { BinaryString } from '../../../base/resp/reply.js';
 import { formatNumber } from '../../../base/text/count.js';
 import { toPrintable } from '../../../base/text/printable.js';
 import { type Element, unpackElements } from '../../../contracts/archive/elements.js';
+import { fieldExpiry } from '../../../contracts/archive/expiring-fields.js';
 import { type ArchivedKey, endsKey, readRecords } from '../../../contracts/archive/record.js';
 import type { Moment, Point } from '../../../contracts/past/past.js';
 import type { Backend } from '../../api/backend.js';
@@ -33,6 +35,7 @@ const PIECE_BYTES = 2 ** 20;
 const SHOWN_NAMES = 5;
 /** A longer one could overflow when a server adds the present time. */
 const TTL_MS_MAX = Number.MAX_SAFE_INTEGER;
+const FIELD_TTL_MS_MAX = Math.floor(FIELD_EXPIRY_MS_MAX / 2);
 
 /** As `--json` prints it. */
 export interface Exported {
@@ -75,6 +78,9 @@ export async function runExport(
         sorter.withConsumers,
       ),
       ...naming(`The time to live of these keys was shortened to ${TTL_MS_MAX} ms`, sorter.shortened),
+      ...naming(`The time to live of fields in these hashes was shortened to ${FIELD_TTL_MS_MAX} ms`, [
+        ...sorter.withShortenedFields,
+      ]),
     ];
     return { keys: sorter.places.length, bytes: file.length, warnings, ...(moment && { asOf: moment }) };
   } finally {
@@ -153,6 +159,7 @@ class KeySorter {
   readonly places: Place[] = [];
   readonly withConsumers: BinaryString[] = [];
   readonly shortened: BinaryString[] = [];
+  readonly withShortenedFields = new Set<BinaryString>();
   /** The parts of the collection that has not ended yet. */
   private readonly parts: (readonly Element[])[] = [];
   private length = 0;
@@ -192,9 +199,13 @@ class KeySorter {
 
   private linesEndingWith(record: ArchivedKey, nowMs: number): readonly Buffer[] {
     const { database, expiresAtMs, key, part, value } = record;
-    if (part !== undefined) this.parts.push(unpackElements(part.type, value));
+    if (part !== undefined) {
+      const read = unpackElements(part.type, value);
+      this.parts.push(part.hasFieldTimes ? this.withTimesLeft(key, read, nowMs) : read);
+    }
     if (!endsKey(record)) return [];
     const elements = this.parts.splice(0).flat();
+    if (part !== undefined && elements.length === 0) return [];
     const ttlMs = expiresAtMs === null ? null : Math.min(Math.ceil(expiresAtMs - nowMs), TTL_MS_MAX);
     if (ttlMs !== null && ttlMs <= 0) return [];
     if (ttlMs === TTL_MS_MAX) this.shortened.push(key);
@@ -205,5 +216,15 @@ class KeySorter {
     for (const line of lines) this.length += line.length;
     this.places.push({ database, key, start, end: this.length });
     return lines;
+  }
+
+  /** Leaves out the fields that have expired. */
+  private withTimesLeft(key: BinaryString, fields: readonly Element[], nowMs: number): readonly Element[] {
+    return fields.flatMap((field) => {
+      const ttlMs = Math.ceil(fieldExpiry(field) - nowMs);
+      if (!Number.isFinite(ttlMs)) return [field];
+      if (ttlMs > FIELD_TTL_MS_MAX) this.withShortenedFields.add(key);
+      return ttlMs > 0 ? [field.with(-1, String(Math.min(ttlMs, FIELD_TTL_MS_MAX)))] : [];
+    });
   }
 }

@@ -30,7 +30,7 @@ export async function claimTarget(request: MoveRequest, signal: AbortSignal): Pr
   await withSide(to, request, signal, async ({ source }) => {
     for await (const part of readLiveKeys(source, scopeOf(request), () => undefined)) {
       if (wipe) addToJournal(to.moveJournalFile, fingerprintsOf(part));
-      else count += fingerprintsOf(part).length;
+      else count += part.filter(({ fingerprint }) => fingerprint !== null).length;
     }
   });
   if (count > 0) throw targetNotEmpty(request, count, '. Nothing was done.');

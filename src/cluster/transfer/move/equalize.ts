@@ -8,7 +8,7 @@ import type { BinaryString } from '../../../base/resp/reply.js';
 import { beginsKey } from '../../../contracts/archive/record.js';
 import type { CopyCheck } from '../backup/bare-heads.js';
 import type { KeyLoader } from '../backup/key-loader.js';
-import type { RefusedKeys } from '../backup/refused-keys.js';
+import { idOf } from '../backup/refused-keys.js';
 import { type Fingerprint, fingerprintOf, KeyDigest } from './fingerprint.js';
 import { FingerprintTable } from './fingerprint-table.js';
 import {
@@ -46,8 +46,6 @@ export interface PassOptions {
   readonly slices: number;
   /** The error for keys that others have written to the target. Left out if the move may discard them. */
   readonly refusal?: ((count: number) => Error) | undefined;
-  /** Gathers the keys that the source marks with a refusal. */
-  readonly refused?: RefusedKeys;
   readonly onRead: (side: 'source' | 'target', read: number, about: number) => void;
 }
 
@@ -91,8 +89,14 @@ export async function equalize(sides: Sides, options: PassOptions): Promise<Comp
 class SliceOfKeys {
   /** Keys of the target that were not found in the source yet. */
   private readonly unmatched = new FingerprintTable();
+  /** The same for fields that expire. */
+  private readonly unmatchedFields = new FingerprintTable();
   /** The names of the source's keys that cannot be copied. The target keeps what it has under them. */
   private readonly leftOut = new FingerprintTable();
+  /** The hashes that the target has kept for that reason. */
+  private readonly kept = new Set<string>();
+  /** Whether the target lacks an expiring field of the source's key that is being read. */
+  private lacksField = false;
 
   constructor(
     private readonly sides: Sides,
@@ -107,15 +111,21 @@ class SliceOfKeys {
     await this.refuseForeign();
     await this.copyMissing();
     this.unmatched.takeExpired(Date.now(), (fingerprint) => target.remove(fingerprint));
+    this.unmatchedFields.takeExpired(Date.now(), (field) => target.remove(field, 0));
     if (this.unmatched.size > 0) await this.deleteSurplus();
+    if (this.unmatchedFields.size > 0) await this.replaceSurplusFields();
   }
 
   private async readTarget(): Promise<void> {
     for await (const keys of this.read('target')) {
-      for (const { fingerprint, record } of keys) {
+      for (const { endsAtMs, fields, fingerprint } of keys) {
+        for (const field of fields) {
+          this.compared.target.add(field, 0);
+          this.unmatchedFields.add(field, field.expiresAtMs);
+        }
         if (fingerprint === null) continue;
         this.compared.target.add(fingerprint);
-        this.unmatched.add(fingerprint, record.expiresAtMs);
+        this.unmatched.add(fingerprint, endsAtMs);
       }
     }
   }
@@ -125,16 +135,20 @@ class SliceOfKeys {
     const { refusal } = this.options;
     if (refusal === undefined) return;
     const foreign = this.unmatched.fork();
-    await readJournal(this.sides.journal, (fingerprint) => foreign.take(fingerprint));
-    if (foreign.size === 0) return;
+    const foreignFields = this.unmatchedFields.fork();
+    const take = (fingerprint: Fingerprint): boolean =>
+      foreign.take(fingerprint) || foreignFields.take(fingerprint);
+    await readJournal(this.sides.journal, take);
+    if (foreign.size + foreignFields.size === 0) return;
     for await (const keys of this.read('source')) {
-      addToJournal(
-        this.sides.journal,
-        fingerprintsOf(keys).filter((fingerprint) => foreign.take(fingerprint)),
-      );
+      addToJournal(this.sides.journal, fingerprintsOf(keys).filter(take));
     }
-    foreign.takeExpired(Date.now(), () => undefined);
-    if (foreign.size > 0) throw refusal(foreign.size);
+    for (const table of [foreign, foreignFields]) table.takeExpired(Date.now(), () => undefined);
+    const count =
+      foreignFields.size === 0
+        ? foreign.size
+        : (await this.findInTarget((one) => fingerprintsOf([one]).some(take))).size;
+    if (count > 0) throw refusal(count);
   }
 
   /** Whether a collection of several parts differs shows only at its end. It does not fit in memory, so it is read again. */
@@ -142,31 +156,46 @@ class SliceOfKeys {
     const isTargetEmpty = this.unmatched.size === 0;
     const postponed = new Set<string>();
     for await (const keys of this.read('source')) {
-      const missing = keys.filter(({ fingerprint, record }) => {
+      const missing = keys.filter((one) => {
+        const { fingerprint, record } = one;
         if (this.leaveOutUnsupported(record)) return false;
         for (const loss of record.losses ?? []) addKey(this.compared.losses, loss, record.key);
-        if (fingerprint !== null) this.compared.source.add(fingerprint);
+        const isMatched = this.match(one);
         if (isTargetEmpty) return true;
-        if (fingerprint === null || this.unmatched.take(fingerprint)) return false;
-        if (!beginsKey(record)) postponed.add(`${record.database} ${record.key}`);
+        if (fingerprint === null || isMatched) return false;
+        if (!beginsKey(record)) postponed.add(idOf(record));
         return beginsKey(record);
       });
       await this.copy(missing);
     }
-    if (postponed.size > 0) {
-      const isPostponed: KeyChoice = ({ database, key }) => postponed.has(`${database} ${key}`);
-      for await (const keys of this.read('source', isPostponed))
+    await this.copyAgain(postponed);
+  }
+
+  /** Counts a record of the source. At the last part of a key, it returns whether the target has all of that key. */
+  private match({ fields, fingerprint, record }: LiveRecord): boolean {
+    if (beginsKey(record)) this.lacksField = false;
+    for (const field of fields) {
+      this.compared.source.add(field, 0);
+      if (!this.unmatchedFields.take(field)) this.lacksField = true;
+    }
+    if (fingerprint === null) return false;
+    this.compared.source.add(fingerprint);
+    return this.unmatched.take(fingerprint) && !this.lacksField;
+  }
+
+  private async copyAgain(ids: ReadonlySet<string>): Promise<void> {
+    if (ids.size > 0) {
+      for await (const keys of this.read('source', (name) => ids.has(idOf(name))))
         await this.copy(keys.filter(({ record }) => record.unknownType === undefined));
     }
     await this.sides.loader.finish();
   }
 
   private leaveOutUnsupported(record: SourceRecord): boolean {
-    const { key, refusal, unknownType } = record;
+    const { key, unknownType } = record;
     if (unknownType === undefined) return false;
     this.leftOut.add(fingerprintOfName(record), null);
-    if (refusal === undefined) addKey(this.compared.unsupported, unknownType, key);
-    else this.options.refused?.add(record, refusal);
+    addKey(this.compared.unsupported, unknownType, key);
     return true;
   }
 
@@ -184,6 +213,7 @@ class SliceOfKeys {
         if (fingerprint === null || !this.unmatched.take(fingerprint)) return false;
         if (!this.leftOut.take(fingerprintOfName(record))) return true;
         this.compared.target.remove(fingerprint);
+        if (record.part?.type === 'hash') this.kept.add(idOf(record));
         return false;
       });
       if (surplus.length === 0) continue;
@@ -194,6 +224,24 @@ class SliceOfKeys {
       await loader.delete(absent);
     }
     await loader.finish();
+  }
+
+  /** Copies the hashes that differ only by expiring fields that the source lacks. */
+  private async replaceSurplusFields(): Promise<void> {
+    const outdated = await this.findInTarget(({ fields, record }) => {
+      const surplus = fields.filter((field) => this.unmatchedFields.take(field));
+      if (!this.kept.has(idOf(record))) return surplus.length > 0;
+      for (const field of surplus) this.compared.target.remove(field, 0);
+      return false;
+    });
+    await this.copyAgain(outdated);
+  }
+
+  private async findInTarget(test: (one: LiveRecord) => boolean): Promise<ReadonlySet<string>> {
+    const ids = new Set<string>();
+    for await (const keys of this.read('target'))
+      for (const { record } of keys.filter(test)) ids.add(idOf(record));
+    return ids;
   }
 
   private async *read(

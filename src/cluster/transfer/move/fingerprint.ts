@@ -1,4 +1,8 @@
-/** Fingerprints of keys, and a digest of many that does not depend on their order. */
+/**
+ * Fingerprints of keys, and a digest of many that does not depend on their order. A field that expires has a fingerprint of its own, and is
+ * no part of its key's. Otherwise a hash would seem changed whenever a field expires between two readings.
+ */
+
 import { hash } from 'node:crypto';
 import {
   type CollectionType,
@@ -6,12 +10,37 @@ import {
   packElement,
   unpackElements,
 } from '../../../contracts/archive/elements.js';
+import { fieldExpiry } from '../../../contracts/archive/expiring-fields.js';
 import type { ArchivedKey } from '../../../contracts/archive/record.js';
 
 /** 64 bits of a SHA-256 of everything that is copied of a key. */
 export interface Fingerprint {
   readonly low: number;
   readonly high: number;
+}
+
+export interface FieldFingerprint extends Fingerprint {
+  /** The field ends then, by its own time or with its key. */
+  readonly expiresAtMs: number;
+}
+
+const NO_FIELDS: readonly FieldFingerprint[] = [];
+
+/** The fingerprints of a record's fields that expire. */
+export function fieldFingerprints({
+  database,
+  expiresAtMs,
+  key,
+  part,
+  value,
+}: ArchivedKey): readonly FieldFingerprint[] {
+  if (!part?.hasFieldTimes) return NO_FIELDS;
+  return unpackElements('hash', value)
+    .filter((element) => Number.isFinite(fieldExpiry(element)))
+    .map((element) => ({
+      ...hashOf(`field ${database} ${packElement([key, ...element])}`),
+      expiresAtMs: Math.min(fieldExpiry(element), expiresAtMs ?? Number.POSITIVE_INFINITY),
+    }));
 }
 
 /** Of a string. */
@@ -23,15 +52,27 @@ export function fingerprintOf({ database, expiresAtMs, key, value }: ArchivedKey
 /** That of a collection depends neither on where its parts are cut, nor on the order in which a scan finds its elements. */
 export class Fingerprinter {
   private elements = new KeyDigest();
+  private lastElementMs = 0;
+
+  /** When the key of the record that was just added ends, by its own time or with its last field. That may be never. */
+  endOf({ expiresAtMs, part }: ArchivedKey): number {
+    const ownMs = expiresAtMs ?? Number.POSITIVE_INFINITY;
+    return part === undefined ? ownMs : Math.min(ownMs, this.lastElementMs);
+  }
 
   /** Call it with the records in their order. Null until the last part of a key. */
   add(record: ArchivedKey): Fingerprint | null {
     const { database, expiresAtMs, key, part, value } = record;
     if (part === undefined) return fingerprintOf(record);
-    if (part.isFirst) this.elements = new KeyDigest();
+    if (part.isFirst) {
+      this.elements = new KeyDigest();
+      this.lastElementMs = 0;
+    }
     const { elements } = this;
     for (const element of unpackElements(part.type, value)) {
-      elements.add(hashOf(comparedText(part.type, element, elements.keys)));
+      const timeMs = part.hasFieldTimes ? fieldExpiry(element) : Number.POSITIVE_INFINITY;
+      this.lastElementMs = Math.max(this.lastElementMs, timeMs);
+      if (!Number.isFinite(timeMs)) elements.add(hashOf(comparedText(part.type, element, elements.keys)));
     }
     if (!part.isLast) return null;
     return hashOf(`${part.type} ${database} ${expiresAtMs} ${elements.keys} ${elements.text} ${key}`);
@@ -65,14 +106,15 @@ export class KeyDigest {
     return this.count;
   }
 
-  add({ high, low }: Fingerprint): void {
-    this.count += 1;
+  /** A field counts as 0 keys. */
+  add({ high, low }: Fingerprint, keys = 1): void {
+    this.count += keys;
     this.low = (this.low + low) >>> 0;
     this.high = (this.high + high) >>> 0;
   }
 
-  remove({ high, low }: Fingerprint): void {
-    this.count -= 1;
+  remove({ high, low }: Fingerprint, keys = 1): void {
+    this.count -= keys;
     this.low = (this.low - low) >>> 0;
     this.high = (this.high - high) >>> 0;
   }

@@ -1,5 +1,6 @@
 /** Reads the keys of a running cluster that belong to a move. */
 
+import { LiveFields } from '../../../contracts/archive/expiring-fields.js';
 import {
   type ArchivedKey,
   byWholeKeys,
@@ -8,8 +9,7 @@ import {
 } from '../../../contracts/archive/record.js';
 import { fromServerClock, type MeasureClocks } from '../backup/clocks.js';
 import type { KeyCopies } from '../backup/copied-keys.js';
-import type { Refusal } from '../backup/refused-keys.js';
-import { type Fingerprint, Fingerprinter } from './fingerprint.js';
+import { type FieldFingerprint, type Fingerprint, Fingerprinter, fieldFingerprints } from './fingerprint.js';
 
 /** `read`: keys so far, and roughly how many there are. */
 export type OnRead = (read: number, about: number) => void;
@@ -21,8 +21,6 @@ export type Loss = 'XNACK' | 'IDMP' | 'XCFGSET';
 export interface SourceRecord extends ArchivedKey {
   /** The name of a type that conclave lacks. Its value cannot be read. */
   readonly unknownType?: string;
-  /** With `unknownType`, if a change in the source would let the key be copied. */
-  readonly refusal?: Refusal;
   /** Only in the last part of a key. */
   readonly losses?: readonly Loss[];
 }
@@ -53,6 +51,10 @@ export interface LiveRecord {
   readonly record: SourceRecord;
   /** Of the whole key; null until its last part. */
   readonly fingerprint: Fingerprint | null;
+  /** When the key ends, which is known at its last part. */
+  readonly endsAtMs: number;
+  /** The fields of this part that expire. */
+  readonly fields: readonly FieldFingerprint[];
 }
 
 export function clusterSource(copies: KeyCopies, clocks: MeasureClocks): KeySource {
@@ -74,20 +76,28 @@ export function clusterSource(copies: KeyCopies, clocks: MeasureClocks): KeySour
   };
 }
 
-/** A few at a time, without keys that have expired. */
+/** A few at a time, without keys and fields that have expired. */
 export async function* readLiveKeys(
   source: KeySource,
   isWanted: KeyChoice,
   onRead: OnRead,
 ): AsyncGenerator<readonly LiveRecord[], void> {
   const isAlive = byWholeKeys(({ expiresAtMs }) => expiresAtMs === null || expiresAtMs > Date.now());
+  const liveFields = new LiveFields();
   const fingerprinter = new Fingerprinter();
   for await (const records of source.read(isWanted, onRead)) {
-    yield records.filter(isAlive).map((record) => ({ record, fingerprint: fingerprinter.add(record) }));
+    yield liveFields.filter(records.filter(isAlive), Date.now()).map((record) => ({
+      record,
+      fingerprint: fingerprinter.add(record),
+      endsAtMs: fingerprinter.endOf(record),
+      fields: fieldFingerprints(record),
+    }));
   }
 }
 
-/** Of the keys that end in these records. */
+/** Of the keys that end in these records, and of the fields that expire. */
 export function fingerprintsOf(records: readonly LiveRecord[]): readonly Fingerprint[] {
-  return records.flatMap(({ fingerprint }) => fingerprint ?? []);
+  return records.flatMap<Fingerprint>(({ fields, fingerprint }) =>
+    fingerprint === null ? fields : [...fields, fingerprint],
+  );
 }

@@ -153,7 +153,6 @@ class Move {
           const [isInScope, leftOut] = [scopeOf(this.request), this.refused.copy()];
           return equalize(sides, {
             scope: (name) => isInScope(name) && !leftOut.has(name),
-            refused: this.refused,
             slices,
             refusal,
             onRead: (...read) => this.report(...read),

@@ -5,9 +5,9 @@ import { toPrintable } from '../../../base/text/printable.js';
 import { type Reading, readParts } from '../../../contracts/archive/collection-parts.js';
 import { isCollectionType } from '../../../contracts/archive/elements.js';
 import { endsKey, type KeyHead } from '../../../contracts/archive/record.js';
+import { isServerTooOld } from '../../api/field-ttls.js';
 import { fromServerClock, type MeasureClocks } from '../backup/clocks.js';
 import type { KeyChoice, KeySource, Loss, OnRead, ServerState, SourceRecord } from '../move/live-keys.js';
-import { EXPIRING_FIELDS, hasExpiringField, mayHaveExpiringFields } from './expiring-fields.js';
 import { CHECK_CLUSTER } from './redis-cluster.js';
 import type { RedisConnection } from './redis-connection.js';
 import { unlessChanged } from './redis-errors.js';
@@ -16,6 +16,8 @@ import { scan } from './scan.js';
 import { lossesIn } from './stream-losses.js';
 
 const SHORT_STRING_BYTES = 64 * 1024;
+/** A line of INFO keyspace says this if its database may have fields that expire. */
+const COUNTS_FIELD_TIMES = /(subexpiry|keys_with_volatile_items)=[1-9]/;
 
 /** A line of INFO keyspace. */
 interface Database {
@@ -53,7 +55,8 @@ export class RedisSource implements KeySource {
     let read = 0;
     for (const server of connection.servers) {
       for (const { line, number } of await this.databasesOf(server)) {
-        const checksFields = mayHaveExpiringFields(line);
+        // Only some engines of conclave count such hashes, and each node only its own.
+        const checksFields = connection.isConclave || COUNTS_FIELD_TIMES.test(line);
         await server.select(number);
         const database = this.numberInMove(number);
         for await (const keys of scan(server)) {
@@ -158,19 +161,9 @@ export class RedisSource implements KeySource {
     const head = { database, key, expiresAtMs: timeMs < 0 ? null : timeMs };
     if (type === 'string') return this.beginString(head);
     if (!isCollectionType(type)) return { first: { ...head, value: `(${type})`, unknownType: type } };
-    // Such a hash of the target equals no key of the source, even one with the same fields, so it is replaced or deleted.
-    if (type === 'hash' && checksFields && (await unlessChanged(hasExpiringField(send, key))))
-      return {
-        first: {
-          ...head,
-          value: '(hash with fields that expire)',
-          unknownType: type,
-          refusal: EXPIRING_FIELDS,
-        },
-      };
     const losses = new Set<Loss>();
     const offsetMs = type === 'stream' ? ((await this.clocks())?.(key) ?? 0) : 0;
-    const reading = readParts(head, type, () => Date.now() + offsetMs);
+    const reading = readParts(head, type, () => Date.now() + offsetMs, checksFields);
     const next = async (): Promise<SourceRecord> =>
       (await unlessChanged(this.nextPart(reading, key, losses))) ?? changedMeanwhile(key);
     return unlessChanged(this.nextPart(reading, key, losses)).then((first) =>
@@ -200,7 +193,11 @@ export class RedisSource implements KeySource {
         return losses.size > 0 && endsKey(record) ? { ...record, losses: [...losses] } : record;
       }
       const { command } = step.value;
-      const reply = await this.connection.send(command);
+      const reply = await this.connection.send(command).catch((error: unknown) => {
+        // No field expires in a cluster that lacks the command.
+        if (command[0] === 'HPEXPIRETIME' && this.connection.isConclave && isServerTooOld(error)) return [];
+        throw error;
+      });
       for (const loss of await lossesIn(command, reply, this.connection.ownerOf(key).send)) losses.add(loss);
       step = reading.next(reply);
     }

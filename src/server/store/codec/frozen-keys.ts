@@ -56,7 +56,12 @@ export class FrozenKeys {
     if (isCollection(encoding)) {
       const content =
         memory.largeCollection(address)?.fork() ?? memory.valueText(address, 0, memory.valueLength(address));
-      this.archiver.add(database, memory.keyText(address), new SingleRecord(content, encoding, expiresAtMs));
+      this.archiver.add(
+        database,
+        memory.keyText(address),
+        new SingleRecord(content, encoding, expiresAtMs),
+        this.machine.timeMs,
+      );
       return;
     }
     const { output } = this.archiver;

@@ -11,6 +11,7 @@ import {
   endsKey,
   writeRecord,
 } from '../../../contracts/archive/record.js';
+import { hasFieldTimes, ownExpiry } from '../commands/hashes/field-times.js';
 import { FetchedKeysMachine } from '../fetched-keys.js';
 import { typeName } from '../keyspace/key-record.js';
 import { type Keys, NO_KEYS } from '../keyspace/keys.js';
@@ -20,12 +21,13 @@ import { SingleRecord } from '../keyspace/single-record.js';
 const PIECE_BYTES = 64 * 1024;
 const PIECE_COLLECTIONS_MAX = 256;
 /** Later than every delivery of a stream's entry, so that the time of each follows exactly from how long it is idle. */
-const READING_MS = 2 ** 48;
+const STREAM_READING_MS = 2 ** 48;
 
 interface Waiting {
   readonly key: BinaryString;
   readonly keys: Keys;
   readonly reading: Reading;
+  readonly readingMs: number;
 }
 
 export class KeyArchiver {
@@ -42,15 +44,20 @@ export class KeyArchiver {
     return this.waiting.length === 0;
   }
 
-  /** Add keys only if the archiver was idle after the last piece: nothing may come between two parts of a collection. */
-  add(database: number, key: BinaryString, record: SingleRecord): void {
-    const head = { database, key, expiresAtMs: record.expiresAtMs };
+  /**
+   * Add keys only if the archiver was idle after the last piece: nothing may come between two parts of a collection. Fields that are due at
+   * `nowMs` are left out.
+   */
+  add(database: number, key: BinaryString, record: SingleRecord, nowMs = 0): void {
+    const head = { database, key, expiresAtMs: ownExpiry(record) };
     const type = typeName(record.encoding);
     if (type === 'string') this.write({ ...head, value: record.value });
     else {
       const lasting = new SingleRecord(record.content, record.encoding, null);
       const keys = { ...NO_KEYS, find: () => lasting };
-      this.waiting.push({ key, keys, reading: readParts(head, type, () => READING_MS) });
+      const readingMs = type === 'stream' ? STREAM_READING_MS : nowMs;
+      const reading = readParts(head, type, () => readingMs, hasFieldTimes(record));
+      this.waiting.push({ key, keys, reading, readingMs });
     }
   }
 
@@ -72,10 +79,11 @@ export class KeyArchiver {
     this.waiting.length = 0;
   }
 
-  private writePart({ key, keys, reading }: Waiting): void {
+  private writePart({ key, keys, reading, readingMs }: Waiting): void {
     try {
       let step = reading.next(null);
-      while (!step.done && 'command' in step.value) step = reading.next(this.run(step.value.command, keys));
+      while (!step.done && 'command' in step.value)
+        step = reading.next(this.run(step.value.command, keys, readingMs));
       const record = !step.done && 'record' in step.value ? step.value.record : null;
       if (record !== null) this.write(record);
       if (record === null || endsKey(record)) this.waiting.pop();
@@ -85,8 +93,8 @@ export class KeyArchiver {
     }
   }
 
-  private run(words: readonly BinaryString[], keys: Keys): Reply {
-    return flatReply(this.machine.run({ kind: 'single', database: 0, arguments: words }, keys, READING_MS));
+  private run(words: readonly BinaryString[], keys: Keys, nowMs: number): Reply {
+    return flatReply(this.machine.run({ kind: 'single', database: 0, arguments: words }, keys, nowMs));
   }
 
   private write(record: ArchivedKey): void {

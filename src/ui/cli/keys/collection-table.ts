@@ -3,9 +3,11 @@
 import { describedCommand } from '../../../base/resp/catalog/catalog.js';
 import { flatReply } from '../../../base/resp/flat-reply.js';
 import type { BinaryString, Reply } from '../../../base/resp/reply.js';
+import { formatUptime } from '../../../base/text/duration.js';
 import { type FormatValue, toPrintable } from '../../../base/text/printable.js';
 import { formatTable } from '../../../base/text/table.js';
 import { grouped } from '../../../cluster/api/collection-pages.js';
+import type { FieldTtls } from '../../../cluster/api/field-ttls.js';
 import type { CollectionType, Element } from '../../../contracts/archive/elements.js';
 
 type Entry = readonly [id: BinaryString, words: readonly BinaryString[] | null];
@@ -23,12 +25,14 @@ export function collectionTable(
   type: CollectionType,
   elements: readonly Element[],
   format: FormatValue = toPrintable,
+  ttls: FieldTtls = new Map(),
 ): string | null {
-  const titles = TITLES[type];
+  const titles = ttls.size > 0 ? ['FIELD', 'TTL', 'VALUE'] : TITLES[type];
   if (titles === undefined || elements.length === 0) return null;
   const rows = elements.flatMap((element) => {
     if (type === 'stream') return entryRows(element, format);
     const [name = '', value = ''] = element;
+    if (ttls.size > 0) return rowsOf([toPrintable(name), ttlCell(ttls, name), format(value)]);
     // The member of a sorted set is a value, such as a job. The field of a hash is a name.
     return rowsOf([type === 'zset' ? format(name) : toPrintable(name), format(value)]);
   });
@@ -37,6 +41,11 @@ export function collectionTable(
     titles.map((title) => ({ title })),
     rows,
   );
+}
+
+export function ttlCell(ttls: FieldTtls, field: BinaryString): string {
+  const ttlMs = ttls.get(field);
+  return ttlMs === undefined ? '-' : formatUptime(ttlMs);
 }
 
 /** The reply to `command` as a table; null if it is no part of a hash, a sorted set with scores or a stream. */

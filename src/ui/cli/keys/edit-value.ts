@@ -1,4 +1,5 @@
 /** Edits a string, or a field of a hash, in the user's editor, and writes it back unless somebody has changed it meanwhile. */
+
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
@@ -6,13 +7,10 @@ import { errorMessage, UserError } from '../../../base/errors/user-error.js';
 import type { BinaryString } from '../../../base/resp/reply.js';
 import { toPrintable } from '../../../base/text/printable.js';
 import { shellWord } from '../../../base/text/shell-word.js';
+import { readFieldTtls } from '../../../cluster/api/field-ttls.js';
 import type { Keys } from '../../../cluster/api/keys.js';
 import { type LendTerminal, NOT_STARTED, runUserProgram } from '../../terminal/user-program.js';
 import { describeError } from '../error-report.js';
-
-/** HSET has no condition, and Paxos no transactions. */
-const SET_FIELD_IF_EQUAL =
-  "if redis.call('HGET', KEYS[1], ARGV[1]) == ARGV[2] then return redis.call('HSET', KEYS[1], ARGV[1], ARGV[3]) end";
 
 interface EditContext {
   /** The field to edit, if the key holds a hash. */
@@ -24,7 +22,7 @@ interface EditContext {
 }
 
 /**
- * Returns false if the user changed nothing. The key keeps its time to live. If a change is not written, the hint of the
+ * Returns false if the user changed nothing. The key and the field keep their times to live. If a change is not written, the hint of the
  * `UserError` names the file that still has it.
  */
 export async function editValue(key: BinaryString, context: EditContext): Promise<boolean> {
@@ -78,13 +76,20 @@ async function writeBack(
   const command =
     field === undefined
       ? ['SET', key, edited, 'IFEQ', original, 'KEEPTTL']
-      : ['EVAL', SET_FIELD_IF_EQUAL, '1', key, field, original, edited];
+      : ['EVAL', await fieldScript(keys, key, field), '1', key, field, original, edited];
   if ((await keys.send(command)) !== null) return;
   const what = field === undefined ? '' : `the field ${toPrintable(field)} of `;
   throw new UserError(
     'PRECONDITION_FAILED',
     `Nothing was written: ${what}${toPrintable(key)} was changed, deleted or expired while you edited it.`,
   );
+}
+
+/** It takes a script to compare and set a field, since Paxos has no transactions. HSET would make a field that expires permanent. */
+async function fieldScript(keys: Keys, key: BinaryString, field: BinaryString): Promise<string> {
+  const mayExpire = (await readFieldTtls((command) => keys.send(command), key, [[field]])) !== null;
+  const write = mayExpire ? "'HSETEX', KEYS[1], 'KEEPTTL', 'FIELDS', '1'" : "'HSET', KEYS[1]";
+  return `if redis.call('HGET', KEYS[1], ARGV[1]) == ARGV[2] then return redis.call(${write}, ARGV[1], ARGV[3]) end`;
 }
 
 /** Only this user can enter the folder. The file's name has nothing of the key, and its ending lets editors colour JSON. */

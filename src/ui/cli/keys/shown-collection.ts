@@ -4,7 +4,8 @@ import type { BinaryString } from '../../../base/resp/reply.js';
 import { replyText } from '../../../base/resp/reply-text.js';
 import { toJsonField } from '../../../base/text/binary-text.js';
 import { toPrintable } from '../../../base/text/printable.js';
-import { grouped, readElements, SIZE_COMMANDS } from '../../../cluster/api/collection-pages.js';
+import { grouped, readElements, type Send, SIZE_COMMANDS } from '../../../cluster/api/collection-pages.js';
+import { type FieldTtls, readFieldTtls } from '../../../cluster/api/field-ttls.js';
 import type { KeyReader } from '../../../cluster/api/keys.js';
 import { type CollectionType, type Element, isCollectionType } from '../../../contracts/archive/elements.js';
 
@@ -14,6 +15,7 @@ export interface ShownCollection {
   readonly size: number;
   /** A field and its value, a member and its score, an id with its fields and values, or a single word. */
   readonly elements: readonly Element[];
+  readonly ttls: FieldTtls;
 }
 
 const PAGE_SIZE = 100;
@@ -30,20 +32,19 @@ export async function readCollection(
   if (!isCollectionType(type)) return null;
   const size = Number(await keys.send([SIZE_COMMANDS[type], key]));
   const elements: Element[] = [];
+  const ttls = new Map<BinaryString, number>();
+  const send: Send = (command) => keys.send(command);
   let bytes = 0;
   for (let next: BinaryString | null = '0'; next !== null && elements.length < limit && bytes < BYTES_MAX; ) {
-    const page = await readElements(
-      (command) => keys.send(command),
-      key,
-      type,
-      next,
-      Math.min(PAGE_SIZE, limit - elements.length),
-    );
+    const page = await readElements(send, key, type, next, Math.min(PAGE_SIZE, limit - elements.length));
     elements.push(...page.elements);
+    if (type === 'hash')
+      for (const [field, ttlMs] of (await readFieldTtls(send, key, page.elements)) ?? [])
+        ttls.set(field, ttlMs);
     bytes += page.elements.flat().reduce((sum, word) => sum + word.length, 0);
     next = page.next;
   }
-  return size === 0 && type !== 'stream' ? null : { type, size, elements: elements.slice(0, limit) };
+  return size === 0 && type !== 'stream' ? null : { type, size, elements: elements.slice(0, limit), ttls };
 }
 
 /** Its words between tabs. A word that contains a tab or a line break is quoted. */
@@ -51,12 +52,16 @@ export function elementText(element: Element): string {
   return element.map(toPrintable).join('\t');
 }
 
-export function collectionToJson({ elements, size, type }: ShownCollection): Record<string, unknown> {
-  return { type, size, elements: elements.map((element) => elementToJson(type, element)) };
+export function collectionToJson({ elements, size, ttls, type }: ShownCollection): Record<string, unknown> {
+  const toJson = (element: Element): object => {
+    const ttlMs = ttls.get(element[0] ?? '');
+    return { ...elementToJson(type, element), ...(ttlMs !== undefined && { ttlMs }) };
+  };
+  return { type, size, elements: elements.map(toJson) };
 }
 
 /** Names are never keys of an object: they may be binary, or `__proto__`. A score is text, as JSON has no infinity. */
-export function elementToJson(type: CollectionType, [first = '', ...rest]: Element): unknown {
+export function elementToJson(type: CollectionType, [first = '', ...rest]: Element): object {
   switch (type) {
     case 'hash':
       return { ...toJsonField('field', first), ...toJsonField('value', rest[0] ?? '') };

@@ -17,7 +17,7 @@ import { DEFINITIONS } from '../session/settings.js';
 import type { Verbs } from '../session/verbs.js';
 import type { Completion } from './candidates.js';
 import type { FoundNames, NameQuery } from './name-search.js';
-import { typedWords } from './words.js';
+import { fromFields, typedWords } from './words.js';
 
 /** Looks up names and keys. Never rejects. */
 export interface Lookups extends KnownNames {
@@ -89,7 +89,7 @@ function offer(before: readonly string[], prefix: string, verbs: Verbs, lookups:
     : names;
   if (found === null) {
     if (seconds.length > 0) return seconds;
-    if (takesField(first, before.length)) return { hash: toBinary(before[1] ?? ''), lead: '' };
+    if (takesField(before)) return { hash: toBinary(before[1] ?? ''), lead: '' };
     return takesKey(first, before.length) ? KEY : [];
   }
   const next = nextWord(found.entry, before.slice(found.length), prefix, lookups);
@@ -138,8 +138,14 @@ function takesKey(name: string, position: number): boolean {
   return isFixed || parts[position - 1] === 'key' || (isRepeated && parts[0] === 'key');
 }
 
-function takesField(name: string, position: number): boolean {
+function takesField(before: readonly string[]): boolean {
+  const { 0: name = '', length: position } = before;
   const [, ...parts] = redisSyntax(name)?.split(' ') ?? [];
+  if (parts.includes('FIELDS')) {
+    const [, count, ...listed] = fromFields(before);
+    const done = listed.length / (parts.includes('value') ? 2 : 1);
+    return Number.isInteger(done) && done < Number(count);
+  }
   if (parts[0] !== 'field' || position < 2) return false;
   return parts.at(-1) === '…' ? (position - 2) % (parts.length - 1) === 0 : position === 2;
 }

@@ -5,7 +5,7 @@ import type { CommandArgument, CommandFlag } from '../../cli/command-entry.js';
 import { nextArgument, type TypedVerb, typedVerb } from '../../cli/completion/typed-verb.js';
 import { DEFINITIONS } from '../session/settings.js';
 import type { Verbs } from '../session/verbs.js';
-import { typedWords } from './words.js';
+import { fromFields, typedWords } from './words.js';
 
 /** Not shown, since every command has them and few lines need them. */
 const GLOBAL_FLAGS = new Set(['cluster', 'timeout', 'json']);
@@ -36,7 +36,7 @@ function textFor(words: readonly string[], isTyping: boolean, verbs: Verbs): str
       .join('|');
   }
   if (found !== null) return verbText(typedVerb(found.entry, words.slice(found.length)), isTyping);
-  return redisText(first, rest.length);
+  return redisText(words);
 }
 
 function verbText(typed: TypedVerb, isTyping: boolean): string {
@@ -68,10 +68,19 @@ function flagText({ name, valueName, choices }: CommandFlag): string {
   return `[--${name} ${choices.length > 0 && choices.length <= 3 ? choices.join('|') : valueName}]`;
 }
 
-function redisText(name: string, argumentCount: number): string {
-  const parts = redisSyntax(name)?.match(/\[[^\]]*\]|\S+/g) ?? [];
+function redisText(words: readonly string[]): string {
+  const parts: readonly string[] = redisSyntax(words[0] ?? '')?.match(/\[[^\]]*\]+|\S+/g) ?? [];
+  const argumentCount = typedParts(parts, words);
   const rest = parts.slice(argumentCount);
   return rest[0] === '…' ? `[${parts[argumentCount - 1]} …]` : rest.join(' ');
+}
+
+/** Any number of options may come before FIELDS, so the count starts anew there. */
+function typedParts(parts: readonly string[], words: readonly string[]): number {
+  const keyword = parts.indexOf('FIELDS');
+  if (keyword < 0) return words.length - 1;
+  const { length } = fromFields(words);
+  return length > 0 ? keyword + length : Math.min(words.length - 1, keyword);
 }
 
 function settingText(name: string): string {

@@ -38,3 +38,9 @@ function startOfLastWord(line: string): number {
   }
   return start;
 }
+
+/** The words of a Redis command from its keyword FIELDS on, or none. The key may be spelled like that keyword. */
+export function fromFields(words: readonly string[]): readonly string[] {
+  const start = words.findIndex((word, at) => at > 1 && word.toUpperCase() === 'FIELDS');
+  return start < 0 ? [] : words.slice(start);
+}

@@ -63,7 +63,7 @@ export const PLACES: Family = {
       line: /^ZRANGE out /,
       why: 'the last digits of a stored distance depend on the C library of Redis',
       without: (answer) =>
-        answer.replace(/(?:\$\d+\r\n|,)(\d+\.\d+)/g, (_, score) => Number(score).toPrecision(9)),
+        answer.replace(/(?:\$\d+\r\n|,)(\d+\.\d+(?:e[+-]\d+)?)/g, (_, score) => Number(score).toPrecision(9)),
     },
   ],
 };

@@ -25,6 +25,8 @@ test.each([
   ['kill ', 'SELECTOR'],
   ['kill n1 ', null],
   ['exec -- ', 'COMMAND…'],
+  ['HEXPIRE h 9 FIELDS ', 'numfields field …'],
+  ['HSETEX h FNX EX 9 ', 'FIELDS numfields field value …'],
   ['.timer ', 'auto|on|off'],
   ['.timer on', null],
   ['help ', '[COMMAND]'],

@@ -1,6 +1,8 @@
 /** One page of a value, which may be too large to hold at once. */
+
 import type { BinaryString } from '../../../../base/resp/reply.js';
 import type { Line } from '../../../../base/text/span.js';
+import type { FieldTtls } from '../../../../cluster/api/field-ttls.js';
 import type { Element } from '../../../../contracts/archive/elements.js';
 import type { Moment, Revision } from '../../../../contracts/past/past.js';
 import type { KeyDetails } from './key-details.js';
@@ -25,6 +27,8 @@ export interface Page {
   readonly previous?: string | null;
   /** Where the last page begins, if it can be read without those before it and has no number. */
   readonly last?: string;
+  /** The times to live of the rows of a hash. */
+  readonly ttls?: FieldTtls;
   /** The consumer groups of a stream. */
   readonly groups?: readonly StreamGroup[];
   /** What the rows stand for, in a list of revisions. A mere moment is the oldest one within reach. */

@@ -1,9 +1,11 @@
 /** Reads the value of a key a page at a time, whatever type it has at the moment. */
+
 import type { BinaryString } from '../../../../base/resp/reply.js';
 import { replyText } from '../../../../base/resp/reply-text.js';
 import { toText } from '../../../../base/text/binary-text.js';
 import { compareNaturally } from '../../../../base/text/natural-order.js';
 import { readElements, type Send } from '../../../../cluster/api/collection-pages.js';
+import { readFieldTtls } from '../../../../cluster/api/field-ttls.js';
 import {
   type CollectionType,
   type Element,
@@ -50,7 +52,7 @@ export function valuePages(
       return { rows, next: number + 1 < count ? '0' : null, count, isNamed: true, details };
     }
     const { next, rows } = await readRows(send, key, type, cursor, pageElements);
-    return { rows: rows.toSorted(byName), next, isNamed: true, details };
+    return withTtls(send, key, { rows: rows.toSorted(byName), next, isNamed: true, details });
   };
 }
 
@@ -74,13 +76,18 @@ export function matchingPages(send: Send, key: BinaryString, text: string): Page
       rows.push(...part.rows.filter((row) => row.slice(type === 'list' ? 1 : 0).some(contains)));
       next = part.next;
     }
-    return {
+    return withTtls(send, key, {
       rows: type === 'hash' || type === 'set' ? rows.sort(byName) : rows,
       next,
       isNamed: true,
       details,
-    };
+    });
   };
+}
+
+async function withTtls(send: Send, key: BinaryString, page: Page): Promise<Page> {
+  const ttls = page.details?.type === 'hash' ? await readFieldTtls(send, key, page.rows) : null;
+  return ttls === null || ttls.size === 0 ? page : { ...page, ttls };
 }
 
 type Rows = Pick<Page, 'next' | 'rows'>;

@@ -1,10 +1,12 @@
 /** A value: a collection as a table, a string as lines of text. */
+
 import { formatCount, formatNumber } from '../../../../base/text/count.js';
 import { quote } from '../../../../base/text/printable.js';
 import { BLANK, type Line, type Span } from '../../../../base/text/span.js';
 import { textWidth } from '../../../../base/text/text-width.js';
 import { grouped } from '../../../../cluster/api/collection-pages.js';
 import type { Element } from '../../../../contracts/archive/elements.js';
+import { ttlCell } from '../../../cli/keys/collection-table.js';
 import type { Glyphs } from '../../../terminal/glyphs.js';
 import type { Pager } from '../../control/keys/pager.js';
 import { fittedNames, lineOf, shortName } from '../../model/keys/key-name.js';
@@ -23,6 +25,7 @@ const TITLES = {
 } as const;
 /** More words of a stream's entry do not fit into a line. */
 const STREAM_WORDS_MAX = 100;
+const TTL_COLUMNS = 9;
 
 interface ValueLayout {
   readonly width: number;
@@ -71,22 +74,26 @@ function elementLines(
   }
   const [first, second]: readonly [string, string?] = TITLES[type];
   const cells = screen.rows.map((row) => wordsOf(type, row, isPretty).map((text): Span => ({ text })));
-  const room = width - MARK_COLUMNS;
+  const ttls = pager.page?.ttls;
+  const ttlColumns = ttls === undefined ? 0 : TTL_COLUMNS;
+  const room = width - MARK_COLUMNS - ttlColumns;
   const widest = Math.max(first.length, ...cells.map(([name]) => textWidth(name?.text ?? '')));
   const left = second === undefined ? room : Math.min(widest + 3, Math.floor(room / 2));
   const columns = [
     { title: first, width: left },
+    ...(ttls === undefined ? [] : [{ title: 'TTL', width: ttlColumns }]),
     ...(second === undefined ? [] : [{ title: second, width: room - left }]),
   ];
   const firsts = screen.rows.map(([name = '']) => name);
   const names = fittedNames(firsts, left - 1, glyphs.ellipsis);
   const named = cells.map((row, at) => [
     { text: (isPretty ? decodedCell(firsts[at] ?? '') : null) ?? names[at] ?? '' },
+    ...(ttls === undefined ? [] : [{ text: ttlCell(ttls, firsts[at] ?? '') }]),
     ...row.slice(1),
   ]);
   const table = tableLines(columns, named, selected, glyphs);
   return isPretty && isPreview && second === 'VALUE'
-    ? withJson(table, screen.rows, MARK_COLUMNS + left, rows)
+    ? withJson(table, screen.rows, MARK_COLUMNS + left + ttlColumns, rows)
     : table;
 }
 

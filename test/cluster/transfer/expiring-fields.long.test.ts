@@ -1,0 +1,60 @@
+/** Fields that expire keep their times through backups, exports and moves. */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, onTestFinished, test } from 'vitest';
+import { Progress } from '../../../src/base/system/progress.js';
+import { runBackup } from '../../../src/cluster/transfer/backup/run-backup.js';
+import { runExport } from '../../../src/cluster/transfer/data/run-export.js';
+import { runImport } from '../../../src/cluster/transfer/data/run-import.js';
+import { runMove } from '../../../src/cluster/transfer/move/run-move.js';
+import { temporaryFolder } from '../../temporary-folder.js';
+import { ClusterInProcess } from '../api/in-process/cluster.js';
+
+const OPTIONS = { cluster: 'b', timeoutMs: 20_000, signal: new AbortController().signal };
+const LATER = 4_000_000_000_000;
+
+async function start(name: string, engine: 'raft' | 'paxos' = 'raft') {
+  const cluster = await ClusterInProcess.start(name, engine, 1);
+  const keys = await cluster.keys({ nodes: null, consistency: 'linearizable', timeoutMs: OPTIONS.timeoutMs });
+  onTestFinished(() => keys.close());
+  return { cluster, run: (text: string) => keys.send(text.split(' ')) };
+}
+
+test.each(['raft', 'paxos'] as const)(
+  'a backup, an export and a move of %s keep the times',
+  async (engine) => {
+    const [from, to] = [await start('a', engine), await start('b', engine)];
+    const file = join(temporaryFolder(), 'copy');
+    const backUp = async (): Promise<number> => {
+      await runBackup(
+        { ...OPTIONS, backend: from.cluster, file, node: null },
+        OPTIONS.signal,
+        new Progress(null),
+      );
+      return readFileSync(file).readUInt32LE(8);
+    };
+    const takeTimes = async (): Promise<unknown[]> => {
+      const reads = ['HPEXPIRETIME mixed FIELDS 2 stays ends', 'HPEXPIRETIME all FIELDS 1 ends', 'PTTL all'];
+      const times = (await Promise.all(reads.map(to.run))).flat();
+      for (const key of ['mixed', 'all']) await to.run(`DEL ${key}`);
+      return times;
+    };
+    await from.run('HSET mixed stays 1');
+    expect(await backUp(), 'the format that earlier releases read').toBe(2);
+    for (const key of ['mixed', 'all']) await from.run(`HSETEX ${key} PXAT ${LATER} FIELDS 1 ends 2`);
+    expect(await backUp()).toBe(3);
+    await runImport(to.cluster, file, OPTIONS);
+    expect(await takeTimes()).toEqual([-1, LATER, LATER, -1]);
+
+    await runExport(from.cluster, file, { prefix: '' }, OPTIONS);
+    await runImport(to.cluster, file, OPTIONS);
+    expect(await takeTimes()).toEqual([-1, expect.closeTo(LATER, -5), expect.closeTo(LATER, -5), -1]);
+
+    const request = { ...OPTIONS, from: from.cluster, to: to.cluster, prefix: '', wipe: false };
+    expect(await runMove(request, OPTIONS.signal, new Progress(null))).toMatchObject({
+      isComplete: true,
+      written: 2,
+    });
+    expect(await takeTimes()).toEqual([-1, LATER, LATER, -1]);
+  },
+);
