@@ -6,6 +6,7 @@ import type { Reply } from '../../../../src/base/resp/reply.js';
 import { EtcdClient } from '../../../../src/server/etcd/client/etcd-client.js';
 import type { EtcdEngine } from '../../../../src/server/etcd/etcd-engine.js';
 import { playAtOnce } from '../../../process/redis-comparison/conversation.js';
+import type { IntendedDifference } from '../../../process/redis-comparison/meant-differences.js';
 import { TRANSACTIONS } from '../../../process/redis-comparison/random/any-type.js';
 import { FAMILIES } from '../../../process/redis-comparison/random/families.js';
 import { randomScript } from '../../../process/redis-comparison/random/random-script.js';
@@ -17,6 +18,13 @@ import { hasEtcd } from '../etcd-cluster.js';
 import { RealGateway } from './real-gateway.js';
 
 const host = '127.0.0.1';
+
+const OF_ANOTHER_GATEWAY: IntendedDifference = {
+  line: /^OBJECT ENCODING /,
+  why: 'etcd does not keep whether a short string was changed in place',
+  redis: /\nraw\r/,
+  conclave: /\nembstr\r/,
+};
 
 /** One engine that gives a few requests to each of two in turn. */
 function inTurns(engines: readonly EtcdEngine[], random: Random): EtcdEngine {
@@ -57,7 +65,11 @@ describe.skipIf(!hasEtcd)(`collections in small parts (needs etcd; TEST_SEED=${T
         const found = await rivals.differencesInRandom(
           script,
           (agreed) => playAtOnce(agreed, { host, port: node.port }, 3),
-          { protocol: 3, refusal: /^-NOTSUPPORTED/, differences: family.differences },
+          {
+            protocol: 3,
+            refusal: /^-NOTSUPPORTED/,
+            differences: [OF_ANOTHER_GATEWAY, ...(family.differences ?? [])],
+          },
         );
         expect(found).toEqual([]);
       }
