@@ -58,6 +58,8 @@ const PORT_NAME = wordIn(WORDS.port);
 const PASSWORD_NAME = wordIn(WORDS.password);
 const USER_NAME = wordIn(WORDS.user);
 const DATABASE_NAME = wordIn(WORDS.database);
+const URL_NAME = /(url|uri|dsn)(\d*$|_)|(connection_?string|location)$/i;
+const ROLE_NAME = /(^|_)(broker|cache|queue)_(url|uri|dsn)$/i;
 
 const SCHEME = /^((?:async\+)?(?:rediss?|valkeys?|rediscache)|tcp):\/\//i;
 const PLACE = /^(\[[\da-f:]+\]|[\w.-]*)(?::(\d{0,5}))?(?:\/(\d{0,5})(?=$|[/?]))?([/?,].*)?$/i;
@@ -75,6 +77,23 @@ export function isThisMachine(host: string): boolean {
 /** Whether the name alone promises the address of a Redis. */
 export function namesAddress(name: string): boolean {
   return isForClients(name) && HOST_NAME.test(name);
+}
+
+/**
+ * The entries of `env` that a variable would need, judged by its name alone; none unless that may be the address of a Redis. A broker or a
+ * cache counts only if the project runs a Redis.
+ */
+export function entriesByName(name: string, runsRedis: boolean): readonly (readonly [string, string])[] {
+  if (runsRedis && ROLE_NAME.test(name)) return [[name, URL]];
+  if (!isForClients(name)) return [];
+  if (URL_NAME.test(name)) return [[name, URL]];
+  const words = HOST_NAME.exec(name);
+  if (words === null) return [];
+  if (!/^(host|hostname|ip)$/i.test(words[2] ?? '')) return [[name, `${HOST}:${PORT}`]];
+  return [
+    [name, HOST],
+    [siblingOf(words, 'PORT'), PORT],
+  ];
 }
 
 /** Whether the name promises a setting of a Redis client. */

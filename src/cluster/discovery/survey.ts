@@ -6,10 +6,19 @@ import {
   type ProjectSettings,
   readProjectSettings,
 } from './project-settings.js';
-import { isRedisUrl, isSetByDev, namesAddress, type RedisVariable, siblingNames } from './redis-variables.js';
+import {
+  entriesByName,
+  isRedisUrl,
+  isSetByDev,
+  namesAddress,
+  type RedisVariable,
+  siblingNames,
+} from './redis-variables.js';
 import { areApart, type DatabaseUse, databaseUses, movesOf } from './servers.js';
 import { withDatabase, withoutDatabase } from './url-path.js';
 import { opacityOf, type Variable } from './variables.js';
+
+const PLACEHOLDER = /^<.*>$/;
 
 type Place = Pick<Variable, 'file' | 'line'>;
 
@@ -21,6 +30,8 @@ export type Remark =
         | 'bad-name'
         | 'remote'
         | 'empty'
+        | 'commented-out'
+        | 'placeholder'
         | 'not-one-server'
         | 'not-redis'
         | 'encrypted'
@@ -50,6 +61,8 @@ export interface Finding {
 
 export interface Survey {
   readonly findings: readonly Finding[];
+  /** Entries of `env` for the variables that no file gives an address. Setting one may turn a feature on, so the user decides. */
+  readonly suggestions: Readonly<Record<string, string>>;
   /** With the numbers that the project's own settings have. */
   readonly uses: readonly DatabaseUse[];
   /** What a Redis service has on its command line. */
@@ -87,6 +100,11 @@ export function surveyOf(settings: ProjectSettings): Survey {
   const isCut = Math.max(found.length, findings.length) > ENTRIES_MAX;
   return {
     findings: findings.slice(0, ENTRIES_MAX),
+    suggestions: Object.fromEntries(
+      decisions.flatMap(({ definition, template }) =>
+        template === null ? suggestedFor(definition, settings) : [],
+      ),
+    ),
     uses,
     keyspaceEvents: keyspaceEventsOf(settings),
     obstacles: obstaclesOf(
@@ -111,8 +129,8 @@ function decide(
   const set = definitions.filter(({ isComment }) => !isComment);
   const isAboutRedis = ({ redis, value }: Definition): boolean => redis !== null || isRedisUrl(value);
   if (chosen === undefined) {
-    const shown =
-      set.find(isAboutRedis) ?? (set.every(({ name, value }) => !value && namesAddress(name)) && set[0]);
+    const isOpen = (one: Definition): boolean => suggestedFor(one, settings).length > 0;
+    const shown = set.find(isAboutRedis) ?? (set.every(isOpen) && definitions.find(isOpen));
     return shown ? leftAlone(shown) : null;
   }
   const rivals = set.filter(
@@ -120,7 +138,7 @@ function decide(
       rank <= chosen.rank && value !== '' && (takesInactive || inactiveProfile === undefined),
   );
   const isPlaceholder = (one: Definition): boolean =>
-    one.rank > 0 && !chosen.isComment && (isAboutRedis(one) || /^<.*>$/.test(one.value));
+    one.rank > 0 && !chosen.isComment && (isAboutRedis(one) || PLACEHOLDER.test(one.value));
   const rival = rivals.find((one) => !namesLocalRedis(one) && !isPlaceholder(one));
   const test = local.find(({ purpose }) => purpose === 'test');
   if (rival !== undefined) return leftAlone(rival, test && { kind: 'local-in-tests', place: placeOf(test) });
@@ -128,6 +146,17 @@ function decide(
     return { definition: chosen, template: null, remarks: [{ kind: 'bad-name' }] };
   const others = local.filter((one) => rivals.includes(one) || one === test);
   return taken(chosen, others, settings);
+}
+
+/** None if the definition gives the variable a real value. */
+function suggestedFor(
+  { isComment, name, value }: Definition,
+  { servers }: ProjectSettings,
+): ReturnType<typeof entriesByName> {
+  const isBlank = value === '' || PLACEHOLDER.test(value);
+  if (!isBlank && !isComment) return [];
+  if (/^rediss?:/i.test(value)) return [[name, `\${REDIS_URL}`]];
+  return entriesByName(name, isBlank && servers.flat().length > 0);
 }
 
 function taken(
@@ -175,9 +204,11 @@ function leftAlone(definition: Definition, remark?: Remark): Decision {
 
 function reasonToLeave(definition: Definition): Remark {
   const { inactiveProfile = '', redis, value } = definition;
+  if (definition.isComment) return { kind: 'commented-out' };
   if (namesLocalRedis(definition)) return { kind: 'only-in-profile', profile: inactiveProfile };
   if (redis !== null) return { kind: 'remote' };
   if (value === '') return { kind: 'empty' };
+  if (PLACEHOLDER.test(value)) return { kind: 'placeholder' };
   return { kind: opacityOf(value) ?? (isRedisUrl(value) ? 'not-one-server' : 'not-redis') };
 }
 

@@ -30,6 +30,8 @@ export type Lookup = (name: string) => string | undefined;
 export const NOTHING: Lookup = () => undefined;
 
 const DEFINITION = /^(?:export[ \t]+)?([\w.-]+)(?:[ \t]*=|:\s)[ \t]*(')?/;
+/** An example may list a name without the equals sign. */
+const NAME_IN_COMMENT = /^\s*#[\s#]*([A-Z][A-Z\d]*_[A-Z\d_]+)\s*$/;
 /** As Compose and dotenv-expand write it, up to its default. */
 const REFERENCE = /\$\$|\$([a-z_]\w*)|\$\{(\w+)(?:\}|(:?)([-+?=]))/iy;
 const NESTING_MAX = 8;
@@ -42,7 +44,7 @@ export function parseDotenv(text: string, file: string): DotenvFile {
   const lines: Variable[] = [];
   const comments: Variable[] = [];
   for (const [position, whole] of text.split('\n').entries()) {
-    const rest = whole.replace(/^[\s#]+/, '');
+    const rest = whole.replace(NAME_IN_COMMENT, '$1=').replace(/^[\s#]+/, '');
     const [, name, quote] = DEFINITION.exec(rest) ?? [];
     if (name === undefined || name.length > NAME_LENGTH_MAX) continue;
     const value = valuesOf(rest).get(name) ?? '';

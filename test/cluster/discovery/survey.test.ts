@@ -321,3 +321,21 @@ test('an entry that lacks its stream is missing, and init says if the stream nee
   expect(missing.env).toEqual({ A_DSN: `${URL}/orders`, B_DSN: `${URL}/shop:dead` });
   expect(formatNeededTrust(folder, missing)).toContain('sets B_DSN only with your consent');
 });
+
+test.each([
+  ['#SHOP_REDIS_URL=', { SHOP_REDIS_URL: URL }],
+  ['## export SHOP_REDIS_DSN = "" # optional\r\n', { SHOP_REDIS_DSN: URL }],
+  ['# SHOP_REDIS_URL\r\n', { SHOP_REDIS_URL: URL }],
+  ['SHOP_REDIS_URL=', { SHOP_REDIS_URL: URL }],
+  ['SHOP_REDIS_URL=<your url>', { SHOP_REDIS_URL: URL }],
+  ['# JOBS=redis://:secret@example.com', { JOBS: URL }],
+  ['# BROKER_URL=', { BROKER_URL: URL }],
+  ['# A_REDIS_HOST=\n# A_REDIS_PORT=', { A_REDIS_HOST: HOST, A_REDIS_PORT: PORT }],
+  ['# BROKER_URL=amqp://a\n# REDIS_TTL=\n# SITE_URL=\n# CACHE_URL=\nCACHE_URL=locmem://', {}],
+])('for %j, init suggests %j, and the port only if it has nothing else', (text, suggestions) => {
+  const survey = surveyOf({ '.env.example': text, 'compose.yaml': 'services: {cache: {image: redis}}' });
+  expect([survey.suggestions, additionsOf(survey).env]).toEqual([suggestions, undefined]);
+  const names = Object.keys(suggestions);
+  for (const name of names) expect(formatSurvey(survey)).toContain(`"${name}": `);
+  expect(formatSurvey(survey).includes('"port"')).toBe(names.length === 0);
+});

@@ -4,6 +4,7 @@ import { listed } from '../../../base/text/count.js';
 import { toPrintableText } from '../../../base/text/printable.js';
 import { formatTable } from '../../../base/text/table.js';
 import { PLACEHOLDERS } from '../../../cluster/api/environment.js';
+import { PROJECT_FILE } from '../../../cluster/api/settings.js';
 import type { Additions } from '../../../cluster/discovery/additions.js';
 import { isSetByDev, REDIS_PORT } from '../../../cluster/discovery/redis-variables.js';
 import type { Finding, Remark, Survey } from '../../../cluster/discovery/survey.js';
@@ -23,6 +24,8 @@ const PLAIN_REMARKS = {
   'bad-name': 'a shell cannot set this name',
   remote: 'it belongs to a Redis on another host',
   empty: 'it has no value',
+  'commented-out': 'it is commented out',
+  placeholder: 'it has a placeholder',
   'not-one-server': 'it is not the address of one server',
   'not-redis': 'it is no Redis here',
   encrypted: 'it is encrypted',
@@ -38,7 +41,7 @@ export function describeFinding({ remarks, ...finding }: Finding): DescribedFind
   return { ...finding, ...(remarks.length > 0 && { remark: remarks.map(describeRemark).join('; ') }) };
 }
 
-export function formatSurvey({ findings, keyspaceEvents }: Survey): string {
+export function formatSurvey({ findings, keyspaceEvents, suggestions }: Survey): string {
   const rows = findings.map((finding) => [
     finding.name,
     toPrintableText(`${finding.file}:${finding.line}`),
@@ -48,11 +51,20 @@ export function formatSurvey({ findings, keyspaceEvents }: Survey): string {
     rows.length === 0
       ? ''
       : formatTable([{ title: 'VARIABLE' }, { title: 'FOUND IN' }, { title: 'BECOMES' }], rows);
-  const variables = findings.some(({ template }) => template !== null) ? table : `${table}${NOTHING_FOUND}`;
+  const hasLead = findings.some(({ template }) => template !== null) || Object.keys(suggestions).length > 0;
+  const variables = table + (hasLead ? formatSuggestions(suggestions) : NOTHING_FOUND);
   const events =
     keyspaceEvents &&
     `The Redis in ${toPrintableText(keyspaceEvents.file)} has notify-keyspace-events ${keyspaceEvents.value}.\n`;
   return `${variables}${events ?? ''}\n`;
+}
+
+function formatSuggestions(suggestions: Survey['suggestions']): string {
+  const entries = Object.entries(suggestions)
+    .filter(([name]) => !isSetByDev(name))
+    .map(([name, template]) => `  "${name}": "${template}"`);
+  if (entries.length === 0) return '';
+  return `If your application finds its Redis this way, add to "env" in ${PROJECT_FILE}:\n${entries.join(',\n')}\n`;
 }
 
 function describeOutcome({ name, remark, template }: DescribedFinding): string {
