@@ -398,10 +398,10 @@ function sending(...lines: string[]): string[] {
 
 test('dev notes the commands that conclave or its engine lacks, unless its notes are off', async () => {
   const checkout = new Checkout({ nodes: 1, engine: 'paxos', sync: false }, conclave.home);
-  const command = sending(`EVAL "redis.pcall('httl', KEYS[1])" 1 a`, 'MULTI', 'GET a', 'EXEC');
+  const command = sending(`EVAL "redis.pcall('dump', KEYS[1])" 1 a`, 'MULTI', 'GET a', 'EXEC');
   const run = () => conclave.run(['dev', ...command], { cwd: checkout.folder });
   const { code, stdout, stderr } = await run();
-  expect([code, stdout, stderr.match(/(?<=a client sent )\w+/g)?.sort()]).toEqual([0, '', ['HTTL', 'MULTI']]);
+  expect([code, stdout, stderr.match(/(?<=a client sent )\w+/g)?.sort()]).toEqual([0, '', ['DUMP', 'MULTI']]);
   await checkout.run('config set', 'dev-notes', 'off');
   expect((await run()).stderr).not.toContain('Note');
 });

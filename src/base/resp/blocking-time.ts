@@ -6,7 +6,7 @@ import { upperCase } from './upper-case.js';
 export function blockingMsOf([name = '', ...rest]: readonly string[]): number {
   const command = describedCommand(name);
   if (command?.name === 'LOCK') return Math.max(0, Number(lockWait(rest)) || 0);
-  if (command === undefined || !command.flags.includes('blocking')) return 0;
+  if (command === undefined || command.kind === 'node' || !command.flags.includes('blocking')) return 0;
   const timeoutMs =
     command.group === 'stream'
       ? Number(blockOption(rest))

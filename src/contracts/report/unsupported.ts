@@ -5,14 +5,17 @@
 
 export const UNSUPPORTED_FILE = '.unsupported-commands';
 
-/** `missing`: no cluster has the command. `refused`: this cluster has answered `NOTSUPPORTED`. `slots`: the keys are in several hash slots. */
-const KINDS = ['missing', 'refused', 'slots'] as const;
+/**
+ * `missing`: no cluster has the command. `refused`: this cluster has refused what Redis accepts. `slots`: the keys are in several hash
+ * slots. `ignored`: it was accepted, and has no effect. `differs`: it was accepted, and has another effect than in Redis.
+ */
+const KINDS = ['missing', 'refused', 'slots', 'ignored', 'differs'] as const;
 
 export interface Unsupported {
   readonly kind: (typeof KINDS)[number];
-  /** In upper case, with its subcommand and without arguments, as in `FUNCTION LOAD`. */
+  /** In upper case, with its subcommand and without arguments, as in `FUNCTION LOAD`. `CONFIG SET` has the name of its setting. */
   readonly command: string;
-  /** The text of the error if it was `refused`, and otherwise empty. */
+  /** Why it was refused, or what conclave does instead. It is empty for `missing` and `slots`. */
   readonly reason: string;
 }
 

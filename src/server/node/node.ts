@@ -18,13 +18,11 @@ import { IncidentFile } from '../../contracts/journal/incident-file.js';
 import { ClusterWitness } from '../../contracts/liveness/cluster-witness.js';
 import { RECORDING_FOLDER } from '../../contracts/recording/recording.js';
 import { ENGINES, hasPast } from '../../contracts/report/engines.js';
-import type { ProcessReport } from '../../contracts/report/process-report.js';
 import { UNSUPPORTED_FILE } from '../../contracts/report/unsupported.js';
 import { describeEvent } from '../../contracts/trace/describe-event.js';
 import { isSample } from '../../contracts/trace/events.js';
 import { millisecondsOf } from '../../contracts/trace/steps.js';
 import type { NodeId } from '../../protocols/consensus/types.js';
-import type { Engine } from '../replica/contract/engine.js';
 import type { Host } from '../replica/contract/host.js';
 import type { NodeReplica } from '../replica/contract/node-replica.js';
 import type { ReplicaMessage } from '../replica/contract/replica-message.js';
@@ -39,6 +37,7 @@ import { Idleness } from './clients/connections/idleness.js';
 import { UnsupportedCommands } from './clients/monitoring/unsupported-commands.js';
 import { MemberNames } from './etcd/election-events.js';
 import { EtcdProcess } from './etcd/etcd-process.js';
+import { reachedMembers } from './etcd/reached-members.js';
 import { ClientFaults } from './faults/client-faults.js';
 import { ClockFaults } from './faults/clock-faults.js';
 import { ClockNotebook } from './faults/clock-notebook.js';
@@ -105,6 +104,7 @@ export class ClusterNode {
   private readonly unsupported: UnsupportedCommands;
   private readonly interpreter = createInterpreter({
     log: (level, text) => this.log[level]({ text }, 'a script logs'),
+    askNode: (words, clientNode) => this.parts?.clients.answerScript(words, clientNode),
     callFailed: (words, error) => this.unsupported.callFailed(words, error),
   });
   private lock: FolderLock | null = null;
@@ -428,6 +428,7 @@ export class ClusterNode {
         members: () => replica.engine.configuration.addresses,
         peers: () => reachedMembers(replica.engine) ?? transport.peers,
         links: () => transport.links,
+        subscribersOf: (node) => transport.subscribersOf(node),
         traffic: transport.traffic,
         disk,
         clockAheadMs: clock.aheadMs,
@@ -435,15 +436,6 @@ export class ClusterNode {
       },
     });
   }
-}
-
-/** The other members of etcd, as a gateway reaches them; null for a node with peers of its own. */
-function reachedMembers(engine: Engine): ProcessReport['peers'] | null {
-  if (engine.kind !== 'etcd') return null;
-  const { etcdMembers, id } = engine.status();
-  return etcdMembers
-    .filter(({ name }) => name !== id)
-    .map(({ name, reachable }) => ({ id: name, connected: reachable, sending: 'ok', receiving: 'ok' }));
 }
 
 /** A clock that all nodes of this machine share. `performance.now()` starts with its process. */

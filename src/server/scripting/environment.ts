@@ -3,7 +3,7 @@
  * to the real ones, and the functions that ignore metatables refuse to change them.
  */
 import { VALUE_BYTES_MAX } from '../../base/resp/limits.js';
-import type { Deadline } from './deadline.js';
+import { type Deadline, SYSTEM_CLOCKS } from './deadline.js';
 import { BIT } from './libraries/bit.js';
 import { cjsonLibrary } from './libraries/cjson.js';
 import { cmsgpackLibrary } from './libraries/cmsgpack.js';
@@ -23,7 +23,18 @@ type Override = (lua: Stack, original: Native) => number;
 /** With the last three a script could affect later ones. Patched versions of Redis lack them too. */
 const REMOVED = ['dofile', 'loadfile', 'print', 'newproxy', 'getfenv', 'setfenv'];
 const SOURCE_PIECES_MAX = 100_000;
-const LIBRARY_NAMES = ['coroutine', 'table', 'string', 'math', 'redis', 'cjson', 'cmsgpack', 'struct', 'bit'];
+const LIBRARY_NAMES = [
+  'coroutine',
+  'table',
+  'string',
+  'math',
+  'redis',
+  'cjson',
+  'cmsgpack',
+  'struct',
+  'bit',
+  'os',
+];
 
 /** Pushes the real table of globals, which no script can reach. */
 export function pushEnvironment(lua: Stack, run: RunState, deadline: Deadline): void {
@@ -43,6 +54,7 @@ export function pushEnvironment(lua: Stack, run: RunState, deadline: Deadline): 
     cmsgpack: cmsgpackLibrary(),
     struct: structLibrary(),
     bit: BIT,
+    os: { clock },
   };
   for (const [name, library] of Object.entries(added)) {
     lua.pushLibrary(asCalls(library, deadline));
@@ -61,6 +73,12 @@ function asCalls(library: Library, deadline: Deadline): Library {
       typeof value === 'function' ? (lua: Stack) => deadline.call(value, lua) : value,
     ]),
   );
+}
+
+/** The processor time of this process, in seconds. As in Redis, `os` has no other function. */
+function clock(lua: Stack): number {
+  lua.pushNumber(SYSTEM_CLOCKS.processorMs() / 1000);
+  return 1;
 }
 
 function refuseChange(lua: Stack): never {

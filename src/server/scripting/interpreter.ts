@@ -1,6 +1,7 @@
 /** The Lua interpreter of a node. It keeps recent scripts compiled, and replaces a sandbox that a script has spoiled. */
 import { type BinaryString, ErrorReply, type Reply } from '../../base/resp/reply.js';
 import {
+  type AskNode,
   type CompiledScript,
   type Interpreter,
   type Invocation,
@@ -43,6 +44,10 @@ class LuaInterpreter implements Interpreter {
     private readonly surroundings: Surroundings,
     private readonly deadline: Deadline,
   ) {}
+
+  get askNode(): AskNode | undefined {
+    return this.surroundings.askNode;
+  }
 
   withinTime<Result>(work: () => Result): Result {
     return this.deadline.run(work);

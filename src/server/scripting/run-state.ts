@@ -1,6 +1,6 @@
 /** Everything that a script can change outside Lua. It is reset for each run, so that no script affects the next. */
 import type { BinaryString, ErrorReply } from '../../base/resp/reply.js';
-import type { Invocation, ScriptAborted } from '../store/commands/scripts/interpreter.js';
+import type { AskNode, Invocation, ScriptAborted } from '../store/commands/scripts/interpreter.js';
 import { DEFAULT_JSON_SETTINGS, type JsonSettings } from './libraries/json-settings.js';
 
 /** What scripts get from the process that runs them. */
@@ -9,6 +9,7 @@ export interface Surroundings {
   random(): number;
   /** For `redis.log`. */
   log(level: 'debug' | 'info' | 'warn', message: BinaryString): void;
+  readonly askNode?: AskNode;
   /** A command of `redis.call` or `redis.pcall` has got an error. */
   callFailed?(words: readonly BinaryString[], error: ErrorReply): void;
 }

@@ -40,7 +40,7 @@ export function shortestCall({ arity, name }: CommandDescription): readonly stri
 export function columnOf(command: CommandDescription): Column {
   const { flags, group, keys = [], name } = command;
   if (name === 'SWAPDB') return 'only Raft';
-  const alwaysBlocks = flags.includes('blocking') && group !== 'stream';
+  const alwaysBlocks = flags.includes('blocking') && group !== 'stream' && group !== 'generic';
   const needsLog =
     alwaysBlocks || ['pubsub', 'transactions'].includes(group) || BEYOND_ONE_KEY.includes(name);
   if (needsLog || keysOf(command, shortestCall(command)).length > 1) return 'Raft and etcd';

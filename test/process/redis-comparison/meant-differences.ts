@@ -160,12 +160,6 @@ export const INTENDED_DIFFERENCES: readonly IntendedDifference[] = [
     conclave: /^\+OK\r\n$/,
   },
   {
-    line: /^CONFIG SET timeout abc$/,
-    why: 'settings cannot be changed, so other values are not validated',
-    without: (answer) => answer.replace(/ - .*/, ''),
-    conclave: / - can't set immutable config\r\n$/,
-  },
-  {
     line: /^LATENCY DOCTOR$/,
     why: 'the advice names the tools of conclave',
     conclave: /conclave trace/,

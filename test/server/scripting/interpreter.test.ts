@@ -101,7 +101,7 @@ describe('no script affects the next', () => {
     expect(messageOf(run(text))).toContain('Attempt to modify a readonly table');
   });
 
-  test.each(['setfenv', 'getfenv', 'newproxy', 'os', 'io', 'debug', 'loadfile', 'dofile', 'require'])(
+  test.each(['setfenv', 'getfenv', 'newproxy', 'io', 'debug', 'loadfile', 'dofile', 'require'])(
     '%s does not exist',
     (name) => {
       expect(messageOf(run(`return ${name}`))).toContain('nonexistent global variable');

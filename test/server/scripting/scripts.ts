@@ -52,6 +52,8 @@ cjson.encode = 1
 string.rep = 1
 getmetatable(_G).__index = {}
 return os.time()
+return {type(os.clock()), os.clock() > 0}
+os.clock = 1
 return io
 return debug
 return require('os')

@@ -46,6 +46,7 @@ export const connectionCommands = onNode('connection', [
       KILL: { arity: -3, flags: ADMINISTRATIVE },
       LIST: { arity: -2, flags: ADMINISTRATIVE, tips: ['nondeterministic_output'] },
       'NO-EVICT': { arity: 3, flags: ADMINISTRATIVE },
+      'NO-TOUCH': 3,
       PAUSE: { arity: -3, flags: ADMINISTRATIVE },
       REPLY: 3,
       SETINFO: { arity: 4, tips: ON_ALL_NODES },

@@ -7,7 +7,12 @@ import type { MemberAddress, NodeId } from '../../../protocols/consensus/types.j
 import type { ReplicaMessage } from '../../replica/contract/replica-message.js';
 import type { Announcement } from './cluster-version.js';
 import type { ConnectionProblem } from './connection-log.js';
-import { decodeAnnouncement, decodeFrame, FRAME_LENGTH_BYTES } from './frames/frame-codec.js';
+import {
+  decodeAnnouncement,
+  decodeFrame,
+  decodeSubscriberCount,
+  FRAME_LENGTH_BYTES,
+} from './frames/frame-codec.js';
 import { FrameReader } from './frames/frame-reader.js';
 import { LIFE_SIGNS_PROTOCOL } from './frames/life-sign-codec.js';
 import { MalformedFrameError } from './frames/malformed-frame-error.js';
@@ -15,6 +20,7 @@ import { AcceptorHandshake } from './handshake/acceptor-handshake.js';
 import { HandshakeError, handshakeMessage } from './handshake/handshake.js';
 import type { Offer } from './handshake/offer.js';
 import type { PeerTraffic } from './peer-traffic.js';
+import { type SubscriberCount, SubscriberCounts } from './subscriber-counts.js';
 import type { TransportOptions } from './transport-options.js';
 
 export interface IncomingHandlers {
@@ -36,6 +42,7 @@ export interface IncomingHandlers {
 export class IncomingPeer {
   /** The cluster version that the peer is ready for. */
   ready = 1;
+  readonly subscribers = new SubscriberCounts();
   readonly createdAtMs = Date.now();
   private readonly handshake: AcceptorHandshake;
   private readonly frames: FrameReader;
@@ -132,12 +139,12 @@ export class IncomingPeer {
     while (!this.ended) {
       const frame = this.nextFrame(peer);
       if (frame === null) break;
-      if ('inForce' in frame) {
-        this.adopt(frame);
-        continue;
+      if ('inForce' in frame) this.adopt(frame);
+      else if ('subscribers' in frame) this.subscribers.set(frame);
+      else {
+        this.traffic.messagesReceived += 1;
+        this.handlers.frame(peer, frame, this.frameBytes);
       }
-      this.traffic.messagesReceived += 1;
-      this.handlers.frame(peer, frame, this.frameBytes);
     }
     if (!this.frames.isHalfway || this.ended) return;
     this.handlers.partialFrame(peer);
@@ -167,12 +174,16 @@ export class IncomingPeer {
     });
   }
 
-  private nextFrame(peer: NodeId): ReplicaMessage | Announcement | null {
+  private nextFrame(peer: NodeId): ReplicaMessage | Announcement | SubscriberCount | null {
     try {
       const bytes = this.frames.next();
       if (bytes === null) return null;
       this.frameBytes = FRAME_LENGTH_BYTES + bytes.length;
-      return decodeAnnouncement(bytes) ?? decodeFrame(bytes, peer, this.options.self.id);
+      return (
+        decodeAnnouncement(bytes) ??
+        decodeSubscriberCount(bytes) ??
+        decodeFrame(bytes, peer, this.options.self.id)
+      );
     } catch (error) {
       if (!(error instanceof MalformedFrameError)) throw error;
       this.refuse('frame', error.message);

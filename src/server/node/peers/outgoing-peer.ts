@@ -2,18 +2,25 @@
 
 import { createConnection, type Socket } from 'node:net';
 import { OutputBuffer } from '../../../base/bytes/output-buffer.js';
+import { NEWER_REDIS_VERSION } from '../../../base/resp/catalog/description.js';
 import { timeouts } from '../../../base/system/process-timeouts.js';
 import type { MemberAddress, NodeId } from '../../../protocols/consensus/types.js';
 import type { ReplicaMessage } from '../../replica/contract/replica-message.js';
 import { ANNOUNCING_PROTOCOL, type Announcement } from './cluster-version.js';
 import type { ConnectionLog } from './connection-log.js';
-import { encodeAnnouncement, encodeFrame, FRAME_LENGTH_BYTES } from './frames/frame-codec.js';
+import {
+  encodeAnnouncement,
+  encodeFrame,
+  encodeSubscriberCount,
+  FRAME_LENGTH_BYTES,
+} from './frames/frame-codec.js';
 import { decodeLifeSigns, LIFE_SIGNS_PROTOCOL } from './frames/life-sign-codec.js';
 import type { PartialFrame } from './frames/partial-frame.js';
 import { DialerHandshake } from './handshake/dialer-handshake.js';
 import { HandshakeError } from './handshake/handshake.js';
 import { NO_OFFER, type Offer, refusalOf } from './handshake/offer.js';
 import type { PeerLink, PeerTraffic } from './peer-traffic.js';
+import type { SubscriberCount } from './subscriber-counts.js';
 import type { TransportLimits, TransportOptions } from './transport-options.js';
 
 /** When closing, the last messages are still written, unless the peer reads nothing for this long. */
@@ -139,6 +146,18 @@ export class OutgoingPeer {
       this.flush();
       socket.write(encodeAnnouncement(announcement));
     }
+  }
+
+  /** No injected fault or full queue may drop it. If the peer is far behind, the next connection brings it all counts instead. */
+  sendCount(count: SubscriberCount): void {
+    const { agreed, queue, socket } = this;
+    if (!this.connected || socket === null || this.closed || agreed.clusterVersion < NEWER_REDIS_VERSION)
+      return;
+    if (this.partial !== null) this.sendPart(this.partial, 1);
+    const { frameBytesMax, queueBytesMax } = this.options.limits;
+    if (queue.bytes + socket.writableLength > queueBytesMax + frameBytesMax)
+      this.giveUp(socket, 'does not read its messages');
+    else queue.addPiece(encodeSubscriberCount(count));
   }
 
   flush(): void {

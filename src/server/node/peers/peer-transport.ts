@@ -30,6 +30,7 @@ import { refusalOf } from './handshake/offer.js';
 import { type IncomingHandlers, IncomingPeer } from './incoming-peer.js';
 import { OutgoingPeers } from './outgoing-peer.js';
 import { type PeerLink, PeerTraffic } from './peer-traffic.js';
+import { SubscriberCounts } from './subscriber-counts.js';
 import type { TransportOptions } from './transport-options.js';
 
 /** How often the receiver sees that a long message is arriving on a throttled link; less than an election timeout. */
@@ -43,6 +44,9 @@ export class PeerTransport {
   /** Injected faults. */
   readonly faults: LinkFaults;
   readonly traffic = new PeerTraffic();
+  private readonly subscribers = new SubscriberCounts((count) => {
+    for (const id of this.outgoing.ids) this.outgoing.get(id)?.sendCount(count);
+  });
   private readonly server: Server;
   /** The other members, at the addresses of their configuration. */
   private members: ReadonlyMap<NodeId, MemberAddress> = new Map();
@@ -65,7 +69,11 @@ export class PeerTransport {
     this.log = new ConnectionLog(options.log);
     const lifeSign = (from: NodeId, roles: readonly GroupRole[]): void =>
       this.receiveSign(from, () => options.handlers.lifeSign(from, roles));
-    const handlers = { ...options.handlers, lifeSign };
+    const peerUp = (peer: NodeId): void => {
+      for (const count of this.subscribers.all()) this.outgoing.get(peer)?.sendCount(count);
+      options.handlers.peerUp(peer);
+    };
+    const handlers = { ...options.handlers, lifeSign, peerUp };
     this.outgoing = new OutgoingPeers({ ...options, handlers }, this.traffic, this.log);
     this.late = new LateMessages(options.limits.queueBytesMax, () => this.flush());
     checkName(options.clusterId);
@@ -126,6 +134,12 @@ export class PeerTransport {
       ([peer, { createdAtMs }]): PeerLink => ({ peer, direction: 'from', createdAtMs, unsentBytes: 0 }),
     );
     return [...outgoing, ...incoming];
+  }
+
+  /** The counts of a peer, or by default those of this node, whose changes reach all peers. */
+  subscribersOf(node: NodeId = this.options.self.id): SubscriberCounts {
+    if (node === this.options.self.id) return this.subscribers;
+    return this.incoming.get(node)?.subscribers ?? new SubscriberCounts();
   }
 
   /** Whether this node can send to `peer` now. */

@@ -1,4 +1,4 @@
-/** The library `redis`, as in Redis 7.0. */
+/** The library `redis`. */
 import { createHash } from 'node:crypto';
 import { formatDouble } from '../../../base/resp/double.js';
 import { REQUEST_BYTES_MAX, STRING_TOO_LONG, VALUE_BYTES_MAX } from '../../../base/resp/limits.js';
@@ -59,6 +59,7 @@ function runCommand(lua: Stack, run: RunState, command: BinaryString[]): Reply {
   } catch (error) {
     if (!(error instanceof ScriptAborted)) throw error;
     run.aborted = error;
+    run.surroundings.callFailed?.(command, error.reply);
     lua.top = 0;
     return raise(lua, 'the script was stopped');
   }
@@ -104,7 +105,7 @@ function sha1Hex(lua: Stack): number {
 function log(lua: Stack, run: RunState): number {
   if (lua.top < 2) raise(lua, 'redis.log() requires two arguments or more.');
   if (lua.api.lua_isnumber(lua.state, 1) === 0) raise(lua, 'First argument must be a number (log level).');
-  const level = LOG_LEVELS[Math.trunc(lua.numberAt(1))] ?? raise(lua, 'Invalid debug level.');
+  const level = LOG_LEVELS[Math.trunc(lua.numberAt(1))] ?? raise(lua, 'Invalid log level.');
   run.loggedLineCount += 1;
   if (run.loggedLineCount > LOGGED_LINES_MAX) return 0;
   let line = '';
@@ -125,7 +126,7 @@ function setProtocol(lua: Stack, run: RunState): number {
 
 /** Checks the flags and ignores them: every write is replicated, or replicas would differ. */
 function setReplication(lua: Stack): number {
-  if (lua.top !== 1) raise(lua, 'redis.set_repl() requires two arguments.');
+  if (lua.top !== 1) raise(lua, 'redis.set_repl() requires one argument.');
   if ((lua.numberAt(1) & ~3) !== 0) {
     raise(lua, 'Invalid replication flags. Use REPL_AOF, REPL_REPLICA, REPL_ALL or REPL_NONE.');
   }

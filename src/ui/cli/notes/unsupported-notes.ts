@@ -5,6 +5,7 @@ import type { Observer } from '../../../cluster/api/observer.js';
 import { subjectOf, type Unsupported } from '../../../contracts/report/unsupported.js';
 
 const COMMANDS_PAGE = 'docs/reference/redis-commands.md';
+const SETTINGS_PAGE = 'docs/reference/redis-settings.md';
 const DIFFERENCES_PAGE = 'docs/reference/redis-differences.md';
 
 export class UnsupportedNotes {
@@ -48,6 +49,14 @@ function linesOf({ command, kind, reason }: Unsupported): readonly string[] {
         `a client sent ${command}, which this cluster refused:`,
         reason,
         `See ${pagePath(COMMANDS_PAGE)}`,
+      ];
+    case 'ignored':
+      return [`a client sent ${command}, which has no effect.`, reason, `See ${pagePath(SETTINGS_PAGE)}`];
+    case 'differs':
+      return [
+        `a client sent ${command}, which works differently here.`,
+        reason,
+        `See ${pagePath(SETTINGS_PAGE)}`,
       ];
     case 'slots':
       return [

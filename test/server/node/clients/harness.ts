@@ -33,6 +33,7 @@ import { RedisFaults } from '../../../../src/server/node/faults/redis-faults.js'
 import { EventFeed } from '../../../../src/server/node/feeds/event-feed.js';
 import { MessageFeed } from '../../../../src/server/node/feeds/message-feed.js';
 import { EventLoop } from '../../../../src/server/node/loop/event-loop.js';
+import { SubscriberCounts } from '../../../../src/server/node/peers/subscriber-counts.js';
 import type { Engine } from '../../../../src/server/replica/contract/engine.js';
 import { StepFeed } from '../../../../src/server/replica/contract/step-feed.js';
 import { createInterpreter } from '../../../../src/server/scripting/interpreter.js';
@@ -58,6 +59,7 @@ export interface HostOptions {
   readonly clusterVersion?: () => number;
   readonly expectLongWork?: () => void;
   readonly limits?: Partial<NodeLimits>;
+  readonly configuration?: Partial<NodeConfiguration>;
   readonly password?: string;
   readonly engine?: LocalEngine;
   /** Serves the clients instead of `engine`. */
@@ -113,6 +115,7 @@ function configuration(port: number, options: HostOptions): NodeConfiguration {
     electionTimeoutMs: 150,
     password: options.password ?? null,
     limits: { ...LIMITS, ...options.limits },
+    ...options.configuration,
   };
 }
 
@@ -142,6 +145,7 @@ export async function startHost(options: HostOptions = {}): Promise<Host> {
     },
     changed: (names) => events.record({ type: 'faultsChanged', term: null, faults: names }),
   });
+  const subscribers = new SubscriberCounts();
   const server = new ClientServer({
     configuration: configuration(port, options),
     engine: options.realEngine ?? engine,
@@ -169,6 +173,7 @@ export async function startHost(options: HostOptions = {}): Promise<Host> {
         { id: 'n3', connected: false, sending: 'ok', receiving: 'ok' },
       ],
       links: () => [],
+      subscribersOf: () => subscribers,
       traffic: { messagesSent: 3, messagesReceived: 2, bytesSent: 30, bytesReceived: 20, writes: 4 },
       disk: { syncs: 7 },
       clockAheadMs: () => 0,

@@ -98,8 +98,8 @@ describe('what is tracked', () => {
   it('a full table invalidates its oldest keys', async () => {
     const { client, other } = await start(new LocalEngine());
     expect(
-      await other.ask('CONFIG SET tracking-table-max-keys 2', 'CONFIG SET tracking-table-max-keys 1000001'),
-    ).toEqual(['OK', expect.stringContaining('between 0 and 1000000')]);
+      await other.ask('CONFIG SET tracking-table-max-keys 2', 'CONFIG SET tracking-table-max-keys -1'),
+    ).toEqual(['OK', expect.stringContaining('between 0 and 9223372036854775807')]);
     await client.ask('GET a', 'GET b', 'GET c', 'GET d');
     expect(await invalidated(client)).toEqual([['a'], ['b']]);
     expect(await other.call('INFO stats')).toContain('tracking_total_keys:2\r');

@@ -94,3 +94,24 @@ test('only the first CROSSSLOT explains hash tags', async () => {
 test('a file that cannot be written is only a warning', () => {
   expect(follow(temporaryFolder()).end()).toEqual([expect.stringMatching(/^Warning: .*EISDIR/)]);
 });
+
+test('a setting or a size that Redis accepts gets a note, unless conclave honours it', async () => {
+  const { file, send } = await startNode();
+  const { end, texts } = follow(file);
+  for (const pair of [
+    'timeout 60',
+    'maxmemory 0',
+    'appendonly YES',
+    'hz x',
+    'typo 1',
+    'databases 1',
+    'notify-keyspace-events ?',
+    'maxmemory-policy allkeys-lru',
+    'requirepass secret',
+  ])
+    await send(`CONFIG SET ${pair}`);
+  await send(`GET ${'k'.repeat(100_000)}`, 'SET a b TYPO', 'SETRANGE a 999999999 a');
+  expect(end()).toEqual(['CONFIG SET maxmemory-policy', 'CONFIG SET requirepass', 'GET']);
+  expect(texts[0]).toContain('never evicts');
+  expect(texts.join()).not.toContain('secret');
+});

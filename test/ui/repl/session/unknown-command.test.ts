@@ -42,8 +42,8 @@ it('says that it lacks the newer commands of Redis and those of its modules, whe
 });
 
 it('suggests no other command for a typo of one that it lacks', () => {
-  expect(explain('HEXPIER')).toMatchObject({ hint: 'List all commands with: help' });
-  expect(explainOtherCommand(rejected, ['HEXPIER'])).toBe(rejected);
+  expect(explain('XDELEXX')).toMatchObject({ hint: 'List all commands with: help' });
+  expect(explainOtherCommand(rejected, ['XDELEXX'])).toBe(rejected);
 });
 
 it('suggests a similar command for a typo', () => {

@@ -19,11 +19,11 @@ interface KnownCommand {
   readonly route: Route | null;
 }
 
-/** The arities of the subcommands of CLUSTER in Redis 7.0, which checks them first. A node offers only some. */
+/** The arities of the subcommands of CLUSTER in Redis, which checks them first. A node offers only some. */
 const CLUSTER_SUBCOMMANDS: ReadonlyMap<string, number> = new Map(
   (
     [
-      [2, 'BUMPEPOCH FLUSHSLOTS HELP INFO LINKS MYID NODES SAVECONFIG SHARDS SLOTS'],
+      [2, 'BUMPEPOCH FLUSHSLOTS HELP INFO LINKS MYID MYSHARDID NODES SAVECONFIG SHARDS SLOTS'],
       [3, 'COUNT-FAILURE-REPORTS COUNTKEYSINSLOT FORGET KEYSLOT REPLICAS REPLICATE SET-CONFIG-EPOCH SLAVES'],
       [4, 'GETKEYSINSLOT'],
       [-2, 'FAILOVER RESET'],

@@ -21,7 +21,6 @@ import { backup } from '../node-commands/backup.js';
 import { clientCommand } from '../node-commands/client.js';
 import { asking, clusterCommand } from '../node-commands/cluster.js';
 import { commandCommand } from '../node-commands/command.js';
-import { configCommand } from '../node-commands/config.js';
 import { acl, echo, ping, quit, reset, select, setStale, unwatch } from '../node-commands/connection.js';
 import { etcd } from '../node-commands/etcd.js';
 import { fault } from '../node-commands/fault.js';
@@ -43,6 +42,7 @@ import { pubsub, subscribe, unsubscribe } from '../node-commands/subscribe.js';
 import { time } from '../node-commands/time.js';
 import { wait } from '../node-commands/wait.js';
 import { sentinel } from '../sentinel/sentinel.js';
+import { configCommand } from '../settings/config.js';
 
 const DESCRIPTIONS = [...connectionCommands, ...lockCommands, ...serverCommands, ...subscriptionCommands];
 
@@ -96,6 +96,7 @@ const BEHAVIOUR: Readonly<Record<NameIn<typeof DESCRIPTIONS>, NodeBehaviour>> = 
   UNSUBSCRIBE: unsubscribe('channel'),
   UNWATCH: unwatch,
   WAIT: wait,
+  WAITAOF: wait,
 };
 
 export const nodeCommands: ReadonlyMap<string, NodeCommand> = new Map(

@@ -7,18 +7,18 @@ import type { ProcessReport } from '../../../../contracts/report/process-report.
 import type { SlotRange } from '../../../../contracts/shards/slots.js';
 import { isQuorum, isVoter, majorityOf } from '../../../../protocols/consensus/quorum.js';
 import type { MemberAddress, NodeId } from '../../../../protocols/consensus/types.js';
-import type { Client, NodeInformation } from '../context/server-context.js';
+import type { NodeInformation, Viewer } from '../context/server-context.js';
 
 const ID_DIGITS = 40;
 
 /** Forty hexadecimal digits, as clients of a Redis cluster expect them. */
-export function nodeHash(client: Client, id: string): string {
+export function nodeHash(client: Viewer, id: string): string {
   const { clusterId } = client.server.configuration;
   return createHash('sha256').update(`${clusterId}\0${id}`).digest('hex').slice(0, ID_DIGITS);
 }
 
 /** The same on every node, and unlike the hash of any node. */
-export function clusterHash(client: Client): string {
+export function clusterHash(client: Viewer): string {
   return nodeHash(client, '');
 }
 
@@ -26,7 +26,7 @@ export function clusterHash(client: Client): string {
  * Any node that reaches a majority serves every command, so it can stand in for a leader. A node that is cut off must not
  * attract clients: it names the last leader that it knew, or else a node on the other side.
  */
-function masterOf({ server }: Client): NodeId {
+function masterOf({ server }: Viewer): NodeId {
   const { configuration, engine, events, information } = server;
   const { leader } = engine.status();
   if (leader !== null) return leader;
@@ -45,17 +45,17 @@ function masterOf({ server }: Client): NodeId {
 }
 
 /** A client that can reach only the endpoint sees one node, which has the address of the endpoint. */
-export function visibleMembers({ endpoint, server: { information } }: Client): readonly MemberAddress[] {
+export function visibleMembers({ endpoint, server: { information } }: Viewer): readonly MemberAddress[] {
   if (endpoint?.host === undefined) return information.members();
   return [{ ...information.address, host: endpoint.host, clientPort: endpoint.port }];
 }
 
 /** Whether this node names itself as the master only because it knows no better one. */
-export function isStandIn(client: Client): boolean {
+export function isStandIn(client: Viewer): boolean {
   return !canServe(client) && masterOf(client) === client.server.configuration.nodeId;
 }
 
-export function masterFirst(client: Client, master: NodeId = masterOf(client)): readonly MemberAddress[] {
+export function masterFirst(client: Viewer, master: NodeId = masterOf(client)): readonly MemberAddress[] {
   const members = visibleMembers(client);
   return [
     ...members.filter((member) => member.id === master),
@@ -64,20 +64,20 @@ export function masterFirst(client: Client, master: NodeId = masterOf(client)): 
 }
 
 /** The epoch is the leader's term. Paxos has no number that all nodes share. */
-export function epochOf({ server }: Client): number {
+export function epochOf({ server }: Viewer): number {
   const status = server.engine.status();
   return isLedReport(status) ? status.term : 0;
 }
 
 /** Whether there is a leader or, under Paxos, a connected majority. */
-export function canServe({ server }: Client): boolean {
+export function canServe({ server }: Viewer): boolean {
   const status = server.engine.status();
   if (status.engine === 'etcd') return isServing(status);
   if (isLedReport(status)) return status.leader !== null;
   return 1 + connectedMembers(server.information).length >= majorityOf(status.nodes.length);
 }
 
-export function isReachable(client: Client, id: string): boolean {
+export function isReachable(client: Viewer, id: string): boolean {
   const { configuration, information } = client.server;
   if (id === configuration.nodeId) return true;
   return information.peers().some((peer) => peer.id === id && peer.connected && !isCut(peer));
@@ -87,7 +87,7 @@ export function isReachable(client: Client, id: string): boolean {
  * Whether the connection to a node is lost without a partition, as when its process has ended. Gateways to etcd have no connections to
  * each other, so they cannot tell.
  */
-export function isDisconnected({ server: { engine, information } }: Client, id: NodeId): boolean {
+export function isDisconnected({ server: { engine, information } }: Viewer, id: NodeId): boolean {
   if (!ENGINES[engine.kind].hasOwnData) return false;
   return information.peers().some((peer) => peer.id === id && !peer.connected && !isCut(peer));
 }

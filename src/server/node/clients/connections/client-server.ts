@@ -11,6 +11,7 @@ import { DEFAULT_KEYS_MAX } from '../../../replica/services/tracking/tracked-key
 import type { TrackingHost } from '../../../replica/services/tracking/tracking.js';
 import { Tracking } from '../../../replica/services/tracking/tracking.js';
 import { openWatchers } from '../../../replica/services/watch/open-watchers.js';
+import type { AskNode } from '../../../store/commands/scripts/interpreter.js';
 import type { ServerLoss } from '../../faults/redis-faults.js';
 import { commandCatalog } from '../catalog/command-catalog.js';
 import { clientId } from '../context/client-ids.js';
@@ -23,19 +24,21 @@ import { Interceptor } from '../interception/interceptor.js';
 import { TrafficRecorder } from '../interception/traffic-recorder.js';
 import { ClientMemory } from '../limits/client-memory.js';
 import { ClientPause } from '../limits/client-pause.js';
+import { IdleTimeout } from '../limits/idle-timeout.js';
 import { WriteWindow } from '../limits/write-window.js';
 import { CommandFollowers } from '../monitoring/command-followers.js';
 import { Monitors } from '../monitoring/monitors.js';
 import { NodeIncidents } from '../monitoring/node-incidents.js';
 import { RequestObservers } from '../monitoring/request-observer.js';
 import { SlowLog } from '../monitoring/slow-log.js';
-import { resetStatistics } from '../node-commands/config.js';
 import { wallMicroseconds } from '../node-commands/time.js';
 import { KeyspaceNotifications } from '../pubsub/keyspace-notifications.js';
 import { SentinelClients } from '../pubsub/sentinel-clients.js';
 import { SharedNotes } from '../pubsub/shared-notes.js';
 import { Subscriptions } from '../pubsub/subscriptions.js';
+import { answerScript } from '../requests/script-questions.js';
 import { announceFailovers } from '../sentinel/failover-news.js';
+import { resetStatistics } from '../settings/config.js';
 import { ClientPort } from './client-port.js';
 import { Session } from './session.js';
 
@@ -110,7 +113,7 @@ export class ClientServer {
   private readonly recorder: TrafficRecorder;
 
   constructor(options: ClientServerOptions) {
-    const subscriptions = new Subscriptions(options.log);
+    const subscriptions = new Subscriptions(options.log, options.information.subscribersOf());
     const notes = new SharedNotes(options);
     this.recorder = new TrafficRecorder(options.log, (keepsClients) => {
       if (keepsClients) for (const session of this.sessions) session.interceptor?.failures.regainMaster();
@@ -140,6 +143,8 @@ export class ClientServer {
         options.configuration.keyspaceEvents,
       ),
       notes,
+      idleTimeout: new IdleTimeout(notes),
+      ignoredSettings: new Map(),
       sentinelClients: new SentinelClients(notes, subscriptions),
       connectionCount: () => this.sessions.size,
       clients: () => [...this.sessions].filter(({ isProbe }) => !isProbe),
@@ -161,6 +166,8 @@ export class ClientServer {
     if (!clientFaults.refuses) await this.port.open();
     this.sweepAfter(SWEEP_MS);
   }
+
+  readonly answerScript: AskNode = (words, clientNode) => answerScript(this.context, words, clientNode);
 
   get connections(): number {
     return this.sessions.size;
@@ -196,11 +203,16 @@ export class ClientServer {
 
   /** Between two runs of a command. The checks of the endpoint keep their connections. */
   private forgetApplications(): void {
-    const { notifications, pause, tracking } = this.context;
+    const { engine, idleTimeout, ignoredSettings, notifications, pause, tracking } = this.context;
     for (const session of this.sessions) if (!session.isProbe) session.destroy();
     pause.end();
     tracking.table.keysMax = DEFAULT_KEYS_MAX;
     resetStatistics(this.context);
+    ignoredSettings.clear();
+    if (idleTimeout.seconds > 0) {
+      idleTimeout.seconds = 0;
+      if (engine.hasOwnLog) idleTimeout.share();
+    }
     if (notifications.setting === '') return;
     notifications.change('');
     notifications.share(() => undefined);
@@ -270,11 +282,12 @@ export class ClientServer {
 
   private sweep(): void {
     const { halfRequestMs } = this.context.configuration.limits;
-    const { memory, statistics } = this.context;
+    const { idleTimeout, memory, statistics } = this.context;
     memory.sweep();
+    idleTimeout.sweep(this.sessions, performance.now());
     statistics.sample();
     const isIdle = statistics.commandsPerSecond < IDLE_COMMANDS_PER_SECOND && memory.outputBytes === 0;
-    this.sweepAfter(isIdle ? IDLE_SWEEP_MS : SWEEP_MS);
+    this.sweepAfter(isIdle && idleTimeout.seconds === 0 ? IDLE_SWEEP_MS : SWEEP_MS);
     for (const session of this.sessions) {
       if (!session.hasHalfRequestFor(halfRequestMs)) continue;
       session.reportClosing(`did not finish a request within ${halfRequestMs} ms`);

@@ -44,6 +44,8 @@ export class Session implements Client, MemoryHolder {
   libraryVersion: BinaryString = '';
   isTool = false;
   isProbe = false;
+  isNoEvict = false;
+  isNoTouch = false;
   protocol: ProtocolVersion = 2;
   database = 0;
   stale = false;
@@ -128,8 +130,20 @@ export class Session implements Client, MemoryHolder {
     return this.runner.replyMode;
   }
 
-  get isWatching(): boolean {
-    return this.interpreter.isWatching;
+  get watchedKeys(): Client['watchedKeys'] {
+    return this.interpreter.watched;
+  }
+
+  get totals(): Client['totals'] {
+    const { bytesRead, bytesWritten } = this.socket;
+    return { bytesIn: bytesRead, bytesOut: bytesWritten, commands: this.runner.answeredCount };
+  }
+
+  /** Whether the client has a reason to be silent: it waits for replies or messages, or is one of conclave's own. */
+  get mayBeSilent(): boolean {
+    const { monitors, subscriptions } = this.server;
+    if (this.isTool || this.isProbe || this.isHolding || !this.output.isDone) return true;
+    return subscriptions.has(this) || monitors.clients.has(this) || this.feeds.isFollowing;
   }
 
   get queuedCommands(): number {

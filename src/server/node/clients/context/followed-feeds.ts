@@ -12,6 +12,10 @@ export class FollowedFeeds {
   /** `push` sends out-of-band data. */
   constructor(private readonly push: (items: readonly Reply[]) => void) {}
 
+  get isFollowing(): boolean {
+    return this.endings.size > 0 || this.watcher?.isEnded === false;
+  }
+
   stop(): void {
     this.watcher?.end(null);
     for (const end of this.endings.values()) end();

@@ -8,13 +8,13 @@ import type { IncidentFile } from '../../../../contracts/journal/incident-file.j
 import type { Limit } from '../../../../contracts/recording/recording.js';
 import type { ProcessReport } from '../../../../contracts/report/process-report.js';
 import type { ShardScope } from '../../../../contracts/shards/slots.js';
-import type { MemberAddress } from '../../../../protocols/consensus/types.js';
+import type { MemberAddress, NodeId } from '../../../../protocols/consensus/types.js';
 import type { Engine, KeyCopy, Shard } from '../../../replica/contract/engine.js';
 import type { StepFeed } from '../../../replica/contract/step-feed.js';
 import type { BlockedClients } from '../../../replica/services/blocking/blocked-clients.js';
 import type { Tracking } from '../../../replica/services/tracking/tracking.js';
 import type { NodeWatchers } from '../../../replica/services/watch/open-watchers.js';
-import type { SingleCommand } from '../../../store/command.js';
+import type { SingleCommand, WatchedKey } from '../../../store/command.js';
 import type { Interpreter } from '../../../store/commands/scripts/interpreter.js';
 import type { SyncCount } from '../../../wal/files/counted-syncs.js';
 import type { ClientFaults } from '../../faults/client-faults.js';
@@ -26,9 +26,11 @@ import type { EventFeed } from '../../feeds/event-feed.js';
 import type { MessageFeed } from '../../feeds/message-feed.js';
 import type { EventLoop } from '../../loop/event-loop.js';
 import type { PeerLink, PeerTraffic } from '../../peers/peer-traffic.js';
+import type { SubscriberCounts } from '../../peers/subscriber-counts.js';
 import type { NodeLog } from '../../process/node-log.js';
 import type { ClientMemory } from '../limits/client-memory.js';
 import type { ClientPause } from '../limits/client-pause.js';
+import type { IdleTimeout } from '../limits/idle-timeout.js';
 import type { WriteWindow } from '../limits/write-window.js';
 import type { CommandFollowers } from '../monitoring/command-followers.js';
 import type { Monitors } from '../monitoring/monitors.js';
@@ -68,6 +70,8 @@ export interface NodeInformation {
   peers(): ProcessReport['peers'];
   /** A gateway to etcd has none. */
   links(): readonly PeerLink[];
+  /** The counts of a peer, or by default those of this node. */
+  subscribersOf(node?: NodeId): SubscriberCounts;
   readonly traffic: Readonly<PeerTraffic>;
   readonly disk: Readonly<SyncCount>;
   /** How far the wall clock of this node is ahead of that of the machine, by injected faults. */
@@ -119,6 +123,9 @@ export interface ServerContext extends ClientServerOptions {
   readonly notifications: KeyspaceNotifications;
   readonly tracking: Tracking;
   readonly notes: SharedNotes;
+  readonly idleTimeout: IdleTimeout;
+  /** What CONFIG SET has given the settings that have no meaning here. */
+  readonly ignoredSettings: Map<string, BinaryString>;
   readonly sentinelClients: SentinelClients;
   readonly monitors: Monitors;
   readonly followers: CommandFollowers;
@@ -165,6 +172,9 @@ export interface ClientInterceptor {
   push(order: PushOrder, reply: Reply): void;
 }
 
+/** What decides how a node describes itself. A script has this too, although it has no connection. */
+export type Viewer = Pick<Client, 'endpoint' | 'interceptor' | 'server'>;
+
 /** One connected client, as commands see it. */
 export interface Client extends CachingClient {
   readonly server: ServerContext;
@@ -193,8 +203,12 @@ export interface Client extends CachingClient {
   readonly queuedBytes: number;
   /** How many commands MULTI has queued; -1 outside MULTI. */
   readonly queuedCommands: number;
-  /** Whether it has watched keys. */
-  readonly isWatching: boolean;
+  readonly watchedKeys: readonly WatchedKey[];
+  /** What it has sent and been sent since it connected. */
+  readonly totals: { readonly bytesIn: number; readonly bytesOut: number; readonly commands: number };
+  /** The flags of CLIENT NO-EVICT and NO-TOUCH, which only CLIENT LIST reads. */
+  isNoEvict: boolean;
+  isNoTouch: boolean;
   /** The feeds that the client follows. */
   readonly feeds: FollowedFeeds;
   /** The copy of all keys that it is reading; see `BACKUP`. */

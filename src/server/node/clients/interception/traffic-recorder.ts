@@ -125,7 +125,7 @@ export class TrafficRecorder {
       commands,
       isTransaction,
       isWrite,
-      isWatched: connection.isWatching,
+      isWatched: connection.watchedKeys.length > 0,
       ...(this.scriptChecks.get(connection) === batch && { followsScriptCheck: true }),
       client: connection.libraryName,
     };

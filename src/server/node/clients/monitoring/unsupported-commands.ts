@@ -1,8 +1,11 @@
-/** Picks out the errors that a single Redis would not have given, and reports their commands in `UNSUPPORTED_FILE`. It sees only errors. */
+/** Picks out the errors that a single Redis would not have given, and reports their commands in `UNSUPPORTED_FILE`. */
 import { appendFileSync, existsSync, readFileSync } from 'node:fs';
 import { attempt } from '../../../../base/errors/user-error.js';
+import { describedCommand } from '../../../../base/resp/catalog/catalog.js';
 import { listedMissingCommand } from '../../../../base/resp/catalog/missing-commands.js';
+import { isScriptCommand } from '../../../../base/resp/catalog/scripts.js';
 import { calledIn } from '../../../../base/resp/catalog/specification.js';
+import { STRING_TOO_LONG } from '../../../../base/resp/limits.js';
 import type { BinaryString, ErrorReply } from '../../../../base/resp/reply.js';
 import { upperCase } from '../../../../base/resp/upper-case.js';
 import { TOOL_COMMANDS } from '../../../../contracts/faults/tool-commands.js';
@@ -12,13 +15,24 @@ import {
   subjectOf,
   type Unsupported,
 } from '../../../../contracts/report/unsupported.js';
+import { NOT_OFFERED } from '../../../store/commands/scripts/script-calls.js';
 import { isSlotRefusal } from '../../../store/commands/scripts/script-slots.js';
+import { REPLY_TOO_LONG } from '../../../store/errors.js';
 import type { ObservedRequest } from './request-observer.js';
 
 /** Valkey's clients try it when they connect, and work without it. */
 const PROBE = 'CLIENT CAPA';
 /** A script can return an error of any length. */
 const REASON_LENGTH_MAX = 300;
+const NOT_IN_SCRIPTS = 'conclave does not offer this call inside a script';
+/** The limits that Redis lacks. Errors come from other nodes as text, so only their words can tell them apart. */
+const OWN_LIMITS = [
+  /^ERR (a|the|between|on etcd,) [^']* (may|can) \w+ (for )?at most \d/,
+  /^ERR (a key of \d+ bytes is too long|the value is too large for etcd|the command would \w+ more than)/,
+  /^ERR CLIENT REPLY OFF and SKIP/,
+];
+/** A script can make up any other error, and `callFailed` has seen those of its calls. */
+const SCRIPT_LIMIT = /^ERR (a script may have at most|the script wrote more than) \d/;
 
 /** Every name comes from a fixed list, so the file stays small whatever clients send. */
 export class UnsupportedCommands {
@@ -33,7 +47,8 @@ export class UnsupportedCommands {
     const { code } = error;
     if (code === 'ERR') this.reportIfMissing(words);
     if (specification === null || TOOL_COMMANDS.has(specification.name)) return;
-    if (code !== 'CROSSSLOT' && code !== 'NOTSUPPORTED') return;
+    if (code !== 'CROSSSLOT' && code !== 'NOTSUPPORTED' && !hasMetLimit(specification.name, stage, error))
+      return;
     const { name } = calledIn(specification, words);
     // A refused transaction gets one report, although both of its ends may fail.
     const command = name === 'EXEC' ? 'MULTI' : name.replace('|', ' ');
@@ -44,7 +59,17 @@ export class UnsupportedCommands {
   /** The reply of a script does not name the call that failed, and `redis.pcall` can hide the error altogether. */
   callFailed(words: readonly BinaryString[], error: ErrorReply): void {
     if (isSlotRefusal(error)) this.report({ kind: 'slots', command: upperCase(words[0] ?? ''), reason: '' });
+    else if (error === NOT_OFFERED) this.reportCall(words, NOT_IN_SCRIPTS);
+    else if (error.code === 'NOTSUPPORTED' || isOwnLimit(error)) this.reportCall(words, error.detail);
     else this.reportIfMissing(words);
+  }
+
+  private reportCall([name = '', subcommand = '']: readonly BinaryString[], reason: string): void {
+    const described = describedCommand(name);
+    if (described === undefined || TOOL_COMMANDS.has(described.name)) return;
+    // Any subcommand has passed the check of its name by now.
+    const command = upperCase(described.subcommands === undefined ? name : `${name} ${subcommand}`);
+    this.report({ kind: 'refused', command, reason });
   }
 
   private reportIfMissing(words: readonly BinaryString[]): void {
@@ -53,7 +78,7 @@ export class UnsupportedCommands {
   }
 
   /** It writes before the reply leaves, because the application may end as soon as it has that. */
-  private report(unsupported: Unsupported): void {
+  report(unsupported: Unsupported): void {
     const { file, recent } = this;
     const subject = subjectOf(unsupported);
     if (recent.has(subject)) return;
@@ -62,8 +87,22 @@ export class UnsupportedCommands {
     if (!existsSync(file)) return;
     // If the disk is full, the node keeps serving without the report.
     attempt(() => {
-      const known = parseUnsupported(readFileSync(file, 'utf8')).map(subjectOf);
-      if (!known.includes(subject)) appendFileSync(file, formatUnsupported(unsupported));
+      // A script fails with the error of its call, which has a note already.
+      const isRepeat = (known: Unsupported): boolean =>
+        subjectOf(known) === subject || (isScriptCommand(subject) && known.reason === unsupported.reason);
+      if (!parseUnsupported(readFileSync(file, 'utf8')).some(isRepeat))
+        appendFileSync(file, formatUnsupported(unsupported));
     });
   }
+}
+
+function hasMetLimit(command: string, stage: ObservedRequest['stage'], error: ErrorReply): boolean {
+  // Redis accepts much longer arguments. From a command that has run, such as SETRANGE, that error may be one that Redis gives too.
+  if (stage === 'rejected') return error === STRING_TOO_LONG || isOwnLimit(error);
+  return isScriptCommand(command) ? SCRIPT_LIMIT.test(error.message) : isOwnLimit(error);
+}
+
+function isOwnLimit({ message }: ErrorReply): boolean {
+  const beginning = message.slice(0, REASON_LENGTH_MAX);
+  return message === REPLY_TOO_LONG.message || OWN_LIMITS.some((pattern) => pattern.test(beginning));
 }

@@ -1,6 +1,7 @@
-/** CLIENT KILL address, or CLIENT KILL with filters: ID, ADDR, LADDR, TYPE, USER, SKIPME. */
+/** CLIENT KILL address, or CLIENT KILL with filters: ID, ADDR, LADDR, TYPE, USER, SKIPME, MAXAGE. */
 import { type BinaryString, ErrorReply, OK, type Reply } from '../../../../base/resp/reply.js';
 import { upperCase } from '../../../../base/resp/upper-case.js';
+import { parseInteger } from '../../../store/commands/integers.js';
 import { SYNTAX_ERROR, upToZero } from '../../../store/errors.js';
 import type { Client } from '../context/server-context.js';
 import { clientType, typeOf } from './client-list.js';
@@ -11,6 +12,8 @@ interface Filter {
   localAddress: BinaryString | null;
   type: string | null;
   skipsSelf: boolean;
+  /** Younger connections are spared. */
+  ageSecondsMin?: number;
 }
 
 /**
@@ -42,6 +45,7 @@ function matches(each: Client, filter: Filter, self: Client): boolean {
   if (filter.localAddress !== null && each.localAddress !== filter.localAddress) return false;
   if (filter.id !== null && each.id !== filter.id) return false;
   if (filter.type !== null && filter.type !== typeOf(each)) return false;
+  if (performance.now() - each.connectedMs < 1000 * (filter.ageSecondsMin ?? 0)) return false;
   return each !== self || !filter.skipsSelf;
 }
 
@@ -73,6 +77,12 @@ function takeOption(filter: Filter, option: string, value: BinaryString): ErrorR
       if (type instanceof ErrorReply) return type;
       filter.type = type;
       return null;
+    }
+    case 'MAXAGE': {
+      const seconds = parseInteger(value);
+      if (seconds === null) return new ErrorReply('ERR maxage is not an integer or out of range');
+      filter.ageSecondsMin = Number(seconds);
+      return seconds > 0 ? null : new ErrorReply('ERR maxage should be greater than 0');
     }
     case 'USER':
       return value === 'default' ? null : new ErrorReply(`ERR No such user '${upToZero(value)}'`);

@@ -38,11 +38,18 @@ export function typeOf(client: Client): string {
   return client.server.subscriptions.has(client) ? 'pubsub' : 'normal';
 }
 
+/** A key counts once, however often it is watched. */
+export function countWatched(clients: readonly Client[]): number {
+  return new Set(
+    clients.flatMap(({ watchedKeys }) => watchedKeys.map(({ database, key }) => `${database} ${key}`)),
+  ).size;
+}
+
 function listed(clients: readonly Client[]): Reply {
   return new VerbatimReply(clients.map((client) => `${describeClient(client)}\n`).join(''));
 }
 
-/** One line of CLIENT LIST, without its break, with the fields of Redis 7. `fd` is -1, since the runtime does not expose the descriptors of sockets. */
+/** One line of CLIENT LIST, without its break, with the fields that Redis and Valkey share. `fd` is -1, since the runtime does not expose the descriptors of sockets. */
 function describeClient(client: Client): string {
   const { inputBytes, outputBytes, queuedBytes } = client;
   const { subscriptions } = client.server;
@@ -66,6 +73,7 @@ function describeClient(client: Client): string {
     ['psub', subscriptions.namesOf(client, 'pattern').size],
     ['ssub', subscriptions.namesOf(client, 'sharded').size],
     ['multi', client.queuedCommands],
+    ['watch', countWatched([client])],
     ['qbuf', inputBytes],
     ['qbuf-free', freeBytes],
     ['argv-mem', 0],
@@ -84,6 +92,9 @@ function describeClient(client: Client): string {
     ['resp', client.protocol],
     ['lib-name', client.libraryName],
     ['lib-ver', client.libraryVersion],
+    ['tot-net-in', client.totals.bytesIn],
+    ['tot-net-out', client.totals.bytesOut],
+    ['tot-cmds', client.totals.commands],
   ];
   return fields.map(([name, value]) => `${name}=${value}`).join(' ');
 }
@@ -98,6 +109,8 @@ function flagsOf(client: Client): string {
     client.cache.isRedirectBroken ? 'R' : '',
     (client.cache.options?.prefixes.length ?? 0) > 0 ? 'B' : '',
     client.stale ? 'r' : '',
+    client.isNoEvict ? 'e' : '',
+    client.isNoTouch ? 'T' : '',
   ].join('');
   return flags === '' ? 'N' : flags;
 }

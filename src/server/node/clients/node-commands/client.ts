@@ -30,7 +30,8 @@ const SUBCOMMANDS: Readonly<Record<Exclude<Subcommand, 'TRACKING'>, Run>> = {
   INFO: clientInformation,
   KILL: kill,
   LIST: clientList,
-  'NO-EVICT': noEvict,
+  'NO-EVICT': switchOf('isNoEvict'),
+  'NO-TOUCH': switchOf('isNoTouch'),
   PAUSE: pause,
   REPLY: setReplyMode,
   SETINFO: setLibrary,
@@ -87,9 +88,13 @@ function setLibrary(client: Client, [attribute = '', value = '']: readonly Binar
   return OK;
 }
 
-/** Clients are never evicted by Redis's rules, so there is nothing to turn off. */
-function noEvict(_client: Client, [mode = '']: readonly BinaryString[]): Reply {
-  return /^(on|off)$/i.test(mode) ? OK : SYNTAX_ERROR;
+/** Clients are never evicted by Redis's rules, and keys have no time of access, so there is nothing else to turn off. */
+function switchOf(flag: 'isNoEvict' | 'isNoTouch'): Run {
+  return (client, [mode = '']) => {
+    if (!/^(on|off)$/i.test(mode)) return SYNTAX_ERROR;
+    client[flag] = upperCase(mode) === 'ON';
+    return OK;
+  };
 }
 
 const BAD_MODE = new ErrorReply('ERR CLIENT PAUSE mode must be WRITE or ALL');

@@ -72,6 +72,12 @@ function describe(client: Client, subcommand: string, argument: BinaryString): R
       return describeLinks(client);
     case 'MYID':
       return nodeHash(client, client.server.configuration.nodeId);
+    case 'MYSHARDID':
+      // With shards, CLUSTER SHARDS shows each node as a master of its own.
+      return nodeHash(
+        client,
+        `shard ${client.server.engine.shards === null ? '' : client.server.configuration.nodeId}`,
+      );
     default:
       return keySlot(argument);
   }

@@ -15,13 +15,12 @@ import { documentedArguments } from '../descriptions/syntax-arguments.js';
 
 export const commandCommand: NodeBehaviour = {
   inTransaction: true,
-  run: immediately((client, [, subcommand, ...rest]) => answer(client.server.catalog, subcommand, rest)),
+  run: immediately((client, words) => describeCommands(client.server.catalog, words)),
 };
 
-function answer(
+export function describeCommands(
   catalog: CommandCatalog,
-  subcommand: BinaryString | undefined,
-  rest: readonly BinaryString[],
+  [, subcommand, ...rest]: readonly BinaryString[],
 ): Reply {
   switch (subcommand === undefined ? '' : upperCase(subcommand)) {
     case '':

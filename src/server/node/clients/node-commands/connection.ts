@@ -78,6 +78,8 @@ export const reset: NodeBehaviour = {
     client.database = 0;
     client.name = '';
     client.stale = false;
+    client.isNoEvict = false;
+    client.isNoTouch = false;
     client.shardScope = client.defaultShardScope;
     client.protocol = 2;
     client.authenticated = client.server.configuration.password === null;

@@ -4,7 +4,7 @@
  */
 
 import { REDIS_VERSION } from '../../../../base/resp/redis-version.js';
-import { VerbatimReply } from '../../../../base/resp/reply.js';
+import { type BinaryString, VerbatimReply } from '../../../../base/resp/reply.js';
 import { isLedReport } from '../../../../contracts/report/engines.js';
 import { ETCD_FIELDS, isServing } from '../../../../contracts/report/etcd-report.js';
 import { infoFields } from '../../../../contracts/report/fields.js';
@@ -12,8 +12,9 @@ import { PAXOS_FIELDS, roundsPerOperation } from '../../../../contracts/report/p
 import { RAFT_FIELDS } from '../../../../contracts/report/raft-report.js';
 import { clusterHash, connectedMembers } from '../cluster/masters.js';
 import type { NodeBehaviour } from '../context/node-command.js';
-import type { Client } from '../context/server-context.js';
+import type { Viewer } from '../context/server-context.js';
 import { isMaster, isSoleMaster, isStandalone, modeOf, portOf } from '../endpoint/identity.js';
+import { countWatched } from './client-list.js';
 import { keyspaceFields } from './info-keyspace.js';
 import { memoryFields } from './memory.js';
 import { wallMicroseconds } from './time.js';
@@ -26,21 +27,14 @@ type Field = readonly [name: string, value: string | number];
 
 interface Section {
   readonly title: string;
-  fields(client: Client): readonly Field[];
+  fields(client: Viewer): readonly Field[];
 }
 
 export const info: NodeBehaviour = {
   inTransaction: true,
-  run: (client, [, ...names], answer) => {
-    const wanted = new Set(names.map((name) => name.toLowerCase()));
-    const isWanted = (title: string): boolean =>
-      wanted.has(title.toLowerCase()) ||
-      EVERYTHING.some((name) => wanted.has(name)) ||
-      (title !== COMMANDS_TITLE && (wanted.size === 0 || wanted.has('default')));
-    const sections = [...SECTIONS, engineSection(client)];
-    const text = sections
-      .filter(({ title }) => isWanted(title))
-      .map(({ fields, title }) => renderFields(title, fields(client)));
+  run: (client, words, answer) => {
+    const isWanted = sectionFilter(words);
+    const text = renderSections(client, isWanted);
     if (!isWanted('Keyspace')) answer(new VerbatimReply(text.join('\r\n')));
     else {
       keyspaceFields(client, (fields) => {
@@ -49,6 +43,26 @@ export const info: NodeBehaviour = {
     }
   },
 };
+
+/** A script cannot wait until the keys are counted. Undefined if it asks for that section by name. */
+export function infoWithoutKeys(viewer: Viewer, words: readonly BinaryString[]): VerbatimReply | undefined {
+  if (words.some((word) => word.toLowerCase() === 'keyspace')) return undefined;
+  return new VerbatimReply(renderSections(viewer, sectionFilter(words)).join('\r\n'));
+}
+
+function sectionFilter([, ...names]: readonly BinaryString[]): (title: string) => boolean {
+  const wanted = new Set(names.map((name) => name.toLowerCase()));
+  return (title) =>
+    wanted.has(title.toLowerCase()) ||
+    EVERYTHING.some((name) => wanted.has(name)) ||
+    (title !== COMMANDS_TITLE && (wanted.size === 0 || wanted.has('default')));
+}
+
+function renderSections(viewer: Viewer, isWanted: (title: string) => boolean): readonly string[] {
+  return [...SECTIONS, engineSection(viewer)]
+    .filter(({ title }) => isWanted(title))
+    .map(({ fields, title }) => renderFields(title, fields(viewer)));
+}
 
 const SECTIONS: readonly Section[] = [
   { title: 'Server', fields: serverFields },
@@ -61,6 +75,7 @@ const SECTIONS: readonly Section[] = [
       ['aof_enabled', 1],
       ['async_loading', 0],
       ['aof_rewrite_in_progress', 0],
+      ['aof_rewrite_scheduled', 0],
       ['rdb_bgsave_in_progress', 0],
       ['fsyncs', client.server.information.disk.syncs],
     ],
@@ -74,7 +89,7 @@ const SECTIONS: readonly Section[] = [
   { title: 'Cluster', fields: (client) => [['cluster_enabled', isStandalone(client) ? 0 : 1]] },
 ];
 
-function engineSection({ server }: Client): Section {
+function engineSection({ server }: Viewer): Section {
   const status = server.engine.status();
   switch (status.engine) {
     case 'raft':
@@ -96,7 +111,7 @@ function renderFields(title: string, fields: readonly Field[]): string {
   return `# ${title}\r\n${fields.map(([name, value]) => `${name}:${value}\r\n`).join('')}`;
 }
 
-function serverFields(client: Client): readonly Field[] {
+function serverFields(client: Viewer): readonly Field[] {
   const { server } = client;
   const { information } = server;
   const uptimeSeconds = Math.floor((performance.now() - information.startedMs) / 1000);
@@ -114,15 +129,19 @@ function serverFields(client: Client): readonly Field[] {
     ['server_time_usec', wallMicroseconds(information)],
     ['uptime_in_seconds', uptimeSeconds],
     ['uptime_in_days', Math.floor(uptimeSeconds / 86_400)],
+    ['executable', process.execPath],
     ['config_file', ''],
     ['injected_faults', server.faults.names.join('; ')],
   ];
 }
 
-function clientFields(asking: Client): readonly Field[] {
+function clientFields(asking: Viewer): readonly Field[] {
   const { server } = asking;
   const peers = isStandalone(asking) ? [] : server.information.peers();
   const clients = [...server.clients()];
+  const blocking = clients.flatMap(
+    ({ awaited, database }) => awaited?.keys.map((key) => `${database} ${key}`) ?? [],
+  );
   return [
     ['connected_clients', clients.length],
     ['conclave_connections', server.connectionCount() - clients.length],
@@ -132,11 +151,15 @@ function clientFields(asking: Client): readonly Field[] {
     ['client_recent_max_output_buffer', Math.max(0, ...clients.map((client) => client.outputBytes))],
     ['blocked_clients', clients.filter((client) => client.blocked !== null).length],
     ['tracking_clients', server.tracking.clientCount],
+    ['pubsub_clients', clients.filter((client) => server.subscriptions.has(client)).length],
+    ['watching_clients', clients.filter((client) => client.watchedKeys.length > 0).length],
+    ['total_watched_keys', countWatched(clients)],
+    ['total_blocking_keys', new Set(blocking).size],
   ];
 }
 
 /** ioredis waits for `loading_eta_seconds` before it asks again. */
-function loadingFields(client: Client): readonly Field[] {
+function loadingFields(client: Viewer): readonly Field[] {
   const loading = client.interceptor?.failures.loading ?? null;
   if (loading === null) return [['loading', 0]];
   const { sinceMs, untilMs } = loading;
@@ -149,7 +172,7 @@ function loadingFields(client: Client): readonly Field[] {
   ];
 }
 
-function statisticsFields({ server }: Client): readonly Field[] {
+function statisticsFields({ server }: Viewer): readonly Field[] {
   const { statistics, subscriptions } = server;
   return [
     ['total_connections_received', statistics.connectionsReceived],
@@ -182,7 +205,7 @@ const SOLE_MASTER: readonly Field[] = [
 ];
 
 /** Those of a Redis that has never had a replica. The ID stays the same for the life of the cluster, whichever node answers. */
-function standaloneReplicationFields(client: Client): readonly Field[] {
+function standaloneReplicationFields(client: Viewer): readonly Field[] {
   return [
     ...SOLE_MASTER,
     ['master_failover_state', 'no-failover'],
@@ -198,7 +221,7 @@ function standaloneReplicationFields(client: Client): readonly Field[] {
 }
 
 /** After an injected failover. The new master has the same address. */
-function formerMasterFields(client: Client): readonly Field[] {
+function formerMasterFields(client: Viewer): readonly Field[] {
   return [
     ['role', 'slave'],
     ['master_host', client.server.information.address.host],
@@ -213,7 +236,7 @@ function formerMasterFields(client: Client): readonly Field[] {
   ];
 }
 
-function replicationFields(client: Client): readonly Field[] {
+function replicationFields(client: Viewer): readonly Field[] {
   if (client.interceptor?.failures.isOnReplica) return formerMasterFields(client);
   if (isStandalone(client)) return standaloneReplicationFields(client);
   const { engine, information } = client.server;
@@ -243,7 +266,7 @@ function replicationFields(client: Client): readonly Field[] {
  * Counted since the node started, like `fsyncs`: subtract two readings to get the cost of replication between
  * them.
  */
-function peerFields({ server }: Client): readonly Field[] {
+function peerFields({ server }: Viewer): readonly Field[] {
   const { peers, traffic } = server.information;
   return [
     ['peers_connected', peers().filter((peer) => peer.connected).length],

@@ -2,7 +2,7 @@
 import { totalmem } from 'node:os';
 import { DoubleReply, MapReply, type Reply } from '../../../../base/resp/reply.js';
 import type { NodeBehaviour } from '../context/node-command.js';
-import type { Client, ServerContext } from '../context/server-context.js';
+import type { ServerContext, Viewer } from '../context/server-context.js';
 import { countKeys } from './info-keyspace.js';
 
 const KIBIBYTE = 1024;
@@ -24,7 +24,7 @@ function measure({ engine }: ServerContext): MemoryUse {
   return { used, resident: rss, peak, dataset: engine.memory?.dataBytes ?? 0 };
 }
 
-export function memoryFields({ server }: Client): readonly (readonly [string, string | number])[] {
+export function memoryFields({ server }: Viewer): readonly (readonly [string, string | number])[] {
   const { dataset, peak, resident, used } = measure(server);
   const dataBytesMax = server.engine.memory?.dataBytesMax ?? 0;
   return [
@@ -36,12 +36,16 @@ export function memoryFields({ server }: Client): readonly (readonly [string, st
     ['used_memory_peak_human', mebibytes(peak)],
     ['used_memory_peak_perc', `${((100 * used) / peak).toFixed(2)}%`],
     ['total_system_memory', totalmem()],
+    ['total_system_memory_human', mebibytes(totalmem())],
+    ['mem_fragmentation_bytes', resident - used],
     ['mem_fragmentation_ratio', (resident / used).toFixed(2)],
     ['client_input_bytes', server.memory.inputBytes],
     ['client_input_bytes_max', server.configuration.limits.inputBytesTotalMax],
     ['client_output_bytes', server.memory.outputBytes + server.memory.spooledBytes],
     ['client_output_bytes_max', server.configuration.limits.outputBytesTotalMax],
     ['used_memory_dataset', dataset],
+    ['used_memory_dataset_perc', `${((100 * dataset) / used).toFixed(2)}%`],
+    ['used_memory_overhead', Math.max(0, used - dataset)],
     ['maxmemory', dataBytesMax],
     ['maxmemory_human', dataBytesMax === 0 ? '0B' : mebibytes(dataBytesMax)],
     ['maxmemory_policy', 'noeviction'],

@@ -14,12 +14,12 @@ import {
 } from '../../../../base/resp/reply.js';
 import { upperCase } from '../../../../base/resp/upper-case.js';
 import { subcommandSyntaxError } from '../../../store/commands/arity.js';
+import type { SubscriberCounts, SubscriptionKind } from '../../peers/subscriber-counts.js';
 import { immediately, type NodeBehaviour } from '../context/node-command.js';
 import { NO_REPLY } from '../context/request.js';
 import type { Client } from '../context/server-context.js';
 import { isMaster } from '../endpoint/identity.js';
 import { isSentinelName } from '../pubsub/sentinel-clients.js';
-import type { SubscriptionKind } from '../pubsub/subscriptions.js';
 
 const RETRY_MS = 50;
 const SHARDED_IN_TRANSACTION = new ErrorReply("ERR SSUBSCRIBE isn't allowed for a DENY BLOCKING client");
@@ -76,13 +76,13 @@ export function unsubscribe(kind: SubscriptionKind): NodeBehaviour {
     run: (client, [command = '', ...given], answer) => {
       const { engine, subscriptions } = client.server;
       const names = given.length > 0 ? given : [...subscriptions.namesOf(client, kind)];
-      subscriptions.ending.set(client, { kind, names: new Set(names) });
+      const ended = subscriptions.beginEnding(client, kind, names);
       const end = (): void => {
-        subscriptions.ending.delete(client);
         const confirmations = names.map((name) => {
           subscriptions.remove(client, kind, name);
           return confirmation(client, command, kind, name);
         });
+        ended();
         answer(
           confirm(client, names.length > 0 ? confirmations : [confirmation(client, command, kind, null)]),
         );
@@ -115,15 +115,19 @@ function confirmation(
 /** PUBSUB. As in Redis Cluster, it counts the subscribers of this node only. */
 export const pubsub: NodeBehaviour = {
   inTransaction: true,
-  run: immediately(({ server: { subscriptions } }, [, subcommand = '', ...rest]) => {
-    const name = upperCase(subcommand);
-    if (name === 'NUMPAT') return subscriptions.byName('pattern').size;
-    const channels = subscriptions.byName(name.startsWith('SHARD') ? 'sharded' : 'channel');
-    if (name.endsWith('NUMSUB'))
-      return rest.flatMap((channel) => [channel, channels.get(channel)?.size ?? 0]);
-    if (rest.length > 1) return subcommandSyntaxError('PUBSUB', subcommand);
-    const [pattern] = rest;
-    const names = [...channels.keys()];
-    return pattern === undefined ? names : names.filter(compileGlob(pattern));
-  }),
+  run: immediately(({ server }, words) => describeSubscribers(server.subscriptions.counts, words)),
 };
+
+export function describeSubscribers(
+  counts: SubscriberCounts,
+  [, subcommand = '', ...rest]: readonly BinaryString[],
+): Reply {
+  const name = upperCase(subcommand);
+  if (name === 'NUMPAT') return counts.byName('pattern').size;
+  const channels = counts.byName(name.startsWith('SHARD') ? 'sharded' : 'channel');
+  if (name.endsWith('NUMSUB')) return rest.flatMap((channel) => [channel, channels.get(channel) ?? 0]);
+  if (rest.length > 1) return subcommandSyntaxError('PUBSUB', subcommand);
+  const [pattern] = rest;
+  const names = [...channels.keys()];
+  return pattern === undefined ? names : names.filter(compileGlob(pattern));
+}

@@ -8,11 +8,13 @@ import type { BinaryString } from '../../../../base/resp/reply.js';
 import { CLUSTER_SETTINGS } from '../../../../contracts/settings/cluster-settings.js';
 import type { Engine } from '../../../replica/contract/engine.js';
 import { type KeyNotice, noticesOf } from '../../../store/changes/key-events.js';
+import type { SubscriptionKind } from '../../peers/subscriber-counts.js';
 import { AllShardNotices } from './all-shard-notices.js';
 import type { SharedNotes } from './shared-notes.js';
-import type { Receiver, SubscriptionKind, Subscriptions } from './subscriptions.js';
+import type { Receiver, Subscriptions } from './subscriptions.js';
 
 export const NOTIFICATIONS = 'notify-keyspace-events';
+export const BAD_EVENT_CLASS = "Invalid event class character. Use 'Ag$lshzxeKEtmdn'.";
 /** The classes that `A` stands for, and the other letters, in the order in which Redis shows them. */
 const ALL_CLASSES = 'g$lshzxetd';
 const OTHER_LETTERS = 'nKEm';
@@ -53,8 +55,7 @@ export class KeyspaceNotifications {
 
   /** Why the setting cannot have this value; null if it can. */
   refusalOf(setting: BinaryString): string | null {
-    if (!new RegExp(CLUSTER_SETTINGS[NOTIFICATIONS].value.pattern).test(setting))
-      return "Invalid event class character. Use 'Ag$lshzxeKEtmdn'.";
+    if (!new RegExp(CLUSTER_SETTINGS[NOTIFICATIONS].value.pattern).test(setting)) return BAD_EVENT_CLASS;
     return setting === '' || this.engine.hasOwnLog
       ? null
       : 'only under Raft does every node know the command that changed a key';

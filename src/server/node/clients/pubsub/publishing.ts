@@ -12,5 +12,7 @@ export function withReceivers(
   [name = '', channel = '']: readonly BinaryString[],
   reply: Reply,
 ): Reply {
-  return reply === 0 && isPublishing(name) ? subscriptions.deliveriesOf(channel, name === 'SPUBLISH') : reply;
+  return reply === 0 && isPublishing(name)
+    ? subscriptions.counts.deliveriesOf(channel, name === 'SPUBLISH')
+    : reply;
 }

@@ -11,7 +11,7 @@ import type { Audience } from '../../../store/publication.js';
 import type { EventFeed } from '../../feeds/event-feed.js';
 
 const CHANNEL = '__conclave__:notes';
-const NOTE_NAMES = ['notify-keyspace-events', 'sentinel-in-use', 'cluster-in-use'] as const;
+const NOTE_NAMES = ['notify-keyspace-events', 'sentinel-in-use', 'cluster-in-use', 'timeout'] as const;
 type NoteName = (typeof NOTE_NAMES)[number];
 
 interface Note {

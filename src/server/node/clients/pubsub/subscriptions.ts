@@ -11,10 +11,12 @@ import {
   type Reply,
 } from '../../../../base/resp/reply.js';
 import type { Audience, Publication } from '../../../store/publication.js';
+import {
+  SUBSCRIPTION_KINDS,
+  type SubscriberCounts,
+  type SubscriptionKind,
+} from '../../peers/subscriber-counts.js';
 import type { NodeLog } from '../../process/node-log.js';
-
-const SUBSCRIPTION_KINDS = ['channel', 'pattern', 'sharded'] as const;
-export type SubscriptionKind = (typeof SUBSCRIPTION_KINDS)[number];
 
 const SUBSCRIPTIONS_MAX = 100_000;
 /** Of the names of all subscriptions. */
@@ -56,7 +58,7 @@ export class Subscriptions implements Audience {
   /** Only of connections that have a subscription. */
   private readonly names = new Map<Receiver, ByKind<Set<BinaryString>>>();
   /** Subscriptions that only wait for earlier messages before they end. Later ones do not count them. */
-  readonly ending = new Map<
+  private readonly ending = new Map<
     Receiver,
     { readonly kind: SubscriptionKind; readonly names: ReadonlySet<BinaryString> }
   >();
@@ -68,7 +70,10 @@ export class Subscriptions implements Audience {
   private nameBytes = 0;
   private patternBytes = 0;
 
-  constructor(private readonly log: NodeLog) {}
+  constructor(
+    private readonly log: NodeLog,
+    readonly counts: SubscriberCounts,
+  ) {}
 
   get isEmpty(): boolean {
     return this.count === 0 && this.holds.size === 0;
@@ -112,6 +117,7 @@ export class Subscriptions implements Audience {
     }
     this.receivers[kind].set(name, receivers.add(receiver));
     this.count += 1;
+    this.counts.add(kind, name, 1);
     this.nameBytes += name.length;
   }
 
@@ -120,6 +126,8 @@ export class Subscriptions implements Audience {
     if (own === undefined || !own[kind].delete(name)) return;
     if (SUBSCRIPTION_KINDS.every((each) => own[each].size === 0)) this.names.delete(receiver);
     this.count -= 1;
+    const ending = this.ending.get(receiver);
+    if (ending?.kind !== kind || !ending.names.has(name)) this.counts.add(kind, name, -1);
     this.nameBytes -= name.length;
     const receivers = this.receivers[kind].get(name);
     receivers?.delete(receiver);
@@ -136,18 +144,12 @@ export class Subscriptions implements Audience {
     }
   }
 
-  /** How many times this node delivers a message of that channel. */
-  deliveriesOf(channel: BinaryString, isSharded: boolean): number {
-    let count = 0;
-    for (const [[, pattern], receivers] of this.matches(channel, isSharded)) {
-      const kind = isSharded ? 'sharded' : pattern === undefined ? 'channel' : 'pattern';
-      count += receivers.size;
-      for (const [receiver, ending] of this.ending) {
-        if (ending.kind === kind && ending.names.has(pattern ?? channel) && receivers.has(receiver))
-          count -= 1;
-      }
-    }
-    return count;
+  /** These subscriptions no longer count, but still get messages. Remove them, and then call the result. */
+  beginEnding(receiver: Receiver, kind: SubscriptionKind, given: readonly BinaryString[]): () => void {
+    const names = new Set(given.filter((name) => this.namesOf(receiver, kind).has(name)));
+    for (const name of names) this.counts.add(kind, name, -1);
+    this.ending.set(receiver, { kind, names });
+    return () => this.ending.delete(receiver);
   }
 
   deliver(publication: Publication, isMeant?: Delivery['isMeant']): void {

@@ -57,7 +57,7 @@ export class RequestInterpreter {
   private readonly sharded: ShardRequests | null;
   transaction: Transaction | null = null;
   private refused: RefusedTransaction | null = null;
-  private watched: WatchedKey[] = [];
+  watched: WatchedKey[] = [];
   private watchedBytes = 0;
 
   constructor(private readonly client: Client) {
@@ -81,10 +81,6 @@ export class RequestInterpreter {
   /** The approximate size of the queued commands, in bytes. */
   get queuedBytes(): number {
     return this.transaction?.bytes ?? 0;
-  }
-
-  get isWatching(): boolean {
-    return this.watched.length > 0;
   }
 
   get hasLongTransaction(): boolean {

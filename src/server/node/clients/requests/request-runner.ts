@@ -30,6 +30,7 @@ export class RequestRunner {
   readonly replyMode = new ReplyMode();
   /** The size of all requests that are not answered yet, in bytes. */
   runningBytes = 0;
+  answeredCount = 0;
   private runningArguments = 0;
   private readonly running: RunningRequests;
   private readonly readWeight: ReadWeight;
@@ -69,6 +70,7 @@ export class RequestRunner {
     this.replyMode.next();
     if (request.type === 'answered') {
       this.client.cache.passRequest();
+      this.answeredCount += 1;
       server.observers.answered(record, request.reply, 0, 0);
       if (!this.replyMode.isSilent) this.answerNow(record, request.substitute ?? request.reply);
       return;
@@ -144,6 +146,7 @@ export class RequestRunner {
       const blockedMs = blockedAtMs >= startedMs ? this.answeredMs - blockedAtMs : 0;
       server.observers.answered(record, reply, this.answeredMs - startedMs, blockedMs);
       this.running.end(type);
+      this.answeredCount += 1;
       this.runningBytes -= record.bytes;
       if (type === 'write') {
         this.share.end(record.bytes, register);

@@ -21,6 +21,7 @@ import {
 } from '../../../replica/contract/replica-message.js';
 import { DamagedRecordError } from '../../../wal/errors.js';
 import type { Announcement } from '../cluster-version.js';
+import { SUBSCRIPTION_KINDS, type SubscriberCount } from '../subscriber-counts.js';
 import { MalformedFrameError } from './malformed-frame-error.js';
 import {
   ADAPTIVE_PROTOCOL,
@@ -65,9 +66,13 @@ const FORWARD_REPLIES = 16;
 const ORDERED_FORWARD = 17;
 const ORDERED_FORWARD_BATCH = 18;
 const FORWARD_GAP = 19;
+// Only between nodes that support cluster version 8.
+const SUBSCRIBER_COUNT = 20;
 
 const ORDER_PROTOCOL = 5;
 const ANNOUNCEMENT_BYTES = 3;
+/** The kinds of the frame and of the subscription, and the count. The name follows. */
+const COUNT_HEAD_BYTES = 6;
 
 const NOT_LEADER = 0;
 const ANSWERED = 1;
@@ -108,6 +113,24 @@ export function encodeAnnouncement({ inForce, ready }: Announcement): Buffer {
 export function decodeAnnouncement(bytes: Buffer): Announcement | null {
   if (bytes.length !== ANNOUNCEMENT_BYTES || bytes[0] !== ANNOUNCEMENT) return null;
   return { ready: bytes.readUInt8(1), inForce: bytes.readUInt8(2) };
+}
+
+/** Like an announcement, this frame is for the transport of the peer. */
+export function encodeSubscriberCount({ kind, name, subscribers }: SubscriberCount): Buffer {
+  const frame = Buffer.allocUnsafe(FRAME_LENGTH_BYTES + COUNT_HEAD_BYTES + name.length);
+  let at = frame.writeUInt32LE(COUNT_HEAD_BYTES + name.length);
+  at = frame.writeUInt8(SUBSCRIBER_COUNT, at);
+  at = frame.writeUInt8(SUBSCRIPTION_KINDS.indexOf(kind), at);
+  frame.write(name, frame.writeUInt32LE(subscribers, at), 'latin1');
+  return frame;
+}
+
+/** Null for any other frame. `bytes` excludes the length prefix. */
+export function decodeSubscriberCount(bytes: Buffer): SubscriberCount | null {
+  if (bytes[0] !== SUBSCRIBER_COUNT || bytes.length < COUNT_HEAD_BYTES) return null;
+  const kind = SUBSCRIPTION_KINDS[bytes.readUInt8(1)];
+  if (kind === undefined) return null;
+  return { kind, subscribers: bytes.readUInt32LE(2), name: bytes.toString('latin1', COUNT_HEAD_BYTES) };
 }
 
 function writeContent(output: OutputBuffer, frame: ReplicaMessage, protocol: number): void {

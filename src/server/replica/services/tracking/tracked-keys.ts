@@ -4,7 +4,7 @@ import type { Tracker } from './tracker.js';
 
 export const DEFAULT_KEYS_MAX = 250_000;
 /** Whatever the setting, since the table is on the heap. A key counts once for each client that has read it. */
-export const ITEMS_MAX = 1_000_000;
+const ITEMS_MAX = 1_000_000;
 const NAME_BYTES_MAX = 64 * 1024 * 1024;
 /** Finding the oldest key of a `Map` takes long after many deletions, so a full table gives up this share at once. */
 const EVICTED_SHARE = 1 / 256;

@@ -1,5 +1,6 @@
 /** What the script commands need from a Lua interpreter. The module `server/scripting` implements it. */
 import type { BinaryString, ErrorReply, Reply } from '../../../../base/resp/reply.js';
+import type { NodeId } from '../../../../protocols/consensus/types.js';
 
 /** A script has exceeded a limit. Whoever ran it must drop its changes and answer with `reply`. */
 export class ScriptAborted extends Error {
@@ -27,7 +28,15 @@ export interface CompiledScript {
   run(invocation: Invocation): Reply;
 }
 
+/**
+ * The reply to a call that asks about the node and not about keys; undefined if a script cannot make that call. `clientNode` is undefined
+ * if the script's client is connected to this node. The reply may differ between nodes, since replicas get only the effects of a script.
+ */
+export type AskNode = (words: readonly BinaryString[], clientNode: NodeId | undefined) => Reply | undefined;
+
 export interface Interpreter {
+  /** Missing where scripts run without a node, as in the simulator. */
+  readonly askNode?: AskNode | undefined;
   /**
    * Runs work with scripts, and throws `ScriptTimedOut` if it takes too much processor time. That can happen at any report
    * to the work meter, so the work may change only state that the caller can drop. It may also be stopped and begun again, so it

@@ -1,7 +1,7 @@
 /** `redis.call` during one run of a script: which commands it may use, and how they run. */
 
 import { asReadIfPossible, describedCommand } from '../../../../base/resp/catalog/catalog.js';
-import { calledIn } from '../../../../base/resp/catalog/specification.js';
+import { type CommandSpecification, calledIn, specify } from '../../../../base/resp/catalog/specification.js';
 import {
   REQUEST_ARGUMENTS_MAX,
   STRING_TOO_LONG,
@@ -17,30 +17,33 @@ import {
   SimpleString,
 } from '../../../../base/resp/reply.js';
 import { upperCase } from '../../../../base/resp/upper-case.js';
+import type { NodeId } from '../../../../protocols/consensus/types.js';
 import { OUT_OF_MEMORY, READ_ONLY_REPLICA } from '../../errors.js';
 import { isGrowing } from '../../growth.js';
 import { needsMark, needsSecondMark } from '../../revised-commands.js';
-import { checkArity } from '../arity.js';
+import { checkArity, wrongArity } from '../arity.js';
 import { CLUSTER_COMMANDS, NO_CLUSTER } from '../cluster-support.js';
 import { checkSizes, checkVersion } from '../command-checks.js';
 import { commandTable, type StoreCommand } from '../command-table.js';
 import { databaseNumberOf } from '../databases.js';
 import type { Execution, Handler } from '../execution.js';
 import type { Effects } from './effects.js';
-import { type Invocation, ScriptAborted } from './interpreter.js';
+import { type Interpreter, type Invocation, ScriptAborted } from './interpreter.js';
 import type { ScriptSlots } from './script-slots.js';
 import type { CallList } from './shown-calls.js';
 
 const UNKNOWN_COMMAND = new ErrorReply('ERR Unknown Redis command called from script');
 const WRONG_ARITY = new ErrorReply('ERR Wrong number of args calling Redis command from script');
 const NOT_ALLOWED = new ErrorReply('ERR This Redis command is not allowed from script');
+/** Unlike `NOT_ALLOWED`, this is for a call that Redis allows. */
+export const NOT_OFFERED = new ErrorReply(`ERR ${NOT_ALLOWED.detail}`);
 const READ_ONLY = new ErrorReply('ERR Write commands are not allowed from read-only scripts.');
 const PONG = new SimpleString('PONG');
 
 /** The commands of a connection that also make sense in a script. Its time stands still, as it does for expiry. */
 const CONNECTION_COMMANDS = new Map<string, Handler>([
   ['ECHO', (_, [, message = '']) => message],
-  ['PING', (_, words) => (words.length > 2 ? WRONG_ARITY : (words[1] ?? PONG))],
+  ['PING', (_, words) => (words.length > 2 ? wrongArity('ping') : (words[1] ?? PONG))],
   ['SELECT', select],
   ['TIME', ({ nowMs }) => [String(Math.floor(nowMs / 1000)), String((nowMs % 1000) * 1000)]],
 ]);
@@ -58,6 +61,14 @@ function findCommand(spelling: string): StoreCommand | undefined {
   return bySpelling.get(spelling) ?? commandTable.get(upperCase(spelling));
 }
 
+/** Where the calls of a script go, besides its keys. */
+export interface CallTargets {
+  readonly interpreter: Interpreter;
+  readonly effects: Effects;
+  /** Present if the client is connected to another node. */
+  readonly clientNode?: NodeId | undefined;
+}
+
 export interface Permissions {
   readonly mayWrite: boolean;
   /** Whether the first write may be one that adds data. As in Redis, later ones always may. */
@@ -72,7 +83,7 @@ export class ScriptCalls implements Invocation {
     readonly commandArguments: readonly BinaryString[],
     readonly keyCount: number,
     private readonly execution: Execution,
-    private readonly effects: Effects,
+    private readonly targets: CallTargets,
     private readonly permissions: Permissions,
     /** Null in a cluster without shards. */
     private readonly slots: ScriptSlots | null,
@@ -102,7 +113,13 @@ export class ScriptCalls implements Invocation {
     if (command.kind === 'read' || asReadIfPossible(words) !== words)
       return command.run(this.execution, words);
     this.hasWritten = true;
-    return this.effects.write(this.execution, command.run, words);
+    const reply = this.targets.effects.write(this.execution, command.run, words);
+    const hasPublished = reply === 0 && command.specification.description.group === 'pubsub';
+    return hasPublished ? (this.askNode(words) ?? reply) : reply;
+  }
+
+  private askNode(words: readonly BinaryString[]): Reply | undefined {
+    return this.targets.interpreter.askNode?.(words, this.targets.clientNode);
   }
 
   private callOutsideTable(name: string, spelling: string, words: readonly BinaryString[]): Reply {
@@ -113,8 +130,11 @@ export class ScriptCalls implements Invocation {
     if (name === 'CLUSTER' && upperCase(words[1] ?? '') === 'RESET') return NOT_ALLOWED;
     // A script does not know its connection. Without shards it may combine any keys, as on a single Redis.
     if (this.slots === null && CLUSTER_COMMANDS.has(name)) return NO_CLUSTER;
-    const reply = CONNECTION_COMMANDS.get(name)?.(this.execution, words);
-    if (reply === undefined) return NOT_ALLOWED;
+    const own = CONNECTION_COMMANDS.get(name);
+    const refusal = own === undefined ? checkCall(specify(description), words) : null;
+    if (refusal !== null) return refusal;
+    const reply = own === undefined ? this.askNode(words) : own(this.execution, words);
+    if (reply === undefined) return NOT_OFFERED;
     // As in Redis, SELECT is shown with its new database.
     this.shown?.add(this.execution.databaseNumber, words.with(0, spelling));
     return reply;
@@ -125,16 +145,10 @@ export class ScriptCalls implements Invocation {
     words: readonly BinaryString[],
   ): ErrorReply | null {
     const { clusterVersion, mayGrow, mayWrite } = this.permissions;
-    const { name } = specification;
-    const unfit = checkArity(specification, words);
-    if (unfit !== null) return unfit.message.includes('unknown subcommand') ? UNKNOWN_COMMAND : WRONG_ARITY;
+    const refusal = checkCall(specification, words);
+    if (refusal !== null) return refusal;
     const called = calledIn(specification, words);
-    const isForbidden = called.kind === 'node' || called.flags.includes('noscript');
-    if (isForbidden || specification.description.group === 'scripting') return NOT_ALLOWED;
-    if ((name === 'XREAD' || name === 'XREADGROUP') && hasBlockOption(words))
-      return new ErrorReply(
-        `ERR ${name.toLowerCase()} command is not allowed with BLOCK option from scripts`,
-      );
+    if (called.kind === 'node' || specification.description.group === 'scripting') return NOT_OFFERED;
     if (kind === 'write' && !mayWrite) return READ_ONLY;
     if (this.execution.isOnReplica && called.flags.includes('write')) return READ_ONLY_REPLICA;
     if (!mayGrow && !this.hasWritten && isGrowing(words)) return OUT_OF_MEMORY;
@@ -149,14 +163,13 @@ export class ScriptCalls implements Invocation {
   }
 }
 
-/** For XREAD and XREADGROUP. The names of a group and its consumer are no options. */
-function hasBlockOption(words: readonly BinaryString[]): boolean {
-  for (let at = 1; at < words.length; at += 1) {
-    const option = upperCase(words[at] ?? '');
-    if (option === 'BLOCK' || option === 'STREAMS') return option === 'BLOCK';
-    if (option === 'GROUP') at += 2;
-  }
-  return false;
+/** Null if the command has the right arguments, and is one that Redis allows in a script. */
+function checkCall(specification: CommandSpecification, words: readonly BinaryString[]): ErrorReply | null {
+  const unfit = checkArity(specification, words);
+  if (unfit === null) return calledIn(specification, words).flags.includes('noscript') ? NOT_ALLOWED : null;
+  if (!unfit.message.includes('unknown subcommand')) return WRONG_ARITY;
+  // The catalog leaves out the HELP that a node adds to its own commands.
+  return upperCase(words[1] ?? '') === 'HELP' ? NOT_OFFERED : UNKNOWN_COMMAND;
 }
 
 function select(execution: Execution, [, number = '']: readonly BinaryString[]): Reply {

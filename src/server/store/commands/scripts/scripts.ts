@@ -9,7 +9,6 @@ import { READ_ONLY_REPLICA, REPLY_TOO_LONG } from '../../errors.js';
 import { refuse } from '../../refusal.js';
 import { integerArgument } from '../arguments.js';
 import type { Execution, Handler } from '../execution.js';
-import type { Effects } from './effects.js';
 import { type CompiledScript, type Interpreter, ScriptAborted } from './interpreter.js';
 import {
   DROP_SCRIPTS,
@@ -23,7 +22,7 @@ import {
   SCRIPT_BYTES_MAX,
   SHARE_KEYS,
 } from './script-cache.js';
-import { type Permissions, ScriptCalls } from './script-calls.js';
+import { type CallTargets, type Permissions, ScriptCalls } from './script-calls.js';
 import { type ScriptShard, ScriptSlots } from './script-slots.js';
 import { flagsOf } from './shebang.js';
 import { CallList, withCalls } from './shown-calls.js';
@@ -56,9 +55,7 @@ const HELP = [
 ].map((line) => new SimpleString(line));
 
 /** What the scripts of one request share. */
-export interface ScriptRequest {
-  readonly interpreter: Interpreter;
-  readonly effects: Effects;
+export interface ScriptRequest extends CallTargets {
   readonly isOutOfMemory: boolean;
   readonly clusterVersion: number;
   /** False if the engine has already put the texts of EVAL into the cache. */
@@ -87,9 +84,10 @@ export class Scripts {
     const permissions = this.permissionsOf(script.text, traits?.isReadOnly === true, execution.isOnReplica);
     const slots = this.slotsOf(script.text, keyCount > 0 ? words[3] : undefined);
     const { databaseNumber } = execution;
-    const { effects } = this.request;
     const shown = execution.showsCalls ? new CallList() : null;
-    const reply = script.run(new ScriptCalls(words, keyCount, execution, effects, permissions, slots, shown));
+    const reply = script.run(
+      new ScriptCalls(words, keyCount, execution, this.request, permissions, slots, shown),
+    );
     execution.select(databaseNumber);
     if (replyBytesMax(reply) > execution.replyBytesLeft) throw new ScriptAborted(REPLY_TOO_LONG);
     return shown === null ? reply : withCalls(reply, seenScript(name, script.text), shown);

@@ -7,7 +7,13 @@
  * serve many turns, and need not run the entries that are still in flight again in each.
  */
 import { NULL_ARRAY, type Reply } from '../../../../base/resp/reply.js';
-import { EntryKind, type LogEntry, type LogIndex, type Term } from '../../../../protocols/consensus/types.js';
+import {
+  EntryKind,
+  type LogEntry,
+  type LogIndex,
+  type NodeId,
+  type Term,
+} from '../../../../protocols/consensus/types.js';
 import { commandTime, decodeCommand, isCommandAt, watchesKeys } from '../../codec/command-codec.js';
 import type { SingleCommand, WatchedKey } from '../../command.js';
 import { FetchedKeysMachine, isAboutDatabases } from '../../fetched-keys.js';
@@ -117,12 +123,17 @@ export class Speculation {
   }
 
   /** Runs a request with scripts, whose effects become the next entry. Throws `ScriptAborted`. */
-  run(request: Uint8Array, timeMs: number, conditions: Omit<ScriptRequest, 'effects'>): Speculated {
+  run(
+    request: Uint8Array,
+    timeMs: number,
+    conditions: Omit<ScriptRequest, 'effects'>,
+    clientNode?: NodeId,
+  ): Speculated {
     const { command } = decodeCommand(request);
     const { overlay, scripted } = this;
     const effects = new Effects(this.seeded.next);
     this.begin(timeMs);
-    scripted.allowScripts({ ...conditions, effects });
+    scripted.allowScripts({ ...conditions, effects, clientNode });
     let reply: Reply = NULL_ARRAY;
     if (command.kind === 'single') reply = scripted.run(command, overlay, this.nowMs);
     else if (command.kind === 'transaction' && command.watched.every(this.isUnchanged))

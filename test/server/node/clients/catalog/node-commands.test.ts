@@ -1,4 +1,4 @@
-import { describe, expect, it, vi } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { eventually } from '../../../../eventually.js';
 import { startHost, until } from '../harness.js';
 
@@ -35,6 +35,30 @@ it('answers unknown commands with the errors of Redis', async () => {
 });
 
 describe('CLIENT', () => {
+  it('kills only the connections that have reached MAXAGE', async () => {
+    const host = await startHost();
+    const old = await host.connect();
+    await old.call('PING');
+    const now = performance.now.bind(performance);
+    const clock = vi.spyOn(performance, 'now').mockImplementation(() => now() + 100_000);
+    onTestFinished(() => clock.mockRestore());
+    const young = await host.connect();
+    expect(await young.ask('CLIENT KILL MAXAGE 200', 'CLIENT KILL MAXAGE 100 SKIPME no', 'PING')).toEqual([
+      0,
+      1,
+      'PONG',
+    ]);
+  });
+
+  it('shows the flags and the watched keys of a connection until RESET', async () => {
+    const one = await client();
+    await one.ask('CLIENT NO-TOUCH on', 'CLIENT NO-EVICT ON', 'WATCH a b', 'WATCH a');
+    expect(await one.call('CLIENT INFO')).toMatch(/flags=eT .* watch=2 .* tot-cmds=4/);
+    expect(await one.call('INFO clients')).toMatch(/watching_clients:1\s+total_watched_keys:2/);
+    await one.call('RESET');
+    expect(await one.call('CLIENT INFO')).toMatch(/flags=N .* watch=0 /);
+  });
+
   it('names, describes and lists connections', async () => {
     const host = await startHost();
     const [one, other] = [await host.connect(), await host.connect()];
@@ -46,7 +70,7 @@ describe('CLIENT', () => {
     const id = await other.call('CLIENT ID');
     const description = String(await one.call('CLIENT INFO'));
     expect(description).toMatch(
-      /^id=\d+ addr=127\.0\.0\.1:\d+ laddr=127\.0\.0\.1:\d+ fd=-1 name=me .* qbuf=26 .* cmd=client\|info user=default redir=-1 resp=2 lib-name= lib-ver=\n$/,
+      /^id=\d+ addr=127\.0\.0\.1:\d+ laddr=127\.0\.0\.1:\d+ fd=-1 name=me .* qbuf=26 .* cmd=client\|info user=default redir=-1 resp=2 lib-name= lib-ver= tot-net-in=\d+ tot-net-out=\d+ tot-cmds=\d+\n$/,
     );
     expect(String(await other.call('CLIENT LIST')).split('\n')).toHaveLength(3);
     expect(await one.call(`CLIENT LIST ID ${id} 999`)).toMatch(new RegExp(`^id=${id} [^\n]*\n$`));
@@ -72,9 +96,9 @@ describe('CLIENT', () => {
       '-ERR Lib-Name cannot contain spaces, newlines or special characters.',
       '-ERR LIB-VER may have at most 1024 bytes',
     ]);
-    expect(await client.call('CLIENT LIST')).toMatch(/ lib-name=ioredis lib-ver=5\.11\.1\n$/);
+    expect(await client.call('CLIENT LIST')).toMatch(/ lib-name=ioredis lib-ver=5\.11\.1 /);
     await client.call(['CLIENT', 'SETINFO', 'LIB-NAME', '']);
-    expect(await client.call('CLIENT INFO')).toMatch(/ lib-name= lib-ver=5\.11\.1\n$/);
+    expect(await client.call('CLIENT INFO')).toMatch(/ lib-name= lib-ver=5\.11\.1 /);
   });
 
   it('kills clients by id and by address, and the caller only if requested', async () => {
@@ -233,24 +257,24 @@ it('ROLE reports the leader and its replicas in the format of Redis', async () =
 });
 
 describe('CONFIG', () => {
-  it('shows settings by pattern, accepts unchanged values, and rejects changes', async () => {
+  it('shows settings by pattern, and rejects what Redis rejects', async () => {
     const one = await client();
     await one.call('HELLO 3');
-    expect(await one.ask('CONFIG GET maxmemory*', 'CONFIG GET appendonly save', 'CONFIG GET nope')).toEqual([
-      { maxmemory: '0', 'maxmemory-policy': 'noeviction' },
+    expect(await one.ask('CONFIG GET maxm*y', 'CONFIG GET appendonly save', 'CONFIG GET nope')).toEqual([
+      { maxmemory: '0', 'maxmemory-eviction-tenacity': '10', 'maxmemory-policy': 'noeviction' },
       { appendonly: 'yes', save: '' },
       {},
     ]);
     expect(
       await one.ask(
         ['CONFIG', 'SET', 'save', ''],
-        'CONFIG SET maxmemory 1',
+        'CONFIG SET databases 1',
         'CONFIG SET maxmemory 0 maxmemory 0',
         'CONFIG SET nope 1',
       ),
     ).toEqual([
       'OK',
-      "-ERR CONFIG SET failed (possibly related to argument 'maxmemory') - can't set immutable config",
+      "-ERR CONFIG SET failed (possibly related to argument 'databases') - can't set immutable config",
       "-ERR CONFIG SET failed (possibly related to argument 'maxmemory') - duplicate parameter",
       "-ERR Unknown option or number of arguments for CONFIG SET - 'nope'",
     ]);

@@ -152,7 +152,7 @@ export class ScriptedWrites {
     for (const write of writes.slice(0, last + 1)) {
       if (encodesScripts(write.payload)) {
         this.running = write;
-        const outcome = speculation.run(write.payload, timeMs, conditions);
+        const outcome = speculation.run(write.payload, timeMs, conditions, write.waiters.clientNode);
         this.prepared.set(write, { index: speculation.index, outcome });
         this.running = null;
       } else if (isOutOfMemory || !speculation.follow(write.payload, timeMs)) return;

@@ -6,7 +6,7 @@
 import { PayloadWriter } from '../../../../../base/bytes/payload-writer.js';
 import { ITEM_LENGTH_BYTES, readItemLength, writeItemLength } from '../../../../../base/bytes/runs.js';
 import type { Reply } from '../../../../../base/resp/reply.js';
-import type { Term } from '../../../../../protocols/consensus/types.js';
+import type { NodeId, Term } from '../../../../../protocols/consensus/types.js';
 import { writeCommand } from '../../../../store/codec/command-codec.js';
 import type { WriteCommand } from '../../../../store/command.js';
 
@@ -24,6 +24,8 @@ export interface Waiters {
   readonly startedMs: number;
   /** The name of a single write in the trace; null if there were no subscribers when it arrived. */
   readonly origin: string | null;
+  /** The node that has forwarded the writes; undefined for those of this node. */
+  readonly clientNode?: NodeId;
   /** For a single write: see `Engine.write`. */
   readonly isWanted: (() => boolean) | undefined;
 }

@@ -144,6 +144,7 @@ export class WriteProposer {
       onlyInTerm: term,
       startedMs: host.nowMs(),
       origin: host.steps.origin,
+      clientNode: follower,
       isWanted: undefined,
     });
     if (order !== undefined && this.leads(term)) this.reordering.add(follower, term, order, batch);
