@@ -1,4 +1,5 @@
-/** Fields that expire keep their times through backups, exports and moves. */
+/** Fields that expire keep their times through backups, exports and moves, and `get` shows them. */
+
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
@@ -7,6 +8,8 @@ import { runBackup } from '../../../src/cluster/transfer/backup/run-backup.js';
 import { runExport } from '../../../src/cluster/transfer/data/run-export.js';
 import { runImport } from '../../../src/cluster/transfer/data/run-import.js';
 import { runMove } from '../../../src/cluster/transfer/move/run-move.js';
+import { collectionTable } from '../../../src/ui/cli/keys/collection-table.js';
+import { collectionToJson, readCollection } from '../../../src/ui/cli/keys/shown-collection.js';
 import { temporaryFolder } from '../../temporary-folder.js';
 import { ClusterInProcess } from '../api/in-process/cluster.js';
 
@@ -17,7 +20,7 @@ async function start(name: string, engine: 'raft' | 'paxos' = 'raft') {
   const cluster = await ClusterInProcess.start(name, engine, 1);
   const keys = await cluster.keys({ nodes: null, consistency: 'linearizable', timeoutMs: OPTIONS.timeoutMs });
   onTestFinished(() => keys.close());
-  return { cluster, run: (text: string) => keys.send(text.split(' ')) };
+  return { cluster, keys, run: (text: string) => keys.send(text.split(' ')) };
 }
 
 test.each(['raft', 'paxos'] as const)(
@@ -58,3 +61,16 @@ test.each(['raft', 'paxos'] as const)(
     expect(await takeTimes()).toEqual([-1, LATER, LATER, -1]);
   },
 );
+
+test('get shows a time to live only for the fields that have one', async () => {
+  const { keys, run } = await start('a');
+  for (const text of ['HSET h ends 1 stays 2', 'HEXPIRE h 7259 FIELDS 1 ends']) await run(text);
+  const hash = (await readCollection(keys, 'h', 10)) ?? expect.unreachable();
+  expect(collectionToJson(hash).elements).toEqual([
+    { field: 'ends', value: '1', ttlMs: expect.closeTo(7_259_000, -5) },
+    { field: 'stays', value: '2' },
+  ]);
+  expect(collectionTable('hash', hash.elements, String, hash.ttls)).toMatch(
+    /TTL +VALUE\nends +2h00m +1\nstays +- +2/,
+  );
+});

@@ -70,6 +70,9 @@ export class CollectionLoader {
       await this.write(record, part);
       return true;
     } catch (error) {
+      // Its fields may have arrived without their times, and would then stay forever.
+      if (refused === undefined && part.hasFieldTimes && isKeyRefusal(error))
+        await this.keys.send(['DEL', record.key], BOUND);
       if (refused === undefined || !isKeyRefusal(error)) throw nameRejectedKey(error, [record]);
       await refused.discard(record, error, this.keys);
       return false;

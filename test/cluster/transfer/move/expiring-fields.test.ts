@@ -1,6 +1,8 @@
 /** Passes of a move between two stores, while fields expire by a clock that the test moves. */
+
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { UserError } from '../../../../src/base/errors/user-error.js';
 import { ErrorReply } from '../../../../src/base/resp/reply.js';
 import { fromServerClock } from '../../../../src/cluster/transfer/backup/clocks.js';
 import { KeyLoader } from '../../../../src/cluster/transfer/backup/key-loader.js';
@@ -121,4 +123,18 @@ test('the times of fields are converted from the clock of their server', async (
   await loader.load(await fromServerClock(recordsOf(from), async () => () => 5000));
   await loader.finish();
   expect(to.run('HPEXPIRETIME h FIELDS 2 stays f30')).toEqual([-1, START_MS + 25_000]);
+});
+
+test('a target that refuses the times does not keep the fields', async () => {
+  fill(1);
+  const send = async (words: readonly string[]) =>
+    words[0] === 'HPEXPIREAT'
+      ? Promise.reject(new UserError('REFUSED', 'unknown command'))
+      : to.call(...words);
+  const loader = new KeyLoader({ send }, { hasTransactions: true });
+  await loader.load(recordsOf(from));
+  await expect(loader.finish()).rejects.toThrow(
+    'cannot hold a hash with fields that expire. The key is the hash h.',
+  );
+  expect(to.run('EXISTS h')).toBe(0);
 });

@@ -111,3 +111,12 @@ test('/ finds a field, e edits it unless it has changed meanwhile, and Esc shows
   desk.press('escape');
   await sees(/big +hash, 3,000 fields.*more follow/);
 });
+
+test('a field shows its time to live, and keeps it when it is edited', async () => {
+  vi.stubEnv('VISUAL', 'printf + >>');
+  onTestFinished(() => void vi.unstubAllEnvs());
+  const { desk, sees } = await opened(filled('hash', 2).run('HEXPIRE big 90 FIELDS 1 f0'));
+  await sees(/FIELD +TTL +VALUE.*▸ f0 +1m30s +v0.*f1 +- +v1/s);
+  desk.press('e');
+  await sees(/▸ f0 +1m30s +v0\+/);
+});
