@@ -39,7 +39,7 @@ async function textFor(about: readonly string[], verbs: Verbs, table: CommandTab
   const missing = missingCommand(about);
   if (command !== undefined && missing === null) {
     const { group, name, summary, syntax } = command;
-    return `${`${name} ${syntax}`.trimEnd()}\n${REDIS_REMARK}${summary} More of its kind: help @${group}\n`;
+    return `${`${name} ${syntax}`.trimEnd()}\n${REDIS_REMARK}${summary}. More of its kind: help @${group}\n`;
   }
   const familiar = familiarCommands(about);
   if (familiar.length > 0)

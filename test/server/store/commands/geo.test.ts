@@ -32,6 +32,7 @@ it.each([
   ['GEOSEARCH g FROMMEMBER Rome BYRADIUS 2000 km DESC COUNT 2', ['Berlin', 'Paris']],
   ['GEOSEARCH g FROMMEMBER Rome BYBOX 200 3000 km ASC', ['Rome', 'Berlin']],
   ['GEOADD g -0 100.0078125 x', 'ERR invalid longitude,latitude pair -0.000000,100.007812'],
+  ['GEOADD g inf 84.5202035 x', 'ERR invalid longitude,latitude pair inf,84.520203'],
   ['MSETEX 2 a 1 g 2 NX', 0],
   ['MSETEX 1 a 1 GET', 'ERR syntax error'],
 ])('%s answers as Redis does', (text, reply) => {

@@ -8,7 +8,7 @@ import { integerArgument } from '../arguments.js';
 import { doubleArgument } from '../floats.js';
 import { scoreOf } from '../sorted-sets/sorted-set.js';
 import type { Shape } from './area.js';
-import { fixedPoint } from './fixed-point.js';
+import { degreesText } from './fixed-point.js';
 import { LATITUDE_MAX, LONGITUDE_MAX, type Position, positionOf } from './grid.js';
 
 type Words = readonly BinaryString[];
@@ -74,7 +74,7 @@ export function positionAt(words: Words, at: number): Position {
   const longitude = doubleArgument(words[at]);
   const latitude = doubleArgument(words[at + 1]);
   if (Math.abs(longitude) > LONGITUDE_MAX || Math.abs(latitude) > LATITUDE_MAX)
-    fail(`invalid longitude,latitude pair ${fixedPoint(longitude, 6)},${fixedPoint(latitude, 6)}`);
+    fail(`invalid longitude,latitude pair ${degreesText(longitude)},${degreesText(latitude)}`);
   return { longitude, latitude };
 }
 

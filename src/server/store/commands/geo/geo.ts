@@ -14,7 +14,7 @@ import { atOnce } from '../long-handlers.js';
 import { addMembers } from '../sorted-sets/additions.js';
 import { scoreOf, updateScore } from '../sorted-sets/sorted-set.js';
 import { Area, distanceBetween } from './area.js';
-import { fixedPoint } from './fixed-point.js';
+import { distanceText } from './fixed-point.js';
 import { DETAILS, parseQuery, positionAt, type Query, unitArgument } from './geo-arguments.js';
 import { geohashOf, type Position, positionOf, scoreAt } from './grid.js';
 import { type Match, Search } from './search.js';
@@ -33,7 +33,7 @@ export const geoHandlers: Handlers<typeof geoCommands> = {
 };
 
 const DETAIL_REPLIES: Readonly<Record<(typeof DETAILS)[number], (match: Match, query: Query) => Reply>> = {
-  WITHDIST: ({ meters }, { unitMeters }) => fixedPoint(meters / unitMeters, 4),
+  WITHDIST: ({ meters }, { unitMeters }) => distanceText(meters / unitMeters),
   WITHHASH: ({ score }) => (Number.isSafeInteger(score) ? score : BigInt(Math.trunc(score))),
   WITHCOORD: ({ score }) => coordinatesOf(positionOf(score)),
 };
@@ -62,7 +62,7 @@ function geodist(
   const from = scoreOf(set, one);
   const to = scoreOf(set, other);
   if (from === null || to === null) return null;
-  return fixedPoint(distanceBetween(positionOf(from), positionOf(to)) / unitMeters, 4);
+  return distanceText(distanceBetween(positionOf(from), positionOf(to)) / unitMeters);
 }
 
 function listingPositions(show: (position: Position) => Reply, missing: Reply): Handler {
