@@ -53,7 +53,7 @@ describe.skipIf(!hasHistory || !hasEtcd)('beside 0.8.0 (needs etcd and the Git h
     });
     await etcd.call('lease/revoke', { ID: 77 });
     expect(await conclave.output('upgrade')).toMatch(
-      /cannot be seen.*must run conclave 0\.9\.0.*conclave upgrade --yes/s,
+      /cannot be seen.*must run conclave 0\.10\.0.*conclave upgrade --yes/s,
     );
     expect(await conclave.json('doctor')).toMatchObject({ healthy: true, advice: [whole, short] });
     await ask('RPUSH list new');

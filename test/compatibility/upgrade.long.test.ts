@@ -1,4 +1,5 @@
 /** Upgrades running nodes of earlier releases, which are built from the Git history. */
+
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execaNode } from 'execa';
@@ -14,6 +15,7 @@ import { HistoryClients } from '../process/history-clients.js';
 import { IS_CAMPAIGN } from '../seed.js';
 import { hasEtcd } from '../server/etcd/etcd-cluster.js';
 import { BUILDING, buildRelease, hasHistory } from './build-release.js';
+import { withClient } from './sample-keys.js';
 
 const FIRST = '2cb29b9';
 const SECOND = '7a08f8db';
@@ -88,6 +90,18 @@ async function expectUpgraded(conclave: Conclave): Promise<void> {
   expect(await conclave.json('upgrade')).toMatchObject({ outcome: 'up to date', nodes: [] });
 }
 
+/** The version that n1 reports in INFO, HELLO and a script, and what it makes of a field that is to expire. */
+function tryExpiringField({ home }: Conclave) {
+  return withClient(home.folder, async (client) => [
+    /redis_version:(.*)/.exec(await client.info('server'))?.[1],
+    ((await client.hello()) as string[])[3],
+    await client.eval('return redis.REDIS_VERSION', 1, 'hash'),
+    await client
+      .call('HPEXPIRE', 'hash', 50, 'FIELDS', 1, 'brief')
+      .catch(({ message }) => message.split(' ')[0]),
+  ]);
+}
+
 /** What the nodes have logged of their ends and starts since the first one stopped, in order of time: `n2:nodeStopping`. */
 function restartsOf({ home }: Conclave): readonly string[] {
   const entries = requireClusterRecord(home, 'default')
@@ -127,6 +141,7 @@ describe.skipIf(!hasHistory)('an upgrade (needs the Git history)', BUILDING, () 
       `${ELECTION_TIMEOUT_MS}`,
     );
     await expectAdvice(conclave);
+    if (commit === TENTH) await conclave.output('exec', 'HSET', 'hash', 'kept', '1', 'brief', '1');
     const effect = UNKNOWN_EFFECTS[commit];
     if (effect !== undefined)
       expect((await conclave.failure('fault', 'command', 'EVALSHA', effect)).code).toBe('UPGRADE_NEEDED');
@@ -146,6 +161,11 @@ describe.skipIf(!hasHistory)('an upgrade (needs the Git history)', BUILDING, () 
     expect(clients.longestGapMs).toBeLessThan(GAP_MS_MAX);
     expect(restartsOf(conclave).join(' ')).toMatch(/^(?:(n\d):nodeStopping \1:nodeStarted ?){3}$/);
     await expectUpgraded(conclave);
+    if (commit !== TENTH) return;
+    expect(await tryExpiringField(conclave)).toEqual(['7.4.0', '7.4.0', '7.4.0', [1]]);
+    await expect
+      .poll(() => withClient(conclave.home.folder, (client) => client.hkeys('hash')))
+      .toEqual(['kept']);
   });
 
   it.each(OWN_ENGINE_NAMES)(`from ${FIRST} restarts all nodes together under %s`, async (engine) => {
@@ -180,6 +200,16 @@ describe.skipIf(!hasHistory)('an upgrade (needs the Git history)', BUILDING, () 
     for (const signal of signals) await interruptUpgrade(conclave, signal);
     await conclave.output('upgrade');
     await expectUpgraded(conclave);
+  });
+
+  it('brings expiring fields and Redis 7.4 only with its last node', async () => {
+    const { conclave } = await oldCluster(TENTH, '--nodes', '2');
+    await conclave.output('exec', 'HSET', 'hash', 'brief', '1');
+    await conclave.output('node', 'restart', 'n1');
+    await conclave.output('wait', '--for', 'healthy');
+    expect(await tryExpiringField(conclave)).toEqual(['7.0.15', '7.0.15', '7.0.15', 'NOTSUPPORTED']);
+    await conclave.output('upgrade');
+    expect(await tryExpiringField(conclave)).toEqual(['7.4.0', '7.4.0', '7.4.0', [1]]);
   });
 
   it('does not happen when a command wakes a cluster, so the latest release still opens it', async () => {

@@ -34,6 +34,7 @@ import { type FolderLock, lockFolder } from '../wal/files/folder-lock.js';
 import { directFileSystem, nodeFileSystem, unsyncedFileSystem } from '../wal/files/node-file-system.js';
 import { ClientServer, isAttached } from './clients/connections/client-server.js';
 import { Idleness } from './clients/connections/idleness.js';
+import { reportedVersion } from './clients/context/reported-version.js';
 import { UnsupportedCommands } from './clients/monitoring/unsupported-commands.js';
 import { MemberNames } from './etcd/election-events.js';
 import { EtcdProcess } from './etcd/etcd-process.js';
@@ -104,6 +105,7 @@ export class ClusterNode {
   private readonly unsupported: UnsupportedCommands;
   private readonly interpreter = createInterpreter({
     log: (level, text) => this.log[level]({ text }, 'a script logs'),
+    redisVersion: () => reportedVersion(this.parts?.replica.engine, this.versionInForce),
     askNode: (words, clientNode) => this.parts?.clients.answerScript(words, clientNode),
     callFailed: (words, error) => this.unsupported.callFailed(words, error),
   });

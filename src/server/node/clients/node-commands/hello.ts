@@ -3,12 +3,12 @@
  * version.
  */
 
-import { REDIS_VERSION } from '../../../../base/resp/redis-version.js';
 import { type BinaryString, ErrorReply, MapReply, type Reply } from '../../../../base/resp/reply.js';
 import { upperCase } from '../../../../base/resp/upper-case.js';
 import { parseInteger } from '../../../store/commands/integers.js';
 import { upToZero } from '../../../store/errors.js';
 import { immediately, type NodeBehaviour } from '../context/node-command.js';
+import { reportedVersion } from '../context/reported-version.js';
 import type { Client } from '../context/server-context.js';
 import { isMaster, modeOf } from '../endpoint/identity.js';
 import { checkPassword } from './auth.js';
@@ -57,7 +57,7 @@ function takeOptions(client: Client, options: readonly BinaryString[]): ErrorRep
 function describe(client: Client): Reply {
   return new MapReply([
     ['server', 'redis'],
-    ['version', REDIS_VERSION],
+    ['version', reportedVersion(client.server.engine, client.server.information.clusterVersion())],
     ['proto', client.protocol],
     ['id', client.id],
     ['mode', modeOf(client)],

@@ -3,7 +3,6 @@
  * or `# Etcd`.
  */
 
-import { REDIS_VERSION } from '../../../../base/resp/redis-version.js';
 import { type BinaryString, VerbatimReply } from '../../../../base/resp/reply.js';
 import { isLedReport } from '../../../../contracts/report/engines.js';
 import { ETCD_FIELDS, isServing } from '../../../../contracts/report/etcd-report.js';
@@ -12,6 +11,7 @@ import { PAXOS_FIELDS, roundsPerOperation } from '../../../../contracts/report/p
 import { RAFT_FIELDS } from '../../../../contracts/report/raft-report.js';
 import { clusterHash, connectedMembers } from '../cluster/masters.js';
 import type { NodeBehaviour } from '../context/node-command.js';
+import { reportedVersion } from '../context/reported-version.js';
 import type { Viewer } from '../context/server-context.js';
 import { isMaster, isSoleMaster, isStandalone, modeOf, portOf } from '../endpoint/identity.js';
 import { countWatched } from './client-list.js';
@@ -116,7 +116,7 @@ function serverFields(client: Viewer): readonly Field[] {
   const { information } = server;
   const uptimeSeconds = Math.floor((performance.now() - information.startedMs) / 1000);
   return [
-    ['redis_version', REDIS_VERSION],
+    ['redis_version', reportedVersion(server.engine, information.clusterVersion())],
     ['redis_mode', modeOf(client)],
     ['conclave_version', information.version],
     ['conclave_id', clusterHash(client)],
