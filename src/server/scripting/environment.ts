@@ -50,7 +50,7 @@ export function pushEnvironment(lua: Stack, run: RunState, deadline: Deadline): 
   }
   const added = {
     redis: redisLibrary(run),
-    cjson: cjsonLibrary(run),
+    cjson: cjsonLibrary(run, (copy) => asCalls(copy, deadline)),
     cmsgpack: cmsgpackLibrary(),
     struct: structLibrary(),
     bit: BIT,

@@ -24,6 +24,7 @@ export class RunState {
   /** Null until the script calls `math.randomseed`. */
   randomState: bigint | null = null;
   loggedLineCount = 0;
+  jsonCopyCount = 0;
   /** A command has thrown this, so it is the outcome of the run whatever the script returns. */
   aborted: ScriptAborted | null = null;
   /** The script has changed something in Lua that outlasts it, so the interpreter must be replaced. */
@@ -37,6 +38,7 @@ export class RunState {
     this.json = DEFAULT_JSON_SETTINGS;
     this.randomState = null;
     this.loggedLineCount = 0;
+    this.jsonCopyCount = 0;
     this.aborted = null;
   }
 }

@@ -204,3 +204,14 @@ describe('limits hold inside pcall and built-in functions', () => {
     expect(first instanceof ErrorReply ? first : first.run(invocation)).toBe(7);
   });
 });
+
+test('a copy of cjson has its own settings, and leaves nothing to the next run', () => {
+  const script = `local copy = cjson.new()
+    local before = copy.encode(1.25)
+    copy.encode_number_precision(1)
+    local after = copy.encode(1.25)
+    copy.encode = nil
+    return {before, after, cjson.encode(1.25), copy.new().encode(1.25)}`;
+  expect(messageOf(run('while true do cjson.new() end'))).toContain('at most 64 times');
+  expect([run(script), run(script)]).toEqual(Array(2).fill(['1.25', '1', '1.25', '1.25']));
+});

@@ -50,7 +50,7 @@ export const connectionCommands = onNode('connection', [
       PAUSE: { arity: -3, flags: ADMINISTRATIVE },
       REPLY: 3,
       SETINFO: { arity: 4, tips: ON_ALL_NODES },
-      SETNAME: 3,
+      SETNAME: { arity: 3, tips: ON_ALL_NODES },
       TRACKING: -3,
       TRACKINGINFO: 2,
       UNBLOCK: { arity: -3, flags: ADMINISTRATIVE },

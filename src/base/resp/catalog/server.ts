@@ -4,6 +4,7 @@ import { keyAt } from './key-specification.js';
 
 /** Changes of the members, for every engine. */
 const MEMBER_SUBCOMMANDS = { ADD: -6, PROMOTE: -3, DEMOTE: -3, REMOVE: -3, MEMBERS: 2 } as const;
+const WHILE_LOADING = ['loading', 'stale'];
 
 export const serverCommands = onNode('server', [
   {
@@ -31,12 +32,12 @@ export const serverCommands = onNode('server', [
     arity: -2,
     subcommandDefaults: { flags: ['stale'], tips: ['nondeterministic_output'] },
     subcommands: {
-      SLOTS: 2,
-      SHARDS: 2,
-      NODES: 2,
-      INFO: 2,
-      MYID: { arity: 2, tips: [] },
-      MYSHARDID: 2,
+      SLOTS: { arity: 2, flags: WHILE_LOADING },
+      SHARDS: { arity: 2, flags: WHILE_LOADING },
+      NODES: { arity: 2, flags: WHILE_LOADING },
+      INFO: { arity: 2, flags: WHILE_LOADING },
+      MYID: { arity: 2, flags: WHILE_LOADING, tips: [] },
+      MYSHARDID: { arity: 2, flags: WHILE_LOADING },
       KEYSLOT: { arity: 3, tips: [] },
       COUNTKEYSINSLOT: { arity: 3, tips: [] },
       GETKEYSINSLOT: 4,
@@ -73,7 +74,12 @@ export const serverCommands = onNode('server', [
     name: 'CONFIG',
     arity: -2,
     subcommandDefaults: { flags: ADMINISTRATIVE },
-    subcommands: { GET: -3, SET: { arity: -4, tips: ON_ALL_NODES }, RESETSTAT: 2, REWRITE: 2 },
+    subcommands: {
+      GET: -3,
+      SET: { arity: -4, tips: ON_ALL_NODES },
+      RESETSTAT: { arity: 2, tips: ON_ALL_NODES },
+      REWRITE: { arity: 2, tips: ON_ALL_NODES },
+    },
     syntax: 'GET|SET|RESETSTAT [argument …]',
     since: '2.0.0',
     summary: 'Reads and changes settings by their Redis names',
@@ -151,7 +157,7 @@ export const serverCommands = onNode('server', [
       HISTOGRAM: -2,
       HISTORY: 3,
       LATEST: 2,
-      RESET: { arity: -2, tips: ON_ALL_NODES },
+      RESET: { arity: -2, tips: ['request_policy:all_nodes', 'response_policy:agg_sum'] },
     },
     syntax: 'LATEST|HISTORY|RESET|GRAPH|HISTOGRAM|DOCTOR [argument …]',
     since: '2.8.13',

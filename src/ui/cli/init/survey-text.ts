@@ -64,7 +64,7 @@ function formatSuggestions(suggestions: Survey['suggestions']): string {
     .filter(([name]) => !isSetByDev(name))
     .map(([name, template]) => `  "${name}": "${template}"`);
   if (entries.length === 0) return '';
-  return `If your application finds its Redis this way, add to "env" in ${PROJECT_FILE}:\n${entries.join(',\n')}\n`;
+  return `If your application needs it for Redis, add to "env" in ${PROJECT_FILE}:\n${entries.join(',\n')}\n`;
 }
 
 function describeOutcome({ name, remark, template }: DescribedFinding): string {

@@ -73,7 +73,7 @@ export const percentiles: Parser = (text) => {
 };
 
 export const bufferLimits: Parser = (text) => {
-  const words = text.split(' ', TEXT_BYTES_MAX);
+  const words = text === '' ? [] : text.split(' ', TEXT_BYTES_MAX);
   if (words.length % 4 !== 0) return { problem: 'Wrong number of arguments in buffer limit configuration.' };
   for (let at = 0; at < words.length; at += 4) {
     const [kind = '', hard = '', soft = '', seconds = ''] = words.slice(at, at + 4);
