@@ -118,6 +118,7 @@ export class EtcdCopy implements KeyCopy {
         database,
         names.keyIn(database, name),
         new SingleRecord(record.copy(), encoding, expiresAtMs),
+        this.nowMs,
       );
     }
     return this.archiver.take();
@@ -128,7 +129,7 @@ export class EtcdCopy implements KeyCopy {
     for (const [name, held] of states) {
       if (held.record === null || clock.hasExpired(name, held, this.nowMs)) continue;
       if (held.record instanceof PartedRecord) this.unloaded.push([database, held.record]);
-      else this.archiver.add(database, names.keyIn(database, name), held.record);
+      else this.archiver.add(database, names.keyIn(database, name), held.record, this.nowMs);
     }
     return this.archiver.take();
   }

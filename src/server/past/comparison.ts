@@ -1,4 +1,5 @@
 /** Compares the keys at two moments. It keeps only the names of those that differ, and looks at their content again when asked. */
+
 import { setImmediate } from 'node:timers/promises';
 import type { BinaryString } from '../../base/resp/reply.js';
 import { formatNumber } from '../../base/text/count.js';
@@ -13,6 +14,7 @@ import type {
   PrefixCounts,
 } from '../../contracts/past/past.js';
 import type { KeyName } from '../../contracts/past/service.js';
+import { hasDueFields, hasFieldTimes, ownExpiry } from '../store/commands/hashes/field-times.js';
 import { type KeyRecord, typeName } from '../store/keyspace/key-record.js';
 import { elementDifferences, elementsOf } from './elements.js';
 import type { Machine } from './machine.js';
@@ -28,7 +30,7 @@ export interface Side extends Moment {
 }
 
 export interface Finding extends KeyName {
-  /** `expiry`: only that has changed. `aged`: nothing has, but the key has a time to live. */
+  /** `expiry`: only that has changed. `aged`: nothing has, but the key or one of its fields has a time to live. */
   readonly kind: keyof DifferenceCounts | 'expiry' | 'aged';
 }
 
@@ -95,10 +97,21 @@ export class KeyComparison {
     const { machine, timeMs } = this.after;
     // A version is the entry that has last written the key, or swapped its database.
     const isUntouched =
-      machine.keyspace.database(name.database).versionAt(name.key, timeMs) <= this.before.revision;
-    if (!isUntouched && !isSameValue(name, before, after)) return 'changed';
-    if (before.expiresAtMs !== after.expiresAtMs) return 'expiry';
-    return before.expiresAtMs === null ? null : 'aged';
+      machine.keyspace.database(name.database).versionAt(name.key, timeMs) <= this.before.revision &&
+      !hasDueFields(after, timeMs);
+    if (!isUntouched && !this.isSameValue(name, before, after)) return 'changed';
+    if (ownExpiry(before) !== ownExpiry(after)) return 'expiry';
+    return before.expiresAtMs === null && !hasFieldTimes(before) ? null : 'aged';
+  }
+
+  private isSameValue(name: KeyName, before: KeyRecord, after: KeyRecord): boolean {
+    const type = typeName(before.encoding);
+    if (type !== typeName(after.encoding)) return false;
+    if (type === 'string') return before.valueLength === after.valueLength && before.value === after.value;
+    const countsElements = type !== 'stream' && !hasFieldTimes(before) && !hasFieldTimes(after);
+    if (countsElements && before.read().size !== after.read().size) return false;
+    const formers = elementsOf(name, before, this.before.timeMs);
+    return elementDifferences(type, formers, elementsOf(name, after, this.after.timeMs)).length === 0;
   }
 
   private judgeOld(name: KeyName): Finding['kind'] | null {
@@ -122,14 +135,6 @@ export function recordOf({ machine, timeMs }: Side, { database, key }: KeyName):
   return machine.keyspace.database(database).recordAt(key, timeMs);
 }
 
-function isSameValue(name: KeyName, before: KeyRecord, after: KeyRecord): boolean {
-  const type = typeName(before.encoding);
-  if (type !== typeName(after.encoding)) return false;
-  if (type === 'string') return before.valueLength === after.valueLength && before.value === after.value;
-  if (before.read().size !== after.read().size && type !== 'stream') return false;
-  return elementDifferences(type, elementsOf(name, before), elementsOf(name, after)).length === 0;
-}
-
 interface Content {
   readonly state: KeyState;
   readonly elements: readonly Element[];
@@ -138,9 +143,9 @@ interface Content {
 function contentOf(side: Side, name: KeyName, withValue: boolean): Content | undefined {
   const record = recordOf(side, name);
   if (record === null) return undefined;
-  const { expiresAtMs } = record;
+  const expiresAtMs = ownExpiry(record);
   const type = typeName(record.encoding);
-  const elements = type === 'string' ? [] : elementsOf(name, record);
+  const elements = type === 'string' ? [] : elementsOf(name, record, side.timeMs);
   const count = type === 'stream' ? elements.filter(([kind]) => kind === 'entry').length : elements.length;
   const state: KeyState = {
     type,

@@ -19,9 +19,9 @@ const NAMING_WORDS: Readonly<Record<string, number>> = { consumer: 3, pending: 3
 const archiver = new KeyArchiver();
 
 /** The records of a key in a backup. */
-function archive({ database, key }: KeyName, record: KeyRecord): readonly ArchivedKey[] {
+function archive({ database, key }: KeyName, record: KeyRecord, nowMs: number): readonly ArchivedKey[] {
   const records: ArchivedKey[] = [];
-  archiver.add(database, key, new SingleRecord(record.copy(), record.encoding, record.expiresAtMs));
+  archiver.add(database, key, new SingleRecord(record.copy(), record.encoding, record.expiresAtMs), nowMs);
   do {
     const piece = archiver.take();
     if (piece instanceof ErrorReply) throw new Error(piece.detail);
@@ -30,8 +30,10 @@ function archive({ database, key }: KeyName, record: KeyRecord): readonly Archiv
   return records;
 }
 
-export function elementsOf(name: KeyName, record: KeyRecord): readonly Element[] {
-  return archive(name, record).flatMap(({ part, value }) => (part ? unpackElements(part.type, value) : []));
+export function elementsOf(name: KeyName, record: KeyRecord, nowMs: number): readonly Element[] {
+  return archive(name, record, nowMs).flatMap(({ part, value }) =>
+    part ? unpackElements(part.type, value) : [],
+  );
 }
 
 /** In the order of the elements, with removed ones first. */

@@ -1,7 +1,9 @@
 /** Writes the plan that turns the later keys of a comparison into the earlier ones. `store/rewind/carry-out.ts` has its rules. */
+
 import type { BinaryString } from '../../base/resp/reply.js';
 import { formatNumber } from '../../base/text/count.js';
 import type { KeyName, RewindPlan } from '../../contracts/past/service.js';
+import { hasFieldTimes } from '../store/commands/hashes/field-times.js';
 import { Encoding, isCollection, isDue } from '../store/keyspace/key-record.js';
 import { LONG_VALUE_BYTES_MIN } from '../store/keyspace/record-memory.js';
 import { finish } from '../store/long-task.js';
@@ -83,11 +85,14 @@ export class Reversal {
   }
 
   private kindOf(finding: Finding): Step['kind'] {
-    const { after } = this.comparison;
+    const { after, before } = this.comparison;
     if (finding.kind === 'added') return StepKind.Delete;
     if (finding.kind === 'removed') return StepKind.Create;
     if (finding.kind === 'changed') return StepKind.Replace;
-    const expiresAtMs = recordOf(after, finding)?.expiresAtMs ?? Number.POSITIVE_INFINITY;
+    const records = [recordOf(before, finding), recordOf(after, finding)];
+    // The times of fields are part of the value.
+    if (records.some((record) => record !== null && hasFieldTimes(record))) return StepKind.Replace;
+    const expiresAtMs = records[1]?.expiresAtMs ?? Number.POSITIVE_INFINITY;
     return expiresAtMs > after.timeMs + LASTING_MS ? StepKind.Expire : StepKind.Replace;
   }
 

@@ -11,8 +11,12 @@ export function eventColour(event: RevisionEvent): Colour {
 }
 
 /** The command on one line; empty for an expiry. */
-export function causeText({ command, within }: Pick<Revision, 'command' | 'within'>): string {
-  if (command === null) return '';
+export function causeText({
+  command,
+  event,
+  within,
+}: Pick<Revision, 'command' | 'within'> & Partial<Revision>): string {
+  if (command === null) return event === 'changed' ? '(fields expired)' : '';
   return within === null ? callText(command) : `${callText(command)} (in a ${within})`;
 }
 

@@ -112,7 +112,16 @@ test.each(SEEDS)('the past is what the present was, for seed %i', async (seed) =
     const shiftMs = (cluster.commit?.timeMs ?? 0) - comparison.since.timeMs;
     const expected = [...states[revision]!].map(
       ([name, { expiresAtMs, lines }]) =>
-        [name, { lines, expiresAtMs: expiresAtMs && Math.min(expiresAtMs + shiftMs, 2 ** 63) }] as const,
+        [
+          name,
+          {
+            lines: lines.replace(
+              /(?<=^HPEXPIRE \S+ |^HSETEX \S+ PX )\d+/gm,
+              (atMs) => `${Number(atMs) + shiftMs}`,
+            ),
+            expiresAtMs: expiresAtMs && Math.min(expiresAtMs + shiftMs, 2 ** 63),
+          },
+        ] as const,
     );
     expect(present(history)).toEqual(new Map(expected));
     return undoRevision;

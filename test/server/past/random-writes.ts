@@ -27,6 +27,7 @@ export function randomRequests(random: Random, families: number, ttlsMs: readonl
     const [other, ttlMs] = [String(random.pick(DATABASES)), String(random.pick(ttlsMs))];
     const general = random.pick([
       ...Array.from({ length: 6 }, () => ['PEXPIRE', key, ttlMs]),
+      ...Array.from({ length: 6 }, () => ['HSETEX', `${HASH_TAG}e1`, 'PX', ttlMs, 'FIELDS', '1', other, '1']),
       ['MOVE', key, other],
       ['COPY', key, key, 'DB', other, 'REPLACE'],
       ['SWAPDB', String(database), other],

@@ -80,6 +80,27 @@ describe('one step', () => {
     ]);
   });
 
+  test.each([1, 600])('fields get the times to live that they had, beside %i others', async (count) => {
+    const timed = (key: string, ttlMs: number) =>
+      `HSET ${key} ${pairs(count, 'f')} + HPEXPIRE ${key} ${ttlMs} FIELDS 1 f0`;
+    const cluster = clusterOf(
+      `MULTI + ${timed('ended', 50)} + ${timed('aged', HOUR_MS)} + ${timed('both', HOUR_MS)} + EXPIRE both 9000 + EXEC`,
+    );
+    cluster.history.nowMs += 1000;
+    cluster.history.write('DEL nothing');
+    expect((await cluster.rewind(FIRST)).comparison).toMatchObject({ aged: 2 });
+    const ttls = ['ended', 'aged', 'both'].map((key) => [
+      read(cluster, `PTTL ${key}`),
+      read(cluster, `HPTTL ${key} FIELDS 1 f0`),
+    ]);
+    expect(ttls).toEqual([
+      [-1, [50]],
+      [-1, [HOUR_MS]],
+      [9_000_000, [HOUR_MS]],
+    ]);
+    expect(cluster.history.store.nextExpiryMs).toBe(cluster.history.nowMs + 50);
+  });
+
   test('nothing is written if the keys are as they were', async () => {
     const cluster = clusterOf('SET a 1', 'SET a 1');
     expect(await cluster.rewind(FIRST)).toMatchObject({ undoRevision: null, otherWrites: { count: 0 } });

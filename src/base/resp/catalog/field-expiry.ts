@@ -107,7 +107,6 @@ export const fieldExpiryCommands = inGroup({ group: 'hash', clusterVersion: NEWE
     since: '8.0.0',
     summary: 'Sets fields, and when they expire',
     effect: 'sets-members',
-    proof: 'counts-writes',
     optionsIn: (words) => optionsAround(words, 2).map((option) => (option === 'FNX' ? 'NX' : option)),
     event: (words, _key, _isDeleted, nowMs) => [
       'hset',

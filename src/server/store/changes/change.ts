@@ -1,7 +1,9 @@
 /** The committed changes of keys, as blocking commands and notifications see them on every engine that has them. */
+
 import type { ChangeType } from '../../../base/resp/changes.js';
 import type { BinaryString } from '../../../base/resp/reply.js';
 import type { SingleCommand } from '../command.js';
+import { SweptRecord } from '../commands/hashes/field-times.js';
 import type { ByteRange } from '../keyspace/key-bytes.js';
 import { isCollection, type KeyRecord } from '../keyspace/key-record.js';
 
@@ -89,6 +91,11 @@ export interface WatchedChange {
 export interface WatchedCommit {
   readonly revision: number;
   readonly changes: readonly WatchedChange[];
+}
+
+/** Whether a key or some of its fields have expired. On etcd, a sweep of fields looks like any write. */
+export function isExpiry(change: Change): boolean {
+  return change.kind === 'expire' || (change.kind === 'put' && change.record instanceof SweptRecord);
 }
 
 /** The value for a watcher. */

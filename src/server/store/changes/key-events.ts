@@ -3,12 +3,11 @@
 import { describedWrite } from '../../../base/resp/catalog/catalog.js';
 import type { BinaryString } from '../../../base/resp/reply.js';
 import { EVICTION_TIME } from '../../../contracts/faults/redis-rule.js';
-import { SweptRecord } from '../commands/hashes/field-times.js';
 import { isCollection } from '../keyspace/key-record.js';
 import { DATABASE_COUNT } from '../keyspace/keyspace.js';
 import { RecordWithEvent } from '../keyspace/single-record.js';
 import { RewindCommand } from '../rewind/names.js';
-import type { Change } from './change.js';
+import { type Change, isExpiry } from './change.js';
 
 /** The letter of its class in `notify-keyspace-events`, and its name. */
 type KeyEvent = readonly [eventClass: string, name: string];
@@ -51,7 +50,7 @@ function inAnnouncedOrder(changes: readonly Change[]): readonly Change[] {
 }
 
 function eventsOf(change: Write): readonly KeyEvent[] {
-  if (change.kind === 'put' && change.record instanceof SweptRecord) return [FIELDS_EXPIRED];
+  if (isExpiry(change)) return [FIELDS_EXPIRED];
   const words = change.cause?.arguments ?? [];
   const [name = ''] = words;
   if (name === 'PEXPIREAT' && words[2] === EVICTION_TIME) return EVICTED;

@@ -63,6 +63,8 @@ function toJson(state: KeyState | null, element: Element | null): unknown {
   const [first = '', ...rest] = element;
   if (state.type === 'list') return { index: Number(first), ...toJsonField('value', rest[0] ?? '') };
   if (state.type === 'zset') return elementToJson('zset', element.toReversed());
+  if (state.type === 'hash' && rest.length > 1)
+    return { ...elementToJson('hash', element), expiresAtMs: Number(rest[1]) };
   if (state.type !== 'stream') return elementToJson(state.type, element);
   const fields = STREAM_FIELDS[first]?.map((name, at) => toJsonField(name, rest[at] ?? '')) ?? [
     elementToJson('stream', rest),

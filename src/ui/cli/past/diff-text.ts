@@ -8,7 +8,7 @@ import { type FormatValue, toPrintable } from '../../../base/text/printable.js';
 import { formatTable } from '../../../base/text/table.js';
 import { grouped } from '../../../cluster/api/collection-pages.js';
 import type { Element } from '../../../contracts/archive/elements.js';
-import type { Comparison, KeyDifference, KeyState } from '../../../contracts/past/past.js';
+import type { Comparison, ElementDifference, KeyDifference, KeyState } from '../../../contracts/past/past.js';
 import { momentText } from '../../terminal/revision-text.js';
 import { changeOf } from './diff-json.js';
 import { LineMatcher } from './diff-lines.js';
@@ -84,7 +84,13 @@ export class DifferencePrinter {
     };
     const inner = elements.flatMap((element, at) => {
       const [former, later] = [formers[at + 1], laters[at + 1]];
-      return this.lines(changeOf(element), (later ?? former)?.name ?? '', shown(former), shown(later));
+      const note = fieldExpiryNote(difference, element);
+      const label =
+        ((later ?? former)?.name ?? '') + (note === null ? '' : ` ${this.paint('dim', `(${note})`)}`);
+      const hasSameValue = note !== null && element.before?.[1] === element.after?.[1];
+      return hasSameValue
+        ? this.lines('changed', label, null, null)
+        : this.lines(changeOf(element), label, shown(former), shown(later));
     });
     if (elementCount > elements.length)
       inner.push(`… and ${formatNumber(elementCount - elements.length)} more; --all shows them`);
@@ -108,7 +114,12 @@ export class DifferencePrinter {
         // The index of a list's element changes with its neighbours.
         const isList = state.type === 'list';
         const text = isList ? (value ?? '') : `${name}\n${value ?? ''}`;
-        return { name, value, text, words: isList ? element.slice(1) : element };
+        return {
+          name,
+          value,
+          text,
+          words: isList ? element.slice(1) : state.type === 'hash' ? element.slice(0, 2) : element,
+        };
       }),
     ];
   }
@@ -165,10 +176,20 @@ function expiryNotes(states: readonly KeyState[]): readonly string[] {
   if (former === (later ?? null)) return [];
   const ttls = states.map(({ ttlMs }) => (ttlMs === null ? 'none' : spanText(ttlMs)));
   if (former === null || later === null || later === undefined) return [`ttl ${ttls.join(' -> ')}`];
-  return [
-    `ttl ${ttls[1]}`,
-    `expires ${spanText(Math.abs(later - former))} ${later > former ? 'later' : 'sooner'}`,
-  ];
+  return [`ttl ${ttls[1]}`, `expires ${shiftText(later - former)}`];
+}
+
+/** Null unless the element is a field whose expiry time differs. */
+function fieldExpiryNote(key: KeyDifference, { after, before }: ElementDifference): string | null {
+  const [former, later] = [before?.[2], after?.[2]];
+  if ((after === null ? key.before : key.after)?.type !== 'hash' || former === later) return null;
+  if (later === undefined)
+    return after === null ? `was to expire at ${dateTime(Number(former))}` : 'no longer expires';
+  return `expires ${former === undefined ? `at ${dateTime(Number(later))}` : shiftText(Number(later) - Number(former))}`;
+}
+
+function shiftText(byMs: number): string {
+  return `${spanText(Math.abs(byMs))} ${byMs > 0 ? 'later' : 'sooner'}`;
 }
 
 function shapeText({ size, type }: KeyState): string {

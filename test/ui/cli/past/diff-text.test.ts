@@ -47,6 +47,26 @@ test('a changed document shows only the lines that differ, between their neighbo
   ]);
 });
 
+test('a field says how its expiry time has changed', () => {
+  const hash = state({ type: 'hash', size: 3 });
+  const elements = [
+    { before: ['a', '1', '1000'], after: ['a', '1', '6000'] },
+    { before: ['b', '1', '1000'], after: ['b', '2'] },
+    { before: ['c', '1', '1000'], after: ['c', '2', '1000'] },
+  ];
+  const one = difference({ before: hash, after: hash, elements });
+  expect(text(one).split('\n').slice(1, -1)).toEqual([
+    '    ~ a (expires 5 s later)',
+    '    ~ b (no longer expires)  1 -> 2',
+    '    ~ c  1 -> 2',
+  ]);
+  expect(differenceToJson(one)).toHaveProperty('elements.0.after', {
+    field: 'a',
+    value: '1',
+    expiresAtMs: 6000,
+  });
+});
+
 const changed = (before: string, after: string): Partial<KeyDifference> => ({
   before: state({ value: before }),
   after: state({ value: after }),

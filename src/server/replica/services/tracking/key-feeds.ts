@@ -5,9 +5,11 @@
  * A feed must therefore come from where those reads are answered: this node's replica, the leader of the shard, or the same
  * member of etcd.
  */
+
 import { type BinaryString, ErrorReply, type Reply } from '../../../../base/resp/reply.js';
 import { shardOfKey } from '../../../../contracts/shards/slots.js';
 import type { Change, Commit } from '../../../store/changes/change.js';
+import { isExpiry } from '../../../store/changes/change.js';
 import { DATABASE_COUNT } from '../../../store/keyspace/keyspace.js';
 import { CATCH_UP_READ, type Engine, type Shard } from '../../contract/engine.js';
 import type { Host } from '../../contract/host.js';
@@ -139,7 +141,7 @@ export class KeyFeeds {
   private report(change: Change): void {
     if (change.kind === 'note') for (const key of change.overwritten ?? []) this.news.changed(key, false);
     else if (change.database >= DATABASE_COUNT) return;
-    else if ('key' in change) this.news.changed(change.key, change.kind !== 'expire');
+    else if ('key' in change) this.news.changed(change.key, !isExpiry(change));
     else this.news.flushed();
   }
 
