@@ -19,6 +19,7 @@
 
 import { readList } from '../../base/bytes/composite-fields.js';
 import { PayloadReader } from '../../base/bytes/payload-reader.js';
+import { formatDouble } from '../../base/resp/double.js';
 import type { BinaryString } from '../../base/resp/reply.js';
 
 /** As TYPE answers them. The positions are stored: never reorder. */
@@ -66,4 +67,13 @@ function countText(count: number): BinaryString {
   return count < 128
     ? String.fromCharCode(count)
     : String.fromCharCode(128 + (count % 128)) + countText(count >>> 7);
+}
+
+/** An archive spells a score with 17 digits. People get the digits of a reply. */
+export function withShortScores(type: CollectionType, elements: readonly Element[]): readonly Element[] {
+  if (type !== 'zset') return elements;
+  return elements.map(([score = '', member = '']) => [
+    score.endsWith('inf') ? score : formatDouble(Number(score)),
+    member,
+  ]);
 }

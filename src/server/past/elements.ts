@@ -5,6 +5,7 @@ import {
   type Element,
   packElement,
   unpackElements,
+  withShortScores,
 } from '../../contracts/archive/elements.js';
 import { type ArchivedKey, readRecords } from '../../contracts/archive/record.js';
 import type { ElementDifference } from '../../contracts/past/past.js';
@@ -32,7 +33,7 @@ function archive({ database, key }: KeyName, record: KeyRecord, nowMs: number): 
 
 export function elementsOf(name: KeyName, record: KeyRecord, nowMs: number): readonly Element[] {
   return archive(name, record, nowMs).flatMap(({ part, value }) =>
-    part ? unpackElements(part.type, value) : [],
+    part ? withShortScores(part.type, unpackElements(part.type, value)) : [],
   );
 }
 

@@ -73,7 +73,9 @@ export async function fillSample(send: Send): Promise<void> {
 /** Equal on two servers if the sample has arrived. */
 export async function viewSample(send: Send): Promise<readonly unknown[]> {
   const ask = async (line: string): Promise<Reply[]> => flatReply(await send(line.split(' '))) as Reply[];
-  const views = await Promise.all(VIEWS.map(ask));
+  const views = await Promise.all(
+    VIEWS.map(async (line) => withScoreValues(line.split(' '), await ask(line))),
+  );
   const [[id, consumer, , deliveries] = []] = (await ask(
     'XPENDING stream workers IDLE 3600000 - + 9',
   )) as Reply[][];
@@ -84,4 +86,13 @@ export async function viewSample(send: Send): Promise<readonly unknown[]> {
     [id, consumer, deliveries],
     ...states.map((state) => state.slice(state.indexOf('last-generated-id'))),
   ];
+}
+
+/** Redis 7.0 spells the same score with more digits. */
+export function withScoreValues<Item>(
+  command: readonly string[],
+  reply: readonly Item[],
+): readonly (Item | number)[] {
+  if (command.at(-1) !== 'WITHSCORES') return reply;
+  return reply.map((item, at) => (at % 2 === 0 ? item : Number(String(item).replace('inf', 'Infinity'))));
 }

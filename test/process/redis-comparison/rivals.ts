@@ -5,13 +5,15 @@ import { freePort } from '../../cluster/local/free-ports.js';
 import { differencesBetween, type ServerAddress, startRedis } from './comparison.js';
 import { play, playAtOnce } from './conversation.js';
 import { type IntendedDifference, intendedDifference } from './meant-differences.js';
-import type { Script } from './script.js';
+import { parseLine, type Script } from './script.js';
 
 const PROGRAMS = [process.env.CONCLAVE_CURRENT_REDIS ?? '', process.env.CONCLAVE_VALKEY ?? ''];
 export const hasRivals = !PROGRAMS.includes('');
 export const NEEDS_RIVALS = 'needs CONCLAVE_CURRENT_REDIS and CONCLAVE_VALKEY';
 /** A comparison that leaves out more of a script shows too little. */
 const DISPUTED_SHARE_MAX = 0.1;
+/** In a short script, so many more lines may be disputed by chance. */
+const DISPUTED_BY_CHANCE = 10;
 
 interface Comparison {
   readonly protocol: 2 | 3;
@@ -97,10 +99,13 @@ export class Rivals {
       const dropped = played.disputed.filter((at) => at <= write);
       leftOut.push(...dropped.map((at) => lines[at]!.source.slice(0, 100)));
       expect(leftOut.length, `the rivals disagree on:\n${leftOut.join('\n')}\n`).toBeLessThan(
-        whole.lines.length * DISPUTED_SHARE_MAX,
+        whole.lines.length * DISPUTED_SHARE_MAX + DISPUTED_BY_CHANCE,
       );
       played = await this.play(
-        { ...whole, lines: lines.filter((_, at) => !dropped.includes(at)) },
+        {
+          ...whole,
+          lines: lines.flatMap((line, at) => (dropped.includes(at) ? substitutesFor(line.source) : [line])),
+        },
         comparison,
       );
     }
@@ -124,4 +129,9 @@ export class Rivals {
 
 function isRead(line: string): boolean {
   return describedCommand(line.split(' ', 1)[0]!)?.kind === 'read';
+}
+
+/** A transaction that is left out must still end its WATCH. */
+function substitutesFor(line: string): Script['lines'] {
+  return line.startsWith('MULTI ') ? [parseLine('UNWATCH')] : [];
 }

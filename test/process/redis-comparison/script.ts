@@ -58,7 +58,7 @@ function parseScripts(text: string): readonly Script[] {
   return scripts;
 }
 
-function parseLine(source: string): ScriptLine {
+export function parseLine(source: string): ScriptLine {
   const { connection = '1', silent, raw, replies = '1', text = '' } = LINE.exec(source)!.groups!;
   const binary = Buffer.from(text, 'utf8').toString('latin1');
   const words = splitArguments(raw === undefined ? binary : `"${binary}"`);

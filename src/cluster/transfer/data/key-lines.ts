@@ -3,7 +3,7 @@
 import type { BinaryString } from '../../../base/resp/reply.js';
 import { toText } from '../../../base/text/binary-text.js';
 import { quote, quoteBytes } from '../../../base/text/printable.js';
-import type { Element } from '../../../contracts/archive/elements.js';
+import { type Element, withShortScores } from '../../../contracts/archive/elements.js';
 import type { ArchivedKey } from '../../../contracts/archive/record.js';
 import { looksLikeHead } from '../../../contracts/etcd/value-marks.js';
 import { contentCommands } from '../backup/collection-commands.js';
@@ -36,7 +36,14 @@ export function keyLines(
     at === null ? elements : elements.toSorted((one, other) => compareBytes(one[at] ?? '', other[at] ?? ''));
   const commandBytes = elements.length > SINGLE_ELEMENTS_MAX ? COMMAND_BYTES : 0;
   return [
-    ...contentCommands(key, { type: part.type, isFirst: true }, sorted, commandBytes, true, 'HPEXPIRE'),
+    ...contentCommands(
+      key,
+      { type: part.type, isFirst: true },
+      withShortScores(part.type, sorted),
+      commandBytes,
+      true,
+      'HPEXPIRE',
+    ),
     ...(ttlMs === null ? [] : [['PEXPIRE', key, String(ttlMs)]]),
   ].map(lineOf);
 }

@@ -1,7 +1,9 @@
 /** Random keys of all types in several databases, and what a client sees of them. */
+
 import type { Random } from '../../../../src/base/random/random.js';
 import { toBinary } from '../../../../src/base/text/binary-text.js';
 import type { Send } from '../sample-keys.js';
+import { withScoreValues } from '../sample-keys.js';
 
 const AWKWARD = [
   ' ',
@@ -62,7 +64,11 @@ export async function viewKeys(send: Send, keys: readonly RandomKey[]): Promise<
   const views = await Promise.all(
     keys.map(async ({ key, read, select }) => {
       const [, content, ttlMs] = await Promise.all([select, read, ['PTTL', key]].map(send));
-      return [key, inOrder(read[0], content as string[]), Math.round(Number(ttlMs) / HOUR_MS)];
+      return [
+        key,
+        withScoreValues(read, inOrder(read[0], content as string[])),
+        Math.round(Number(ttlMs) / HOUR_MS),
+      ];
     }),
   );
   await send(['SELECT', '0']);
