@@ -20,5 +20,5 @@ it('a score has 17 digits in an archive, and the shortest in an export and a dif
   const elements = unpackElements('zset', archived!.value);
   expect(elements).toEqual([['19.989999999999998', 'tea']]);
   expect(keyLines(archived!, elements, null)).toContain('ZADD z 19.99 tea\n');
-  expect(elementsOf({ database: 0, key: 'z' }, record)).toEqual([['19.99', 'tea']]);
+  expect(elementsOf({ database: 0, key: 'z' }, record, 0)).toEqual([['19.99', 'tea']]);
 });

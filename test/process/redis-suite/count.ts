@@ -14,7 +14,7 @@ const OUTCOMES = {
   needsInternals: "left out: they need `DEBUG`, `SAVE`, Redis's replication or `CONFIG SET maxmemory`",
   notExternal: 'left out: the suite skips them on a server that it has not started, or with one database',
   slow: 'left out: they are slow, or need gigabytes of memory',
-  unitOfMissingFeature: 'whole units left out: features that conclave lacks, such as `DUMP`, `GEO*` and ACLs',
+  unitOfMissingFeature: 'whole units left out: features that conclave lacks, such as `DUMP` and ACLs',
   unitOfInternals: "whole units left out: Redis's files, replication, cluster bus, memory and process",
   unitNotTried: 'whole units left out, although conclave has commands of theirs, such as `AUTH` and `INFO`',
 } as const;
