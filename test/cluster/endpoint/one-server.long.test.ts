@@ -63,7 +63,11 @@ class Clients {
       expect(lines.filter((line) => line.includes('flags=b'))).toHaveLength(waiting);
       return lines.map((line) => line.match(/(?<= )(name|flags|sub|psub)=\S*/g)?.join(' ')).sort();
     });
-    const counts = await asker.ask(`PUBLISH news ${mark}`, 'PUBSUB NUMSUB news', 'PUBSUB NUMPAT');
+    const counts = await asker.ask(`PUBLISH news ${mark}`, 'PUBSUB NUMSUB news', 'PUBSUB NUMPAT', [
+      'EVAL',
+      "return {redis.call('PUBLISH', 'news', 'scripted'), redis.call('PUBSUB', 'NUMPAT')}",
+      '0',
+    ]);
     const channels = ((await asker.call('PUBSUB CHANNELS')) as string[]).sort();
     const info = String(await asker.call('INFO clients')).match(/^(connected|blocked)_clients:\d+/gm);
     for (const { client } of this.withRole('subscriber', 'pattern', 'monitor'))

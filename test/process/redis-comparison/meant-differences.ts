@@ -123,13 +123,11 @@ export const INTENDED_DIFFERENCES: readonly IntendedDifference[] = [
     without: comparableCommands,
   },
   {
-    line: /^CONFIG GET (maxmemory\*y|latency-\*)$/,
-    why: 'only settings that apply to conclave are shown',
-    without: (answer) =>
-      answer.charAt(0) +
-      settingsIn(answer)
-        .filter((each) => !/^(maxmemory-eviction-tenacity|latency-tracking-info-percentiles)=/.test(each))
-        .join(),
+    line: /^(WAIT 0|CLIENT PAUSE) 9223372036854775807|^EXEC$/,
+    title: /WAIT|PAUSE/,
+    why: 'a timeout may have any length, as in earlier releases',
+    redis: /-ERR timeout is out of range/,
+    conclave: /^(\+OK|:\d|\*2\r\n:\d\r\n:\d)\r\n$/,
   },
   {
     line: /^CONFIG GET maxmemory maxmemory(-policy)?$/,
@@ -165,9 +163,11 @@ export const INTENDED_DIFFERENCES: readonly IntendedDifference[] = [
     conclave: /conclave trace/,
   },
   {
-    line: /^INFO keyspace/i,
+    line: /^(INFO keyspace|EXEC$)/i,
+    redis: /# Keyspace/,
     why: 'conclave computes the average time to live on request, Redis only periodically, and the rivals disagree on what follows',
-    without: (answer) => answer.replace(/avg_ttl=.*/g, 'avg_ttl=').replace(/^([$=])\d+/, '$1'),
+    without: (answer) =>
+      answer.replace(/avg_ttl=.*/g, 'avg_ttl=').replace(/^([$=])\d+(?=\r\n.*# Keyspace)/m, '$1'),
   },
   {
     line: /^PEXPIRETIME k$/,

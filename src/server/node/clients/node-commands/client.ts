@@ -62,13 +62,19 @@ const VISIBLE_ASCII = /^[!-~]*$/;
  * Null, or the error: the one of Redis for characters other than visible ASCII, or one for a name that is too
  * long.
  */
-export function setName(client: Client, name: BinaryString): ErrorReply | null {
+export function checkName(name: BinaryString): ErrorReply | null {
   if (name.length > NAME_BYTES_MAX) {
     return new ErrorReply(`ERR a client name may have at most ${NAME_BYTES_MAX} bytes`);
   }
   if (!VISIBLE_ASCII.test(name)) {
     return new ErrorReply('ERR Client names cannot contain spaces, newlines or special characters.');
   }
+  return null;
+}
+
+export function setName(client: Client, name: BinaryString): ErrorReply | null {
+  const refusal = checkName(name);
+  if (refusal !== null) return refusal;
   if (name === TOOL_NAME) client.isTool = true;
   else if (name === PROBE_NAME) client.markAsProbe();
   else client.name = name;

@@ -12,7 +12,7 @@ import { reportedVersion } from '../context/reported-version.js';
 import type { Client } from '../context/server-context.js';
 import { isMaster, modeOf } from '../endpoint/identity.js';
 import { checkPassword } from './auth.js';
-import { setName } from './client.js';
+import { checkName, setName } from './client.js';
 
 const UNSUPPORTED = new ErrorReply('NOPROTO unsupported protocol version');
 const NEEDS_AUTHENTICATION = new ErrorReply(
@@ -31,26 +31,32 @@ export const hello: NodeBehaviour = {
     if (version !== '2' && version !== '3') return UNSUPPORTED;
     const refusal = takeOptions(client, commandArguments.slice(2));
     if (refusal !== null) return refusal;
-    if (!client.authenticated) return NEEDS_AUTHENTICATION;
     client.protocol = version === '3' ? 3 : 2;
     return describe(client);
   }),
 };
 
+/** No option takes effect unless all are valid, and the client is authenticated. */
 function takeOptions(client: Client, options: readonly BinaryString[]): ErrorReply | null {
+  let login: readonly [user: BinaryString, password: BinaryString] | null = null;
+  const names: BinaryString[] = [];
   for (let at = 0; at < options.length; ) {
     const option = upperCase(options[at] ?? '');
     const [first, second] = options.slice(at + 1, at + 3);
     if (option === 'AUTH' && first !== undefined && second !== undefined) {
-      const refusal = checkPassword(client, first, second);
-      if (refusal !== null) return refusal;
+      login = [first, second];
       at += 3;
     } else if (option === 'SETNAME' && first !== undefined) {
-      const refusal = setName(client, first);
+      const refusal = checkName(first);
       if (refusal !== null) return refusal;
+      names.push(first);
       at += 2;
     } else return new ErrorReply(`ERR Syntax error in HELLO option '${upToZero(options[at] ?? '')}'`);
   }
+  const refusal = login && checkPassword(client, ...login);
+  if (refusal !== null) return refusal;
+  if (!client.authenticated) return NEEDS_AUTHENTICATION;
+  for (const name of names) setName(client, name);
   return null;
 }
 

@@ -14,8 +14,10 @@ export function changesSubscriptions(name: BinaryString): boolean {
 }
 
 export class SubscribingTransaction {
-  /** Replies, confirmations and the transaction's messages to its own client, in order. */
+  /** Replies and confirmations, in order. */
   private readonly output: Reply[] = [];
+  /** What the transaction has published to its own client follows all its replies. */
+  private readonly ownMessages: Reply[] = [];
   private readonly held = new Set<Delivery>();
 
   constructor(private readonly client: Client) {}
@@ -55,12 +57,12 @@ export class SubscribingTransaction {
       )
         continue;
       this.held.delete(delivery);
-      this.output.push(...this.client.server.subscriptions.messagesFor(this.client, delivery));
+      this.ownMessages.push(...this.client.server.subscriptions.messagesFor(this.client, delivery));
       return;
     }
   }
 
-  /** As in Redis 7.0, the array has one place for each command. If they have sent more than that, the rest follows it. */
+  /** As in Redis, the array has one place for each command. If they have sent more than that, the rest follows it. */
   private end(reply: Reply, answer: Answer): void {
     const { client, held, output } = this;
     const { subscriptions } = client.server;
@@ -69,7 +71,7 @@ export class SubscribingTransaction {
     const count = Array.isArray(reply) ? reply.length : 0;
     answer(Array.isArray(reply) ? output.slice(0, count) : reply);
     const rest = isSilent ? output.filter((each) => each instanceof PushReply) : output.slice(count);
-    for (const each of rest) client.push(each);
+    for (const each of [...rest, ...this.ownMessages]) client.push(each);
     for (const delivery of held)
       for (const message of subscriptions.messagesFor(client, delivery)) client.push(message);
   }
