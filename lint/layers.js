@@ -263,6 +263,7 @@ export const FOUNDATIONS = {
     'endpoint',
     'sentinel',
     'descriptions',
+    'settings',
     'node-commands',
     'catalog',
     'requests',
