@@ -30,7 +30,7 @@ async function compare(text: string, values: readonly string[] = []): Promise<[u
     clients.map((client) => client.callBuffer('EVAL', text, 0, ...bytes).then(plain, plain)),
   );
   const actual = plain(evaluate(interpreter, text, values));
-  return [actual, expected.find((reply) => isDeepStrictEqual(reply, actual)) ?? { oneOf: expected }];
+  return [actual, expected.some((reply) => isDeepStrictEqual(reply, actual)) ? actual : { oneOf: expected }];
 }
 
 async function holdsFor(text: string, inputs: fc.Arbitrary<string[]>): Promise<void> {

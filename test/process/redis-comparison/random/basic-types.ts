@@ -51,8 +51,8 @@ export const LISTS: Family = {
     '! DEL new ; RPUSH new <element> [ <page> <page> ] ; OBJECT ENCODING new',
   ],
   dumps: ['LRANGE <key> 0 -1'],
-  // The rivals refuse this count, which earlier releases accept.
-  leftOut: /^LREM \S+ -9223372036854775808 /,
+  // The rivals refuse this count, which earlier releases accept. As an index, it overflows in them.
+  leftOut: /^L(REM|SET|INDEX) \S+ -9223372036854775808 /,
 };
 
 export const HASHES: Family = {

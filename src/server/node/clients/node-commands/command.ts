@@ -95,7 +95,7 @@ function getKeys(
 ): Reply {
   const command = catalog.find(words[0] ?? '');
   const called = command === undefined ? undefined : calledIn(command, words);
-  if (command === undefined || called?.subcommands !== null)
+  if (command === undefined || called === undefined || (called.subcommands !== null && words.length > 1))
     return new ErrorReply('ERR Invalid command specified');
   const specifications = called.keys.filter(({ use }) => use !== 'not_key');
   if (specifications.length === 0) return new ErrorReply('ERR The command has no key arguments');
