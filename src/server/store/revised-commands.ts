@@ -19,19 +19,8 @@ import { RewordedError } from './errors.js';
 
 const TRUE_SIZES_VERSION = 5;
 const COUNTING_TRUE_SIZES: ReadonlySet<string> = new Set([
-  ...[
-    'MGET',
-    'SORT',
-    'SORT_RO',
-    'HGETALL',
-    'HGETDEL',
-    'HGETEX',
-    'HKEYS',
-    'HMGET',
-    'HRANDFIELD',
-    'HSCAN',
-    'HVALS',
-  ],
+  ...['MGET', 'SORT', 'SORT_RO'],
+  ...['HGETALL', 'HGETDEL', 'HGETEX', 'HKEYS', 'HMGET', 'HRANDFIELD', 'HSCAN', 'HVALS'],
   ...['BLMPOP', 'LMPOP', 'LPOP', 'LPOS', 'LRANGE', 'RPOP'],
   ...['SDIFF', 'SINTER', 'SMEMBERS', 'SPOP', 'SRANDMEMBER', 'SSCAN', 'SUNION'],
   ...['BZMPOP', 'ZDIFF', 'ZINTER', 'ZMPOP', 'ZPOPMAX', 'ZPOPMIN', 'ZRANDMEMBER', 'ZSCAN', 'ZUNION'],

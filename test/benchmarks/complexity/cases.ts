@@ -24,6 +24,10 @@ const CONSTANT = `
   HSET hash new v | HSETNX hash new v | HMSET hash m% v | HDEL hash m% | HGET hash m% | HMGET hash m%
   HEXISTS hash m% | HSTRLEN hash m% | HLEN hash | HINCRBY hash m% 1 | HINCRBYFLOAT hash m% 0.5
   HRANDFIELD hash | HRANDFIELD hash 5 | HRANDFIELD hash -5 | HSCAN hash 0
+  HEXPIRE hash 9 FIELDS 1 m% | HPEXPIRE hash 9 FIELDS 1 m% | HEXPIREAT hash 4000000000 FIELDS 1 m%
+  HPEXPIREAT hash 4000000000000 FIELDS 1 m% | HEXPIRE hash 9 FIELDS 1 m%; HPERSIST hash FIELDS 1 m%
+  HTTL hash FIELDS 1 m% | HPTTL hash FIELDS 1 m% | HEXPIRETIME hash FIELDS 1 m% | HPEXPIRETIME hash FIELDS 1 m%
+  HSETEX hash EX 9 FIELDS 1 new v | HGETEX hash EX 9 FIELDS 1 m% | HGETDEL hash FIELDS 1 m%
   LPUSH list v | LPUSHX list v | RPUSH list v | RPUSHX list v | LPOP list | RPOP list 5 | LLEN list
   BLPOP list 0 | BRPOP list 0 | LMPOP 1 list LEFT | BLMPOP 0 1 list LEFT | LMOVE list list LEFT RIGHT
   BLMOVE list new LEFT RIGHT 0 | RPOPLPUSH list new | BRPOPLPUSH list list 0 | LINDEX list -1 | LSET list 0 v

@@ -52,7 +52,7 @@ async function answers(port: number, requests: readonly string[], protocol: 2 | 
   const replies = await play({ title: '', lines }, { host, port }, protocol);
   return replies.map((reply, at) =>
     `${requests[at]}: ${reply}`.replaceAll(
-      /(?<=\nid\r\n:)\d+|(?<=master_replid:)\w{40}|(?<=\n7\.0\.)\d+/g,
+      /(?<=\nid\r\n:)\d+|(?<=master_replid:)\w{40}|(?<=\nversion\r\n)\$\d+\r\n[\d.]+/g,
       '#',
     ),
   );

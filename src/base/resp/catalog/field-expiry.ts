@@ -4,7 +4,6 @@ import { inGroup, NEWER_REDIS_VERSION } from './description.js';
 import { keyAt } from './key-specification.js';
 import type { Words } from './traits.js';
 
-const FIELDS = 'FIELDS numfields field …';
 const TIMES = 'EX seconds|PX milliseconds|EXAT unix-time-seconds|PXAT unix-time-milliseconds';
 const TIME_OPTION = /^[EP]X(?:AT)?$/;
 
@@ -21,7 +20,7 @@ const READS_TIME = {
   arity: -5,
   flags: ['fast'],
   keys: [keyAt(1, 'RO access')],
-  syntax: `key ${FIELDS}`,
+  syntax: 'key FIELDS numfields field …',
   since: '7.4.0',
 } as const;
 
@@ -29,14 +28,14 @@ export const fieldExpiryCommands = inGroup({ group: 'hash', clusterVersion: NEWE
   {
     name: 'HEXPIRE',
     ...SETS_TIME,
-    syntax: `key seconds [NX|XX|GT|LT] ${FIELDS}`,
+    syntax: 'key seconds [NX|XX|GT|LT] FIELDS numfields field …',
     summary: 'Lets fields expire after some seconds',
     event: eventsLike('EX'),
   },
   {
     name: 'HEXPIREAT',
     ...SETS_TIME,
-    syntax: `key unix-time-seconds [NX|XX|GT|LT] ${FIELDS}`,
+    syntax: 'key unix-time-seconds [NX|XX|GT|LT] FIELDS numfields field …',
     summary: 'Lets fields expire at a Unix time',
     event: eventsLike('EXAT'),
   },
@@ -47,7 +46,7 @@ export const fieldExpiryCommands = inGroup({ group: 'hash', clusterVersion: NEWE
     arity: -5,
     flags: ['fast'],
     keys: [keyAt(1, 'RW access delete')],
-    syntax: `key ${FIELDS}`,
+    syntax: 'key FIELDS numfields field …',
     since: '8.0.0',
     summary: 'Reads fields and removes them',
     effect: 'takes',
@@ -59,7 +58,7 @@ export const fieldExpiryCommands = inGroup({ group: 'hash', clusterVersion: NEWE
     arity: -5,
     flags: ['fast'],
     keys: [keyAt(1, 'RW access update')],
-    syntax: `key [${TIMES}|PERSIST] ${FIELDS}`,
+    syntax: `key [${TIMES}|PERSIST] FIELDS numfields field …`,
     since: '8.0.0',
     summary: 'Reads fields and changes when they expire',
     effect: 'expires',
@@ -69,20 +68,20 @@ export const fieldExpiryCommands = inGroup({ group: 'hash', clusterVersion: NEWE
     name: 'HPERSIST',
     ...SETS_TIME,
     arity: -5,
-    syntax: `key ${FIELDS}`,
+    syntax: 'key FIELDS numfields field …',
     summary: 'Removes the expiry time of fields',
   },
   {
     name: 'HPEXPIRE',
     ...SETS_TIME,
-    syntax: `key milliseconds [NX|XX|GT|LT] ${FIELDS}`,
+    syntax: 'key milliseconds [NX|XX|GT|LT] FIELDS numfields field …',
     summary: 'Lets fields expire after some milliseconds',
     event: eventsLike('PX'),
   },
   {
     name: 'HPEXPIREAT',
     ...SETS_TIME,
-    syntax: `key unix-time-milliseconds [NX|XX|GT|LT] ${FIELDS}`,
+    syntax: 'key unix-time-milliseconds [NX|XX|GT|LT] FIELDS numfields field …',
     summary: 'Lets fields expire at a Unix time in milliseconds',
     event: eventsLike('PXAT'),
   },

@@ -5,7 +5,7 @@ import { type KeySpecification, keyAfter, keyAt } from './key-specification.js';
 import type { Words, WriteTraits } from './traits.js';
 
 const UNIT = 'M|KM|FT|MI';
-const ORDER = '[ASC|DESC] [COUNT count [ANY]]';
+const ORDER = '[ASC|DESC] [COUNT count] [ANY]';
 const DETAILS = '[WITHCOORD] [WITHDIST] [WITHHASH]';
 const RADIUS = `radius ${UNIT} ${ORDER} ${DETAILS}`;
 const STORE = '[STORE destination|STOREDIST destination]';

@@ -84,7 +84,9 @@ function runAndCheck(machine: Machine, words: string[], before: State, isRepeat:
   const holds: Record<WriteEffect, boolean> = {
     adds: hasChanged,
     pushes: isEmpty(reply) || words.includes('MINID') || words.includes('MAXLEN') || after.size > before.size,
-    takes: isEmpty(reply) || after.size < before.size,
+    takes:
+      isEmpty(Array.isArray(reply) ? reply.filter((item) => item !== null) : reply) ||
+      after.size < before.size,
     reserves: after.size === before.size,
     combines: new Set(written).size <= 1 && growth !== undefined,
     claims: !isRepeat || isEmpty(reply),

@@ -9,7 +9,7 @@ it('uses version 2 until HELLO selects 3, and back', async () => {
   client.received = '';
   expect(await client.call('HELLO 3')).toEqual({
     server: 'redis',
-    version: expect.stringMatching(/^7\.0\./),
+    version: expect.stringMatching(/^7\.4\./),
     proto: 3,
     id: expect.any(Number),
     mode: 'cluster',

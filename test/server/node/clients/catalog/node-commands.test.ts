@@ -208,7 +208,7 @@ describe('INFO', () => {
     const text = String(await one.call('INFO'));
     for (const line of [
       '# Server',
-      'redis_version:7.0',
+      'redis_version:7.4',
       'role:master',
       'loading:0',
       'cluster_enabled:1',
