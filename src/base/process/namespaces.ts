@@ -11,12 +11,12 @@ export function namespaceOf(pid: number | 'self', kind: 'pid' | 'net'): number |
   }
 }
 
-let known: { readonly namespace: number | undefined } | undefined;
+let known: number | undefined;
 
 /** A process never leaves its namespace of pids. */
 export function ownPidNamespace(): number | undefined {
-  known ??= { namespace: namespaceOf('self', 'pid') };
-  return known.namespace;
+  known ??= namespaceOf('self', 'pid');
+  return known;
 }
 
 /** Whether pids of that namespace mean nothing here. What names no namespace, as in the files of earlier releases, counts as local. */
