@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 import { findProgram } from '../cluster.js';
 import { editUnits } from './edit-units.js';
-import { DENIED, DENIED_ON_ETCD, SLOW } from './skip-lists.js';
+import { DENIED, DENIED_ON_ETCD, DENIED_SLOW, SLOW } from './skip-lists.js';
 import type { Unit } from './units.js';
 
 export const SOURCE = process.env.CONCLAVE_REDIS_SOURCE ?? '';
@@ -72,5 +72,5 @@ function suiteArguments({ isBasic, name }: Unit, { clientPort, ownPort }: Target
 }
 
 function skippedTests({ isEtcd }: Target): string[] {
-  return [...DENIED, ...(isEtcd ? DENIED_ON_ETCD : []), ...(INCLUDES_SLOW ? [] : SLOW)];
+  return [...DENIED, ...(isEtcd ? DENIED_ON_ETCD : []), ...(INCLUDES_SLOW ? DENIED_SLOW : SLOW)];
 }

@@ -10,6 +10,7 @@ export const DENIED = readdirSync(new URL('denied', import.meta.url)).flatMap((n
   entriesOf(`denied/${name}`),
 );
 export const DENIED_ON_ETCD = entriesOf('denied-on-etcd.txt');
+export const DENIED_SLOW = entriesOf('denied-slow.txt');
 export const SLOW = entriesOf('slow.txt');
 
 export function matches(entry: string, test: string): boolean {
