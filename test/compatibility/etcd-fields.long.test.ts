@@ -21,6 +21,18 @@ test.skipIf(!hasEtcd || !hasHistory)(
     });
     expect(await ask('INFO server')).toMatchObject({ text: expect.stringContaining('redis_version:7.0.15') });
     expect(await ask('HEXPIRE small 900 FIELDS 1 a')).toMatch(/^NOTSUPPORTED/);
+    await conclave.output('attach', '--etcd', etcd.url, '--prefix', 'new/', '-c', 'new');
+    await conclave.output('exec', '-c', 'new', 'HSETEX', 'small', 'EX', '900', 'FIELDS', '1', 'b', '1');
+    for (const command of ['backup', 'export']) {
+      const file = join(conclave.home.folder, command);
+      await conclave.output(command, file, '-c', 'new');
+      for (const line of [
+        ['import', file],
+        ['reset', '--yes', '--data', file],
+      ])
+        expect(await conclave.failure(...line)).toMatchObject({ code: 'UPGRADE_NEEDED' });
+    }
+    expect(await ask('HKEYS small')).toEqual(['a']);
     expect(await conclave.json('upgrade', '--yes')).toMatchObject({ expiringFields: true });
 
     for (const [key, size] of [

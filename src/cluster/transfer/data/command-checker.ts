@@ -27,7 +27,7 @@ import { SAVE_AGAIN } from '../backup/bare-heads.js';
 import { stateCommands } from '../backup/collection-commands.js';
 import { BadLines, EXCERPT_BYTES, excerptOf, Flaw } from './bad-lines.js';
 import { CollectionGrowth } from './collection-growth.js';
-import { type DataTarget, refusalOfCommand, refusalOfTransaction } from './engine-limits.js';
+import { type DataTarget, needsUpgrade, refusalOfCommand, refusalOfTransaction } from './engine-limits.js';
 import { lineOf } from './key-lines.js';
 import type { FileCommand } from './read-commands.js';
 
@@ -108,6 +108,8 @@ export class CommandChecker {
   ignored = 0;
   /** Bad lines, and the rest of their transactions. */
   skipped = 0;
+  /** The first command that needs an upgraded cluster. */
+  newerCommand: string | null = null;
   private transaction: Transaction | null = null;
   private passed: FileCommand[] = [];
 
@@ -217,6 +219,7 @@ export class CommandChecker {
         );
       if (command.flags.includes('blocking') && blockingMsOf(words) > 0)
         this.fail(`${command.name} would wait for other clients`, 'Use a command that does not block.');
+      if (needsUpgrade(this.target, command)) this.newerCommand ??= command.name;
       return refusalOfCommand(this.target, command, words);
     } catch (error) {
       if (error instanceof Flaw) return error;

@@ -2,12 +2,15 @@
 
 import { basename, dirname, resolve } from 'node:path';
 import { UserError, usageError } from '../../../base/errors/user-error.js';
+import { FORMER_REDIS_VERSION } from '../../../base/resp/redis-version.js';
+import { replyText } from '../../../base/resp/reply-text.js';
 import { formatNumber } from '../../../base/text/count.js';
 import { sizeText } from '../../../base/text/figures.js';
 import { shellWord } from '../../../base/text/shell-word.js';
 import { BEGINNING_BYTES, isBeginning } from '../../../contracts/archive/format.js';
 import { OPERATIONS_ADVISED, OPERATIONS_MAX } from '../../../contracts/etcd/messages.js';
 import type { Backend } from '../../api/backend.js';
+import { clusterOption } from '../../api/clusters.js';
 import { deleteAllKeys } from '../../api/key-deletion.js';
 import type { Keys } from '../../api/keys.js';
 import { ArchiveFile } from '../backup/archive-file.js';
@@ -92,13 +95,24 @@ export async function dataTargetOf(
   { signal, timeoutMs }: DataOptions,
 ): Promise<DataTarget> {
   const { engine, sharding, traits } = backend;
-  if (traits.hasOwnData) return backend;
+  const requireUpgraded = (need: string): Promise<void> =>
+    withOwnKeys(backend, { nodes: null, timeoutMs }, signal, async (keys) => {
+      await findMajority(keys);
+      if (!replyText(await keys.send(['INFO', 'server'])).includes(`redis_version:${FORMER_REDIS_VERSION}`))
+        return;
+      throw new UserError(
+        'UPGRADE_NEEDED',
+        `${need}, which "${backend.name}" takes only after an upgrade.`,
+        `Run: conclave upgrade${clusterOption(backend)}`,
+      );
+    });
+  if (traits.hasOwnData) return { engine, sharding, requireUpgraded };
   const limit = await withOwnKeys(backend, { nodes: null, timeoutMs }, signal, async (keys) => {
     await findMajority(keys);
     // A gateway of an earlier release does not know the question, and has etcd's default as its own limit.
     return keys.send(['ETCD', 'PROBE']).then(Number, () => OPERATIONS_MAX);
   });
-  return { engine, sharding, keysMax: limit < OPERATIONS_ADVISED ? limit : undefined };
+  return { engine, sharding, requireUpgraded, keysMax: limit < OPERATIONS_ADVISED ? limit : undefined };
 }
 
 /** Deletes the keys of all databases. Locks, cached scripts and connections stay. */
@@ -185,6 +199,7 @@ async function checkCommands(
     if (!skipsInvalid || !badLines.canBeSkipped || total === 0) throw refusal(true);
     onWarning?.(badLines.warning(first.skipped));
   }
+  if (first.newerCommand !== null) await target.requireUpgraded?.(`${name} has ${first.newerCommand}`);
   if (first.growth?.warning) onWarning?.(first.growth.warning);
   return async ({ traits }, keys) => {
     const loader = new CommandLoader(keys, traits, name, (loaded) =>
@@ -227,14 +242,17 @@ function howToSkip(items: 'keys' | 'lines', file: string, skipsInvalid: boolean 
 async function checkBackup(
   file: string,
   archive: ArchiveFile,
-  { engine }: DataTarget,
+  { engine, requireUpgraded }: DataTarget,
   { onProgress, onWarning, signal, skipsInvalid, timeoutMs }: LoadingOptions,
 ): Promise<LoadFile> {
   const growth = CollectionGrowth.under(engine);
+  let hasFieldTimes = false;
   const content = await archive.check(signal, (bytes, records) => {
+    hasFieldTimes ||= records.some(({ part }) => part?.hasFieldTimes);
     growth?.addRecords(records, archive.name);
     onProgress?.(`Checked ${sizeText(bytes)} of ${sizeText(archive.length)}`);
   });
+  if (hasFieldTimes) await requireUpgraded?.(`${archive.name} has hash fields that expire`);
   if (archive.bareHeads.length > 0) {
     const lack = describeBareHeads(archive.name, archive.bareHeads, skipsInvalid ? undefined : LISTED_MAX);
     if (!skipsInvalid)
