@@ -115,3 +115,16 @@ test('a setting or a size that Redis accepts gets a note, unless conclave honour
   expect(texts[0]).toContain('never evicts');
   expect(texts.join()).not.toContain('secret');
 });
+
+test('a string gets a note only if Redis would allow its length', async () => {
+  const { file, send } = await startNode();
+  for (const [offset, noted] of [
+    ['x', []],
+    [2 ** 32, []],
+    [2 ** 28, ['SETRANGE', 'SETBIT', 'BITFIELD']],
+  ]) {
+    const { end } = follow(file);
+    for (const start of ['SETRANGE k', 'SETBIT k', 'BITFIELD k SET u8']) await send(`${start} ${offset} 1`);
+    expect(end()).toEqual(noted);
+  }
+});

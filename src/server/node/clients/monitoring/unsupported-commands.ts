@@ -1,11 +1,12 @@
 /** Picks out the errors that a single Redis would not have given, and reports their commands in `UNSUPPORTED_FILE`. */
+
 import { appendFileSync, existsSync, readFileSync } from 'node:fs';
 import { attempt } from '../../../../base/errors/user-error.js';
 import { describedCommand } from '../../../../base/resp/catalog/catalog.js';
 import { listedMissingCommand } from '../../../../base/resp/catalog/missing-commands.js';
 import { isScriptCommand } from '../../../../base/resp/catalog/scripts.js';
 import { calledIn } from '../../../../base/resp/catalog/specification.js';
-import { STRING_TOO_LONG } from '../../../../base/resp/limits.js';
+import { STRING_TOO_LONG, VALUE_BYTES_MAX } from '../../../../base/resp/limits.js';
 import type { BinaryString, ErrorReply } from '../../../../base/resp/reply.js';
 import { upperCase } from '../../../../base/resp/upper-case.js';
 import { TOOL_COMMANDS } from '../../../../contracts/faults/tool-commands.js';
@@ -15,6 +16,7 @@ import {
   subjectOf,
   type Unsupported,
 } from '../../../../contracts/report/unsupported.js';
+import { BAD_OFFSET, OFFSET_LIMIT } from '../../../store/commands/bits/bit-offset.js';
 import { NOT_OFFERED } from '../../../store/commands/scripts/script-calls.js';
 import { isSlotRefusal } from '../../../store/commands/scripts/script-slots.js';
 import { REPLY_TOO_LONG } from '../../../store/errors.js';
@@ -25,6 +27,7 @@ const PROBE = 'CLIENT CAPA';
 /** A script can return an error of any length. */
 const REASON_LENGTH_MAX = 300;
 const NOT_IN_SCRIPTS = 'conclave does not offer this call inside a script';
+const LONGEST_STRING = `a string may have at most ${VALUE_BYTES_MAX} bytes`;
 /** The limits that Redis lacks. Errors come from other nodes as text, so only their words can tell them apart. */
 const OWN_LIMITS = [
   /^ERR (a|the|between|on etcd,) [^']* (may|can) \w+ (for )?at most \d/,
@@ -47,6 +50,7 @@ export class UnsupportedCommands {
     const { code } = error;
     if (code === 'ERR') this.reportIfMissing(words);
     if (specification === null || TOOL_COMMANDS.has(specification.name)) return;
+    if (isTooLongOnlyHere(words, error)) this.reportCall(words, LONGEST_STRING);
     if (code !== 'CROSSSLOT' && code !== 'NOTSUPPORTED' && !hasMetLimit(specification.name, stage, error))
       return;
     const { name } = calledIn(specification, words);
@@ -61,6 +65,7 @@ export class UnsupportedCommands {
     if (isSlotRefusal(error)) this.report({ kind: 'slots', command: upperCase(words[0] ?? ''), reason: '' });
     else if (error === NOT_OFFERED) this.reportCall(words, NOT_IN_SCRIPTS);
     else if (error.code === 'NOTSUPPORTED' || isOwnLimit(error)) this.reportCall(words, error.detail);
+    else if (isTooLongOnlyHere(words, error)) this.reportCall(words, LONGEST_STRING);
     else this.reportIfMissing(words);
   }
 
@@ -100,6 +105,28 @@ function hasMetLimit(command: string, stage: ObservedRequest['stage'], error: Er
   // Redis accepts much longer arguments. From a command that has run, such as SETRANGE, that error may be one that Redis gives too.
   if (stage === 'rejected') return error === STRING_TOO_LONG || isOwnLimit(error);
   return isScriptCommand(command) ? SCRIPT_LIMIT.test(error.message) : isOwnLimit(error);
+}
+
+/** Redis gives the same errors, but only for a string of more than 512 MiB. */
+function isTooLongOnlyHere(
+  [name = '', , ...rest]: readonly BinaryString[],
+  { message }: ErrorReply,
+): boolean {
+  if (message === STRING_TOO_LONG.message)
+    return (
+      /^APPEND$/i.test(name) ||
+      (/^SETRANGE$/i.test(name) && 8 * (Number(rest[0]) + (rest[1] ?? '').length) <= OFFSET_LIMIT)
+    );
+  if (message !== BAD_OFFSET.message) return false;
+  // In BITFIELD, an offset follows a type, and with # it counts in fields of that type.
+  const offsets = rest.flatMap((word, at) => {
+    const bits = Number(/^[iu](\d+)$/i.exec(rest[at - 1] ?? '')?.[1]);
+    if (/^SETBIT$/i.test(name) ? at > 0 : !bits) return [];
+    return /^#?[1-9]\d*$|^#?0$/.test(word)
+      ? Number(word.replace('#', '')) * (word.startsWith('#') ? bits : 1)
+      : Number.NaN;
+  });
+  return offsets.length > 0 && offsets.every((offset) => offset < OFFSET_LIMIT);
 }
 
 function isOwnLimit({ message }: ErrorReply): boolean {
