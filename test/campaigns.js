@@ -5,6 +5,7 @@ export const CAMPAIGNS_ONLY = [
   'test/commands/torture-shards.long.test.ts',
   'test/process/operations/every-step.long.test.ts',
   'test/process/kill-rounds-paxos.long.test.ts',
+  'test/process/mass-expiry.long.test.ts',
   'test/protocols/paxos/member-chaos.long.test.ts',
   'test/server/etcd/faults.long.test.ts',
   'test/server/etcd/topology.long.test.ts',

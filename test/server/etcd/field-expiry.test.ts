@@ -93,3 +93,16 @@ test('a prefix of 0.9.0 gets such fields only with the upgrade, which other gate
     expect([await other.ask('HSET h c 1'), other.engine.hasExpiringFields]).toEqual([1, false]);
     await world.until(() => other.engine.hasExpiringFields, 1500);
   }));
+
+test('a prefix of 0.9.0 that is emptied does not get such fields by that', () =>
+  simulate(async (world) => {
+    const empty = world.snapshot();
+    const first = world.gateway();
+    await first.ask('HSET h a 1');
+    first.kill();
+    Object.assign(stored(world, 'p/parts/enabled')!, { value: '3' });
+    await world.gateway().ask('HSET h a 2');
+    await empty();
+    await world.until(() => stored(world, 'p/parts/enabled'));
+    expect(stored(world, 'p/parts/enabled')?.value).toBe('3');
+  }));

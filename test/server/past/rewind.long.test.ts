@@ -101,6 +101,18 @@ describe('one step', () => {
     expect(cluster.history.store.nextExpiryMs).toBe(cluster.history.nowMs + 50);
   });
 
+  test('due fields count as changed, also while they wait behind others', async () => {
+    const cluster = clusterOf(
+      `MULTI + HSET a ${pairs(2, 'f')} + HPEXPIRE a 90000 FIELDS 1 f0 + EXEC`,
+      `HSETEX many PX 50000 FIELDS 40 ${pairs(40, 'f')}`,
+    );
+    const { history } = cluster;
+    history.write('HSET many kept 1');
+    history.nowMs += HOUR_MS;
+    history.write('DEL nothing');
+    expect((await cluster.rewind({ point: { revision: 3 } })).comparison).toMatchObject({ changed: 2 });
+  });
+
   test('nothing is written if the keys are as they were', async () => {
     const cluster = clusterOf('SET a 1', 'SET a 1');
     expect(await cluster.rewind(FIRST)).toMatchObject({ undoRevision: null, otherWrites: { count: 0 } });

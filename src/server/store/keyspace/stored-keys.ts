@@ -1,6 +1,7 @@
 /** The keys in a node's own memory. */
 
 import type { BinaryString } from '../../../base/resp/reply.js';
+import { invariant } from '../../../protocols/consensus/invariant.js';
 import { sweepFields } from '../commands/hashes/field-times.js';
 import type { LockListener } from '../locks/lock.js';
 import type { Publication } from '../publication.js';
@@ -50,6 +51,7 @@ export class StoredKeys implements Keys, Databases {
           nowMs,
           countMax - removed,
         );
+        invariant(count > 0, 'a hash that is scheduled has a due field');
         this.put(database, key, swept);
         removed += count;
       }

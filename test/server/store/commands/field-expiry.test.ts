@@ -1,8 +1,10 @@
 /** Hash fields that expire, as time passes. The comparison with Redis and Valkey covers the arguments and replies. */
+
 import { expect, it } from 'vitest';
 import { Random } from '../../../../src/base/random/random.js';
 import { flatReply } from '../../../../src/base/resp/flat-reply.js';
 import { NULL_ARRAY, type Reply } from '../../../../src/base/resp/reply.js';
+import { ClockEntries } from '../../../../src/server/replica/engines/raft/clock-entries.js';
 import { noticesOf } from '../../../../src/server/store/changes/key-events.js';
 import { encodeCommand } from '../../../../src/server/store/codec/command-codec.js';
 import { singleCommand } from '../../../../src/server/store/command.js';
@@ -21,6 +23,16 @@ function machineWith(...commands: string[]) {
   const machine = new Machine();
   for (const command of commands) machine.run(command);
   return machine;
+}
+
+/** Returns how many entries that takes. */
+function sweepAll(machine: Machine) {
+  let entries = 0;
+  for (; machine.store.nextExpiryMs <= machine.nowMs; entries += 1) {
+    expect(entries).toBeLessThan(10);
+    machine.tick();
+  }
+  return entries;
 }
 
 function eventsOf({ store }: Machine) {
@@ -50,6 +62,36 @@ it.each([
     machine.nowMs += 1;
     expect(machine.run(command)).toEqual(reply);
   }
+});
+
+it.each([
+  ['HSET h F 5', 1, '5'],
+  ['HINCRBY h F 5', 5, '5'],
+  ['HSETEX h KEEPTTL FIELDS 1 F 5', 1, '5'],
+  ['HDEL h F', 0, null],
+  ['HPERSIST h FIELDS 1 F', [-2], null],
+])('%s finds no field that is due behind many others', (command, reply, value) => {
+  const machine = machineWith('HSET h kept v', expiring(9, 600), 'HSETEX h PX 10 FIELDS 1 F 1');
+  machine.nowMs += 10;
+  expect([machine.run(command), machine.run('HGET h F')]).toEqual([reply, value]);
+});
+
+it('a write sweeps its hash first, so due fields are announced, and do not change the order of a small hash', () => {
+  const machine = machineWith('HSET many a 1', expiring(9, 32, 'many'), 'HSET h kept v', expiring(10, 511));
+  const events = eventsOf(machine);
+  machine.nowMs += 10;
+  expect(machine.execute([], 'HSET h f0 1 new 1', 'OBJECT ENCODING h')).toEqual([2, 'listpack']);
+  expect(events).toEqual(['hexpired', 'hexpired', 'hset']);
+});
+
+it('a follower reads only after the entry that has expired a field', () => {
+  const machine = machineWith('HSET h kept v', expiring(10, 1));
+  const entries = new ClockEntries({ store: machine.store } as never);
+  expect(machine.store.nextExpiryMs).toBe(START_MS + 10);
+  machine.nowMs += 10;
+  machine.run('SET other 1');
+  entries.applied();
+  expect(entries.expiryIndex).toBe(3);
 });
 
 it('replies do not depend on when fields are swept, and replicas agree', () => {
@@ -88,7 +130,7 @@ it('replies do not depend on when fields are swept, and replicas agree', () => {
     const template = random.pick(templates);
     const words = template.replace(/\b[KTNFP]\b/g, (name) => String(parts[name as 'K'])).split(' ');
     machine.nowMs += random.integer(0, 4);
-    while (machine.store.nextExpiryMs <= machine.nowMs) machine.tick();
+    sweepAll(machine);
     const replies: Reply[] = [
       machine.call(...words),
       unswept.run(singleCommand(words), overlay, machine.nowMs),
@@ -165,9 +207,7 @@ it('an entry sweeps only some fields, and not those of a snapshot that is being 
   const machine = machineWith('HSET h a 1', expiring(10, 2000));
   const [before, frozen] = [snapshotOf(machine.store), machine.store.snapshot()];
   machine.nowMs += 10;
-  let entries = 0;
-  for (; machine.store.nextExpiryMs <= machine.nowMs; entries += 1) machine.tick();
-  expect(entries).toBe(4);
+  expect(sweepAll(machine)).toBe(4);
   expect(Buffer.concat([...frozen]).equals(before)).toBe(true);
 });
 

@@ -5,8 +5,8 @@ import { refuse } from '../../refusal.js';
 import { integerArgument } from '../arguments.js';
 
 /** The same limit as in Redis: reads also accept offsets beyond the longest possible value. */
-const OFFSET_LIMIT = 2 ** 32;
-const BAD_OFFSET = new ErrorReply('ERR bit offset is not an integer or out of range');
+export const OFFSET_LIMIT: number = 2 ** 32;
+export const BAD_OFFSET = new ErrorReply('ERR bit offset is not an integer or out of range');
 
 /** The argument counts units of `unitBits` bits. */
 export function offsetArgument(text: BinaryString, unitBits = 1): number {
