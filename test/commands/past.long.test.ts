@@ -55,8 +55,8 @@ async function mark(): Promise<number> {
 }
 
 interface Export {
-  /** By database and name. The lines are without the time to live. */
-  readonly keys: ReadonlyMap<string, { lines: string[]; ttlMs: number | null }>;
+  /** By database and name. The lines are without the times to live of the key and its fields. */
+  readonly keys: ReadonlyMap<string, { lines: string[]; ttlsMs: number[] }>;
   /** The times to live count from a moment between these. */
   readonly earliestMs: number;
   readonly latestMs: number;
@@ -73,7 +73,7 @@ async function exported(revision?: number): Promise<Export> {
   const [earliestMs, latestMs] = asOf
     ? [Date.parse(asOf.time), Date.parse(asOf.time)]
     : [startMs, Date.now()];
-  const keys = new Map<string, { lines: string[]; ttlMs: number | null }>();
+  const keys = new Map<string, { lines: string[]; ttlsMs: number[] }>();
   let database = '0';
   for (const line of readFileSync(file, 'latin1').split('\n').slice(0, -1)) {
     const words = [...splitArguments(line)!];
@@ -82,9 +82,11 @@ async function exported(revision?: number): Promise<Export> {
       continue;
     }
     const name = `${database} ${words[words[0] === 'XGROUP' ? 2 : 1]}`;
-    const key = keys.get(name) ?? { lines: [], ttlMs: null };
+    const key = keys.get(name) ?? { lines: [], ttlsMs: [] };
     keys.set(name, key);
-    if (words[0] === 'PEXPIRE' || (words[0] === 'SET' && words.length === 5)) key.ttlMs = Number(words.pop());
+    if (words[0] === 'PEXPIRE' || (words[0] === 'SET' && words.length === 5))
+      key.ttlsMs.push(Number(words.pop()));
+    if (words[0] === 'HPEXPIRE') key.ttlsMs.push(Number(words.splice(2, 1)));
     key.lines.push(words.join(' '));
   }
   return { keys, earliestMs, latestMs };
@@ -92,23 +94,26 @@ async function exported(revision?: number): Promise<Export> {
 
 /** The keys are the same, but each time to live is shorter by an amount within the bounds. */
 function expectAged(actual: Export, expected: Export, leastMs: number, mostMs: number): void {
-  const aged = (ttlMs: number | null): unknown =>
-    ttlMs === null || ttlMs === TTL_MS_MAX
+  const aged = (ttlMs: number): unknown =>
+    ttlMs === TTL_MS_MAX
       ? ttlMs
       : // Beyond 2^53, an expiry time is rounded.
         expect.toSatisfy(
           (left: number) => ttlMs - left >= leastMs - 2 && ttlMs - left <= mostMs + 2,
           `${ttlMs} less ${leastMs} to ${mostMs}`,
         );
-  const keys = [...expected.keys].map(([name, { lines, ttlMs }]) => [name, { lines, ttlMs: aged(ttlMs) }]);
+  const keys = [...expected.keys].map(([name, { lines, ttlsMs }]) => [
+    name,
+    { lines, ttlsMs: ttlsMs.map(aged) },
+  ]);
   expect(Object.fromEntries(actual.keys)).toEqual(Object.fromEntries(keys));
 }
 
 /** Both are exports of the past, whose expiry times are exact. */
 function differing(...exports: [Export, Export]): string[] {
   const [before, after] = exports.map(({ keys, latestMs }) => (name: string) => {
-    const { lines, ttlMs } = keys.get(name) ?? {};
-    return JSON.stringify([lines, ttlMs && ttlMs < TTL_MS_MAX ? ttlMs + latestMs : ttlMs]);
+    const { lines, ttlsMs } = keys.get(name) ?? {};
+    return JSON.stringify([lines, ttlsMs?.map((ttlMs) => (ttlMs < TTL_MS_MAX ? ttlMs + latestMs : ttlMs))]);
   });
   const names = new Set(exports.flatMap(({ keys }) => [...keys.keys()]));
   return [...names].filter((name) => before!(name) !== after!(name)).sort();
@@ -230,7 +235,7 @@ test('a rewind of some keys leaves the others, and keeps times to live under a w
   const point = String(await mark());
   await conclave.output('exec', 'MSET', 'in:a', 'new', 'in:b', 'new', 'out', 'new');
   const startMs = Date.now();
-  const { ttlMs } = (await exported(Number(point))).keys.get('0 in:a')!;
+  const [ttlMs] = (await exported(Number(point))).keys.get('0 in:a')!.ttlsMs;
   expect(await conclave.json('rewind', point, '--match', 'in:*', '--yes')).toMatchObject({
     changed: 1,
     deleted: 1,

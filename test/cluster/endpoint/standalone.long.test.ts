@@ -90,7 +90,11 @@ describe.skipIf(!hasProgram('redis-server'))('beside redis-server', () => {
         expect(await answers(port, requests, protocol)).toEqual(await answers(redisPort, requests, protocol));
         const facts = await stackExchangeFacts(port, protocol);
         const noMessages = engine === 'paxos' && protocol === 2 ? { subscription: NOT_SUPPORTED } : {};
-        expect(facts).toEqual({ ...(await stackExchangeFacts(redisPort, protocol)), ...noMessages });
+        expect(facts).toEqual({
+          ...(await stackExchangeFacts(redisPort, protocol)),
+          ...noMessages,
+          version: '7.4',
+        });
         expect(facts).toMatchObject({ serverType: 'standalone', role: 'master', otherServers: [] });
       }
       // Paxos has no feed of changes, so rueidis needs its option DisableCache there.

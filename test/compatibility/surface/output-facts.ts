@@ -104,7 +104,8 @@ function redisFacts(commands: readonly (readonly [string, number, ...unknown[]])
   return commands.flatMap(([name, arity, ...rest]) => [
     name,
     `${name} takes ${Math.abs(arity)} words`,
-    ...(arity < 0 ? [`${name} takes more words`] : []),
+    // A command whose minimum has fallen by one still takes what it took.
+    ...(arity < 0 ? [`${name} takes more words`, `${name} takes ${1 - arity} words`] : []),
     ...redisFacts(rest.at(-1) as typeof commands),
   ]);
 }

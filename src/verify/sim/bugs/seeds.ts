@@ -27,7 +27,7 @@ export const BUG_SEEDS: Readonly<Record<string, BugSeed>> = {
   'folder-not-synced': { seed: 5, invariant: 'no internal errors' },
   'forward-again-unseen': { seed: 18, invariant: 'linearizability' },
   'forwards-reordered': { seed: 1, invariant: 'connections keep their order' },
-  'inherited-pop-dropped': { seed: 4, invariant: 'state machines agree' },
+  'inherited-pop-dropped': { seed: 4, invariant: 'linearizability' },
   'late-votes-dropped': { seed: 4, invariant: 'liveness' },
   'leader-counts-itself-before-fsync': { seed: 6, invariant: 'committed entries are on a majority' },
   'learner-counted': { seed: 7, invariant: 'committed entries are on a majority' },
