@@ -10,9 +10,8 @@ import type { Endpoint, Endpoints } from '../client/endpoints.js';
 const PAUSE_MS_MIN = 50;
 /** A member whose check takes longer no longer proves a quorum, although it has not failed yet. */
 const OVERDUE_MS = 300;
-/** How long a served call stands in for a check. A tool that asks gets newer evidence. */
+/** How long a served call stands in for a check. A tool that asks gets a new one, because its user may just have killed the leader. */
 const ROUTINE_AGE_MS_MAX = 500;
-const ASKED_AGE_MS_MAX = 50;
 
 interface Check {
   readonly sentMs: number;
@@ -106,7 +105,7 @@ export class HealthChecker {
 
   private dueMsOf(member: Endpoint, isRoutine: boolean): number {
     const { retryMs, servedMs, state } = member.health;
-    if (state === 'healthy') return servedMs + (isRoutine ? ROUTINE_AGE_MS_MAX : ASKED_AGE_MS_MAX);
+    if (state === 'healthy') return servedMs + (isRoutine ? ROUTINE_AGE_MS_MAX : 0);
     const earliestMs = (this.lastCheckOf(member)?.sentMs ?? Number.NEGATIVE_INFINITY) + PAUSE_MS_MIN;
     // While no member serves, a backoff would only make the outage longer.
     const canWait = state === 'failing' && isRoutine && this.hasAlternativeTo(member);

@@ -1,0 +1,13 @@
+import { expect, test } from 'vitest';
+import type { EtcdStatus } from '../../../../src/contracts/report/etcd-report.js';
+import { simulate } from '../sim/world.js';
+
+test('a call that was served just before a tool asks confirms no quorum', () =>
+  simulate(async (world) => {
+    const gateway = world.gateway();
+    const probe = () => new Promise<EtcdStatus>((done) => gateway.engine.probe(done));
+    await gateway.ask('SET a 1');
+    expect((await probe()).quorum).toBe('confirmed');
+    gateway.intercept = (call) => call.text.includes('keysOnly') || call.send();
+    expect((await probe()).quorum).not.toBe('confirmed');
+  }));
