@@ -1,8 +1,10 @@
 /** While this node leads a shard: moves its replicas to where the ring places them, and its leadership to the first of them. */
+
 import type { RaftEvent } from '../../../../../protocols/consensus/events.js';
 import type { LogIndex, NodeId, Term } from '../../../../../protocols/consensus/types.js';
 import type { RaftReplica } from '../../raft/raft-replica.js';
 import { type Leading, nextChange, successorOf, type Target } from './next-step.js';
+import { versionOf } from './placements.js';
 
 export class ShardMover {
   private term: Term = 0;
@@ -35,6 +37,11 @@ export class ShardMover {
     const isSameTerm = core.term === this.term;
     const isSilent = !core.followers().some(({ id, recentlyActive }) => id === preferred && recentlyActive);
     if (isSameTerm && (isSilent || !isVoter || target.version !== this.version)) this.preferredIsAway();
+    // A transfer during a move is no choice of a user: the former leader was leaving, or still followed the former placement.
+    this.owesLeadership ||=
+      versionOf(core.configuration) < target.version ||
+      (versionOf(core.configuration) === target.version &&
+        core.configuration.voters.some((id) => !target.nodes.includes(id)));
     this.readyTicks = isSameTerm && isVoter ? this.readyTicks + 1 : 0;
     this.term = core.term;
     this.version = target.version;

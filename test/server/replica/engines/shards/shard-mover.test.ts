@@ -1,0 +1,31 @@
+/** Whether a node that got a shard's leadership by a transfer passes it on to the preferred node. */
+import { expect, test } from 'vitest';
+import { newConfiguration } from '../../../../../src/protocols/consensus/configuration.js';
+import { ShardMover } from '../../../../../src/server/replica/engines/shards/moving/shard-mover.js';
+
+const TARGET = { version: 2, nodes: ['n1', 'n2', 'n3'] };
+const configurationOf = (version: number, voters: string[]) => ({
+  ...newConfiguration(voters),
+  placement: { version },
+});
+
+test.each([
+  ['by the choice of a user', 2, TARGET.nodes, []],
+  ['under the former placement', 1, TARGET.nodes, ['n1']],
+  ['from a leader that is leaving', 2, [...TARGET.nodes, 'n4'], ['n1']],
+])('a leadership that came %s', (_, version, voters, expected) => {
+  const mover = new ShardMover(2);
+  const successors: string[] = [];
+  const engine = { transferLeadership: (id: string) => successors.push(id) };
+  const followers = () => [{ id: 'n1', recentlyActive: true, state: 'replicate', matchIndex: 9 }];
+  const leader = { id: 'n2', role: 'leader', term: 5, commitIndex: 9, followers, changeMembers: () => ({}) };
+  mover.observe({ to: 'candidate', reason: 'leadership transfer' } as never);
+  for (let tick = 0; tick < 10; tick += 1) {
+    const configuration = tick === 0 ? configurationOf(version, voters) : configurationOf(2, TARGET.nodes);
+    mover.tick(
+      { engine, core: { ...leader, configuration, committedConfiguration: configuration } } as never,
+      TARGET,
+    );
+  }
+  expect(successors).toEqual(expected);
+});
