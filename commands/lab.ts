@@ -24,7 +24,7 @@ export default class Lab extends BaseCommand {
   static override description =
     `Runs everything after "--" as several nodes, and is the network between them. The program may be in any language. It reads and writes lines of JSON, as for Maelstrom's workload lin-kv.
 
-It must pass four stages: it starts, elects a leader, serves clients, and survives faults. Each consists of named tests. lab checks the rules of Figure 2 of the Raft paper on its messages, that its answers are linearizable, and that any majority makes progress. The run ends at the first finding, which shows the rule and the messages that prove it.
+It must pass four stages: it starts, elects a leader, serves clients, and survives faults. Each consists of named tests, and each test gets fresh nodes. lab checks the rules of Figure 2 of the Raft paper on its messages, that its answers are linearizable, and that any majority makes progress. A finding shows the rule and the messages that prove it. Without --keep-going, the run ends at the first finding that repeats.
 
 Each node has a folder that survives its restarts, in $${FOLDER_VARIABLE}. The messages and each node's stderr are kept in a folder, whose path is shown.
 
@@ -32,6 +32,7 @@ Exits with code 0 if the program passed, with 1 if there is a finding, and with 
   static override examples = [
     '<%= config.bin %> lab -- python3 raft.py',
     '<%= config.bin %> lab --only re-election,figure-8 -- python3 raft.py',
+    '<%= config.bin %> lab --keep-going --strict --json -- python3 raft.py',
     '<%= config.bin %> lab --nodes 5 --faults all --time 5m -- ./raft',
     '<%= config.bin %> lab --faults partition,pause --seed 42 -- ruby raft.rb',
     '<%= config.bin %> lab --fields term=epoch,entries=batch -- node raft.js',

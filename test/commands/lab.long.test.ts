@@ -17,10 +17,20 @@ describe.runIf(hasProgram('python3'))('nodes in Python (needs python3)', () => {
     ['3', 'python3', 'examples/lab/raft.py'],
     ['5', process.execPath, 'test/verify/lab/fixtures/library-node.js'],
   ])('%s nodes of %s %s pass', async ([nodes = '', ...command], { expect }) => {
-    const { code, stdout } = await conclave.run(['lab', '--nodes', nodes, '--time', '8s', '--', ...command]);
+    const flags = [
+      '--nodes',
+      nodes,
+      '--faults',
+      'all',
+      '--only',
+      'leader-away,restarts',
+      '--strict',
+      '--keep-going',
+    ];
+    const { code, stdout } = await conclave.run(['lab', ...flags, '--', ...command]);
     expect(stdout).toMatch(/^A node votes once in a term +5\.2 +\d+$/m);
     expect(stdout.replace(/\s+/g, ' ')).toMatch(
-      /survives faults passed.*No node was killed.*Ok: No rule was broken/,
+      /passed: leader-away, restarts .*Ok for 5 of \d+ tests: No rule was broken/,
     );
     expect(code).toBe(0);
   });
@@ -33,6 +43,8 @@ describe.runIf(hasProgram('python3'))('nodes in Python (needs python3)', () => {
     const { code, stdout } = await conclave.run([
       'lab',
       '--json',
+      '--only',
+      'first-requests',
       '--seed',
       '7',
       '--output',
@@ -52,7 +64,9 @@ describe.runIf(hasProgram('python3'))('nodes in Python (needs python3)', () => {
       .trimEnd()
       .split('\n')
       .map((line) => JSON.parse(line));
-    expect(judgeRecording(events).finding).toMatchObject({ kind: rule, node: report.finding.node });
+    expect(
+      judgeRecording(events.slice(events.findLastIndex(({ type }) => type === 'began'))).finding,
+    ).toMatchObject({ kind: rule, node: report.finding.node });
   });
 });
 

@@ -13,9 +13,10 @@ export interface Test {
   readonly kinds: readonly FaultKind[];
   /**
    * A `step` injects no fault, and runs once. An `aimed` test needs messages that can be read as Raft's. An `absence` takes nodes away
-   * from any program, with any one of its kinds. A pass rests on those, so the time limit does not apply to them.
+   * from any program, with any one of its kinds. A pass rests on those, so the time limit does not apply to them. The `mixed` test
+   * plays many others on the same nodes.
    */
-  readonly sort: 'step' | 'aimed' | 'absence' | 'random';
+  readonly sort: 'step' | 'aimed' | 'absence' | 'random' | 'mixed';
 }
 
 /** Each of these can take a node away. The first that the run allows is used. */
@@ -39,6 +40,8 @@ export const TESTS = {
   'split-vote': aimed('elects', 'delay', 'drop'),
   'repeated-votes': aimed('elects', 'duplicate', 'drop'),
   'restarted-voter': aimed('elects', 'kill', 'delay', 'drop'),
+  'restarted-candidate': aimed('elects', 'kill', 'delay', 'drop'),
+  'restarted-term': aimed('elects', 'kill', 'delay', 'drop'),
   'first-requests': step('serves'),
   'missing-key': step('serves'),
   'zero-value': step('serves'),
@@ -50,11 +53,16 @@ export const TESTS = {
   'repeated-acks': aimed('survives', 'duplicate', 'drop'),
   'stale-candidate': aimed('survives', 'drop'),
   'log-repair': aimed('survives', 'drop'),
+  'longer-follower': aimed('survives', 'delay', 'drop'),
+  'follower-commit': aimed('survives', 'drop'),
   'isolated-leader': aimed('survives', 'partition', 'delay', 'drop'),
   'figure-8': aimed('survives', 'partition', 'drop'),
   rejoin: aimed('survives', 'partition', 'drop'),
   'hopeless-candidate': aimed('survives', 'duplicate', 'delay', 'drop'),
+  'late-snapshot': aimed('survives', 'duplicate', 'delay', 'drop'),
   restarts: aimed('survives', 'kill'),
+  'restarted-repair': aimed('survives', 'kill', 'drop'),
+  'restarted-leader': aimed('survives', 'kill', 'drop'),
   'old-acks': aimed('survives', 'delay', 'drop'),
   partition: random('partition'),
   drop: random('drop'),
@@ -62,6 +70,7 @@ export const TESTS = {
   duplicate: random('duplicate'),
   pause: random('pause'),
   kill: random('kill'),
+  mixed: { stage: 'survives', kinds: [], sort: 'mixed' },
 } as const satisfies Record<string, Test>;
 
 export type TestName = keyof typeof TESTS;
@@ -70,7 +79,12 @@ export const TEST_NAMES = Object.keys(TESTS) as readonly TestName[];
 export type NameOf<Sort extends Test['sort']> = {
   [Name in TestName]: (typeof TESTS)[Name]['sort'] extends Sort ? Name : never;
 }[TestName];
-export type FaultName = Exclude<TestName, NameOf<'step'>>;
+export type FaultName = Exclude<TestName, NameOf<'step' | 'mixed'>>;
+
+/** Every later test begins by doing what these do. */
+export const BASIC_TESTS: readonly TestName[] = ['init', 'first-election', 'first-requests'];
+
+export const isFault = (name: TestName): name is FaultName => name !== 'mixed' && !isOfSort(name, 'step');
 
 export function isOfSort<Sort extends Test['sort']>(name: TestName, sort: Sort): name is NameOf<Sort> {
   return TESTS[name].sort === sort;
@@ -84,9 +98,11 @@ export function lackingKinds(name: TestName, faults: readonly FaultKind[]): read
   return lacking.length < kinds.length ? [] : lacking.slice(0, 1);
 }
 
-/** Whether `only` names the test, or one that builds on it. All tests build on the first one of their stage and of the earlier stages. */
+export function buildsOn(name: TestName, basis: TestName): boolean {
+  return BASIC_TESTS.includes(basis) && TEST_NAMES.indexOf(name) > TEST_NAMES.indexOf(basis);
+}
+
+/** Whether `only` names the test, or one that builds on it. */
 export function isChosen(name: TestName, only: readonly TestName[] | undefined): boolean {
-  if (only === undefined || only.includes(name)) return true;
-  const isBasis = name === 'init' || name === 'first-election' || name === 'first-requests';
-  return isBasis && only.some((one) => TEST_NAMES.indexOf(one) > TEST_NAMES.indexOf(name));
+  return only === undefined || only.some((one) => one === name || buildsOn(one, name));
 }

@@ -27,6 +27,9 @@ export async function firstRequests(driver: Driver): Promise<void> {
   await driver.insist('no-service', 'cas', driver.swap);
   // A follower may refuse, but it must not give a wrong answer.
   await driver.finish(Promise.all(run.nodes.map((node) => driver.read(node))));
+  await driver.finish(driver.write(run.nodes.find((node) => node !== run.pace.leader?.node) ?? ''));
+  await driver.beats(0);
+  await driver.insist('no-service', 'read', driver.read);
 }
 
 export async function missingKey(driver: Driver): Promise<void> {

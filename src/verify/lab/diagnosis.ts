@@ -82,6 +82,8 @@ const termOf = ({ message: { reading } }: MessageEvent): number =>
   'term' in reading ? (reading.term ?? 0) : 0;
 const answerOf = ({ message: { reading } }: MessageEvent): boolean | null =>
   isReply(reading) ? reading.isYes : null;
+const matchIndexOf = ({ message: { reading } }: MessageEvent): number =>
+  (isReply(reading) ? reading.matchIndex : null) ?? Number.POSITIVE_INFINITY;
 const askedOf = (reply: MessageEvent) => reply.message.answers.at(-1)?.message.reading;
 const asksForReply = ({ message: { reading } }: MessageEvent): boolean =>
   isRequest(reading) && (reading.kind !== 'append' || Boolean(reading.entryTerms?.length));
@@ -149,7 +151,8 @@ function ofReplication(delivered: readonly MessageEvent[], majority: number): Su
     ({ asked, reply }) =>
       answerOf(reply) &&
       leaderCommit !== null &&
-      (endOf(asked) ?? leaderCommit) > leaderCommit &&
+      // A follower that reports too little is not the leader's fault.
+      Math.min(endOf(asked) ?? leaderCommit, matchIndexOf(reply)) > leaderCommit &&
       (asked.entryTerms?.at(-1) ?? asked.prevLogTerm) === term,
   );
   const isHeld = new Set(uncommitted.map(({ from }) => from)).size + 1 >= majority;

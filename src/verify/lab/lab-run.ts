@@ -2,59 +2,62 @@
  * A live run: the copies of a program, the network between them, and the judge. By itself it injects no fault, sends no request but `init`,
  * and has no time limit. It goes on after a finding until it is closed.
  */
-import { join } from 'node:path';
+
 import { performance } from 'node:perf_hooks';
 import { pollUntil } from '../../base/system/poll.js';
-import { BoundedFile } from './bounded-file.js';
+import type { BoundedFile } from './bounded-file.js';
+import type { FaultName } from './catalog.js';
 import { Clients } from './clients.js';
-import { Clock } from './clock.js';
+import type { Clock } from './clock.js';
 import { Network, type NodeState } from './network.js';
-import { Pace } from './pace.js';
+import type { Pace } from './pace.js';
 import { messagesIn, parseLine } from './parse-line.js';
-import {
-  FLOOD_DRAWING_SHARE,
-  FLOOD_IDLE_MS,
-  FLOOD_MESSAGES_MAX,
-  type LabSetup,
-  RECORDING_BYTES_MAX,
-} from './plan.js';
-import { Processes } from './processes.js';
+import { FLOOD_DRAWING_SHARE, FLOOD_IDLE_MS, FLOOD_MESSAGES_MAX, type LabSetup } from './plan.js';
+import type { Processes } from './processes.js';
 import type { Happening, LabEvent } from './reader/events.js';
 import { Reader } from './reader/reader.js';
 import type { Body } from './reader/reading.js';
 import type { Finding } from './rules/finding.js';
 import { Judge } from './rules/judge.js';
-import { Timeline } from './timeline.js';
+import type { Timeline } from './timeline.js';
 
 /** Enough for the time of a stall. */
 const EVENTS_KEPT = 20_000;
-export const EVENTS_FILE = 'events.ndjson';
 /** How long a node that has not answered `init` gets to empty its buffer, once its input has ended. */
 const BUFFER_MS = 3000;
 
 /** What a run needs of its processes. Tests run nodes in their own process instead. */
 export type Programs = Pick<Processes, keyof Processes>;
 
+/** What the runs of one workbench share. */
+export interface Equipment {
+  readonly nodes: readonly string[];
+  readonly clock: Clock;
+  readonly recording: BoundedFile;
+  readonly timeline: Timeline;
+  readonly processes: Programs;
+  lastMessageId: number;
+}
+
 export class LabRun {
   readonly nodes: readonly string[];
   readonly judge: Judge;
-  readonly pace = new Pace();
   readonly network: Network;
   readonly processes: Programs;
-  readonly recording: BoundedFile;
   /** The last events up to the finding. */
   readonly recent: LabEvent[] = [];
-  private readonly timeline: Timeline;
+  /** Every start of a node but its first. */
+  readonly restarts: { readonly node: string; readonly atMs: number; readonly order: number }[] = [];
+  /** The last fault that has begun. */
+  fault: FaultName | null = null;
   /** The first one. The judge sees no events after it. */
   finding: (Finding & { readonly atMs: number }) | null = null;
   private readonly ending = new AbortController();
   /** Aborted at the finding, and when the run is closed. */
   readonly ended = this.ending.signal;
-  readonly clock = new Clock();
+  readonly clock: Clock;
   private readonly reader = new Reader();
-  private readonly clients = new Clients(this.clock, (src, dest, body) =>
-    this.send(src, dest, body, JSON.stringify({ src, dest, body }), false),
-  );
+  private readonly clients: Clients;
   private readonly listeners = new Set<(event: LabEvent) => void>();
   private readonly states = new Map<string, NodeState>();
   private readonly rates = new Map<string, { readonly sinceMs: number; count: number }>();
@@ -62,37 +65,25 @@ export class LabRun {
   private readonly overdue = new Map<string, boolean>();
   /** The `order` of each node's latest start. */
   private readonly starts = new Map<string, number>();
-  private lastId = 0;
   private isClosed = false;
 
-  /** `folder` must be empty, and an absolute path. No node runs until `start`. Always call `close`. */
+  /** No node runs until `start`. */
   constructor(
     private readonly setup: LabSetup,
-    readonly folder: string,
-    open = (...given: ConstructorParameters<typeof Processes>): Programs => new Processes(...given),
+    private readonly equipment: Equipment,
+    readonly pace: Pace,
   ) {
-    this.nodes = Array.from({ length: setup.nodes }, (_, at) => `n${at}`);
+    ({ clock: this.clock, nodes: this.nodes, processes: this.processes } = equipment);
     for (const node of this.nodes) this.states.set(node, 'down');
     this.judge = new Judge(this.nodes);
-    this.recording = new BoundedFile(join(folder, EVENTS_FILE), RECORDING_BYTES_MAX);
-    this.timeline = new Timeline(folder);
-    this.processes = open(setup.command, this.nodes, folder, {
-      nowMs: () => this.nowMs,
-      onLine: (node, line) => {
-        for (const one of messagesIn(line)) this.onLine(node, one);
-      },
-      onLogLine: (node, line) => this.timeline.addLogLine(this.nowMs, node, line),
-      onLongLine: (node) => this.stopFor({ kind: 'long-line', node, evidence: [] }),
-      onExit: (node, code, signal) => {
-        if (!this.overdue.has(node)) this.stopFor({ kind: 'crash', node, code, signal, evidence: [] });
-      },
-    });
+    this.clients = new Clients(this.clock, (src, dest, body) =>
+      this.send(src, dest, body, JSON.stringify({ src, dest, body }), false),
+    );
     this.network = new Network({
       record: (happening) => this.record(happening),
       stateOf: (name) => this.states.get(name),
       write: (node, line) => this.processes.write(node, line),
     });
-    this.record({ type: 'began', nodes: this.nodes, fields: setup.fields });
   }
 
   get nowMs(): number {
@@ -109,23 +100,24 @@ export class LabRun {
     return this.states.get(node) ?? 'down';
   }
 
-  /** Starts a node that is down. Resolves once it has answered `init`, or has failed to. Throws `ProgramError` if the command cannot be run. */
-  async start(node: string): Promise<void> {
-    await this.processes.guarded;
+  /**
+   * Starts a node that is down, and sends it `init` once it is its `turn`. Resolves when it has answered, or has failed to. Throws
+   * `ProgramError` if the command cannot be run.
+   */
+  async start(node: string, turn?: Promise<unknown>): Promise<void> {
+    await this.processes.ready(node);
     if (this.stateOf(node) !== 'down' || this.isClosed) return;
     this.states.set(node, 'starting');
     this.overdue.delete(node);
     await this.processes.start(node);
-    const { order } = this.record({ type: 'started', node });
+    const { atMs, order } = this.record({ type: 'started', node });
+    if (this.starts.has(node)) this.restarts.push({ node, atMs, order });
     this.starts.set(node, order);
     const isStarting = (): boolean =>
       this.stateOf(node) === 'starting' && this.starts.get(node) === order && !this.isClosed;
+    await turn;
     const { initMs } = this.setup;
-    const reply = await this.clients.request(
-      node,
-      { type: 'init', node_id: node, node_ids: this.nodes },
-      initMs,
-    );
+    const reply = await this.request(node, { type: 'init', node_id: node, node_ids: this.nodes }, initMs);
     if (!isStarting()) return;
     if (reply !== null) return this.change(node, 'running');
     const isUnfinished = this.processes.hasUnfinishedLine(node);
@@ -172,7 +164,7 @@ export class LabRun {
 
   /** The requests of a client resolve with the body of the reply, or with null if there is none in time. */
   request(node: string, body: Body, timeoutMs: number): Promise<Body | null> {
-    return this.clients.request(node, body, timeoutMs);
+    return this.isClosed ? Promise.resolve(null) : this.clients.request(node, body, timeoutMs);
   }
 
   read(node: string, key: number, timeoutMs: number): Promise<Body | null> {
@@ -189,7 +181,7 @@ export class LabRun {
 
   /** The rules on messages apply by themselves. The history is checked only here. */
   checkHistory(): void {
-    if (this.finding === null) this.report(this.judge.history.check());
+    if (this.finding === null) this.report(this.judge.checkAnswers());
   }
 
   report(finding: Finding | null): void {
@@ -200,9 +192,9 @@ export class LabRun {
 
   record(happening: Happening): LabEvent {
     const recorded = { atMs: this.nowMs, ...happening };
-    this.recording.write(`${JSON.stringify(recorded)}\n`);
+    this.equipment.recording.write(`${JSON.stringify(recorded)}\n`);
     const event = this.reader.read(recorded);
-    this.timeline.addEvent(event);
+    this.equipment.timeline.addEvent(event);
     if (this.finding === null) this.recent.push(event);
     if (this.recent.length > 2 * EVENTS_KEPT) this.recent.splice(0, EVENTS_KEPT);
     this.pace.observe(event);
@@ -213,14 +205,26 @@ export class LabRun {
     return event;
   }
 
-  /** Ends all processes. */
-  async close(): Promise<void> {
+  /** The workbench calls this, and then ends the processes. */
+  close(): void {
     this.isClosed = true;
     this.ending.abort();
     this.network.close();
     this.clients.close();
-    this.clock.close();
-    await Promise.all([this.processes.close().finally(() => this.timeline.close()), this.recording.close()]);
+  }
+
+  /** For a mistake after which the node cannot go on. */
+  stopFor(finding: Finding & { readonly node: string }): void {
+    this.report(finding);
+    this.kill(finding.node);
+  }
+
+  onExit(node: string, code: number | null, signal: string | null): void {
+    if (!this.overdue.has(node)) this.stopFor({ kind: 'crash', node, code, signal, evidence: [] });
+  }
+
+  onLine(node: string, line: string): void {
+    for (const one of messagesIn(line)) this.onMessage(node, one);
   }
 
   private change(node: string, state: NodeState): void {
@@ -228,13 +232,7 @@ export class LabRun {
     this.network.flush();
   }
 
-  /** For a mistake after which the node cannot go on. */
-  private stopFor(finding: Finding & { readonly node: string }): void {
-    this.report(finding);
-    this.kill(finding.node);
-  }
-
-  private onLine(node: string, line: string): void {
+  private onMessage(node: string, line: string): void {
     if (line.trim() === '') return;
     const parsed = parseLine(line);
     if (this.overdue.has(node)) this.overdue.set(node, true);
@@ -258,8 +256,7 @@ export class LabRun {
 
   private send(from: string, to: string, body: Body, line: string, hasId: boolean): void {
     if (this.isClosed) return;
-    this.lastId += 1;
-    const id = this.lastId;
+    const id = ++this.equipment.lastMessageId;
     const event = this.record({ type: 'sent', id, from, to, body });
     // Maelstrom numbers the messages that it delivers, and some programs require that field.
     if (event.type === 'sent')

@@ -1,6 +1,8 @@
 /** The network between the nodes. It sees every message, and a route decides what becomes of those between two nodes. */
+
 import { QUEUED_MESSAGES_MAX } from './plan.js';
 import type { Happening, Message } from './reader/events.js';
+import { ReplyRounds } from './reply-rounds.js';
 
 /** Without it, a leader that answers each reply with a request would keep a processor busy. */
 const LATENCY_MS = 2;
@@ -37,6 +39,7 @@ export class Network {
   /** For nodes that are starting or paused. */
   private waiting: Packet[] = [];
   private readonly timers = new Set<NodeJS.Timeout>();
+  private readonly rounds = new ReplyRounds();
 
   constructor(private readonly ports: NetworkPorts) {}
 
@@ -89,9 +92,12 @@ export class Network {
 
   close(): void {
     for (const timer of this.timers) clearTimeout(timer);
+    this.rounds.close();
   }
 
   private steer(packet: Packet, fate: Fate): void {
+    if (fate !== 'pass' && fate !== 'repeat') this.rounds.onArrival(packet.message, null);
+    else if (this.ports.stateOf(packet.message.to) !== 'down') this.rounds.onDeparture(packet.message);
     if (fate === 'hold' && this.holding.length < QUEUED_MESSAGES_MAX) this.holding.push(packet);
     else if (fate === 'hold' || fate === 'drop') this.end(packet, 'dropped');
     else {
@@ -103,9 +109,13 @@ export class Network {
   }
 
   private travel(packet: Packet, delayMs: number): void {
+    const deliver = (): void => {
+      for (let left = packet.copies; left > 0; left -= 1) this.arrive(packet);
+    };
     const timer = setTimeout(() => {
       this.timers.delete(timer);
-      for (let left = packet.copies; left > 0; left -= 1) this.arrive(packet);
+      if (delayMs > 0) deliver();
+      else this.rounds.onArrival(packet.message, deliver);
     }, LATENCY_MS + delayMs);
     this.timers.add(timer);
   }

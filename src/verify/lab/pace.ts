@@ -15,6 +15,8 @@ export class Pace {
   /** Some node has asked for votes. */
   hasCandidates = false;
   private readonly silences: number[] = [];
+  /** The silences before any leader was heard. Many programs have another timeout after their start. */
+  private readonly firstSilences: number[] = [];
   private readonly beats: number[] = [];
   /** When each node last had a reason to reset its election timer. */
   private readonly resets = new Map<string, number>();
@@ -22,13 +24,22 @@ export class Pace {
 
   /** The usual silence before a node stands for election. Null until it has been seen. */
   get electionMs(): number | null {
-    return quantileOf(this.silences, 0.5);
+    return quantileOf(this.silences, 0.5) ?? quantileOf(this.firstSilences, 0.5);
   }
 
   /** The usual time after which a leader repeats itself. Null until it has been seen. */
   get heartbeatMs(): number | null {
     // A leader may also repeat itself early, for example to confirm a read.
     return quantileOf(this.beats, 0.8);
+  }
+
+  /** The same timers, for fresh nodes. */
+  copy(): Pace {
+    const pace = new Pace();
+    pace.silences.push(...this.silences);
+    pace.firstSilences.push(...this.firstSilences);
+    pace.beats.push(...this.beats);
+    return pace;
   }
 
   observe(event: LabEvent): void {
@@ -40,7 +51,11 @@ export class Pace {
       if (reading.kind === 'append') this.resets.set(to, atMs);
     } else if (reading.kind === 'requestVote' || reading.kind === 'preVote') {
       this.hasCandidates ||= reading.kind === 'requestVote';
-      keep(this.silences, atMs - (this.resets.get(from) ?? atMs), ELECTION_MS_MIN);
+      keep(
+        this.leader === null ? this.firstSilences : this.silences,
+        atMs - (this.resets.get(from) ?? atMs),
+        ELECTION_MS_MIN,
+      );
       this.resets.set(from, atMs);
     } else if (reading.kind === 'append') {
       this.ledMs = atMs;
@@ -52,7 +67,8 @@ export class Pace {
       if (last?.content === content) keep(this.beats, atMs - last.atMs, HEARTBEAT_MS_MIN);
       this.lastAppends.set(to, { content, atMs });
       this.resets.delete(from);
-    } else if (type === 'init_ok' || (reading.kind === 'vote' && reading.isYes)) this.resets.set(from, atMs);
+    } else if ((type === 'init_ok' && this.leader === null) || (reading.kind === 'vote' && reading.isYes))
+      this.resets.set(from, atMs);
   }
 }
 

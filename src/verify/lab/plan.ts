@@ -24,7 +24,13 @@ export interface LabPlan extends LabSetup {
   readonly faults: readonly FaultKind[];
   /** Without it, all tests run that the faults allow. */
   readonly only?: readonly TestName[] | undefined;
-  /** How long faults strike. With null, the usual time is extended until every test has had its tries. */
+  /** How often each test must pass. Once is the default. */
+  readonly repeat?: number | undefined;
+  /** The run goes on after a finding. */
+  readonly keepsGoing?: boolean;
+  /** A test that was chosen but not reached makes the verdict unknown. */
+  readonly isStrict?: boolean;
+  /** How long the last stage lasts. With null, it lasts until every test has had its turn. */
   readonly durationMs: number | null;
   /** How long a cluster may be without a leader or without answers. Slow elections extend it. */
   readonly stallMs: number;
@@ -33,7 +39,6 @@ export interface LabPlan extends LabSetup {
 /** As in Maelstrom. */
 export const INIT_MS = 10_000;
 export const STALL_MS = 20_000;
-export const USUAL_DURATION_MS = 60_000;
 export const EXTENDED_MS_MAX = 600_000;
 
 export const LINE_LENGTH_MAX = 4 * 2 ** 20;

@@ -1,18 +1,24 @@
 /** The processes of the nodes. Each leads a process group, so that a signal also reaches what a launcher has started. */
+
 import { type ChildProcess, type StdioOptions, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync, readdirSync } from 'node:fs';
+import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { attempt } from '../../base/errors/user-error.js';
 import { explainStartFailure } from '../../base/process/run-program.js';
 import { Supervisor } from '../../base/process/supervisor.js';
+import { waitAtMost } from '../../base/system/poll.js';
 import { BoundedFile } from './bounded-file.js';
+import { LateWrites } from './late-writes.js';
 import { FOLDER_VARIABLE, LINE_LENGTH_MAX, LOG_BYTES_MAX, UNREAD_BYTES_MAX } from './plan.js';
 
 const LOG_LINES_KEPT = 200;
 const LOG_LINE_LENGTH_MAX = 300;
 /** After a process has exited, its pipes may stay open in a child. */
 const LAST_OUTPUT_MS = 200;
+const DEATH_MS_MAX = 2000;
+const INHERITANCE = { environment: process.env, stdio: ['pipe', 'pipe', 'pipe'] };
 
 export interface ProcessListener {
   readonly nowMs: () => number;
@@ -31,12 +37,15 @@ interface Node {
   child: ChildProcess | null;
   /** What it has written to stdout since the last line break. */
   unfinished: string;
+  lateWrites?: LateWrites | null;
+  /** Resolves once the late writes of its last process have been taken back. */
+  undoing?: Promise<void>;
 }
 
 export class Processes {
   private readonly nodes = new Map<string, Node>();
   private readonly supervisor: Supervisor;
-  private readonly inherited: ReturnType<Supervisor['begin']>;
+  private inherited: ReturnType<Supervisor['begin']>;
 
   /** Creates a folder and a log for each node within `folder`. */
   constructor(
@@ -51,12 +60,12 @@ export class Processes {
       this.nodes.set(name, { folder: join(folder, name), log, logLines: [], child: null, unfinished: '' });
     }
     this.supervisor = new Supervisor();
-    this.inherited = this.supervisor.begin({ environment: process.env, stdio: ['pipe', 'pipe', 'pipe'] });
+    this.inherited = this.supervisor.begin(INHERITANCE);
   }
 
-  /** Rejects if there is no guard, which ends the nodes if conclave is killed. */
-  get guarded(): Promise<void> {
-    return this.supervisor.ready;
+  /** Resolves once the node may start. Rejects if there is no guard, which ends the nodes if conclave is killed. */
+  async ready(name: string): Promise<void> {
+    await Promise.all([this.supervisor.ready, this.nodeOf(name).undoing]);
   }
 
   /** Throws `ProgramError` if the command cannot be run. */
@@ -81,10 +90,33 @@ export class Processes {
   kill(name: string): void {
     const node = this.nodeOf(name);
     this.signal(name, 'SIGKILL');
-    node.child?.stdin?.destroy();
-    node.child?.stdout?.destroy();
-    node.child?.stderr?.destroy();
-    node.child = null;
+    const { child, lateWrites } = node;
+    [node.child, node.lateWrites] = [null, null];
+    const release = (): void => {
+      lateWrites?.close();
+      for (const stream of [child?.stdin, child?.stdout, child?.stderr]) stream?.destroy();
+    };
+    if (child === null || !lateWrites) {
+      release();
+      return;
+    }
+    // Only the end of its pipes shows that the children of a launcher have died too.
+    node.undoing = hasEnded(child)
+      .then((isDead) => (isDead ? lateWrites.undo() : undefined))
+      .finally(release);
+    node.undoing.catch(() => undefined);
+  }
+
+  /** Until `unwatchWrites`, a kill leaves the node's folder as it was when the node sent its last message, where that can be told. */
+  watchWrites(name: string): void {
+    const node = this.nodeOf(name);
+    if (node.child?.pid !== undefined) node.lateWrites = LateWrites.watch(node.child.pid, node.folder);
+  }
+
+  unwatchWrites(name: string): void {
+    const node = this.nodeOf(name);
+    node.lateWrites?.close();
+    node.lateWrites = null;
   }
 
   signal(name: string, signal: NodeJS.Signals): void {
@@ -118,11 +150,29 @@ export class Processes {
     return this.nodeOf(name).logLines.flatMap(({ atMs, text }) => (atMs <= endMs ? text : []));
   }
 
+  /** Ends all processes, and empties their folders. */
+  async reset(): Promise<void> {
+    await this.endAll();
+    for (const { folder, logLines } of this.nodes.values()) {
+      await rm(folder, { recursive: true, force: true, maxRetries: 3 });
+      mkdirSync(folder);
+      logLines.length = 0;
+    }
+    this.inherited = this.supervisor.begin(INHERITANCE);
+  }
+
   async close(): Promise<void> {
+    await this.endAll().finally(() => this.supervisor.dismiss());
+    await Promise.all([...this.nodes.values()].map(({ log }) => log.close()));
+  }
+
+  private async endAll(): Promise<void> {
+    const nodes = [...this.nodes.values()];
+    const ends = nodes.map(({ child, undoing }) => (child === null ? undoing : hasEnded(child)));
     for (const name of this.nodes.keys()) this.kill(name);
     // This finds the processes that have left their groups.
-    await this.supervisor.end(0).finally(() => this.supervisor.dismiss());
-    await Promise.all([...this.nodes.values()].map(({ log }) => log.close()));
+    await this.supervisor.end(0);
+    await Promise.all(ends);
   }
 
   private watch(name: string, child: ChildProcess, pid: number): void {
@@ -132,6 +182,7 @@ export class Processes {
     this.supervisor.started(pid);
     child.stdin?.on('error', () => undefined);
     child.stdout?.setEncoding('utf8').on('data', (text: string) => {
+      if (node.child !== child) return;
       const [first = '', ...rest] = text.split('\n');
       const lines = [node.unfinished + first, ...rest];
       const isTooLong = (lines[0]?.length ?? 0) > LINE_LENGTH_MAX;
@@ -172,4 +223,9 @@ export class Processes {
     if (node === undefined) throw new Error(`There is no node ${name}.`);
     return node;
   }
+}
+
+/** Resolves with whether the process has exited, and its pipes have closed, in time. */
+function hasEnded(child: ChildProcess): Promise<boolean> {
+  return waitAtMost(DEATH_MS_MAX, new Promise((resolve) => child.once('close', resolve)));
 }

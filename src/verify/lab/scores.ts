@@ -1,7 +1,9 @@
 /** How each test of a run has fared. */
+
 import {
   type FaultName,
   isChosen,
+  isFault,
   isOfSort,
   lackingKinds,
   type Stage,
@@ -10,10 +12,12 @@ import {
   type TestName,
 } from './catalog.js';
 import type { LabPlan } from './plan.js';
+import type { ReportedFinding } from './reported-finding.js';
+import { isOnProgress } from './rules/finding.js';
 
 /** Why a test was not reached. */
 export type Obstacle =
-  'not-chosen' | 'faults' | 'not-raft' | 'missed' | 'refused' | 'busy' | 'time' | 'ended';
+  'not-chosen' | 'faults' | 'not-raft' | 'missed' | 'refused' | 'busy' | 'time' | 'ended' | 'basis';
 
 /** A test cannot go on, mostly because it did not get the messages that it waited for. That is no finding. */
 export class Missed extends Error {
@@ -27,6 +31,23 @@ export interface TestResult {
   readonly stage: Stage;
   readonly result: 'passed' | 'failed' | 'not reached';
   readonly obstacle: Obstacle | null;
+  readonly tries: number;
+  /** How many of the tries had a finding. */
+  readonly failures: number;
+  /** The last of them. A test that has passed has one only if it came by chance, and another test repeats it. */
+  readonly finding: ReportedFinding | null;
+}
+
+/** `chosen` counts the tests that `--only` and `--faults` allow. */
+export function countsOf(
+  tests: readonly TestResult[],
+): Readonly<Record<'passed' | 'failed' | 'chosen' | 'all', number>> {
+  return {
+    passed: tests.filter(({ result }) => result === 'passed').length,
+    failed: tests.filter(({ result }) => result === 'failed').length,
+    chosen: tests.filter(({ obstacle }) => obstacle !== 'not-chosen' && obstacle !== 'faults').length,
+    all: tests.length,
+  };
 }
 
 export interface FaultTally {
@@ -37,59 +58,97 @@ export interface FaultTally {
 }
 
 interface Score {
-  tried: number;
-  completed: number;
+  tries: number;
+  passes: number;
+  readonly findings: ReportedFinding[];
+  /** Most further tries did not repeat its finding. */
+  isByChance: boolean;
   obstacle: Obstacle | null;
 }
+
+/** The same lack of progress has another name in each situation. */
+const isAlike = (one: ReportedFinding, other: ReportedFinding): boolean =>
+  one.kind === other.kind || (isOnProgress(one) && isOnProgress(other));
 
 export class Scores {
   /** The tests that the flags allow. */
   readonly planned: readonly TestName[];
-  /** The test that has begun last. It lasts until the cluster has recovered from it. */
+  /** The test that has begun last. */
   current: TestName | null = null;
   private readonly scores = new Map<TestName, Score>();
+  private readonly tallies = new Map<FaultName, { tried: number; completed: number }>();
 
   constructor(private readonly plan: Pick<LabPlan, 'faults' | 'only'>) {
     this.planned = TEST_NAMES.filter((name) => this.exclusionOf(name) === null);
   }
 
   get faults(): FaultTally[] {
-    return this.planned.flatMap((name) => {
-      const { completed, tried } = this.of(name);
-      return isOfSort(name, 'step') ? [] : { name, isAimed: !isOfSort(name, 'random'), tried, completed };
-    });
+    return TEST_NAMES.filter(isFault)
+      .filter((name) => this.planned.includes(name) || this.tallies.has(name))
+      .map((name) => ({ name, isAimed: !isOfSort(name, 'random'), ...this.tallyOf(name) }));
+  }
+
+  /** The kinds of all findings so far. */
+  get kinds(): ReportedFinding['kind'][] {
+    return this.planned.flatMap((name) => this.of(name).findings.map(({ kind }) => kind));
+  }
+
+  /** The finding to work on first: that of the first test which repeats it, or else any. */
+  get finding(): ReportedFinding | null {
+    const names = [...this.planned.filter((name) => this.repeats(name)), ...this.planned];
+    return names.flatMap((name) => this.of(name).findings.slice(-1))[0] ?? null;
   }
 
   of(name: TestName): Score {
-    const score = this.scores.get(name) ?? { tried: 0, completed: 0, obstacle: this.exclusionOf(name) };
+    const score = this.scores.get(name) ?? {
+      tries: 0,
+      passes: 0,
+      findings: [],
+      isByChance: false,
+      obstacle: this.exclusionOf(name),
+    };
     this.scores.set(name, score);
     return score;
   }
 
-  /** Runs a test once. */
-  async attempt(name: TestName, play: () => Promise<unknown>): Promise<void> {
-    const score = this.of(name);
-    this.current = name;
-    score.tried += 1;
-    try {
-      await play();
-      score.completed += 1;
-      score.obstacle = null;
-    } catch (error) {
-      if (!(error instanceof Missed)) throw error;
-      if (error.obstacle !== 'time') score.obstacle = error.obstacle;
-    }
+  /** How often a fault was injected, by its own test or by `mixed`. */
+  tallyOf(name: FaultName): { tried: number; completed: number } {
+    const tally = this.tallies.get(name) ?? { tried: 0, completed: 0 };
+    this.tallies.set(name, tally);
+    return tally;
   }
 
-  /** `untried`: the obstacle of the tests that have met no other. */
-  results(hasFinding: boolean, untried: Obstacle): TestResult[] {
+  /** Counts a try of the test. */
+  begin(name: TestName): Score {
+    this.current = name;
+    this.of(name).tries += 1;
+    return this.of(name);
+  }
+
+  /** Whether the test has a finding that did not come by chance. */
+  repeats(name: TestName): boolean {
+    const { findings, isByChance } = this.of(name);
+    return findings.length > 0 && !isByChance;
+  }
+
+  /** A bug that strikes by chance would change a grade from run to run. So it counts only against the tests that repeat it, if there are any. */
+  get results(): TestResult[] {
+    const repeated = this.planned.flatMap((name) => (this.repeats(name) ? this.of(name).findings : []));
     return TEST_NAMES.map((name) => {
-      const { completed, obstacle } = this.of(name);
-      const test = { name, stage: TESTS[name].stage };
-      if (hasFinding && name === this.current) return { ...test, result: 'failed', obstacle: null };
+      const { findings, isByChance, obstacle, passes, tries } = this.of(name);
+      const test = {
+        name,
+        stage: TESTS[name].stage,
+        tries,
+        failures: findings.length,
+        finding: findings.at(-1) ?? null,
+      };
+      const isCountedElsewhere =
+        isByChance && findings.every((one) => repeated.some((other) => isAlike(one, other)));
+      if (findings.length > 0 && !isCountedElsewhere) return { ...test, result: 'failed', obstacle: null };
       // On a busy machine, a later try may have met a real stall.
-      if (completed > 0 && obstacle !== 'busy') return { ...test, result: 'passed', obstacle: null };
-      return { ...test, result: 'not reached', obstacle: obstacle ?? untried };
+      if (passes > 0 && obstacle !== 'busy') return { ...test, result: 'passed', obstacle: null };
+      return { ...test, result: 'not reached', obstacle: obstacle ?? 'ended' };
     });
   }
 

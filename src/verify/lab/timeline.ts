@@ -34,7 +34,7 @@ function textOf(event: LabEvent): string {
   }
   switch (event.type) {
     case 'began':
-      return `--- the run begins with ${event.nodes.join(', ')}`;
+      return `--- ${event.test === undefined ? 'the run' : `test ${event.test}`} begins with ${event.nodes.join(', ')}`;
     case 'fault':
       return event.name === null ? '--- the fault ends' : `--- fault: ${event.name}`;
     case 'partitioned':

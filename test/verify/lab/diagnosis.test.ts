@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { answerAdvice } from '../../../src/ui/cli/lab/advice.js';
 import { diagnoseStall, type StallCause } from '../../../src/verify/lab/diagnosis.js';
 import { Reader } from '../../../src/verify/lab/reader/reader.js';
-import type { ReportedFinding } from '../../../src/verify/lab/report.js';
+import type { ReportedFinding } from '../../../src/verify/lab/reported-finding.js';
 import { ack, append, ask, judgeRecording, Story, vote } from './story.js';
 
 type Round = (story: Story, term: number) => unknown;
@@ -38,6 +38,7 @@ test.each<[StallCause | null, Round]>([
   ['same-append-refused', (s) => s.call('n0', 'n1', append(1, [3, 1]), ack(1, false))],
   ['not-committed', (s) => s.call('n0', 'n1', append(1, [3, 1]), ack(1))],
   [null, (s) => s.call('n0', 'n1', append(1, [3, 1], [], 3), ack(1))],
+  [null, (s) => s.call('n0', 'n1', append(1, [3, 1]), ack(1, true, { matchIndex: 0 }))],
   [null, (s, step) => s.call('n0', 'n1', append(1, [30 - step, 1]), ack(1, false))],
 ])('stall %# has the cause %s', (cause, round) => {
   expect(diagnose(round).cause).toBe(cause);

@@ -1,15 +1,13 @@
 /** Runs of real processes: a beginner's mistakes, and a run that is driven by hand. */
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, test, vi } from 'vitest';
 import { Progress } from '../../../src/base/system/progress.js';
 import { formatReport } from '../../../src/ui/cli/lab/report-text.js';
-import { openRun, runLab } from '../../../src/ui/cli/lab/run-lab.js';
+import { openWorkbench, runLab } from '../../../src/ui/cli/lab/run-lab.js';
 import { INIT_MS, type LabPlan, STALL_MS } from '../../../src/verify/lab/plan.js';
 import type { LabEvent } from '../../../src/verify/lab/reader/events.js';
-import { reportOf as reportOfRun } from '../../../src/verify/lab/report.js';
-import { Scores } from '../../../src/verify/lab/scores.js';
 import { hasProgram } from '../../process/cluster.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'conclave-test-'));
@@ -38,6 +36,12 @@ ${code}
 sys.stdin.read()`,
 ];
 const INIT_OK = 'reply(init, {"type": "init_ok"})';
+
+async function openRun(plan: Partial<LabPlan>, onTestFinished: (end: () => Promise<void>) => void) {
+  const bench = await openWorkbench({ ...PLAN, command: [], ...plan }, folder);
+  onTestFinished(() => bench.close());
+  return { bench, run: await bench.freshRun() };
+}
 
 /** The report at 80 columns without the path and the command at its end, and all of it on one line. */
 async function reportOf(
@@ -110,9 +114,11 @@ describe.runIf(hasProgram('python3'))('nodes in Python (needs python3)', () => {
     [
       'a program that is no Raft, and has a copy on each node',
       python(`${INIT_OK}
+send("n0", {"type": "hello"})
 value = None
 for request in map(json.loads, sys.stdin):
     body = request["body"]
+    if body["type"] == "hello": continue
     value = body.get("value", body.get("to", value))
     reply(request, {"type": body["type"] + "_ok", "value": value})`),
       /elects a leader skipped.*Clients see one copy.*clients n\d.*read_ok null.*conclave play stale-read/,
@@ -128,7 +134,7 @@ for request in map(json.loads, sys.stdin):
         continue
     values[key] = body.get("value", body.get("to", values.get(key)))
     reply(request, {"type": body["type"] + "_ok", "value": values[key]})`),
-      /Ok: No rule of Raft was checked.*are linearizable/,
+      /n0 acknowledged a write although no node had ever sent a message to another/,
     ],
   ])('the report explains %s', async ([, command, pattern, plan], { expect }) => {
     const { lines, text } = await reportOf(command, plan);
@@ -150,13 +156,12 @@ for count, line in enumerate(sys.stdin, 1):
     if count == 200:
         for _ in range(10_100): send("c0", {"type": "write_ok", "in_reply_to": 2}, flush=False)
     reply(json.loads(line), {"type": "write_ok"})`);
-    const run = await openRun({ ...PLAN, command }, folder);
+    const { run } = await openRun({ command }, onTestFinished);
     // Without idle time, all messages count together on any machine.
     const usage = vi
       .spyOn(performance, 'eventLoopUtilization')
       .mockReturnValue({ idle: 0, active: 1, utilization: 1 });
     onTestFinished(() => usage.mockRestore());
-    onTestFinished(() => run.close());
     await run.start('n0');
     for (let count = 1; count <= 200; count += 1)
       expect(await run.write('n0', 1, 1, 20_000)).toMatchObject({ type: 'write_ok' });
@@ -171,12 +176,11 @@ for count, line in enumerate(sys.stdin, 1):
 for line in sys.stdin:
     for _ in range(5100): send("n1", {"type": "x"}, flush=False)
     reply(json.loads(line), {"type": "write_ok"})`);
-    const run = await openRun({ ...PLAN, command, isInteractive: true }, folder);
+    const { run } = await openRun({ command, isInteractive: true }, onTestFinished);
     const usage = vi
       .spyOn(performance, 'eventLoopUtilization')
       .mockReturnValue({ idle: 0, active: 1, utilization: 1 });
     onTestFinished(() => usage.mockRestore());
-    onTestFinished(() => run.close());
     await run.start('n0');
     for (const nowMs of [100_000, 110_000]) {
       vi.spyOn(run, 'nowMs', 'get').mockReturnValue(nowMs);
@@ -185,32 +189,48 @@ for line in sys.stdin:
     expect(run.finding).toBeNull();
   });
 
-  test('the report explains a node that stores nothing, and is restarted', async ({
-    expect,
-    onTestFinished,
-  }) => {
-    const mark = JSON.stringify(join(folder, 'has-run'));
-    const command = python(`import os
-term = 1 if os.path.exists(${mark}) else 5
-open(${mark}, "w")
-send("n1", {"type": "request_vote", "term": term, "last_log_index": 0, "last_log_term": 0})
-${INIT_OK}`);
-    const plan = { ...PLAN, command };
-    const run = await openRun(plan, folder);
-    onTestFinished(() => run.close());
-    await run.start('n0');
-    const restarts: LabEvent[] = [];
-    run.subscribe((event) => restarts.push(event));
-    run.kill('n0');
-    await run.start('n0');
-    const report = reportOfRun({ run, plan, scores: new Scores(plan), restarts, results: new Map() });
-    const text = formatReport(report, { width: 80, isUnicode: false, paint: (_, plain) => plain });
-    expect(text.replace(/\s+/g, ' ')).toMatch(/Broken rule:.*is restarted.*had stored nothing in the folder/);
-  });
+  const SEND = 'reply(request, {"type": "write_ok"})';
+  const APPEND = 'os.write(file, b" new")';
+  const RENAME = 'open("draft", "w").write("old new"); os.replace("draft", "state")';
+  test.runIf(existsSync('/proc')).concurrent.for([
+    ['appends after its message', `${SEND}; ${APPEND}`, 'old'],
+    ['renames after its message', `${SEND}; ${RENAME}`, 'old'],
+    ['appends before its message', `${APPEND}; ${SEND}`, 'old new'],
+    ['renames between two messages', `${SEND}; ${RENAME}; ${SEND}`, 'old new'],
+    ['appends before and after its message', `${APPEND}; ${SEND}; ${APPEND}`, 'old new new'],
+    ['sends nothing', APPEND, 'old new'],
+    ['writes to mapped memory before its message', `mapped[:] = b"OLD"; ${SEND}; ${APPEND}`, 'OLD new'],
+    ['writes to a new folder', `os.mkdir("more"); ${SEND}; ${APPEND}`, 'old new'],
+  ])(
+    'a kill leaves the right data of a node that %s',
+    async ([, code = '', left], { expect, onTestFinished }) => {
+      const command = python(`import mmap, os
+os.chdir(os.environ["CONCLAVE_LAB_FOLDER"])
+file = os.open("state", os.O_RDWR | os.O_CREAT)
+os.write(file, b"old")
+${code.includes('mapped') ? 'mapped = mmap.mmap(file, 3)' : ''}
+${INIT_OK}
+print("ready", file=sys.stderr)
+request = json.loads(sys.stdin.readline())
+${code}
+print("done", file=sys.stderr)`);
+      const { bench, run } = await openRun({ command }, onTestFinished);
+      const log = () => run.processes.logUntil('n0', Number.POSITIVE_INFINITY);
+      await run.start('n0');
+      await expect.poll(log).toContain('ready');
+      run.processes.watchWrites('n0');
+      void run.write('n0', 1, 1, 20_000);
+      await expect.poll(log).toContain('done');
+      run.kill('n0');
+      await run.processes.ready('n0');
+      expect(readFileSync(join(bench.folder, 'n0', 'state'), 'utf8')).toBe(left);
+      await bench.freshRun();
+      expect(readdirSync(join(bench.folder, 'n0'))).toEqual([]);
+    },
+  );
 
   test('a run can be driven by hand, and tells what happens', async ({ expect, onTestFinished }) => {
-    const run = await openRun({ ...PLAN, command: ['python3', 'examples/lab/raft.py'] }, folder);
-    onTestFinished(() => run.close());
+    const { bench, run } = await openRun({ command: ['python3', 'examples/lab/raft.py'] }, onTestFinished);
     const events: LabEvent[] = [];
     run.subscribe((event) => events.push(event));
     const startAll = () => Promise.all(run.nodes.map((node) => run.start(node)));
@@ -227,7 +247,7 @@ ${INIT_OK}`);
     run.checkHistory();
     expect(run.finding).toBeNull();
     await expect
-      .poll(() => readFileSync(join(run.folder, 'timeline.txt'), 'utf8'))
+      .poll(() => readFileSync(join(bench.folder, 'timeline.txt'), 'utf8'))
       .toMatch(/stderr: .*--- cut off: n0.*--- n1 is paused/s);
     const seen = events.map((event) =>
       'message' in event ? `${event.type} ${event.message.reading.kind}` : event.type,

@@ -8,7 +8,7 @@ import { TEST_SEED } from '../../seed.js';
 import { PLANTED_BUGS, patchedExample } from './planted-bugs.js';
 
 const SEEDS = 5;
-const RUN_MS_MAX = 120_000;
+const RUN_MS_MAX = 180_000;
 
 const conclave = new Conclave();
 afterAll(() => conclave.remove());
@@ -22,17 +22,14 @@ async function lab(
 
 describe.runIf(hasProgram('python3'))('nodes in Python (needs python3)', () => {
   test.concurrent.for(Object.entries(PLANTED_BUGS))(
-    '%s is found in four of five seeds, within a minute unless it needs longer',
+    '%s is found in four of five seeds',
     { timeout: 2 * SEEDS * RUN_MS_MAX },
-    async ([name, { flags = [], needsLonger, patch, rule, otherRule = rule }], { expect }) => {
+    async ([name, { flags = [], patch, rule, otherRule = rule }], { expect }) => {
       const file = join(conclave.home.folder, `${name}.py`);
       writeFileSync(file, patchedExample(patch));
       const others = [];
       for (let seed = TEST_SEED; seed < TEST_SEED + SEEDS; seed += 1) {
-        const { finding } = await lab(
-          ['--seed', String(seed), '--time', needsLonger ? '3m' : '1m', ...flags],
-          ['python3', file],
-        );
+        const { finding } = await lab(['--seed', String(seed), ...flags], ['python3', file]);
         if (finding?.kind !== rule && finding?.kind !== otherRule) others.push(finding);
       }
       expect(others.length, JSON.stringify(others)).toBeLessThanOrEqual(1);

@@ -8,8 +8,6 @@ export interface PlantedBug {
   readonly otherRule?: string;
   /** Pairs of a text that the example has once, and its replacement. */
   readonly patch: readonly (readonly [string, string])[];
-  /** Only one aimed fault shows it, and a busy machine may not get to that one within a minute. */
-  readonly needsLonger?: true;
   /** For a bug that is harmless with three nodes, or without restarts. */
   readonly flags?: readonly string[];
 }
@@ -20,6 +18,19 @@ const OWN_LAST = '(self.log[-1]["term"], len(self.log) - 1)';
 const UP_TO_DATE = `(body["last_log_term"], body["last_log_index"]) >= ${OWN_LAST}`;
 const STORE = 'self.store(previous + 1, entries)';
 const MATCHES = 'previous < len(self.log) and self.log[previous]["term"] == body["prev_log_term"]';
+
+/** Moves the save that follows `before` to the statement right after `send`. */
+function savesLate(rule: string, before: string, index: string, send: string, indent = 8): PlantedBug {
+  return {
+    rule,
+    flags: KILLS,
+    patch: [
+      ['self.values = {}', 'self.values, self.unsaved = {}, []'],
+      [`${before}self.save(${index})`, `${before}self.unsaved.append(${index || 'None'})`],
+      [send, `${send}\n${' '.repeat(indent)}while self.unsaved: self.save(self.unsaved.pop())`],
+    ],
+  };
+}
 
 export const PLANTED_BUGS: Readonly<Record<string, PlantedBug>> = {
   'votes-twice': { rule: 'one-vote', patch: [['and is_free ', '']] },
@@ -33,7 +44,6 @@ export const PLANTED_BUGS: Readonly<Record<string, PlantedBug>> = {
     ],
   },
   'vote-not-saved': {
-    needsLonger: true,
     rule: 'one-vote',
     patch: [
       [
@@ -48,7 +58,6 @@ export const PLANTED_BUGS: Readonly<Record<string, PlantedBug>> = {
     patch: [['"candidate" and body["term"] == self.term', '"candidate"']],
   },
   'counts-votes-not-voters': {
-    needsLonger: true,
     rule: 'elected-by-majority',
     patch: [['self.votes.add(message["src"])', 'self.votes.add(str(len(self.votes)))']],
     flags: FIVE,
@@ -118,7 +127,6 @@ export const PLANTED_BUGS: Readonly<Record<string, PlantedBug>> = {
     patch: [['max(self.match_index[peer], body["match_index"])', 'len(self.log) - 1']],
   },
   'counts-old-acks': {
-    needsLonger: true,
     rule: 'commit-by-majority',
     patch: [
       ['!= "leader" or body["term"] != self.term', '!= "leader"'],
@@ -140,6 +148,50 @@ export const PLANTED_BUGS: Readonly<Record<string, PlantedBug>> = {
       ],
     ],
   },
+  'refuses-cas-alone': {
+    rule: 'linearizable',
+    patch: [
+      [
+        '        if self.role == "leader":\n            self.log.append',
+        '        if self.role == "leader" and body["type"] == "cas" and self.values.get(body["key"]) != body["from"]:\n            self.reply(message, self.apply(body))\n        elif self.role == "leader":\n            self.log.append',
+      ],
+    ],
+  },
+  'reports-own-end': {
+    rule: 'commit-by-majority',
+    patch: [
+      [
+        'reply["match_index"]))',
+        'reply["match_index"]))\n            reply["match_index"] = len(self.log) - 1',
+      ],
+    ],
+  },
+  'votes-before-saving': savesLate(
+    'one-vote',
+    'body["candidate_id"]\n            ',
+    '',
+    '"vote_granted": granted})',
+  ),
+  'stands-before-saving': savesLate('refuse-old-term', '"candidate", None\n        ', '', '**last})'),
+  'answers-before-saving-term': savesLate(
+    'refuse-old-term',
+    '"follower", None\n            ',
+    '',
+    '(message, body)',
+  ),
+  'acknowledges-before-saving': savesLate(
+    'keep-acknowledged',
+    '',
+    'index',
+    'self.send(message["src"], reply)',
+  ),
+  'answers-before-saving': savesLate(
+    'linearizable',
+    '',
+    'len(self.log) - 1',
+    'self.reply(request, result)',
+    16,
+  ),
   'answers-before-commit': {
     rule: 'linearizable',
     patch: [

@@ -1,14 +1,14 @@
 /** The verdict of a run whose tests have all passed depends on the check of its history. */
 import { expect, test } from 'vitest';
 import { exitCodeOf } from '../../../src/ui/cli/torture/finished-runs.js';
-import { STAGES } from '../../../src/verify/lab/catalog.js';
-import type { LabRun } from '../../../src/verify/lab/lab-run.js';
+import { Observations } from '../../../src/verify/lab/observations.js';
 import { Pace } from '../../../src/verify/lab/pace.js';
 import { INIT_MS, type LabPlan, STALL_MS, USUAL_FAULTS } from '../../../src/verify/lab/plan.js';
 import { Reader } from '../../../src/verify/lab/reader/reader.js';
 import { type LabReport, reportOf } from '../../../src/verify/lab/report.js';
 import { Judge } from '../../../src/verify/lab/rules/judge.js';
 import { Scores } from '../../../src/verify/lab/scores.js';
+import type { Workbench } from '../../../src/verify/lab/workbench.js';
 import { Story } from './story.js';
 
 const PLAN: LabPlan = {
@@ -32,12 +32,19 @@ function reportWithin(stepsMax: number, plan: LabPlan): LabReport {
   story.serve('n0', { type: 'write', key: 2, value: 1 }, { type: 'write_ok' });
   const [judge, reader] = [new Judge(['n0', 'n1', 'n2']), new Reader()];
   for (const event of story.events) judge.observe(reader.read(event));
-  const finding = judge.history.check(stepsMax);
-  const run = { judge, finding, pace: new Pace(), recording: { isCut: false } } as LabRun;
+  expect(judge.history.check(stepsMax)).toBeNull();
   const scores = new Scores(plan);
-  for (const name of scores.planned) scores.of(name).completed = 1;
-  const results = new Map(STAGES.map((stage) => [stage, 'passed'] as const));
-  return reportOf({ run, plan, scores, results, restarts: [] });
+  for (const name of scores.planned) scores.of(name).passes = 1;
+  const seen = new Observations()
+    .add({ judge, pace: new Pace() })
+    .add({ judge: new Judge([]), pace: new Pace() });
+  return reportOf({
+    bench: { recording: { isCut: false } } as Workbench,
+    plan,
+    scores,
+    seen,
+    isInterrupted: false,
+  });
 }
 
 test.each<[string, LabPlan]>([

@@ -1,91 +1,10 @@
 /** Whole runs on simulated time, so that what is judged by timeouts comes out the same on any machine. */
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { expect, onTestFinished, test, vi } from 'vitest';
-import { planOf } from '../../../src/ui/cli/lab/lab-flags.js';
-import { reportToJson } from '../../../src/ui/cli/lab/report-json.js';
-import { formatReport } from '../../../src/ui/cli/lab/report-text.js';
-import { TEST_NAMES, TESTS, type TestName } from '../../../src/verify/lab/catalog.js';
+import { readFileSync } from 'node:fs';
+import { expect, test, vi } from 'vitest';
+import { FAULT_KINDS, TEST_NAMES, TESTS, type TestName } from '../../../src/verify/lab/catalog.js';
 import { Clock } from '../../../src/verify/lab/clock.js';
-import { LabRun, type Programs } from '../../../src/verify/lab/lab-run.js';
-import { type LabPlan, USUAL_FAULTS } from '../../../src/verify/lab/plan.js';
-import type { ProcessListener } from '../../../src/verify/lab/processes.js';
-import { Scores } from '../../../src/verify/lab/scores.js';
-import { runStages } from '../../../src/verify/lab/stages.js';
-import { ModelNode, type Trait } from './model-node.js';
-
-interface Setup extends Partial<LabPlan> {
-  /** These words are spelled so that lab cannot read them. */
-  readonly hidden?: RegExp;
-  readonly isBusy?: boolean;
-}
-
-function simulateTime(): void {
-  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'setInterval', 'clearInterval', 'performance'] });
-  onTestFinished(() => void vi.useRealTimers());
-}
-
-const reversed = (word: string): string => [...word].reverse().join('');
-
-function modelsOf(
-  names: readonly string[],
-  listener: ProcessListener,
-  trait: Trait | null,
-  hidden = /^$/,
-): Programs {
-  const nodes = names.map(
-    (src) =>
-      new ModelNode(
-        src,
-        names.filter((name) => name !== src),
-        trait,
-        (dest, body) =>
-          listener.onLine(
-            src,
-            JSON.stringify({ src, dest, body }).replace(hidden, (word) => `~${reversed(word)}~`),
-          ),
-      ),
-  );
-  const nothing = async (): Promise<void> => undefined;
-  return {
-    guarded: nothing(),
-    start: nothing,
-    close: nothing,
-    kill: nothing,
-    signal: nothing,
-    endInput: nothing,
-    hasUnfinishedLine: () => false,
-    hasStored: () => false,
-    logUntil: () => [],
-    write: (name, line) => {
-      const { body, src } = JSON.parse(line.replace(/~(\w+)~/g, (_, word) => reversed(word)));
-      queueMicrotask(() => nodes[names.indexOf(name)]!.receive(src, body));
-      return true;
-    },
-  };
-}
-
-async function lab(trait: Trait | null, { hidden, isBusy, ...more }: Setup = {}) {
-  simulateTime();
-  const folder = mkdtempSync(join(tmpdir(), 'conclave-test-'));
-  const plan = { ...planOf(['./my node'], { nodes: 3, faults: USUAL_FAULTS, seed: 1 }), ...more };
-  const run = new LabRun(plan, folder, (_command, names, _folder, listener) =>
-    modelsOf(names, listener, trait, hidden),
-  );
-  onTestFinished(() => run.close().then(() => rmSync(folder, { recursive: true })));
-  if (isBusy) setInterval(() => run.clock.noteDelay(300), 400);
-  let isOver = false;
-  const reported = runStages(run, plan, new AbortController().signal, new Scores(plan)).finally(() => {
-    isOver = true;
-  });
-  while (!isOver) await vi.advanceTimersByTimeAsync(100);
-  const report = await reported;
-  const text = formatReport(report, { width: 80, isUnicode: false, paint: (_, plain) => plain });
-  const named = (result: string) =>
-    report.tests.filter((one) => one.result === result).map(({ name }) => name);
-  return { ...report, named, json: reportToJson(report), text: text.replace(/\s+/g, ' '), tookMs: run.nowMs };
-}
+import type { Trait } from './model-node.js';
+import { lab, type Setup, simulateTime } from './simulated-lab.js';
 
 test.each<[TestName, Trait, string, string, number?]>([
   ['stable-leader', 'rare-beats', 'unstable-leader', 'several times within the shortest'],
@@ -98,6 +17,21 @@ test.each<[TestName, Trait, string, string, number?]>([
   ['follower-away', 'needs-all', 'no-progress', 'count the leader itself'],
   ['leader-away', 'needs-all', 'no-progress', 'count the leader itself'],
   ['follower-away', 'alone', 'no-progress', 'Only n2 was away'],
+  ['follower-away', 'shares-values-and-greets', 'unreplicated', 'while it was cut off'],
+  ['repeated-votes', 'keeps-votes', 'elected-by-majority', 'votes of the current term', 5],
+  ['figure-8', 'compares-commits', 'up-to-date-vote', 'would overwrite it'],
+  ['isolated-leader', 'refuses-cas-alone', 'linearizable', 'Put every cas into the log'],
+  ['late-snapshot', 'snapshots-go-back', 'keep-acknowledged', 'Ignore a snapshot'],
+  ['late-snapshot', 'snapshots-cut-log', 'keep-acknowledged', 'keep the entries that follow it'],
+  ['late-snapshot', 'snapshots-reset-values', 'linearizable', 'do not show which node went wrong'],
+  ['restarted-voter', 'stores-nothing', 'one-vote', 'had stored nothing in the folder'],
+  ['restarted-voter', 'late-vote', 'one-vote', 'is restarted'],
+  ['restarted-candidate', 'late-candidacy', 'refuse-old-term', 'check what is stored'],
+  ['restarted-term', 'late-term-of-append_entries', 'refuse-old-term', 'check what is stored'],
+  ['restarted-term', 'late-term-of-append_entries_res', 'refuse-old-term', 'check what is stored'],
+  ['restarted-term', 'late-term-of-request_vote', 'refuse-old-term', 'check what is stored'],
+  ['restarts', 'late-entries', 'keep-acknowledged', 'check what is stored'],
+  ['restarted-repair', 'late-repair', 'keep-acknowledged', 'check what is stored'],
   ['rejoin', 'wants-longer-log', 'no-failover', 'Compare the last terms first'],
   ['rejoin', 'answers-by-index', 'linearizable', 'at that index is still the same'],
   ['rejoin', 'applies-at-once', 'linearizable', 'also as a follower', 5],
@@ -107,16 +41,109 @@ test.each<[TestName, Trait, string, string, number?]>([
   ['zero-value', 'zero-is-missing', 'wrong-answer', '0 is a value'],
   ['failing-cas', 'blind-cas', 'wrong-answer', 'The right answer is "error 22"'],
 ])('%s finds the flaw %s', async (name, trait, kind, words, nodes = 3) => {
-  const { finding, named, text } = await lab(trait, { only: [name], nodes });
+  const { finding, named, text } = await lab(trait, { only: [name], nodes, faults: FAULT_KINDS });
   expect(finding?.kind).toBe(kind);
   expect(named('failed')).toEqual([name]);
   expect(text).toContain(words);
 });
 
+// n2 leads first, so it is the one that becomes a follower with stale entries, or is restarted.
+test.each<[TestName, Trait, RegExp, string]>([
+  ['longer-follower', 'reports-own-end', /n2/, 'Broken rule: A follower acknowledges only what it was sent'],
+  ['longer-follower', 'hints-own-end', /n[01]/, 'do not show whether that field is meant as matchIndex'],
+  ['follower-commit', 'commits-before-check', /n2/, 'A follower raises commitIndex only'],
+  ['figure-8', 'commits-at-once', /n[01]/, 'when it began to lead, before any reply'],
+  ['restarted-leader', 'late-request', /n2/, 'n2 was killed and restarted in between'],
+])('%s blames the node with the flaw %s', async (name, trait, node, words) => {
+  const { finding, text } = await lab(trait, { only: [name], faults: FAULT_KINDS });
+  expect(finding?.node).toMatch(node);
+  expect(text).toContain(words);
+  expect(text).not.toContain('Set matchIndex from');
+});
+
+test('--keep-going gives every test the result that it has alone', async () => {
+  const only: TestName[] = ['late-votes', 'follower-away', 'late-acks', 'log-repair', 'duplicate'];
+  const { json, named, tests, text } = await lab('needs-all', { only, keepsGoing: true });
+  expect(named('failed')).toEqual(['follower-away', 'log-repair']);
+  expect(text).toContain('Of 8 chosen tests, 6 passed and 2 failed.');
+  expect(json).toMatchObject({ verdict: 'Illegal', counts: { passed: 6, failed: 2, chosen: 8 } });
+  expect(json).toHaveProperty(
+    ['tests', TEST_NAMES.indexOf('log-repair'), 'finding', 'retry'],
+    expect.stringContaining('--only log-repair'),
+  );
+  for (const name of only) {
+    const at = TEST_NAMES.indexOf(name);
+    expect((await lab('needs-all', { only: [name] })).tests[at]!.result).toBe(tests[at]!.result);
+  }
+});
+
+test('--keep-going does not wait in every test for nodes that serve nobody', async () => {
+  const { tests } = await lab('leads-before-others-start', { faults: [], keepsGoing: true });
+  expect(tests.at(-1)).toMatchObject({ result: 'not reached', obstacle: 'basis', tries: 0 });
+});
+
+// The fourth try is the first of missing-key.
+const byChance = (later: Trait | null): Setup => ({
+  only: ['missing-key', 'failing-cas'],
+  traitOf: (count) => (count === 4 ? 'cas-creates' : later),
+});
+
+test('a finding by chance counts against the test that repeats it', async () => {
+  const { named, text } = await lab(null, byChance('blind-cas'));
+  expect(named('failed')).toEqual(['failing-cas']);
+  expect(text).toMatch(/missing-key \(in 1 of 3 tries\).*--only failing-cas --repeat 3 /);
+});
+
+test('a finding that no test repeats still fails its own, and is tried again more often', async () => {
+  const { named, text, verdict } = await lab(null, byChance(null));
+  expect([verdict, named('failed')]).toEqual(['Illegal', ['missing-key']]);
+  expect(text).toContain('--only missing-key --repeat 30 ');
+});
+
+test('a finding by chance is not excused by another bug', async () => {
+  const { named } = await lab(null, { ...byChance('needs-all'), only: ['missing-key', 'follower-away'] });
+  expect(named('failed')).toEqual(['missing-key', 'follower-away']);
+});
+
+test('--repeat fails a test whose last try fails', async () => {
+  const traitOf = (count: number) => (count === 6 ? 'blind-cas' : null);
+  expect((await lab(null, { only: ['failing-cas'], repeat: 3, traitOf })).named('failed')).toEqual([
+    'failing-cas',
+  ]);
+});
+
+test('only a pass of all tests is a plain Ok', async () => {
+  expect((await lab(null, { faults: FAULT_KINDS, isStrict: true })).text).toContain(' Ok: ');
+  const { text, verdict } = await lab(null, { only: ['late-acks'], isStrict: true });
+  expect(verdict).toBe('Ok');
+  expect(text).toMatch(/survives faults 1 of \d+ tests passed.* Ok for 4 of \d+ tests: /);
+});
+
+test.each<Setup>([{}, { faults: [] }, { only: ['zero-value'] }, { keepsGoing: true }])(
+  'nodes that share their values without a message fail with %j',
+  async (setup) => {
+    expect((await lab('shares-values', setup)).finding).toMatchObject({
+      kind: 'unreplicated',
+      cause: 'silence',
+    });
+  },
+);
+
+test('nodes that store outside their folders are shared by the tests, and not accused', async () => {
+  const { text, verdict } = await lab('stores-elsewhere', { only: ['zero-value', 'missing-key', 'rejoin'] });
+  expect(verdict).toBe('Ok');
+  expect(text).toContain('New nodes remembered an earlier test');
+});
+
+test('a report with a finding keeps the hint on --fields', async () => {
+  const { text } = await lab('blind-cas', { only: ['failing-cas'], hidden: /lastLogTerm/g });
+  expect(text).toMatch(/wrong answer.*--fields lastLogTerm=NAME/);
+});
+
 test('a finding ends with the command that tries its test again', async () => {
   const { json, text } = await lab('blind-cas', { nodes: 4, faults: ['drop'], fields: { term: ['era'] } });
   const retry =
-    "conclave lab --only failing-cas --nodes 4 --faults drop --fields term=era --seed 1 -- './my node'";
+    "conclave lab --only failing-cas --repeat 3 --nodes 4 --faults drop --fields term=era --seed 1 -- './my node'";
   expect(text.trimEnd().slice(-retry.length)).toBe(retry);
   expect(json).toMatchObject({ finding: { retry } });
   expect(json).toHaveProperty(
@@ -135,14 +162,17 @@ test('a leader counts although it was last heard while the others were starting'
 });
 
 test('a node with slow timers gets the time for all tests', async () => {
-  const { named, tookMs, verdict } = await lab('slow');
+  const { named, text, tookMs, verdict } = await lab('slow');
+  expect(text).toContain('No node was killed');
   expect(verdict).toBe('Ok');
-  expect(named('not reached')).toEqual(['restarted-voter', 'restarts', 'kill']);
+  expect(named('not reached')).toEqual(TEST_NAMES.filter((name) => /restart|kill/.test(name)));
   expect(tookMs).toBeGreaterThan(75_000);
 });
 
 test.each<[Trait, TestName[]]>([
-  ['only-elects', TEST_NAMES.filter((name) => TESTS[name].stage === 'elects' && name !== 'restarted-voter')],
+  ['only-elects', TEST_NAMES.filter((name) => TESTS[name].stage === 'elects' && !name.startsWith('restart'))],
+  ['snapshots', ['late-snapshot', 'follower-commit']],
+  ['ignores-candidates', ['two-candidates', 'old-acks']],
   ['refuses-failures', ['missing-key', 'failing-cas']],
   ['resets-in-new-term', ['hopeless-candidate', 'rejoin']],
 ])('the style %s passes its tests', async (trait, only) => {
@@ -161,6 +191,7 @@ test('a program that is not read as Raft passes by its answers and its progress'
 test.each<[string, Trait | null, Setup, string]>([
   ['a field cannot be read', null, { hidden: /lastLogTerm/g, durationMs: 5000 }, '--fields lastLogTerm=NAME'],
   ['no fault was completed in time', 'slow', { durationMs: 1000 }, 'Leave out --time'],
+  ['--strict misses a test', null, { durationMs: 3000, isStrict: true }, '--strict demands'],
   ['a chosen test was not reached', 'alone', { only: ['figure-8'] }, 'no election was read'],
   ['leaders change on a busy machine', 'rare-beats', { only: ['stable-leader'], isBusy: true }, 'too busy'],
   [
@@ -188,6 +219,6 @@ test('time in which conclave is suspended does not count', () => {
 });
 
 test('the manual names every test', () => {
-  const page = readFileSync(new URL('../../../docs/learning/lab.md', import.meta.url), 'utf8');
+  const page = readFileSync(new URL('../../../docs/learning/lab-tests.md', import.meta.url), 'utf8');
   expect(TEST_NAMES.filter((name) => !page.includes(`\`${name}\``))).toEqual([]);
 });

@@ -2,7 +2,7 @@
 import { listed } from '../../../base/text/count.js';
 import { durationText } from '../../../base/text/duration.js';
 import type { Diagnosis, StallCause } from '../../../verify/lab/diagnosis.js';
-import type { ReportedFinding } from '../../../verify/lab/report.js';
+import type { ReportedFinding } from '../../../verify/lab/reported-finding.js';
 import { DEFINITE_ERRORS, KEY_MISSING } from '../../../verify/lab/rules/history.js';
 
 const SILENCE_MS = 3000;
@@ -74,7 +74,7 @@ export function standingLines({ standings }: Diagnosis): string[] {
 }
 
 /** For a history that is not linearizable. Null if the answers point to nothing in particular. */
-export function answerAdvice({ evidence, fault, isAnsweredAlone }: ReportedFinding): string | null {
+export function answerAdvice({ evidence, isAnsweredAlone }: ReportedFinding): string | null {
   const bodies = evidence.flatMap(({ message: { reading } }) =>
     reading.kind === 'client' ? [reading.body] : [],
   );
@@ -87,35 +87,25 @@ export function answerAdvice({ evidence, fault, isAnsweredAlone }: ReportedFindi
     return `A request was refused with error ${code}, and took effect all the same. That code promises that nothing has happened. An entry may still be committed after its leader has stepped down, so then answer with error 13, or not at all.`;
   if (answer.code === KEY_MISSING && writes.some(({ to, value }) => (value ?? to) === 0))
     return 'The key had the value 0. Test whether a key exists, not whether its value counts as true.';
-  if (asked?.type === 'cas')
+  // No node can have had a value that nobody has written.
+  if (answer.type === 'cas_ok' && source === undefined)
     return 'A cas succeeds only if the key has the value "from" when its entry is applied. Otherwise it changes nothing, and gets error 22, or 20 if the key does not exist.';
-  if (asked?.type !== 'read') return null;
-  if (isAnsweredAlone)
-    return 'The read was answered without a reply from any follower. Put reads into the log too: a leader may have been replaced without knowing it.';
-  if (fault === 'leader-away')
-    return 'The new leader did not know a write that the old one had acknowledged. Acknowledge only what is committed. Before a new leader answers a read, it must commit an entry of its own term, and apply all entries before that one.';
-  if (fault !== 'rejoin' && fault !== 'isolated-leader') return null;
-  const isUnanswered = writes.some(({ msg_id: id }) => !bodies.some((body) => body.in_reply_to === id));
-  return isUnanswered
-    ? 'A read shows a write that was never acknowledged, and that other answers do not show. Apply an entry only once commitIndex has reached it, also as a follower.'
-    : 'A write was acknowledged, and then lost. Answer only once its entry is committed, and check that the entry at that index is still the same: a later leader may have replaced it.';
+  if (!isAnsweredAlone) return null;
+  return asked?.type === 'cas'
+    ? 'The cas was answered without a reply from any follower. Put every cas into the log, also one that seems to fail, and compare when its entry is applied: a leader may have been replaced without knowing it.'
+    : 'The read was answered without a reply from any follower. Put reads into the log too: a leader may have been replaced without knowing it.';
 }
 
-/** For a new leader that announces an older term's entry before any reply has shown it. */
-export function inheritedCommitAdvice(finding: ReportedFinding): string | null {
-  const append = finding.evidence.at(-1)?.message.reading;
-  if (finding.kind !== 'commit-by-majority' || finding.holders.length > 1 || append?.kind !== 'append')
-    return null;
-  const isInherited =
-    finding.index <= (append.prevLogIndex ?? -1) && (append.prevLogTerm ?? append.term) < append.term;
-  return isInherited
-    ? 'This entry is from an earlier term, and no leader had committed it. A follower raises commitIndex only to the lower of leaderCommit and its last new entry. A new leader keeps its commitIndex, and begins with a matchIndex of 0.'
+/** For a follower that has lost entries. */
+export function snapshotAdvice({ evidence, kind, node }: ReportedFinding): string | null {
+  return kind === 'keep-acknowledged' && evidence.some(({ message }) => message.reading.kind === 'snapshot')
+    ? `In between, ${node} got a snapshot that ends before this entry. Ignore a snapshot that does not go beyond commitIndex. If the log has the last entry of a snapshot, keep the entries that follow it (Figure 13).`
     : null;
 }
 
 /** A program that leaves out zeros lacks some fields at first, so only a log that is never compared counts. */
 export function lackAdvice({ missingFields }: ReportedFinding): string {
   return missingFields.includes('prevLogIndex') && missingFields.includes('prevLogTerm')
-    ? `Of the fields of Figure 2, the messages so far lack ${listed(missingFields)}. Raft needs them to keep the logs equal (sections 5.3 and 5.4.1).`
+    ? `Of the fields of Figure 2, the messages so far lack ${listed(missingFields)}. Raft needs them to keep the logs equal (sections 5.3 and 5.4.1). If you call them differently, name them with --fields.`
     : '';
 }

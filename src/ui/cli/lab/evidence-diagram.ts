@@ -5,7 +5,7 @@ import { cut } from '../../../base/text/span.js';
 import { wrapText } from '../../../base/text/text-width.js';
 import type { MessageEvent } from '../../../verify/lab/reader/events.js';
 import { type Append, isReply, type Reading } from '../../../verify/lab/reader/reading.js';
-import type { ReportedFinding } from '../../../verify/lab/report.js';
+import type { ReportedFinding } from '../../../verify/lab/reported-finding.js';
 import { answerText, requestText } from '../../../verify/lab/rules/history.js';
 
 const CLIENTS = 'clients';
@@ -97,6 +97,8 @@ function detailsOf(reading: Reading): string[] {
     Object.entries(fields).flatMap(([name, value]) => (value === null ? [] : `${name} ${value}`));
   if (reading.kind === 'requestVote')
     return named({ lastLogIndex: reading.lastLogIndex, lastLogTerm: reading.lastLogTerm });
+  if (reading.kind === 'appendReply' && reading.isYes) return named({ 'reports index': reading.matchIndex });
+  if (reading.kind === 'snapshot') return named({ lastIncludedIndex: reading.lastIncludedIndex ?? null });
   if (reading.kind !== 'append') return [];
   const { leaderCommit, prevLogIndex, prevLogTerm } = reading;
   return [...named({ prevLogIndex, prevLogTerm }), ...entriesText(reading), ...named({ leaderCommit })];

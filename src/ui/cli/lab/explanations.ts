@@ -1,13 +1,15 @@
 /** Says what a finding means, and what to do about it. */
+
 import { formatNumber, listed } from '../../../base/text/count.js';
 import { durationText } from '../../../base/text/duration.js';
 import { cut } from '../../../base/text/span.js';
 import { FLOOD_MESSAGES_MAX, FOLDER_VARIABLE, LINE_LENGTH_MAX } from '../../../verify/lab/plan.js';
-import type { ReportedFinding } from '../../../verify/lab/report.js';
+import type { ReportedFinding } from '../../../verify/lab/reported-finding.js';
 import type { Breach, Lapse, Mistake, Position, Stall } from '../../../verify/lab/rules/finding.js';
-import { answerAdvice, inheritedCommitAdvice, lackAdvice, STALL_ADVICE, standingLines } from './advice.js';
+import { answerAdvice, lackAdvice, STALL_ADVICE, snapshotAdvice, standingLines } from './advice.js';
 import { CLAUSES, explainLapse } from './lapse-texts.js';
 import { RULE_TEXTS } from './rule-texts.js';
+import { suspectText } from './suspect-texts.js';
 
 const LINE_WIDTH_MAX = 200;
 const SEEN_MAX = 8;
@@ -25,7 +27,8 @@ export interface Explanation {
 }
 
 export function explain(finding: ReportedFinding, nodes: number): Explanation {
-  const explanation = explainKind(finding, nodes);
+  const usual = explainKind(finding, nodes);
+  const explanation = { ...usual, ...suspectText(finding, usual.what) };
   // An exception ends the process, or only the thread that would have answered.
   const isUnanswered =
     finding.kind === 'crash' || (finding.kind === 'no-service' && !finding.diagnosis?.cause);
@@ -36,11 +39,16 @@ export function explain(finding: ReportedFinding, nodes: number): Explanation {
 
 function explainKind(finding: ReportedFinding, nodes: number): Explanation {
   if ('seen' in finding) return withDiagnosis(explainStall(finding), finding);
-  const node = finding.node ?? 'A node';
+  const node = finding.witness ?? 'A node';
   if (isMistake(finding)) {
     const [what, advice] = mistakeText(finding);
     const lines = 'line' in finding ? [cut(finding.line, LINE_WIDTH_MAX, '…')] : [];
-    return { title: MISTAKE_TITLES[finding.kind], what: `${node} ${what}`, lines, advice };
+    return {
+      title: MISTAKE_TITLES[finding.kind],
+      what: `${node} ${what}`,
+      lines,
+      advice: finding.restarts.length > 0 ? `${advice} ${AFTER_KILL}` : advice,
+    };
   }
   if (!isBreach(finding)) {
     const lapse = explainLapse(finding, node);
@@ -50,7 +58,7 @@ function explainKind(finding: ReportedFinding, nodes: number): Explanation {
   const own =
     finding.kind === 'linearizable'
       ? answerAdvice(finding)
-      : (inheritedCommitAdvice(finding) ?? majorityAdvice(finding, nodes, advice));
+      : (snapshotAdvice(finding) ?? majorityAdvice(finding, nodes, advice));
   const lack = lackAdvice(finding);
   const usual = finding.kind === 'linearizable' && lack !== '' ? '' : advice;
   const all = `${restartAdvice(finding) ?? own ?? usual} ${lack}`.trim();
@@ -138,6 +146,9 @@ function breachText(breach: Breach, node: string, nodes: number): string {
   }
 }
 
+const AFTER_KILL =
+  'This node had been killed and restarted. A kill can come in the middle of a write, so write a new file and rename it, or skip a last record that is incomplete.';
+
 const NO_INIT = {
   none: 'Read a line from stdin, and write the reply as one line to stdout. Flush stdout after each message. If the command compiles your program first, build it before, and run the result.',
   buffered:
@@ -189,8 +200,8 @@ function mistakeText(mistake: Mistake): readonly [what: string, advice: string] 
       ];
     case 'old-state':
       return [
-        'had entries before any leader was elected, probably from an earlier run.',
-        `Keep its files in the folder that $${FOLDER_VARIABLE} names, which is empty in each run.`,
+        'had entries before any leader was elected, probably from an earlier test or run.',
+        `Keep its files in the folder that $${FOLDER_VARIABLE} names, which is empty in each test.`,
       ];
     case 'unknown-address':
       return [
@@ -205,7 +216,7 @@ function mistakeText(mistake: Mistake): readonly [what: string, advice: string] 
     case 'wrong-reply':
       return [
         `answered ${mistake.request} with:`,
-        `The reply to ${mistake.request} has the type ${mistake.request}_ok.`,
+        `The reply to ${mistake.request} has the type ${mistake.request}_ok. If this is the result of another request, a later leader may have put another entry at the index that the client waits for.`,
       ];
   }
 }

@@ -21,7 +21,6 @@ import {
   type LabPlan,
   NODES_MIN,
   STALL_MS,
-  USUAL_DURATION_MS,
   USUAL_FAULTS,
 } from '../../../verify/lab/plan.js';
 import { FIELDS, type FieldNames } from '../../../verify/lab/reader/reading.js';
@@ -31,6 +30,7 @@ import { fileFlag, reading, wholeFlag } from '../flags/value-flags.js';
 
 /** The whole history stays in memory. */
 const TIME_MS = { least: 1000, most: 3_600_000 };
+const REPEAT_MAX = 1000;
 const DRAWN_SEEDS_END = 1_000_000;
 const BY_HAND = ignored(['with --dash, you send the requests and inject the faults.', withAny('dash')]);
 
@@ -45,7 +45,7 @@ export const labFlags = {
   }),
   time: custom<number>({ parse: reading(parseTime) })({
     ...TIME_FLAG,
-    description: `How long to inject faults, up to an hour (default: ${USUAL_DURATION_MS / 1000}s). Without it, a node with slow timers gets up to ${EXTENDED_MS_MAX / 60_000} minutes.`,
+    description: `How long the last stage lasts, up to an hour. Without it, every test gets its turn, which takes about a minute, or up to ${EXTENDED_MS_MAX / 60_000} with slow timers.`,
     ...ignored(['with --dash, the run lasts until you quit.', withAny('dash')]),
   }),
   faults: custom<readonly FaultKind[]>({ parse: reading(parseFaults) })({
@@ -59,6 +59,22 @@ export const labFlags = {
   only: custom<readonly TestName[]>({ parse: reading(parseTests) })({
     description: `Run only these tests, separated by commas. Tests: ${TEST_NAMES.join(', ')}.`,
     helpValue: 'NAMES',
+    ...BY_HAND,
+  }),
+  repeat: wholeFlag(
+    1,
+    REPEAT_MAX,
+  )({
+    description: 'How often each test must pass, each time with fresh nodes (default: 1).',
+    helpValue: 'COUNT',
+    ...BY_HAND,
+  }),
+  'keep-going': boolean({
+    description: 'Continue after a finding, so that every test gets a result.',
+    ...BY_HAND,
+  }),
+  strict: boolean({
+    description: 'Exit with 0 only if every chosen test was reached and passed.',
     ...BY_HAND,
   }),
   seed: wholeFlag(0)({
@@ -87,6 +103,9 @@ interface LabFlags {
   readonly time?: number | undefined;
   readonly only?: readonly TestName[] | undefined;
   readonly faults: readonly FaultKind[];
+  readonly repeat?: number | undefined;
+  readonly 'keep-going'?: boolean;
+  readonly strict?: boolean;
   readonly dash?: boolean;
   readonly seed?: number | undefined;
   readonly fields?: FieldNames | undefined;
@@ -94,7 +113,18 @@ interface LabFlags {
 
 export function planOf(
   command: readonly string[],
-  { dash = false, faults, fields = {}, nodes, only, seed, time }: LabFlags,
+  {
+    dash = false,
+    faults,
+    fields = {},
+    'keep-going': keepsGoing = false,
+    nodes,
+    only,
+    repeat,
+    seed,
+    strict = false,
+    time,
+  }: LabFlags,
 ): LabPlan {
   for (const name of dash ? [] : (only ?? [])) {
     const [kind] = lackingKinds(name, faults);
@@ -108,6 +138,9 @@ export function planOf(
     faults,
     seed: seed ?? randomInt(DRAWN_SEEDS_END),
     only: dash ? undefined : only,
+    repeat,
+    keepsGoing,
+    isStrict: strict,
     durationMs: time ?? null,
     initMs: INIT_MS,
     stallMs: STALL_MS,

@@ -78,6 +78,14 @@ export function explainLapse(lapse: Lapse, node: string): LapseText {
           'Draw a new random election timeout each time, from a wide range such as 300 to 600 ms (section 5.2).',
         lesson: 'split-vote',
       };
+    case 'unreplicated':
+      return {
+        title: 'A write is acknowledged without replication',
+        what: `${node} acknowledged a write ${lapse.cause === 'silence' ? 'although no node had ever sent a message to another' : 'while it was cut off from the majority'}.`,
+        advice:
+          'Answer a write only once a majority of the nodes has it (section 5.3). Nodes may share data only by messages on stdout, not by a file or a connection of their own.',
+        lesson: 'election',
+      };
     case 'wrong-answer':
       return {
         title: 'A client gets a wrong answer',

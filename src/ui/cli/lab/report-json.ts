@@ -1,27 +1,42 @@
 /** The report of a run, as JSON. */
-import type { LabReport, ReportedFinding } from '../../../verify/lab/report.js';
+
+import type { LabReport } from '../../../verify/lab/report.js';
+import type { ReportedFinding } from '../../../verify/lab/reported-finding.js';
+import { countsOf } from '../../../verify/lab/scores.js';
 import { explain } from './explanations.js';
 import { reasonOf, retryCommand } from './test-texts.js';
 
 export function reportToJson(report: LabReport): unknown {
   const { finding, plan, tests, verdict, ...rest } = report;
   const { nodes, seed } = plan;
+  const results = tests.map((test) => ({
+    ...test,
+    reason: reasonOf(test, plan),
+    finding: test.finding && { ...findingToJson(test.finding, nodes), retry: retryCommand(test, plan) },
+  }));
+  const retry = results.find(({ name }) => name === finding?.test)?.finding?.retry ?? null;
   return {
     verdict,
     seed,
     nodes,
-    finding: finding && { ...findingToJson(finding, nodes), retry: retryCommand(report) },
+    counts: countsOf(tests),
+    finding: finding && { ...findingToJson(finding, nodes), retry },
     ...rest,
-    tests: tests.map((test) => ({ ...test, reason: reasonOf(test, plan) })),
+    stages: rest.stages.map((stage) => ({
+      ...stage,
+      counts: countsOf(tests.filter((test) => test.stage === stage.name)),
+    })),
+    tests: results,
   };
 }
 
 function findingToJson(finding: ReportedFinding, nodes: number): object {
-  const { atMs, evidence, fault, kind, node, restarts, stderr } = finding;
+  const { atMs, evidence, fault, kind, node, restarts, stderr, test } = finding;
   return {
     kind,
     node,
     atMs,
+    test,
     fault,
     ...explain(finding, nodes),
     restarted: restarts.map((restart) => restart.node),

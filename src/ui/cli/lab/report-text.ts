@@ -1,4 +1,5 @@
 /** The report of a run, as text. */
+
 import { stripVTControlCharacters } from 'node:util';
 import { formatCount, formatNumber, listed } from '../../../base/text/count.js';
 import { durationText } from '../../../base/text/duration.js';
@@ -9,9 +10,12 @@ import { formatTable } from '../../../base/text/table.js';
 import { wrapText, wrapWords } from '../../../base/text/text-width.js';
 import type { Tone } from '../../../base/text/tones.js';
 import type { Stage } from '../../../verify/lab/catalog.js';
-import { EVENTS_FILE } from '../../../verify/lab/lab-run.js';
-import type { LabReport, ReportedFinding, StageResult } from '../../../verify/lab/report.js';
+import { FOLDER_VARIABLE } from '../../../verify/lab/plan.js';
+import type { LabReport, StageResult } from '../../../verify/lab/report.js';
+import type { ReportedFinding } from '../../../verify/lab/reported-finding.js';
+import { countsOf } from '../../../verify/lab/scores.js';
 import { TIMELINE_FILE } from '../../../verify/lab/timeline.js';
+import { EVENTS_FILE } from '../../../verify/lab/workbench.js';
 import { drawEvidence, quoteEvidence } from './evidence-diagram.js';
 import { explain } from './explanations.js';
 import { FAULT_TEXTS, RULE_TEXTS } from './rule-texts.js';
@@ -32,19 +36,24 @@ const RESULT_TONES: Readonly<Record<StageResult, Tone>> = {
   'not reached': 'quiet',
 };
 
+const SHARED_NODES = `New nodes remembered an earlier test, so all tests had to use the same nodes, and may depend on each other. Keep a node's files in the folder that $${FOLDER_VARIABLE} names.`;
+
 /** The lines of a paragraph. An empty one is left out. */
 type Paragraph = readonly string[];
 
 /** Ends with a line break. */
 export function formatReport(report: LabReport, style: DiagramStyle): string {
-  const { finding, folder, isRecordingCut, stages } = report;
-  const retry = retryCommand(report);
+  const { finding, folder, isRecordingCut, plan, stages, tests } = report;
+  const failed = tests.find(({ name }) => name === finding?.test);
   const paragraphs = [
     stages.flatMap(({ name, result }, at) => [
-      `${at + 1}. ${STAGE_TITLES[name].padEnd(17)}${style.paint(RESULT_TONES[result], result)}`,
+      `${at + 1}. ${STAGE_TITLES[name].padEnd(17)}${stageText(name, result, report, style)}`,
       ...testLines(name, report, style),
     ]),
-    ...(finding === null ? summaryOf(report, style) : findingParagraphs(finding, report, style)),
+    report.sharesNodes ? wrap(SHARED_NODES, style.width) : [],
+    ...(finding === null
+      ? summaryOf(report, style)
+      : [...findingParagraphs(finding, report, style), ...overviewOf(report, style)]),
     [
       ...(finding === null ? [] : [`To follow the whole run, read ${TIMELINE_FILE} in this folder.`]),
       `Messages and logs: ${visible(folder)}`,
@@ -52,9 +61,52 @@ export function formatReport(report: LabReport, style: DiagramStyle): string {
         ? [`${EVENTS_FILE} lacks the end of the run: it was too large, or the disk is full.`]
         : []),
     ],
-    retry === null ? [] : ['To try this test again:', `  ${visible(retry)}`],
+    failed === undefined
+      ? []
+      : [
+          `To try ${countsOf(tests).failed > 1 ? failed.name : 'this test'} again:`,
+          `  ${visible(retryCommand(failed, plan))}`,
+        ],
   ];
   return paragraphs.flatMap((lines) => (lines.length === 0 ? [] : `${lines.join('\n')}\n`)).join('\n');
+}
+
+function stageText(stage: Stage, result: StageResult, { tests }: LabReport, { paint }: DiagramStyle): string {
+  const { all, passed } = countsOf(tests.filter((test) => test.stage === stage));
+  return result === 'passed' && passed < all
+    ? paint('change', `${passed} of ${all} tests passed`)
+    : paint(RESULT_TONES[result], result);
+}
+
+/** Lists the findings by their titles, unless the one that was shown is all there is to say. */
+function overviewOf({ plan, tests }: LabReport, { width }: DiagramStyle): Paragraph[] {
+  const found = tests.flatMap(({ finding, ...test }) =>
+    finding === null ? [] : { ...test, title: explain(finding, plan.nodes).title },
+  );
+  const isSteady = found.every(({ failures, tries }) => failures === tries);
+  const lines = [...new Set(found.map(({ title }) => title))].flatMap((title) => {
+    const names = found
+      .filter((test) => test.title === title)
+      .map(({ failures, name, tries }) =>
+        failures === tries ? name : `${name} (in ${failures} of ${tries} tries)`,
+      );
+    return [`  ${title}`, ...wrap(names.join(', '), width - 4).map((line) => `    ${line}`)];
+  });
+  const { chosen, failed, passed } = countsOf(tests);
+  const notes = [
+    found.some(({ result }) => result === 'passed')
+      ? 'A finding that came by chance counts only against the tests that repeat it.'
+      : '',
+    found.length > 1 ? 'report.json has the finding of each test.' : '',
+  ];
+  return [
+    found.length > 1 || !isSteady
+      ? ['The findings, with the tests that had them:', ...lines, ...wrap(notes.join(' ').trim(), width)]
+      : [],
+    plan.keepsGoing && !plan.isInteractive
+      ? [`Of ${chosen} chosen tests, ${passed} passed and ${failed} failed.`]
+      : [],
+  ];
 }
 
 /** The tests of a stage, grouped by their results. */
@@ -104,7 +156,7 @@ function findingParagraphs(finding: ReportedFinding, report: LabReport, style: D
       ...wrap(advice, width),
       ...(lesson === undefined ? [] : [`To see how it should work: conclave play ${lesson}`]),
     ],
-    section !== undefined || finding.kind === 'no-leader' ? wrap(unreadText(report), width) : [],
+    wrap(unreadText(report), width),
   ];
 }
 
@@ -129,9 +181,10 @@ function summaryOf(report: LabReport, { paint, width }: DiagramStyle): Paragraph
   const found = isRead
     ? `No rule was broken${unchecked === 0 ? '' : `, but ${unchecked} of ${rules.length} could not be checked`}.`
     : "No rule of Raft was checked, since no message was read as one of Raft's.";
-  const outcome = `${paint(verdict === 'Ok' ? 'good' : 'change', verdict)}:`;
+  const { all, passed } = countsOf(report.tests);
+  const label = verdict === 'Ok' && passed < all ? `Ok for ${passed} of ${all} tests` : verdict;
   const [first = '', ...rest] = wrap(
-    [`${verdict}:`, found, answers, ...reservationsOf(report)].filter(Boolean).join(' '),
+    [`${label}:`, found, answers, ...reservationsOf(report)].filter(Boolean).join(' '),
     width,
   );
   return [
@@ -141,7 +194,7 @@ function summaryOf(report: LabReport, { paint, width }: DiagramStyle): Paragraph
     verdict === 'Ok' && history.answered === 0 && !report.plan.isInteractive
       ? []
       : wrap(unreadText(report), width),
-    [first.replace(`${verdict}:`, outcome), ...rest],
+    [first.replace(label, paint(label === 'Ok' ? 'good' : 'change', label)), ...rest],
   ];
 }
 
@@ -152,7 +205,7 @@ function reservationsOf(report: LabReport): string[] {
   );
   return [
     doubt === null ? '' : DOUBTS[doubt],
-    plan.only === undefined ? '' : 'Only the tests of --only were tried.',
+    plan.only === undefined ? '' : 'The other tests were not tried: to run them, leave out --only.',
     open.length === 0
       ? ''
       : `${formatCount(open.length, 'test')} ${open.length === 1 ? 'was' : 'were'} not reached.`,

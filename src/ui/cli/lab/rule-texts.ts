@@ -99,7 +99,7 @@ export const RULE_TEXTS: Readonly<Record<Rule | 'linearizable', RuleText>> = {
     section: '8',
     lesson: 'stale-read',
     advice:
-      'Answer only when the entry of a request is committed, and apply each entry once, in order. Another leader may put another entry at the same index, so compare its term before you answer. A follower commits only up to leaderCommit and the last entry of that request. A new leader serves reads only after it has committed an entry of its own term.',
+      'The messages do not show which node went wrong, or in which role. To find out, let each node write the entries that it applies to stderr, and compare them: all must apply the same entries, once each and in order, and answer from the result.',
   },
 };
 
@@ -121,8 +121,16 @@ export const FAULT_TEXTS: Readonly<Record<FaultName, string>> = {
   'isolated-leader': 'cutting the leader off while the others elected a new one',
   'late-votes': 'holding votes back until their candidate stood again',
   'figure-8': 'replacing a leader whose last entries were not yet committed',
-  restarts: 'killing and restarting nodes',
-  'restarted-voter': 'restarting a voter between two requests of one term',
+  'longer-follower': 'delaying the reply of a follower that had stale entries at the end of its log',
+  'follower-commit': 'announcing commits to a follower that had stale entries, and then letting it lead',
+  'late-snapshot': 'leaving a follower far behind, and delivering any snapshot after newer entries',
+  restarts: 'killing a follower as it acknowledged an entry, and then all nodes',
+  'restarted-voter': 'killing a voter as it sent its vote',
+  'restarted-candidate': 'killing a candidate as it asked for votes',
+  'restarted-term': 'killing a node as it first answered in a new term',
+  'restarted-repair': 'killing a follower as it acknowledged entries that replaced its own',
+  'restarted-leader':
+    'killing the leader as it answered a write, and then taking away the followers that had it',
   'repeated-votes': 'delivering each vote three times',
   'repeated-acks': 'delivering each acknowledgement three times',
   'old-acks': 'holding acknowledgements back until their leader was elected again',

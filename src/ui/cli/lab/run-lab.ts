@@ -3,21 +3,21 @@ import { writeFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import type { Progress } from '../../../base/system/progress.js';
 import { formatJson } from '../../../base/text/printable.js';
-import { LabRun } from '../../../verify/lab/lab-run.js';
 import type { LabPlan, LabSetup } from '../../../verify/lab/plan.js';
 import type { LabReport } from '../../../verify/lab/report.js';
-import { Scores } from '../../../verify/lab/scores.js';
+import { countsOf, Scores } from '../../../verify/lab/scores.js';
 import { runStages } from '../../../verify/lab/stages.js';
+import { Workbench } from '../../../verify/lab/workbench.js';
 import { createRunFolder, withReason } from '../../../verify/torture/folder/run-folder.js';
 import { reportToJson } from './report-json.js';
 
 const PROGRESS_MS = 250;
 
-/** Creates the folder of a run within `parent`. Always close the run. */
-export async function openRun(plan: LabSetup, parent: string): Promise<LabRun> {
+/** Creates the folder of a run within `parent`. Always close the workbench. */
+export async function openWorkbench(plan: LabSetup, parent: string): Promise<Workbench> {
   return withReason(
     parent,
-    async () => new LabRun(plan, await createRunFolder(resolve(parent), new Date())),
+    async () => new Workbench(plan, await createRunFolder(resolve(parent), new Date())),
     'lab',
   );
 }
@@ -28,22 +28,23 @@ export async function runLab(
   progress: Progress,
   signal: AbortSignal,
 ): Promise<LabReport> {
-  const run = await openRun(plan, parent);
+  const bench = await openWorkbench(plan, parent);
   const scores = new Scores(plan);
   const timer = setInterval(() => {
     const test = scores.current ?? 'init';
-    const passed = scores.planned.filter((name) => scores.of(name).completed > 0).length;
+    const { chosen, failed, passed } = countsOf(scores.results);
+    const failures = failed === 0 ? '' : `${failed} failed, `;
     progress.update(
-      `Testing ${test}: ${passed} of ${scores.planned.length} passed, ${Math.floor(run.nowMs / 1000)} s …`,
+      `Testing ${test}: ${passed} of ${chosen} passed, ${failures}${Math.floor(bench.clock.nowMs / 1000)} s …`,
     );
   }, PROGRESS_MS);
   let report: LabReport;
   try {
-    report = await runStages(run, plan, signal, scores);
+    report = await runStages(bench, plan, signal, scores);
   } finally {
     clearInterval(timer);
     progress.clear();
-    await run.close();
+    await bench.close();
   }
   await saveReport(report);
   return report;

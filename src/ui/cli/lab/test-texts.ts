@@ -7,6 +7,9 @@ import { type LabPlan, NODES_MIN, USUAL_FAULTS } from '../../../verify/lab/plan.
 import type { LabReport } from '../../../verify/lab/report.js';
 import type { Obstacle, TestResult } from '../../../verify/lab/scores.js';
 
+/** How often the printed command tries a test whose finding came every time, and one whose finding did not. */
+const RETRIES = { steady: 3, rare: 30 };
+
 const OBSTACLES: Readonly<Record<Exclude<Obstacle, 'faults'>, string>> = {
   'not-chosen': 'left out by --only',
   'not-raft': "no election was read as Raft's",
@@ -14,6 +17,7 @@ const OBSTACLES: Readonly<Record<Exclude<Obstacle, 'faults'>, string>> = {
   refused: 'the nodes refused a request',
   busy: 'the machine was too busy',
   time: 'the time was over',
+  basis: 'a test that these build on has failed',
   ended: 'the run had ended',
 };
 
@@ -41,21 +45,22 @@ export const DOUBTS: Readonly<Record<Doubt, string>> = {
   unchecked:
     "That is no pass, since the messages look like Raft's. Name their fields with --fields, or try a longer --time.",
   busy: 'That is no pass, since the machine was too busy to judge the progress of your nodes. Try again when it is idle, or lengthen your timeouts.',
+  strict: 'That is no pass, since --strict demands that every chosen test is reached.',
   unreached: 'That is no pass, since too few tests got to their end.',
 };
 
-/** The command that runs the failed test alone. */
-export function retryCommand({ plan, tests }: LabReport): string | null {
-  const failed = tests.find(({ result }) => result === 'failed');
-  if (failed === undefined) return null;
-  const { command, faults, fields, nodes, seed } = plan;
+/** The command that runs a failed test alone, so often that a pass means something. */
+export function retryCommand({ failures, name: test, tries }: TestResult, plan: LabPlan): string {
+  const { command, durationMs, faults, fields, nodes, repeat = 1, seed } = plan;
   const names = Object.entries(fields).flatMap(([field, own]) =>
     [own].flat().map((name) => `${field}=${name}`),
   );
-  // Without faults, the last stage has no test of its own that could be named.
-  const isNamed = faults.length > 0 || failed.name !== 'first-requests';
+  const count = Math.max(repeat, failures === tries ? RETRIES.steady : RETRIES.rare);
   const flags = [
-    ...(isNamed ? ['--only', failed.name] : []),
+    ...['--only', test],
+    ...(test === 'mixed' && durationMs !== null
+      ? ['--time', `${Math.ceil(durationMs / 1000)}s`]
+      : ['--repeat', String(count)]),
     ...(nodes === NODES_MIN ? [] : ['--nodes', String(nodes)]),
     ...(faults.join() === USUAL_FAULTS.join()
       ? []

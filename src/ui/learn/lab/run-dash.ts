@@ -2,13 +2,14 @@
 import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { LabRun } from '../../../verify/lab/lab-run.js';
+import { Observations } from '../../../verify/lab/observations.js';
 import type { LabPlan } from '../../../verify/lab/plan.js';
-import type { LabEvent } from '../../../verify/lab/reader/events.js';
 import { type LabReport, reportOf } from '../../../verify/lab/report.js';
+import { LAST_WORDS_MS, withCircumstances } from '../../../verify/lab/reported-finding.js';
 import { Scores } from '../../../verify/lab/scores.js';
-import { LAST_WORDS_MS } from '../../../verify/lab/stages.js';
+import type { Workbench } from '../../../verify/lab/workbench.js';
 import { explain } from '../../cli/lab/explanations.js';
-import { openRun, saveReport } from '../../cli/lab/run-lab.js';
+import { openWorkbench, saveReport } from '../../cli/lab/run-lab.js';
 import { openDashboard } from '../../dashboard/open-dashboard.js';
 import { LabActions } from './lab-actions.js';
 import { LabCommands } from './lab-commands.js';
@@ -16,9 +17,10 @@ import { LabSource } from './lab-source.js';
 
 /** Resolves once the user has quit and all processes have ended. */
 export async function runDash(plan: LabPlan, parent: string, signal: AbortSignal): Promise<LabReport> {
-  const run = await openRun(plan, parent);
+  const bench = await openWorkbench(plan, parent);
+  const run = await bench.freshRun();
   const source = new LabSource(run);
-  const reported = reportAtEnd(run, plan).then((report) => {
+  const reported = reportAtEnd(bench, run, plan).then((report) => {
     if (report.finding !== null) source.showFinding(explain(report.finding, plan.nodes));
     return report;
   });
@@ -38,7 +40,7 @@ export async function runDash(plan: LabPlan, parent: string, signal: AbortSignal
     failed.signal.throwIfAborted();
     run.checkHistory();
   } finally {
-    await run.close();
+    await bench.close();
   }
   const report = await reported;
   await saveReport(report);
@@ -46,15 +48,14 @@ export async function runDash(plan: LabPlan, parent: string, signal: AbortSignal
 }
 
 /** A finding is reported at once, since the nodes go on, and only their last lines on stderr are kept. */
-async function reportAtEnd(run: LabRun, plan: LabPlan): Promise<LabReport> {
-  const starts: LabEvent[] = [];
-  run.subscribe((event) => {
-    if (event.type === 'started') starts.push(event);
-  });
+async function reportAtEnd(bench: Workbench, run: LabRun, plan: LabPlan): Promise<LabReport> {
   await once(run.ended, 'abort');
   await sleep(LAST_WORDS_MS);
   const scores = new Scores({ faults: [] });
-  const report = reportOf({ run, plan, results: new Map(), scores, restarts: starts.slice(plan.nodes) });
+  const report = reportOf(
+    { bench, plan, scores, seen: new Observations().add(run), isInterrupted: true },
+    run.finding && withCircumstances(run, run.finding, null),
+  );
   const { finding, history, rules } = report;
   const isChecked = !history.isUndecided && (history.answered > 0 || rules.some(({ checks }) => checks > 0));
   return {

@@ -21,6 +21,7 @@ export const isVote = ({ reading }: Message): boolean => reading.kind === 'vote'
 export const isGrant = ({ reading }: Message): boolean => reading.kind === 'vote' && reading.isYes !== false;
 export const isPreGrant = ({ reading }: Message): boolean =>
   reading.kind === 'preVoteReply' && reading.isYes !== false;
+export const isAppendReply = ({ reading }: Message): boolean => reading.kind === 'appendReply';
 export const isAck = ({ reading }: Message): boolean =>
   reading.kind === 'appendReply' && reading.isYes !== false;
 
@@ -59,9 +60,22 @@ export function ask(
   return driver.next(fits, () => driver.run.network.release([request], keeps));
 }
 
-export async function restart(driver: Driver, nodes: readonly string[]): Promise<void> {
-  for (const node of nodes) driver.run.kill(node);
-  await driver.finish(Promise.all(nodes.map((node) => driver.run.start(node))));
+/** Delivers a request that is held, and gives its receiver time to reply. Some programs ignore what they would refuse. */
+export function offer(driver: Driver, request: Message): Promise<boolean> {
+  return driver.watching((events) => {
+    driver.run.network.release([request]);
+    const isReply = ({ message }: MessageEvent): boolean =>
+      message.answers.some((one) => one.message === request);
+    return driver.until(() => events.some(isReply), driver.answerMs);
+  });
+}
+
+/** Reports a node that has acknowledged a write while it was cut off, and throws. */
+export function failUnreplicated(driver: Driver, node: string, key: number): void {
+  // The loss of that write says more.
+  driver.run.checkHistory();
+  const evidence = driver.run.judge.history.lastWrite(node, key);
+  driver.fail({ kind: 'unreplicated', node, cause: 'cut-off', evidence });
 }
 
 /** Throws `Missed` unless the program has elections that can be read. Other protocols need not elect when Raft must. */

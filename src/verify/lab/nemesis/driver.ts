@@ -1,5 +1,5 @@
 /** What stages and faults use to drive a run: waits that are scaled to the program's timeouts, and requests for the current key. */
-import { Random } from '../../../base/random/random.js';
+import type { Random } from '../../../base/random/random.js';
 import type { LabRun } from '../lab-run.js';
 import type { LabPlan } from '../plan.js';
 import type { Message, MessageEvent } from '../reader/events.js';
@@ -24,16 +24,27 @@ const USUAL_HEARTBEAT_MS = 200;
 const ANSWER_MS_MIN = 300;
 const ERROR_TEXT_LENGTH_MAX = 40;
 
+/** Once a stall has been proved, further tries wait only this part of the time for one of the same kind. */
+const PROVEN_STALL_SHARE = 1 / 3;
+
+interface TrySetup {
+  readonly random: Random;
+  readonly firstKey: number;
+  /** What earlier tries have found. */
+  readonly provenKinds: readonly Finding['kind'][];
+}
+
 export class Driver {
   readonly random: Random;
   /** Each round has a key of its own, and each write a value of its own. So an answer shows which write it has seen. */
-  key = 0;
+  key: number;
+  readonly firstKey: number;
   /** After this time, every wait throws `Missed`, unless it is for something that the nodes must do. */
   deadlineMs = Number.POSITIVE_INFINITY;
   /** Until then the tests of elections send no requests, which a program without a log may not survive. */
   hasServed = false;
   private away: readonly string[] = [];
-  private lastSpareKey = SCRATCH_KEY;
+  private lastSpareKey: number;
   private lastValue = 0;
   /** The node that has answered last. */
   private serving: string | null = null;
@@ -43,8 +54,10 @@ export class Driver {
     readonly run: LabRun,
     readonly plan: LabPlan,
     readonly signal: AbortSignal,
+    private readonly setup: TrySetup,
   ) {
-    this.random = new Random(plan.seed, 'lab');
+    ({ firstKey: this.firstKey, firstKey: this.key, random: this.random } = setup);
+    this.lastSpareKey = SCRATCH_KEY + setup.firstKey;
   }
 
   get electionMs(): number {
@@ -57,7 +70,7 @@ export class Driver {
 
   /** Enough for a few elections. */
   get patienceMs(): number {
-    return 5 * Math.max(this.electionMs, this.heartbeatMs) + 1000;
+    return Math.min(5 * Math.max(this.electionMs, this.heartbeatMs) + 1000, this.stallMs);
   }
 
   /** A program whose elections can all be read gets no request before its stage, since it may have no log yet. */
@@ -149,14 +162,14 @@ export class Driver {
   }
 
   /** The next message that fits. `act` runs first, and may cause it. Throws `Missed` if none is sent in time. */
-  async next(fits: (message: Message) => boolean, act?: () => unknown): Promise<Message> {
+  async next(fits: (message: Message) => boolean, act?: () => unknown, limitMs?: number): Promise<Message> {
     let found: Message | undefined;
     const unsubscribe = this.run.subscribe((event) => {
       if (event.type === 'sent' && fits(event.message)) found ??= event.message;
     });
     try {
       await act?.();
-      return await this.need(() => found);
+      return await this.need(() => found, limitMs);
     } finally {
       unsubscribe();
     }
@@ -175,8 +188,9 @@ export class Driver {
       const what = summaryOf(event.message);
       counts.set(what, (counts.get(what) ?? 0) + 1);
     });
+    const share = this.setup.provenKinds.includes(kind) ? PROVEN_STALL_SHARE : 1;
     const limitMs = (): number =>
-      this.stallMs + Math.min(refusedIndexes.size, REPAIR_BEATS_MAX) * this.heartbeatMs;
+      share * this.stallMs + Math.min(refusedIndexes.size, REPAIR_BEATS_MAX) * this.heartbeatMs;
     if (await this.endure(holds, limitMs).finally(unsubscribe)) return;
     const seen = [...counts]
       .map(([what, count]) => ({ what, count }))
@@ -259,6 +273,11 @@ export class Driver {
     if (!Number.isSafeInteger(from)) return false;
     return (await this.run.cas(node, key, from, ++this.lastValue, timeoutMs))?.type === 'cas_ok';
   };
+
+  /** A `cas` from the value that was written last, which a node can refuse only by an outdated copy. */
+  swapLast(node: string, timeoutMs = this.answerMs): Promise<unknown> {
+    return this.run.cas(node, this.key, this.lastValue, ++this.lastValue, timeoutMs);
+  }
 
   /** Sends writes without waiting for their answers. */
   sendWrites(node: string, count: number): void {

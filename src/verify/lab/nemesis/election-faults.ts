@@ -9,7 +9,7 @@ import {
   isVote,
   isVoteRequest,
   leaderAfter,
-  restart,
+  offer,
   type Scene,
   termOf,
 } from './aiming.js';
@@ -38,7 +38,11 @@ export async function staleCandidate(
 export async function lateVotes(driver: Driver, { majority, term }: Scene): Promise<void> {
   const { network } = driver.run;
   let candidate: string | undefined;
+  const candidacies = new Map<string, number>();
   network.route = (message) => {
+    if (isVoteRequest(message)) candidacies.set(message.from, termOf(message));
+    // What a rival of the same term answers is the subject of another test.
+    if (isVoteRequest(message) && candidacies.get(message.to) === termOf(message)) return 'drop';
     if (isVoteRequest(message) && candidate === undefined) {
       candidate = message.from;
       return 'hold';
@@ -63,7 +67,10 @@ export async function lateVotes(driver: Driver, { majority, term }: Scene): Prom
   await driver.beats(1);
 }
 
-/** A candidate gets too few votes, but gets each of them several times. With three nodes, one vote is enough anyway. */
+/**
+ * A candidate gets too few votes, but gets each of them several times. In a later term, it gets only the vote that it lacked. With three
+ * nodes, one vote is enough anyway.
+ */
 export async function repeatedVotes(driver: Driver, { leader, majority, term }: Scene): Promise<void> {
   const { network } = driver.run;
   const heard = new Set<string>();
@@ -75,6 +82,14 @@ export async function repeatedVotes(driver: Driver, { leader, majority, term }: 
   const vote = await driver.next(isGrant);
   await driver.beats(1);
   if (vote.to !== leader) driver.sendWrites(vote.to, 1);
+  await driver.beats(1);
+  if (majority === 2) return;
+  const others = driver.run.nodes.filter((node) => node !== vote.to && node !== leader && !heard.has(node));
+  const isCounted = (message: Message): boolean =>
+    isGrant(message) && message.to === vote.to && message.from === others[0];
+  network.route = (message) =>
+    isFromLeader(message) || (isGrant(message) && !isCounted(message)) ? 'drop' : 'pass';
+  await driver.next(isCounted, undefined, 3 * driver.patienceMs);
   await driver.beats(1);
 }
 
@@ -106,34 +121,38 @@ export async function twoCandidates(driver: Driver, scene: Scene): Promise<void>
   await driver.beats(1);
 }
 
-/** A voter is restarted between two requests of one term. */
-export async function restartedVoter(driver: Driver, scene: Scene): Promise<void> {
-  const [first, second] = await rivalRequests(driver, scene);
-  await ask(driver, first, isVote);
-  await restart(driver, [first.to]);
-  await ask(driver, second, isVote);
+/** The requests of two candidates of one term to the old leader, which knows of that term, but has not voted in it. */
+export async function rivalRequests(driver: Driver, scene: Scene): Promise<readonly [Message, Message]> {
+  const { network } = driver.run;
+  const rivals = await withRivals(driver, scene, () => {
+    const requests = network.held.filter((message) => isVoteRequest(message) && message.to === scene.leader);
+    const one = requests.at(-1);
+    const other = one && requests.find((some) => some.from !== one.from && termOf(some) === termOf(one));
+    // The order is fixed, since a program may take a vote for node 0 for no vote.
+    return one && other && (one.from < other.from ? ([one, other] as const) : ([other, one] as const));
+  });
+  // Some leaders ignore candidates, so the reply to a heartbeat deposes this one first.
+  const { from } = rivals.reduce((one, other) => (one.id > other.id ? one : other));
+  const heartbeat = network.held.findLast((message) => isFromLeader(message) && message.to === from);
+  if (heartbeat !== undefined && (await offer(driver, heartbeat))) await driver.beats(0);
+  return rivals;
 }
 
-/** Silences the leader, and holds the requests for votes until two nodes have asked it in the same term. It has not voted in that term. */
-function rivalRequests(
+/** Holds the messages of leaders and the requests for votes, so that several nodes stand in one term, until `find` returns something. */
+export function withRivals<Found>(
   driver: Driver,
-  { leader, majority, term }: Scene,
-): Promise<readonly [Message, Message]> {
+  { leader, majority }: Scene,
+  find: () => Found | undefined,
+): Promise<Found> {
   const { network } = driver.run;
-  network.route = (message) => {
-    if (isFromLeader(message)) return termOf(message) === term ? 'drop' : 'hold';
-    return isVoteRequest(message) || isPreGrant(message) ? 'hold' : 'pass';
-  };
+  network.route = (message) =>
+    isFromLeader(message) || isVoteRequest(message) || isPreGrant(message) ? 'hold' : 'pass';
   return driver.need(() => {
     // With pre-votes, two nodes stand in one term only if both win theirs at once.
     const grants = network.held.filter((message) => isPreGrant(message) && message.to !== leader);
     const hasWon = (node: string): boolean =>
       new Set(grants.filter(({ to }) => to === node).map(({ from }) => from)).size >= majority - 1;
     if (driver.run.nodes.filter(hasWon).length > 1) network.release(grants);
-    const requests = network.held.filter((message) => isVoteRequest(message) && message.to === leader);
-    const second = requests.at(-1);
-    const first =
-      second && requests.find((one) => one.from !== second.from && termOf(one) === termOf(second));
-    return first && second && ([first, second] as const);
+    return find();
   });
 }

@@ -36,7 +36,8 @@ export async function stableLeader(driver: Driver): Promise<void> {
       const sinceMs = run.nowMs;
       const challenge = (): MessageEvent | undefined =>
         events.find(({ message }) => isVoteRequest(message) && termOf(message) > term);
-      await driver.until(challenge, tenureMs);
+      // Among many short tenures, one may last by luck.
+      await driver.until(challenge, () => (overthrows === 0 ? 1 : 2) * tenureMs());
       const request = challenge();
       if (request === undefined) return;
       if (run.clock.delayedMs(sinceMs, electionMs / 4) === 0) overthrows += 1;
@@ -157,6 +158,8 @@ export async function splitVote(driver: Driver, { leader, term }: Scene): Promis
       );
     const isEndless = (): boolean => requests().some(({ message }) => termOf(message) > term + SPLITS_MAX);
     await driver.need(() => isElected() || isEndless(), 3 * driver.patienceMs);
+    // Equal timeouts drift apart in the end, so a late success is tried again.
+    if ((run.pace.leader?.term ?? term) > term + SPLITS_MAX / 2) throw new Missed();
     if (isElected()) return;
     const timeouts = timeoutsOf(requests());
     const [short = 0, long = 0] = [0.25, 0.75].map((share) => timeouts[Math.floor(share * timeouts.length)]);

@@ -1,20 +1,22 @@
 /** Aimed faults that put replication and commits to the test. */
+
 import type { Message } from '../reader/events.js';
 import {
   acksEntries,
+  failUnreplicated,
   hasEntries,
   isAck,
+  isAppendReply,
   isCampaign,
   isFromLeader,
   isGrant,
+  isPreGrant,
+  isVoteRequest,
   leaderAfter,
-  restart,
   type Scene,
   termOf,
 } from './aiming.js';
 import type { Driver } from './driver.js';
-
-const isAppendReply = ({ reading }: Message): boolean => reading.kind === 'appendReply';
 
 /**
  * Two old AppendEntries reach a follower that has acknowledged newer ones. The leader's next messages show what the first has done to its log.
@@ -78,14 +80,22 @@ export async function isolatedLeader(driver: Driver, { leader: old, term }: Scen
     if (message.from === old) return isFromLeader(message) ? 'hold' : 'drop';
     return message.to === old ? 'drop' : 'pass';
   };
-  // The new leader does not write the previous key, so a lost write of that key still shows at the end.
-  for (let count = 0; count < 8; count += 1)
-    void driver.write(old, driver.answerMs, Math.max(0, driver.key - (count % 2)));
+  // These go to the previous key, which nobody else writes. On the current one, they could explain a refused cas.
+  const lostKey = driver.key - 1;
+  const writes = Array.from({ length: 8 }, () => driver.write(old, driver.answerMs, lostKey));
   await driver.without([old], () => driver.demandLeader('no-failover', term));
   const second = await leaderAfter(driver, term);
-  await driver.finish(driver.read(second.node));
-  await driver.needWrites(second.node, 1);
-  await driver.finish(driver.read(old, driver.heartbeatMs + 100));
+  await driver.finish(driver.read(second.node, driver.answerMs, lostKey));
+  const answers: Promise<unknown>[] = [];
+  const answerMs = driver.heartbeatMs + 100;
+  // The old leader has an outdated value of the first key, and does not know the second.
+  for (const step of [0, 1]) {
+    driver.key += step;
+    await driver.needWrites(second.node, 1);
+    answers.push(driver.read(old, answerMs), driver.swapLast(old, answerMs));
+  }
+  await driver.finish(Promise.all(answers));
+  if (await writes[0]) failUnreplicated(driver, old, lostKey);
   driver.run.checkHistory();
   network.route = (message) => (message.to === old && isFromLeader(message) ? 'drop' : 'pass');
   await driver.next(
@@ -93,8 +103,9 @@ export async function isolatedLeader(driver: Driver, { leader: old, term }: Scen
     () => network.release(network.held.slice(-4)),
   );
   network.route = (message) => (isFromLeader(message) && termOf(message) <= second.term ? 'drop' : 'pass');
-  await leaderAfter(driver, second.term);
+  const third = await leaderAfter(driver, second.term);
   await driver.beats(2);
+  await driver.finish(driver.read(third.node, driver.answerMs, lostKey));
 }
 
 /** As in Figure 8, a new leader finds entries of an older term on a majority. It must not commit them by counting. */
@@ -102,11 +113,13 @@ export async function figure8(driver: Driver, { followers, leader, majority, ter
   const { run } = driver;
   const reached = followers.slice(0, majority - 1);
   run.network.route = (message) => {
-    const isWithheld = isFromLeader(message) && hasEntries(message) && !reached.includes(message.to);
+    if (isCampaign(message) && message.to === leader) return 'drop';
+    const isWithheld = isFromLeader(message) && !reached.includes(message.to);
     return termOf(message) <= term && (isWithheld || isAppendReply(message)) ? 'drop' : 'pass';
   };
   await driver.next(acksEntries, () => driver.sendWrites(leader, 3));
-  await driver.beats(1);
+  // A node without those entries stands first. They count in the vote, although they are not committed.
+  await driver.next(isCampaign);
   run.partition([leader]);
   await leaderAfter(driver, term);
   // The leader may need a heartbeat for each entry that a follower lacks.
@@ -133,16 +146,12 @@ export async function oldAcks(driver: Driver, { followers, leader, majority, ter
     await driver.beats(2);
   }
   const lastTerm = pace.leader?.term ?? term;
-  let mayDepose = lastTerm === term;
+  if (lastTerm === term) await depose(driver, leader, term);
   const reached = others.slice(0, majority - 2);
   network.route = (message) => {
     if (isFromLeader(message))
       return termOf(message) > lastTerm && reached.includes(message.to) ? 'pass' : 'drop';
-    if (!isCampaign(message) || message.from === leader)
-      return message.to !== leader && isGrant(message) ? 'drop' : 'pass';
-    if (!mayDepose || message.to !== leader) return 'drop';
-    mayDepose = false;
-    return 'pass';
+    return (isGrant(message) || isPreGrant(message)) && message.to !== leader ? 'drop' : 'pass';
   };
   await leaderAfter(driver, lastTerm);
   driver.sendWrites(leader, 3);
@@ -151,11 +160,14 @@ export async function oldAcks(driver: Driver, { followers, leader, majority, ter
   await driver.beats(2);
 }
 
-/** A follower is restarted after it has acknowledged entries. Then all nodes are. */
-export async function restarts(driver: Driver, { followers: [follower], leader }: Scene): Promise<void> {
-  await driver.needWrites(leader, 3);
+/** Ends a leader's term, and lets nobody else win. Some leaders ignore a candidate, but not its reply to a heartbeat. */
+async function depose(driver: Driver, leader: string, term: number): Promise<void> {
+  const { network } = driver.run;
+  network.route = (message) => (isFromLeader(message) || isGrant(message) ? 'drop' : 'pass');
+  const { from } = await driver.next((message) => isVoteRequest(message) && termOf(message) > term);
+  network.route = (message) =>
+    (message.from === leader && message.to === from && isFromLeader(message)) || isAppendReply(message)
+      ? 'pass'
+      : 'drop';
   await driver.beats(1);
-  await restart(driver, [follower]);
-  await driver.beats(2);
-  await restart(driver, driver.run.nodes);
 }

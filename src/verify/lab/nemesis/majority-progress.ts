@@ -4,8 +4,8 @@ import { type Message, majorityOf } from '../reader/events.js';
 import { Missed } from '../scores.js';
 import {
   demandCampaign,
+  failUnreplicated,
   isCampaign,
-  isFromLeader,
   isGrant,
   isPreGrant,
   leaderAfter,
@@ -14,7 +14,7 @@ import {
   touches,
 } from './aiming.js';
 import type { Driver } from './driver.js';
-import { endFaults, settle } from './recovery.js';
+import { endFaults, favor, settle } from './recovery.js';
 
 /** Followers miss some requests. Then others leave, so that the leader needs those that have come back. */
 export async function followerAway(driver: Driver): Promise<void> {
@@ -46,6 +46,11 @@ export async function logRepair(driver: Driver, { followers, leader, term }: Sce
   const behind = followers.slice(-spareOf(driver));
   takeAway(driver, behind);
   await demandService(driver, behind);
+  // One that is behind stands first, so that the outcome does not depend on whose timer is shorter.
+  driver.run.heal();
+  driver.run.network.route = (message) =>
+    touches(message, behind) && touches(message, [leader]) ? 'drop' : 'pass';
+  if (driver.run.pace.hasCandidates) await driver.next(isCampaign);
   const away = [leader, ...followers].slice(0, behind.length);
   takeAway(driver, away);
   await driver.without(away, () => driver.demandLeader('no-failover', term));
@@ -111,7 +116,10 @@ async function eachAway(driver: Driver): Promise<void> {
   for (const at of nodes.keys()) {
     const away = [...nodes, ...nodes].slice(at, at + spareOf(driver));
     takeAway(driver, away);
+    const { key } = driver;
+    const isAnswered = driver.write(away[0] ?? '');
     await demandService(driver, away);
+    if (await isAnswered) failUnreplicated(driver, away[0] ?? '', key);
     await endFaults(driver);
   }
 }
@@ -133,18 +141,4 @@ function demandService(driver: Driver, away: readonly string[]): Promise<void> {
     await driver.insist('no-progress', 'write', driver.write);
     await driver.insist('no-progress', 'read', (node, timeoutMs) => driver.read(node, timeoutMs, key));
   });
-}
-
-/** Lets only this node stand for a while, so that it most likely leads next. */
-async function favor(driver: Driver, node: string): Promise<void> {
-  const { network, pace } = driver.run;
-  let hasStood = false;
-  network.route = (message) => {
-    hasStood ||= message.from === node && isCampaign(message);
-    // Some programs refuse a candidate while they hear a leader.
-    const isWithheld = isCampaign(message) || (isFromLeader(message) && (hasStood || message.to === node));
-    return message.from !== node && isWithheld ? 'drop' : 'pass';
-  };
-  await driver.until(() => pace.leader?.node === node);
-  driver.run.heal();
 }

@@ -1,30 +1,25 @@
-/** Runs the tests that inject faults, in rounds. Each round injects one fault, ends it, and demands that the cluster recovers. */
-import { type FaultName, isOfSort, type NameOf, TESTS } from '../catalog.js';
-import { EXTENDED_MS_MAX, USUAL_DURATION_MS } from '../plan.js';
+/** Plays the tests that have faults. It injects a fault, ends it, and demands that the cluster recovers. */
+
+import { type FaultName, isFault, isOfSort, lackingKinds, type NameOf, TEST_NAMES } from '../catalog.js';
 import { majorityOf } from '../reader/events.js';
 import { Missed, type Scores } from '../scores.js';
-import type { Scene } from './aiming.js';
+import { isFromLeader, type Scene, termOf } from './aiming.js';
 import type { Driver } from './driver.js';
-import {
-  lateVotes,
-  repeatedVotes,
-  restartedVoter,
-  staleCandidate,
-  twoCandidates,
-} from './election-faults.js';
+import { lateVotes, repeatedVotes, staleCandidate, twoCandidates } from './election-faults.js';
 import { deposedLeader, lostElection, reElection, splitVote } from './election-progress.js';
-import {
-  figure8,
-  isolatedLeader,
-  lateAcks,
-  lateAppend,
-  oldAcks,
-  repeatedAcks,
-  restarts,
-} from './log-faults.js';
+import { followerCommit, lateSnapshot, longerFollower } from './follower-faults.js';
+import { figure8, isolatedLeader, lateAcks, lateAppend, oldAcks, repeatedAcks } from './log-faults.js';
 import { followerAway, hopelessCandidate, leaderAway, logRepair, rejoin } from './majority-progress.js';
 import { randomFault } from './random-faults.js';
 import { demandRecovery, endFaults, settle } from './recovery.js';
+import {
+  restartedCandidate,
+  restartedLeader,
+  restartedRepair,
+  restartedTerm,
+  restartedVoter,
+  restarts,
+} from './restart-faults.js';
 
 /** They need not clean up. They throw `Missed` if the nodes do not do what they need. */
 const AIMED: Readonly<Record<NameOf<'aimed'>, (driver: Driver, scene: Scene) => Promise<void>>> = {
@@ -36,141 +31,114 @@ const AIMED: Readonly<Record<NameOf<'aimed'>, (driver: Driver, scene: Scene) => 
   'split-vote': splitVote,
   'repeated-votes': repeatedVotes,
   'restarted-voter': restartedVoter,
+  'restarted-candidate': restartedCandidate,
+  'restarted-term': restartedTerm,
   'late-append': lateAppend,
   'late-acks': lateAcks,
   'repeated-acks': repeatedAcks,
   'stale-candidate': staleCandidate,
   'log-repair': logRepair,
+  'longer-follower': longerFollower,
   'isolated-leader': isolatedLeader,
   'figure-8': figure8,
+  'follower-commit': followerCommit,
   rejoin,
   'hopeless-candidate': hopelessCandidate,
+  'late-snapshot': lateSnapshot,
   restarts,
+  'restarted-repair': restartedRepair,
+  'restarted-leader': restartedLeader,
   'old-acks': oldAcks,
 };
 const ABSENCES = { 'follower-away': followerAway, 'leader-away': leaderAway };
 
-/** Relative to the time limit, how long elections may take before the first request. The last stage tries those that are left. */
-const ELECTIONS_SHARE = 1 / 3;
-/** How often a test is tried if it does not get to its end, or if `--only` names it. */
-const TRIES = 3;
+/** `mixed` always begins with these. Nodes then vote with logs of several terms, and lead for a second time. */
+const OPENING: readonly FaultName[] = [
+  'log-repair',
+  'late-votes',
+  'leader-away',
+  'late-acks',
+  'stale-candidate',
+  'restarts',
+];
 
-export class Nemesis {
-  private spentMs = 0;
-
-  constructor(
-    private readonly driver: Driver,
-    private readonly scores: Scores,
-  ) {}
-
-  /** Sends no requests. Like `strike`, it returns once the cluster has recovered, and throws if the driver's signal is aborted. */
-  async strikeElections(): Promise<void> {
-    const { plan, run } = this.driver;
-    if (run.pace.leader !== null)
-      await this.driver.until(() => run.pace.heartbeatMs !== null, this.driver.electionMs);
-    const names = this.playable().filter((name) => TESTS[name].stage === 'elects');
-    const isLast = plan.only?.every((name) => TESTS[name].stage !== 'survives');
-    if (isLast) return this.repeat(names);
-    const limitMs = ELECTIONS_SHARE * this.mostMs;
-    for (const name of names) if (this.spentMs < limitMs) await this.round(name, limitMs);
+/** The fault is given up after `limitMs`. Returns, or throws `Missed`, once the cluster has recovered. */
+export async function strike(
+  driver: Driver,
+  name: FaultName | null,
+  limitMs: number,
+  scores: Scores,
+): Promise<void> {
+  driver.deadlineMs = driver.run.nowMs + limitMs;
+  if (name !== null) scores.tallyOf(name).tried += 1;
+  try {
+    await inject(driver, name);
+  } finally {
+    driver.deadlineMs = Number.POSITIVE_INFINITY;
+    await recover(driver);
   }
+  if (name !== null) scores.tallyOf(name).completed += 1;
+}
 
-  async strike(): Promise<void> {
-    const { driver } = this;
-    const names = this.playable();
-    for (const name of names) if (isOfSort(name, 'absence')) await this.round(name, Number.POSITIVE_INFINITY);
-    // A time that the user has set is all for the faults that follow.
-    if (driver.plan.durationMs !== null) this.spentMs = 0;
-    const isLater = (name: FaultName): boolean => TESTS[name].stage === 'elects' || isOfSort(name, 'random');
-    await this.repeat([...names.filter((name) => !isLater(name)), ...names.filter(isLater)]);
+/** Injects one fault after another, for the bugs that need a history. A time that the user has set is used up, in an order from the seed. */
+export async function mixedFaults(driver: Driver, limitMs: number, scores: Scores): Promise<void> {
+  const { plan, random, run } = driver;
+  const endMs = run.nowMs + limitMs;
+  const allowed = TEST_NAMES.filter(isFault).filter(
+    (name) =>
+      lackingKinds(name, plan.faults).length === 0 && (run.pace.leader !== null || !isOfSort(name, 'aimed')),
+  );
+  const play = async (names: readonly FaultName[]): Promise<void> => {
     // Without faults, the clients work undisturbed.
-    while (driver.plan.only === undefined && this.spentMs < this.leastMs)
-      await this.round(null, this.leastMs);
-  }
-
-  private get leastMs(): number {
-    const { durationMs, only } = this.driver.plan;
-    return durationMs ?? (only === undefined ? USUAL_DURATION_MS : 0);
-  }
-
-  private get mostMs(): number {
-    return this.driver.plan.durationMs ?? EXTENDED_MS_MAX;
-  }
-
-  private playable(): FaultName[] {
-    const names = this.scores.faults.map(({ name }) => name);
-    if (this.driver.run.pace.leader !== null) return names;
-    for (const name of names) if (isOfSort(name, 'aimed')) this.scores.of(name).obstacle = 'not-raft';
-    return names.filter((name) => !isOfSort(name, 'aimed'));
-  }
-
-  /** Gives each test its tries, in order. In the time that is left, the seed shuffles them. */
-  private async repeat(names: readonly FaultName[]): Promise<void> {
-    const { plan, random } = this.driver;
-    for (let tries = 1; tries <= TRIES; tries += 1) {
-      for (const name of names) {
-        const { completed, obstacle, tried } = this.scores.of(name);
-        const isDue =
-          tried < tries && obstacle !== 'not-raft' && (completed === 0 || plan.only !== undefined);
-        if (isDue && this.spentMs < this.mostMs) await this.round(name, this.mostMs);
-      }
+    for (const name of names.length === 0 ? [null] : names) {
+      if (run.nowMs >= endMs) return;
+      await strike(driver, name, endMs - run.nowMs, scores).catch((error: unknown) => {
+        if (!(error instanceof Missed) || error.obstacle === 'busy') throw error;
+      });
     }
-    while (names.length > 0 && this.spentMs < this.leastMs) {
-      for (const name of random.sample(names, names.length))
-        if (this.spentMs < this.leastMs) await this.round(name, this.leastMs);
-    }
-  }
+  };
+  await play(OPENING.filter((name) => allowed.includes(name)));
+  if (run.nowMs >= endMs && allowed.length > 0) throw new Missed('time');
+  while (plan.durationMs !== null && run.nowMs < endMs) await play(random.sample(allowed, allowed.length));
+}
 
-  /** The fault is given up once all rounds together have taken `limitMs`. */
-  private async round(name: FaultName | null, limitMs: number): Promise<void> {
-    const { driver } = this;
-    const { run } = driver;
-    const startMs = run.nowMs;
-    await this.scores.attempt(name ?? 'first-requests', async () => {
-      driver.deadlineMs = startMs + limitMs - this.spentMs;
-      try {
-        await this.inject(name);
-      } finally {
-        driver.deadlineMs = Number.POSITIVE_INFINITY;
-        await this.recover();
-      }
-    });
-    this.spentMs += run.nowMs - startMs;
-  }
+async function inject(driver: Driver, name: FaultName | null): Promise<void> {
+  const { run } = driver;
+  const isFirst = run.fault === null;
+  if (name === null) return randomFault(driver, null, isFirst);
+  run.fault = name;
+  run.record({ type: 'fault', name });
+  if (isOfSort(name, 'aimed')) return AIMED[name](driver, sceneOf(driver));
+  return isOfSort(name, 'absence') ? ABSENCES[name](driver) : randomFault(driver, name, isFirst);
+}
 
-  private async inject(name: FaultName | null): Promise<void> {
-    const { driver } = this;
-    if (name === null) return randomFault(driver, null);
-    driver.run.record({ type: 'fault', name });
-    if (isOfSort(name, 'aimed')) return AIMED[name](driver, this.scene());
-    return isOfSort(name, 'absence') ? ABSENCES[name](driver) : randomFault(driver, name);
-  }
+function sceneOf({ random, run }: Driver): Scene {
+  const { leader } = run.pace;
+  const [first, second, ...rest] = random
+    .sample(run.nodes, run.nodes.length)
+    .filter((node) => node !== leader?.node);
+  if (leader === null || first === undefined || second === undefined) throw new Missed();
+  return {
+    leader: leader.node,
+    term: leader.term,
+    followers: [first, second, ...rest],
+    majority: majorityOf(run.nodes),
+  };
+}
 
-  private scene(): Scene {
-    const { random, run } = this.driver;
-    const { leader } = run.pace;
-    const [first, second, ...rest] = random
-      .sample(run.nodes, run.nodes.length)
-      .filter((node) => node !== leader?.node);
-    if (leader === null || first === undefined || second === undefined) throw new Missed();
-    return {
-      leader: leader.node,
-      term: leader.term,
-      followers: [first, second, ...rest],
-      majority: majorityOf(run.nodes),
-    };
-  }
-
-  private async recover(): Promise<void> {
-    const { driver } = this;
-    const { run, signal } = driver;
-    signal.throwIfAborted();
-    await endFaults(driver);
-    run.record({ type: 'fault', name: null });
-    if (driver.hasServed) await demandRecovery(driver);
-    if (run.pace.leader !== null) await settle(driver);
-    if (!driver.hasServed) await driver.demandLeader('no-leader', -1);
-    run.checkHistory();
-    signal.throwIfAborted();
-  }
+async function recover(driver: Driver): Promise<void> {
+  const { run, signal } = driver;
+  signal.throwIfAborted();
+  await endFaults(driver);
+  run.record({ type: 'fault', name: null });
+  // The last messages of a replaced leader, or requests in the middle of an election, would bring other bugs out by chance.
+  if (driver.plan.faults.includes('drop'))
+    run.network.route = (message) =>
+      isFromLeader(message) && termOf(message) < (run.pace.leader?.term ?? 0) ? 'drop' : 'pass';
+  await settle(driver);
+  run.heal();
+  if (driver.hasServed) await demandRecovery(driver);
+  else await driver.demandLeader('no-leader', -1);
+  run.checkHistory();
+  signal.throwIfAborted();
 }

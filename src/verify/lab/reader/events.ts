@@ -2,8 +2,13 @@
 import type { Body, FieldNames, Reading } from './reading.js';
 
 type Change =
-  /** The first event. */
-  | { readonly type: 'began'; readonly nodes: readonly string[]; readonly fields: FieldNames }
+  /** Fresh nodes begin, mostly for a try of a test. They know nothing of the events before. */
+  | {
+      readonly type: 'began';
+      readonly nodes: readonly string[];
+      readonly fields: FieldNames;
+      readonly test?: string;
+    }
   | { readonly type: 'started' | 'ended' | 'paused' | 'resumed'; readonly node: string }
   /** No message passes between two groups. Without groups, the network is whole again. */
   | { readonly type: 'partitioned'; readonly groups: readonly (readonly string[])[] }

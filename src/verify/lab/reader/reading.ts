@@ -47,6 +47,7 @@ export interface Append {
 interface Snapshot {
   readonly kind: 'snapshot';
   readonly term: number;
+  readonly lastIncludedIndex?: number;
 }
 
 export type Request = VoteRequest | Append | Snapshot;
@@ -65,6 +66,8 @@ export interface Reply {
   readonly isYes: boolean | null;
   /** Some programs send the next index here, or the length of the log. */
   readonly matchIndex: number | null;
+  /** That field is named after the end of the sender's log, so it may be a hint and no promise. */
+  readonly isLogEnd?: true;
 }
 
 export type Reading =

@@ -202,7 +202,13 @@ function readReply(
   const kind = subject === null ? 'reply' : REPLY_KINDS[subject];
   const matchIndex =
     fields.integer('matchIndex') ?? (ETCD_REPLY.test(type) ? fields.integerCalled('index') : null);
-  return { kind, term, isYes, matchIndex };
+  const isLogEnd =
+    matchIndex !== null &&
+    fields.all.every(
+      ([name, value]) => value !== matchIndex || !fields.is('matchIndex', name) || /^(last|log)/.test(name),
+    ) &&
+    !ETCD_REPLY.test(type);
+  return { kind, term, isYes, matchIndex, ...(isLogEnd && { isLogEnd }) };
 }
 
 function readRequest(type: string, fields: Fields, from: string, names: FieldNames): Request | null {
@@ -213,9 +219,10 @@ function readRequest(type: string, fields: Fields, from: string, names: FieldNam
   const isOwn = (field: Field): boolean =>
     (fields.value(field, (value) => NODE_NAME.test(String(value))) ?? from) === from;
   const hasPrevious = fields.integer('prevLogIndex') !== null;
+  const lastIncludedIndex = fields.integerCalled('lastincludedindex', 'snapshotindex', 'snapindex');
   if (subject === 'snapshot')
     return isOwn('leaderId') && /install|send|^(msg)?snap(shot)?$/.test(type)
-      ? { kind: subject, term }
+      ? { kind: subject, term, ...(lastIncludedIndex !== null && { lastIncludedIndex }) }
       : null;
   if (subject === 'append' || (subject === null && hasPrevious && fields.value('candidateId') === undefined))
     return isOwn('leaderId') ? readAppend(type, term, fields, names) : null;

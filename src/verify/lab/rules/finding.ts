@@ -103,6 +103,8 @@ export type Lapse =
       readonly count: number;
     }
   | { readonly kind: 'no-candidate'; readonly cause: Idleness; readonly waitedMs: number }
+  /** A write was acknowledged by a node that was cut off, or among nodes that have never exchanged a message. */
+  | { readonly kind: 'unreplicated'; readonly cause: 'cut-off' | 'silence' }
   | { readonly kind: 'same-timeouts'; readonly count: number; readonly timeoutMs: number }
   | {
       readonly kind: 'wrong-answer';
@@ -118,6 +120,9 @@ export type Finding = (Breach | Mistake | Stall | Lapse) & {
   /** The few messages that prove it. */
   readonly evidence: readonly MessageEvent[];
 };
+
+/** Whether lab has waited in vain for something. */
+export const isOnProgress = (finding: Finding): boolean => 'waitedMs' in finding;
 
 /** A rule calls this each time that the messages told enough to apply it. */
 export type CountCheck = (rule: Rule) => void;

@@ -67,6 +67,16 @@ export class History {
     );
   }
 
+  /** The last write that was acknowledged, with its answer. The arguments narrow the choice. */
+  lastWrite(node?: string, key?: number): MessageEvent[] {
+    const calls = key === undefined ? [...this.calls.values()] : (this.byKey.get(key) ?? []);
+    const call = calls.findLast(
+      ({ reply, request }) =>
+        reply?.body.type === 'write_ok' && (node === undefined || request.message.to === node),
+    );
+    return call?.reply === undefined ? [] : [call.request, call.reply.event];
+  }
+
   /** Checks the keys that have had answers since the last call. */
   check(stepsMax = STEPS_MAX): Finding | null {
     for (const key of this.uncheckedKeys) {
@@ -114,9 +124,12 @@ function operationOf({ asked, reply, request }: Call): Operation[] {
       value === null ? null : toBinary(typeof value === 'string' ? value : JSON.stringify(value));
     return [{ ...times, command: { kind: 'single', words: ['GET', key] }, response }];
   }
-  if (!isDone && DEFINITE_ERRORS.includes(body?.code)) return [];
   const rest = asked.type === 'cas' ? [asked.to, 'IFEQ', asked.from] : [asked.value];
   const words = ['SET', key, ...rest.map(String)];
+  // A failed comparison says that the key did not have that value, so it is a read too.
+  if (!isDone && asked.type === 'cas' && body !== undefined && isConclusive(body))
+    return [{ ...times, command: { kind: 'single', words }, response: null }];
+  if (!isDone && DEFINITE_ERRORS.includes(body?.code)) return [];
   return [
     {
       ...times,
@@ -133,7 +146,12 @@ function findingOf({ placed, prefixEnd }: Violation, calls: readonly Call[]): Fi
   const { asked, reply, request } = culprit;
   const writtenBy = (call: Call): unknown => call.asked.value ?? call.asked.to;
   const writes = placed.flatMap(({ invoked }) =>
-    calls.filter((call) => call.request.order === invoked && call.asked.type !== 'read'),
+    calls.filter(
+      (call) =>
+        call.request.order === invoked &&
+        call.asked.type !== 'read' &&
+        !DEFINITE_ERRORS.includes(call.reply?.body.code),
+    ),
   );
   const last =
     writes.findLast((call) => call !== culprit && (call.reply?.event.order ?? prefixEnd) < prefixEnd) ??
@@ -148,7 +166,16 @@ function findingOf({ placed, prefixEnd }: Violation, calls: readonly Call[]): Fi
       (call.reply?.event.order ?? prefixEnd) < request.order &&
       call.reply?.body.type === 'read_ok',
   );
+  // A refusal may have been explained by an open write, until this answer showed that the value had never changed.
+  const refusal = calls.findLast(
+    (call) =>
+      call.asked.type === 'cas' &&
+      call.reply?.body.type === 'error' &&
+      isConclusive(call.reply.body) &&
+      call.asked.from === (asked.from ?? reply.body.value),
+  );
   const shown = [
+    refusal,
     source,
     last,
     witness?.reply?.body.value === reply.body.value ? undefined : witness,

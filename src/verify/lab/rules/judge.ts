@@ -20,10 +20,12 @@ export class Judge {
   /** The number of messages between nodes that could not be read, by their type. */
   readonly unread = new Map<string, number>();
   /** For each field that a message should have had, whether any had it. */
-  private readonly fields = new Map<Field, boolean>();
+  readonly fields = new Map<Field, boolean>();
   private readonly logs = new Logs();
   private readonly rules: readonly { observe(event: LabEvent): Finding | null }[];
-  private hasTraffic = false;
+  /** Some node has sent another a message that is no client's request or answer. */
+  hasTraffic = false;
+  private hasAnyTraffic = false;
   private hasRaftWords = false;
   private hasPaxosWords = false;
 
@@ -62,8 +64,19 @@ export class Judge {
     return null;
   }
 
+  /** Checks the answers that clients have got since the last call. */
+  checkAnswers(): Finding | null {
+    const evidence = this.hasAnyTraffic ? [] : this.history.lastWrite();
+    const node = evidence.at(-1)?.message.from;
+    return (
+      this.history.check() ??
+      (node === undefined ? null : { kind: 'unreplicated', node, cause: 'silence', evidence })
+    );
+  }
+
   private onSent(event: MessageEvent): Finding | null {
     const { from, reading, to, type } = event.message;
+    this.hasAnyTraffic ||= from !== to && this.nodes.includes(from) && this.nodes.includes(to);
     if (reading.kind === 'client') {
       if (!this.nodes.includes(from)) this.history.onRequest(event, reading.body);
       return this.nodes.includes(to) ? null : this.history.onReply(event, reading.body);

@@ -65,6 +65,11 @@ export class Logs {
     if (reading.kind === 'unread' && reading.isBulky) this.obscure.add(to);
   }
 
+  /** The highest index that any leader has sent. No entry beyond it can be committed. */
+  get end(): number {
+    return Math.max(...[...this.leaders.values()].map(({ end }) => end));
+  }
+
   logOf(term: number, leader: string): LeaderLog {
     const log = this.leaders.get(term) ?? new LeaderLog(term, leader);
     this.leaders.set(term, log);

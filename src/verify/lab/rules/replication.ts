@@ -1,5 +1,5 @@
 /** The rules on a node's own log (sections 5.3 and 5.4.1): what it must have, since it has acknowledged it, and what it cannot have. */
-import { earliestDeliveryOf, type LabEvent, type MessageEvent } from '../reader/events.js';
+import { earliestDeliveryOf, type LabEvent, type Message, type MessageEvent } from '../reader/events.js';
 import { type Append, endOf, type Reading, type Reply, type VoteRequest } from '../reader/reading.js';
 import { type CountCheck, exchangeOf, type Finding, type Position } from './finding.js';
 import type { Logs } from './logs.js';
@@ -14,6 +14,8 @@ interface Acknowledged {
   readonly reply: MessageEvent;
   /** A reply since then to a late or repeated request. That is how most logs get damaged. */
   lateReply?: MessageEvent;
+  /** The last delivery since then of a snapshot that ends before the entry. */
+  lateSnapshot?: MessageEvent;
 }
 
 export class ReplicationRules {
@@ -23,6 +25,8 @@ export class ReplicationRules {
   private matchExcess = 0;
   /** The highest term that each node has sent or got. */
   private readonly termsHeard = new Map<string, number>();
+  /** The highest index that each snapshot can cover. */
+  private readonly snapshotEnds = new WeakMap<Message, number>();
 
   constructor(
     private readonly logs: Logs,
@@ -31,10 +35,8 @@ export class ReplicationRules {
 
   observe(event: LabEvent): Finding | null {
     if (event.type === 'sent') this.noteTerm(event.message.from, event.message.reading);
-    if (event.type === 'delivered') {
-      this.noteTerm(event.message.to, event.message.reading);
-      if (event.message.reading.kind === 'snapshot') this.acknowledged.delete(event.message.to);
-    }
+    if (event.type === 'delivered') this.noteTerm(event.message.to, event.message.reading);
+    if ('message' in event) this.noteSnapshot(event);
     if (event.type !== 'sent' || event.message.from === event.message.to) return null;
     const { answers, reading } = event.message;
     if (reading.kind === 'requestVote') return this.onStanding(event, reading);
@@ -57,6 +59,17 @@ export class ReplicationRules {
   private noteTerm(node: string, reading: Reading): void {
     if ('term' in reading)
       this.termsHeard.set(node, Math.max(this.termsHeard.get(node) ?? 0, reading.term ?? 0));
+  }
+
+  /** A snapshot may replace the entries that it covers, but not those that follow it (Figure 13). */
+  private noteSnapshot(event: MessageEvent): void {
+    const { message, type } = event;
+    if (message.reading.kind !== 'snapshot') return;
+    if (type === 'sent') this.snapshotEnds.set(message, message.reading.lastIncludedIndex ?? this.logs.end);
+    const known = this.acknowledged.get(message.to);
+    if (type !== 'delivered' || known === undefined) return;
+    if (known.entry.index > (this.snapshotEnds.get(message) ?? known.entry.index)) known.lateSnapshot = event;
+    else this.acknowledged.delete(message.to);
   }
 
   private checkMatch(event: MessageEvent, appends: readonly Append[]): Finding | null {
@@ -183,7 +196,7 @@ export class ReplicationRules {
   /** The messages that show how the node's log came about. */
   private storyOf(node: string): MessageEvent[] {
     const known = this.acknowledged.get(node);
-    return [known?.reply, known?.lateReply].flatMap((reply) =>
+    return [known?.reply, known?.lateReply, known?.lateSnapshot].flatMap((reply) =>
       reply === undefined ? [] : exchangeOf(reply),
     );
   }
