@@ -11,6 +11,7 @@ export class Clients {
 
   constructor(
     private readonly clock: Clock,
+    private readonly lastOldId: number,
     private readonly send: (client: string, node: string, body: Body) => void,
   ) {}
 
@@ -22,7 +23,7 @@ export class Clients {
   request(node: string, body: Body, timeoutMs: number): Promise<Body | null> {
     const client = this.idle.pop() ?? `c${this.count++}`;
     this.lastId += 1;
-    const id = this.lastId;
+    const id = this.lastOldId + this.lastId;
     return new Promise((resolve) => {
       const end = (reply: Body | null): void => {
         cancel();

@@ -26,7 +26,7 @@ export async function firstRequests(driver: Driver): Promise<void> {
   run.checkHistory();
   await driver.insist('no-service', 'cas', driver.swap);
   // A follower may refuse, but it must not give a wrong answer.
-  await driver.finish(Promise.all(run.nodes.map((node) => driver.read(node))));
+  for (const node of run.nodes) await driver.finish(driver.read(node));
   await driver.finish(driver.write(run.nodes.find((node) => node !== run.pace.leader?.node) ?? ''));
   await driver.beats(0);
   await driver.insist('no-service', 'read', driver.read);

@@ -10,7 +10,7 @@ import type { FaultName } from './catalog.js';
 import { Clients } from './clients.js';
 import type { Clock } from './clock.js';
 import { Network, type NodeState } from './network.js';
-import type { Pace } from './pace.js';
+import { Pace } from './pace.js';
 import { messagesIn, parseLine } from './parse-line.js';
 import { FLOOD_DRAWING_SHARE, FLOOD_IDLE_MS, FLOOD_MESSAGES_MAX, type LabSetup } from './plan.js';
 import type { Processes } from './processes.js';
@@ -39,9 +39,17 @@ export interface Equipment {
   lastMessageId: number;
 }
 
+export interface RunOptions {
+  readonly test?: string;
+  readonly pace?: Pace | undefined;
+  /** The nodes may have a log of an earlier try outside their folders, and answer its requests again. */
+  readonly mayRemember?: boolean;
+}
+
 export class LabRun {
   readonly nodes: readonly string[];
   readonly judge: Judge;
+  readonly pace: Pace;
   readonly network: Network;
   readonly processes: Programs;
   /** The last events up to the finding. */
@@ -71,12 +79,15 @@ export class LabRun {
   constructor(
     private readonly setup: LabSetup,
     private readonly equipment: Equipment,
-    readonly pace: Pace,
+    { mayRemember = false, pace = new Pace() }: RunOptions,
   ) {
+    // No earlier request has a higher id than the last message.
+    const lastOldId = mayRemember ? equipment.lastMessageId : 0;
+    this.pace = pace;
     ({ clock: this.clock, nodes: this.nodes, processes: this.processes } = equipment);
     for (const node of this.nodes) this.states.set(node, 'down');
-    this.judge = new Judge(this.nodes);
-    this.clients = new Clients(this.clock, (src, dest, body) =>
+    this.judge = new Judge(this.nodes, lastOldId);
+    this.clients = new Clients(this.clock, lastOldId, (src, dest, body) =>
       this.send(src, dest, body, JSON.stringify({ src, dest, body }), false),
     );
     this.network = new Network({
@@ -100,11 +111,8 @@ export class LabRun {
     return this.states.get(node) ?? 'down';
   }
 
-  /**
-   * Starts a node that is down, and sends it `init` once it is its `turn`. Resolves when it has answered, or has failed to. Throws
-   * `ProgramError` if the command cannot be run.
-   */
-  async start(node: string, turn?: Promise<unknown>): Promise<void> {
+  /** Starts a node that is down. Resolves once it has answered `init`, or has failed to. Throws `ProgramError` if the command cannot be run. */
+  async start(node: string): Promise<void> {
     await this.processes.ready(node);
     if (this.stateOf(node) !== 'down' || this.isClosed) return;
     this.states.set(node, 'starting');
@@ -115,7 +123,6 @@ export class LabRun {
     this.starts.set(node, order);
     const isStarting = (): boolean =>
       this.stateOf(node) === 'starting' && this.starts.get(node) === order && !this.isClosed;
-    await turn;
     const { initMs } = this.setup;
     const reply = await this.request(node, { type: 'init', node_id: node, node_ids: this.nodes }, initMs);
     if (!isStarting()) return;

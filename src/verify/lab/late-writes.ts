@@ -37,7 +37,7 @@ export class LateWrites {
     const writes = new LateWrites();
     try {
       // A write to a mapped file causes no event.
-      if (readFileSync(`/proc/${pid}/maps`, 'utf8').includes(realpathSync(folder))) return null;
+      if (mapsFiles(String(pid), realpathSync(folder))) return null;
       writes.copy(folder);
       // This comes last, since the copies do not show the moment of a message that was sent while they were made.
       writes.follow(`/proc/${pid}/fd/1`, (type) => (type === 'change' ? [null] : []));
@@ -93,4 +93,13 @@ export class LateWrites {
       else this.isComplete = false;
     }
   }
+}
+
+/** Whether the process, or one that it has started, has mapped a file of this folder into its memory. */
+function mapsFiles(pid: string, folder: string): boolean {
+  const read = (name: string): string => attempt(() => readFileSync(`/proc/${pid}/${name}`, 'utf8')) ?? '';
+  const children = readdirSync(`/proc/${pid}/task`).flatMap(
+    (task) => read(`task/${task}/children`).match(/\d+/g) ?? [],
+  );
+  return read('maps').includes(folder) || children.some((child) => mapsFiles(child, folder));
 }

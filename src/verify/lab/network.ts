@@ -38,6 +38,7 @@ export class Network {
   private holding: Packet[] = [];
   /** For nodes that are starting or paused. */
   private waiting: Packet[] = [];
+  private isWaiting = false;
   private readonly timers = new Set<NodeJS.Timeout>();
   private readonly rounds = new ReplyRounds();
 
@@ -83,6 +84,15 @@ export class Network {
     for (const packet of this.holding.splice(0)) this.end(packet, 'dropped');
   }
 
+  /** While `work` runs, all messages between nodes wait, also those for a node that is down. */
+  async waitDuring(work: () => Promise<void>): Promise<void> {
+    this.isWaiting = true;
+    await work().finally(() => {
+      this.isWaiting = false;
+    });
+    this.flush();
+  }
+
   /** Call it when a node's state has changed. */
   flush(): void {
     const { waiting } = this;
@@ -97,7 +107,8 @@ export class Network {
 
   private steer(packet: Packet, fate: Fate): void {
     if (fate !== 'pass' && fate !== 'repeat') this.rounds.onArrival(packet.message, null);
-    else if (this.ports.stateOf(packet.message.to) !== 'down') this.rounds.onDeparture(packet.message);
+    else if (this.isWaiting || this.ports.stateOf(packet.message.to) !== 'down')
+      this.rounds.onDeparture(packet.message);
     if (fate === 'hold' && this.holding.length < QUEUED_MESSAGES_MAX) this.holding.push(packet);
     else if (fate === 'hold' || fate === 'drop') this.end(packet, 'dropped');
     else {
@@ -123,7 +134,7 @@ export class Network {
   private arrive(packet: Packet): void {
     const { from, to, type } = packet.message;
     const { stateOf, write } = this.ports;
-    const state = stateOf(to);
+    const state = this.isWaiting && stateOf(to) !== undefined ? 'starting' : stateOf(to);
     const isInit = type === 'init' && stateOf(from) === undefined;
     if (state === undefined) this.end(packet, 'delivered');
     else if (state === 'running' || isInit)

@@ -75,10 +75,12 @@ export class Scores {
   readonly planned: readonly TestName[];
   /** The test that has begun last. */
   current: TestName | null = null;
+  /** What was found while lab measured the timers. It counts against no test, and mostly a later one finds it again. */
+  findingBetweenTests: ReportedFinding | null = null;
   private readonly scores = new Map<TestName, Score>();
   private readonly tallies = new Map<FaultName, { tried: number; completed: number }>();
 
-  constructor(private readonly plan: Pick<LabPlan, 'faults' | 'only'>) {
+  constructor(private readonly plan: Pick<LabPlan, 'faults' | 'only' | 'repeat'>) {
     this.planned = TEST_NAMES.filter((name) => this.exclusionOf(name) === null);
   }
 
@@ -88,15 +90,16 @@ export class Scores {
       .map((name) => ({ name, isAimed: !isOfSort(name, 'random'), ...this.tallyOf(name) }));
   }
 
-  /** The kinds of all findings so far. */
+  /** The kinds of the findings that earlier tests have repeated. */
   get kinds(): ReportedFinding['kind'][] {
-    return this.planned.flatMap((name) => this.of(name).findings.map(({ kind }) => kind));
+    const names = this.planned.filter((name) => name !== this.current && this.repeats(name));
+    return names.flatMap((name) => this.of(name).findings.map(({ kind }) => kind));
   }
 
   /** The finding to work on first: that of the first test which repeats it, or else any. */
   get finding(): ReportedFinding | null {
     const names = [...this.planned.filter((name) => this.repeats(name)), ...this.planned];
-    return names.flatMap((name) => this.of(name).findings.slice(-1))[0] ?? null;
+    return names.flatMap((name) => this.of(name).findings.slice(-1))[0] ?? this.findingBetweenTests;
   }
 
   of(name: TestName): Score {
@@ -116,6 +119,12 @@ export class Scores {
     const tally = this.tallies.get(name) ?? { tried: 0, completed: 0 };
     this.tallies.set(name, tally);
     return tally;
+  }
+
+  /** `--repeat` does not apply to the tests that `--only` merely builds on. */
+  passesDue(name: TestName): number {
+    const { only, repeat = 1 } = this.plan;
+    return only === undefined || only.includes(name) ? repeat : 1;
   }
 
   /** Counts a try of the test. */
@@ -147,7 +156,8 @@ export class Scores {
         isByChance && findings.every((one) => repeated.some((other) => isAlike(one, other)));
       if (findings.length > 0 && !isCountedElsewhere) return { ...test, result: 'failed', obstacle: null };
       // On a busy machine, a later try may have met a real stall.
-      if (passes > 0 && obstacle !== 'busy') return { ...test, result: 'passed', obstacle: null };
+      if ((isCountedElsewhere || passes >= this.passesDue(name)) && obstacle !== 'busy')
+        return { ...test, result: 'passed', obstacle: null };
       return { ...test, result: 'not reached', obstacle: obstacle ?? 'ended' };
     });
   }

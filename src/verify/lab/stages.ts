@@ -64,7 +64,7 @@ class Schedule {
 
   private async decide(name: TestName): Promise<void> {
     if (this.isOver) return;
-    const { durationMs, keepsGoing, only, repeat = 1 } = this.plan;
+    const { durationMs, keepsGoing } = this.plan;
     const score = this.scores.of(name);
     const lacksBasis = BASIC_TESTS.some((basis) => buildsOn(name, basis) && this.blocksOthers(basis));
     const needsLeader = isOfSort(name, 'aimed') || name === 'stable-leader';
@@ -74,7 +74,7 @@ class Schedule {
     }
     // A program that is known to be faulty may pass once by luck.
     const least = keepsGoing && durationMs === null && this.scores.finding !== null ? 2 : 1;
-    const passes = Math.max(least, only === undefined || only.includes(name) ? repeat : 1);
+    const passes = Math.max(least, this.scores.passesDue(name));
     while (!this.isOver && score.passes < passes && score.findings.length === 0) {
       if (isTimed(name) && this.leftMs <= 0) {
         score.obstacle ??= 'time';
@@ -119,8 +119,10 @@ class Schedule {
   private async confirm(name: TestName): Promise<void> {
     const { durationMs, keepsGoing, only } = this.plan;
     const score = this.scores.of(name);
-    const isFinal = only?.length === 1 || (name === 'mixed' && durationMs !== null);
-    if (!isFinal && (keepsGoing || !BASIC_TESTS.includes(name))) {
+    const isFinal = only?.join() === name || (name === 'mixed' && durationMs !== null);
+    // A beginner whose nodes do not start, elect or serve yet should not wait for that twice.
+    const isUnbuilt = name === 'init' || (BASIC_TESTS.includes(name) && score.findings.some(isOnProgress));
+    if (!isFinal && (keepsGoing || !isUnbuilt)) {
       // Each stall takes long.
       const margin = keepsGoing && !score.findings.some(isOnProgress) ? GRADING_MARGIN : USUAL_MARGIN;
       const lead = (): number => score.findings.length - score.passes;

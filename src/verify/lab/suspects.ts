@@ -95,6 +95,10 @@ function highMatch(messages: readonly MessageEvent[], leader: string, index: num
   const habit = (acks[0]?.excess ?? 0) > 0 ? 1 : 0;
   for (const { event, reading, reported } of acks.filter(({ excess }) => excess > habit).reverse()) {
     const { answers, from: follower } = event.message;
+    const isSurvived = appends.some(
+      ({ message, order, type }) => type === 'sent' && message.to === follower && order > event.order,
+    );
+    if (index === null && isSurvived) continue;
     if (!appends.some((append) => answers.includes(append))) continue;
     const sent = furthest(
       appends.filter(({ message, type }) => type === 'delivered' && message.to === follower),
@@ -216,8 +220,13 @@ function earlyAnswer(messages: readonly MessageEvent[], evidence: readonly Messa
   if (answer === undefined) return null;
   const node = answer.message.from;
   const appends = lastTermOf(messages, node, answer.order).filter(({ order }) => order < answer.order);
-  const isNew = (appends[0]?.order ?? 0) > (evidence[0]?.order ?? 0);
+  const term = highest(
+    messages
+      .filter(isAppend)
+      .map(({ message, order }) => (order < answer.order ? message.reading.term : null)),
+  );
+  const isNew = appends[0]?.message.reading.term === term && appends[0].order > (evidence[0]?.order ?? 0);
   const isInherited = ({ message: { reading } }: Sent): boolean =>
-    reading.entryTerms?.every((term) => term !== null && term < reading.term) === true;
+    reading.entryTerms?.every((own) => own !== null && own < term) === true;
   return isNew && appends.every(isInherited) ? { kind: 'early-answer', node, evidence: [] } : null;
 }

@@ -39,6 +39,8 @@ export class Tries {
   private measured: { readonly pace: Pace; readonly firstTerm: number } | null = null;
   /** The driver of nodes that keep their state outside their folders. There are no fresh ones then, so all tests use these. */
   private shared: Driver | null = null;
+  /** New nodes have begun in the first term again, so they know nothing of earlier tries. */
+  private isFresh = false;
   private count = 0;
 
   constructor(
@@ -59,8 +61,9 @@ export class Tries {
   /** Enters the outcome in the scores. A fault is given up after `limitMs`. */
   async attempt(name: TestName, limitMs: number): Promise<void> {
     const score = this.scores.begin(name);
-    const driver =
-      this.shared ?? this.driverOf(await this.bench.freshRun(name, this.measured?.pace.copy()), name);
+    const mayRemember = this.seen.hasWrites && !this.isFresh;
+    const options = { test: name, pace: this.measured?.pace.copy(), mayRemember };
+    const driver = this.shared ?? this.driverOf(await this.bench.freshRun(options), name);
     const { run } = driver;
     this.count += 1;
     try {
@@ -90,7 +93,7 @@ export class Tries {
   private driverOf(run: LabRun, name: TestName, signal = AbortSignal.any([this.signal, run.ended])): Driver {
     return new Driver(run, this.plan, signal, {
       random: new Random(this.plan.seed, `${name} ${this.scores.of(name).tries}`),
-      firstKey: this.hasLeaders ? 0 : KEYS_PER_TRY * this.count,
+      firstKey: this.measured?.firstTerm ? 0 : KEYS_PER_TRY * this.count,
       provenKinds: this.scores.kinds,
     });
   }
@@ -103,17 +106,20 @@ export class Tries {
         await startInTurn(driver);
         if (driver.run.pace.leader === null) await driver.demandLeader('no-leader', -1);
       });
-      if (!this.seen.hasWrites && firstTermOf(driver.run) > this.measured.firstTerm) this.shared = driver;
+      const { firstTerm } = this.measured;
+      this.isFresh ||= firstTerm > 0 && firstTermOf(driver.run) <= firstTerm;
+      if (firstTerm > 0 && !this.isFresh) this.shared = driver;
       this.seen.sharesNodes = this.shared !== null;
     }
     if (!isOfSort(name, 'step') && buildsOn(name, 'first-requests')) await fillLogs(driver);
   }
 
-  /** A rule that is broken meanwhile does not count against the first election. The tests that follow bring it out again. */
   private async measure(run: LabRun): Promise<void> {
-    await measureTimers(this.driverOf(run, 'first-election', this.signal)).catch((error: unknown) => {
+    const driver = this.driverOf(run, 'first-election', this.signal);
+    await measureTimers(driver, this.scores.faults.length > 0).catch((error: unknown) => {
       if (!isAbort(error)) throw error;
     });
+    this.scores.findingBetweenTests = run.finding && withCircumstances(run, run.finding, null);
     this.measured = { pace: run.pace, firstTerm: firstTermOf(run) };
   }
 }

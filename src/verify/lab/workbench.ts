@@ -2,13 +2,14 @@
 import { join } from 'node:path';
 import { BoundedFile } from './bounded-file.js';
 import { Clock } from './clock.js';
-import { type Equipment, LabRun, type Programs } from './lab-run.js';
-import { Pace } from './pace.js';
+import { type Equipment, LabRun, type Programs, type RunOptions } from './lab-run.js';
 import { type LabSetup, RECORDING_BYTES_MAX } from './plan.js';
 import { Processes } from './processes.js';
 import { Timeline } from './timeline.js';
 
 export const EVENTS_FILE = 'events.ndjson';
+/** A run has over a hundred starts, and one slow start on a busy machine must not fail it. */
+const LATER_INIT_FACTOR = 3;
 
 export class Workbench implements Equipment {
   readonly nodes: readonly string[];
@@ -38,12 +39,14 @@ export class Workbench implements Equipment {
   }
 
   /** Ends the nodes that were used last, and empties their folders. The new ones are not started yet. */
-  async freshRun(test?: string, pace = new Pace()): Promise<LabRun> {
+  async freshRun(options: RunOptions = {}): Promise<LabRun> {
+    const { test } = options;
+    const initMs = this.setup.initMs * (test === undefined || test === 'init' ? 1 : LATER_INIT_FACTOR);
     if (this.run !== null) {
       this.run.close();
       await this.processes.reset();
     }
-    this.run = new LabRun(this.setup, this, pace);
+    this.run = new LabRun({ ...this.setup, initMs }, this, options);
     this.run.record({ type: 'began', nodes: this.nodes, fields: this.setup.fields, ...(test && { test }) });
     return this.run;
   }

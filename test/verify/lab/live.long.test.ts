@@ -214,7 +214,10 @@ print("ready", file=sys.stderr)
 request = json.loads(sys.stdin.readline())
 ${code}
 print("done", file=sys.stderr)`);
-      const { bench, run } = await openRun({ command }, onTestFinished);
+      const { bench, run } = await openRun(
+        { command: ['sh', '-c', '"$@"; true', 'launcher', ...command] },
+        onTestFinished,
+      );
       const log = () => run.processes.logUntil('n0', Number.POSITIVE_INFINITY);
       await run.start('n0');
       await expect.poll(log).toContain('ready');

@@ -28,6 +28,7 @@ export type Trait =
   | 'commits-before-check'
   | 'refuses-cas-alone'
   | 'keeps-votes'
+  | 'fails-in-second-term'
   | 'compares-commits'
   | 'ignores-candidates'
   | 'snapshots'
@@ -195,6 +196,7 @@ export class ModelNode {
     [this.term, this.role, this.votedFor] = [this.term + 1, 'candidate', this.name];
     if (this.trait !== 'keeps-votes') this.votes.clear();
     this.save('candidacy');
+    if (this.trait === 'fails-in-second-term' && this.term > 1) this.send('nobody', { type: 'oops' });
     if (this.trait !== 'stands-once') this.wait();
     const last = { lastLogIndex: this.log.length - 1, lastLogTerm: this.log.at(-1)!.term };
     for (const peer of this.peers) this.send(peer, { type: 'request_vote', term: this.term, ...last });
@@ -280,6 +282,13 @@ export class ModelNode {
       if (this.trait?.startsWith('snapshots') && this.applied % 20 === 0) this.snapshotIndex = this.applied;
       const answer = this.apply(request);
       const waiter = this.waiting.get(this.applied);
+      if (
+        this.trait === 'stores-elsewhere' &&
+        waiter === undefined &&
+        this.applied === 1 &&
+        this.role === 'leader'
+      )
+        this.send('c0', { ...answer, in_reply_to: request.msg_id });
       const compared = this.trait === 'answers-by-index' ? 'type' : 'msg_id';
       if (waiter?.request[compared] === request[compared])
         this.send(waiter.client, { ...answer, in_reply_to: waiter.request.msg_id });

@@ -56,3 +56,25 @@ test('a paused node gets a bounded number of messages when it resumes', () => {
   network.flush();
   expect(written).toHaveLength(QUEUED_MESSAGES_MAX);
 });
+
+test('a node gets the replies to its requests together, and does not wait long for one that is missing', () => {
+  const { network, states, written } = setUp();
+  states.set('n2', 'running');
+  const send = (from: string, to: string, reading: Reading) => {
+    network.send({ from, to, reading } as Message, reading.kind);
+    vi.advanceTimersByTime(5);
+  };
+  const votes = () => written.filter((kind) => kind === 'vote').length;
+  const askAndHearOne = () => {
+    for (const to of ['n1', 'n2'])
+      send('n0', to, { kind: 'requestVote', term: 1, lastLogIndex: 0, lastLogTerm: 0 });
+    send('n1', 'n0', VOTE);
+  };
+  askAndHearOne();
+  expect(votes()).toBe(0);
+  send('n2', 'n0', VOTE);
+  expect(votes()).toBe(2);
+  askAndHearOne();
+  vi.advanceTimersByTime(25);
+  expect(votes()).toBe(3);
+});

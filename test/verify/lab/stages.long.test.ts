@@ -135,6 +135,22 @@ test('nodes that store outside their folders are shared by the tests, and not ac
   expect(text).toContain('New nodes remembered an earlier test');
 });
 
+test('such nodes are not accused either if their elections cannot be read', async () => {
+  const hidden = /\w*(term|vote|entries|index|commit|success)\w*/gi;
+  const { verdict } = await lab('stores-elsewhere', {
+    only: ['zero-value', 'missing-key'],
+    repeat: 2,
+    hidden,
+  });
+  expect(verdict).toBe('Ok');
+});
+
+test('a mistake while the timers are measured is not lost', async () => {
+  const { finding, named } = await lab('fails-in-second-term', { only: ['late-acks'] });
+  expect(finding).toMatchObject({ kind: 'unknown-address', test: null });
+  expect(named('failed')).toEqual([]);
+});
+
 test('a report with a finding keeps the hint on --fields', async () => {
   const { text } = await lab('blind-cas', { only: ['failing-cas'], hidden: /lastLogTerm/g });
   expect(text).toMatch(/wrong answer.*--fields lastLogTerm=NAME/);
@@ -191,6 +207,12 @@ test('a program that is not read as Raft passes by its answers and its progress'
 test.each<[string, Trait | null, Setup, string]>([
   ['a field cannot be read', null, { hidden: /lastLogTerm/g, durationMs: 5000 }, '--fields lastLogTerm=NAME'],
   ['no fault was completed in time', 'slow', { durationMs: 1000 }, 'Leave out --time'],
+  [
+    '--repeat runs out of time',
+    null,
+    { only: ['re-election'], repeat: 30, durationMs: 4000 },
+    'the time was over',
+  ],
   ['--strict misses a test', null, { durationMs: 3000, isStrict: true }, '--strict demands'],
   ['a chosen test was not reached', 'alone', { only: ['figure-8'] }, 'no election was read'],
   ['leaders change on a busy machine', 'rare-beats', { only: ['stable-leader'], isBusy: true }, 'too busy'],

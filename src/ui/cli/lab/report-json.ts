@@ -31,10 +31,11 @@ export function reportToJson(report: LabReport): unknown {
 }
 
 function findingToJson(finding: ReportedFinding, nodes: number): object {
-  const { atMs, evidence, fault, kind, node, restarts, stderr, test } = finding;
+  const { atMs, evidence, fault, kind, node, restarts, stderr, test, witness } = finding;
   return {
     kind,
     node,
+    witness,
     atMs,
     test,
     fault,

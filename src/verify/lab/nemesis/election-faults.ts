@@ -35,7 +35,7 @@ export async function staleCandidate(
 }
 
 /** The votes for a candidate arrive when it stands again, in a later term. So does one of its requests. */
-export async function lateVotes(driver: Driver, { majority, term }: Scene): Promise<void> {
+export async function lateVotes(driver: Driver, { leader, majority, term }: Scene): Promise<void> {
   const { network } = driver.run;
   let candidate: string | undefined;
   const candidacies = new Map<string, number>();
@@ -43,10 +43,9 @@ export async function lateVotes(driver: Driver, { majority, term }: Scene): Prom
     if (isVoteRequest(message)) candidacies.set(message.from, termOf(message));
     // What a rival of the same term answers is the subject of another test.
     if (isVoteRequest(message) && candidacies.get(message.to) === termOf(message)) return 'drop';
-    if (isVoteRequest(message) && candidate === undefined) {
-      candidate = message.from;
-      return 'hold';
-    }
+    if (isVoteRequest(message)) candidate ??= message.from;
+    const isToLeader = isVoteRequest(message) && message.from === candidate && message.to === leader;
+    if (isToLeader && !network.held.some(isVoteRequest)) return 'hold';
     if (isGrant(message)) return 'hold';
     const isRival = isCampaign(message) && message.from !== (candidate ?? message.from);
     return isRival || isVote(message) || (isFromLeader(message) && termOf(message) === term)

@@ -88,17 +88,22 @@ export async function mixedFaults(driver: Driver, limitMs: number, scores: Score
     (name) =>
       lackingKinds(name, plan.faults).length === 0 && (run.pace.leader !== null || !isOfSort(name, 'aimed')),
   );
+  let completed = 0;
   const play = async (names: readonly FaultName[]): Promise<void> => {
     // Without faults, the clients work undisturbed.
     for (const name of names.length === 0 ? [null] : names) {
       if (run.nowMs >= endMs) return;
-      await strike(driver, name, endMs - run.nowMs, scores).catch((error: unknown) => {
+      try {
+        await strike(driver, name, endMs - run.nowMs, scores);
+        completed += 1;
+      } catch (error) {
         if (!(error instanceof Missed) || error.obstacle === 'busy') throw error;
-      });
+      }
     }
   };
   await play(OPENING.filter((name) => allowed.includes(name)));
   if (run.nowMs >= endMs && allowed.length > 0) throw new Missed('time');
+  if (completed === 0 && allowed.length > 0) throw new Missed();
   while (plan.durationMs !== null && run.nowMs < endMs) await play(random.sample(allowed, allowed.length));
 }
 

@@ -10,6 +10,8 @@ import { settle } from './recovery.js';
 const UNDISTURBED_MS = 5000;
 /** With this many, a log is longer than a small batch, and its indexes have two digits. */
 const FIRST_WRITES = 10;
+/** Timeouts mostly vary by a factor of two, which is this part of the usual one. */
+const HEAD_START_SHARE = 0.6;
 const WRITES_IN_TURN_MS = 400;
 
 export async function firstElection(driver: Driver): Promise<void> {
@@ -23,21 +25,23 @@ export async function firstElection(driver: Driver): Promise<void> {
   if (run.pace.leader === null) throw new Missed('not-raft');
 }
 
-/** The others get `init` only once the last node has sent them something. So it wins, and no test begins with a split vote by chance. */
-export async function startInTurn(driver: Driver): Promise<void> {
+/** The last node gets a head start, so that it wins, and a test seldom begins with a split vote. */
+export function startInTurn(driver: Driver): Promise<void> {
   const { plan, run } = driver;
-  const first = run.nodes.at(-1) ?? '';
-  const started = run.start(first);
-  const headStartMs = Math.min(2 * driver.electionMs, plan.stallMs / 10);
-  const turn = started.then(() => driver.until(() => run.judge.hasTraffic, headStartMs));
-  await driver.finish(Promise.all([turn, ...run.nodes.slice(0, -1).map((node) => run.start(node, turn))]));
+  const headStartMs = Math.min(HEAD_START_SHARE * driver.electionMs, plan.stallMs / 10);
+  const start = async (node: string): Promise<void> => {
+    if (node !== run.nodes.at(-1)) await driver.until(() => run.judge.hasTraffic, headStartMs);
+    await run.start(node);
+  };
+  return run.network.waitDuring(() => driver.finish(Promise.all(run.nodes.map(start))));
 }
 
 /** Waits for heartbeats, and then for the followers' timeouts, since many programs have another timeout after their start. */
-export async function measureTimers(driver: Driver): Promise<void> {
+export async function measureTimers(driver: Driver, hasFaults: boolean): Promise<void> {
   const { plan, run } = driver;
   await driver.until(() => run.pace.heartbeatMs !== null);
-  if (plan.faults.length === 0 || !run.pace.hasCandidates) return;
+  if (!hasFaults || !run.pace.hasCandidates) return;
+  run.fault = 'partition';
   run.partition(...run.nodes.map((node) => [node]));
   await driver.watching(async (events) => {
     const candidates = (): number =>

@@ -33,6 +33,9 @@ export class History {
   private readonly byKey = new Map<unknown, Call[]>();
   private readonly uncheckedKeys = new Set<unknown>();
 
+  /** Replies to the ids from 1 to `lastOldId` are for the requests of an earlier try. */
+  constructor(private readonly lastOldId: number) {}
+
   onRequest(request: MessageEvent, asked: Body): void {
     const call = { request, asked };
     this.clients.add(request.message.from);
@@ -45,6 +48,7 @@ export class History {
   /** For each message of a node that is not addressed to a node. */
   onReply(event: MessageEvent, body: Body): Finding | null {
     const { from: node, to } = event.message;
+    if (Number(body.in_reply_to) >= 1 && Number(body.in_reply_to) <= this.lastOldId) return null;
     const call = this.calls.get(`${to} ${body.in_reply_to}`);
     const mistake = { node, line: JSON.stringify(body), evidence: [] };
     if (call === undefined)

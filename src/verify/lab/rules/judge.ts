@@ -14,7 +14,7 @@ const RAFT_WORDS = /term"|raft|append.?entr|request.?vote|vote.?req/i;
 const PAXOS_WORDS = /prepare|promise|ballot/i;
 
 export class Judge {
-  readonly history = new History();
+  readonly history: History;
   /** How often each rule was applied. */
   readonly checks = new Map<Rule, number>(RULES.map((rule) => [rule, 0]));
   /** The number of messages between nodes that could not be read, by their type. */
@@ -29,7 +29,11 @@ export class Judge {
   private hasRaftWords = false;
   private hasPaxosWords = false;
 
-  constructor(private readonly nodes: readonly string[]) {
+  constructor(
+    private readonly nodes: readonly string[],
+    lastOldId = 0,
+  ) {
+    this.history = new History(lastOldId);
     const count = (rule: Rule): void => void this.checks.set(rule, (this.checks.get(rule) ?? 0) + 1);
     this.rules = [
       new TermRules(count),
