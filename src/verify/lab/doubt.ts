@@ -30,6 +30,7 @@ export function doubtOf(coverage: Coverage): Doubt | null {
   if (isHistoryUndecided) return 'history';
   if (isUnchecked && hasUnread) return 'unread';
   if (open.some(({ obstacle }) => obstacle === 'busy')) return 'busy';
+  if (open.some(({ obstacle }) => obstacle === 'no-entries')) return 'unreached';
   if (coverage.isStrict && open.length > 0) return 'strict';
   if (only !== undefined) return open.some(({ name }) => only.includes(name)) ? 'unreached' : null;
   if (open.some(({ name }) => isOfSort(name, 'absence'))) return 'unreached';

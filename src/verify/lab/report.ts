@@ -18,6 +18,8 @@ export interface LabReport {
   readonly verdict: 'Ok' | 'Illegal' | 'Unknown';
   /** Why the verdict is `Unknown`. */
   readonly doubt: Doubt | null;
+  /** Also with a finding, after which there is no doubt. */
+  readonly isInterrupted: boolean;
   readonly plan: LabPlan;
   readonly stages: readonly { readonly name: Stage; readonly result: StageResult }[];
   readonly tests: readonly TestResult[];
@@ -64,6 +66,7 @@ export function reportOf(outcome: Outcome, finding = outcome.scores.finding): La
   return {
     verdict: finding !== null ? 'Illegal' : doubt === null ? 'Ok' : 'Unknown',
     doubt: finding === null ? doubt : null,
+    isInterrupted,
     plan,
     stages: STAGES.map((name) => ({ name, result: resultOf(name, outcome) })),
     tests,

@@ -17,7 +17,16 @@ import { isOnProgress } from './rules/finding.js';
 
 /** Why a test was not reached. */
 export type Obstacle =
-  'not-chosen' | 'faults' | 'not-raft' | 'missed' | 'refused' | 'busy' | 'time' | 'ended' | 'basis';
+  | 'not-chosen'
+  | 'faults'
+  | 'not-raft'
+  | 'missed'
+  | 'refused'
+  | 'busy'
+  | 'time'
+  | 'ended'
+  | 'basis'
+  | 'no-entries';
 
 /** A test cannot go on, mostly because it did not get the messages that it waited for. That is no finding. */
 export class Missed extends Error {

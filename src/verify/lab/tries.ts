@@ -73,10 +73,12 @@ export class Tries {
       else await strike(driver, name, limitMs, this.scores);
       run.checkHistory();
       driver.signal.throwIfAborted();
+      if (run.judge.servesWithoutLog) throw new Missed('no-entries');
       score.passes += 1;
       score.obstacle = null;
     } catch (error) {
-      if (error instanceof Missed) score.obstacle = error.obstacle;
+      if (error instanceof Missed)
+        score.obstacle = run.judge.servesWithoutLog ? 'no-entries' : error.obstacle;
       else if (!isAbort(error)) throw error;
       run.checkHistory();
     }

@@ -28,6 +28,8 @@ export type Trait =
   | 'commits-before-check'
   | 'refuses-cas-alone'
   | 'keeps-votes'
+  | 'commits-when-refusing'
+  | 'shares-values-and-elects'
   | 'fails-in-second-term'
   | 'compares-commits'
   | 'ignores-candidates'
@@ -254,8 +256,10 @@ export class ModelNode {
   private append({ entries, leaderCommit, prevLogIndex, prevLogTerm }: Body): object {
     this.role = 'follower';
     if (this.trait !== 'deaf-to-beats') this.wait();
-    if (this.trait === 'commits-before-check') this.commit(Math.min(leaderCommit, this.log.length - 1));
-    if (this.log[prevLogIndex]?.term !== prevLogTerm) return { success: false };
+    const fits = this.log[prevLogIndex]?.term === prevLogTerm;
+    if (this.trait === 'commits-before-check' || (this.trait === 'commits-when-refusing' && !fits))
+      this.commit(Math.min(leaderCommit, this.log.length - 1));
+    if (!fits) return { success: false };
     let matchIndex = prevLogIndex;
     for (const entry of entries)
       if (this.log[++matchIndex]?.term !== entry.term)

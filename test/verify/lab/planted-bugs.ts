@@ -157,6 +157,15 @@ export const PLANTED_BUGS: Readonly<Record<string, PlantedBug>> = {
       ],
     ],
   },
+  'commits-when-refusing': {
+    rule: 'linearizable',
+    patch: [
+      [
+        '        self.send(message["src"], reply)',
+        '        elif is_current:\n            self.commit_index = max(self.commit_index, min(body["leader_commit"], len(self.log) - 1))\n        self.send(message["src"], reply)',
+      ],
+    ],
+  },
   'reports-own-end': {
     rule: 'commit-by-majority',
     patch: [

@@ -51,6 +51,7 @@ test.each<[TestName, Trait, string, string, number?]>([
 test.each<[TestName, Trait, RegExp, string]>([
   ['longer-follower', 'reports-own-end', /n2/, 'Broken rule: A follower acknowledges only what it was sent'],
   ['longer-follower', 'hints-own-end', /n[01]/, 'do not show whether that field is meant as matchIndex'],
+  ['follower-commit', 'commits-when-refusing', /n2/, 'A follower raises commitIndex only'],
   ['follower-commit', 'commits-before-check', /n2/, 'A follower raises commitIndex only'],
   ['figure-8', 'commits-at-once', /n[01]/, 'when it began to lead, before any reply'],
   ['restarted-leader', 'late-request', /n2/, 'n2 was killed and restarted in between'],
@@ -213,6 +214,7 @@ test.each<[string, Trait | null, Setup, string]>([
     { only: ['re-election'], repeat: 30, durationMs: 4000 },
     'the time was over',
   ],
+  ['nodes serve without a log', 'shares-values-and-elects', { faults: [] }, 'no message had an entry'],
   ['--strict misses a test', null, { durationMs: 3000, isStrict: true }, '--strict demands'],
   ['a chosen test was not reached', 'alone', { only: ['figure-8'] }, 'no election was read'],
   ['leaders change on a busy machine', 'rare-beats', { only: ['stable-leader'], isBusy: true }, 'too busy'],

@@ -201,7 +201,7 @@ function mistakeText(mistake: Mistake): readonly [what: string, advice: string] 
     case 'old-state':
       return [
         'had entries before any leader was elected, probably from an earlier test or run.',
-        `Keep its files in the folder that $${FOLDER_VARIABLE} names, which is empty in each test.`,
+        `Keep its files in the folder that $${FOLDER_VARIABLE} names, which is empty in each test, and move the old ones out of the way.`,
       ];
     case 'unknown-address':
       return [

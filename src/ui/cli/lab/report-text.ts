@@ -72,14 +72,14 @@ export function formatReport(report: LabReport, style: DiagramStyle): string {
 }
 
 function stageText(stage: Stage, result: StageResult, { tests }: LabReport, { paint }: DiagramStyle): string {
-  const { all, passed } = countsOf(tests.filter((test) => test.stage === stage));
+  const { all, chosen, passed } = countsOf(tests.filter((test) => test.stage === stage));
   return result === 'passed' && passed < all
-    ? paint('change', `${passed} of ${all} tests passed`)
+    ? paint('change', `${passed} of ${all} tests passed${chosen < all ? `, ${all - chosen} left out` : ''}`)
     : paint(RESULT_TONES[result], result);
 }
 
 /** Lists the findings by their titles, unless the one that was shown is all there is to say. */
-function overviewOf({ plan, tests }: LabReport, { width }: DiagramStyle): Paragraph[] {
+function overviewOf({ isInterrupted, plan, tests }: LabReport, { width }: DiagramStyle): Paragraph[] {
   const found = tests.flatMap(({ finding, ...test }) =>
     finding === null ? [] : { ...test, title: explain(finding, plan.nodes).title },
   );
@@ -104,7 +104,9 @@ function overviewOf({ plan, tests }: LabReport, { width }: DiagramStyle): Paragr
       ? ['The findings, with the tests that had them:', ...lines, ...wrap(notes.join(' ').trim(), width)]
       : [],
     plan.keepsGoing && !plan.isInteractive
-      ? [`Of ${chosen} chosen tests, ${passed} passed and ${failed} failed.`]
+      ? [
+          `Of ${chosen} chosen tests, ${passed} passed and ${failed} failed.${isInterrupted ? ` ${DOUBTS.interrupted}` : ''}`,
+        ]
       : [],
   ];
 }
@@ -150,7 +152,9 @@ function findingParagraphs(finding: ReportedFinding, report: LabReport, style: D
       ? []
       : [
           `The last lines of ${stderr.node} on stderr:`,
-          ...stderr.lines.map((line) => `  ${cut(quoted(line), width - 2, '…')}`),
+          ...stderr.lines.slice(0, -1).map((line) => `  ${cut(quoted(line), width - 2, '…')}`),
+          // The last line mostly has the error.
+          ...wrapText(quoted(stderr.lines.at(-1) ?? ''), width - 2).map((line) => `  ${line}`),
         ],
     [
       ...wrap(advice, width),
@@ -205,6 +209,9 @@ function reservationsOf(report: LabReport): string[] {
   );
   return [
     doubt === null ? '' : DOUBTS[doubt],
+    doubt === null && (plan.repeat ?? 1) > 1 && plan.only !== undefined
+      ? `${listed(plan.only)} passed ${plan.repeat} times.`
+      : '',
     plan.only === undefined ? '' : 'The other tests were not tried: to run them, leave out --only.',
     open.length === 0
       ? ''
@@ -234,7 +241,7 @@ function unreadText({ missingFields, unread }: LabReport): string {
     ...(unread.length === 0
       ? []
       : [
-          `Messages of the type ${types} could not be read. If they are Raft's, name their fields with --fields.`,
+          `Messages of the type ${types} could not be read. If they are Raft's, name their fields with --fields, first of all the term, as in: --fields term=NAME.`,
         ]),
     ...(missingFields.length === 0
       ? []

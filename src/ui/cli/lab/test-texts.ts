@@ -17,6 +17,7 @@ const OBSTACLES: Readonly<Record<Exclude<Obstacle, 'faults'>, string>> = {
   refused: 'the nodes refused a request',
   busy: 'the machine was too busy',
   time: 'the time was over',
+  'no-entries': 'writes were acknowledged, but no message had an entry',
   basis: 'a test that these build on has failed',
   ended: 'the run had ended',
 };

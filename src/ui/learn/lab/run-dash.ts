@@ -63,6 +63,7 @@ async function reportAtEnd(bench: Workbench, run: LabRun, plan: LabPlan): Promis
     stages: [],
     tests: [],
     doubt: null,
+    isInterrupted: false,
     verdict: finding === null && isChecked ? 'Ok' : report.verdict,
   };
 }

@@ -49,9 +49,9 @@ export async function longerFollower(driver: Driver, scene: Scene): Promise<void
   await driver.beats(1);
 }
 
-/** A follower with stale entries hears that their indexes are committed, if possible before it gets the right ones. Then it leads. */
+/** A follower with stale entries hears that their indexes are committed, in requests that it accepts and that it refuses. Then it leads. */
 export async function followerCommit(driver: Driver, scene: Scene): Promise<void> {
-  const { network } = driver.run;
+  const { network, pace } = driver.run;
   const follower = scene.leader;
   const leader = await strandEntries(driver, scene);
   const keys = [driver.key, ++driver.key];
@@ -60,7 +60,11 @@ export async function followerCommit(driver: Driver, scene: Scene): Promise<void
     (message.to === follower ? hasEntries(message) : message.from === follower && !isAppendReply(message))
       ? 'drop'
       : 'pass';
-  await driver.beats(1);
+  await driver.beats(1.5);
+  // The next leader begins at the end of its own log, so its first requests are refused. Some leaders cannot be replaced in this way.
+  const term = pace.leader?.term;
+  network.route = (message) => (touches(message, [follower]) || isFromLeader(message) ? 'drop' : 'pass');
+  await driver.until(() => pace.leader?.term !== term, 3 * driver.electionMs);
   await readAsLeader(driver, follower, keys);
 }
 

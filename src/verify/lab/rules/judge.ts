@@ -26,6 +26,7 @@ export class Judge {
   /** Some node has sent another a message that is no client's request or answer. */
   hasTraffic = false;
   private hasAnyTraffic = false;
+  private mayHaveSentEntries = false;
   private hasRaftWords = false;
   private hasPaxosWords = false;
 
@@ -52,6 +53,12 @@ export class Judge {
   get looksLikeRaft(): boolean {
     const isRead = this.fields.has('lastLogTerm') || this.fields.get('prevLogIndex') === true;
     return isRead || (this.hasRaftWords && !this.hasPaxosWords);
+  }
+
+  /** The nodes elect a leader and answer clients, but their logs stay empty. So they keep their data in some other way. */
+  get servesWithoutLog(): boolean {
+    const hasGrown = this.logs.end > (this.logs.start ?? 0);
+    return this.looksLikeRaft && !hasGrown && !this.mayHaveSentEntries && this.history.lastWrite().length > 0;
   }
 
   /** Only the first finding can be trusted: the rules assume that none was broken before. The history has a `check` of its own. */
@@ -86,6 +93,10 @@ export class Judge {
       return this.nodes.includes(to) ? null : this.history.onReply(event, reading.body);
     }
     if (reading.kind === 'unread') this.unread.set(type, (this.unread.get(type) ?? 0) + 1);
+    this.mayHaveSentEntries ||=
+      reading.kind === 'append'
+        ? reading.entryTerms?.length !== 0
+        : reading.kind === 'unread' || reading.kind === 'snapshot';
     this.hasRaftWords ||= RAFT_WORDS.test(event.message.quote);
     this.hasPaxosWords ||= PAXOS_WORDS.test(event.message.quote);
     for (const [field, isFound] of neededFields(reading))
