@@ -53,7 +53,8 @@ export class Network {
     const { from, to } = message;
     const packet = { message, line, copies: 1 };
     const { stateOf } = this.ports;
-    if (stateOf(from) === undefined || stateOf(to) === undefined) this.arrive(packet);
+    if (stateOf(to) === undefined) this.arrive(packet);
+    else if (stateOf(from) === undefined) this.rounds.onClientRequest(message, () => this.arrive(packet));
     else if (from === to) this.travel(packet, 0);
     else
       this.steer(

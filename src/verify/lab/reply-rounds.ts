@@ -12,6 +12,7 @@ interface Round {
   /** The peers that have been sent a request, once for each that they have not answered. */
   readonly asked: string[];
   readonly deliveries: (() => void)[];
+  readonly clientRequests: (() => void)[];
   timer?: NodeJS.Timeout;
 }
 
@@ -22,7 +23,7 @@ export class ReplyRounds {
   /** Call it for each message that is on its way without a delay. */
   onDeparture({ from, reading, to }: Message): void {
     if (!isRequest(reading)) return;
-    const round = this.rounds.get(from) ?? { asked: [], deliveries: [] };
+    const round = this.rounds.get(from) ?? { asked: [], deliveries: [], clientRequests: [] };
     this.rounds.set(from, round);
     round.asked.push(to);
   }
@@ -41,13 +42,23 @@ export class ReplyRounds {
     else round.timer ??= setTimeout(() => this.finish(to, round), WAIT_MS_MAX);
   }
 
+  /** A client's request comes after the replies that its node is waiting for. */
+  onClientRequest({ to }: Message, deliver: () => void): void {
+    const round = this.rounds.get(to);
+    if (round === undefined) deliver();
+    else {
+      round.clientRequests.push(deliver);
+      round.timer ??= setTimeout(() => this.finish(to, round), WAIT_MS_MAX);
+    }
+  }
+
   close(): void {
     for (const { timer } of this.rounds.values()) clearTimeout(timer);
   }
 
-  private finish(node: string, { deliveries, timer }: Round): void {
+  private finish(node: string, { clientRequests, deliveries, timer }: Round): void {
     clearTimeout(timer);
     this.rounds.delete(node);
-    for (const deliver of deliveries) deliver();
+    for (const deliver of [...deliveries, ...clientRequests]) deliver();
   }
 }

@@ -72,8 +72,9 @@ test('a node gets the replies to its requests together, and does not wait long f
   };
   askAndHearOne();
   expect(votes()).toBe(0);
+  send('c1', 'n0', { kind: 'client', body: {} });
   send('n2', 'n0', VOTE);
-  expect(votes()).toBe(2);
+  expect(written.slice(2)).toEqual(['vote', 'vote', 'client']);
   askAndHearOne();
   vi.advanceTimersByTime(25);
   expect(votes()).toBe(3);

@@ -40,6 +40,17 @@ export const acksEntries = (message: Message): boolean =>
 
 export const termOf = ({ reading }: Message): number => ('term' in reading ? (reading.term ?? 0) : 0);
 
+/** Whether it asks a node that has already voted for another in this term. What such a node answers is the subject of `two-candidates`. */
+export function asksSpentVoter({ run }: Driver, request: Message): boolean {
+  const isOtherVote = (message: Message): boolean =>
+    message.from === request.to &&
+    termOf(message) === termOf(request) &&
+    (isVoteRequest(message) || (isGrant(message) && message.to !== request.from));
+  return (
+    isVoteRequest(request) && run.recent.some((event) => event.type === 'sent' && isOtherVote(event.message))
+  );
+}
+
 export function leaderAfter(
   driver: Driver,
   term: number,

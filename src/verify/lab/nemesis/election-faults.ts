@@ -2,6 +2,7 @@
 import type { Message } from '../reader/events.js';
 import {
   ask,
+  asksSpentVoter,
   isCampaign,
   isFromLeader,
   isGrant,
@@ -38,11 +39,8 @@ export async function staleCandidate(
 export async function lateVotes(driver: Driver, { leader, majority, term }: Scene): Promise<void> {
   const { network } = driver.run;
   let candidate: string | undefined;
-  const candidacies = new Map<string, number>();
   network.route = (message) => {
-    if (isVoteRequest(message)) candidacies.set(message.from, termOf(message));
-    // What a rival of the same term answers is the subject of another test.
-    if (isVoteRequest(message) && candidacies.get(message.to) === termOf(message)) return 'drop';
+    if (asksSpentVoter(driver, message)) return 'drop';
     if (isVoteRequest(message)) candidate ??= message.from;
     const isToLeader = isVoteRequest(message) && message.from === candidate && message.to === leader;
     if (isToLeader && !network.held.some(isVoteRequest)) return 'hold';

@@ -3,7 +3,7 @@
 import { type FaultName, isFault, isOfSort, lackingKinds, type NameOf, TEST_NAMES } from '../catalog.js';
 import { majorityOf } from '../reader/events.js';
 import { Missed, type Scores } from '../scores.js';
-import { isFromLeader, type Scene, termOf } from './aiming.js';
+import { asksSpentVoter, isFromLeader, type Scene, termOf } from './aiming.js';
 import type { Driver } from './driver.js';
 import { lateVotes, repeatedVotes, staleCandidate, twoCandidates } from './election-faults.js';
 import { deposedLeader, lostElection, reElection, splitVote } from './election-progress.js';
@@ -136,10 +136,12 @@ async function recover(driver: Driver): Promise<void> {
   signal.throwIfAborted();
   await endFaults(driver);
   run.record({ type: 'fault', name: null });
-  // The last messages of a replaced leader, or requests in the middle of an election, would bring other bugs out by chance.
+  // A replaced leader, a split vote, or requests in the middle of an election would bring other bugs out by chance.
   if (driver.plan.faults.includes('drop'))
-    run.network.route = (message) =>
-      isFromLeader(message) && termOf(message) < (run.pace.leader?.term ?? 0) ? 'drop' : 'pass';
+    run.network.route = (message) => {
+      const isOutdated = isFromLeader(message) && termOf(message) < (run.pace.leader?.term ?? 0);
+      return isOutdated || asksSpentVoter(driver, message) ? 'drop' : 'pass';
+    };
   await settle(driver);
   run.heal();
   if (driver.hasServed) await demandRecovery(driver);
