@@ -30,7 +30,7 @@ export interface LabPlan extends LabSetup {
   readonly keepsGoing?: boolean;
   /** A test that was chosen but not reached makes the verdict unknown. */
   readonly isStrict?: boolean;
-  /** How long the last stage lasts. With null, it lasts until every test has had its turn. */
+  /** How long the last stage lasts. With null, the run takes the usual time, or goes on until every test has had its turn. */
   readonly durationMs: number | null;
   /** How long a cluster may be without a leader or without answers. Slow elections extend it. */
   readonly stallMs: number;
@@ -39,6 +39,7 @@ export interface LabPlan extends LabSetup {
 /** As in Maelstrom. */
 export const INIT_MS = 10_000;
 export const STALL_MS = 20_000;
+export const USUAL_DURATION_MS = 60_000;
 export const EXTENDED_MS_MAX = 600_000;
 
 export const LINE_LENGTH_MAX = 4 * 2 ** 20;

@@ -113,6 +113,12 @@ test('--repeat fails a test whose last try fails', async () => {
   ]);
 });
 
+test('a run with few tests still takes its minute', async () => {
+  const { tookMs, verdict } = await lab('slow', { faults: ['kill'] });
+  expect(verdict).toBe('Ok');
+  expect(tookMs).toBeGreaterThanOrEqual(60_000);
+});
+
 test('only a pass of all tests is a plain Ok', async () => {
   expect((await lab(null, { faults: FAULT_KINDS, isStrict: true })).text).toContain(' Ok: ');
   const { text, verdict } = await lab(null, { only: ['late-acks'], isStrict: true });
@@ -214,7 +220,12 @@ test.each<[string, Trait | null, Setup, string]>([
     { only: ['re-election'], repeat: 30, durationMs: 4000 },
     'the time was over',
   ],
-  ['nodes serve without a log', 'shares-values-and-elects', { faults: [] }, 'no message had an entry'],
+  [
+    'nodes serve without a log',
+    'shares-values-and-elects',
+    { faults: [], durationMs: 1000 },
+    'no message had an entry',
+  ],
   ['--strict misses a test', null, { durationMs: 3000, isStrict: true }, '--strict demands'],
   ['a chosen test was not reached', 'alone', { only: ['figure-8'] }, 'no election was read'],
   ['leaders change on a busy machine', 'rare-beats', { only: ['stable-leader'], isBusy: true }, 'too busy'],

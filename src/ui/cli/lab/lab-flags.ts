@@ -21,6 +21,7 @@ import {
   type LabPlan,
   NODES_MIN,
   STALL_MS,
+  USUAL_DURATION_MS,
   USUAL_FAULTS,
 } from '../../../verify/lab/plan.js';
 import { FIELDS, type FieldNames } from '../../../verify/lab/reader/reading.js';
@@ -45,7 +46,7 @@ export const labFlags = {
   }),
   time: custom<number>({ parse: reading(parseTime) })({
     ...TIME_FLAG,
-    description: `How long the last stage lasts, up to an hour. Without it, every test gets its turn, which takes about a minute, or up to ${EXTENDED_MS_MAX / 60_000} with slow timers.`,
+    description: `How long to inject faults, up to an hour (default: ${USUAL_DURATION_MS / 1000}s). Without it, the run goes on until every test has had its turn, for up to ${EXTENDED_MS_MAX / 60_000} minutes in the last stage.`,
     ...ignored(['with --dash, the run lasts until you quit.', withAny('dash')]),
   }),
   faults: custom<readonly FaultKind[]>({ parse: reading(parseFaults) })({

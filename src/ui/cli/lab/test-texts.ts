@@ -3,7 +3,7 @@ import { listed } from '../../../base/text/count.js';
 import { shellWord } from '../../../base/text/shell-word.js';
 import { lackingKinds } from '../../../verify/lab/catalog.js';
 import type { Doubt } from '../../../verify/lab/doubt.js';
-import { type LabPlan, NODES_MIN, USUAL_FAULTS } from '../../../verify/lab/plan.js';
+import { type LabPlan, NODES_MIN, USUAL_DURATION_MS, USUAL_FAULTS } from '../../../verify/lab/plan.js';
 import type { LabReport } from '../../../verify/lab/report.js';
 import type { Obstacle, TestResult } from '../../../verify/lab/scores.js';
 
@@ -51,8 +51,10 @@ export const DOUBTS: Readonly<Record<Doubt, string>> = {
 };
 
 /** The command that runs a failed test alone, so often that a pass means something. */
-export function retryCommand({ failures, name: test, tries }: TestResult, plan: LabPlan): string {
-  const { command, durationMs, faults, fields, nodes, repeat = 1, seed } = plan;
+export function retryCommand({ failures, finding, name: test, tries }: TestResult, plan: LabPlan): string {
+  const { command, faults, fields, nodes, only, repeat = 1, seed } = plan;
+  const hadTimeLeft = only === undefined && (finding?.atMs ?? 0) < USUAL_DURATION_MS;
+  const durationMs = plan.durationMs ?? (hadTimeLeft ? USUAL_DURATION_MS : null);
   const names = Object.entries(fields).flatMap(([field, own]) =>
     [own].flat().map((name) => `${field}=${name}`),
   );

@@ -1,6 +1,7 @@
 /** Plays the tests that have faults. It injects a fault, ends it, and demands that the cluster recovers. */
 
 import { type FaultName, isFault, isOfSort, lackingKinds, type NameOf, TEST_NAMES } from '../catalog.js';
+import { USUAL_DURATION_MS } from '../plan.js';
 import { majorityOf } from '../reader/events.js';
 import { Missed, type Scores } from '../scores.js';
 import { asksSpentVoter, isFromLeader, type Scene, termOf } from './aiming.js';
@@ -80,10 +81,10 @@ export async function strike(
   if (name !== null) scores.tallyOf(name).completed += 1;
 }
 
-/** Injects one fault after another, for the bugs that need a history. A time that the user has set is used up, in an order from the seed. */
+/** Injects one fault after another, for the bugs that need a history. The time that the run has left is used up, in an order from the seed. */
 export async function mixedFaults(driver: Driver, limitMs: number, scores: Scores): Promise<void> {
   const { plan, random, run } = driver;
-  const endMs = run.nowMs + limitMs;
+  let endMs = run.nowMs + limitMs;
   const allowed = TEST_NAMES.filter(isFault).filter(
     (name) =>
       lackingKinds(name, plan.faults).length === 0 && (run.pace.leader !== null || !isOfSort(name, 'aimed')),
@@ -104,7 +105,8 @@ export async function mixedFaults(driver: Driver, limitMs: number, scores: Score
   await play(OPENING.filter((name) => allowed.includes(name)));
   if (run.nowMs >= endMs && allowed.length > 0) throw new Missed('time');
   if (completed === 0 && allowed.length > 0) throw new Missed();
-  while (plan.durationMs !== null && run.nowMs < endMs) await play(random.sample(allowed, allowed.length));
+  if (plan.durationMs === null) endMs = plan.only === undefined ? USUAL_DURATION_MS : 0;
+  while (run.nowMs < endMs) await play(random.sample(allowed, allowed.length));
 }
 
 async function inject(driver: Driver, name: FaultName | null): Promise<void> {
