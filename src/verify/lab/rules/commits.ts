@@ -108,7 +108,11 @@ export class CommitRules {
     const { committed } = this;
     if (committed === null || append.term <= committed.log.term) return null;
     const { log } = committed;
-    for (const entry of this.logs.positionsIn(append).filter(({ index }) => index <= committed.index)) {
+    const positions = this.logs.positionsIn(append);
+    // By Log Matching, a leader that has a later entry of that log also has the committed ones before it.
+    if (positions.some(({ index, term }) => index > committed.index && log.termAt(index) === term))
+      this.count('keep-committed');
+    for (const entry of positions.filter(({ index }) => index <= committed.index)) {
       this.count('keep-committed');
       if (entry.term <= log.term && (log.termAt(entry.index) ?? entry.term) === entry.term) continue;
       const evidence = [committed.event, event];
