@@ -65,7 +65,7 @@ export const FORMATS = {
   plan: { version: 10, title: 'simulation plan', code: 'PLAN_TOO_NEW' },
   run: { version: 1, title: 'torture run', code: 'RUN_TOO_NEW' },
   // Raise it for every new kind of entry or register state: see `server/node/peers/cluster-version.ts`.
-  clusterVersion: { version: 8, title: 'cluster version', code: 'DATA_TOO_NEW' },
+  clusterVersion: { version: 9, title: 'cluster version', code: 'DATA_TOO_NEW' },
   /** Version 4 carries runs, version 5 the order of forwarded writes, and version 6 the adaptive heartbeat. Each connection uses the newest version that both ends know. */
   peerProtocol: { version: 6, title: 'peer protocol', code: 'PEER_TOO_NEW' },
 } as const satisfies Record<string, Format>;

@@ -38,6 +38,7 @@ import { reportedVersion } from './clients/context/reported-version.js';
 import { UnsupportedCommands } from './clients/monitoring/unsupported-commands.js';
 import { MemberNames } from './etcd/election-events.js';
 import { EtcdProcess } from './etcd/etcd-process.js';
+import { gatewaySightings, gatewayVersion } from './etcd/gateway-sharing.js';
 import { reachedMembers } from './etcd/reached-members.js';
 import { ClientFaults } from './faults/client-faults.js';
 import { ClockFaults } from './faults/clock-faults.js';
@@ -107,6 +108,7 @@ export class ClusterNode {
     log: (level, text) => this.log[level]({ text }, 'a script logs'),
     redisVersion: () => reportedVersion(this.parts?.replica.engine, this.versionInForce),
     askNode: (words, clientNode) => this.parts?.clients.answerScript(words, clientNode),
+    withSightings: (call, ...rest) => this.parts?.clients.withSightings(call, ...rest) ?? call.reply,
     callFailed: (words, error) => this.unsupported.callFailed(words, error),
   });
   private lock: FolderLock | null = null;
@@ -231,7 +233,7 @@ export class ClusterNode {
   }
 
   private get versionInForce(): number {
-    return this.hasPeers ? this.clusterVersion.inForce : OWN_OFFER.clusterVersion;
+    return this.hasPeers ? this.clusterVersion.inForce : gatewayVersion(this.parts?.replica.engine);
   }
 
   private fileSystem(): FileSystem {
@@ -421,6 +423,7 @@ export class ClusterNode {
       redisFaults: this.redisFaults,
       unsupported: this.unsupported,
       incidentFile: new IncidentFile(join(this.folder, '..'), Date.now),
+      sightings: gatewaySightings(replica.engine) ?? transport.sightings,
       information: {
         runId: randomBytes(RUN_ID_BYTES).toString('hex'),
         startedMs,

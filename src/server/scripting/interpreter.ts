@@ -7,6 +7,7 @@ import {
   type Interpreter,
   type Invocation,
   ScriptAborted,
+  type WithSightings,
 } from '../store/commands/scripts/interpreter.js';
 import { type Clocks, Deadline, SYSTEM_CLOCKS } from './deadline.js';
 import { sha1Of } from './libraries/redis.js';
@@ -50,6 +51,10 @@ class LuaInterpreter implements Interpreter {
 
   get askNode(): AskNode | undefined {
     return this.surroundings.askNode;
+  }
+
+  get withSightings(): WithSightings | undefined {
+    return this.surroundings.withSightings;
   }
 
   withinTime<Result>(work: () => Result): Result {

@@ -1,6 +1,11 @@
 /** Everything that a script can change outside Lua. It is reset for each run, so that no script affects the next. */
 import type { BinaryString, ErrorReply } from '../../base/resp/reply.js';
-import type { AskNode, Invocation, ScriptAborted } from '../store/commands/scripts/interpreter.js';
+import type {
+  AskNode,
+  Invocation,
+  ScriptAborted,
+  WithSightings,
+} from '../store/commands/scripts/interpreter.js';
 import { DEFAULT_JSON_SETTINGS, type JsonSettings } from './libraries/json-settings.js';
 
 /** What scripts get from the process that runs them. */
@@ -12,6 +17,7 @@ export interface Surroundings {
   /** It changes when the cluster is upgraded. */
   redisVersion(): string;
   readonly askNode?: AskNode;
+  readonly withSightings?: WithSightings;
   /** A command of `redis.call` or `redis.pcall` has got an error. */
   callFailed?(words: readonly BinaryString[], error: ErrorReply): void;
 }

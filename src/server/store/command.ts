@@ -11,6 +11,8 @@ export interface SingleCommand {
   readonly isRevised?: true;
   /** The second mark, which only a revised command can have. */
   readonly isNewer?: true;
+  /** The third mark, which only a command with the second can have. */
+  readonly isQuiet?: true;
   /** Only for a read by which conclave looks at the cluster, and which should leave no trace in its figures. */
   readonly isProbe?: true;
   /** Only for a script, so it is never stored: its writes fail as on a replica of Redis. */

@@ -8,6 +8,9 @@
  *
  * Since version 8, some commands act or answer as in Redis 8 and Valkey 9, and no longer as in Redis 7.0. Most of them had the mark
  * already, so they get a second one. Reads need it too, because the length of their replies decides about that room.
+ *
+ * In version 8, a consumer that finds nothing is noted in its stream. Since version 9, a third mark makes such a request quiet: it
+ * changes no key, and the nodes remember the consumer (`replica/contract/sightings.ts`).
  */
 
 import { COMMON_COMMANDS_VERSION, NEWER_REDIS_VERSION } from '../../base/resp/catalog/description.js';
@@ -18,6 +21,7 @@ import { newerComparisonIn } from './commands/conditions.js';
 import { RewordedError } from './errors.js';
 
 const TRUE_SIZES_VERSION = 5;
+export const QUIET_POLLS_VERSION = 9;
 const COUNTING_TRUE_SIZES: ReadonlySet<string> = new Set([
   ...['MGET', 'SORT', 'SORT_RO'],
   ...['HGETALL', 'HGETDEL', 'HGETEX', 'HKEYS', 'HMGET', 'HRANDFIELD', 'HSCAN', 'HVALS'],
@@ -33,6 +37,7 @@ const NEWER: ReadonlySet<string> = new Set([
   ...['HSCAN', 'OBJECT', 'ZSCAN'],
   ...['XAUTOCLAIM', 'XCLAIM', 'XGROUP', 'XINFO', 'XREAD', 'XREADGROUP'],
 ]);
+const POLLS: ReadonlySet<string> = new Set(['XAUTOCLAIM', 'XCLAIM', 'XREADGROUP']);
 
 /** The command for the words of a client, whose name is in upper case. */
 export function commandFor(
@@ -40,12 +45,9 @@ export function commandFor(
   words: readonly BinaryString[],
   clusterVersion: number,
 ): SingleCommand {
-  return markedCommand(
-    database,
-    words,
-    needsMark(words, clusterVersion),
-    needsSecondMark(words, clusterVersion),
-  );
+  const isNewer = needsSecondMark(words, clusterVersion);
+  const isQuiet = isNewer && needsThirdMark(words, clusterVersion);
+  return markedCommand(database, words, needsMark(words, clusterVersion), isNewer, isQuiet);
 }
 
 export function markedCommand(
@@ -53,11 +55,17 @@ export function markedCommand(
   words: readonly BinaryString[],
   isRevised: boolean,
   isNewer: boolean,
+  isQuiet = false,
 ): SingleCommand {
+  if (isQuiet) return { kind: 'single', database, arguments: words, isRevised: true, isNewer: true, isQuiet };
   if (isNewer) return { kind: 'single', database, arguments: words, isRevised: true, isNewer };
   return isRevised
     ? { kind: 'single', database, arguments: words, isRevised }
     : { kind: 'single', database, arguments: words };
+}
+
+export function needsThirdMark(words: readonly BinaryString[], clusterVersion: number): boolean {
+  return clusterVersion >= QUIET_POLLS_VERSION && POLLS.has(words[0] ?? '');
 }
 
 export function needsSecondMark(words: readonly BinaryString[], clusterVersion: number): boolean {

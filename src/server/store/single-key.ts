@@ -24,6 +24,7 @@ import { NO_MESSAGES } from './commands/publish.js';
 import { ScriptAborted } from './commands/scripts/interpreter.js';
 import type { LocalScripts } from './commands/scripts/local-scripts.js';
 import { readsByPattern } from './commands/sort/patterns.js';
+import { POLL_READ } from './commands/streams/polls.js';
 import { isCollection, isDue, type KeyRecord, typeName } from './keyspace/key-record.js';
 import type { Keys } from './keyspace/keys.js';
 import { SingleRecord } from './keyspace/single-record.js';
@@ -55,6 +56,7 @@ export interface SingleKeyResult {
 export function singleKeyOf(commandArguments: readonly BinaryString[]): BinaryString | null {
   const [name = '', second = ''] = commandArguments;
   if (name === RECORD_READ) return second;
+  if (name === POLL_READ) return singleKeyOf(commandArguments.slice(1));
   const description = commandTable.get(name)?.specification.description;
   if (description === undefined || name === 'MOVE' || readsByPattern(commandArguments)) return null;
   const keys = keysOf(description, commandArguments);
@@ -149,6 +151,7 @@ export class SingleKeyMachine {
       return this.scripts.run(command, confined(this.key, command), this.execution.nowMs);
     this.execution.isRevised = command.isRevised === true;
     this.execution.isNewer = command.isNewer === true;
+    this.execution.isQuiet = command.isQuiet === true;
     const known = commandTable.get(name);
     if (known === undefined && !internalCommands.has(name)) return unknownCommand(command.arguments);
     if (known === undefined) return internalCommands.get(name)?.(this.execution, command.arguments) ?? null;

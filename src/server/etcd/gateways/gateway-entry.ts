@@ -10,10 +10,18 @@ const TEXT_LENGTH_MAX = 64;
 
 export type GatewayIdentity = Omit<GatewayReport, 'reads'>;
 
-export function encodeEntry(identity: GatewayIdentity): string {
+/** `sightings` are packed: see `gateway-sightings.ts`. */
+export function encodeEntry(identity: GatewayIdentity, sightings = ''): string {
   const { etcdKeys, etcdLease, etcdValues } = FORMATS;
   const reads = { keys: etcdKeys.version, values: etcdValues.version, leases: etcdLease.version };
-  return Buffer.from(JSON.stringify({ ...identity, reads })).toString('latin1');
+  const consumers = Buffer.from(sightings, 'latin1').toString('base64');
+  return Buffer.from(JSON.stringify({ ...identity, reads, consumers })).toString('latin1');
+}
+
+/** The packed sightings of an entry; null if its release shares none. */
+export function sightingsIn(value: string): string | null {
+  const { consumers } = fieldsOf(attempt((): unknown => JSON.parse(value)));
+  return typeof consumers === 'string' ? Buffer.from(consumers, 'base64').toString('latin1') : null;
 }
 
 /** Null if the value is not an entry. Any user of the prefix may have written it, so its texts are made safe for a terminal. */

@@ -1,6 +1,7 @@
 /**
  * Keeps this gateway's entry in etcd, and reads those of the others. The entry has a lease, so it ends soon after its gateway, and
- * renewing it creates no revision. The list only informs people and `upgrade`: no command depends on it or waits for it.
+ * renewing it creates no revision. The list informs people and `upgrade`, and carries the sightings of consumers. No command fails
+ * without it.
  */
 
 import { METHODS, type Method } from '../../../contracts/etcd/messages.js';
@@ -13,11 +14,21 @@ import { type KeyNames, type NameRange, namesAfter } from '../keys/key-names.js'
 import { gatewayLease } from '../keys/lease-ids.js';
 import type { PrefixLayout } from '../parts/prefix-layout.js';
 import { resultOf } from '../reads/range-pages.js';
-import { decodeEntry, encodeEntry, GATEWAYS_NAME, type GatewayIdentity } from './gateway-entry.js';
+import {
+  decodeEntry,
+  encodeEntry,
+  GATEWAYS_NAME,
+  type GatewayIdentity,
+  sightingsIn,
+} from './gateway-entry.js';
+import { GatewaySightings, packListing } from './gateway-sightings.js';
 
 /** An entry survives two renewals that fail. */
 const TTL_SECONDS = 10;
 const RENEWAL_MS = 3000;
+const SHARING_MS = 500;
+/** The release that introduced this version of the values notes polls in their streams, and looks for them only there. */
+const STORED_POLLS_VALUES = 4;
 /** etcd logs each call that it denies. */
 const DENIED_MS = 30_000;
 const ANSWER_MS_MAX = 3000;
@@ -28,20 +39,28 @@ const ENTRIES_MAX = 1000;
 
 interface Dependencies {
   readonly client: Pick<EtcdClient, 'call' | 'stream'>;
-  readonly host: Pick<Host, 'nowMs' | 'randomBytes'>;
+  readonly host: Pick<Host, 'nowMs' | 'randomBytes' | 'wallMs'>;
   readonly layout: Pick<PrefixLayout, 'collections' | 'isUsed'>;
   readonly names: KeyNames;
 }
 
 export class GatewayRegistry {
+  readonly sightings: GatewaySightings;
+  /** Whether another gateway would take a consumer for dead unless its polls are stored. */
+  needsStoredPolls = false;
   private readonly range: NameRange;
-  private readonly entry: { readonly key: string; readonly value: string; readonly lease: bigint };
+  private entry: { readonly key: string; readonly value: string; readonly lease: bigint };
   private readonly own: GatewayReport;
   private listed: readonly GatewayReport[] | null = null;
   private reading: Promise<boolean | null> | null = null;
   private renewal: OpenStream | null = null;
   private dueMs = Number.NEGATIVE_INFINITY;
   private isRenewing = false;
+  private sharingDueMs = Number.NEGATIVE_INFINITY;
+  /** The write of the sightings that is under way, and the one that waits for it. */
+  private sharing: Promise<void> | null = null;
+  private nextSharing: Promise<void> | null = null;
+  private isUsed = false;
   /** Whether etcd has refused this gateway's entry, as it then may those of others. */
   private isRefused = false;
   private mayHaveLease = false;
@@ -49,8 +68,14 @@ export class GatewayRegistry {
 
   constructor(
     private readonly dependencies: Dependencies,
-    identity: GatewayIdentity,
+    private readonly identity: GatewayIdentity,
   ) {
+    this.sightings = new GatewaySightings({
+      wallMs: () => dependencies.host.wallMs(),
+      // A read that is under way may have begun too early.
+      read: () => (this.reading === null ? this.refresh() : this.reading.then(() => this.refresh())),
+      write: () => this.share(),
+    });
     const lease = gatewayLease(dependencies.host);
     this.range = namesAfter(dependencies.names.withPrefix(GATEWAYS_NAME));
     this.entry = { key: this.range.key + lease.toString(16), value: encodeEntry(identity), lease };
@@ -66,6 +91,10 @@ export class GatewayRegistry {
 
   tick(): void {
     const { host, layout } = this.dependencies;
+    if (this.isUsed && this.sharing === null && host.nowMs() >= this.sharingDueMs) {
+      this.sharingDueMs = host.nowMs() + SHARING_MS;
+      if (this.sightings.isAhead) void this.share();
+    }
     if (this.isRenewing || this.hasLeft || host.nowMs() < this.dueMs || layout.collections === 'unknown')
       return;
     this.isRenewing = true;
@@ -96,6 +125,11 @@ export class GatewayRegistry {
     const { entry } = this;
     // A key without a lease is at most the copy of an entry, and would never end.
     const others = page.keyValues.filter(({ key, lease }) => key !== entry.key && lease !== 0n);
+    const shared = others.map(({ key, value }) => ({ key, packed: sightingsIn(value), value }));
+    this.sightings.adopt(new Map(shared.map(({ key, packed }) => [key, packed ?? ''])));
+    this.needsStoredPolls = shared.some(
+      ({ packed, value }) => packed === null && decodeEntry(value)?.reads.values === STORED_POLLS_VALUES,
+    );
     if (!page.more)
       this.listed = [this.own, ...others.flatMap(({ value }) => decodeEntry(value) ?? [])].sort(byAddress);
     const found = page.keyValues.find(({ key }) => key === entry.key);
@@ -106,6 +140,7 @@ export class GatewayRegistry {
     const isListed = await this.refresh();
     if (isListed === null) return;
     const isUsed = await resultOf(() => this.dependencies.layout.isUsed());
+    this.isUsed = isUsed !== false;
     if (isUsed === false) {
       // To a gateway of 0.9.0, any key would make the prefix look used.
       if (isListed) await this.revoke(ANSWER_MS_MAX);
@@ -131,9 +166,34 @@ export class GatewayRegistry {
     this.mayHaveLease = true;
     const grant = await this.call(METHODS.leaseGrant, { id: this.entry.lease, ttlSeconds: TTL_SECONDS });
     if ('type' in grant && !(grant.type === 'notDone' && grant.reason === 'leaseExists')) return grant;
+    return this.put();
+  }
+
+  /** Where etcd refuses the entry, only the renewals try again. */
+  private share(): Promise<void> {
+    if (this.sharing !== null) {
+      this.nextSharing ??= this.sharing.then(() => {
+        this.nextSharing = null;
+        return this.share();
+      });
+      return this.nextSharing;
+    }
+    if (this.isRefused || this.hasLeft) return Promise.resolve();
+    this.sharing = (this.isUsed && this.mayHaveLease ? this.put() : this.enter()).then((failure) => {
+      this.isRefused = failure?.type === 'refused';
+      this.sharing = null;
+    });
+    return this.sharing;
+  }
+
+  private async put(): Promise<CallFailure | null> {
     if (this.hasLeft) return null;
+    const listing = this.sightings.listing();
+    this.entry = { ...this.entry, value: encodeEntry(this.identity, packListing(listing)) };
     const put = await this.call(METHODS.put, this.entry);
-    return 'type' in put ? put : null;
+    if ('type' in put) return put;
+    this.sightings.written = listing;
+    return null;
   }
 
   private revoke(timeoutMs: number): Promise<unknown> {

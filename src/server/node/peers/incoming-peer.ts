@@ -5,11 +5,13 @@ import type { Timeout } from '../../../base/progress/timeouts.js';
 import { timeouts } from '../../../base/system/process-timeouts.js';
 import type { MemberAddress, NodeId } from '../../../protocols/consensus/types.js';
 import type { ReplicaMessage } from '../../replica/contract/replica-message.js';
+import type { Sighting } from '../../replica/contract/sightings.js';
 import type { Announcement } from './cluster-version.js';
 import type { ConnectionProblem } from './connection-log.js';
 import {
   decodeAnnouncement,
   decodeFrame,
+  decodeSighting,
   decodeSubscriberCount,
   FRAME_LENGTH_BYTES,
 } from './frames/frame-codec.js';
@@ -30,6 +32,7 @@ export interface IncomingHandlers {
   proven(peer: MemberAddress): void;
   /** The peer has announced its cluster version. */
   announced(): void;
+  sighted(sighting: Sighting): void;
   /** `bytes` is its size on the wire. */
   frame(from: NodeId, frame: ReplicaMessage, bytes: number): void;
   /** Part of a frame has arrived, and the rest is still on its way. */
@@ -141,6 +144,7 @@ export class IncomingPeer {
       if (frame === null) break;
       if ('inForce' in frame) this.adopt(frame);
       else if ('subscribers' in frame) this.subscribers.set(frame);
+      else if ('consumer' in frame) this.handlers.sighted(frame);
       else {
         this.traffic.messagesReceived += 1;
         this.handlers.frame(peer, frame, this.frameBytes);
@@ -174,7 +178,7 @@ export class IncomingPeer {
     });
   }
 
-  private nextFrame(peer: NodeId): ReplicaMessage | Announcement | SubscriberCount | null {
+  private nextFrame(peer: NodeId): ReplicaMessage | Announcement | SubscriberCount | Sighting | null {
     try {
       const bytes = this.frames.next();
       if (bytes === null) return null;
@@ -182,6 +186,7 @@ export class IncomingPeer {
       return (
         decodeAnnouncement(bytes) ??
         decodeSubscriberCount(bytes) ??
+        decodeSighting(bytes) ??
         decodeFrame(bytes, peer, this.options.self.id)
       );
     } catch (error) {

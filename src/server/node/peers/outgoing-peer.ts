@@ -6,11 +6,14 @@ import { NEWER_REDIS_VERSION } from '../../../base/resp/catalog/description.js';
 import { timeouts } from '../../../base/system/process-timeouts.js';
 import type { MemberAddress, NodeId } from '../../../protocols/consensus/types.js';
 import type { ReplicaMessage } from '../../replica/contract/replica-message.js';
+import type { Sighting } from '../../replica/contract/sightings.js';
+import { QUIET_POLLS_VERSION } from '../../store/revised-commands.js';
 import { ANNOUNCING_PROTOCOL, type Announcement } from './cluster-version.js';
 import type { ConnectionLog } from './connection-log.js';
 import {
   encodeAnnouncement,
   encodeFrame,
+  encodeSighting,
   encodeSubscriberCount,
   FRAME_LENGTH_BYTES,
 } from './frames/frame-codec.js';
@@ -148,16 +151,23 @@ export class OutgoingPeer {
     }
   }
 
-  /** No injected fault or full queue may drop it. If the peer is far behind, the next connection brings it all counts instead. */
   sendCount(count: SubscriberCount): void {
-    const { agreed, queue, socket } = this;
-    if (!this.connected || socket === null || this.closed || agreed.clusterVersion < NEWER_REDIS_VERSION)
-      return;
+    if (this.agreed.clusterVersion >= NEWER_REDIS_VERSION) this.sendFact(encodeSubscriberCount(count));
+  }
+
+  sendSighting(sighting: Sighting): void {
+    if (this.agreed.clusterVersion >= QUIET_POLLS_VERSION) this.sendFact(encodeSighting(sighting));
+  }
+
+  /** No injected fault or full queue may drop it. If the peer is far behind, the next connection brings it all facts instead. */
+  private sendFact(frame: Buffer): void {
+    const { queue, socket } = this;
+    if (!this.connected || socket === null || this.closed) return;
     if (this.partial !== null) this.sendPart(this.partial, 1);
     const { frameBytesMax, queueBytesMax } = this.options.limits;
     if (queue.bytes + socket.writableLength > queueBytesMax + frameBytesMax)
       this.giveUp(socket, 'does not read its messages');
-    else queue.addPiece(encodeSubscriberCount(count));
+    else queue.addPiece(frame);
   }
 
   flush(): void {

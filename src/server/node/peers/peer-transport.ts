@@ -16,6 +16,7 @@ import type { ProcessReport } from '../../../contracts/report/process-report.js'
 import type { MemberAddress, NodeId } from '../../../protocols/consensus/types.js';
 import type { GroupRole } from '../../replica/contract/node-replica.js';
 import { mayRepeat, type ReplicaMessage, unbatched } from '../../replica/contract/replica-message.js';
+import { Sightings } from '../../replica/contract/sightings.js';
 import { type BugLog, encodingFailed } from '../../store/request-bugs.js';
 import { LateMessages } from '../faults/late-messages.js';
 import { type LinkDirection, LinkFaults } from '../faults/link-faults.js';
@@ -47,6 +48,12 @@ export class PeerTransport {
   private readonly subscribers = new SubscriberCounts((count) => {
     for (const id of this.outgoing.ids) this.outgoing.get(id)?.sendCount(count);
   });
+  /** A sighting leaves before the reply to its request, so that the client finds it on any node. */
+  readonly sightings: Sightings = new Sightings(Date.now, (sighting) => {
+    for (const id of this.outgoing.ids) this.outgoing.get(id)?.sendSighting(sighting);
+    this.flushSoon();
+  });
+  private isFlushDue = false;
   private readonly server: Server;
   /** The other members, at the addresses of their configuration. */
   private members: ReadonlyMap<NodeId, MemberAddress> = new Map();
@@ -71,6 +78,8 @@ export class PeerTransport {
       this.receiveSign(from, () => options.handlers.lifeSign(from, roles));
     const peerUp = (peer: NodeId): void => {
       for (const count of this.subscribers.all()) this.outgoing.get(peer)?.sendCount(count);
+      for (const sighting of this.sightings.all()) this.outgoing.get(peer)?.sendSighting(sighting);
+      this.flushSoon();
       options.handlers.peerUp(peer);
     };
     const handlers = { ...options.handlers, lifeSign, peerUp };
@@ -215,6 +224,15 @@ export class PeerTransport {
     await Promise.all([portIsFree, outgoing]);
   }
 
+  private flushSoon(): void {
+    if (this.isFlushDue) return;
+    this.isFlushDue = true;
+    process.nextTick(() => {
+      this.isFlushDue = false;
+      if (!this.closed) this.flush();
+    });
+  }
+
   /** The address that a peer has proved is at least as new as the one in the configuration. */
   private updateOutgoing(): void {
     if (this.closed) return;
@@ -249,6 +267,7 @@ export class PeerTransport {
       admit: (peer) => this.admit(peer),
       proven: (peer) => this.proven(peer, connection),
       announced: () => this.agreeOnVersion(),
+      sighted: (sighting) => this.sightings.merge(sighting),
       frame: (from, frame, bytes) => this.receive(from, frame, bytes),
       partialFrame: (from) => this.receiveSign(from, () => this.options.handlers.partialFrame(from)),
       refused: (problem) => this.log.refused(problem),

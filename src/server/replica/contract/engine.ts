@@ -22,6 +22,7 @@ import { VERSION_READ } from '../../store/commands/internal-reads.js';
 import type { Audience } from '../../store/publication.js';
 import type { ChangeHistory } from './history.js';
 import type { Locks } from './lock-request.js';
+import type { Sightings } from './sightings.js';
 import type { Stream, StreamReader } from './stream.js';
 
 /** Called exactly once, in the turn in which the reply is known. */
@@ -206,6 +207,8 @@ export interface EtcdNodeEngine extends ReplicatedMachine {
   probe(answer: (status: EtcdStatus) => void): void;
   /** The keys of all databases, as one member has them. */
   countKeys(): Promise<number | ErrorReply>;
+  /** See `GatewayRegistry`. */
+  readonly registry?: { readonly sightings: Sightings; readonly needsStoredPolls: boolean } | undefined;
   /** Whether the prefix is known to allow hash fields that expire. */
   readonly hasExpiringFields: boolean;
   /** Lets all gateways of the prefix store such fields, and large collections in parts. */

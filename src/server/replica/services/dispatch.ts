@@ -11,6 +11,7 @@ import type { Consistency } from '../../../contracts/report/engines.js';
 import type { SingleCommand, TransactionCommand, WatchedKey } from '../../store/command.js';
 import { commandTable } from '../../store/commands/command-table.js';
 import { databaseNumberOf } from '../../store/commands/databases.js';
+import { concernsConsumers } from '../../store/commands/streams/polls.js';
 import { FENCE_CHECK } from '../../store/locks/handlers.js';
 import { commandFor } from '../../store/revised-commands.js';
 import type { Answer, Engine } from '../contract/engine.js';
@@ -52,6 +53,7 @@ export interface Route {
   readonly isFast: boolean;
   readonly mayBlock: boolean;
   readonly coversDatabases: boolean;
+  readonly concernsConsumers: boolean;
 }
 
 const ROUTES: ReadonlyMap<BinaryString, Route> = new Map(
@@ -65,6 +67,7 @@ const ROUTES: ReadonlyMap<BinaryString, Route> = new Map(
       isFast: specification.flags.includes('fast'),
       mayBlock: mayBlock(name),
       coversDatabases: coversDatabases(specification.description),
+      concernsConsumers: concernsConsumers(name),
     },
   ]),
 );

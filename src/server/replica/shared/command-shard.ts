@@ -7,6 +7,7 @@ import { commandTable } from '../../store/commands/command-table.js';
 import { RECORD_READ, VERSION_READ } from '../../store/commands/internal-reads.js';
 import { COUNT_KEYS_IN_SLOT_READ } from '../../store/commands/long-handlers.js';
 import { isFlush } from '../../store/commands/scripts/scripts.js';
+import { POLL_READ } from '../../store/commands/streams/polls.js';
 import { SUPPLY_READ } from '../../store/commands/supply.js';
 import { isAboutDatabases } from '../../store/fetched-keys.js';
 import { FENCE_CHECK } from '../../store/locks/handlers.js';
@@ -45,7 +46,8 @@ function keysIn(command: WriteCommand): readonly BinaryString[] {
   return [...command.watched.map(({ key }) => key), ...command.commands.flatMap(keysOfSingle)];
 }
 
-function keysOfSingle({ arguments: words }: SingleCommand): readonly BinaryString[] {
+function keysOfSingle({ arguments: given }: SingleCommand): readonly BinaryString[] {
+  const words = given[0] === POLL_READ ? given.slice(1) : given;
   const [name = ''] = words;
   const known = commandTable.get(name);
   if (known !== undefined) return keysOf(known.specification.description, words);

@@ -6,7 +6,8 @@
  * From cluster version 2, a time may be negated: it then sets the machine's clock even if that is later. From version 4, the
  * high bit of a database marks a revised command (see `revised-commands.ts`). Another bit marks a script that runs as on a
  * replica of Redis. It is only forwarded, and only under a fault that all nodes know. From version 6, a third bit asks for the calls of a
- * forwarded script. From version 8, that bit together with the high one is the second mark of a revised command.
+ * forwarded script. From version 8, that bit together with the high one is the second mark of a revised command. From version 9,
+ * all three bits are the third mark.
  */
 
 import { readList } from '../../../base/bytes/composite-fields.js';
@@ -22,6 +23,7 @@ const HIGH_BIT = 0x80;
 const REPLICA_BIT = 0x20;
 const CALLS_BIT = 0x40;
 const NEWER_BITS = HIGH_BIT | CALLS_BIT;
+const QUIET_BITS = NEWER_BITS | REPLICA_BIT;
 /** Stored on disk and sent to peers: never renumber. */
 const KIND_SINGLE = 0;
 const KIND_TRANSACTION = 1;
@@ -238,6 +240,7 @@ function writeSingle(writer: PayloadWriter, command: SingleCommand): void {
     command.database |
       (command.isRevised ? HIGH_BIT : 0) |
       (command.isNewer ? NEWER_BITS : 0) |
+      (command.isQuiet ? QUIET_BITS : 0) |
       (command.isOnReplica ? REPLICA_BIT : 0) |
       (command.showsCalls ? CALLS_BIT : 0),
   );
@@ -264,10 +267,11 @@ function readSingle(reader: PayloadReader, wordsMax?: number): SingleCommand {
   if (database >= NEWER_BITS)
     return {
       kind: 'single',
-      database: database - NEWER_BITS,
+      database: database % REPLICA_BIT,
       arguments: commandArguments,
       isRevised: true,
       isNewer: true,
+      ...(database >= QUIET_BITS && { isQuiet: true }),
     };
   return { kind: 'single', database: database - HIGH_BIT, arguments: commandArguments, isRevised: true };
 }

@@ -53,6 +53,7 @@ export class Execution {
   /** The marks of the running command: see `revised-commands.ts`. */
   isRevised = false;
   isNewer = false;
+  isQuiet = false;
   /** See `SingleCommand`. */
   isOnReplica = false;
   showsCalls = false;
@@ -81,11 +82,12 @@ export class Execution {
   }
 
   /** Call it before each command that is not part of a script. */
-  prepare({ database, isNewer, isOnReplica, isRevised, showsCalls }: SingleCommand): void {
+  prepare({ database, isNewer, isOnReplica, isQuiet, isRevised, showsCalls }: SingleCommand): void {
     countStep(COMMAND_STEPS);
     this.databaseNumber = database;
     this.isRevised = isRevised === true;
     this.isNewer = isNewer === true;
+    this.isQuiet = isQuiet === true;
     this.isOnReplica = isOnReplica === true;
     this.showsCalls = showsCalls === true;
     this.isInScript = false;

@@ -7,6 +7,7 @@ import type { Encoding } from '../keyspace/key-record.js';
 import type { Handler } from './execution.js';
 import { hasDueFields } from './hashes/field-times.js';
 import { atOnce, COUNT_KEYS_IN_SLOT_READ, countKeysInSlot } from './long-handlers.js';
+import { POLL_READ, readPoll } from './streams/polls.js';
 import { readSupply, SUPPLY_READ } from './supply.js';
 
 /**
@@ -54,6 +55,7 @@ export const internalReads: ReadonlyMap<string, Handler> = new Map([
   [VERSION_READ, version],
   [COUNT_KEYS_IN_SLOT_READ, atOnce(countKeysInSlot)],
   [KEYSPACE_READ, keyspaceFigures],
+  [POLL_READ, readPoll],
   [RECORD_READ, readRecord],
   [SUPPLY_READ, readSupply],
 ]);

@@ -35,6 +35,7 @@ import { MessageFeed } from '../../../../src/server/node/feeds/message-feed.js';
 import { EventLoop } from '../../../../src/server/node/loop/event-loop.js';
 import { SubscriberCounts } from '../../../../src/server/node/peers/subscriber-counts.js';
 import type { Engine } from '../../../../src/server/replica/contract/engine.js';
+import { Sightings } from '../../../../src/server/replica/contract/sightings.js';
 import { StepFeed } from '../../../../src/server/replica/contract/step-feed.js';
 import { createInterpreter } from '../../../../src/server/scripting/interpreter.js';
 import { freePort } from '../../../cluster/local/free-ports.js';
@@ -64,6 +65,7 @@ export interface HostOptions {
   readonly engine?: LocalEngine;
   /** Serves the clients instead of `engine`. */
   readonly realEngine?: Engine;
+  readonly sightings?: Sightings;
   readonly information?: Partial<NodeInformation>;
   /** A free port by default. */
   readonly port?: number;
@@ -162,6 +164,7 @@ export async function startHost(options: HostOptions = {}): Promise<Host> {
     redisFaults,
     unsupported: new UnsupportedCommands(options.unsupportedFile ?? '/nowhere'),
     incidentFile: new IncidentFile(options.clusterFolder ?? '/nowhere', Date.now),
+    sightings: options.sightings ?? new Sightings(Date.now, () => undefined),
     information: {
       runId: 'a'.repeat(40),
       startedMs: performance.now(),

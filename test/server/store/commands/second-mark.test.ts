@@ -59,6 +59,19 @@ it('stream commands of version 7 store the bytes that 7c832f9b does', () => {
   expect(digestOf(machine.store)).toBe('16a33fe29fc14f60');
 });
 
+it('polls that find nothing store the bytes that c14345d1 does in version 8, and none in version 9', () => {
+  const digests = [8, 9].map((version) => {
+    const [polled, left] = [filled(8), filled(8)];
+    polled.clusterVersion = version;
+    for (const machine of [polled, left]) machine.nowMs += 500;
+    const polls = ['XREADGROUP GROUP g c STREAMS x 9', 'XCLAIM x g e 0 9', 'XAUTOCLAIM x g f 9999 0'];
+    polled.execute([], 'XGROUP CREATE x h $', 'XREADGROUP GROUP h d STREAMS x >', ...polls);
+    left.execute([], 'XGROUP CREATE x h $');
+    return digestOf(polled.store) === digestOf(left.store) ? 'unchanged' : digestOf(polled.store);
+  });
+  expect(digests).toEqual(['fa45a3ab9b38436e', 'unchanged']);
+});
+
 it('an error with new words uses up the room of the former one', () => {
   const command = singleCommand(['BLPOP', 'l', '1e100']);
   const reply = filled(7).call(...command.arguments);

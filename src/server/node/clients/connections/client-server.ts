@@ -11,9 +11,10 @@ import { DEFAULT_KEYS_MAX } from '../../../replica/services/tracking/tracked-key
 import type { TrackingHost } from '../../../replica/services/tracking/tracking.js';
 import { Tracking } from '../../../replica/services/tracking/tracking.js';
 import { openWatchers } from '../../../replica/services/watch/open-watchers.js';
-import type { AskNode } from '../../../store/commands/scripts/interpreter.js';
+import type { AskNode, WithSightings } from '../../../store/commands/scripts/interpreter.js';
 import type { ServerLoss } from '../../faults/redis-faults.js';
 import { commandCatalog } from '../catalog/command-catalog.js';
+import { sightingsForScripts } from '../consumers/script-sightings.js';
 import { clientId } from '../context/client-ids.js';
 import { CommandStatistics } from '../context/command-statistics.js';
 import { IdleTimeout } from '../context/idle-timeout.js';
@@ -111,9 +112,11 @@ export class ClientServer {
   private sweepTimer: NodeJS.Timeout | null = null;
   private accepted = 0;
   private readonly recorder: TrafficRecorder;
+  readonly withSightings: WithSightings;
 
   constructor(options: ClientServerOptions) {
     const subscriptions = new Subscriptions(options.log, options.information.subscribersOf());
+    this.withSightings = sightingsForScripts(options);
     const notes = new SharedNotes(options);
     this.recorder = new TrafficRecorder(options.log, (keepsClients) => {
       if (keepsClients) for (const session of this.sessions) session.interceptor?.failures.regainMaster();

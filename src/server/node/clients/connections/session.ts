@@ -94,7 +94,7 @@ export class Session implements Client, MemoryHolder {
     this.input = new ClientInput(limits, { authenticated: password === null });
     this.interpreter = new RequestInterpreter(this);
     this.output = new ClientOutput(socket, server, this);
-    this.runner = new RequestRunner(this, this.output, () => this.note());
+    this.runner = new RequestRunner(this, this.output, this.interpreter.consumers, () => this.note());
     this.feeds = new FollowedFeeds((items) => {
       this.output.replies.push(new PushReply(items), this.protocol);
       this.output.flushSoon();

@@ -10,6 +10,7 @@ import type { ProcessReport } from '../../../../contracts/report/process-report.
 import type { ShardScope } from '../../../../contracts/shards/slots.js';
 import type { MemberAddress, NodeId } from '../../../../protocols/consensus/types.js';
 import type { Engine, KeyCopy, Shard } from '../../../replica/contract/engine.js';
+import type { Sightings } from '../../../replica/contract/sightings.js';
 import type { StepFeed } from '../../../replica/contract/step-feed.js';
 import type { BlockedClients } from '../../../replica/services/blocking/blocked-clients.js';
 import type { Tracking } from '../../../replica/services/tracking/tracking.js';
@@ -98,6 +99,7 @@ export interface ClientServerOptions {
   readonly steps: StepFeed;
   readonly messages: MessageFeed;
   readonly information: NodeInformation;
+  readonly sightings: Sightings;
   readonly faults: NodeFaults;
   readonly clientFaults: ClientFaults;
   readonly commandFaults: CommandFaults;

@@ -7,6 +7,7 @@ import { WITHDRAWN } from '../../../replica/contract/error-replies.js';
 import { isNothing, type Wait } from '../../../replica/services/blocking/wait.js';
 import type { EndWait } from '../../../replica/services/blocking/waiting-room.js';
 import type { ReadRequest } from '../../../replica/services/dispatch.js';
+import type { ConsumerRequests } from '../consumers/consumer-requests.js';
 import { NO_REPLY, type Request } from '../context/request.js';
 import type { Client } from '../context/server-context.js';
 
@@ -19,7 +20,10 @@ export class BlockingRequests {
   /** Keys with blocked clients that the connection has written since its last read. */
   private pushed: (readonly [database: number, key: BinaryString])[] = [];
 
-  constructor(private readonly client: Client) {}
+  constructor(
+    private readonly client: Client,
+    private readonly consumers: ConsumerRequests,
+  ) {}
 
   /** Whether a blocking command has found nothing and waits. */
   get isWaiting(): boolean {
@@ -80,8 +84,10 @@ export class BlockingRequests {
       return;
     }
     let isAnswered = false;
+    let endSighting: (() => void) | null = null;
     const end = client.server.blockedClients.add(wait, {
       blocked: () => {
+        endSighting = this.consumers.blocked(wait.command);
         client.blocked = end;
         client.awaited = {
           command: wait.command.arguments[0] ?? '',
@@ -95,7 +101,12 @@ export class BlockingRequests {
         this.end = null;
         client.blocked = null;
         client.awaited = null;
-        answer(reply === WITHDRAWN || (this.hasLeft && isNothing(reply)) ? NO_REPLY : reply);
+        endSighting?.();
+        if (reply === WITHDRAWN || (this.hasLeft && isNothing(reply))) answer(NO_REPLY);
+        // As in Redis, a consumer is seen when it asks, and not when its time is up.
+        else if (endSighting === null && wait.command.isQuiet)
+          this.consumers.follow(wait.command, answer)(reply);
+        else answer(reply);
       },
     });
     if (!isAnswered) this.end = end;

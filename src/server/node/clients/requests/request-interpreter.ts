@@ -17,6 +17,7 @@ import { checkSizes, checkVersion } from '../../../store/commands/command-checks
 import { EXACT_VERSION, VERSION_READ } from '../../../store/commands/internal-reads.js';
 import { NO_MESSAGES } from '../../../store/commands/publish.js';
 import { transactionCommands } from '../catalog/transaction-commands.js';
+import { ConsumerRequests } from '../consumers/consumer-requests.js';
 import type { NodeCommand } from '../context/node-command.js';
 import { type AnsweredRequest, answered, type Request, type TransactionWrite } from '../context/request.js';
 import type { Client } from '../context/server-context.js';
@@ -51,6 +52,7 @@ function discarded(refusal: ErrorReply): ErrorReply {
 
 export class RequestInterpreter {
   readonly blocking: BlockingRequests;
+  readonly consumers: ConsumerRequests;
   private readonly dispatcher: Dispatcher;
   private readonly hasTransactions: boolean;
   /** Null in a cluster without shards. */
@@ -61,7 +63,8 @@ export class RequestInterpreter {
   private watchedBytes = 0;
 
   constructor(private readonly client: Client) {
-    this.blocking = new BlockingRequests(client);
+    this.consumers = new ConsumerRequests(client);
+    this.blocking = new BlockingRequests(client, this.consumers);
     const { engine, information } = client.server;
     this.dispatcher = new Dispatcher(engine, information);
     this.hasTransactions = engine.hasTransactions;
@@ -190,7 +193,7 @@ export class RequestInterpreter {
     const consistency = stale && cache.options === null ? 'stale' : 'linearizable';
     const request = this.dispatcher.requestFor(route, command, consistency);
     if (request.type === 'blocking') return this.blocking.request(request.wait);
-    if (request.type !== 'read') return request;
+    if (request.type === 'write') return command.isQuiet ? this.consumers.poll(request) : request;
     return this.blocking.afterWaiters(
       this.client.isProbe ? { ...request, command: { ...request.command, isProbe: true } } : request,
     );
@@ -238,8 +241,10 @@ export class RequestInterpreter {
       subscribing: SubscribingTransaction | null,
     ): void => {
       const startedMs = performance.now();
-      const merge = (replies: readonly Reply[]): void =>
-        transaction.merge(client, record, replies, answer, subscribing, performance.now() - startedMs);
+      const merge = (stored: readonly Reply[]): void =>
+        this.consumers.followAll(command.commands, stored, (replies) =>
+          transaction.merge(client, record, replies, answer, subscribing, performance.now() - startedMs),
+        );
       if (command.commands.length === 0 && watched.length === 0) merge([]);
       else {
         write(command, (reply) => {

@@ -6,6 +6,7 @@ import type { Term } from '../../../../protocols/consensus/types.js';
 import type { Answer, Engine } from '../../../replica/contract/engine.js';
 import type { ReadRequest } from '../../../replica/services/dispatch.js';
 import type { SingleCommand } from '../../../store/command.js';
+import type { ConsumerRequests } from '../consumers/consumer-requests.js';
 import type { ClientCache } from '../context/client-cache.js';
 import { isBlocking, isQuick, NO_REPLY, type Request } from '../context/request.js';
 import type { Client } from '../context/server-context.js';
@@ -43,6 +44,7 @@ export class RequestRunner {
   constructor(
     private readonly client: Client,
     private readonly output: ClientOutput,
+    private readonly consumers: ConsumerRequests,
     private readonly answeredLate: () => void,
   ) {
     this.running = new RunningRequests(client.server.engine, client.cache, client.server.monitors.clients);
@@ -93,6 +95,7 @@ export class RequestRunner {
     // The connection may get an interceptor while a command is blocked.
     if (this.client.interceptor?.follows(request) || isBlocking(request))
       answer = this.intercepted(request, slot, answer);
+    if (record.route?.concernsConsumers) answer = this.withSightings(request, answer);
     // A transaction, which runs alone, may turn tracking on.
     if (server.tracking.isActive || request.type === 'alone')
       answer = this.client.cache.follow(request, answer);
@@ -172,6 +175,13 @@ export class RequestRunner {
   private registerOf(request: Request): BinaryString | null {
     if (request.type !== 'write' || this.client.server.engine.kind !== 'paxos') return null;
     return request.command.arguments[1] ?? null;
+  }
+
+  /** A blocking command takes care of this itself. */
+  private withSightings(request: RunningRequest, answer: Answer): Answer {
+    if (request.type === 'free' || isBlocking(request)) return answer;
+    const command = request.type === 'alone' ? request.subject : request.command;
+    return command?.kind === 'single' ? this.consumers.follow(command, answer) : answer;
   }
 
   private intercepted(request: Request, slot: ReplySlot, answer: Answer): Answer {

@@ -19,6 +19,7 @@ import {
   type ReplicaMessage,
   unbatched,
 } from '../../../replica/contract/replica-message.js';
+import { packSighting, type Sighting, unpackSighting } from '../../../replica/contract/sightings.js';
 import { DamagedRecordError } from '../../../wal/errors.js';
 import type { Announcement } from '../cluster-version.js';
 import { SUBSCRIPTION_KINDS, type SubscriberCount } from '../subscriber-counts.js';
@@ -68,6 +69,8 @@ const ORDERED_FORWARD_BATCH = 18;
 const FORWARD_GAP = 19;
 // Only between nodes that support cluster version 8.
 const SUBSCRIBER_COUNT = 20;
+// Likewise for version 9.
+const SIGHTING = 21;
 
 const ORDER_PROTOCOL = 5;
 const ANNOUNCEMENT_BYTES = 3;
@@ -131,6 +134,19 @@ export function decodeSubscriberCount(bytes: Buffer): SubscriberCount | null {
   const kind = SUBSCRIPTION_KINDS[bytes.readUInt8(1)];
   if (kind === undefined) return null;
   return { kind, subscribers: bytes.readUInt32LE(2), name: bytes.toString('latin1', COUNT_HEAD_BYTES) };
+}
+
+/** This frame is for the transport too. */
+export function encodeSighting(sighting: Sighting): Buffer {
+  const packed = packSighting(sighting);
+  const frame = Buffer.allocUnsafe(FRAME_LENGTH_BYTES + 1 + packed.length);
+  frame.write(packed, frame.writeUInt8(SIGHTING, frame.writeUInt32LE(1 + packed.length)), 'latin1');
+  return frame;
+}
+
+/** Null for any other frame. `bytes` excludes the length prefix. */
+export function decodeSighting(bytes: Buffer): Sighting | null {
+  return bytes[0] === SIGHTING ? unpackSighting(bytes.toString('latin1', 1)) : null;
 }
 
 function writeContent(output: OutputBuffer, frame: ReplicaMessage, protocol: number): void {

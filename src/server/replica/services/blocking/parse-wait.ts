@@ -123,7 +123,7 @@ function groupWait(command: SingleCommand): Wait | null {
     timeoutMs: blockMs,
     count,
     group,
-    ...(command.isNewer && { reader: readerOf(group, consumer) }),
+    ...(command.isNewer && !command.isQuiet && { reader: readerOf(group, consumer) }),
     destination: null,
     available: ({ undelivered }) => undelivered.get(group) ?? 0,
     answersAtOnce: ({ undelivered }) => !undelivered.has(group),

@@ -1,7 +1,7 @@
 /**
  * Serves the waiters of a node in rounds, one at a time. A round reads what the changed keys have, and then runs the commands of as
  * many waiters as will get something, in their order. Waiting itself writes nothing, so a failover leaves no outcome unknown.
- * Only a consumer that its group has not seen lately makes an attempt before it waits, so that XINFO shows it.
+ * Only in cluster version 8, a consumer that its group has not seen lately makes an attempt before it waits, so that XINFO shows it.
  *
  * A waiter whose command found nothing, or certainly did nothing, keeps its place. Any other reply goes to its client.
  */

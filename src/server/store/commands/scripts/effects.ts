@@ -58,8 +58,8 @@ export class Effects {
 
   /** Runs a write and records it. Throws `ScriptAborted`. */
   write(execution: Execution, run: Handler, words: readonly BinaryString[]): Reply {
-    const { databaseNumber: database, isNewer, isRevised, random, replyBytesLeft } = execution;
-    const command = markedCommand(database, words, isRevised, isNewer);
+    const { databaseNumber: database, isNewer, isQuiet, isRevised, random, replyBytesLeft } = execution;
+    const command = markedCommand(database, words, isRevised, isNewer, isQuiet);
     if (this.replyRoom < 2 * VALUE_BYTES_MAX) this.checkOldValue(execution, command);
     execution.random = this.random;
     execution.replyBytesLeft = Math.min(replyBytesLeft, this.replyRoom);

@@ -34,9 +34,24 @@ export interface CompiledScript {
  */
 export type AskNode = (words: readonly BinaryString[], clientNode: NodeId | undefined) => Reply | undefined;
 
+/** A command about the consumers of a stream, with the reply of the store. */
+export interface ConsumerCall {
+  readonly database: number;
+  readonly words: readonly BinaryString[];
+  readonly reply: Reply;
+}
+
+/** Tells the node of such a call, and returns the reply with what the node knows of consumers. `read` asks the store. */
+export type WithSightings = (
+  call: ConsumerCall,
+  run: Invocation,
+  read: (words: readonly BinaryString[]) => Reply,
+) => Reply;
+
 export interface Interpreter {
   /** Missing where scripts run without a node, as in the simulator. */
   readonly askNode?: AskNode | undefined;
+  readonly withSightings?: WithSightings | undefined;
   /**
    * Runs work with scripts, and throws `ScriptTimedOut` if it takes too much processor time. That can happen at any report
    * to the work meter, so the work may change only state that the caller can drop. It may also be stopped and begun again, so it

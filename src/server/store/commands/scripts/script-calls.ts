@@ -20,15 +20,16 @@ import { upperCase } from '../../../../base/resp/upper-case.js';
 import type { NodeId } from '../../../../protocols/consensus/types.js';
 import { OUT_OF_MEMORY, READ_ONLY_REPLICA } from '../../errors.js';
 import { isGrowing } from '../../growth.js';
-import { needsMark, needsSecondMark } from '../../revised-commands.js';
+import { needsMark, needsSecondMark, needsThirdMark } from '../../revised-commands.js';
 import { checkArity, wrongArity } from '../arity.js';
 import { CLUSTER_COMMANDS, NO_CLUSTER } from '../cluster-support.js';
 import { checkSizes, checkVersion } from '../command-checks.js';
 import { commandTable, type StoreCommand } from '../command-table.js';
 import { databaseNumberOf } from '../databases.js';
 import type { Execution, Handler } from '../execution.js';
+import { concernsConsumers, replyIfQuiet } from '../streams/polls.js';
 import type { Effects } from './effects.js';
-import { type Interpreter, type Invocation, ScriptAborted } from './interpreter.js';
+import { type ConsumerCall, type Interpreter, type Invocation, ScriptAborted } from './interpreter.js';
 import type { ScriptSlots } from './script-slots.js';
 import type { CallList } from './shown-calls.js';
 
@@ -110,12 +111,28 @@ export class ScriptCalls implements Invocation {
     this.execution.isInScript = true;
     this.execution.isNewer = needsSecondMark(words, this.permissions.clusterVersion);
     this.execution.isRevised = this.execution.isNewer || needsMark(words, this.permissions.clusterVersion);
+    this.execution.isQuiet = this.execution.isNewer && needsThirdMark(words, this.permissions.clusterVersion);
+    const reply = this.run(command, words);
+    return this.execution.isNewer && concernsConsumers(name) ? this.withSightings(words, reply) : reply;
+  }
+
+  private run(command: StoreCommand, words: readonly BinaryString[]): Reply {
+    const quiet = this.execution.isQuiet ? replyIfQuiet(this.execution, words) : undefined;
+    if (quiet !== undefined) return quiet;
     if (command.kind === 'read' || asReadIfPossible(words) !== words)
       return command.run(this.execution, words);
     this.hasWritten = true;
     const reply = this.targets.effects.write(this.execution, command.run, words);
     const hasPublished = reply === 0 && command.specification.description.group === 'pubsub';
     return hasPublished ? (this.askNode(words) ?? reply) : reply;
+  }
+
+  private withSightings(words: readonly BinaryString[], reply: Reply): Reply {
+    const { execution, targets } = this;
+    const call: ConsumerCall = { database: execution.databaseNumber, words, reply };
+    const read = (question: readonly BinaryString[]): Reply =>
+      findCommand(question[0] ?? '')?.run(execution, question) ?? null;
+    return targets.interpreter.withSightings?.(call, this, read) ?? reply;
   }
 
   private askNode(words: readonly BinaryString[]): Reply | undefined {

@@ -26,10 +26,10 @@ const CONTENTS = '\x03';
 /** Sorts after every ID. */
 export const PAST_IDS = '\xff';
 export const NEVER_ACTIVE = -1;
-/** To note a request that finds nothing changes the key, so a consumer that polls is noted at most this often. */
+/** Only commands with the second mark and without the third note a request that finds nothing, and at most this often. */
 const POLL_NOTE_MS = 100;
 
-type Moment = Pick<Execution, 'isNewer' | 'nowMs'>;
+type Moment = Pick<Execution, 'isNewer' | 'isQuiet' | 'nowMs'>;
 
 export interface Consumer {
   readonly name: BinaryString;
@@ -171,7 +171,8 @@ export class Group<Owner extends Stream = Stream> {
 
   /** Like `meet`, for a request that has found nothing. Returns whether it has changed anything. */
   notePoll(this: EditedGroup, name: BinaryString, moment: Moment): boolean {
-    if (!moment.isNewer || this.hasSeenAfter(name, moment.nowMs - POLL_NOTE_MS)) return false;
+    if (!moment.isNewer || moment.isQuiet || this.hasSeenAfter(name, moment.nowMs - POLL_NOTE_MS))
+      return false;
     this.meet(name, moment);
     return true;
   }

@@ -1,4 +1,4 @@
-/** XREAD and XREADGROUP. Neither waits: that is up to the node. If they find nothing, at most the consumer changes. */
+/** XREAD and XREADGROUP. Neither waits: that is up to the node. With the third mark, finding nothing changes nothing. */
 
 import {
   type BinaryString,
@@ -63,12 +63,14 @@ export function* xreadgroup(
   const budget = new ReplyBudget(execution);
   for (const key of read.keys) budget.take(key, 2 * FRAME_BYTES);
   const found: [BinaryString, Reply][] = [];
+  const served = new Set<BinaryString>();
   for (const { after, group, key } of requests) {
     const delivery = { budget, execution, group, read };
     const entries = yield* after === LAST_ID ? deliverNew(delivery) : deliverAgain(delivery, after);
-    if (entries !== null) found.push([key, entries]);
+    if (entries === null) continue;
+    found.push([key, entries]);
+    if (entries.length > 0 || !execution.isQuiet) served.add(key);
   }
-  const served = new Set(found.map(([key]) => key));
   for (const key of served) groups.get(key)?.stream.save(execution, key);
   for (const [key, group] of groups)
     if (!served.has(key) && group.notePoll(read.consumer, execution)) group.stream.save(execution, key);
@@ -96,7 +98,7 @@ function openGroup(execution: Execution, key: BinaryString, { group, keys }: Str
 }
 
 /** Null if there are none. */
-function* deliverNew({ budget, execution, group, read }: Delivery): LongTask<Reply | null> {
+function* deliverNew({ budget, execution, group, read }: Delivery): LongTask<Reply[] | null> {
   const { stream } = group;
   const start = stream.positionOf(justAfter(group.lastId));
   const count = Math.min(read.count, stream.length - start);
@@ -119,7 +121,7 @@ function* deliverNew({ budget, execution, group, read }: Delivery): LongTask<Rep
 }
 
 /** The entries that are pending for the consumer. */
-function* deliverAgain({ budget, execution, group, read }: Delivery, after: StreamId): LongTask<Reply> {
+function* deliverAgain({ budget, execution, group, read }: Delivery, after: StreamId): LongTask<Reply[]> {
   const entries: Reply[] = [];
   const delivered: Pending[] = [];
   const consumer = group.consumer(read.consumer);
@@ -130,7 +132,7 @@ function* deliverAgain({ budget, execution, group, read }: Delivery, after: Stre
       return entries.push(entryReply(budget, pending.id, fields)) < read.count;
     });
   }
-  group.meet(read.consumer, execution);
+  if (entries.length > 0 || !execution.isQuiet) group.meet(read.consumer, execution);
   yield* countInSlices(delivered, (pending) => {
     const deliveries = addIntegers(pending.deliveries, 1) ?? pending.deliveries;
     group.assign({ ...pending, deliveredMs: execution.nowMs, deliveries });

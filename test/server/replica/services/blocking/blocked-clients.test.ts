@@ -181,7 +181,7 @@ it('every reader of a stream gets a new entry, and one consumer of each group', 
   expect(waiting.writes).toBe(2);
 });
 
-it('a consumer that begins to wait is noted by one write, and at most once a second', async () => {
+it('in cluster version 8, a consumer that begins to wait is noted by one write, and at most once a second', async () => {
   const [cluster, waiting] = await start();
   await cluster.ask('n1', 'XGROUP CREATE s g $ MKSTREAM');
   const writes: number[] = [];

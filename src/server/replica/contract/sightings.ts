@@ -1,0 +1,179 @@
+/**
+ * When the consumers of streams last asked for entries and found none. To store that would change the stream, so it is kept in memory, and
+ * XINFO adds it to what the stream has stored. Nodes pass their sightings to each other, in any order and as often as they like, since the
+ * later one wins. A deleted consumer leaves a sighting that says so, or an earlier one would bring it back.
+ */
+
+import type { BinaryString } from '../../../base/resp/reply.js';
+import { packTexts, unpackTexts } from '../../store/commands/streams/packed-texts.js';
+
+export interface GroupName {
+  readonly database: number;
+  readonly key: BinaryString;
+  readonly group: BinaryString;
+}
+
+export interface ConsumerName extends GroupName {
+  readonly consumer: BinaryString;
+}
+
+export interface Sighting extends ConsumerName {
+  /** Milliseconds since the epoch. The fraction orders what happens within one millisecond. */
+  readonly timeMs: number;
+  readonly isGone: boolean;
+}
+
+/** Beyond this, the oldest sightings are forgotten. */
+const BYTES_MAX = 16 * 1024 * 1024;
+/** About the memory of a sighting besides its names. */
+const SIGHTING_BYTES = 256;
+const STEP_MS = 1 / 1024;
+/** Other nodes hear of a consumer that keeps asking once in each period of this length. */
+const SHARING_MS = 100;
+
+export class Sightings {
+  /** By `groupId`, and then by the name of the consumer. */
+  private readonly groups = new Map<BinaryString, Map<BinaryString, Sighting>>();
+  /** In the order of their arrival. */
+  private readonly known = new Set<Sighting>();
+  private bytes = 0;
+  private latestMs = 0;
+
+  /** `share` gets the sightings of this node that the others need. */
+  constructor(
+    protected readonly wallMs: () => number,
+    private readonly share: (sighting: Sighting) => void,
+    private readonly bytesMax: number = BYTES_MAX,
+  ) {}
+
+  /** A time after all that were given or heard of before. */
+  nextMs(): number {
+    this.latestMs = Math.max(this.wallMs(), this.latestMs + STEP_MS);
+    return this.latestMs;
+  }
+
+  /** The oldest first. */
+  all(): Iterable<Sighting> {
+    return this.known;
+  }
+
+  /** When each consumer of a group was last seen. */
+  timesIn(name: GroupName): ReadonlyMap<BinaryString, number> {
+    const present = this.sightingsIn(name).filter(({ isGone }) => !isGone);
+    return new Map(present.map((sighting) => [sighting.consumer, Math.floor(this.seenMs(sighting))]));
+  }
+
+  see(name: ConsumerName, timeMs: number): void {
+    const last = this.find(name);
+    const sighting = { ...name, timeMs, isGone: false };
+    const isRecent =
+      last?.isGone === false && Math.floor(last.timeMs / SHARING_MS) === Math.floor(timeMs / SHARING_MS);
+    if (this.merge(sighting) && !isRecent) this.share(sighting);
+  }
+
+  /** The consumer is blocked until the returned function is called. */
+  wait(name: ConsumerName): () => void {
+    this.see(name, this.nextMs());
+    return () => undefined;
+  }
+
+  /** Forgets one consumer, or all of a group, unless they were seen after `timeMs`. Returns their last sightings. */
+  forget(name: GroupName, consumer: BinaryString | null, timeMs: number): readonly Sighting[] {
+    const known =
+      consumer === null ? this.sightingsIn(name) : [this.find({ ...name, consumer }) ?? []].flat();
+    const forgotten = known.filter((last) => !last.isGone && last.timeMs < timeMs);
+    for (const last of forgotten) {
+      const gone = { ...last, timeMs, isGone: true };
+      this.merge(gone);
+      this.share(gone);
+    }
+    return forgotten;
+  }
+
+  /** Takes back a `forget`, on this node alone. */
+  restore(sighting: Sighting): void {
+    const last = this.find(sighting);
+    if (last?.isGone) this.remove(last);
+    this.merge(sighting);
+  }
+
+  /** Returns false if a later sighting is known. */
+  merge(sighting: Sighting): boolean {
+    const last = this.find(sighting);
+    if ((last !== undefined && last.timeMs >= sighting.timeMs) || bytesOf(sighting) > this.bytesMax)
+      return false;
+    if (last !== undefined) this.remove(last);
+    // A clock that is far ahead must not move the times of this node.
+    if (sighting.timeMs < this.wallMs() + 1) this.latestMs = Math.max(this.latestMs, sighting.timeMs);
+    const id = groupId(sighting);
+    this.groups.set(id, (this.groups.get(id) ?? new Map()).set(sighting.consumer, sighting));
+    this.known.add(sighting);
+    this.bytes += bytesOf(sighting);
+    if (this.bytes > this.bytesMax) this.makeRoom();
+    return true;
+  }
+
+  /** Calls `done` once the sightings of other nodes have arrived. Peers send theirs at once. */
+  catchUp(done: () => void): void {
+    done();
+  }
+
+  /** Calls `done` once other nodes can know which consumers are new or gone, or if they cannot be told. */
+  settle(done: () => void): void {
+    done();
+  }
+
+  protected find(name: ConsumerName): Sighting | undefined {
+    return this.groups.get(groupId(name))?.get(name.consumer);
+  }
+
+  protected seenMs(sighting: Sighting): number {
+    return sighting.timeMs;
+  }
+
+  private sightingsIn(name: GroupName): readonly Sighting[] {
+    return [...(this.groups.get(groupId(name))?.values() ?? [])];
+  }
+
+  private makeRoom(): void {
+    for (const oldest of this.known) {
+      if (this.bytes <= this.bytesMax) return;
+      this.remove(oldest);
+    }
+  }
+
+  private remove(sighting: Sighting): void {
+    const id = groupId(sighting);
+    const group = this.groups.get(id);
+    group?.delete(sighting.consumer);
+    if (group?.size === 0) this.groups.delete(id);
+    this.known.delete(sighting);
+    this.bytes -= bytesOf(sighting);
+  }
+}
+
+/** This layout travels between nodes, so later releases may only add texts at its end. */
+export function packSighting({ consumer, database, group, isGone, key, timeMs }: Sighting): BinaryString {
+  return packTexts([`${database}`, key, group, consumer, `${timeMs}`, isGone ? '1' : '']);
+}
+
+/** Null if the text is not a sighting. */
+export function unpackSighting(packed: BinaryString): Sighting | null {
+  const [number, key = '', group = '', consumer = '', time, gone] = unpackTexts(packed);
+  const [database, timeMs] = [Number(number), Number(time)];
+  if (gone === undefined || !Number.isInteger(database) || !(Math.abs(timeMs) < Number.MAX_SAFE_INTEGER))
+    return null;
+  return { database, key, group, consumer, timeMs, isGone: gone !== '' };
+}
+
+export function consumerId(name: ConsumerName): BinaryString {
+  return packTexts([groupId(name), name.consumer]);
+}
+
+function groupId({ database, group, key }: GroupName): BinaryString {
+  return packTexts([`${database}`, key, group]);
+}
+
+function bytesOf({ consumer, group, key }: Sighting): number {
+  return SIGHTING_BYTES + key.length + group.length + consumer.length;
+}
