@@ -12,13 +12,10 @@ import { redisLibrary } from './libraries/redis.js';
 import { structLibrary } from './libraries/struct.js';
 import { wideFormat, widePositions, wideToNumber } from './libraries/wide-integers.js';
 import { GLOBALS_INDEX, LuaType, type Pointer } from './machine/c-api.js';
-import type { Library, Native, Stack } from './machine/stack.js';
+import type { Library, Native, Override, Stack } from './machine/stack.js';
 import type { RunState } from './run-state.js';
-import { find, gmatchIn, gsub, match, repeat } from './standard/strings.js';
-import { forEachItem, forEachPair, insert, remove, reporting, sort } from './standard/tables.js';
-
-/** Stands in for a function of Lua's own. The original runs in the same frame, so its errors name the script's line. */
-type Override = (lua: Stack, original: Native) => number;
+import { find, gmatchIn, gsub, match, repeat } from './standard/string-functions.js';
+import { callingBackIn, insert, remove, reporting } from './standard/table-functions.js';
 
 /** With the last three a script could affect later ones. Patched versions of Redis lack them too. */
 const REMOVED = ['dofile', 'loadfile', 'print', 'newproxy', 'getfenv', 'setfenv'];
@@ -62,6 +59,11 @@ export function pushEnvironment(lua: Stack, run: RunState, deadline: Deadline): 
   }
   const views = new Set<Pointer>();
   for (const [path, override] of Object.entries(overrides(lua, run, views))) install(lua, path, override);
+  // The former name of `gmatch` is the same function.
+  lua.pushField('string');
+  lua.pushField('gmatch');
+  lua.setField('gfind');
+  lua.pop();
   protect(lua, views);
 }
 
@@ -88,7 +90,7 @@ function refuseChange(lua: Stack): never {
 function overrides(main: Stack, run: RunState, views: ReadonlySet<Pointer>): Record<string, Override> {
   const isView = (lua: Stack): boolean => views.has(lua.api.lua_topointer(lua.state, 1));
   const changing: Override = (lua, original) => (isView(lua) ? refuseChange(lua) : original(lua));
-  const gmatch = gmatchIn(main);
+  const { sort, visit } = callingBackIn(main);
   const wideStart = widePositions(3, 3);
   return {
     rawset: changing,
@@ -96,8 +98,8 @@ function overrides(main: Stack, run: RunState, views: ReadonlySet<Pointer>): Rec
     'table.insert': (lua, original) => (isView(lua) ? refuseChange(lua) : insert(lua, original)),
     'table.remove': remove,
     'table.sort': sort,
-    'table.foreach': forEachPair,
-    'table.foreachi': forEachItem,
+    'table.foreach': visit,
+    'table.foreachi': visit,
     'table.maxn': reporting,
     // Each coroutine counts its own instructions, so short ones would never reach the hook.
     'coroutine.create': reporting,
@@ -124,9 +126,8 @@ function overrides(main: Stack, run: RunState, views: ReadonlySet<Pointer>): Rec
     'string.sub': widePositions(2, 3),
     'string.byte': widePositions(2, 3),
     'string.find': (lua, original) => wideStart(lua, () => find(lua, original)),
-    'string.match': (lua) => wideStart(lua, match),
-    'string.gmatch': gmatch,
-    'string.gfind': gmatch,
+    'string.match': (lua, original) => wideStart(lua, () => match(lua, original)),
+    'string.gmatch': gmatchIn(main),
     'string.gsub': gsub,
     'string.rep': repeat,
     'math.random': (lua) => random(lua, run),

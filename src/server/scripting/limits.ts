@@ -11,9 +11,6 @@ export const SCRIPT_MS_MAX = 25_000;
 /** The processor time between two calls of native functions. It ends a plain endless loop or a backtracking pattern early. */
 export const SCRIPT_WITHOUT_CALL_MS_MAX = 4000;
 
-/** Repetitions and parentheses in a pattern. Each takes stack, of which enough must be left to send a sign of life. */
-export const PATTERN_NESTING_MAX = 2000;
-
 /** All memory of the interpreter, including garbage that it has not collected yet. */
 export const MEMORY_BYTES_MAX = 256 * MEBIBYTE;
 

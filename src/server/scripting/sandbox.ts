@@ -92,8 +92,9 @@ export class Sandbox {
 
   /** Lua calls this before it unwinds. An error of a native function counts as one of its caller. */
   private notePlace(lua: Stack): number {
-    const innermost = lua.placeAt(1);
-    const place = innermost?.source === null ? lua.placeAt(2) : innermost;
+    const level = lua.isOperatorAt(1) ? 2 : 1;
+    const innermost = lua.placeAt(level);
+    const place = innermost?.source === null ? lua.placeAt(level + 1) : innermost;
     this.failedAt = place && `${place.source ?? '=[C]'}:${place.line}`;
     return 1;
   }

@@ -39,6 +39,9 @@ test.each([
     (name) => `pcall(function() string.${name}(('a'):rep(60), ('a*'):rep(30) .. 'b', 1)() end)`,
   ),
   'table.insert({}, 1 - 2^31, 1)',
+  'table.sort({1, 2}, function() while true do end end)',
+  "string.find(('a'):rep(40), ('a?'):rep(40) .. 'b')",
+  "string.find(('a'):rep(1e4), '.-.-.-b')",
 ])('%s is stopped at the shorter limit', (text) => {
   passAtEachReport(100);
   expect(() => run(text)).toThrow(stoppedAfter(SCRIPT_WITHOUT_CALL_MS_MAX));
@@ -83,6 +86,14 @@ const NUMBERS = 'local t = {}; for i = 1, 2e4 do t[i] = -i end';
 test.each([
   [NUMBERS, 'table.sort(t)'],
   [NUMBERS, 'table.sort(t, rawequal)'],
+  [`${NUMBERS}; t[1] = 0 / 0`, 'table.sort(t)'],
+  ["local t, s = {}, ('a'):rep(1e5); for i = 1, 100 do t[i] = s .. i end", 'table.sort(t)'],
+  ['local t, m = {}, {__lt = rawequal}; for i = 1, 1500 do t[i] = setmetatable({}, m) end', 'table.sort(t)'],
+  [NUMBERS, 'for i = 1, 50 do table.insert(t, 1, i) end'],
+  ["local s = ('a'):rep(1e4)", "s:gsub('()', ('%%'):rep(200))"],
+  ["local s = ('a'):rep(4e6)", "s:find('a*')"],
+  ["local s = ('a'):rep(6000)", "s:find('^(a*)%1b')"],
+  ["local s = ('a'):rep(300)", "for i = 1, 50 do s:find('a*b') end"],
   [NUMBERS, 'table.foreach(t, math.randomseed)'],
   [NUMBERS, 'table.foreachi(t, math.randomseed)'],
   [NUMBERS, 'for i = 1, 50 do table.remove(t, 1) end'],

@@ -134,8 +134,6 @@ describe('limits hold inside pcall and built-in functions', () => {
       "pcall(function() local s = string.rep('x', 2^20); for i = 1, 9 do s = s..s..s..s..s..s..s..s end end)",
       'of memory',
     ],
-    ["pcall(string.find, string.rep('a', 2001), string.rep('a?', 2001))", 'too deeply'],
-    ["pcall(string.find, string.rep('a', 300000), string.rep('a?', 300000))", 'too deeply'],
     [
       "local s = string.rep('x', 2^20); local t = {}; for i = 1, 99 do t[i] = s end; pcall(cmsgpack.pack, t)",
       'encodes',
@@ -151,6 +149,12 @@ describe('limits hold inside pcall and built-in functions', () => {
     ['local function f() return 1 + f() end; f()', 'stack overflow'],
   ])('%s is an ordinary error', (text, message) => {
     expect(messageOf(run(text))).toContain(message);
+  });
+
+  test('a pattern can have more repetitions than a stack has room for calls', () => {
+    expect(run("return {string.find(string.rep('a', 300000), string.rep('a?', 300000))}")).toEqual([
+      1, 300000,
+    ]);
   });
 
   test('what a command throws passes pcall', () => {

@@ -93,3 +93,13 @@ export function widePositions(first: number, last: number): (lua: Stack, origina
     return original(lua);
   };
 }
+
+/** Checks an argument that Lua reads as an `int`, and returns it. Of a wider number, Redis keeps the low 32 bits. */
+export function narrowInteger(lua: Stack, position: number): number {
+  const value = lua.checkNumber(position);
+  if (Math.abs(value) <= INT32_MAX) return value | 0;
+  const narrow = Number(BigInt.asIntN(32, toInt64(value)));
+  lua.pushNumber(narrow);
+  lua.replace(position);
+  return narrow;
+}

@@ -32,6 +32,9 @@ export enum LuaType {
 export const REGISTRY_INDEX = -10000;
 export const GLOBALS_INDEX = -10002;
 
+/** The index of an upvalue of the running C function. The first has the number 1. */
+export const upvalueIndex = (number: number): number => GLOBALS_INDEX - number;
+
 /** Where the fields of `lua_Debug` are, with pointers of 32 bits. */
 export const DEBUG_RECORD = { what: 12, source: 16, currentLine: 20, bytes: 128 } as const;
 
@@ -67,6 +70,7 @@ export interface CApi {
   lua_type(state: Pointer, index: number): LuaType;
   lua_typename(state: Pointer, type: LuaType): Pointer;
   lua_isnumber(state: Pointer, index: number): number;
+  lua_iscfunction(state: Pointer, index: number): number;
   lua_tonumber(state: Pointer, index: number): number;
   lua_toboolean(state: Pointer, index: number): number;
   lua_tolstring(state: Pointer, index: number, length: Pointer): Pointer;

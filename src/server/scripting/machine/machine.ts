@@ -56,6 +56,8 @@ export class Machine {
   bytes: Buffer;
   /** Lua has copied many bytes, as it does when it creates a long string. */
   onLargeCopy: () => void = () => undefined;
+  /** See `Stack.addOperator`. */
+  readonly operators = new Set<number>();
   private readonly modules = compiledModules();
   /** By pointer. Getting a function from the table takes longer than a small `pcall`. */
   private readonly protectedFunctions: ((first: number, second: number) => void)[] = [];

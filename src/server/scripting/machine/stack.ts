@@ -9,6 +9,9 @@ import type { Machine } from './machine.js';
 /** A function that Lua calls. It finds its arguments on the stack, and returns how many results it has pushed. */
 export type Native = (lua: Stack) => number;
 
+/** Stands in for a function of Lua's own. The original runs in the same frame, so its errors name the script's line. */
+export type Override = (lua: Stack, original: Native) => number;
+
 /** The functions and constants of a library. Null is the light userdata that cjson uses for it. */
 export type Library = Readonly<Record<string, Native | number | string | null>>;
 
@@ -148,6 +151,24 @@ export class Stack {
       machine.onCall();
       return native(state === this.state ? this : new Stack(machine, state, scratch));
     });
+  }
+
+  /** Like `addNative`, for a function that does what an operator would do in its caller's frame. */
+  addOperator(native: Native): number {
+    const pointer = this.addNative(native);
+    this.machine.operators.add(pointer);
+    return pointer;
+  }
+
+  /** Whether a running function is from `addOperator`. Levels count as in `placeAt`. */
+  isOperatorAt(level: number): boolean {
+    const { api, machine, state, scratch } = this;
+    if (api.lua_getstack(state, level, scratch) === 0) return false;
+    machine.bytes.write('f\0', scratch + DEBUG_RECORD.bytes, 'latin1');
+    api.lua_getinfo(state, scratch + DEBUG_RECORD.bytes, scratch);
+    const pointer = api.lua_tocfunction(state, -1);
+    this.pop();
+    return machine.operators.has(pointer);
   }
 
   pushNative(native: Native): void {
