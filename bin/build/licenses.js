@@ -4,10 +4,8 @@ import { basename, dirname, join } from 'node:path';
 
 /** yoga-layout comes without its licence file. Its sources name the same licence and copyright holder as React's file. */
 const SAME_LICENSE = { 'yoga-layout': 'react' };
-/** The licence file of this package does not name the authors of what it has compiled. */
-const ADDITIONS = {
-  'wasmoon-lua5.1': '\n\nIt contains Lua 5.1 under the same terms, Copyright (C) 1994-2012 Lua.org, PUC-Rio.',
-};
+/** The licence file of this package does not name the authors of what it has compiled. Their notices are in `notices/`. */
+const ADDITIONS = { 'wasmoon-lua5.1': ['lua', 'emscripten', 'musl'] };
 
 /** The text of dist/LICENSES.txt: each licence, below the packages that it is for. `modules`: files that were bundled. */
 export function licensesOf(modules) {
@@ -15,12 +13,16 @@ export function licensesOf(modules) {
   const packages = new Map();
   for (const folder of [...new Set(folders)].sort()) {
     const { name, version, license } = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'));
-    const text =
-      licenseIn(join(dirname(folder), SAME_LICENSE[name] ?? basename(folder))) + (ADDITIONS[name] ?? '');
+    const own = licenseIn(join(dirname(folder), SAME_LICENSE[name] ?? basename(folder)));
+    const text = [own, ...(ADDITIONS[name] ?? []).map(notice)].join('\n\n');
     packages.set(text, [...(packages.get(text) ?? []), `${name} ${version} (${license})`]);
   }
   const parts = [...packages].map(([text, names]) => `${names.join('\n')}\n\n${text}\n`);
   return parts.join(`\n${'-'.repeat(80)}\n\n`);
+}
+
+function notice(name) {
+  return readFileSync(new URL(`notices/${name}.txt`, import.meta.url), 'utf8').trim();
 }
 
 function licenseIn(folder) {

@@ -36,3 +36,11 @@ test('no installed package has an install script', () => {
 test('each bundled package comes with the text of its licence', () => {
   expect(licenses.filter(({ text }) => !/licen[cs]e|permission|are permitted/i.test(text))).toEqual([]);
 });
+
+test.each(['Lua.org, PUC-Rio', 'Emscripten authors', 'Rich Felker'])(
+  'the Lua interpreter comes with the copyright and the terms of %s',
+  (holder) => {
+    const { text } = licenses.find(({ names }) => names.some((name) => name === 'wasmoon-lua5.1'))!;
+    expect(text).toMatch(new RegExp(`^Copyright .*${holder}.*\\nPermission is hereby granted`, 'm'));
+  },
+);
