@@ -10,7 +10,7 @@ import {
   type Witness,
 } from '../progress/timeouts.js';
 import { WAIT_MS_MAX } from '../text/duration.js';
-import { StarvationCheck } from './starvation.js';
+import { StarvationCheck, sampleOf } from './starvation.js';
 
 /** A test suite may open hundreds of clusters, but waits only for its latest ones. */
 const WITNESSES_MAX = 8;
@@ -29,7 +29,7 @@ export const timeouts: Timeouts = new Timeouts({
   names: () => [SELF, ...[...witnesses.values()].flatMap((witness) => [...witness.names()])],
   look(name) {
     const causes = [...witnesses.values()].map((witness) => witness.look(name));
-    const isStarved = (name === SELF && own.look([process.pid])) || causes.includes('starvation');
+    const isStarved = (name === SELF && own.look(sampleOf([process.pid]))) || causes.includes('starvation');
     return isStarved ? 'starvation' : (causes.find((cause) => cause !== null) ?? null);
   },
 });

@@ -8,6 +8,10 @@ import { attempt } from '../errors/user-error.js';
 const NS_PER_MS = 1e6;
 /** A thread is starved if it has waited for the processor for more than this share of the time. */
 const WAITING_SHARE_MAX = 1 / 2;
+/** Waiting is not progress. A single wait for the disk that lasts longer than this no longer shows that a process is merely slow. */
+export const DISK_WAIT_MS_MAX = 1000;
+/** A disk that works ends most waits sooner. */
+const LONG_DISK_WAIT_MS = 100;
 
 export interface ThreadSample {
   /** As in proc_pid_stat(5): `R` wants the processor, `D` waits for the disk, and `T` and `t` are stopped. */
@@ -37,12 +41,40 @@ export function wasStarved(before: ProcessSample, after: ProcessSample): boolean
 /** Compares each look at a group of processes with the one before it. */
 export class StarvationCheck {
   private last: ProcessSample | null = null;
+  /** By thread: when its present wait for the disk was first seen. */
+  private diskWaits = new Map<string, { readonly ranMs: number; readonly sinceMs: number }>();
 
-  look(pids: readonly number[]): boolean {
+  look(sample: ProcessSample): boolean {
     const before = this.last;
-    this.last = { atMs: performance.now(), threads: new Map(pids.flatMap(threadsOf)) };
+    this.noteDiskWaits(sample);
+    const hangs = (id: string): boolean => this.waitMsOf(id, sample) > DISK_WAIT_MS_MAX;
+    this.last = { ...sample, threads: new Map([...sample.threads].filter(([id]) => !hangs(id))) };
     return before !== null && wasStarved(before, this.last);
   }
+
+  /** Whether a thread is in a long wait for the disk. Unlike `look`, this may be asked at any rate. */
+  waitsForDisk(sample: ProcessSample): boolean {
+    this.noteDiskWaits(sample);
+    return [...this.diskWaits.keys()].some((id) => this.waitMsOf(id, sample) >= LONG_DISK_WAIT_MS);
+  }
+
+  private waitMsOf(id: string, { atMs }: ProcessSample): number {
+    return atMs - (this.diskWaits.get(id)?.sinceMs ?? atMs);
+  }
+
+  /** A thread that has run since the last sample has begun another wait. */
+  private noteDiskWaits({ atMs, threads }: ProcessSample): void {
+    const before = this.diskWaits;
+    this.diskWaits = new Map();
+    for (const [id, { ranMs, state }] of threads) {
+      const known = before.get(id);
+      if (state === 'D') this.diskWaits.set(id, known?.ranMs === ranMs ? known : { ranMs, sinceMs: atMs });
+    }
+  }
+}
+
+export function sampleOf(pids: readonly number[]): ProcessSample {
+  return { atMs: performance.now(), threads: new Map(pids.flatMap(threadsOf)) };
 }
 
 /** A process and those that it has started, as a gateway starts its member of etcd. */

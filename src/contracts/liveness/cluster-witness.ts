@@ -1,13 +1,13 @@
 /** What the folder of a cluster and the system show of its processes: which are starved, and which make progress with long work. */
-import { readdirSync, readFileSync, statSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { attempt } from '../../base/errors/user-error.js';
 import { isProcessIdentity, stateOf } from '../../base/process/process-identity.js';
 import { systemTable } from '../../base/process/table/system-table.js';
 import { SELF, SIGN_GAP_MS_MAX, type Witness } from '../../base/progress/timeouts.js';
 import { addWitness } from '../../base/system/process-timeouts.js';
-import { StarvationCheck, withChildren } from '../../base/system/starvation.js';
-import { PROCESS_FILE, PROGRESS_FILE } from '../configuration/configuration.js';
+import { type ProcessSample, StarvationCheck, sampleOf, withChildren } from '../../base/system/starvation.js';
+import { CONFIGURATION_FILE, PROCESS_FILE, PROGRESS_FILE } from '../configuration/configuration.js';
 
 const LISTING_MS = 1000;
 
@@ -25,7 +25,11 @@ export class ClusterWitness implements Witness {
   private checks = new Map<string, StarvationCheck>();
   private listedMs = Number.NEGATIVE_INFINITY;
 
-  constructor(private readonly folder: string) {}
+  /** `sample` looks at the process that has this folder, and returns null unless it runs. */
+  constructor(
+    private readonly folder: string,
+    private readonly sample: (folder: string) => ProcessSample | null = sampleRunning,
+  ) {}
 
   names(): Iterable<string> {
     return this.presentChecks().keys();
@@ -40,12 +44,28 @@ export class ClusterWitness implements Witness {
   /** Since the last call for that name. */
   isStarved(name: string): boolean {
     const check = this.presentChecks().get(name);
-    if (check === undefined || !systemTable().isInstant) return false;
-    const file = join(this.folder, name, PROCESS_FILE);
-    const identity: unknown = attempt(() => JSON.parse(readFileSync(file, 'utf8')));
-    return (
-      isProcessIdentity(identity) && stateOf(identity) === 'running' && check.look(withChildren(identity.pid))
-    );
+    const sample = check === undefined ? null : this.sample(join(this.folder, name));
+    if (check === undefined || sample === null) return false;
+    const isDiskSlow = check.waitsForDisk(sample) && this.isDiskSlowForMost();
+    return check.look(sample) || isDiskSlow;
+  }
+
+  /** Whether the node waits for a disk that keeps the others waiting too. */
+  sharesSlowDisk(name: string): boolean {
+    return this.waitsForDisk(name) === true && this.isDiskSlowForMost();
+  }
+
+  /** If a majority can write, a node that cannot has failed. Otherwise giving up on it helps no one. */
+  private isDiskSlowForMost(): boolean {
+    const nodes = [...this.names()].filter((name) => existsSync(join(this.folder, name, CONFIGURATION_FILE)));
+    const waits = nodes.flatMap((name) => this.waitsForDisk(name) ?? []);
+    return 2 * waits.filter(Boolean).length >= waits.length;
+  }
+
+  /** Null unless the process runs. */
+  private waitsForDisk(name: string): boolean | null {
+    const sample = this.sample(join(this.folder, name));
+    return sample && (this.presentChecks().get(name)?.waitsForDisk(sample) ?? null);
   }
 
   private presentChecks(): ReadonlyMap<string, StarvationCheck> {
@@ -56,4 +76,11 @@ export class ClusterWitness implements Witness {
     this.checks = new Map(folders.map(({ name }) => [name, this.checks.get(name) ?? new StarvationCheck()]));
     return this.checks;
   }
+}
+
+function sampleRunning(folder: string): ProcessSample | null {
+  if (!systemTable().isInstant) return null;
+  const identity: unknown = attempt(() => JSON.parse(readFileSync(join(folder, PROCESS_FILE), 'utf8')));
+  const runs = isProcessIdentity(identity) && stateOf(identity) === 'running';
+  return runs ? sampleOf(withChildren(identity.pid)) : null;
 }

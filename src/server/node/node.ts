@@ -182,7 +182,7 @@ export class ClusterNode {
     this.clusterVersion.holdWhile(join(this.folder, '..', VERSION_HOLD_FILE), () => this.connectMembers());
     onProgress(this.lifeSigns.progressed);
     addWitness(this.folder, () =>
-      peerWitness(new ClusterWitness(join(this.folder, '..')), transport.faults, this.lifeSigns),
+      peerWitness(self.id, new ClusterWitness(join(this.folder, '..')), transport.faults, this.lifeSigns),
     );
     this.etcd = await this.startEtcd();
     const replica = await openReplica(configuration, this.host());

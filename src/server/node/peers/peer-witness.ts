@@ -6,7 +6,8 @@ import type { LifeSigns } from '../loop/life-signs.js';
 
 /** The system would also show a peer behind a cut link. That is ignored, so that a partition has the same effect on a busy machine. */
 export function peerWitness(
-  system: Pick<ClusterWitness, 'isStarved' | 'names'>,
+  self: string,
+  system: Pick<ClusterWitness, 'isStarved' | 'names' | 'sharesSlowDisk'>,
   links: Pick<LinkFaults, 'on'>,
   lifeSigns: Pick<LifeSigns, 'isWorking' | 'peers'>,
 ): Witness {
@@ -15,7 +16,9 @@ export function peerWitness(
   return {
     names: () => new Set([...system.names(), ...lifeSigns.peers]),
     look(name) {
-      if (name !== SELF && !isCut(name) && system.isStarved(name)) return 'starvation';
+      // Every process sees its own starvation, but not whether its disk is slow for the others too.
+      if (name === SELF ? system.sharesSlowDisk(self) : !isCut(name) && system.isStarved(name))
+        return 'starvation';
       return lifeSigns.isWorking(name) ? 'work' : null;
     },
   };
