@@ -55,6 +55,7 @@ import { LeaseCollector } from './writes/lease-collector.js';
 import { type Place, ScriptPipeline } from './writes/script-pipeline.js';
 import type { Write } from './writes/write.js';
 import { WriteQueue } from './writes/write-queue.js';
+import { NO_TIME } from './writes/write-times.js';
 
 const NO_KEYS: States = new Map();
 const NO_NAMES: Write['contested'] = new Set();
@@ -401,12 +402,10 @@ export class EtcdEngine implements EtcdNodeEngine {
       drafts: NO_DRAFTS,
       draftings: 0,
       attemptMs: 0,
-      nowMs: 0,
+      time: NO_TIME,
+      leaseWaits: 0,
     };
-    this.start(() => {
-      write.nowMs = this.clock.nowMs();
-      this.writes.add(write);
-    });
+    this.start(() => this.writes.add(write));
   }
 
   /** Starts a request together with others. */

@@ -8,6 +8,7 @@ import { Trial } from '../../../src/server/etcd/keys/trial.js';
 import type { Write } from '../../../src/server/etcd/writes/write.js';
 import { WriteBatch } from '../../../src/server/etcd/writes/write-batch.js';
 import { WritePreparation } from '../../../src/server/etcd/writes/write-preparation.js';
+import { NO_TIME } from '../../../src/server/etcd/writes/write-times.js';
 import { FetchedKeysMachine } from '../../../src/server/store/fetched-keys.js';
 import { Encoding } from '../../../src/server/store/keyspace/key-record.js';
 import { SingleRecord } from '../../../src/server/store/keyspace/single-record.js';
@@ -38,7 +39,14 @@ function add(batch: WriteBatch, text: string, known: Readonly<Record<string, Hel
     console,
   );
   const write: Write = {
-    ...{ command, deletes: null, answer: () => undefined, nowMs: NOW_MS, startedMs: 0 },
+    ...{
+      command,
+      deletes: null,
+      answer: () => undefined,
+      time: { ...NO_TIME, wallMs: NOW_MS },
+      leaseWaits: 0,
+      startedMs: 0,
+    },
     ...{ names: trial.used, known: new Map(), conflicts: 0, contested: new Set(), turn: 0, isAlone: false },
     ...{ trial, keepsTails: false, drafts: new Map(), draftings: 0, attemptMs: 0 },
   };

@@ -38,6 +38,23 @@ export const UNTIMED: Interpreter = {
   },
 };
 
+/** Calls `pass` after each run of a script that has the word "slow" in it, so that a test can move its clocks. */
+export function withSlowScripts(pass: () => void): Interpreter {
+  const compile: Interpreter['compile'] = (name, text) => {
+    const compiled = UNTIMED.compile(name, text);
+    if (compiled instanceof ErrorReply || !text.includes('slow')) return compiled;
+    const run: CompiledScript['run'] = (invocation) => {
+      try {
+        return compiled.run(invocation);
+      } finally {
+        pass();
+      }
+    };
+    return { text, run };
+  };
+  return { ...UNTIMED, compile };
+}
+
 export const COUNT =
   "local n = (redis.call('get', KEYS[1]) or 0) + 1; redis.call('set', KEYS[1], n); return n";
 

@@ -18,6 +18,7 @@ import type { TrialReader } from '../reads/trial-reader.js';
 import { ScriptForecasts } from '../turns/script-forecasts.js';
 import type { Write } from './write.js';
 import type { WriteBatch } from './write-batch.js';
+import { WriteTimes } from './write-times.js';
 
 /** Each attempt may leave as much garbage as the write is large. */
 const DRAFTINGS_MAX = 6;
@@ -45,12 +46,14 @@ export interface LeftQueue {
 }
 
 export class WritePreparation {
+  readonly times: WriteTimes;
   private readonly forecasts: ScriptForecasts;
 
   constructor(
     private readonly parts: PreparationParts,
     private readonly queue: LeftQueue,
   ) {
+    this.times = new WriteTimes(parts.clock, parts.host);
     this.forecasts = new ScriptForecasts(parts.names);
   }
 
@@ -62,26 +65,29 @@ export class WritePreparation {
     write.names = this.forecasts.namesOf(command);
     const ttlMs = this.forecasts.ttlMsOf(command);
     if (write.names.length === 0 || ttlMs === null) return;
-    this.fixTime(write);
+    this.times.fix(write);
     const { leases } = this.parts;
-    if (leases.find(write.nowMs + ttlMs) === undefined)
-      leases.grant(write.nowMs + ttlMs, write.nowMs, () => undefined);
+    const { wallMs } = write.time;
+    if (leases.find(wallMs + ttlMs) === undefined) leases.grant(wallMs + ttlMs, wallMs, () => undefined);
   }
 
   /** Runs a write on keys as `find` knows them, after the writes that `earlier` has. */
   try(write: Write, find: (name: string) => HeldKey | undefined, earlier?: WriteBatch): Trial {
     const { clock, host, machine, names } = this.parts;
-    this.fixTime(write);
-    const { command, nowMs } = write;
+    this.times.fix(write);
+    const { command } = write;
     const findHeld = (name: string): HeldKey | undefined =>
-      earlier?.find(name) ?? clock.view(name, find(name), nowMs);
-    if (write.trial !== null && stillHolds(write.trial, findHeld)) return write.trial;
+      earlier?.find(name) ?? clock.view(name, find(name), write.time.wallMs);
+    const held = write.trial !== null && stillHolds(write.trial, findHeld) ? write.trial : null;
+    // Outside a batch, the reply may rest on a read alone. At a time after that read, a key that was renewed since would seem expired.
+    const isRenewed = earlier !== undefined && this.times.renew(write, held !== null);
+    if (held !== null && !isRenewed) return held;
     const startedMs = host.nowMs();
-    const trial = new Trial(command, nowMs, machine, names, findHeld, host.log);
+    const trial = new Trial(command, write.time.wallMs, machine, names, findHeld, host.log);
     trial.assumeMissing();
     if (write.turn !== 0) this.forecasts.learn(command, trial);
     write.trial = trial;
-    write.attemptMs += host.nowMs() - startedMs;
+    this.times.noteTrial(write, host.nowMs() - startedMs);
     return trial;
   }
 
@@ -119,6 +125,7 @@ export class WritePreparation {
   createLeases(write: Write, needed: readonly number[]): void {
     const { leases } = this.parts;
     const release = this.queue.hold(write);
+    write.leaseWaits += 1;
     let left = needed.length;
     let refused: ErrorReply | null = null;
     const created = (refusal: ErrorReply | null): void => {
@@ -133,7 +140,7 @@ export class WritePreparation {
       if (needed.some((timeMs) => leases.find(timeMs) === undefined)) this.queue.pause();
       this.queue.resume([write]);
     };
-    for (const timeMs of needed) leases.grant(timeMs, write.nowMs, created);
+    for (const timeMs of needed) leases.grant(timeMs, write.time.wallMs, created);
   }
 
   /** Then the write returns to the queue. */
@@ -173,12 +180,6 @@ export class WritePreparation {
         write.answer(reply);
       },
     });
-  }
-
-  private fixTime(write: Write): void {
-    const { place } = write;
-    if (place?.hasTime === false)
-      write.nowMs = place.pipeline.timeOf(place, write.nowMs, this.parts.clock.nowMs());
   }
 }
 

@@ -94,6 +94,7 @@ export class WriteQueue {
       return;
     }
     this.statistics.commands += 1;
+    write.time = this.preparation.times.now();
     if (this.turns.hasClaim) this.preparation.forecast(write);
     this.waiting.push(write);
     this.parts.wake();
@@ -173,7 +174,7 @@ export class WriteQueue {
     }
     const leases = this.preparation.missingLeases(trial);
     // etcd can create the leases while the write waits for its turn.
-    for (const timeMs of leases) this.parts.leases.grant(timeMs, write.nowMs, () => undefined);
+    for (const timeMs of leases) this.parts.leases.grant(timeMs, write.time.wallMs, () => undefined);
     if (isBlocked(write)) return false;
     // A write that follows others in this batch keeps its place.
     const isNext = (): boolean =>

@@ -8,6 +8,15 @@ import type { Draft } from '../parts/drafts.js';
 import type { Contender } from '../turns/turn-taker.js';
 import type { Place } from './script-pipeline.js';
 
+export interface WriteTime {
+  /** In milliseconds since the epoch. */
+  readonly wallMs: number;
+  /** On the monotonic clock. */
+  readonly atMs: number;
+  /** How long all trials had taken by then. */
+  readonly workedMs: number;
+}
+
 export interface Write extends Contender {
   readonly command: KeyCommand;
   /** Not null for a command that deletes every key in these ranges, whatever it is. */
@@ -17,8 +26,10 @@ export interface Write extends Contender {
   readonly place?: Place | undefined;
   /** See `Engine.write`. */
   readonly isWanted?: (() => boolean) | undefined;
-  /** In milliseconds since the epoch. The command runs at this time, however often it is repeated. */
-  nowMs: number;
+  /** The command runs at this time. See `write-times.ts`. */
+  time: WriteTime;
+  /** How often it has waited for new leases. */
+  leaseWaits: number;
   /** When it arrived, on the monotonic clock. */
   readonly startedMs: number;
   /** What etcd had when its keys were read last. */

@@ -12,11 +12,12 @@ import type { EventQueue } from '../../../../src/verify/sim/world/event-queue.js
 import { FrontEnd } from '../../../../src/verify/sim/world/front-end.js';
 import type { RandomStreams } from '../../../../src/verify/sim/world/random-streams.js';
 import { simulatedHost } from '../../../../src/verify/sim/world/simulated-host.js';
-import { UNTIMED } from '../../replica/script-cluster.js';
+import { withSlowScripts } from '../../replica/script-cluster.js';
 import { plain } from '../../store/machine.js';
 import { type Call, ModelConnection, type ModelMember, Pausable } from './model-connection.js';
 
 const KILLED = new ErrorReply('UNKNOWNOUTCOME the gateway was killed');
+const SLOW_SCRIPT_MS = 1000;
 
 export interface GatewayOptions extends Partial<EtcdSettings> {
   readonly prefix?: string;
@@ -41,6 +42,8 @@ export class SimulatedGateway extends Pausable {
   readonly calls: Call[] = [];
   intercept: (call: Call) => unknown = (call) => call.send();
   isKilled = false;
+  /** Its clocks move on during slow scripts, while virtual time stands still. */
+  private workedMs = 0;
   private readonly pending = new Set<(reply: Reply) => void>();
 
   constructor(
@@ -51,7 +54,7 @@ export class SimulatedGateway extends Pausable {
     super(world.queue);
     const random = world.random.of(id);
     const trueClock = new NodeClock(() => world.queue.nowMs);
-    this.clock = new NodeClock(() => world.queue.nowMs);
+    this.clock = new NodeClock(() => world.queue.nowMs + this.workedMs);
     const after = (delayMs: number, action: () => void) =>
       this.after(delayMs, () => this.isKilled || action());
     const host = simulatedHost({
@@ -59,7 +62,9 @@ export class SimulatedGateway extends Pausable {
       clock: this.clock,
       random,
       plan: after,
-      interpreter: UNTIMED,
+      interpreter: withSlowScripts(() => {
+        this.workedMs += SLOW_SCRIPT_MS;
+      }),
       witness: undefined,
       // A gateway has no files and no peers.
       fileSystem: undefined as never,

@@ -3,6 +3,8 @@
  * enters the log, so no script can make replicas differ or keep them from starting. A whole batch runs on one
  * `Speculation`, so scripts on the same key share a round trip.
  *
+ * A batch has one time, so it ends once its scripts have used up the turn. The writes behind them get the time of the next turn.
+ *
  * A long script holds up the heartbeats. Its progress causes signs of life instead (`life-signs.ts`).
  */
 import type { ErrorReply } from '../../../../../base/resp/reply.js';
@@ -37,6 +39,8 @@ export class ScriptedWrites {
   private awaitedTerm = 0;
   private running: WriteBatch | null = null;
   private speculation: Speculation | null = null;
+  /** The first write for which the time of the batch is too old. It has to wait for the next turn. */
+  firstLate: WriteBatch | undefined;
 
   constructor(private readonly parts: RaftParts) {}
 
@@ -54,6 +58,7 @@ export class ScriptedWrites {
   begin(batch: readonly WriteBatch[]): void {
     this.batch = batch;
     this.turnEndMs = null;
+    this.firstLate = undefined;
     if (this.prepared.size > 0) this.prepared.clear();
   }
 
@@ -125,9 +130,18 @@ export class ScriptedWrites {
       if (write !== null)
         this.prepared.set(write, { index: core.lastLogIndex + 1 + writes.indexOf(write), outcome });
     }
-    if (this.prepared.size > 0) return;
-    this.awaitedIndex = core.lastLogIndex;
-    this.awaitedTerm = core.term;
+    if (this.prepared.size > 0) this.findLate(writes);
+    else {
+      this.awaitedIndex = core.lastLogIndex;
+      this.awaitedTerm = core.term;
+    }
+  }
+
+  private findLate(writes: readonly WriteBatch[]): void {
+    const { host, turns } = this.parts;
+    if (this.turnEndMs === null || host.nowMs() < this.turnEndMs) return;
+    this.firstLate = writes[writes.findLastIndex((write) => this.prepared.has(write)) + 1];
+    if (this.firstLate !== undefined) turns.wake();
   }
 
   /** It may be stopped midway, so it changes nothing but `prepared`, `running` and `turnEndMs`. */

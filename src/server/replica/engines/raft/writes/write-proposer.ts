@@ -76,7 +76,7 @@ export class WriteProposer {
   /** Has only what is about to become entries: the effects of scripts, and the copies of `compacted`. */
   private readonly entryWriter = new BatchWriter();
   private bytesToCopy = 0;
-  /** Single writes that wait at the memory gate, for a commit, for their scripts or for the end of a transfer, and those behind them. */
+  /** Single writes that wait at the memory gate, for a commit, for scripts or for the end of a transfer, and those behind them. */
   private held: readonly WriteBatch[] = [];
   /** The followers learn of the newest commit in the next turn. */
   private isCommitDue = false;
@@ -273,7 +273,7 @@ export class WriteProposer {
     if (role !== 'leader' || (batch.waiters.onlyInTerm ?? term) !== term) return 'refused';
     // If the transfer fails, this node takes writes again, and later ones would overtake those that it had given back.
     if (isTransferring) return 'waiting';
-    if (this.core.commitIndex === this.fullAtIndex) return 'waiting';
+    if (this.core.commitIndex === this.fullAtIndex || batch === this.scripts.firstLate) return 'waiting';
     if (batch.count > 1) return this.proposeHere(this.compacted(batch), timeMs);
     const { payload } = batch;
     const decision = this.memory.decide(payload);
