@@ -196,6 +196,7 @@ export type FindingKind =
   | 'paused node'
   | 'silent node'
   | 'slow node'
+  | 'long script'
   | 'wrong password'
   | 'isolated node'
   | 'faulty link'

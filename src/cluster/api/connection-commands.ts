@@ -113,6 +113,10 @@ export function isReset(words: Words): boolean {
   return words.length === 1 && nameOf(words) === 'RESET';
 }
 
+export function isScriptKill(words: Words): boolean {
+  return words.length === 2 && nameOf(words) === 'SCRIPT' && words[1]?.toUpperCase() === 'KILL';
+}
+
 /** Whether the command changes what later commands on its connection do. */
 export function leavesState(words: Words): boolean {
   return commandAmong([...SETUP, 'SELECT', 'MULTI', 'WATCH', 'RESET'], words) !== undefined;

@@ -5,6 +5,7 @@
 
 import type { BinaryString } from '../../base/resp/reply.js';
 import type { EngineName } from '../../contracts/report/engines.js';
+import type { LongScript } from '../../contracts/report/long-script.js';
 import type { ObservedEtcd, ObservedPaxos, ObservedRaft } from '../../contracts/report/node-report.js';
 import type { HeldRegister } from '../../contracts/report/paxos-report.js';
 import type { UsageReport } from '../../contracts/report/usage-report.js';
@@ -43,6 +44,8 @@ export type Observation =
       readonly obstacle?: string | undefined;
     }
   | ({ readonly type: 'usage' } & ObservedUsage)
+  /** Sent while there are any, and once after the last has ended. */
+  | { readonly type: 'longScripts'; readonly timeMs: number; readonly scripts: readonly LongScript[] }
   /** The state of the endpoint has changed. It is null if the endpoint was removed. */
   | { readonly type: 'endpoint'; readonly timeMs: number; readonly endpoint: EndpointStatus | null }
   /** The membership has changed: the nodes moved to other ports, or the cluster was recreated. */

@@ -3,6 +3,7 @@
 import { type Applying, describeApplying } from '../../contracts/report/applying.js';
 import type { EngineName } from '../../contracts/report/engines.js';
 import type { Health } from '../../contracts/report/etcd-report.js';
+import type { LongScript } from '../../contracts/report/long-script.js';
 import type { PaxosFigures } from '../../contracts/report/paxos-report.js';
 import type { RaftReport } from '../../contracts/report/raft-report.js';
 import type { ShardingReport } from '../../contracts/report/shard-report.js';
@@ -154,6 +155,8 @@ export interface ClusterStatus extends Mode {
   readonly endpoint?: EndpointStatus;
   /** Present while operations of several steps have begun and not ended. */
   readonly unfinished?: readonly UnfinishedOperation[];
+  /** Present while nodes are busy with long scripts. Their figures are those that they have left for that time. */
+  readonly longScripts?: readonly LongScript[];
   /** Present if nodes run another version of conclave than the installed one. */
   readonly otherVersions?: readonly OtherVersion[];
   readonly nodes: readonly NodeStatus[];
@@ -169,6 +172,11 @@ export interface ClusterStatus extends Mode {
 
 export function describeOutOfSight(cluster: string): string {
   return `"${cluster}" runs out of sight, probably in another container or sandbox.`;
+}
+
+/** `option` names the cluster, if it has to be named. */
+export function killScriptCommand(option: string): string {
+  return `conclave exec${option} SCRIPT KILL`;
 }
 
 export const OUT_OF_SIGHT_HINT =

@@ -9,14 +9,20 @@ import { blockingMsOf } from '../../base/resp/blocking-time.js';
 import { describedCommand } from '../../base/resp/catalog/catalog.js';
 import { keysOf } from '../../base/resp/catalog/command-keys.js';
 import { changesNothing, readsKeys } from '../../base/resp/catalog/read-commands.js';
-import { type BinaryString, ErrorReply, type Reply } from '../../base/resp/reply.js';
+import { type BinaryString, ErrorReply, OK, type Reply } from '../../base/resp/reply.js';
 import { unlessExplicit } from '../../base/system/process-timeouts.js';
 import { TOOL_NAME } from '../../contracts/faults/tool-commands.js';
 import { shardOfKey } from '../../contracts/shards/slots.js';
 import type { NodeAddress } from '../api/backend.js';
 import type { ChangesRequest, KeyChange } from '../api/changes.js';
 import { ClientError, unanswered } from '../api/client-error.js';
-import { isAboutClients, isBetterNearClients, isReset, nameOf } from '../api/connection-commands.js';
+import {
+  isAboutClients,
+  isBetterNearClients,
+  isReset,
+  isScriptKill,
+  nameOf,
+} from '../api/connection-commands.js';
 import type { CallOptions, CallWatcher, Following, Outcome } from '../api/keys.js';
 import { type ApplicationNode, findApplicationNode } from './application-node.js';
 import { connectToAny } from './connect-to-any.js';
@@ -82,6 +88,7 @@ export class ClusterClient {
     { isBound }: CallOptions = { isBound: false },
   ): Promise<Reply> {
     if (isBound && this.connectedTo === null) throw connectionGone();
+    if (!isBound && isScriptKill(commandArguments) && (await this.options.killScripts?.())) return OK;
     // RESET must clear the settings even if no node accepts them any more.
     if (isReset(commandArguments)) this.options.settings?.reset();
     const attempt = new Attempt(this.options.members, this.options.timeoutMs);

@@ -23,6 +23,8 @@ export interface ClusterClientOptions
   readonly members: () => readonly NodeAddress[];
   /** `joinsApplication` needs this, and `cluster`. */
   readonly entrances?: (timeoutMs: number) => Promise<Entrances>;
+  /** Ends long scripts without a connection, which a busy node would not accept. Resolves with whether there were any. */
+  readonly killScripts?: () => Promise<boolean>;
   /** One char per byte; null: no password. */
   readonly password: string | null;
   /** Only nodes of this cluster are used. Called for each connection, since a recovery changes its id. */

@@ -11,6 +11,7 @@ import { isExposed } from '../../base/system/bind-address.js';
 import { FileChanges } from '../../base/system/file-changes.js';
 import { IncidentFile } from '../../contracts/journal/incident-file.js';
 import { progressedAtMs, witnessCluster } from '../../contracts/liveness/cluster-witness.js';
+import { killScripts } from '../../contracts/liveness/script-files.js';
 import {
   clientPassword,
   endpointFile,
@@ -35,6 +36,8 @@ const ROUTINE_MS = 1000;
 const IDLE_ROUTINE_MS = 2000;
 /** A client that is silent for this long is no health check, and gets its node. */
 const FIRST_BYTES_MS = 50;
+const SCRIPT_KILL = /^(\*2\r\n\$6\r\nSCRIPT\r\n\$4\r\nKILL\r\n|SCRIPT KILL\r?\n)$/i;
+const SCRIPT_KILL_BYTES_MAX = 32;
 
 const clusterFolder = resolve(process.argv[2] ?? '', '../..');
 const name = basename(clusterFolder);
@@ -99,12 +102,25 @@ async function serve(client: Socket): Promise<void> {
   if (first?.toString('latin1') === HEALTH_CHECK)
     return void client.end(healthReply(process.pid), () => client.destroy());
   refresh();
+  if (await hasKilledScripts(first)) {
+    client.read(first?.length);
+    client.write('+OK\r\n');
+  }
   await relay(
     client,
     router,
     greetingOf(settings, cluster.sharding !== undefined, client.localAddress),
     incidents,
   );
+}
+
+/**
+ * The node of the clients may be the one that is busy, so the endpoint ends its script itself. Only as the first request can SCRIPT KILL
+ * be answered without knowing the state of the connection, and only without a password is the client known to have the right.
+ */
+async function hasKilledScripts(first: Buffer | undefined): Promise<boolean> {
+  const isKill = first !== undefined && SCRIPT_KILL.test(first.toString('latin1', 0, SCRIPT_KILL_BYTES_MAX));
+  return isKill && router.cluster.password === null && killScripts(clusterFolder);
 }
 
 /** Resolves with the first bytes, if they come soon. They stay in the socket, which is paused. */

@@ -16,6 +16,7 @@ import {
 import { JOURNALS_FOLDER } from '../../contracts/faults/journal.js';
 import { IncidentFile } from '../../contracts/journal/incident-file.js';
 import { ClusterWitness } from '../../contracts/liveness/cluster-witness.js';
+import { killScripts, removeScriptFiles } from '../../contracts/liveness/script-files.js';
 import { RECORDING_FOLDER } from '../../contracts/recording/recording.js';
 import { ENGINES, hasPast } from '../../contracts/report/engines.js';
 import { UNSUPPORTED_FILE } from '../../contracts/report/unsupported.js';
@@ -28,6 +29,7 @@ import type { NodeReplica } from '../replica/contract/node-replica.js';
 import type { ReplicaMessage } from '../replica/contract/replica-message.js';
 import { StepFeed } from '../replica/contract/step-feed.js';
 import { createInterpreter } from '../scripting/interpreter.js';
+import type { Interpreter } from '../store/commands/scripts/interpreter.js';
 import { countSyncs } from '../wal/files/counted-syncs.js';
 import type { FileSystem } from '../wal/files/file-system.js';
 import { type FolderLock, lockFolder } from '../wal/files/folder-lock.js';
@@ -61,6 +63,7 @@ import { peerWitness } from './peers/peer-witness.js';
 import { DEFAULT_TRANSPORT_LIMITS } from './peers/transport-options.js';
 import { FatalError, openPort } from './process/fatal-error.js';
 import { watchFolder } from './process/folder-watch.js';
+import { LongScripts } from './process/long-scripts.js';
 import type { NodeLog } from './process/node-log.js';
 import { hasFirstJournalWriter, markProgress } from './process/process-file.js';
 
@@ -104,13 +107,7 @@ export class ClusterNode {
   private readonly pauses = new LoopPauses(this.clock.nowMs);
   private readonly lifeSigns: LifeSigns;
   private readonly unsupported: UnsupportedCommands;
-  private readonly interpreter = createInterpreter({
-    log: (level, text) => this.log[level]({ text }, 'a script logs'),
-    redisVersion: () => reportedVersion(this.parts?.replica.engine, this.versionInForce),
-    askNode: (words, clientNode) => this.parts?.clients.answerScript(words, clientNode),
-    withSightings: (call, ...rest) => this.parts?.clients.withSightings(call, ...rest) ?? call.reply,
-    callFailed: (words, error) => this.unsupported.callFailed(words, error),
-  });
+  private readonly interpreter: Interpreter;
   private lock: FolderLock | null = null;
   private etcd: EtcdProcess | null = null;
   private parts: RunningParts | null = null;
@@ -137,7 +134,8 @@ export class ClusterNode {
     if (self === undefined) throw new FatalError('BAD_CONFIGURATION', 'the node is not listed in "members"');
     this.self = self;
     this.events = new EventFeed(configuration.nodeId, Date.now);
-    this.steps = new StepFeed(configuration.nodeId, machineMs);
+    // All nodes of this machine share this clock, while `performance.now()` starts with its process.
+    this.steps = new StepFeed(configuration.nodeId, () => millisecondsOf(process.hrtime.bigint()));
     this.messages = new MessageFeed(configuration.nodeId, Date.now);
     this.events.subscribe((event) => {
       if (!isSample(event)) log.info({ event: event.type, shard: event.shard }, describeEvent(event));
@@ -153,6 +151,14 @@ export class ClusterNode {
       afterTurn: configuration.adaptiveHeartbeat ? setImmediate : undefined,
     });
     this.unsupported = new UnsupportedCommands(join(folder, '..', UNSUPPORTED_FILE));
+    this.interpreter = createInterpreter({
+      log: (level, text) => log[level]({ text }, 'a script logs'),
+      redisVersion: () => reportedVersion(this.parts?.replica.engine, this.versionInForce),
+      askNode: (words, clientNode) => this.parts?.clients.answerScript(words, clientNode),
+      withSightings: (call, ...rest) => this.parts?.clients.withSightings(call, ...rest) ?? call.reply,
+      callFailed: (words, error) => this.unsupported.callFailed(words, error),
+      supervisor: new LongScripts(folder, log, () => this.parts?.clients.status() ?? null),
+    });
     const maySeal = (): boolean => !hasFirstJournalWriter(join(folder, '..'));
     const journals = { journalsFolder: join(folder, '..', JOURNALS_FOLDER), log, maySeal };
     this.commandFaults = new CommandFaults({ node: configuration.nodeId, ...journals });
@@ -178,6 +184,7 @@ export class ClusterNode {
     this.updateFaults();
     await mkdir(configuration.dataFolder, { recursive: true });
     this.lock = await lockFolder(configuration.dataFolder);
+    removeScriptFiles(this.folder);
     this.clusterVersion.load();
     this.clusterVersion.holdWhile(join(this.folder, '..', VERSION_HOLD_FILE), () => this.connectMembers());
     onProgress(this.lifeSigns.progressed);
@@ -416,6 +423,7 @@ export class ClusterNode {
       steps,
       messages,
       log,
+      killScripts: () => killScripts(join(this.folder, '..')),
       expectLongWork: () => this.parts?.replica.noteActivity?.(configuration.nodeId),
       faults,
       clientFaults,
@@ -441,9 +449,4 @@ export class ClusterNode {
       },
     });
   }
-}
-
-/** A clock that all nodes of this machine share. `performance.now()` starts with its process. */
-function machineMs(): number {
-  return millisecondsOf(process.hrtime.bigint());
 }

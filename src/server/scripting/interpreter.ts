@@ -9,7 +9,7 @@ import {
   ScriptAborted,
   type WithSightings,
 } from '../store/commands/scripts/interpreter.js';
-import { type Clocks, Deadline, SYSTEM_CLOCKS } from './deadline.js';
+import { type Clocks, Deadline, type ScriptSupervisor, SYSTEM_CLOCKS } from './deadline.js';
 import { sha1Of } from './libraries/redis.js';
 import { CACHED_SCRIPTS_MAX, CACHED_TEXT_BYTES_MAX, interpreterFailed, outOfStack } from './limits.js';
 import { isTrap } from './machine/machine.js';
@@ -18,12 +18,12 @@ import { Sandbox } from './sandbox.js';
 
 /** Costs nothing until the first script is compiled. */
 export function createInterpreter(
-  surroundings: Partial<Surroundings> = {},
+  { supervisor, ...surroundings }: Partial<Surroundings> & { readonly supervisor?: ScriptSupervisor } = {},
   clocks: Clocks = SYSTEM_CLOCKS,
 ): Interpreter {
   return new LuaInterpreter(
     { random: Math.random, log: () => undefined, redisVersion: () => REDIS_VERSION, ...surroundings },
-    new Deadline(clocks),
+    new Deadline(clocks, supervisor),
   );
 }
 
@@ -95,10 +95,11 @@ class LuaInterpreter implements Interpreter {
   private run(name: string, text: BinaryString, invocation: Invocation): Reply | ScriptAborted {
     return this.use(({ sandbox, references }) => {
       const known = references.get(name);
-      if (known !== undefined) return sandbox.run(known, name, invocation);
-      const reference = sandbox.compile(text);
+      const reference = known ?? sandbox.compile(text);
       if (reference instanceof ErrorReply) return reference;
+      this.deadline.begin({ name, text, words: invocation.commandArguments });
       const reply = sandbox.run(reference, name, invocation);
+      if (known !== undefined) return reply;
       if (this.scripts.has(name)) references.set(name, reference);
       else sandbox.release(reference);
       return reply;

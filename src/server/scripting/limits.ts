@@ -1,7 +1,7 @@
 /** What a script may use, and the errors that end one that wants more. No `pcall` catches them. */
 import { REPLY_BYTES_MAX } from '../../base/resp/limits.js';
 import { ErrorReply } from '../../base/resp/reply.js';
-import { ScriptAborted, ScriptTimedOut } from '../store/commands/scripts/interpreter.js';
+import { ScriptAborted, ScriptCutShort, ScriptTimedOut } from '../store/commands/scripts/interpreter.js';
 
 const MEBIBYTE = 1024 * 1024;
 
@@ -34,6 +34,10 @@ const aborted = (reason: string): ScriptAborted => new ScriptAborted(stopped(rea
 
 export const outOfTime = (limitMs: number): ScriptAborted =>
   new ScriptTimedOut(stopped(`ran for more than ${limitMs} ms`));
+export const outOfShortTime = (limitMs: number): ScriptAborted =>
+  new ScriptCutShort(
+    stopped(`ran for more than ${limitMs} ms, the limit right after another call was stopped`),
+  );
 export const outOfMemory = (): ScriptAborted =>
   aborted(`needs more than ${MEMORY_BYTES_MAX / MEBIBYTE} MiB of memory`);
 export const outOfStack = (): ScriptAborted => aborted('nests calls, data or patterns too deeply');

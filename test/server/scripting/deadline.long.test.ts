@@ -27,7 +27,11 @@ function passAtEachReport(nowMs: number, processorMs = nowMs): void {
 const run = (text: string, call?: () => Reply): Reply =>
   interpreter.withinTime(() => evaluate(interpreter, text, [], call));
 
-afterEach(() => onProgress(null));
+afterEach(() => {
+  onProgress(null);
+  // The calls right after a stopped one have shorter limits.
+  time.nowMs += 60_000;
+});
 
 test.each([
   'while true do pcall(function() while true do end end) end',
@@ -64,7 +68,7 @@ test('a script is stopped within a long command, also if it catches the error', 
   expect(() => run("pcall(redis.call, 'LONG'); return 1", endless)).toThrow(stoppedAfter(SCRIPT_MS_MAX));
 });
 
-test('without a leader, a stopped script changes nothing, and is refused for as long as it has run', () => {
+test('without a leader, a stopped script changes nothing, and its next call is cut short', () => {
   const scripts = new LocalScripts({
     interpreter,
     clusterVersion: () => 3,
@@ -76,7 +80,6 @@ test('without a leader, a stopped script changes nothing, and is refused for as 
     scripts.run(singleCommand(['EVAL', "redis.call('SET', 'k', 1); while true do end", '0']), keys, 0);
   passAtEachReport(100);
   expect([scripts.isRunaway(send()), keys.find(0, 'k')]).toEqual([true, null]);
-  time.nowMs += SCRIPT_WITHOUT_CALL_MS_MAX;
   expect(send()).toMatchObject({ code: 'TRYAGAIN' });
   time.nowMs += 60_000;
   expect(scripts.isRunaway(send())).toBe(true);

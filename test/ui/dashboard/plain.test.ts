@@ -5,6 +5,8 @@ import { observe } from '../../../src/ui/dashboard/model/observe.js';
 import { PlainLines } from '../../../src/ui/dashboard/plain/plain-lines.js';
 import { isTerminal } from '../../../src/ui/dashboard/plain/print-dashboard.js';
 import { statusLine, toJson } from '../../../src/ui/dashboard/plain/status-line.js';
+import { bannerLines } from '../../../src/ui/dashboard/view/panels/banner-lines.js';
+import { themeFor } from '../../../src/ui/dashboard/view/theme.js';
 import {
   event,
   HEALTHY,
@@ -130,4 +132,24 @@ describe('lines in a pipe', () => {
     lines.add(observe(later, lost(20_000)));
     expect(texts(lines, 30_000)).toEqual(['n2 lost its connection to n3']);
   });
+});
+
+it('names a long script in the status line, the banner and once in the timeline, until it ends', () => {
+  const during = (runningMs: number): Observation => ({
+    type: 'longScripts',
+    timeMs: NOON_MS + runningMs,
+    scripts: [{ node: 'n1', sha: 'ab'.repeat(20), title: 'Drains', runningMs }],
+  });
+  const busy = stateAfter(...HEALTHY, during(600), during(2000));
+  const bannerOf = (state: typeof busy) => bannerLines(state, [], themeFor({}), 80)[0]?.[0]?.text;
+  expect(statusLine(busy)).toMatch(/^leader n1, .*; n1 is busy with script abababab \(Drains\)$/);
+  expect(bannerOf(busy)).toBe(
+    ' SCRIPT KILL ends this: n1 has been busy for 2 s with script abababab (Drains). ',
+  );
+  expect(busy.timeline.entries.filter(({ tone }) => tone === 'trouble')).toHaveLength(1);
+  const free = observe(busy, { type: 'longScripts', timeMs: NOON_MS + 3000, scripts: [] });
+  expect([statusLine(free), bannerOf(free)]).toEqual([
+    statusLine(stateAfter(...HEALTHY)),
+    bannerOf(stateAfter(...HEALTHY)),
+  ]);
 });

@@ -155,6 +155,10 @@ export class LocalBackend implements Backend {
       ...given,
       members,
       ...(nodes === null && { entrances }),
+      killScripts: async (): Promise<boolean> => {
+        const { killScripts } = await import('../../../contracts/liveness/script-files.js');
+        return killScripts(this.home.clusterFolder(this.name));
+      },
       password,
       cluster,
       sharding,

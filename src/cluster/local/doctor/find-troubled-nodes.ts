@@ -3,8 +3,11 @@
 import { errorMessage, UserError } from '../../../base/errors/user-error.js';
 import { identityOf } from '../../../base/process/process-identity.js';
 import { durationText } from '../../../base/text/duration.js';
+import { longScriptsIn } from '../../../contracts/liveness/script-files.js';
+import { describeLongScript, type LongScript } from '../../../contracts/report/long-script.js';
 import { isLongPause } from '../../../contracts/report/process-report.js';
 import { clusterOption } from '../../api/clusters.js';
+import { killScriptCommand } from '../../api/status.js';
 import { answerTimeoutMs } from '../../api/timeouts.js';
 import { describeOtherVersion } from '../../api/upgrade.js';
 import { ensureGateway, GATEWAY } from '../attached/gateway.js';
@@ -62,10 +65,12 @@ export async function findTroubledNodes(home: Home, { earlier }: Examination): P
         return failed.includes(GATEWAY) ? [] : [describeGatewayFailure(record, error)];
       }
       const nodes = await observeNodes(home, record);
+      const scripts = longScriptsIn(home.clusterFolder(record.name));
       return [
+        ...scripts.map((script) => describeScript(record, script)),
         ...nodes.flatMap((node) => describeNode(record, node, nodes, failed)),
         ...nodes.flatMap((node) => describeFaults(record, node, nodes)),
-        ...describePauses(record, nodes),
+        ...(scripts.length === 0 ? describePauses(record, nodes) : []),
         ...nodes.flatMap((node) => describeAlarms(record, node)),
         ...[...warningsAmong(nodes), ...describeOverlaps(home, record)].map((warning) =>
           problem(record, 'gateway warning', `"${record.name}": ${warning}`, undefined),
@@ -130,6 +135,12 @@ function describeFaults(
   const { id } = node.member;
   const message = `${id} of "${record.name}" has injected faults: ${faults.join(', ')}.`;
   return [problem(record, 'faulty link', message, healCommand(record, id))];
+}
+
+/** The script may be correct, so `--fix` does not end it. */
+function describeScript(record: ClusterRecord, script: LongScript): Problem {
+  const message = `${script.node} of "${record.name}" ${describeLongScript(script)}. Other requests wait. Ending it changes no data.`;
+  return problem(record, 'long script', message, killScriptCommand(clusterOption(record)));
 }
 
 /** The reports of an attached cluster all come from one process, its gateway. */

@@ -79,7 +79,7 @@ export async function stopCluster(
     ...record.members.map((member) => member.id),
     ...strays.map((found) => found.node),
   ]);
-  const outcomes = await stopNodes(home, name, [...ids], graceMs ?? stopGraceMs(record));
+  const outcomes = await stopNodes(home, name, [...ids], graceMs ?? stopGraceMs(record), 0);
   await Promise.all(
     [home.clusterFolder(name), home.ephemeralFolder(name), home.movesFolder].map(removeDeadSocketsBelow),
   );

@@ -131,7 +131,13 @@ async function carryOut(
     case 'restart':
       return restartAndCatchUp(context, ids);
     case 'stop': {
-      const outcomes = await stopNodes(context.home, context.record.name, ids, stopGraceMs(context.record));
+      const outcomes = await stopNodes(
+        context.home,
+        context.record.name,
+        ids,
+        stopGraceMs(context.record),
+        0,
+      );
       return ids.map((id) => ({ id, outcome: outcomes.get(id) ?? 'was not running', pid: null }));
     }
     case 'kill':

@@ -12,6 +12,7 @@ import {
 } from '../../../base/process/process-identity.js';
 import { pollUntil } from '../../../base/system/poll.js';
 import { IncidentFile } from '../../../contracts/journal/incident-file.js';
+import { endLongScript, SCRIPT_CHECK_MS } from '../../../contracts/liveness/script-files.js';
 import type { StopOutcome } from '../../api/control.js';
 import type { ClusterRecord } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
@@ -23,6 +24,9 @@ const KILLED_MS_MAX = 5000;
 
 /** Time to close connections and files, even on a slow disk. */
 const CLOSE_MS_MAX = 5000;
+
+/** Time for an orderly stop once a long script has ended. */
+const AFTER_SCRIPT_MS = 1500;
 
 /**
  * How long an orderly stop may take. A node finishes its pending writes and hands over leadership, for up to
@@ -36,15 +40,23 @@ export function stopGraceMs({ electionTimeoutMs }: ClusterRecord): number {
  * Stops every process of the given nodes, even unrecorded ones. Resumes paused processes, since they cannot
  * handle SIGTERM. Throws `NOT_PERMITTED` if one of them belongs to another user, before it stops any, and
  * `PROCESS_STUCK` if a process survives SIGKILL.
+ *
+ * A node cannot handle SIGTERM during a script, so one that is long after `scriptGraceMs` is ended. By default, it gets nearly all the time.
  */
 export async function stopNodes(
   home: Home,
   cluster: string,
   nodes: readonly string[],
   graceMs: number,
+  scriptGraceMs: number = graceMs - AFTER_SCRIPT_MS,
 ): Promise<ReadonlyMap<string, StopOutcome>> {
   const processes = processesOf(home, cluster, nodes);
   requirePermission(processes, nodes);
+  const beganMs = performance.now();
+  const scriptTimer = setInterval(() => {
+    if (performance.now() - beganMs < scriptGraceMs) return;
+    for (const node of nodes) endLongScript(home.nodeFolder(cluster, node), 'stop');
+  }, SCRIPT_CHECK_MS);
   const endings = await Promise.allSettled(
     nodes.map(async (node) => {
       const outcome = await stopRecorded(home, cluster, node, () =>
@@ -53,6 +65,7 @@ export async function stopNodes(
       return [node, outcome] as const;
     }),
   );
+  clearInterval(scriptTimer);
   // Throw only after every process has settled: the caller may start or delete something next.
   const outcomes = endings.map((ending) => {
     if (ending.status === 'rejected') throw ending.reason;

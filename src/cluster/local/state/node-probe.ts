@@ -1,14 +1,17 @@
 /** Queries the status of one node, and checks that it is the right node. */
 
+import { attempt } from '../../../base/errors/user-error.js';
 import { delaysOf, type Excuses } from '../../../base/progress/timeouts.js';
+import { ReplyDecoder } from '../../../base/resp/reply-decoder.js';
 import { AWAITING_CONDITION, timeouts } from '../../../base/system/process-timeouts.js';
 import { WAIT_MS_MAX } from '../../../base/text/duration.js';
-import type { NodeReport } from '../../../contracts/report/node-report.js';
+import { announcementIn } from '../../../contracts/liveness/script-files.js';
+import { type NodeReport, parseReport } from '../../../contracts/report/node-report.js';
 import type { ShardId } from '../../../contracts/shards/slots.js';
 import { ClientError } from '../../api/client-error.js';
 import { answerTimeoutMs } from '../../api/timeouts.js';
 import { connectToNode } from '../../client/connect-to-node.js';
-import type { NodeConnection } from '../../client/node-connection.js';
+import { type NodeConnection, REPLY_LIMITS } from '../../client/node-connection.js';
 import { nodeReport, type ReportDetail } from '../../client/node-report.js';
 import type { ClusterRecord, MemberAddress } from '../registry/cluster-record.js';
 import { clientPassword } from '../registry/password.js';
@@ -59,6 +62,18 @@ export async function queryNode(
     // The error does not matter here: the node's process and its log say more.
     return null;
   }
+}
+
+/** The report that a node has left for the time of a long script, in which it answers no one; null if there is none. */
+export function reportLeftIn(nodeFolder: string, { clusterId, engine }: ClusterRecord): NodeReport | null {
+  const status = announcementIn(nodeFolder)?.status;
+  if (status === undefined) return null;
+  const decoder = new ReplyDecoder(REPLY_LIMITS);
+  const report = attempt(() => {
+    decoder.push(Buffer.from(status, 'latin1'));
+    return parseReport(engine, decoder.next() ?? null);
+  });
+  return report?.clusterId === clusterId ? report : null;
 }
 
 function takeIdle(route: string): NodeConnection | null {

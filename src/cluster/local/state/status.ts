@@ -2,6 +2,7 @@
 
 import { type ProcessIdentity, refreshStates, stateOf } from '../../../base/process/process-identity.js';
 import { progressedAtMs } from '../../../contracts/liveness/cluster-witness.js';
+import { longScriptsIn } from '../../../contracts/liveness/script-files.js';
 import { hiddenLeaderReason, unknownMembers } from '../../../contracts/report/attached-etcd.js';
 import { type EngineName, isLedReport } from '../../../contracts/report/engines.js';
 import type { EtcdReport } from '../../../contracts/report/etcd-report.js';
@@ -34,7 +35,7 @@ import { faultNames } from '../registry/fault-files.js';
 import type { Home } from '../registry/home.js';
 import { unfinishedOf } from '../registry/operations.js';
 import { membersBehind } from './member-reports.js';
-import { type QueryOptions, queryNode } from './node-probe.js';
+import { type QueryOptions, queryNode, reportLeftIn } from './node-probe.js';
 import {
   applyingOf,
   asSeen,
@@ -140,7 +141,9 @@ export async function clusterStatus(
     performance.now() - startedMs > record.electionTimeoutMs &&
     nodes.every(({ process, report }) => report !== null || process !== 'running');
   if (isSkewed) nodes = await observeNodes(home, record, timeoutMs);
-  return withUnfinished(home, record, summarize(record, nodes));
+  const status = withUnfinished(home, record, summarize(record, nodes));
+  const longScripts = longScriptsIn(home.clusterFolder(record.name));
+  return longScripts.length === 0 ? status : { ...status, longScripts };
 }
 
 export function withUnfinished(home: Home, record: ClusterRecord, status: ClusterStatus): ClusterStatus {
@@ -298,11 +301,18 @@ async function observeNode(
       process = nodeProcessStateNow(home, record.name, member.id, identity);
     return process === 'running';
   };
-  const answer = await queryNode(record, member, { ...options, isRunning });
+  const folder = home.nodeFolder(record.name, member.id);
+  let left: NodeReport | null = null;
+  const isFree = (): boolean => {
+    if (options.detail !== 'with digest') left = reportLeftIn(folder, record);
+    return left === null;
+  };
+  const answer =
+    (await queryNode(record, member, { ...options, isRunning: () => isRunning() && isFree() })) ?? left;
   if (answer === 'wrong password') return { member, process, identity, report: null, wantsPassword: true };
   // The query may have failed because the process ended.
   if (answer === null) isRunning();
-  const atMs = process === 'running' ? progressedAtMs(home.nodeFolder(record.name, member.id)) : 0;
+  const atMs = process === 'running' ? progressedAtMs(folder) : 0;
   const node = { member, process, identity, report: answer, ...(atMs > 0 && { progressedAtMs: atMs }) };
   return answer !== null ? node : { ...node, savedFaults: faultNames(home, record.name, member.id) };
 }

@@ -17,6 +17,7 @@ import {
   describeOutOfSight,
   endpointState,
   isStopped,
+  killScriptCommand,
   type NodeProcessState,
   type NodeStatus,
   OUT_OF_SIGHT_HINT,
@@ -24,6 +25,7 @@ import {
 } from '../../../cluster/api/status.js';
 import { describeOtherVersion } from '../../../cluster/api/upgrade.js';
 import type { EngineName } from '../../../contracts/report/engines.js';
+import { describeLongScript } from '../../../contracts/report/long-script.js';
 import { roundsPerOperation } from '../../../contracts/report/paxos-report.js';
 import { isLongPause } from '../../../contracts/report/process-report.js';
 import { describeServing, formatShards, isServing, shardProblems } from './shards-text.js';
@@ -127,7 +129,10 @@ export function formatStatus(
     width,
     EXPENDABLE_COLUMNS,
   );
-  const notes = status.nodes.flatMap((node) => notesOn(node, status.electionTimeoutMs));
+  const notes = [
+    ...longScriptNotes(status, option),
+    ...status.nodes.flatMap((node) => notesOn(node, status)),
+  ];
   for (const { id, strikes = 0, text } of status.commandFaults ?? [])
     notes.push(`${id} has struck ${formatCount(strikes, 'time')}: ${text}`);
   notes.push(...describeApplyingNodes(status).map((text) => `${text}; its reads wait for that.`));
@@ -178,10 +183,22 @@ function formatEndpoint({ endpoint }: ClusterStatus, paint: Paint): string {
   return `endpoint ${bracketed(host)}:${port}   ${wildcard}${standalone ? 'standalone   ' : ''}${paint(state === 'no answer' || state === 'out of sight' ? 'yellow' : PROCESS_COLOURS[state], state)}${pid === null ? '' : `   pid ${pid}`}\n`;
 }
 
-function notesOn({ faults, id, longestPauseMs }: NodeStatus, electionTimeoutMs: number): readonly string[] {
+function longScriptNotes({ longScripts = [] }: ClusterStatus, option: string): readonly string[] {
+  if (longScripts.length === 0) return [];
+  return [
+    ...longScripts.map((script) => `${script.node} ${describeLongScript(script)}.`),
+    `Other requests wait. To end it without effect: ${killScriptCommand(option)}`,
+  ];
+}
+
+function notesOn(
+  { faults, id, longestPauseMs }: NodeStatus,
+  { electionTimeoutMs, longScripts = [] }: ClusterStatus,
+): readonly string[] {
+  const isBusy = longScripts.some(({ node }) => node === id);
   return [
     ...(faults.length > 1 ? faults.map((fault) => `${id}: ${fault}`) : []),
-    ...(isLongPause(longestPauseMs, electionTimeoutMs)
+    ...(!isBusy && isLongPause(longestPauseMs, electionTimeoutMs)
       ? [`${id} did not respond for ${durationText(longestPauseMs)} within the last minute.`]
       : []),
   ];

@@ -29,8 +29,9 @@ export async function watchInPipe(
   }
 }
 
-/** Uptime, memory and the longest pause always change, so they are ignored. */
+/** Uptime, memory, the longest pause and the time of a script always change, so they are ignored. */
 function withoutClocks(status: ClusterStatus): unknown {
   const ignored = { uptimeMs: null, rssBytes: null, longestPauseMs: null };
-  return { ...status, nodes: status.nodes.map((node) => ({ ...node, ...ignored })) };
+  const longScripts = status.longScripts?.map((script) => ({ ...script, runningMs: null }));
+  return { ...status, longScripts, nodes: status.nodes.map((node) => ({ ...node, ...ignored })) };
 }

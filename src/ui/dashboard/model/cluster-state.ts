@@ -13,6 +13,7 @@ import {
   type Votes,
 } from '../../../contracts/report/leadership.js';
 import { isCutOff } from '../../../contracts/report/links.js';
+import type { LongScript } from '../../../contracts/report/long-script.js';
 import {
   bestInformed,
   type Electorates,
@@ -115,6 +116,7 @@ export interface ClusterState {
   readonly nodes: readonly NodeState[];
   /** Null if the cluster has none. */
   readonly endpoint: EndpointStatus | null;
+  readonly longScripts?: readonly LongScript[];
   readonly application: Application;
   readonly timeline: Timeline;
   readonly decisions: DecisionHistory;

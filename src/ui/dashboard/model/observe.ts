@@ -1,6 +1,7 @@
 /** Computes the next state from the current state and one observation. */
 
 import { ENGINES, isLedReport } from '../../../contracts/report/engines.js';
+import { nameScript } from '../../../contracts/report/long-script.js';
 import type { ClusterEvent } from '../../../contracts/trace/events.js';
 import { applicationAfter } from './application.js';
 import { clusterAbsent, endpointChanged, membershipChanged } from './change-of-cluster.js';
@@ -69,6 +70,8 @@ function take(state: ClusterState, observation: Observation): ClusterState {
       return membershipChanged(state, observation.timeMs, observation.membership);
     case 'endpoint':
       return endpointChanged(state, observation.timeMs, observation.endpoint);
+    case 'longScripts':
+      return takeLongScripts(state, observation);
     case 'absent':
       return clusterAbsent(state, observation.timeMs, observation.text);
     case 'opened':
@@ -93,6 +96,26 @@ function take(state: ClusterState, observation: Observation): ClusterState {
       };
     }
   }
+}
+
+function takeLongScripts(
+  state: ClusterState,
+  observation: Extract<Observation, { type: 'longScripts' }>,
+): ClusterState {
+  const { scripts, timeMs } = observation;
+  const known = state.longScripts ?? [];
+  const timeline = scripts
+    .filter(({ node, sha }) => !known.some((one) => one.node === node && one.sha === sha))
+    .map((script) =>
+      noted('action', null, timeMs, 'trouble', `${script.node} is busy with ${nameScript(script)}`),
+    )
+    .reduce(addAccount, state.timeline);
+  return {
+    ...state,
+    longScripts: scripts,
+    timeline,
+    opened: state.opened && observe(state.opened, observation),
+  };
 }
 
 /** Changes of the cluster and failures to connect are observed of the whole cluster, too. */

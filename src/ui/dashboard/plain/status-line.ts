@@ -3,6 +3,7 @@
 import { formatCount } from '../../../base/text/count.js';
 import { describeMode, endpointState } from '../../../cluster/api/status.js';
 import { ENGINES } from '../../../contracts/report/engines.js';
+import { nameScript } from '../../../contracts/report/long-script.js';
 import { roundsPerOperation } from '../../../contracts/report/paxos-report.js';
 import {
   type ClusterState,
@@ -31,6 +32,14 @@ import { isServing, type ShardRow, shardRows, totalCommit } from '../model/shard
  */
 export function statusLine(state: ClusterState): string {
   if (state.absent !== null) return `no cluster: ${state.absent}`;
+  // The line is printed whenever it changes, so it leaves out their times.
+  const scripts = (state.longScripts ?? []).map(
+    (script) => `; ${script.node} is busy with ${nameScript(script)}`,
+  );
+  return factsLine(state) + scripts.join('');
+}
+
+function factsLine(state: ClusterState): string {
   const endpoint =
     state.endpoint === null ? '' : `; endpoint ${state.endpoint.port} ${endpointState(state.endpoint)}`;
   if (state.shards !== null) return shardsLine(state, state.shards) + endpoint;
@@ -99,6 +108,7 @@ export function toJson(state: ClusterState): Readonly<Record<string, unknown>> {
     quorum: votesMissing(state) === 0,
     ...state.mode,
     ...(state.endpoint !== null && { endpoint: state.endpoint }),
+    ...(state.longScripts?.length ? { longScripts: state.longScripts } : {}),
     nodes: state.nodes.map((node) => nodeToJson(node, hasSharedLog)),
     ...(state.shards !== null && { shards: shardRows(state).map(shardToJson) }),
   };

@@ -157,6 +157,7 @@ export async function startHost(options: HostOptions = {}): Promise<Host> {
     messages,
     steps,
     log,
+    killScripts: async () => false,
     expectLongWork: options.expectLongWork ?? (() => {}),
     faults,
     clientFaults,

@@ -1,5 +1,6 @@
 /** Observes the nodes of a cluster: receives their events and polls their reports. */
 
+import { longScriptsIn } from '../../../../contracts/liveness/script-files.js';
 import type { ShardId } from '../../../../contracts/shards/slots.js';
 import { type ClusterEvent, isSample } from '../../../../contracts/trace/events.js';
 import type { Observation } from '../../../api/observation.js';
@@ -36,6 +37,7 @@ export class ClusterObserver {
   private polledMs = Number.NEGATIVE_INFINITY;
   private checkedMs = Number.NEGATIVE_INFINITY;
   private busyUntilMs = 0;
+  private hadScripts = false;
   /** Null while messages are not shown. */
   private stopMessages: (() => void) | null = null;
 
@@ -130,10 +132,18 @@ export class ClusterObserver {
     const isCheckDue =
       now < this.busyUntilMs || now - Math.max(this.checkedMs, this.polledMs) > IDLE_CHECK_MS;
     if (isCheckDue) this.checkedMs = now;
+    if (isCheckDue && this.shard === undefined) this.checkScripts();
     const hasChanged =
       isCheckDue && [...this.nodes.values()].some(({ observer }) => observer.hasProcessChanged());
     // Timers are not exact, so half an interval early is fine.
     if (hasChanged || now - this.polledMs >= pauseMs - CHECK_MS / 2) this.poll();
+  }
+
+  private checkScripts(): void {
+    const scripts = longScriptsIn(this.home.clusterFolder(this.record.name));
+    if (scripts.length > 0 || this.hadScripts)
+      this.observe({ type: 'longScripts', timeMs: Date.now(), scripts });
+    this.hadScripts = scripts.length > 0;
   }
 
   private poll(): void {

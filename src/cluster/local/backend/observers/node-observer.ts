@@ -17,7 +17,7 @@ import type { ClusterRecord, MemberAddress } from '../../registry/cluster-record
 import { faultNames } from '../../registry/fault-files.js';
 import type { Home } from '../../registry/home.js';
 import { clientPassword } from '../../registry/password.js';
-import { withWatchdog } from '../../state/node-probe.js';
+import { reportLeftIn, withWatchdog } from '../../state/node-probe.js';
 import { nodeProcessState, nodeProcessStateNow } from '../../state/status.js';
 
 /** Rates over a shorter time would jump. It is a little less than the pause between two polls of an idle cluster. */
@@ -59,8 +59,15 @@ export class NodeObserver {
       return hasRun;
     };
     const query = (signal: AbortSignal): Promise<NodeReport> => this.status(signal);
-    const report = await withWatchdog(this.member.id, answerTimeoutMs(this.record), isRunning, query).catch(
-      () => null,
+    const folder = this.home.nodeFolder(this.record.name, this.member.id);
+    let left: NodeReport | null = null;
+    const isFree = (): boolean => {
+      if (this.shard === undefined) left = reportLeftIn(folder, this.record);
+      return left === null;
+    };
+    const mayAnswer = (): boolean => isRunning() && isFree();
+    const report = await withWatchdog(this.member.id, answerTimeoutMs(this.record), mayAnswer, query).catch(
+      () => left,
     );
     this.isPolling = false;
     if (this.isClosed) return;
@@ -74,7 +81,8 @@ export class NodeObserver {
     const timeMs = report === null ? Date.now() : polledMs;
     const savedFaults = report === null ? faultNames(this.home, this.record.name, id) : [];
     this.observe({ type: 'report', node: id, timeMs, process, pid, report, savedFaults });
-    if (this.shard === undefined) void this.observeUsage(report === null ? null : this.connection);
+    if (this.shard === undefined && left === null)
+      void this.observeUsage(report === null ? null : this.connection);
   }
 
   close(): void {

@@ -6,8 +6,9 @@ import { lockCommands } from '../../../../base/resp/catalog/locks.js';
 import { subscriptionCommands } from '../../../../base/resp/catalog/pubsub.js';
 import { serverCommands } from '../../../../base/resp/catalog/server.js';
 import { type CommandSpecification, calledIn, specify } from '../../../../base/resp/catalog/specification.js';
-import type { BinaryString } from '../../../../base/resp/reply.js';
+import { type BinaryString, OK } from '../../../../base/resp/reply.js';
 import { selfTest } from '../../../store/commands/hyperloglog/self-test.js';
+import { NOT_BUSY } from '../../../store/commands/scripts/scripts.js';
 import {
   immediately,
   type NodeBehaviour,
@@ -106,8 +107,18 @@ export const nodeCommands: ReadonlyMap<string, NodeCommand> = new Map(
   }).sort(([one], [other]) => (one < other ? -1 : 1)),
 );
 
+/** A node that reads this command runs no script itself. The command must not wait in the log behind the script of another node. */
+const killScript: NodeBehaviour = {
+  inTransaction: true,
+  run: ({ isExecuting, server }, _, answer) => {
+    if (isExecuting) answer(NOT_BUSY);
+    else void server.killScripts().then((wasBusy) => answer(wasBusy ? OK : NOT_BUSY));
+  },
+};
+
 const SUBCOMMAND_BEHAVIOUR: ReadonlyMap<string, NodeBehaviour> = new Map([
   ['MEMORY|STATS', memoryStatistics],
+  ['SCRIPT|KILL', killScript],
 ]);
 
 /** For a command of the replicated machine: null, unless `words` call a subcommand that the node answers itself. */

@@ -3,7 +3,7 @@
 import type { Socket } from 'node:net';
 import { SLOW_MACHINE } from '../../../../base/progress/timeouts.js';
 import { TOO_MANY_CLIENTS } from '../../../../base/resp/error-code.js';
-import { ErrorReply } from '../../../../base/resp/reply.js';
+import { ErrorReply, type Reply } from '../../../../base/resp/reply.js';
 import { timeouts } from '../../../../base/system/process-timeouts.js';
 import type { Host } from '../../../replica/contract/host.js';
 import { BlockedClients } from '../../../replica/services/blocking/blocked-clients.js';
@@ -32,6 +32,7 @@ import { Monitors } from '../monitoring/monitors.js';
 import { NodeIncidents } from '../monitoring/node-incidents.js';
 import { RequestObservers } from '../monitoring/request-observer.js';
 import { SlowLog } from '../monitoring/slow-log.js';
+import { presentStatus } from '../node-commands/process-report.js';
 import { wallMicroseconds } from '../node-commands/time.js';
 import { KeyspaceNotifications } from '../pubsub/keyspace-notifications.js';
 import { SentinelClients } from '../pubsub/sentinel-clients.js';
@@ -171,6 +172,10 @@ export class ClientServer {
   }
 
   readonly answerScript: AskNode = (words, clientNode) => answerScript(this.context, words, clientNode);
+
+  status(): Reply {
+    return presentStatus({ server: this.context });
+  }
 
   get connections(): number {
     return this.sessions.size;

@@ -107,6 +107,8 @@ export interface ClientServerOptions {
   readonly incidentFile: IncidentFile;
   readonly unsupported: UnsupportedCommands;
   readonly log: NodeLog;
+  /** Ends the long scripts of the other nodes, and resolves with whether there were any. */
+  killScripts(): Promise<boolean>;
   /** Call this when a long request is arriving: the node may be busy with it for a while. */
   expectLongWork(): void;
 }

@@ -3,14 +3,14 @@
 import { type BinaryString, ErrorReply, type Reply, SimpleString } from '../../../../base/resp/reply.js';
 import { upperCase } from '../../../../base/resp/upper-case.js';
 import { writeFields } from '../../../../contracts/report/fields.js';
-import { PAXOS_FIELDS, REGISTER_FIELDS } from '../../../../contracts/report/paxos-report.js';
+import { REGISTER_FIELDS } from '../../../../contracts/report/paxos-report.js';
 import { ballotText } from '../../../../protocols/paxos/ballot.js';
 import type { Acceptance } from '../../../../protocols/paxos/register.js';
 import type { InspectedAcceptor } from '../../../replica/contract/engine.js';
 import { shownContent } from '../../../store/single-key.js';
 import type { NodeBehaviour } from '../context/node-command.js';
 import { answerAboutMembers, MEMBER_HELP } from './members.js';
-import { processReport } from './process-report.js';
+import { presentStatus } from './process-report.js';
 
 const HELP: readonly string[] = [
   'PAXOS STATUS: the state of this node: its ballots, its acceptor, and its rounds since it started.',
@@ -36,7 +36,7 @@ export const paxos: NodeBehaviour = {
     if (answerAboutMembers(engine, upperCase(subcommand), rest, answer)) return;
     switch (upperCase(subcommand)) {
       case 'STATUS':
-        answer(writeFields(PAXOS_FIELDS, { ...engine.status(), ...processReport(client) }));
+        answer(presentStatus(client));
         return;
       case 'REGISTER':
         engine.inspect(client.database, key, (acceptors) => answer(acceptors.map(describeAcceptor)));

@@ -1,8 +1,24 @@
-/** The part of a node's status that is the same for every engine. */
+/** The parts of a node's status that need no question to anyone else. */
+
+import type { Reply } from '../../../../base/resp/reply.js';
+import { ETCD_FIELDS } from '../../../../contracts/report/etcd-report.js';
+import { writeFields } from '../../../../contracts/report/fields.js';
+import { PAXOS_FIELDS } from '../../../../contracts/report/paxos-report.js';
 import type { ProcessReport } from '../../../../contracts/report/process-report.js';
+import { RAFT_FIELDS } from '../../../../contracts/report/raft-report.js';
 import type { Client } from '../context/server-context.js';
 
-export function processReport({ server }: Client): ProcessReport {
+/** The reply to STATUS, without a digest, and with what a gateway has last heard of etcd. */
+export function presentStatus(client: Pick<Client, 'server'>): Reply {
+  const { engine } = client.server;
+  const own = processReport(client);
+  if (engine.kind === 'raft') return writeFields(RAFT_FIELDS, { ...engine.status(), ...own, digest: null });
+  if (engine.kind === 'paxos') return writeFields(PAXOS_FIELDS, { ...engine.status(), ...own });
+  return writeFields(ETCD_FIELDS, { ...engine.status(), ...own });
+}
+
+/** It is the same for every engine. */
+export function processReport({ server }: Pick<Client, 'server'>): ProcessReport {
   const { configuration, information, faults } = server;
   const { address } = information;
   return {

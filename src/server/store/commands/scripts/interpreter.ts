@@ -9,8 +9,11 @@ export class ScriptAborted extends Error {
   }
 }
 
-/** The limit that a script has exceeded is one on time. */
+/** The limit that a script has exceeded is one on time, or a user has ended it. */
 export class ScriptTimedOut extends ScriptAborted {}
+
+/** The limit was a short one, because another call had just been stopped. */
+export class ScriptCutShort extends ScriptTimedOut {}
 
 /** One run of a script. */
 export interface Invocation {

@@ -2,7 +2,7 @@
  * Runs commands on fetched keys, and scripts too, for engines without a leader that would. The keys get the changes of
  * a script only if it was not aborted. The engine then replicates them like those of any command.
  */
-import { type BinaryString, ErrorReply, type Reply } from '../../../../base/resp/reply.js';
+import { ErrorReply, type Reply } from '../../../../base/resp/reply.js';
 import type { SingleCommand } from '../../command.js';
 import { NO_INTERPRETER } from '../../errors.js';
 import { FetchedKeysMachine } from '../../fetched-keys.js';
@@ -10,7 +10,7 @@ import type { Keys } from '../../keyspace/keys.js';
 import { Overlay } from '../../keyspace/overlay.js';
 import { Refusal } from '../../refusal.js';
 import { Effects, limitOverlay } from './effects.js';
-import { type Interpreter, ScriptAborted, ScriptTimedOut } from './interpreter.js';
+import { type Interpreter, ScriptAborted, ScriptCutShort, ScriptTimedOut } from './interpreter.js';
 import { hasScripts } from './script-entries.js';
 
 const JUST_STOPPED = new ErrorReply(
@@ -28,12 +28,11 @@ export interface ScriptHost {
 interface Runaway {
   readonly script: SingleCommand;
   readonly reply: ErrorReply;
-  readonly untilMs: number;
 }
 
 export class LocalScripts {
   private readonly plain: FetchedKeysMachine;
-  /** For as long as it has run, its script does not run again, or many calls of it would stop the node for minutes. */
+  /** Engines run a request again when its keys have changed, which must not stop the node again. */
   private runaway: Runaway | null = null;
 
   constructor(
@@ -67,11 +66,8 @@ export class LocalScripts {
   ): Reply {
     const { host, runaway } = this;
     const { interpreter } = host;
-    const startedMs = host.nowMs();
     if (interpreter === undefined) return NO_INTERPRETER;
     if (runaway?.script === script) return runaway.reply;
-    if (runaway !== null && startedMs < runaway.untilMs && textOf(runaway.script) === textOf(script))
-      return JUST_STOPPED;
     try {
       const { overlay, reply } = interpreter.withinTime((): { overlay: Overlay; reply: Reply } => {
         const machine = new FetchedKeysMachine(host.random);
@@ -89,14 +85,9 @@ export class LocalScripts {
       return reply;
     } catch (thrown) {
       if (!(thrown instanceof ScriptAborted || thrown instanceof Refusal)) throw thrown;
-      const nowMs = host.nowMs();
-      if (thrown instanceof ScriptTimedOut)
-        this.runaway = { script, reply: thrown.reply, untilMs: nowMs + (nowMs - startedMs) };
-      return thrown.reply;
+      const reply = thrown instanceof ScriptCutShort ? JUST_STOPPED : thrown.reply;
+      if (thrown instanceof ScriptTimedOut) this.runaway = { script, reply };
+      return reply;
     }
   }
-}
-
-function textOf(script: SingleCommand): BinaryString | undefined {
-  return script.arguments[1];
 }

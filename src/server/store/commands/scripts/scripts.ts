@@ -28,7 +28,7 @@ import { flagsOf } from './shebang.js';
 import { CallList, withCalls } from './shown-calls.js';
 
 export const NO_SCRIPT = new ErrorReply('NOSCRIPT No matching script. Please use EVAL.');
-const NOT_BUSY = new ErrorReply('NOTBUSY No scripts in execution right now.');
+export const NOT_BUSY = new ErrorReply('NOTBUSY No scripts in execution right now.');
 const TOO_MANY_KEYS = new ErrorReply("ERR Number of keys can't be greater than number of args");
 const NEGATIVE_KEYS = new ErrorReply("ERR Number of keys can't be negative");
 const BAD_FLUSH = new ErrorReply('ERR SCRIPT FLUSH only support SYNC|ASYNC option');
@@ -47,7 +47,7 @@ const HELP = [
   'FLUSH [ASYNC|SYNC]',
   '    Empty the cache.',
   'KILL',
-  '    Do nothing: a script that runs too long is aborted anyway.',
+  '    End the long scripts of all nodes. They change nothing.',
   'LOAD <script>',
   '    Add a script to the cache, without running it.',
   'HELP',

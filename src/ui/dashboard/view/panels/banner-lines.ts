@@ -4,6 +4,7 @@ import { BLANK, cut, type Line } from '../../../../base/text/span.js';
 import { wrapWords } from '../../../../base/text/text-width.js';
 import { describeEndpoint } from '../../../../cluster/api/status.js';
 import { ENGINES } from '../../../../contracts/report/engines.js';
+import { describeLongScript } from '../../../../contracts/report/long-script.js';
 import {
   type ClusterState,
   hidesLeader,
@@ -47,6 +48,9 @@ function troubleOf(state: ClusterState): string | null {
   if (absent !== null)
     return `${absent} This is its last known state. Waiting for a new cluster of this name.`;
   if (nodes.every(({ process }) => process === 'unknown')) return null;
+  const [script] = state.longScripts ?? [];
+  // The title may be cut off, so it comes last.
+  if (script !== undefined) return `SCRIPT KILL ends this: ${script.node} ${describeLongScript(script)}.`;
   if (nodes[0]?.obstacle) return `The gateway ${nodes[0].obstacle}.`;
   if (!nodes.some(isPresent)) {
     return nodes.every(({ report }) => report === null)
