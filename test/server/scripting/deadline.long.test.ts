@@ -105,6 +105,8 @@ test.each([
   [`${NUMBERS}; local s = cjson.encode(t)`, 'cjson.decode(s)'],
   [`${NUMBERS}; local s = cmsgpack.pack(t)`, 'cmsgpack.unpack(s)'],
   ["local s = ('a'):rep(2e6)", 'cjson.encode(s)'],
+  ["local s = (' '):rep(2e6) .. 1", 'cjson.decode(s)'],
+  ["local s = ('\\1'):rep(7900)", 'cmsgpack.unpack(s)'],
   ["local s = ('a'):rep(2e6)", 's:upper()'],
   ["local s = ('a'):rep(2e5)", "s:find(('a'):rep(1000) .. 'b', 1, true)"],
   ["local s = ('('):rep(2000)", "s:find('%b()')"],

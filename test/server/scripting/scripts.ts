@@ -136,6 +136,24 @@ cmsgpack.pack()
 return {struct.unpack('Bc0s', '\2abcd\0')}
 struct.pack('c5', 'abc')
 struct.pack('i')
+return {struct.pack('!4 b i3 b i5 b i7 !16 b I16 >i2 x s', 1, -2, 3, 4, 5, 6, 7, 8, 9, 'a'), struct.size('!8 b i6 c3 d')}
+return {struct.unpack('!4 b i3 >i5', ('\200\1\2'):rep(9), 2)}
+struct.pack('b z', 'no number')
+struct.size('c2147483648')
+struct.unpack(('b'):rep(8000), ('a'):rep(8000))
+cmsgpack.unpack(('\1'):rep(8000))
+return {cmsgpack.unpack_limit('\1\2\3', 0, 1), cmsgpack.unpack_limit('\1\2\3', 0)}
+return cmsgpack.pack({[2] = 1, [2^40] = 2}, {[2^41] = 1, [2] = 2}, {[{1}] = {[true] = 2}}, -32, -33, -128, -129, -2^31, -2^31 - 1)
+return cjson.encode({cmsgpack.unpack('\130\161a\146\128\144\1\129\2\3\220\0\1\208\255')})
+return {tostring(cjson.decode('-nan')), tostring(cjson.decode('-Infinity')), cjson.decode('+1'), cjson.decode('[-.5e1,1.,007]')}
+cjson.decode_invalid_numbers(false); local t = {}; for n in ('-0 1e1 +1 01 0x1 -inf nan'):gmatch('%S+') do t[#t + 1] = select(2, pcall(cjson.decode, n)) end; cjson.decode_invalid_numbers(true); return t
+return cjson.decode(cjson.encode(('ab"\1/'):rep(9000))) == ('ab"\1/'):rep(9000)
+cjson.encode_sparse_array(true); local s = cjson.encode({[20] = 1}); cjson.encode_sparse_array(false); return s
+cjson.encode_max_depth(1e4); local t = {}; for i = 1, 7000 do t = {t} end; local s = cjson.encode(t); cjson.encode_max_depth(1000); return #s
+cjson.decode_max_depth(1e4); local _, e = pcall(cjson.decode, ('['):rep(9000)); cjson.decode_max_depth(1000); return e
+return #cmsgpack.unpack(('\145'):rep(3990) .. '\1')
+bit.bor(1, 'x', {})
+math.randomseed(7); pcall(math.random, 2, 1); return {math.random(1000), select(2, pcall(math.random, 1, 2, 3))}
 struct.unpack('b', 'a', 0)
 `
   .trim()

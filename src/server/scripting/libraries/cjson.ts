@@ -4,9 +4,10 @@ import { REGISTRY_INDEX } from '../machine/c-api.js';
 import type { Library, Native } from '../machine/stack.js';
 import type { RunState } from '../run-state.js';
 import { Encoded } from './encoded.js';
-import { JsonDecoder } from './json-decode.js';
-import { JsonEncoder } from './json-encode.js';
+import { pushJson } from './json-reader.js';
 import { DEFAULT_JSON_SETTINGS, type JsonSettingsHolder, jsonSettingFunctions } from './json-settings.js';
+import { JsonWriter } from './json-writer.js';
+import { walkValue } from './value-walk.js';
 
 const COPIES_MAX = 64;
 
@@ -44,12 +45,12 @@ function functionsOf(holder: JsonSettingsHolder, output: Encoded): Library {
     encode(lua) {
       if (lua.top !== 1) lua.failArgument(1, 'expected 1 argument');
       output.clear();
-      new JsonEncoder(lua, holder.json, output).addValue(0);
+      walkValue(lua, new JsonWriter(lua, holder.json, output));
       return output.finish(lua);
     },
     decode(lua) {
       if (lua.top !== 1) lua.failArgument(1, 'expected 1 argument');
-      new JsonDecoder(lua, holder.json, output, lua.checkText(1), lua.bytesAt(1)).pushDocument();
+      pushJson(lua, holder.json, output);
       return 1;
     },
     ...jsonSettingFunctions(holder),

@@ -1,5 +1,6 @@
 /** The bytes that an encoder has produced so far. One instance serves all calls of a library, which never nest. */
 
+import { copyBytes } from '../../../base/bytes/copy-bytes.js';
 import { countBytes } from '../../../base/progress/work-meter.js';
 import type { BinaryString } from '../../../base/resp/reply.js';
 import { ENCODED_BYTES_MAX, encodedTooLong } from '../limits.js';
@@ -49,7 +50,7 @@ export class Encoded {
 
   addRange(source: Buffer, start: number, length: number): void {
     const at = this.claim(length);
-    source.copy(this.bytes, at, start, start + length);
+    copyBytes(source, start, start + length, this.bytes, at);
   }
 
   /** Pushes the bytes as the one result of a native function. */

@@ -1,144 +1,116 @@
-/** The library `struct`: packs values as C lays them out on a little-endian machine of 64 bits. */
-
-import { countStep } from '../../../base/progress/work-meter.js';
+/** The library `struct`. Every number passes through one cell of bytes, in which its lowest byte is first. */
+import { countBytes } from '../../../base/progress/work-meter.js';
 import type { Library, Stack } from '../machine/stack.js';
 import { toUint64 } from '../numbers.js';
 import { Encoded } from './encoded.js';
+import { type Field, fieldsOf, paddingBefore } from './struct-format.js';
 
-interface Field {
-  readonly code: string;
-  /** 0 if it depends on the value. */
-  readonly size: number;
-  /** The field begins at a multiple of this. */
-  readonly alignment: number;
-  readonly isBigEndian: boolean;
-}
+const cell = new DataView(new ArrayBuffer(8));
 
-const SIZES: Readonly<Record<string, number>> = {
-  ...{ b: 1, B: 1, h: 2, H: 2, i: 4, I: 4, l: 8, L: 8, T: 8 },
-  ...{ f: 4, d: 8, x: 1, c: 1, s: 0 },
-};
-const INTEGER_BYTES_MAX = 32;
-const NATIVE_ALIGNMENT = 8;
-const INT32_MAX = 2 ** 31 - 1;
-
-/** The fields of the format in the first argument. */
-function* fieldsOf(lua: Stack, skipsUnknownLetters = false): Generator<Field> {
-  let isBigEndian = false;
-  let alignmentMax = 1;
-  for (const [token] of lua.checkText(1).matchAll(/[ciI!]\d*|./gs)) {
-    countStep();
-    const code = token.charAt(0);
-    const count = token.length > 1 ? Number(token.slice(1)) : undefined;
-    if (count !== undefined && count > INT32_MAX) lua.fail('integral size overflow');
-    const size = count ?? SIZES[code];
-    if (code === '\0') return;
-    if (code === '<' || code === '>') isBigEndian = code === '>';
-    else if (code === '!') {
-      alignmentMax = count ?? NATIVE_ALIGNMENT;
-      if (!Number.isInteger(Math.log2(alignmentMax)))
-        lua.fail(`alignment ${alignmentMax} is not a power of 2`);
-    } else if (size !== undefined) {
-      if (code !== 'c' && size > INTEGER_BYTES_MAX) {
-        lua.fail(`integral size ${size} is larger than limit of ${INTEGER_BYTES_MAX}`);
-      }
-      yield { code, size, isBigEndian, alignment: code === 'c' ? 1 : Math.min(size || 1, alignmentMax) };
-    } else if (code !== ' ' && !(skipsUnknownLetters && /[a-z\d]/i.test(code))) {
-      lua.failArgument(1, `invalid format option '${code}'`);
-    }
-  }
-}
-
-function paddingAt(offset: number, { alignment }: Field): number {
-  return (alignment - (offset & (alignment - 1))) & (alignment - 1);
-}
-
-function numberBytes(value: number, { code, size, isBigEndian }: Field): Buffer {
-  const bytes = Buffer.alloc(INTEGER_BYTES_MAX);
-  if (code === 'f') bytes.writeFloatLE(value);
-  else if (code === 'd') bytes.writeDoubleLE(value);
-  else bytes.writeBigUInt64LE(toUint64(value));
-  return isBigEndian ? bytes.subarray(0, size).reverse() : bytes;
-}
-
-function numberFrom(source: Buffer, start: number, { code, size, isBigEndian }: Field): number {
-  const bytes = Buffer.alloc(INTEGER_BYTES_MAX);
-  source.copy(bytes, 0, start, start + size);
-  if (isBigEndian) bytes.subarray(0, size).reverse();
-  if (code === 'f') return bytes.readFloatLE();
-  if (code === 'd') return bytes.readDoubleLE();
-  const bits = bytes.readBigUInt64LE();
-  return Number(code === code.toLowerCase() ? BigInt.asIntN(Math.min(64, 8 * size), bits) : bits);
+export function structLibrary(): Library {
+  const output = new Encoded();
+  return { pack: (lua) => pack(lua, output), unpack, size: totalSize };
 }
 
 function pack(lua: Stack, output: Encoded): number {
+  const format = lua.checkText(1);
+  // As in Redis, the first missing value is reported as nil.
+  lua.pushNil();
   output.clear();
-  // With this, a missing argument is reported as nil, as Redis does.
-  if (lua.top > 0) lua.pushNil();
   let position = 1;
-  for (const field of fieldsOf(lua)) {
-    output.addText('\0'.repeat(paddingAt(output.length, field)));
-    if (field.code === 'x') {
-      output.addByte(0);
-      continue;
-    }
-    position += 1;
-    if (field.code === 'c' || field.code === 's') {
+  for (const field of fieldsOf(lua, format)) {
+    const { kind, size } = field;
+    for (let left = paddingBefore(field, output.length); left > 0; left -= 1) output.addByte(0);
+    if (kind === 'unknown') refuseLetter(lua, field);
+    if (kind !== 'gap') position += 1;
+    if (isNumber(field)) addNumber(output, field, lua.checkNumber(position));
+    else if (kind !== 'gap') {
       const start = lua.checkBytes(position);
-      if (lua.lengthAt(position) < field.size) lua.failArgument(position + 1, 'string too short');
-      output.addRange(lua.machine.bytes, start, field.size || lua.lengthAt(position));
-      if (field.code === 's') output.addByte(0);
-    } else output.addRange(numberBytes(lua.checkNumber(position), field), 0, field.size);
+      const length = lua.lengthAt(position);
+      // Redis names the argument after the one that is too short.
+      if (length < size) lua.failArgument(position + 1, 'string too short');
+      output.addRange(lua.machine.bytes, start, kind === 'chars' ? size : length);
+    }
+    if (kind === 'gap' || kind === 'terminated') output.addByte(0);
   }
   return output.finish(lua);
 }
 
 function unpack(lua: Stack): number {
-  lua.checkBytes(1);
+  const format = lua.checkText(1);
   const start = lua.checkBytes(2);
   const length = lua.lengthAt(2);
   let offset = lua.checkInteger(3, 1) - 1;
   if (offset === -1) lua.failArgument(3, 'offset must be 1 or greater');
-  const base = lua.top;
-  for (const field of fieldsOf(lua)) {
-    offset += paddingAt(offset, field);
-    let size = field.code === 'c' && field.size === 0 ? popSize(lua, base) : field.size;
-    if (!(offset >= 0 && size >= 0 && offset + size <= length)) lua.failArgument(2, 'data string too short');
+  const bottom = lua.top;
+  const need = (size: number): number =>
+    offset >= 0 && size >= 0 && offset + size <= length ? size : lua.failArgument(2, 'data string too short');
+  for (const field of fieldsOf(lua, format)) {
+    const { kind } = field;
+    if (kind === 'unknown') refuseLetter(lua, field);
+    offset += paddingBefore(field, offset);
+    let size = need(kind === 'counted' ? popCount(lua, bottom) : field.size);
     if (!lua.reserve(2)) lua.fail('stack overflow (too many results)');
-    if (field.code === 's') {
-      size = lua.machine.bytes.indexOf(0, start + offset) - start - offset + 1;
-      if (offset + size > length) lua.fail('unfinished string in data');
-      lua.pushRange(start + offset, size - 1);
-    } else if (field.code === 'c') lua.pushRange(start + offset, size);
-    else if (field.code !== 'x') lua.pushNumber(numberFrom(lua.machine.bytes, start + offset, field));
-    offset += size;
+    if (kind === 'terminated') size = textLength(lua, start + offset, start + length);
+    if (isNumber(field)) lua.pushNumber(readNumber(lua.machine.bytes, start + offset, field));
+    else if (kind !== 'gap') lua.pushRange(start + offset, size);
+    offset += kind === 'terminated' ? size + 1 : size;
   }
   lua.pushNumber(offset + 1);
-  return lua.top - base;
+  return lua.top - bottom;
 }
 
-/** The length of a `c0` is the value before it. */
-function popSize(lua: Stack, base: number): number {
-  if (lua.top === base || lua.api.lua_isnumber(lua.state, -1) === 0) {
-    lua.fail("format 'c0' needs a previous size");
-  }
-  const size = Math.trunc(lua.numberAt(-1));
-  lua.pop();
-  return size;
-}
-
-function size(lua: Stack): number {
+function totalSize(lua: Stack): number {
   let total = 0;
-  for (const field of fieldsOf(lua, true)) {
-    if (field.code === 's') lua.failArgument(1, "option 's' has no fixed size");
-    if (field.code === 'c' && field.size === 0) lua.failArgument(1, "option 'c0' has no fixed size");
-    total += paddingAt(total, field) + field.size;
+  for (const field of fieldsOf(lua, lua.checkText(1))) {
+    const { kind, letter } = field;
+    if (kind === 'counted' || kind === 'terminated')
+      lua.failArgument(1, `option '${kind === 'counted' ? 'c0' : letter}' has no fixed size`);
+    if (kind === 'unknown' && !/[a-z\d]/i.test(letter)) refuseLetter(lua, field);
+    total += paddingBefore(field, total) + field.size;
   }
   lua.pushNumber(total);
   return 1;
 }
 
-export function structLibrary(): Library {
-  const output = new Encoded();
-  return { pack: (lua) => pack(lua, output), unpack, size };
+function isNumber({ kind }: Field): boolean {
+  return kind === 'signed' || kind === 'unsigned' || kind === 'float';
+}
+
+function refuseLetter(lua: Stack, { letter }: Field): never {
+  return lua.failArgument(1, `invalid format option '${letter}'`);
+}
+
+/** The size of `c0` is the result before it. */
+function popCount(lua: Stack, bottom: number): number {
+  if (lua.top === bottom || lua.api.lua_isnumber(lua.state, -1) === 0)
+    lua.fail("format 'c0' needs a previous size");
+  const count = Math.trunc(lua.numberAt(-1));
+  lua.pop();
+  return count;
+}
+
+/** Lua keeps a zero byte after each string, so the search ends there at the latest. */
+function textLength(lua: Stack, start: number, end: number): number {
+  const zeroAt = lua.machine.bytes.indexOf(0, start);
+  countBytes(zeroAt - start);
+  return zeroAt < end ? zeroAt - start : lua.fail('unfinished string in data');
+}
+
+function addNumber(output: Encoded, { kind, size, isBigEndian }: Field, value: number): void {
+  if (kind !== 'float') cell.setBigUint64(0, toUint64(value), true);
+  else if (size === 4) cell.setFloat32(0, value, true);
+  else cell.setFloat64(0, value, true);
+  const start = output.claim(size);
+  for (let at = 0; at < size; at += 1)
+    output.bytes[start + (isBigEndian ? size - 1 - at : at)] = at < 8 ? cell.getUint8(at) : 0;
+}
+
+function readNumber(bytes: Buffer, start: number, { kind, size, isBigEndian }: Field): number {
+  const used = Math.min(size, 8);
+  for (let at = 0; at < used; at += 1)
+    cell.setUint8(at, bytes[start + (isBigEndian ? size - 1 - at : at)] as number);
+  if (kind === 'float') return size === 4 ? cell.getFloat32(0, true) : cell.getFloat64(0, true);
+  const bits = cell.getBigUint64(0, true);
+  return Number(kind === 'signed' ? BigInt.asIntN(8 * used, bits) : BigInt.asUintN(8 * used, bits));
 }
