@@ -1,5 +1,6 @@
 /** Finds what a project's settings ask of a Redis that conclave cannot give, and the values that it cannot read. */
 import { attempt } from '../../base/errors/user-error.js';
+import type { ClientPackage } from './client-packages.js';
 import type { ComposeService } from './compose-projects.js';
 import { ENTRIES_MAX, FILES_MAX } from './limits.js';
 import { type Definition, namesLocalRedis, type ProjectSettings } from './project-settings.js';
@@ -21,6 +22,7 @@ export type ObstacleKind = 'modules' | 'eviction' | 'http' | 'socket' | 'user' |
 /** It contains no value, since that may be a secret. */
 export type Obstacle = { readonly kind: ObstacleKind; readonly file: string } & (
   | { readonly service: string }
+  | { readonly package: string }
   | { readonly variable: string; readonly line: number }
 );
 
@@ -39,7 +41,11 @@ const SERVER_SETTINGS: readonly (readonly [ObstacleKind, RegExp])[] = [
 const MAY_BE_REDIS = /(^|_)(broker|cache|queue|celery|sidekiq|kv)_(\w+_)?(url|uri|dsn|backend)$/i;
 
 /** `mapped` has the variables that lead to the cluster, whatever their values are. */
-export function obstaclesOf(settings: ProjectSettings, mapped: ReadonlySet<string>): readonly Obstacle[] {
+export function obstaclesOf(
+  settings: ProjectSettings,
+  mapped: ReadonlySet<string>,
+  clients: readonly ClientPackage[],
+): readonly Obstacle[] {
   const ofVariables = [...settings.definitions].flatMap(([variable, all]) => {
     const set = all.filter(({ isComment }) => !isComment);
     // A value for production says nothing if development has its own.
@@ -50,7 +56,10 @@ export function obstaclesOf(settings: ProjectSettings, mapped: ReadonlySet<strin
     });
     return found.slice(0, 1);
   });
-  return [...serviceObstacles(settings), ...ofVariables].slice(0, ENTRIES_MAX);
+  const ofPackages = clients.flatMap(({ file, name, speaksHttp }) =>
+    speaksHttp ? ({ kind: 'http', package: name, file } as const) : [],
+  );
+  return [...serviceObstacles(settings), ...ofVariables, ...ofPackages].slice(0, ENTRIES_MAX);
 }
 
 function variableObstacle(

@@ -37,6 +37,8 @@ export interface ProjectSettings {
   /** A real path. */
   readonly root: string;
   readonly dotenv: DotenvFiles;
+  /** The paths of the files `package.json`, which are not read yet. */
+  readonly manifests: readonly string[];
   /** For each name, from the one that decides. */
   readonly definitions: ReadonlyMap<string, readonly Definition[]>;
   readonly projects: readonly ComposeProject[];
@@ -79,6 +81,7 @@ export function readProjectSettings(root: string, reach: Reach): ProjectSettings
   return {
     root,
     dotenv,
+    manifests: found.manifests,
     definitions: definitionsOf(
       scopes,
       projects.flatMap(({ services }) => services),

@@ -2,6 +2,7 @@
 
 import { isLoopback } from '../../base/system/loopback.js';
 import { PLACEHOLDERS } from '../api/environment.js';
+import { isPlaceholder } from './placeholders.js';
 import { namesIn } from './url-path.js';
 import { type Lookup, opacityOf } from './variables.js';
 
@@ -173,7 +174,7 @@ export function redisVariable(
   const whole =
     isOtherPart && !isRedisUrl(value) ? null : addressVariable(name, value, neighbour, surroundings);
   if (whole !== null) return whole;
-  const port = /^\d{0,5}$/.test(value) ? PORT_NAME.exec(name) : null;
+  const port = /^\d{0,5}$/.test(value) || isPlaceholder(value) ? PORT_NAME.exec(name) : null;
   const words = port ?? (/^(true|false|yes|no|on|off|0|1)$/i.test(value) ? null : PASSWORD_NAME.exec(name));
   if (words === null) return null;
   const hostOf = (hostName: string): RedisVariable | null =>
@@ -205,6 +206,7 @@ function addressVariable(
   neighbour: Lookup,
   { hosts }: Surroundings,
 ): RedisVariable | null {
+  if (isPlaceholder(value) && !hosts.has(value.toLowerCase())) return hostBesidePort(name, neighbour);
   const scheme = SCHEME.exec(value)?.[1]?.toLowerCase();
   // A password may contain anything, so it ends at the last @.
   const place = scheme === undefined ? value : value.replace(SCHEME, '').replace(/^.*@/s, '');
@@ -253,6 +255,15 @@ function addressVariable(
       database: path ? database : undefined,
     };
   return words === null || port ? null : { part: 'host', template: HOST, address };
+}
+
+/** A placeholder is no address. But the port beside a host leads to the cluster, which is useless unless the host does too. */
+function hostBesidePort(name: string, neighbour: Lookup): RedisVariable | null {
+  const words = HOST_NAME.exec(name);
+  if (words === null || !SAYS_REDIS.test(name) || !/^(host|hostname|ip)$/i.test(words[2] ?? '')) return null;
+  const port = neighbour(siblingOf(words, 'PORT')) ?? '';
+  if (!/^\d{4,5}$/.test(port)) return null;
+  return { part: 'host', template: HOST, address: { host: 'localhost', port: Number(port) } };
 }
 
 /** The name with another word in the place of the one that `wordIn` has found, in the same case. */

@@ -46,6 +46,8 @@ export interface FoundFiles {
   /** Relative to the project, the nearest first. */
   readonly dotenv: readonly string[];
   readonly compose: readonly string[];
+  /** The first of the files `package.json`. They do not count among the others. */
+  readonly manifests: readonly string[];
   /** False if a limit on the number of folders or files has ended the search. */
   readonly isComplete: boolean;
 }
@@ -53,9 +55,10 @@ export interface FoundFiles {
 export function findSettingsFiles(root: string, { depthMax, foldersMax }: Reach): FoundFiles {
   const dotenv: string[] = [];
   const compose: string[] = [];
+  const manifests: string[] = [];
   const queue = [{ folder: '', depth: 0 }];
   for (const [position, { depth, folder }] of queue.entries()) {
-    if (position === foldersMax) return { dotenv, compose, isComplete: false };
+    if (position === foldersMax) return { dotenv, compose, manifests, isComplete: false };
     const entries = attempt(() => readdirSync(join(root, folder), { withFileTypes: true })) ?? [];
     // A worktree or another project has a cluster of its own.
     if (depth > 0 && entries.some(({ name }) => name === '.git' || name === PROJECT_FILE)) continue;
@@ -66,16 +69,18 @@ export function findSettingsFiles(root: string, { depthMax, foldersMax }: Reach)
           queue.push({ folder: path, depth: depth + 1 });
         continue;
       }
+      if (entry.name === 'package.json' && manifests.length < FILES_MAX) manifests.push(path);
       const list = isCompose(path) ? compose : isDotenv(entry.name) ? dotenv : null;
       if (list === null || (list === compose && purposeOf(path) === 'test') || FOR_CI.test(entry.name))
         continue;
       // Monorepos commit links to a `.env` that a new clone does not have yet.
       if (entry.isSymbolicLink() && !existsSync(join(root, path))) continue;
-      if (dotenv.length + compose.length === FILES_MAX) return { dotenv, compose, isComplete: false };
+      if (dotenv.length + compose.length === FILES_MAX)
+        return { dotenv, compose, manifests, isComplete: false };
       list.push(path);
     }
   }
-  return { dotenv, compose, isComplete: true };
+  return { dotenv, compose, manifests, isComplete: true };
 }
 
 export function purposeOf(path: string): Purpose {

@@ -1,5 +1,7 @@
+import { type ClientPackage, findClientPackages } from './client-packages.js';
 import { ENTRIES_MAX, INIT_REACH, type Reach } from './limits.js';
 import { type Obstacle, obstaclesOf } from './obstacles.js';
+import { hasOpenAddress, isPlaceholder } from './placeholders.js';
 import {
   type Definition,
   namesLocalRedis,
@@ -17,8 +19,6 @@ import {
 import { areApart, type DatabaseUse, databaseUses, movesOf } from './servers.js';
 import { withDatabase, withoutDatabase } from './url-path.js';
 import { opacityOf, type Variable } from './variables.js';
-
-const PLACEHOLDER = /^<.*>$/;
 
 type Place = Pick<Variable, 'file' | 'line'>;
 
@@ -68,6 +68,8 @@ export interface Survey {
   /** What a Redis service has on its command line. */
   readonly keyspaceEvents: { readonly value: string; readonly file: string } | null;
   readonly obstacles: readonly Obstacle[];
+  /** Its packages have a client for Upstash's HTTP API, and none that could use the cluster. */
+  readonly speaksOnlyHttp: boolean;
   /** A sentence for each file that was not read, and for each limit that was reached. */
   readonly problems: readonly string[];
 }
@@ -81,10 +83,11 @@ interface Decision {
 
 /** `root` is a real path. */
 export function surveyProject(root: string, reach: Reach = INIT_REACH): Survey {
-  return surveyOf(readProjectSettings(root, reach));
+  const settings = readProjectSettings(root, reach);
+  return surveyOf(settings, findClientPackages(root, settings.manifests));
 }
 
-export function surveyOf(settings: ProjectSettings): Survey {
+export function surveyOf(settings: ProjectSettings, clients: readonly ClientPackage[] = []): Survey {
   const all = [...settings.definitions.values()];
   // A profile often holds the application itself, for those who do not run it on their own machine.
   const takesInactive = !all
@@ -110,7 +113,9 @@ export function surveyOf(settings: ProjectSettings): Survey {
     obstacles: obstaclesOf(
       settings,
       new Set(findings.flatMap(({ name, template }) => (template === null ? [] : name))),
+      clients,
     ),
+    speaksOnlyHttp: clients.length > 0 && clients.every(({ speaksHttp }) => speaksHttp),
     problems: [
       ...settings.problems,
       ...(isCut ? [`Only the first ${ENTRIES_MAX} variables were taken.`] : []),
@@ -137,9 +142,9 @@ function decide(
     ({ inactiveProfile, rank, value }) =>
       rank <= chosen.rank && value !== '' && (takesInactive || inactiveProfile === undefined),
   );
-  const isPlaceholder = (one: Definition): boolean =>
-    one.rank > 0 && !chosen.isComment && (isAboutRedis(one) || PLACEHOLDER.test(one.value));
-  const rival = rivals.find((one) => !namesLocalRedis(one) && !isPlaceholder(one));
+  const isExample = (one: Definition): boolean =>
+    one.rank > 0 && !chosen.isComment && (isAboutRedis(one) || hasPlaceholder(one));
+  const rival = rivals.find((one) => !namesLocalRedis(one) && !isExample(one));
   const test = local.find(({ purpose }) => purpose === 'test');
   if (rival !== undefined) return leftAlone(rival, test && { kind: 'local-in-tests', place: placeOf(test) });
   if (!/^[a-z_]\w*$/i.test(chosen.name))
@@ -148,12 +153,18 @@ function decide(
   return taken(chosen, others, settings);
 }
 
+function hasPlaceholder(definition: Definition): boolean {
+  const { value } = definition;
+  return !namesLocalRedis(definition) && (isPlaceholder(value) || hasOpenAddress(value));
+}
+
 /** None if the definition gives the variable a real value. */
 function suggestedFor(
-  { isComment, name, value }: Definition,
+  definition: Definition,
   { servers }: ProjectSettings,
 ): ReturnType<typeof entriesByName> {
-  const isBlank = value === '' || PLACEHOLDER.test(value);
+  const { isComment, name, value } = definition;
+  const isBlank = value === '' || hasPlaceholder(definition);
   if (!isBlank && !isComment) return [];
   if (/^rediss?:/i.test(value)) return [[name, `\${REDIS_URL}`]];
   return entriesByName(name, isBlank && servers.flat().length > 0);
@@ -206,9 +217,9 @@ function reasonToLeave(definition: Definition): Remark {
   const { inactiveProfile = '', redis, value } = definition;
   if (definition.isComment) return { kind: 'commented-out' };
   if (namesLocalRedis(definition)) return { kind: 'only-in-profile', profile: inactiveProfile };
+  if (hasPlaceholder(definition)) return { kind: 'placeholder' };
   if (redis !== null) return { kind: 'remote' };
   if (value === '') return { kind: 'empty' };
-  if (PLACEHOLDER.test(value)) return { kind: 'placeholder' };
   return { kind: opacityOf(value) ?? (isRedisUrl(value) ? 'not-one-server' : 'not-redis') };
 }
 
@@ -273,7 +284,7 @@ function withPorts(decisions: readonly Decision[], { definitions }: ProjectSetti
     const isKnown =
       isSetByDev(port) ||
       decisions.some((one) => one.definition.name === port) ||
-      definitions.get(port)?.some(({ value }) => value !== '');
+      definitions.get(port)?.some((one) => one.value !== '' && !hasPlaceholder(one));
     if (template !== `\${REDIS_HOST}` || isKnown) return decision;
     const remarks: Remark[] = [{ kind: 'guessed-port', hostVariable: definition.name }];
     return [decision, { definition: { ...definition, name: port }, template: `\${REDIS_PORT}`, remarks }];

@@ -4,6 +4,7 @@ import { expect, test } from 'vitest';
 import { additionsOf } from '../../../src/cluster/discovery/additions.js';
 import { surveyProject } from '../../../src/cluster/discovery/survey.js';
 import { formatObstacles } from '../../../src/ui/cli/init/obstacle-text.js';
+import { formatSurvey } from '../../../src/ui/cli/init/survey-text.js';
 import { type Files, folderWith } from './folder-with.js';
 
 const surveyOf = (files: Files) => surveyProject(folderWith(files));
@@ -77,3 +78,34 @@ test('one note names all places of a kind, without values or control characters'
   expect(text).toMatch(/^Note: .*"default".*\n.* KV_USER in \S+:2 and A in \S+:3\.\n/);
   for (const part of ['hunter2', '\u001b']) expect(text).not.toContain(part);
 });
+
+const manifest = (dependencies: object, section = 'dependencies'): string =>
+  JSON.stringify({ [section]: dependencies });
+
+test.each([
+  ['package.json', manifest({ '@upstash/redis': '^1.35.0' }), '@upstash/redis'],
+  ['package.json', `\ufeff${manifest({ '@vercel/kv': '3' }, 'devDependencies')}`, '@vercel/kv'],
+  ['package.json', manifest({ cache: 'npm:@upstash/redis@1' }), '@upstash/redis'],
+  ['apps/web/package.json', manifest({ '@upstash/ratelimit': '2', next: '15' }), '@upstash/ratelimit'],
+])('%s with %s is told of Upstash, and not of port 6379', (file, text, name) => {
+  const survey = surveyOf({ [file]: text });
+  expect(survey.obstacles).toEqual([{ kind: 'http', package: name, file }]);
+  expect(formatSurvey(survey)).toContain('Upstash');
+  expect(formatSurvey(survey)).not.toContain('6379');
+  expect(formatObstacles(survey.obstacles)).toMatch(
+    new RegExp(`Upstash.*${name} in ${file}.*REDIS_URL`, 's'),
+  );
+});
+
+test("beside Upstash's client, another one may still have the port in its code", () => {
+  const survey = surveyOf({ 'package.json': manifest({ '@upstash/redis': '1', ioredis: '5' }) });
+  expect(survey.obstacles).toMatchObject([{ package: '@upstash/redis' }]);
+  expect(formatSurvey(survey)).toContain('"port": 6379');
+});
+
+test.each([manifest({ '@upstash/qstash': '2', '@upstash/vector': '1' }), '{', 'null', manifest([])])(
+  'the package.json %s gets no note',
+  (text) => {
+    expect(surveyOf({ 'package.json': text })).toMatchObject({ obstacles: [], speaksOnlyHttp: false });
+  },
+);

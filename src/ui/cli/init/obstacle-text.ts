@@ -17,7 +17,7 @@ const TEXTS: Readonly<Record<ObstacleKind, readonly [fact: string, advice: strin
   ],
   http: [
     "conclave does not serve Upstash's HTTP API.",
-    'Such a client keeps using its present server, also in tests.',
+    'Such a client keeps using its present server, also in tests.\n  To use the cluster, connect to REDIS_URL with a client such as ioredis.',
   ],
   socket: [
     'conclave does not listen on a Unix socket.',
@@ -43,6 +43,7 @@ export function formatObstacles(obstacles: readonly Obstacle[]): string {
 }
 
 function describePlace(obstacle: Obstacle): string {
+  if ('package' in obstacle) return visible(`${obstacle.package} in ${obstacle.file}`);
   return visible(
     'service' in obstacle
       ? `the service ${obstacle.service} in ${obstacle.file}`

@@ -15,6 +15,9 @@ const NOTHING_FOUND = `No variable in a .env or Compose file leads to a local Re
 If your application reads other variables, add them to the file, as in: "env": { "redis__port": "\${REDIS_PORT}" }
 If the address is in its code, such as localhost:${REDIS_PORT}, stop the Redis on that port, and add: "port": ${REDIS_PORT}
 `;
+const ONLY_HTTP = `No variable in a .env or Compose file leads to a local Redis.
+package.json has only clients for Upstash, which cannot use the cluster.
+`;
 
 const PLAIN_REMARKS = {
   comment: 'a comment',
@@ -41,7 +44,7 @@ export function describeFinding({ remarks, ...finding }: Finding): DescribedFind
   return { ...finding, ...(remarks.length > 0 && { remark: remarks.map(describeRemark).join('; ') }) };
 }
 
-export function formatSurvey({ findings, keyspaceEvents, suggestions }: Survey): string {
+export function formatSurvey({ findings, keyspaceEvents, speaksOnlyHttp, suggestions }: Survey): string {
   const rows = findings.map((finding) => [
     finding.name,
     toPrintableText(`${finding.file}:${finding.line}`),
@@ -52,7 +55,8 @@ export function formatSurvey({ findings, keyspaceEvents, suggestions }: Survey):
       ? ''
       : formatTable([{ title: 'VARIABLE' }, { title: 'FOUND IN' }, { title: 'BECOMES' }], rows);
   const hasLead = findings.some(({ template }) => template !== null) || Object.keys(suggestions).length > 0;
-  const variables = table + (hasLead ? formatSuggestions(suggestions) : NOTHING_FOUND);
+  const withoutLead = speaksOnlyHttp ? ONLY_HTTP : NOTHING_FOUND;
+  const variables = table + (hasLead ? formatSuggestions(suggestions) : withoutLead);
   const events =
     keyspaceEvents &&
     `The Redis in ${toPrintableText(keyspaceEvents.file)} has notify-keyspace-events ${keyspaceEvents.value}.\n`;
