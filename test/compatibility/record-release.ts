@@ -6,6 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { execa } from 'execa';
 import { buildRelease } from './build-release.js';
 import { type Phase, withClient, writeSampleKeys } from './sample-keys.js';
+import { writeNewerSamples } from './sample-newer.js';
 import { writeLargeCollections } from './sample-parts.js';
 import { dumpKeys, writeKeysOfPoint, writeLaterKeys } from './sample-past.js';
 import {
@@ -39,6 +40,8 @@ const hasPast = existsSync(join(release, 'commands/rewind.ts'));
 const hasStages = existsSync(join(release, 'src/cluster/transfer/data/stage-rewind.ts'));
 /** Pinned history came with them, which the killed rewind of `recordStages` leaves behind. */
 const hasParts = existsSync(join(release, 'src/server/etcd/parts'));
+/** Geo keys, noted consumers and the present spelling of fractions came with them. */
+const hasExpiringFields = existsSync(join(release, 'src/base/resp/catalog/field-expiry.ts'));
 
 /** The first step of a rewind begins its stage, and the second adds a part. */
 const KILL_AFTER_FIRST_PART = `import { subscribe } from 'node:diagnostics_channel';
@@ -146,10 +149,11 @@ async function takeSnapshots(home: string): Promise<void> {
   await run(home, 'up');
 }
 
-async function writeSamples(home: string, phase: Phase): Promise<void> {
+async function writeSamples(home: string, phase: Phase, engine = 'raft'): Promise<void> {
   await writeSampleKeys(home, phase);
   if (hasStructures) await writeSampleStructures(home, phase);
   if (hasCommandFaults) await writeVisitors(home, phase);
+  if (hasExpiringFields) await writeNewerSamples(home, phase, engine);
 }
 
 async function fillJournal(home: string): Promise<void> {
@@ -164,13 +168,13 @@ async function recordCluster(home: string, engine: string): Promise<void> {
   const nodes = engine === 'etcd' ? 1 : 3;
   if (!isFirst) writeFileSync(join(home, 'password'), 'open sesame', { mode: 0o600 });
   await run(home, `up --engine ${engine} --nodes ${nodes}${isFirst ? '' : ' --password-file password'}`);
-  await writeSamples(home, 'early');
+  await writeSamples(home, 'early', engine);
   if (nodes > 1) await takeSnapshots(home);
   if (nodes > 1 && !isFirst) {
     await run(home, 'node replace n2 --name spare');
     await run(home, 'fault delay 1ms --from n3');
   }
-  await writeSamples(home, 'late');
+  await writeSamples(home, 'late', engine);
   if (hasParts && engine === 'etcd') await writeLargeCollections(home);
   if (!isFirst) await run(home, 'backup keys.backup');
   if (hasProjects && engine === 'raft') await run(home, 'export keys.redis.gz');
@@ -317,6 +321,11 @@ async function recordFiles(home: string): Promise<void> {
   if (hasStructures)
     await run(home, 'sim shrink 1 --shards 4 --bug acknowledge-before-fsync --output shards-plan.json');
   if (hasCommandFaults) await shrink('cut-off-node-keeps-caches', 7, 'cache-plan.json');
+  if (hasExpiringFields)
+    await run(
+      home,
+      'sim shrink 1 --workload expiry --bug acknowledge-before-fsync --output expiry-plan.json',
+    );
   if (!isFirst) {
     await run(
       home,
