@@ -82,7 +82,10 @@ Exits with code 1 if no member of etcd can be used. With --foreground, it does s
     const { flags } = await this.parse(Attach);
     const request = await attachRequest(this.clusterName(flags), flags, this.context);
     if (flags.foreground) {
-      const onLog = (text: string): void => this.context.writeMessage(text);
+      const onLog = (text: string): void => {
+        this.showNotices();
+        this.context.writeMessage(text);
+      };
       await this.context.interruptible((signal) =>
         this.clusters.runGateway(request, { timeoutMs: this.timeoutMs(flags), signal, onLog }),
       );

@@ -17,6 +17,7 @@ import type { Conclave, Outcome } from '../commands/conclave.js';
 import { IS_CAMPAIGN } from '../seed.js';
 import { hasEtcd } from '../server/etcd/etcd-cluster.js';
 import { EXPIRY_MS, readAllKeys, SAMPLE_KEYS, withClient } from './sample-keys.js';
+import { newerSamples, readNewerSamples } from './sample-newer.js';
 import { LARGE_COLLECTIONS, readLargeCollections } from './sample-parts.js';
 import { dumpKeys } from './sample-past.js';
 import {
@@ -31,16 +32,15 @@ import {
 import { readJson, storedFolders } from './stored-folder.js';
 import { filesLike, storedHome, storedProject, storedTrust } from './stored-home.js';
 
-const storedAs = (kind: string): readonly string[] =>
-  storedFolders().filter((name) => name.endsWith(`-${kind}`));
+/** Another release has stored the same formats, so only the campaigns open these. */
+const REPEATED =
+  /^(9db13796|18e7c9e3|259053bf)-(paxos|etcd|shards)|^db357d01-(raft|paxos|shards|project|unsynced)|^7c832f9b-trust/;
+const STORED = storedFolders().filter((name) => IS_CAMPAIGN || !REPEATED.test(name));
+const storedAs = (kind: string): readonly string[] => STORED.filter((name) => name.endsWith(`-${kind}`));
 const ONE_NODE = ['--engine', 'raft', '--nodes', '1'];
 const FILES = storedAs('files');
 const PROJECTS = storedAs('project');
-/** These have the same formats as the clusters of 176a9502 or 7c832f9b, so only the campaigns open them. */
-const REPEATED = /^(9db13796|18e7c9e3)-(paxos|etcd|shards)|^db357d01-(paxos|shards)/;
-const CLUSTERS = storedFolders().filter(
-  (name) => /-(raft|paxos|etcd|shards)/.test(name) && (IS_CAMPAIGN || !REPEATED.test(name)),
-);
+const CLUSTERS = STORED.filter((name) => /-(raft|paxos|etcd|shards)/.test(name));
 const isLater = (name: string): boolean => !name.startsWith('2cb29b9');
 const hasStructures = (name: string): boolean => isLater(name) && !name.startsWith('7a08f8db');
 const hasCommandFaults = (name: string): boolean => hasStructures(name) && !name.startsWith('925ddaf8');
@@ -50,6 +50,14 @@ const hasProjects = (name: string): boolean => hasRaces(name) && !name.startsWit
 const hasPast = (name: string): boolean => hasProjects(name) && !name.startsWith('18e7c9e3');
 const hasParts = (name: string): boolean =>
   hasPast(name) && !/^(259053bf|db357d01)/.test(name) && name.endsWith('etcd');
+const hasNewerSamples = (name: string): boolean =>
+  hasPast(name) && !/^(259053bf|db357d01|7c832f9b)/.test(name);
+
+async function expectNewerSamples({ home }: Conclave, name: string): Promise<void> {
+  const [, engine = ''] = name.split('-');
+  if (hasNewerSamples(name))
+    expect(await readNewerSamples(home.folder, engine)).toEqual(newerSamples(engine));
+}
 
 async function expectFaultContinues(conclave: Conclave, name: string): Promise<void> {
   const { faults } = await conclave.json('fault', 'list');
@@ -129,11 +137,10 @@ test.for(CLUSTERS)('the cluster %s starts with all its keys, and works', async (
   const isSharded = name.endsWith('shards');
   const conclave = await storedHome(name);
   expect((await conclave.run(['doctor'])).stdout).not.toMatch(/damaged|lost|wipe/);
-  const { nodes }: { nodes: { id: string; faults: string[] }[] } = await conclave.json(
-    'up',
-    '--timeout',
-    '60s',
-  );
+  const { code, stderr, stdout } = await conclave.run(['up', '--timeout', '60s', '--json']);
+  expect(code, stdout).toBe(0);
+  expect(stderr.includes('has Lua scripts')).toBe(hasStructures(name) && !hasNewerSamples(name));
+  const { nodes }: { nodes: { id: string; faults: string[] }[] } = JSON.parse(stdout);
   for (const node of nodes) expect(node).toMatchObject({ process: 'running', reachable: true });
   if (isSharded) expect(nodes.map(({ id }) => id)).toEqual(['n1', 'n3', 'n4', 'spare']);
   else if (!isEtcd) expect(filesLike(conclave, /n[13].*snapshots.*\.snapshot$/)).toHaveLength(2);
@@ -148,6 +155,7 @@ test.for(CLUSTERS)('the cluster %s starts with all its keys, and works', async (
       expect({ renewed, returned }).toEqual({ renewed: granted, returned: phase });
   }
   if (hasParts(name)) expect(await readLargeCollections(conclave.home.folder)).toEqual(LARGE_COLLECTIONS);
+  await expectNewerSamples(conclave, name);
   if (hasCommandFaults(name))
     expect(await countVisitors(conclave.home.folder)).toEqual([VISITORS.length, VISITORS.length]);
   if (hasCommandFaults(name) && name.endsWith('raft')) {
@@ -173,6 +181,7 @@ test.each(CLUSTERS.filter((name) => hasParts(name) || (isLater(name) && /raft|sh
     expect(await readAllKeys(conclave.home.folder)).toEqual(SAMPLE_KEYS);
     if (hasStructures(name)) expect(await readCollections(conclave.home.folder)).toEqual(SAMPLE_COLLECTIONS);
     if (hasParts(name)) expect(await readLargeCollections(conclave.home.folder)).toEqual(LARGE_COLLECTIONS);
+    await expectNewerSamples(conclave, name);
   },
 );
 
@@ -192,10 +201,16 @@ test.each(CLUSTERS.filter((name) => hasProjects(name) && name.endsWith('raft')))
     expect(keys).toEqual(SAMPLE_KEYS);
     expect(await countVisitors(conclave.home.folder)).toEqual([VISITORS.length, VISITORS.length]);
     const notBefore = (read: unknown): unknown =>
-      read === EXPIRY_MS ? expect.toSatisfy((expiresAtMs) => expiresAtMs >= EXPIRY_MS) : read;
+      Array.isArray(read)
+        ? read.map(notBefore)
+        : read === EXPIRY_MS
+          ? expect.toSatisfy((expiresAtMs) => expiresAtMs >= EXPIRY_MS)
+          : read;
     expect(await readCollections(conclave.home.folder)).toEqual(
       SAMPLE_COLLECTIONS.map((reads) => reads.map(notBefore)),
     );
+    if (!hasNewerSamples(name)) return;
+    expect(await readNewerSamples(conclave.home.folder, 'raft')).toEqual(newerSamples('raft').map(notBefore));
   },
 );
 
@@ -230,6 +245,7 @@ test.each(storedAs('unsynced'))('the cluster %s keeps its mode, its keys and its
   expect(await conclave.json('status')).toMatchObject({ backgroundSync: true, leaseReads: true });
   expect(await readAllKeys(folder)).toEqual(SAMPLE_KEYS);
   expect(await readCollections(folder)).toEqual(SAMPLE_COLLECTIONS);
+  await expectNewerSamples(conclave, name);
   const { revisions } = readJson(join(folder, 'revisions.json'));
   expect(revisions).toHaveLength(3);
   expect(await conclave.json('revisions', 'greeting')).toMatchObject({ revisions });

@@ -27,6 +27,7 @@ const SEVENTH = '18e7c9e3';
 const EIGHTH = '259053bf';
 const NINTH = 'db357d01';
 const TENTH = '7c832f9b';
+const ELEVENTH = 'c14345d1';
 /** For each release, an effect of a later one. The latest releases have them all. */
 const UNKNOWN_EFFECTS: Readonly<Record<string, string>> = {
   [SECOND]: 'lose-reply',
@@ -35,7 +36,7 @@ const UNKNOWN_EFFECTS: Readonly<Record<string, string>> = {
   [FIFTH]: 'cut-off',
   [SIXTH]: 'forget-scripts',
 };
-/** Each needs a build of its own, so only the campaigns run them. The stored data of these releases is in `old-data.long.test.ts`. */
+/** Each takes long, and most need a build of their own, so only the campaigns run them. The stored data of these releases is in `old-data.long.test.ts`. */
 const FROM_MIDDLE_RELEASES = [
   [THIRD, 'raft', ['--shards', '4']] as const,
   // Only this release forwards runs of writes without their order.
@@ -44,7 +45,12 @@ const FROM_MIDDLE_RELEASES = [
   ...[FIFTH, SIXTH, SEVENTH, EIGHTH].map((commit) => [commit, 'raft', []] as const),
   // This is the last release without parts.
   [NINTH, 'etcd', []] as const,
+  // This is the last release without fields that expire. Two tests below upgrade it without clients.
+  ...ENGINE_NAMES.map((engine) => [TENTH, engine, []] as const),
+  [TENTH, 'raft', ['--shards', '4']] as const,
 ];
+const SCRIPTS_WARNING = 'has Lua scripts';
+const FILL_HASH = "return redis.call('HSET', KEYS[1], 'kept', 1, 'brief', 1)";
 const SEED = 1;
 const PAUSE_MS = 15;
 const GAP_MS_MAX = 1000;
@@ -127,8 +133,8 @@ describe.skipIf(!hasHistory)('an upgrade (needs the Git history)', BUILDING, () 
   it.for([
     // Every kind of cluster comes from the newest release. The tests below also upgrade Paxos and etcd from the second, without clients.
     ...(IS_CAMPAIGN ? ENGINE_NAMES : (['raft'] as const)).map((engine) => [SECOND, engine, []] as const),
-    ...ENGINE_NAMES.map((engine) => [TENTH, engine, []] as const),
-    [TENTH, 'raft', ['--shards', '4']] as const,
+    ...ENGINE_NAMES.map((engine) => [ELEVENTH, engine, []] as const),
+    [ELEVENTH, 'raft', ['--shards', '4']] as const,
     ...(IS_CAMPAIGN ? FROM_MIDDLE_RELEASES : []),
   ])(`from %s keeps serving under %s %j (seed ${SEED})`, async ([commit, engine, flags], { skip }) => {
     skip(engine === 'etcd' && !hasEtcd, 'needs etcd');
@@ -141,7 +147,8 @@ describe.skipIf(!hasHistory)('an upgrade (needs the Git history)', BUILDING, () 
       `${ELECTION_TIMEOUT_MS}`,
     );
     await expectAdvice(conclave);
-    if (commit === TENTH) await conclave.output('exec', 'HSET', 'hash', 'kept', '1', 'brief', '1');
+    const isRecent = commit === TENTH || commit === ELEVENTH;
+    if (isRecent) await conclave.output('exec', 'EVAL', FILL_HASH, '1', 'hash');
     const effect = UNKNOWN_EFFECTS[commit];
     if (effect !== undefined)
       expect((await conclave.failure('fault', 'command', 'EVALSHA', effect)).code).toBe('UPGRADE_NEEDED');
@@ -152,8 +159,9 @@ describe.skipIf(!hasHistory)('an upgrade (needs the Git history)', BUILDING, () 
       PAUSE_MS,
     );
     await clients.progress(200);
-    const { code, stdout } = await conclave.start(['upgrade']).outcome;
+    const { code, stderr, stdout } = await conclave.start(['upgrade']).outcome;
     expect(code).toBe(0);
+    expect(stderr.split(SCRIPTS_WARNING)).toHaveLength(commit === TENTH ? 2 : 1);
     expect(stdout).toMatch(engine === 'paxos' ? /n3 \(3 of 3\)/ : /the leader n\d \(3 of 3\)/);
     await clients.progress(200);
     await clients.verify();
@@ -161,7 +169,7 @@ describe.skipIf(!hasHistory)('an upgrade (needs the Git history)', BUILDING, () 
     expect(clients.longestGapMs).toBeLessThan(GAP_MS_MAX);
     expect(restartsOf(conclave).join(' ')).toMatch(/^(?:(n\d):nodeStopping \1:nodeStarted ?){3}$/);
     await expectUpgraded(conclave);
-    if (commit !== TENTH) return;
+    if (!isRecent) return;
     expect(await tryExpiringField(conclave)).toEqual(['7.4.0', '7.4.0', '7.4.0', [1]]);
     await expect
       .poll(() => withClient(conclave.home.folder, (client) => client.hkeys('hash')))
@@ -202,22 +210,29 @@ describe.skipIf(!hasHistory)('an upgrade (needs the Git history)', BUILDING, () 
     await expectUpgraded(conclave);
   });
 
-  it('brings expiring fields and Redis 7.4 only with its last node', async () => {
+  it('brings expiring fields and Redis 7.4 only with its last node, and warns of scripts with its first', async () => {
     const { conclave } = await oldCluster(TENTH, '--nodes', '2');
-    await conclave.output('exec', 'HSET', 'hash', 'brief', '1');
-    await conclave.output('node', 'restart', 'n1');
+    await conclave.output('exec', 'EVAL', FILL_HASH, '1', 'hash');
+    expect(await conclave.run(['node', 'restart', 'n1'])).toMatchObject({
+      code: 0,
+      stderr: expect.stringContaining(SCRIPTS_WARNING),
+    });
     await conclave.output('wait', '--for', 'healthy');
     expect(await tryExpiringField(conclave)).toEqual(['7.0.15', '7.0.15', '7.0.15', 'NOTSUPPORTED']);
-    await conclave.output('upgrade');
+    expect(await conclave.run(['upgrade'])).toMatchObject({ code: 0, stderr: '' });
     expect(await tryExpiringField(conclave)).toEqual(['7.4.0', '7.4.0', '7.4.0', [1]]);
   });
 
-  it('does not happen when a command wakes a cluster, so the latest release still opens it', async () => {
+  it('does not happen when a command wakes a cluster, so the earlier release still opens it', async () => {
     const { conclave, old } = await oldCluster(TENTH, '--nodes', '1');
+    await old('exec', 'EVAL', FILL_HASH, '1', 'hash');
     await old('down');
     await old('dev', '--', 'true');
-    await conclave.output('snapshot');
-    await conclave.output('put', 'kept', 'later');
+    expect(await conclave.run(['snapshot'])).toMatchObject({
+      code: 0,
+      stderr: expect.stringContaining(SCRIPTS_WARNING),
+    });
+    expect(await conclave.run(['put', 'kept', 'later'])).toMatchObject({ code: 0, stderr: '' });
     expect(await old('get', 'kept')).toMatchObject({ stdout: 'later' });
   });
 

@@ -36,6 +36,7 @@ import {
   requireClusterRecord,
 } from './registry/cluster-record.js';
 import { Home, resolveHome, temporaryHome, temporaryNameLock } from './registry/home.js';
+import { takeNotices } from './registry/notices.js';
 import { isThere } from './registry/presence.js';
 import { LocalSettings } from './settings/local-settings.js';
 import type { StartContext } from './start/initial-data.js';
@@ -128,6 +129,10 @@ export class LocalClusters implements Clusters {
     if (record === null || !dependsOnUsers(record)) return null;
     const { wakeCluster } = await import('./lifetime/use-cluster.js');
     return wakeCluster(this.home, name, options);
+  }
+
+  takeNotices(): readonly string[] {
+    return takeNotices(this.home);
   }
 
   async attach(request: AttachRequest, patience: Patience): Promise<AttachResult> {

@@ -62,6 +62,9 @@ export abstract class BaseCommand extends Command {
 
   private readonly uses = new Map<string, ClusterUse>();
 
+  /** Finding the clusters can fail, so the end of a command does not do it for the first time. */
+  private usedClusters: Clusters | undefined;
+
   /** The command line names the cluster, or the user has already been told why it is not that of the project. */
   private isChoiceClear = false;
 
@@ -83,12 +86,14 @@ export abstract class BaseCommand extends Command {
   protected override async finally(_: Error | undefined): Promise<void> {
     this.endExplicitTimeout?.();
     this.endExplicitTimeout = undefined;
+    this.showNotices();
     for (const use of this.uses.values())
       await use.leave().catch((error: Error) => this.warning(error.message));
   }
 
   protected get clusters(): Clusters {
-    return this.context.clusters;
+    this.usedClusters = this.context.clusters;
+    return this.usedClusters;
   }
 
   protected get paint(): Paint {
@@ -156,6 +161,12 @@ export abstract class BaseCommand extends Command {
     const options = { timeoutMs: this.timeoutMs(flags), isPatient: flags.timeout === undefined, onProgress };
     const use = await this.clusters.wake(name, options).finally(() => progress.clear());
     if (use !== null) this.uses.set(name, use);
+    this.showNotices();
+  }
+
+  /** Also with `--json`. Every command ends with this, so only one that goes on after a start needs to call it. */
+  protected showNotices(): void {
+    for (const text of this.usedClusters?.takeNotices() ?? []) this.context.writeMessage(text);
   }
 
   protected isUserOf(name: string): boolean {

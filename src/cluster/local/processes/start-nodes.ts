@@ -7,6 +7,7 @@ import type { Home } from '../registry/home.js';
 import { completeRecovery } from '../registry/recovered-cluster.js';
 import { saveClusterRecord } from '../registry/registry.js';
 import { requireCompatiblePeers } from './first-release.js';
+import { warnOfFractions } from './fraction-warning.js';
 import { type LaunchContext, type LaunchedNode, launchNodes } from './launch.js';
 import { type FailedNode, failedNode } from './node-failure.js';
 
@@ -36,6 +37,7 @@ export function startEachNode(
   }
   saveClusterRecord(home, record);
   const sound = ids.filter((id) => !failed.some((one) => one.id === id));
+  if (sound.length > 0) warnOfFractions(home, record);
   const launches = launchNodes(context, record, sound);
   return { record, launched: launches.launched, failed: [...failed, ...launches.failed] };
 }

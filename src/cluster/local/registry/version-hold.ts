@@ -14,9 +14,14 @@ import { remove } from './remove.js';
 /** Whether nodes of the installed release would raise the cluster version, and so shut out the release that wrote the data. */
 export function hasEarlierData(home: Home, record: ClusterRecord): boolean {
   if (!ENGINES[record.engine].hasOwnData) return false;
-  const version = Math.max(...record.members.map(({ id }) => versionIn(nodeDataFolder(home, record, id))));
+  const version = storedVersion(home, record);
   // Version 1 has no file, so only the record tells such data from that of nodes that have not met yet.
   return version === 1 ? record.version === 1 : version < FORMATS.clusterVersion.version;
+}
+
+/** The highest cluster version in the data of the nodes. */
+export function storedVersion(home: Home, record: ClusterRecord): number {
+  return Math.max(...record.members.map(({ id }) => versionIn(nodeDataFolder(home, record, id))));
 }
 
 function versionIn(dataFolder: string): number {

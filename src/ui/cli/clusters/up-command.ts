@@ -87,6 +87,7 @@ export abstract class StartCommand extends BaseCommand {
         formatChangedData(result, this.optionFor(request, flags)),
     );
     for (const setting of result.unapplied ?? []) this.warning(describeUnapplied(setting));
+    this.showNotices();
   }
 }
 

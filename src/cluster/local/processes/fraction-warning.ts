@@ -1,0 +1,80 @@
+/**
+ * Since 0.10.0, a number that a script passes to a command is spelled with fewer digits. This warns of that once, when the new code first
+ * runs on older data that has scripts. Every engine stores the scripts of EVAL and SCRIPT LOAD, but no node lists them, and the answer is
+ * needed before one runs. So it looks for their marks in the files, whose formats no longer change.
+ */
+import { closeSync, openSync, readdirSync, readSync, statSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { attempt, systemErrorCode } from '../../../base/errors/user-error.js';
+import { NEWER_REDIS_VERSION } from '../../../base/resp/catalog/description.js';
+import { pagePath } from '../../../base/system/page-path.js';
+import { ENGINES } from '../../../contracts/report/engines.js';
+import { type ClusterRecord, nodeDataFolder } from '../registry/cluster-record.js';
+import type { Home } from '../registry/home.js';
+import { leaveNotice } from '../registry/notices.js';
+import { isThere } from '../registry/presence.js';
+import { storedVersion } from '../registry/version-hold.js';
+
+const WARNED_FILE = 'warned-of-fractions';
+/** A Raft log has the command that keeps a script. All else has the key of its share, and soon its SHA-1. */
+const SCRIPT_MARK = /#KEEPSCRIPT|scripts\/\d[\s\S]{0,128}?[0-9a-f]{40}/;
+const MARK_BYTES_MAX = 256;
+const PIECE_BYTES = 1024 * 1024;
+
+/** Call it before nodes start, since they raise the version of the data. */
+export function warnOfFractions(home: Home, record: ClusterRecord): void {
+  const warned = join(home.clusterFolder(record.name), WARNED_FILE);
+  if (!hasFormerSpelling(home, record) || isThere(warned)) return;
+  const hasScripts = findScripts(home, record);
+  if (hasScripts === false) return;
+  leaveNotice(
+    home,
+    `Warning: "${record.name}" ${hasScripts ? 'has' : 'may have'} Lua scripts from before conclave 0.10.0.
+  A fraction that a script passes to redis.call is now spelled as in Redis 8:
+  19.99 instead of 19.989999999999998. If it is used as a key, field or member,
+  the script no longer finds the old one, and begins a second one.
+  To keep the old names, pass string.format('%.17g', number) instead.
+  See "Fractions in scripts" in ${pagePath('docs/operating/upgrading.md')}\n`,
+    () => attempt(() => writeFileSync(warned, '', { mode: 0o600 })),
+  );
+}
+
+/** Nodes that have not met yet have version 1, which has no scripts. On etcd, 0.10.0 has marked what it has created or upgraded. */
+function hasFormerSpelling(home: Home, record: ClusterRecord): boolean {
+  if (!ENGINES[record.engine].hasOwnData) return !record.hasParts;
+  const version = storedVersion(home, record);
+  return version > 1 && version < NEWER_REDIS_VERSION;
+}
+
+/** Undefined if the data is elsewhere or cannot be read. */
+function findScripts(home: Home, record: ClusterRecord): boolean | undefined {
+  if (record.attached !== undefined) return undefined;
+  const folders = record.members.map(({ id }) => nodeDataFolder(home, record, id));
+  return attempt(() => folders.some(hasMarkBelow));
+}
+
+function hasMarkBelow(path: string): boolean {
+  try {
+    const facts = statSync(path);
+    if (facts.isDirectory()) return readdirSync(path).some((name) => hasMarkBelow(join(path, name)));
+    return facts.isFile() && hasMark(path);
+  } catch (error) {
+    // A new node has no data yet, and a running one deletes a log only after it has saved a snapshot.
+    if (systemErrorCode(error) === 'ENOENT') return false;
+    throw error;
+  }
+}
+
+function hasMark(path: string): boolean {
+  const piece = Buffer.allocUnsafe(PIECE_BYTES + MARK_BYTES_MAX);
+  const file = openSync(path, 'r');
+  try {
+    for (let position = 0; ; position += PIECE_BYTES) {
+      const bytes = piece.subarray(0, readSync(file, piece, 0, piece.length, position));
+      if (bytes.length === 0) return false;
+      if (SCRIPT_MARK.test(bytes.toString('latin1'))) return true;
+    }
+  } finally {
+    closeSync(file);
+  }
+}

@@ -1,0 +1,21 @@
+/**
+ * What the user must learn from a start of nodes. Nearly every command can cause one, so the notices wait here until the command has a
+ * good moment to print them.
+ */
+import type { Home } from './home.js';
+
+/** By the folder of a home, and then by the text. */
+const waiting = new Map<string, Map<string, () => void>>();
+
+/** `text` consists of whole lines. A text that is already waiting is shown once. */
+export function leaveNotice(home: Home, text: string, onTaken: () => void = () => undefined): void {
+  waiting.set(home.folder, (waiting.get(home.folder) ?? new Map()).set(text, onTaken));
+}
+
+/** See `Clusters.takeNotices`. */
+export function takeNotices(home: Home): readonly string[] {
+  const notices = waiting.get(home.folder) ?? new Map<string, () => void>();
+  waiting.delete(home.folder);
+  for (const onTaken of notices.values()) onTaken();
+  return [...notices.keys()];
+}
