@@ -106,7 +106,10 @@ test('a cluster in another home leaves the ports of a killed node alone, and env
       code: 1,
       stderr: expect.stringContaining('while no node answered'),
     });
-  await other.run(['up', '-n', '1'], { env: { CONCLAVE_BASE_PORT: String(awaited.nodes[0]?.port) } });
+  const env = { CONCLAVE_BASE_PORT: String(awaited.nodes[0]?.port) };
+  const { stderr, stdout } = await other.run(['up', '-n', '1', '--json'], { env });
+  expect(JSON.parse(stdout)).toMatchObject({ quorum: true });
+  expect(stderr).toContain(conclave.home.folder);
   expect(await output('node start n1')).toContain('n1 started');
   expect(await other.run(['env'])).toMatchObject({ code: 0, stderr: '' });
   await other.output('node', 'kill', 'n1');

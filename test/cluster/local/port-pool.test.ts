@@ -1,9 +1,15 @@
 /** Clusters in different homes of one user keep out of each other's ports. */
-import { readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
+import { stopCluster } from '../../../src/cluster/local/lifetime/down.js';
 import { takePortBlock } from '../../../src/cluster/local/lifetime/port-block.js';
+import { keepPorts } from '../../../src/cluster/local/processes/kept-ports.js';
 import { PortPool } from '../../../src/cluster/local/processes/port-pool.js';
+import {
+  type ClusterRecord,
+  requireClusterRecord,
+} from '../../../src/cluster/local/registry/cluster-record.js';
 import { writeEndpoint } from '../../../src/cluster/local/registry/endpoint-file.js';
 import { Home } from '../../../src/cluster/local/registry/home.js';
 import { withOperationLock } from '../../../src/cluster/local/registry/operation-lock.js';
@@ -29,15 +35,26 @@ async function claimed() {
 }
 
 const isOffered = (port: number) => new PortPool(newHome(), name).take(port);
-const saveNode = (home: Home, clientPort: number) =>
-  saveClusterRecord(
-    home,
-    clusterRecord([{ id: 'n1', host: '127.0.0.1', clientPort }], { clusterSecret: 'secret' }),
-  );
+
+function saveRecord(home: Home, clientPort: number, changes: Partial<ClusterRecord> = {}): ClusterRecord {
+  const record = clusterRecord([{ id: 'n1', host: '127.0.0.1', clientPort }], changes);
+  saveClusterRecord(home, record);
+  return record;
+}
+
+const saveNode = (home: Home, clientPort: number) => keepPorts(home, saveRecord(home, clientPort));
 
 test.each(
   Object.entries({
     'a node that is down': saveNode,
+    'a node that 0.10.0 has killed': (home: Home, port: number) => {
+      saveRecord(home, port);
+      mkdirSync(home.nodeFolder(name, 'n1'));
+      writeFileSync(home.nodeProcessFile(name, 'n1'), '{}');
+    },
+    'a member of etcd after down': async (home: Home, port: number) => {
+      await stopCluster(home, saveRecord(home, port - 100, { engine: 'etcd', etcdProgram: '/etcd' }));
+    },
     'an endpoint': (home: Home, port: number) => writeEndpoint(home, name, { port, standalone: true }),
     'an address from env': (home: Home, port: number) =>
       saveReservation(home, name, { port, folder: '/', password: '' }),
@@ -48,9 +65,23 @@ test.each(
   }),
 )('%s keeps its port until its home is deleted', async (_, save) => {
   const { home, port } = await claimed();
-  save(home, port);
+  await save(home, port);
   expect(await isOffered(port)).toBe(false);
   rmSync(home.folder, { recursive: true });
+  expect(await isOffered(port)).toBe(true);
+});
+
+test('down frees the ports, also for 0.10.0, which only looks at the claims', async () => {
+  const { home, port } = await claimed();
+  saveNode(home, port);
+  await stopCluster(home, requireClusterRecord(home, name));
+  expect(new PortClaims({ home: newHome(), name }).rivals(port)).toEqual([]);
+  expect(await isOffered(port)).toBe(true);
+});
+
+test('the claims that the down of 0.10.0 has left do not count', async () => {
+  const { home, port } = await claimed();
+  saveRecord(home, port);
   expect(await isOffered(port)).toBe(true);
 });
 

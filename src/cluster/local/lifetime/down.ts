@@ -4,6 +4,7 @@ import { UserError } from '../../../base/errors/user-error.js';
 import { removeDeadSocketsBelow } from '../../../base/process/socket-file.js';
 import type { DownResult } from '../../api/control.js';
 import { OUT_OF_SIGHT_HINT } from '../../api/status.js';
+import { releasePorts } from '../processes/kept-ports.js';
 import { outOfSightError, requireInSight } from '../processes/out-of-sight.js';
 import { findNodeProcesses } from '../processes/process-table.js';
 import { stopGraceMs, stopNodes } from '../processes/stop-nodes.js';
@@ -80,6 +81,7 @@ export async function stopCluster(
     ...strays.map((found) => found.node),
   ]);
   const outcomes = await stopNodes(home, name, [...ids], graceMs ?? stopGraceMs(record), 0);
+  releasePorts(home, record);
   await Promise.all(
     [home.clusterFolder(name), home.ephemeralFolder(name), home.movesFolder].map(removeDeadSocketsBelow),
   );

@@ -27,6 +27,7 @@ import {
 import type { LockWait } from '../registry/operation-lock.js';
 import { keepStopped } from '../registry/registry.js';
 import { holdVersion } from '../registry/version-hold.js';
+import { reclaimPorts } from '../start/reclaim-ports.js';
 import { observeFor } from '../state/after-election.js';
 import { awaitApplied } from '../state/await-applied.js';
 import { observeNodes } from '../state/status.js';
@@ -89,7 +90,8 @@ function actUnderLock(
       random: Math.random,
     });
     if (record.isResting && (action === 'start' || action === 'restart')) holdVersion(home, record);
-    const present = record.isResting ? keepStopped(home, record) : record;
+    const stopped = record.isResting ? keepStopped(home, record) : record;
+    const present = STARTING.includes(action) ? await reclaimPorts(home, stopped) : stopped;
     return carryOut(action, { ...context, record: present, processes, wait }, chosen);
   };
   if (action === 'kill' && wait.ignoresLock) return requireInSight(home, cluster, onlySignals).then(act);

@@ -11,8 +11,7 @@ import { builtFile } from '../../../base/system/built-file.js';
 import { IncidentFile } from '../../../contracts/journal/incident-file.js';
 import { type ClusterRecord, gatewayDownError, isSupervised } from '../registry/cluster-record.js';
 import type { Home } from '../registry/home.js';
-import { PortClaims } from '../registry/port-claims.js';
-import { portsOf } from '../registry/ports.js';
+import { keepPorts } from './kept-ports.js';
 import { type FailedNode, failedNode } from './node-failure.js';
 import { writeNodeConfiguration, writeNodeProcess } from './node-files.js';
 
@@ -69,9 +68,7 @@ export function launchNodes(
   record: ClusterRecord,
   ids: readonly string[],
 ): { readonly launched: readonly LaunchedNode[]; readonly failed: readonly FailedNode[] } {
-  // Ports that the user has chosen have no claims yet, and a restart of the machine may have deleted the others.
-  const claims = new PortClaims({ home: context.home, name: record.name });
-  for (const port of record.members.flatMap(portsOf)) claims.add(port);
+  keepPorts(context.home, record);
   const launched: LaunchedNode[] = [];
   const failed: FailedNode[] = [];
   for (const id of ids) {

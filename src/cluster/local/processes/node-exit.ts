@@ -10,7 +10,8 @@ import type { Home } from '../registry/home.js';
 import { findFatal, LogFileReader } from '../registry/node-log.js';
 import { portsOf } from '../registry/ports.js';
 import type { LaunchedNode } from './launch.js';
-import { clusterListeningOn, nameListener, stopAdvice } from './port-users.js';
+import { PortPool } from './port-pool.js';
+import { clusterListeningOn, nameClaimant, nameListener, stopAdvice } from './port-users.js';
 
 const LINES_SHOWN = 10;
 const LOG_BYTES_MAX = 256 * 1024;
@@ -52,11 +53,19 @@ export function explainEnd(home: Home, record: ClusterRecord, launched: Launched
       : (remedyFor(record, id, fatal?.code ?? null) ?? `See its log: ${logFile}`);
   const start = `Node ${launched.id} exited during startup (${end})`;
   if (fatal?.code === 'PORT_TAKEN') {
-    for (const port of record.members.filter((member) => member.id === id).flatMap(portsOf)) {
+    const ports = record.members.filter((member) => member.id === id).flatMap(portsOf);
+    for (const port of ports) {
       const user = clusterListeningOn(home, port, record.name);
       if (user === null) continue;
       const message = `${start}: ${nameListener(user)} uses port ${port}.`;
       return new NodeEndedError(id, fatal.code, fatal.code, message, stopAdvice(user));
+    }
+    const pool = new PortPool(home, record.name);
+    for (const port of ports) {
+      const rival = pool.rivalFor(port);
+      if (rival === undefined) continue;
+      const message = `${start}: ${fatal.message}\nPort ${port} belongs to ${nameClaimant(rival)}.`;
+      return new NodeEndedError(id, fatal.code, fatal.code, message, hint);
     }
   }
   if (fatal !== null) {

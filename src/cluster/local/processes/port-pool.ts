@@ -1,4 +1,4 @@
-/** Decides which ports a cluster may take: those that no program uses, and that no cluster of this user has, in any home. */
+/** Decides which ports a cluster may take: those that no program uses, that no cluster of its home has, and that none of another home keeps. */
 import { attempt } from '../../../base/errors/user-error.js';
 import { readClusterRecord } from '../registry/cluster-record.js';
 import { knownEndpoint } from '../registry/endpoint-file.js';
@@ -7,19 +7,31 @@ import { readLock } from '../registry/operation-lock.js';
 import { type Claimant, PortClaims } from '../registry/port-claims.js';
 import { isPortFree, type PortSource, portsOf } from '../registry/ports.js';
 import { RESERVATIONS_LOCK, readReservation } from '../registry/reservations.js';
+import { immovablePorts, keepsPorts } from './kept-ports.js';
 import { portsOfOthers } from './port-users.js';
 
 export class PortPool implements PortSource {
   private readonly skipped: Set<number>;
   private readonly claims: PortClaims;
 
-  constructor(home: Home, name: string, avoid: Iterable<number> = []) {
+  constructor(
+    private readonly home: Home,
+    name: string,
+    avoid: Iterable<number> = [],
+  ) {
     this.skipped = new Set([...portsOfOthers(home, name), ...avoid]);
     this.claims = new PortClaims({ home, name });
   }
 
   isReserved(port: number): boolean {
     return this.skipped.has(port) || this.claims.rivals(port).some((rival) => needs(rival, port));
+  }
+
+  /** A cluster of another home that claims the port, and still needs it. */
+  rivalFor(port: number): Claimant | undefined {
+    return this.claims
+      .rivals(port)
+      .find((rival) => rival.home.folder !== this.home.folder && needs(rival, port));
   }
 
   /** The caller holds the operation lock of the cluster, or that of reservations, until it has saved the port. */
@@ -41,9 +53,14 @@ function needs({ home, name }: Claimant, port: number): boolean {
   const isNeeded = attempt(
     () =>
       [name, RESERVATIONS_LOCK].some((lock) => readLock(home, lock)?.stale === false) ||
-      readClusterRecord(home, name)?.members.flatMap(portsOf).includes(port) ||
-      knownEndpoint(home, name)?.port === port ||
+      portsKeptBy({ home, name }).includes(port) ||
       readReservation(home, name)?.port === port,
   );
   return isNeeded ?? true;
+}
+
+function portsKeptBy({ home, name }: Claimant): readonly (number | undefined)[] {
+  const record = readClusterRecord(home, name);
+  if (record !== null && !keepsPorts(home, record)) return immovablePorts(record);
+  return [...(record?.members.flatMap(portsOf) ?? []), knownEndpoint(home, name)?.port];
 }

@@ -9,6 +9,7 @@ import {
 } from '../registry/cluster-record.js';
 import { ENDPOINT, knownEndpoint } from '../registry/endpoint-file.js';
 import type { Home } from '../registry/home.js';
+import type { Claimant } from '../registry/port-claims.js';
 import { portsOf } from '../registry/ports.js';
 import { reservedPorts } from '../registry/reservations.js';
 import { findNodeProcesses } from './process-table.js';
@@ -36,6 +37,17 @@ export function portsOfOthers(home: Home, name: string): Set<number> {
 export function describeReservation(home: Home, port: number): string {
   const owner = readableRecords(home).find((record) => partWith(home, record, port) !== undefined);
   return `it belongs to ${owner === undefined ? 'another of your clusters' : nameListener(owner)}, which keeps it even while stopped`;
+}
+
+/** What has the port in this home, whether it runs or not. */
+export function nameOwner(home: Home, port: number): string | undefined {
+  const owner = readableRecords(home).find((record) => partWith(home, record, port) !== undefined);
+  if (owner !== undefined) return nameListener(owner);
+  return reservedPorts(home, '').includes(port) ? 'an address that "conclave env" has reserved' : undefined;
+}
+
+export function nameClaimant({ home, name }: Claimant): string {
+  return `the cluster "${visible(name)}" of the home ${visible(home.folder)}`;
 }
 
 export function nameListener(cluster: ClusterRecord | null): string {

@@ -49,9 +49,9 @@ export class PortClaims {
     if (link !== null) attempt(() => unlinkSync(link));
   }
 
-  removeAll(): void {
+  removeAll(except: readonly number[] = []): void {
     for (const [port, links] of this.list())
-      if (links.some((link) => link.endsWith(this.digest))) this.remove(port);
+      if (!except.includes(port) && links.some((link) => link.endsWith(this.digest))) this.remove(port);
   }
 
   /** The other clusters that claim the port. That includes all that did so before the last `add`. */

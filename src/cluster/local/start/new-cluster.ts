@@ -58,18 +58,23 @@ export async function newRecord(home: Home, request: UpRequest, plan: StartPlan)
   };
 }
 
-/** The same cluster on the next free ports that are not in `avoid`. */
+/** The same cluster on the next free ports that are not in `avoid`. A node whose port for peers is in `kept` keeps that one. */
 export async function moveToFreePorts(
   home: Home,
   record: ClusterRecord,
   avoid: ReadonlySet<number>,
+  kept: readonly number[] = [],
 ): Promise<ClusterRecord> {
-  const pool = new PortPool(home, record.name, avoid);
+  const pool = new PortPool(home, record.name, [...avoid, ...kept]);
   const first = Math.min(...record.members.map(({ clientPort }) => clientPort));
   const needs = { forEtcd: record.etcdProgram !== undefined };
   const ports = await chooseFreePorts(record.members.length, first, pool, needs);
   return {
     ...record,
-    members: record.members.map((member, position) => ({ ...member, ...ports[position] })),
+    members: record.members.map((member, position) => ({
+      ...member,
+      ...ports[position],
+      ...(kept.includes(member.peerPort) && { peerPort: member.peerPort }),
+    })),
   };
 }

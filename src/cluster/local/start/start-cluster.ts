@@ -39,6 +39,7 @@ import { endOperation, workerOn } from '../registry/operations.js';
 import { markParts } from '../registry/parts-mark.js';
 import { removeCluster, saveClusterRecord } from '../registry/registry.js';
 import { hasEarlierData, holdVersion, releaseVersion } from '../registry/version-hold.js';
+import { findBasePort } from '../settings/settings-sources.js';
 import { withEndpoint } from '../state/endpoint-status.js';
 import { informedGateways } from '../state/etcd-gateways.js';
 import { clusterStatus, withUnfinished } from '../state/status.js';
@@ -53,6 +54,8 @@ import {
 import { type StartContext, withInitialData } from './initial-data.js';
 import { newRecord } from './new-cluster.js';
 import { describePlan, planStart, type StartPlan } from './plan.js';
+import { noteSkippedPorts } from './port-notices.js';
+import { reclaimPorts } from './reclaim-ports.js';
 import type { Observed } from './shape.js';
 
 export type StartedCluster = Omit<UpResult, 'ephemeral'> & RunningNodes;
@@ -115,6 +118,9 @@ export async function startLocked(
       const hasMarkedParts =
         mayUpgrade && waiting.wait && (await markFoundParts(home, nodes.record, options));
       const record = saveOutcome(home, request, { ...plan.changes, etcdProgram: planned.etcdProgram });
+      // Nobody expects certain ports of a temporary cluster.
+      if (isNew && !record.portsFixed && request.firstPort === undefined)
+        await noteSkippedPorts(home, record, findBasePort(home, process.env), plan.endpoint.port);
       const promisedPort = isNew ? endReservation(home, request) : undefined;
       return {
         ...nodes,
@@ -196,7 +202,10 @@ async function recordOf(
   const { purpose, settings } = request;
   const etcdProgram =
     observed.record && settings['etcd-binary'] && findEtcd(settings['etcd-binary'], process.env);
-  const record = observed.record ?? (await newRecord(home, request, plan));
+  const record =
+    observed.record === null
+      ? await newRecord(home, request, plan)
+      : await reclaimPorts(home, observed.record, plan.endpoint.port);
   const startsForUser =
     (purpose === 'dev' || purpose === 'wake') && observed.isStopped && !observed.isEndpointRunning;
   return {

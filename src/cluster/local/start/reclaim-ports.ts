@@ -1,0 +1,55 @@
+/** A cluster that is down has let other homes take its ports. Before it starts again, it claims them anew, or moves out of the way. */
+
+import { immovablePorts, keepsPorts } from '../processes/kept-ports.js';
+import { PortPool } from '../processes/port-pool.js';
+import { processesOf } from '../processes/stop-nodes.js';
+import type { ClusterRecord } from '../registry/cluster-record.js';
+import { knownEndpoint, writeEndpoint } from '../registry/endpoint-file.js';
+import type { Home } from '../registry/home.js';
+import { PortClaims } from '../registry/port-claims.js';
+import { nextFreePorts, PORT_DISTANCE, portsOf } from '../registry/ports.js';
+import { saveClusterRecord } from '../registry/registry.js';
+import { moveToFreePorts } from './new-cluster.js';
+import { noteMove } from './port-notices.js';
+
+/** Ports that the user has chosen stay, such as `askedPort` for the endpoint. The caller holds the operation lock. */
+export async function reclaimPorts(
+  home: Home,
+  record: ClusterRecord,
+  askedPort?: number,
+): Promise<ClusterRecord> {
+  const { members, name } = record;
+  if (record.portsFixed || record.attached !== undefined || keepsPorts(home, record)) return record;
+  // A node whose file is lost may still run.
+  const ids = members.map(({ id }) => id);
+  if ([...processesOf(home, name, ids).values()].flat().length > 0) return record;
+  const first = Math.min(...members.map(({ clientPort }) => clientPort));
+  const endpoint = askedPort === undefined ? knownEndpoint(home, name) : null;
+  // No file says who chose the endpoint's port, but conclave chooses one near those of the nodes.
+  const movable = endpoint !== null && Math.abs(endpoint.port - first) < PORT_DISTANCE ? endpoint : null;
+  const ofNodes = members.flatMap(portsOf).filter((port) => !immovablePorts(record).includes(port));
+  const ports = [...ofNodes, ...(movable === null ? [] : [movable.port])];
+  // As in `PortPool.take`, the claim comes before the look at rivals.
+  const claims = new PortClaims({ home, name });
+  for (const port of ports) claims.add(port);
+  const pool = new PortPool(home, name);
+  const taken = ports.filter((port) => pool.rivalFor(port) !== undefined);
+  if (taken.length === 0) return record;
+  await noteMove(home, record, taken);
+  let moved = record;
+  if (ofNodes.some((port) => taken.includes(port))) {
+    for (const port of ofNodes) claims.remove(port);
+    moved = await moveToFreePorts(home, record, new Set([...taken, askedPort ?? 0]), immovablePorts(record));
+    saveClusterRecord(home, moved);
+  }
+  if (movable !== null && taken.includes(movable.port)) {
+    claims.remove(movable.port);
+    const [port = 0] = await nextFreePorts(
+      first,
+      1,
+      new PortPool(home, name, moved.members.flatMap(portsOf)),
+    );
+    writeEndpoint(home, name, { ...movable, port });
+  }
+  return moved;
+}
