@@ -15,8 +15,9 @@ function surveyOf(example: string, others: Files = {}) {
 test.each([
   ...['your_redis_url', 'your-redis-url-here', 'YOUR_REDIS_HOST', 'yourRedisUrl', '"your redis url"'],
   ...['<your-redis-url>', '[redis url]', '{{REDIS_URL}}', '__REDIS__', 'your_host:your_port'],
-  ...['changeme!', 'xxxx.', 'CHANGE_ME', 'replace-me', 'replace_with_redis', 'xxx', 'x.x.x.x', '***', '...', '…'],
-  ...['TODO', 'TODO: ask Ann', 'redis_url', 'my-redis-connection-string', 'paste_here', 'placeholder'],
+  ...['changeme!', 'CHANGE_ME', 'replace-me', 'replace_with_redis', 'paste_here', 'placeholder'],
+  ...['xxxx.', 'xxx', 'x.x.x.x', '***', '...', '…'],
+  ...['TODO', 'TODO: ask Ann', 'redis_url', 'my-redis-connection-string'],
 ])('%s is neither a URL nor a host', (value) => {
   const { env, findings, suggestions } = surveyOf(
     ['REDIS_URL', 'CACHE_REDIS_URL', 'JOBS_REDIS_HOST'].map((name) => `${name}=${value}`).join('\n'),
