@@ -93,7 +93,7 @@ test.each([
   ["local t, s = {}, ('a'):rep(1e5); for i = 1, 100 do t[i] = s .. i end", 'table.sort(t)'],
   ['local t, m = {}, {__lt = rawequal}; for i = 1, 1500 do t[i] = setmetatable({}, m) end', 'table.sort(t)'],
   [NUMBERS, 'for i = 1, 50 do table.insert(t, 1, i) end'],
-  ["local s = ('a'):rep(1e4)", "s:gsub('()', ('%%'):rep(200))"],
+  ["local s = ('a'):rep(600)", "s:gsub('(b?)', ('%1'):rep(1000))"],
   ["local s = ('a'):rep(4e6)", "s:find('a*')"],
   ["local s = ('a'):rep(6000)", "s:find('^(a*)%1b')"],
   ["local s = ('a'):rep(300)", "for i = 1, 50 do s:find('a*b') end"],
