@@ -5,6 +5,7 @@ import { observe } from '../../../src/ui/dashboard/model/observe.js';
 import { PlainLines } from '../../../src/ui/dashboard/plain/plain-lines.js';
 import { isTerminal } from '../../../src/ui/dashboard/plain/print-dashboard.js';
 import { statusLine, toJson } from '../../../src/ui/dashboard/plain/status-line.js';
+import { appearanceOf } from '../../../src/ui/dashboard/view/appearance.js';
 import { bannerLines } from '../../../src/ui/dashboard/view/panels/banner-lines.js';
 import { themeFor } from '../../../src/ui/dashboard/view/theme.js';
 import {
@@ -148,6 +149,8 @@ it('names a long script in the status line, the banner and once in the timeline,
   );
   expect(busy.timeline.entries.filter(({ tone }) => tone === 'trouble')).toHaveLength(1);
   const free = observe(busy, { type: 'longScripts', timeMs: NOON_MS + 3000, scripts: [] });
+  const frames = [busy, observe(busy, during(3000)), free].map(appearanceOf);
+  expect(new Set(frames).size).toBe(3);
   expect([statusLine(free), bannerOf(free)]).toEqual([
     statusLine(stateAfter(...HEALTHY)),
     bannerOf(stateAfter(...HEALTHY)),

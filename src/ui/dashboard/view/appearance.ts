@@ -25,7 +25,7 @@ const VOLATILE_FIELDS: ReadonlySet<string> = new Set([
 
 /** It is equal for two states that look the same below the header, in views that are not always moving. */
 export function appearanceOf(state: ClusterState): string {
-  const { nodes, nowMs, opened, revision } = state;
+  const { longScripts = [], nodes, nowMs, opened, revision } = state;
   const parts = [
     revision,
     nodes.some((node) => changesWithTime(node, nowMs)) ? nowMs : Math.floor(nowMs / REFRESH_MS),
@@ -33,6 +33,7 @@ export function appearanceOf(state: ClusterState): string {
     linkMatrix(state)
       .flat()
       .map((link) => link.state),
+    longScripts.map(({ node, runningMs }) => [node, Math.floor(runningMs / 1000)]),
     opened && appearanceOf(opened),
   ];
   return JSON.stringify(parts, (name, value) => (VOLATILE_FIELDS.has(name) ? undefined : value));
