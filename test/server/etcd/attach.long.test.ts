@@ -11,6 +11,7 @@ import type { ClusterStatus } from '../../../src/cluster/api/status.js';
 import { AttachedBackend } from '../../../src/cluster/local/attached/attached-backend.js';
 import { readNodeProcess, writeNodeProcess } from '../../../src/cluster/local/processes/node-files.js';
 import { requireClusterRecord } from '../../../src/cluster/local/registry/cluster-record.js';
+import { longScriptsIn } from '../../../src/contracts/liveness/script-files.js';
 import { certify, saveCertified } from '../../certificates.js';
 import { freePort } from '../../cluster/local/free-ports.js';
 import { Conclave } from '../../commands/conclave.js';
@@ -243,6 +244,19 @@ describe.skipIf(!hasEtcd)('an etcd of three members', () => {
     });
     await once(server.listen(port, '127.0.0.1'), 'listening');
     expect(await conclave.json('status', '--cluster', 'idle')).toMatchObject({ quorum: true });
+  });
+
+  test('status names the long script of a gateway instead of waiting for it', async () => {
+    const urls = etcd.nodes.map(({ endpoint }) => endpoint).join();
+    await conclave.output('attach', '--etcd', urls, '--cluster', 'busy');
+    const endless = "while true do redis.call('ping') end";
+    const failure = conclave.failure('exec', '--cluster', 'busy', 'EVAL', endless, '0');
+    await expect.poll(() => longScriptsIn(conclave.home.clusterFolder('busy'))).toHaveLength(1);
+    expect(await conclave.json('status', '--cluster', 'busy')).toMatchObject({
+      longScripts: [{ node: 'gateway' }],
+    });
+    await conclave.output('detach', '--cluster', 'busy');
+    expect((await failure).message).toContain('kept its node from stopping');
   });
 
   test('stays an attached cluster when its damaged file is restored', async () => {

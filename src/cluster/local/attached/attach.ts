@@ -241,7 +241,7 @@ export async function detach(home: Home, name: string, patience: Patience): Prom
         `To stop them: conclave down${clusterOption(home.named(name))}`,
       );
     }
-    await stopNodes(home, name, [GATEWAY], stopGraceMs(record));
+    await stopNodes(home, name, [GATEWAY], stopGraceMs(record), 0);
     removeCluster(home, name);
   });
 }

@@ -4,6 +4,7 @@ import { connect } from 'node:net';
 import { UserError } from '../../../base/errors/user-error.js';
 import { isEnding, stateOf } from '../../../base/process/process-identity.js';
 import { pollUntil } from '../../../base/system/poll.js';
+import { announcementIn } from '../../../contracts/liveness/script-files.js';
 import type { EtcdReport } from '../../../contracts/report/etcd-report.js';
 import { readNodeProcess } from '../processes/node-files.js';
 import {
@@ -101,10 +102,16 @@ function isRunning(home: Home, cluster: string): boolean {
 /** A connection keeps the gateway from stopping for a while, unless it has already begun to stop. */
 async function remainsRunning(home: Home, cluster: string): Promise<boolean> {
   const record = requireClusterRecord(home, cluster);
-  const { connectToNode } = await import('../../client/connect-to-node.js');
+  const [{ connectToNode }, { withWatchdog }] = await Promise.all([
+    import('../../client/connect-to-node.js'),
+    import('../state/node-probe.js'),
+  ]);
   const options = { password: clientPassword(record), timeoutMs: GREETING_MS_MAX };
   const greet = async (member: MemberAddress): Promise<void> => {
-    const connection = await connectToNode(member, options).catch(() => null);
+    const isFree = (): boolean => announcementIn(home.nodeFolder(cluster, member.id)) === null;
+    const connection = await withWatchdog(member.id, GREETING_MS_MAX, isFree, (signal) =>
+      connectToNode(member, { ...options, signal }),
+    ).catch(() => null);
     connection?.close();
   };
   await Promise.all(record.members.map(greet));

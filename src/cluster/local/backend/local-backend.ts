@@ -4,6 +4,7 @@
  */
 
 import { witnessCluster } from '../../../contracts/liveness/cluster-witness.js';
+import { killScripts } from '../../../contracts/liveness/script-files.js';
 import type { PastBeginning } from '../../../contracts/past/past.js';
 import { ENGINES, type EngineName, type EngineTraits, hasPast } from '../../../contracts/report/engines.js';
 import type { ShardId, Sharding } from '../../../contracts/shards/slots.js';
@@ -155,10 +156,7 @@ export class LocalBackend implements Backend {
       ...given,
       members,
       ...(nodes === null && { entrances }),
-      killScripts: async (): Promise<boolean> => {
-        const { killScripts } = await import('../../../contracts/liveness/script-files.js');
-        return killScripts(this.home.clusterFolder(this.name));
-      },
+      killScripts: (): Promise<boolean> => killScripts(this.home.clusterFolder(this.name)),
       password,
       cluster,
       sharding,

@@ -3,6 +3,7 @@
 import { attempt } from '../../../base/errors/user-error.js';
 import { poll } from '../../../base/system/poll.js';
 import { OPERATIONS_ADVISED } from '../../../contracts/etcd/messages.js';
+import { longScriptsIn } from '../../../contracts/liveness/script-files.js';
 import { describeUnknownStorage } from '../../../contracts/report/etcd-storage.js';
 import { type Advice, clusterOption } from '../../api/clusters.js';
 import { PREFIX_REQUIREMENT } from '../../api/upgrade.js';
@@ -24,6 +25,7 @@ export async function findEtcdAdvice(home: Home, name?: string): Promise<readonl
 
 async function adviceFor(home: Home, record: ClusterRecord): Promise<readonly Advice[]> {
   const { attached, name: cluster } = record;
+  if (longScriptsIn(home.clusterFolder(cluster)).length > 0) return [];
   const [gateway] = await connectedGateways(home, record);
   // A gateway of an earlier release knows neither answer.
   if (gateway === undefined || otherVersionsOf(record, [gateway.report]).length > 0) return [];
