@@ -1,38 +1,42 @@
-/** Counts how far a group has read, as Redis does. An entry that was deleted out of order makes the count unknown. */
+/**
+ * How far a consumer group has read: `entries-read` and `lag` of XINFO GROUPS. Both are exact or unknown. The counter is stored, so a
+ * change of any value needs a new cluster version.
+ */
+
 import { addIntegers, type Integer } from '../integers.js';
 import type { Group } from './group.js';
 import type { Stream } from './stream.js';
-import { FIRST_ID, type StreamId } from './stream-id.js';
+import type { StreamId } from './stream-id.js';
 
-/** Moves a group to the entry that is delivered to it. */
+/** Notes that the group has been given its next entry. Without the second mark, entries that were removed before that one go uncounted. */
 export function advance(group: Group, id: StreamId, isNewer: boolean): void {
-  const { entriesRead, lastId, stream } = group;
-  // Redis 7.0 overlooks the entries that were deleted or trimmed between the two IDs.
-  const isNext = isNewer ? lastId >= stream.firstId && !hasGapFrom(stream, lastId) : !hasGapFrom(stream, id);
-  if (entriesRead !== null && isNext) group.entriesRead = addIntegers(entriesRead, 1);
-  else if (stream.entriesAdded !== 0) group.entriesRead = addedThrough(stream, id);
+  const { entriesRead, stream } = group;
+  if (entriesRead !== null && isCompleteFrom(stream, isNewer ? group.lastId : id))
+    group.entriesRead = addIntegers(entriesRead, 1);
+  else {
+    const unread = countAfter(stream, id);
+    group.entriesRead = unread === null ? null : addIntegers(stream.entriesAdded, -unread);
+  }
   group.lastId = id;
 }
 
-/** The number of entries that a group has yet to read, or null if it is unknown. */
+/** The number of entries that the group has yet to read, or null if it is unknown. */
 export function lagOf({ entriesRead, lastId, stream }: Group): Integer | null {
   if (stream.length === 0) return 0;
-  if (lastId < stream.firstId && stream.maxDeletedId < stream.firstId) return stream.length;
-  const read =
-    entriesRead !== null && !hasGapFrom(stream, lastId) ? entriesRead : addedThrough(stream, lastId);
-  return read === null ? null : addIntegers(stream.entriesAdded, -read);
+  return entriesRead !== null && isCompleteFrom(stream, lastId)
+    ? addIntegers(stream.entriesAdded, -entriesRead)
+    : countAfter(stream, lastId);
 }
 
-function hasGapFrom(stream: Stream, id: StreamId): boolean {
-  const { length, maxDeletedId } = stream;
-  return length > 0 && maxDeletedId !== FIRST_ID && maxDeletedId >= id && maxDeletedId >= stream.firstId;
+/** Whether neither trimming nor XDEL can have removed an entry with this ID or a later one. */
+function isCompleteFrom(stream: Stream, id: StreamId): boolean {
+  return id > stream.maxDeletedId && id >= stream.firstId;
 }
 
-/** How many entries were ever added up to an ID. Only known at the two ends of a stream. */
-function addedThrough(stream: Stream, id: StreamId): Integer | null {
-  const { entriesAdded, firstId, lastId, length, maxDeletedId } = stream;
-  if (id > lastId) return null;
-  if (length === 0 || id === lastId) return entriesAdded;
-  if (id > firstId || (maxDeletedId !== FIRST_ID && maxDeletedId >= firstId)) return null;
-  return addIntegers(entriesAdded, (id === firstId ? 1 : 0) - length);
+/** The number of entries after an ID, in a stream that has some. Redis knows it only at the two ends, so elsewhere it is null. */
+function countAfter(stream: Stream, id: StreamId): number | null {
+  if (id === stream.lastId) return 0;
+  const { firstId, length } = stream;
+  if (id > firstId || !isCompleteFrom(stream, firstId)) return null;
+  return id === firstId ? length - 1 : length;
 }
