@@ -9,11 +9,12 @@ import { IS_CAMPAIGN, TEST_SEED } from '../seed.js';
 import { Cluster } from './cluster.js';
 import { playAtOnce } from './redis-comparison/conversation.js';
 import { INTENDED_DIFFERENCES } from './redis-comparison/meant-differences.js';
+import { randomSearches } from './redis-comparison/random/areas.js';
 import { FAMILIES } from './redis-comparison/random/families.js';
 import { playInProcess } from './redis-comparison/random/in-process.js';
 import { randomScript } from './redis-comparison/random/random-script.js';
 import { hasRivals, NEEDS_RIVALS, Rivals } from './redis-comparison/rivals.js';
-import { readThemes, type Script } from './redis-comparison/script.js';
+import { parseLine, readThemes, type Script } from './redis-comparison/script.js';
 
 const HOST = '127.0.0.1';
 /** Random scripts for each family and protocol. In a campaign, the first also runs on the cluster; `redis-comparison-ways.long.test.ts` always runs shorter ones there. */
@@ -62,6 +63,14 @@ describe.skipIf(!hasRivals)(`replies are those of Redis and Valkey (${NEEDS_RIVA
           expect(await rivals.differencesInRandom(script, play, comparison)).toEqual([]);
       }
     });
+  });
+
+  it(`in 1,000 geo searches of every size (TEST_SEED=${TEST_SEED})`, async () => {
+    const lines = randomSearches(new Random(TEST_SEED, 'areas'), 1000).map((text) => parseLine(text));
+    const inProcess = (agreed: Script) => playInProcess(agreed, 2);
+    expect(await rivals.differencesInRandom({ title: 'areas', lines }, inProcess, { protocol: 2 })).toEqual(
+      [],
+    );
   });
 
   it('every intended difference occurs', () => {

@@ -9,6 +9,7 @@ import { arcsine, cosine, sine } from '../../../../src/server/store/commands/geo
 import { finish } from '../../../../src/server/store/long-task.js';
 import { commandFor } from '../../../../src/server/store/revised-commands.js';
 import { singleKeyOf } from '../../../../src/server/store/single-key.js';
+import { randomSearches } from '../../../process/redis-comparison/random/areas.js';
 import { TEST_SEED } from '../../../seed.js';
 import { Machine, START_MS } from '../machine.js';
 
@@ -99,6 +100,40 @@ describe('a search', () => {
     expect(measure.mock.calls.length).toBeLessThan(1100);
     machine.run('ZREMRANGEBYRANK g 1 -1');
     expect(finish(task)).toHaveLength(2000);
+  });
+
+  it('finds members in the order of Redis 8 and of c14345d1, whose logs depend on it', () => {
+    const machine = new Machine();
+    const replies = randomSearches(new Random(1, 'areas'), 500).map((text) => machine.run(text));
+    expect(hash('sha1', JSON.stringify(replies))).toBe('c02b4c73209f04245c874655cf6638504c10ace2');
+  });
+
+  it.each([
+    ['a radius below the limit of a level', '0.0878907 0.02 BYRADIUS 4892.023', ['east', 'west']],
+    ['a radius at that limit', `0.0878907 0.02 BYRADIUS ${20037726.37 / 4096}`, ['west', 'east']],
+    ['latitude 66', '0.0878907 66 BYRADIUS 2600', ['east', 'west']],
+    ['a latitude above 66', '0.0878907 66.00001 BYRADIUS 2600', ['west', 'east']],
+    ['latitude -80', '0.0878907 -80 BYRADIUS 1300', ['east', 'west']],
+    ['a latitude below -80', '0.0878907 -80.00001 BYRADIUS 1300', ['west', 'east']],
+  ])('has the order of Redis for %s', (_name, area, order) => {
+    const machine = new Machine();
+    const latitude = area.split(' ')[1];
+    machine.run(`GEOADD g 0.0878 ${latitude} west 0.0879 ${latitude} east`);
+    expect(machine.run(`GEOSEARCH g FROMLONLAT ${area} m`)).toEqual(order);
+  });
+
+  it.each([
+    ['in an area that includes a pole', '-1 85', '1 85 BYRADIUS 600 km', '1 85 BYRADIUS 500 km'],
+    ['at the end of a flat box', '-0.000001 50', '10 50 BYBOX 1429 0.02 km', '10 50 BYBOX 1429 20 km'],
+    ['east of a center at longitude 180', '-179.999 0', '180 0 BYRADIUS 1 km', '-180 0 BYRADIUS 1 km'],
+    ['at longitude 180', '180 0', '179.999 0 BYRADIUS 1 km', '180 0 BYRADIUS 1 km'],
+  ])('misses a member %s, as Redis does', (_name, position, missing, finding) => {
+    const machine = new Machine();
+    machine.run(`GEOADD g ${position} m`);
+    expect([missing, finding].map((area) => machine.run(`GEOSEARCH g FROMLONLAT ${area}`))).toEqual([
+      [],
+      ['m'],
+    ]);
   });
 
   it('stores the same distances on every machine and in every release', () => {

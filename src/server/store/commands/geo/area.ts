@@ -1,25 +1,11 @@
 /** Distances on the Earth, in meters, and the area of a search. The order of the operations decides the last digit, and is that of Redis. */
-import { type Cell, cellAt, type Edges, edgesOf, FINEST_LEVEL, neighborOf, type Position } from './grid.js';
+import type { Edges, Position } from './grid.js';
 import { arcsine, cosine, sine } from './trigonometry.js';
 
-const EARTH_RADIUS = 6372797.560856;
-const HALF_MAP_WIDTH = 20037726.37;
-const DEGREE = Math.PI / 180;
+export const EARTH_RADIUS = 6372797.560856;
+export const DEGREE = Math.PI / 180;
 /** Bounds of distances are widened by this factor, which is more than any error of rounding. */
 const MARGIN = 1 + 1e-7;
-
-/** Redis searches the cell of the center and its neighbors in this order, which unsorted results show. */
-const NEIGHBORS = [
-  { east: 0, north: 0 },
-  { east: 0, north: 1 },
-  { east: 0, north: -1 },
-  { east: 1, north: 0 },
-  { east: -1, north: 0 },
-  { east: 1, north: 1 },
-  { east: -1, north: 1 },
-  { east: 1, north: -1 },
-  { east: -1, north: -1 },
-] as const;
 
 /** A circle or a box. All lengths are in meters. */
 export interface Shape {
@@ -73,19 +59,6 @@ export class Area {
     return MARGIN * arc(across * DEGREE, along * DEGREE, cosines);
   }
 
-  /** The cells in which Redis looks for members, in its order. */
-  cells(): readonly Cell[] {
-    let middle = cellAt(this.center, this.estimateLevel());
-    if (middle.level > 1 && !neighborsCover(middle, this.bounds()))
-      middle = cellAt(this.center, middle.level - 1);
-    // On a map of four cells, opposite neighbors are the same.
-    const steps =
-      middle.level === 1
-        ? NEIGHBORS.filter(({ east, north }) => east >= 0 && north >= 0)
-        : stepsInto(this.bounds(), edgesOf(middle));
-    return steps.map(({ east, north }) => neighborOf(middle, east, north));
-  }
-
   /** The width of a box is measured at `latitude`. Each distance is divided by `margin`. */
   private distanceWithin(across: number, along: number, latitude: number, margin: number): number | null {
     const { halfHeight, halfWidth, isBox, radius } = this.shape;
@@ -95,42 +68,6 @@ export class Area {
     const distance = arc(across, along, this.centerCosine * ownCosine) / margin;
     return isBox || distance <= radius ? distance : null;
   }
-
-  /** Cells get narrower towards the poles, so a search needs coarser ones there. */
-  private estimateLevel(): number {
-    if (this.shape.radius === 0) return FINEST_LEVEL;
-    const latitude = Math.abs(this.center.latitude);
-    let level = -1 - Number(latitude > 66) - Number(latitude > 80);
-    for (let reach = this.shape.radius; reach < HALF_MAP_WIDTH && level < FINEST_LEVEL; reach *= 2)
-      level += 1;
-    return Math.max(level, 1);
-  }
-
-  private bounds(): Edges {
-    const { latitude, longitude } = this.center;
-    const along = this.shape.halfHeight / EARTH_RADIUS / DEGREE;
-    const across =
-      this.shape.halfWidth / EARTH_RADIUS / cosine((Math.abs(latitude) + along) * DEGREE) / DEGREE;
-    return {
-      west: longitude - across,
-      east: longitude + across,
-      south: latitude - along,
-      north: latitude + along,
-    };
-  }
-}
-
-function neighborsCover(middle: Cell, bounds: Edges): boolean {
-  const { east, north } = edgesOf(neighborOf(middle, 1, 1));
-  const { south, west } = edgesOf(neighborOf(middle, -1, -1));
-  return east >= bounds.east && north >= bounds.north && south <= bounds.south && west <= bounds.west;
-}
-
-/** The steps from the middle cell that stay within the bounds. */
-function stepsInto(bounds: Edges, middle: Edges): readonly (typeof NEIGHBORS)[number][] {
-  const columns = [middle.west >= bounds.west, true, middle.east <= bounds.east];
-  const rows = [middle.south >= bounds.south, true, middle.north <= bounds.north];
-  return NEIGHBORS.filter(({ east, north }) => columns[east + 1] && rows[north + 1]);
 }
 
 /** The haversine formula. It takes the differences of longitude and latitude in radians, and the product of the cosines of both latitudes. */

@@ -18,6 +18,7 @@ import { distanceText } from './fixed-point.js';
 import { DETAILS, parseQuery, positionAt, type Query, unitArgument } from './geo-arguments.js';
 import { geohashOf, type Position, positionOf, scoreAt } from './grid.js';
 import { type Match, Search } from './search.js';
+import { sectorsOf } from './sectors.js';
 
 export const geoHandlers: Handlers<typeof geoCommands> = {
   GEOADD: atOnce(geoadd),
@@ -101,7 +102,7 @@ function* matchesOf({ center, count, direction, given, set, shape }: Query): Lon
     count,
     direction,
     takesAny: given.has('ANY'),
-  }).run();
+  }).run(sectorsOf(center, shape));
 }
 
 function* listMatches(matches: readonly Match[], query: Query, budget: ReplyBudget): LongTask<Reply> {

@@ -50,13 +50,6 @@ export function isOnMap({ column, level, row }: Cell): boolean {
   return Math.max(column, row) < 1 << level;
 }
 
-/** A step over an edge of the map arrives at the opposite edge. */
-export function neighborOf({ column, level, row }: Cell, east: number, north: number): Cell {
-  const moved = (index: number, step: number): number =>
-    step === 0 ? index : (index + step) & ((1 << level) - 1);
-  return { level, column: moved(column, east), row: moved(row, north) };
-}
-
 /** The quarters are in the order of their scores. */
 export function quartersOf({ column, level, row }: Cell): readonly Cell[] {
   return [0, 1, 2, 3].map((at) => ({

@@ -58,9 +58,10 @@ export class Search {
     this.seeksBest = !selection.takesAny && selection.count < memberCount(set);
   }
 
-  *run(): LongTask<readonly Match[]> {
+  /** The cells must not overlap. Members are found in their order, and only in them. */
+  *run(cells: readonly Cell[]): LongTask<readonly Match[]> {
     const { count, direction, takesAny } = this.selection;
-    this.consider(this.area.cells(), (at) => at * memberCount(this.set));
+    this.consider(cells, (at) => at * memberCount(this.set));
     for (let visits = 1; !takesAny || this.matches.length < count; visits += 1) {
       const candidate = this.candidates.pop();
       if (candidate === undefined) break;
