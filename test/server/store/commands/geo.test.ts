@@ -108,9 +108,21 @@ describe('a search', () => {
     expect(hash('sha1', JSON.stringify(replies))).toBe('c02b4c73209f04245c874655cf6638504c10ace2');
   });
 
+  it('goes around the center in the order of Redis', () => {
+    const machine = new Machine();
+    machine.run('GEOADD g 0.08 60.013 NW 0.13 60.013 N 0.18 60.013 NE');
+    machine.run('GEOADD g 0.08 59.988 W 0.13 59.988 center 0.18 59.988 E');
+    machine.run('GEOADD g 0.08 59.963 SW 0.13 59.963 S 0.18 59.963 SE');
+    expect(String(machine.run('GEOSEARCH g FROMMEMBER center BYRADIUS 4.5 km'))).toBe(
+      'center,N,S,E,W,NE,NW,SE,SW',
+    );
+  });
+
   it.each([
     ['a radius below the limit of a level', '0.0878907 0.02 BYRADIUS 4892.023', ['east', 'west']],
     ['a radius at that limit', `0.0878907 0.02 BYRADIUS ${20037726.37 / 4096}`, ['west', 'east']],
+    ['an area that ends in the next row', '0.0878907 0.001 BYRADIUS 4700', ['east', 'west']],
+    ['an area that reaches beyond it', '0.0878907 0.001 BYRADIUS 4800', ['west', 'east']],
     ['latitude 66', '0.0878907 66 BYRADIUS 2600', ['east', 'west']],
     ['a latitude above 66', '0.0878907 66.00001 BYRADIUS 2600', ['west', 'east']],
     ['latitude -80', '0.0878907 -80 BYRADIUS 1300', ['east', 'west']],

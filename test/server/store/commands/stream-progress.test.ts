@@ -18,6 +18,7 @@ function progressAfter(commands: readonly string[], clusterVersion = 8): unknown
 it.each([
   ['before the first entry', [], [null, 5]],
   ['at the first entry', [read(1)], [1, 4]],
+  ['before the first entry and a deleted one', ['XDEL x 3'], [null, null]],
   ['that has read from the start', [read(3)], [3, 2]],
   ['that has begun in the middle', ['XGROUP SETID x g 2', read(1)], [null, null]],
   ['at the last entry', ['XDEL x 3', read(4)], [5, 0]],
