@@ -56,6 +56,8 @@ export class Members {
   /** Brings the health of the members up to date. */
   async checkHealth(isRoutine: boolean): Promise<void> {
     await this.client.health.checkAll(isRoutine);
+    // A check that waited for an election proves a quorum, but not for the lost leader that the members named before.
+    if (!isRoutine) await new Promise<void>((asked) => this.askIfLeaderIsSilent(asked));
     this.report();
   }
 
@@ -128,6 +130,13 @@ export class Members {
   /** Null if etcd has no member of this name. */
   idOf(name: string): bigint | null {
     return this.known.members.find((member) => member.name === name)?.id ?? null;
+  }
+
+  private askIfLeaderIsSilent(done: () => void): void {
+    const answering = this.reports.filter(({ reachable }) => reachable);
+    const names = answering.map(({ name }) => name);
+    if (answering.some(({ leader }) => leader !== null && !names.includes(leader))) this.ask(done, false);
+    else done();
   }
 
   private quotaAt(endpoint: string): SeldomRead<number> {

@@ -11,3 +11,22 @@ test('a call that was served just before a tool asks confirms no quorum', () =>
     gateway.intercept = (call) => call.text.includes('keysOnly') || call.send();
     expect((await probe()).quorum).not.toBe('confirmed');
   }));
+
+test('a check that has waited for an election does not confirm the leader that was lost', () =>
+  simulate(async (world) => {
+    const gateway = world.gateway();
+    const probe = () => new Promise<EtcdStatus>((done) => gateway.engine.probe(done));
+    await gateway.ask('SET a 1');
+    const lost = (await probe()).leader;
+    world.members[0]!.stop();
+    await world.sleep(100);
+    gateway.intercept = async (call) => {
+      if (call.text.includes('keysOnly')) {
+        await world.sleep(50);
+        world.etcd.leader = 2n;
+      }
+      return call.send();
+    };
+    const { leader, quorum } = await probe();
+    expect([quorum, leader === lost]).toEqual(['confirmed', false]);
+  }));

@@ -33,6 +33,7 @@ export const MEMBERS = [1, 2, 3].map((number) => ({
 export const methodAt = (path: string): MethodName => NAMES.get(path)!;
 
 export class EtcdModel {
+  leader = 1n;
   store = new ModelStore();
   leases = new Map<bigint, { readonly ttlSeconds: number; readonly sinceMs: number }>();
   /** Its --max-txn-ops. */
@@ -156,7 +157,7 @@ export class EtcdModel {
     memberList: () => ({ members: MEMBERS }),
     status: () => ({
       version: 'model',
-      leader: 1n,
+      leader: this.leader,
       raftTerm: 2,
       raftIndex: this.store.revision,
       raftAppliedIndex: this.store.revision,
