@@ -40,7 +40,7 @@ export const outOfShortTime = (limitMs: number): ScriptAborted =>
   );
 export const outOfMemory = (): ScriptAborted =>
   aborted(`needs more than ${MEMORY_BYTES_MAX / MEBIBYTE} MiB of memory`);
-export const outOfStack = (): ScriptAborted => aborted('nests calls, data or patterns too deeply');
+export const outOfStack = (): ScriptAborted => aborted('nests calls or data too deeply');
 export const encodedTooLong = (): ScriptAborted =>
   aborted(`encodes a value of more than ${ENCODED_BYTES_MAX / MEBIBYTE} MiB`);
 export const replyTooLong = (): ScriptAborted =>
