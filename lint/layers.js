@@ -266,6 +266,7 @@ export const FOUNDATIONS = {
     'settings',
     'node-commands',
     'catalog',
+    'consumers',
     'requests',
     'interception',
     'connections',

@@ -334,13 +334,17 @@ describe('output', () => {
     expect(replies.flat().map((value) => value.length)).toEqual(Array(120).fill(MEBIBYTE));
   });
 
-  it('rejects only reads if too many earlier replies are unread', async () => {
+  it('rejects only reads that cannot run again if too many earlier replies are unread', async () => {
     const host = await startHost({ limits: { outputBytesMax: MEBIBYTE, outputBytesTotalMax: 4 * MEBIBYTE } });
     const client = await host.connect();
     for (let at = 0; at < 100; at += 1) await client.call(`SET ${'k'.repeat(1000)}${at} v`);
+    await client.ask('HELLO 3', 'CLIENT TRACKING ON', 'KEYS none');
+    host.engine.answers = 'manually';
     client.socket.pause();
     client.send(...Array(200).fill('KEYS *'), 'SET a b', 'PING');
-    await until(() => host.engine.asked.filter((asked) => asked.includes('KEYS')).length >= 128);
+    await until(() => host.engine.open === 128);
+    host.engine.answers = 'soon';
+    host.engine.release();
     client.socket.resume();
     const replies = await client.next(202);
     const refused = replies.filter((reply) => String(reply).startsWith('-TRYAGAIN too many earlier replies'));

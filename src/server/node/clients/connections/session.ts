@@ -95,10 +95,9 @@ export class Session implements Client, MemoryHolder {
     this.interpreter = new RequestInterpreter(this);
     this.output = new ClientOutput(socket, server, this);
     this.runner = new RequestRunner(this, this.output, this.interpreter.consumers, () => this.note());
-    this.feeds = new FollowedFeeds((items) => {
-      this.output.replies.push(new PushReply(items), this.protocol);
-      this.output.flushSoon();
-    });
+    this.feeds = new FollowedFeeds((items) =>
+      this.output.push('push', new PushReply(items), this.protocol, null),
+    );
     this.address = `${socket.remoteAddress}:${socket.remotePort}`;
     this.localAddress = `${socket.localAddress}:${socket.localPort}`;
     socket.on('data', (chunk: Buffer) => this.receive(chunk));
@@ -429,6 +428,7 @@ export class Session implements Client, MemoryHolder {
     this.blocked?.('TIMEOUT');
     this.input.close();
     this.discardTransaction();
+    this.runner.close();
     this.note();
     this.output.close();
     this.feeds.stop();

@@ -1,7 +1,10 @@
 /**
  * Limits the memory that all connections of a node hold together. If unfinished requests take too much, the
- * largest is rejected with an error. If replies take too much, large ones wait unencoded until others were
- * read, and of the clients that do not read, the one with the most unread bytes is disconnected.
+ * largest is rejected with an error.
+ *
+ * The size of a reply shows only once it is built, so requests start by a forecast (`reply-forecast.ts`). If replies take too much all the
+ * same, they wait unencoded until others were read, reads are put off (`requests/put-off-reads.ts`), and of the clients that do not read, the one
+ * with the most unread bytes is disconnected. A write cannot run again, so its reply may exceed the limit, up to a ceiling.
  *
  * The spools (`replies/reply-spool.ts`) have a separate allowance, so a long pipeline does not delay the replies of other clients.
  */
@@ -11,6 +14,13 @@ import type { NodeLimits } from '../../../../contracts/configuration/configurati
 const UNREAD_MS_MAX = 3000;
 /** This part of the limit is always open to encoded replies. Otherwise, replies that wait for room could fill it and wait for each other. */
 const ENCODED_SHARE = 1 / 8;
+/** The running requests of all connections may be expected to add this part of the limit. */
+const EXPECTED_SHARE = 1 / 8;
+/** The ceiling is above the limit by this part of it. */
+const CEILING_SHARE = 1 / 2;
+
+/** A connection may always hold or expect this much, so that short replies flow whatever the others hold. */
+export const OWN_BYTES = 64 * 1024;
 
 /** The memory that a connection holds. */
 export interface MemoryHolder {
@@ -27,11 +37,15 @@ export interface MemoryHolder {
 export interface OutputHolder {
   /** Encoded replies that the client has not read, and replies that were built for it. */
   readonly bytes: number;
+  /** The memory of the replies that are not encoded yet. */
+  readonly builtBytes: number;
   readonly spool: { readonly bytes: number; readonly isOpen: boolean; readonly hasSlowReader: boolean };
   /** `hurry` was called, and the client has not read everything since. */
   readonly isHurried: boolean;
   /** Ends the connection unless the client reads something every `unreadMs`, until it has read everything. */
   hurry(unreadMs: number): void;
+  /** Ends the connection. Must set `builtBytes` to 0 at once. */
+  evict(): void;
   /** There is room for the next reply. */
   flushSoon(): void;
 }
@@ -44,9 +58,13 @@ export class ClientMemory {
   /** Without the spools. */
   outputBytes = 0;
   spooledBytes = 0;
+  /** What the replies to the running requests will probably take. */
+  expectedBytes = 0;
   /** The part of `outputBytes` that is not encoded yet. */
   private builtBytes = 0;
+  /** Those that wait for room, and those that only wait for the running requests of others. */
   private readonly waiting = new Set<OutputHolder>();
+  private readonly patient = new Set<OutputHolder>();
 
   constructor(
     private readonly limits: Pick<NodeLimits, 'inputBytesTotalMax' | 'outputBytesTotalMax'>,
@@ -55,6 +73,19 @@ export class ClientMemory {
 
   get hasSpoolRoom(): boolean {
     return this.spooledBytes < this.limits.outputBytesTotalMax;
+  }
+
+  /** Whether the replies have used up their limit. */
+  get isFull(): boolean {
+    return this.outputBytes > this.limits.outputBytesTotalMax;
+  }
+
+  get isAtCeiling(): boolean {
+    return this.outputBytes > (1 + CEILING_SHARE) * this.limits.outputBytesTotalMax;
+  }
+
+  get mayExpectMore(): boolean {
+    return this.expectedBytes < EXPECTED_SHARE * this.limits.outputBytesTotalMax;
   }
 
   /** Whether requests may be read long before they can start. Their buffers grow by doubling, which must not evict anyone. */
@@ -78,10 +109,24 @@ export class ClientMemory {
   changeOutput(bytes: number, builtBytes: number): void {
     this.outputBytes += bytes;
     this.builtBytes += builtBytes;
-    if ((bytes >= 0 && bytes >= builtBytes) || this.waiting.size === 0) return;
-    const waiting = [...this.waiting];
-    this.waiting.clear();
-    for (const holder of waiting) holder.flushSoon();
+    if (bytes >= 0 && bytes >= builtBytes) return;
+    wake(this.waiting);
+    wake(this.patient);
+  }
+
+  /** Call this when replies were built that cannot be put off. Encoded ones are not to blame: subscribers share their messages. */
+  keepCeiling(): void {
+    while (this.isAtCeiling && this.builtBytes > CEILING_SHARE * this.limits.outputBytesTotalMax) {
+      const largest = this.largest(({ output }) => output.builtBytes);
+      if (largest === null) return;
+      this.evictions += 1;
+      largest.output.evict();
+    }
+  }
+
+  /** Calls the `flushSoon` of `holder` when fewer replies may be expected. */
+  notify(holder: OutputHolder): void {
+    this.patient.add(holder);
   }
 
   /**
@@ -102,6 +147,7 @@ export class ClientMemory {
   /** Call this regularly: clients that do not read must not block those that do. */
   sweep(): void {
     if (this.outputBytes > 0) this.sweepSpools();
+    wake(this.patient);
     if (this.waiting.size === 0) return;
     this.largest(({ output }) => (output.isHurried ? 0 : output.bytes))?.output.hurry(UNREAD_MS_MAX);
   }
@@ -109,6 +155,7 @@ export class ClientMemory {
   /** Call this when the connection has ended. */
   forget(holder: OutputHolder): void {
     this.waiting.delete(holder);
+    this.patient.delete(holder);
   }
 
   private sweepSpools(): void {
@@ -133,4 +180,11 @@ export class ClientMemory {
     }
     return largest;
   }
+}
+
+function wake(holders: Set<OutputHolder>): void {
+  if (holders.size === 0) return;
+  const all = [...holders];
+  holders.clear();
+  for (const holder of all) holder.flushSoon();
 }

@@ -6,26 +6,25 @@
 import type { Socket } from 'node:net';
 import { SLOW_MACHINE, type Timeout } from '../../../../base/progress/timeouts.js';
 import type { Reply } from '../../../../base/resp/reply.js';
+import { replyBytes } from '../../../../base/resp/reply-size.js';
 import { bytesOf, type Piece, type ProtocolVersion } from '../../../../base/resp/reply-writer.js';
 import { timeouts } from '../../../../base/system/process-timeouts.js';
 import type { NodeConfiguration } from '../../../../contracts/configuration/configuration.js';
 import type { BugLog } from '../../../store/request-bugs.js';
-import type { ClientMemory, OutputHolder } from '../limits/client-memory.js';
-import { ReplyQueue, type Withhold } from './reply-queue.js';
+import { type ClientMemory, type OutputHolder, OWN_BYTES } from '../limits/client-memory.js';
+import { ReplyQueue, type ReplySlot, type Withhold } from './reply-queue.js';
 import { ReplySpool } from './reply-spool.js';
 
 const MEBIBYTE = 1024 * 1024;
 /** Above this many unread bytes, requests wait and no more replies are encoded, until the client or its spool takes some. */
 const UNREAD_BYTES_PAUSE = MEBIBYTE;
-/** Smaller replies are always encoded, however much all connections hold. */
-const LARGE_REPLY_BYTES_MIN = 64 * 1024;
 /** The most that is passed to the socket at once. */
 const PIECE_BYTES_MAX = 256 * 1024;
 /** How long a client may take to close its side after the last reply. */
 const LINGER_MS = 1000;
 
 /** Which replies a message may overtake: see `ReplyQueue`. */
-export type PushOrder = 'pushInOrder' | 'pushBehindReplies';
+export type PushOrder = 'push' | 'pushInOrder' | 'pushBehindReplies';
 
 /** What the outputs of all connections share. */
 interface OutputContext {
@@ -63,6 +62,8 @@ export class ClientOutput implements OutputHolder {
   /** The bytes of this connection that are counted in the memory of all connections. */
   private notedBytes = 0;
   private notedBuiltBytes = 0;
+  /** The count is updated at once when the reply queue grows beyond this, and otherwise after the flush. */
+  private noteAboveBytes = OWN_BYTES;
   /**
    * Taken from the reply queue but not yet written to the socket, and the size of the buffer that it is part
    * of.
@@ -114,13 +115,18 @@ export class ClientOutput implements OutputHolder {
     return this.closed ? 0 : this.replies.bytes + this.unsentBytes + this.socket.writableLength;
   }
 
+  get builtBytes(): number {
+    return this.replies.heldBytes + this.replies.overheadBytes;
+  }
+
   get isUnread(): boolean {
     return this.bytes > UNREAD_BYTES_PAUSE;
   }
 
-  /** Whether requests must wait. The spool cannot take back what the socket holds, so that does not count while it is open. */
+  /** Whether requests must wait. */
   get isBackedUp(): boolean {
-    return this.bytes - (this.spool.isOpen ? this.socket.writableLength : 0) > UNREAD_BYTES_PAUSE;
+    const { pendingBytes } = this;
+    return pendingBytes > OWN_BYTES && (pendingBytes > UNREAD_BYTES_PAUSE || this.server.memory.isFull);
   }
 
   /** Whether every request that was taken is answered, and every answer was passed to the socket. */
@@ -139,10 +145,35 @@ export class ClientOutput implements OutputHolder {
     this.expectRead(unreadMs);
   }
 
+  evict(): void {
+    this.owner.drop('had the most replies waiting when the memory for replies was used up');
+  }
+
+  /** Whether there is room for the reply to a read that could run again. */
+  mayKeep(slot: ReplySlot, reply: Reply): boolean {
+    return !this.server.memory.isFull || (this.isDue(slot) && this.mayEncode(replyBytes(reply)));
+  }
+
+  /** Whether a read that was put off should run now. If not, a flush follows when that may have changed. */
+  mayRepeat(slot: ReplySlot, bytes: number): boolean {
+    const { memory } = this.server;
+    if (!this.isDue(slot) || !this.mayEncode(bytes)) return false;
+    if (bytes < OWN_BYTES || memory.mayExpectMore) return true;
+    memory.notify(this);
+    return false;
+  }
+
+  /** Call this after a slot was filled. Many may be in one turn, so the others must know before it ends. */
+  filled(slot: ReplySlot): void {
+    if (this.replies.bytes + this.replies.overheadBytes <= this.noteAboveBytes) return;
+    this.note();
+    if (!slot.mayRepeat) this.server.memory.keepCeiling();
+  }
+
   /** Messages cannot wait for room as replies do. If all connections hold too much, those that are behind end. */
   push(order: PushOrder, reply: Reply, protocol: ProtocolVersion, withhold: Withhold | null): void {
-    const { configuration, memory } = this.server;
-    if (memory.outputBytes > configuration.limits.outputBytesTotalMax && this.isUnread) {
+    const { memory } = this.server;
+    if (memory.isFull && (this.isUnread || (memory.isAtCeiling && this.socket.writableLength > OWN_BYTES))) {
       memory.evictions += 1;
       this.owner.drop('has unread messages while the memory for replies is used up');
       return;
@@ -161,9 +192,11 @@ export class ClientOutput implements OutputHolder {
 
   /** Updates the memory count of all connections. */
   note(): void {
-    const change = this.bytes - this.notedBytes;
+    const { bytes, overheadBytes } = this.replies;
+    this.noteAboveBytes = bytes + overheadBytes + OWN_BYTES;
+    const change = this.bytes + overheadBytes - this.notedBytes;
     this.notedBytes += change;
-    const builtChange = this.replies.heldBytes - this.notedBuiltBytes;
+    const builtChange = this.builtBytes - this.notedBuiltBytes;
     this.notedBuiltBytes += builtChange;
     if (change !== 0 || builtChange !== 0) this.server.memory.changeOutput(change, builtChange);
   }
@@ -226,12 +259,27 @@ export class ClientOutput implements OutputHolder {
 
   /** Whether `bytes` more of replies may be encoded; if so, they are counted at once. */
   private hasRoom(bytes: number): boolean {
-    if (bytes < LARGE_REPLY_BYTES_MIN) return true;
-    const { memory } = this.server;
-    if (!memory.hasRoom(this, bytes)) return false;
+    if (!this.mayEncode(bytes)) return false;
+    if (bytes < OWN_BYTES) return true;
     this.notedBytes += bytes;
-    memory.changeOutput(bytes, 0);
+    this.server.memory.changeOutput(bytes, 0);
     return true;
+  }
+
+  /** A short reply waits only for its own client to read. */
+  private mayEncode(bytes: number): boolean {
+    const { memory } = this.server;
+    if (bytes >= OWN_BYTES) return memory.hasRoom(this, bytes);
+    return !memory.isFull || this.pendingBytes - this.replies.heldBytes <= OWN_BYTES;
+  }
+
+  private isDue(slot: ReplySlot): boolean {
+    return this.replies.isNext(slot) && this.pendingBytes - this.replies.heldBytes <= UNREAD_BYTES_PAUSE;
+  }
+
+  /** The spool cannot take back what the socket holds, so that does not count while it is open. */
+  private get pendingBytes(): number {
+    return this.bytes - (this.spool.isOpen ? this.socket.writableLength : 0);
   }
 
   private waitForReader(): void {

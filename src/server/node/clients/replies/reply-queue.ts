@@ -13,6 +13,9 @@ const TOO_MUCH_WAITS = new ErrorReply(
   'TRYAGAIN too many earlier replies are unread; read them first. Nothing was changed',
 );
 
+/** About the memory of a slot and of its place in the queue. */
+const SLOT_BYTES = 160;
+
 /** The place of one reply, filled once the reply is known. */
 export class ReplySlot {
   reply: Reply | undefined = undefined;
@@ -24,6 +27,8 @@ export class ReplySlot {
   isLeftOut = false;
   /** The request only read, so an error may replace its reply. */
   isRead = false;
+  /** The read can run again, which is better than an error. */
+  mayRepeat = false;
   /** The request is for the replicated machine, or waits for those that are. */
   isAboutKeys = false;
   /** It answers no request, so no error can take its place. */
@@ -36,6 +41,12 @@ export class ReplySlot {
   encodedBytesMax = 0;
   /** The memory of the reply without the long values that it refers to. */
   builtBytes = 0;
+  /** What its objects take besides, once it has had to wait. */
+  overheadBytes = 0;
+  /** What `ReplyForecast` counts for it while its request runs. */
+  expectedBytes = 0;
+  /** It grows with each request of the connection. */
+  position = 0;
 }
 
 export type Withhold = (slot: ReplySlot) => void;
@@ -45,6 +56,9 @@ export class ReplyQueue {
   private readonly slots = new Queue<ReplySlot>();
   /** Of replies that are known but not encoded, without the values that they refer to. */
   heldBytes = 0;
+  /** What those replies take besides. It is most of their memory if they are short, or have many short items. */
+  overheadBytes = 0;
+  private reserved = 0;
   /** Whether out-of-band data exceeded the limit or could not be encoded. Some of it was dropped, so the connection must end. */
   hasOverflowed = false;
   /** The newest slot that holds a message, until it is encoded. */
@@ -87,9 +101,14 @@ export class ReplyQueue {
     return bytes;
   }
 
+  isNext(slot: ReplySlot): boolean {
+    return this.slots.first === slot;
+  }
+
   /** Reserves the place after all others. */
   reserve(): ReplySlot {
     const slot = new ReplySlot();
+    slot.position = this.reserved++;
     this.slots.push(slot);
     return slot;
   }
@@ -103,12 +122,17 @@ export class ReplyQueue {
     } catch (error) {
       keep(slot, encodingFailed(this.log, error, mayRefuse));
     }
-    // Plain strings are short, and their number is limited.
-    const mayBeLong = mayRefuse && typeof reply === 'object' && this.heldBytes > 0;
+    // A string is never refused, so GET fails no more than it does in Redis. The node's ceiling bounds those.
+    const mayBeLong = mayRefuse && !slot.mayRepeat && typeof reply === 'object' && this.heldBytes > 0;
     if (mayBeLong && this.heldBytes + slot.builtBytes > this.bytesMax && !this.mayBuild(slot.builtBytes))
       keep(slot, TOO_MUCH_WAITS);
     this.heldBytes += slot.builtBytes;
-    if (this.slots.first === slot) this.encode();
+    if (this.slots.first === slot) {
+      this.encode();
+      if (this.slots.first !== slot) return;
+    }
+    slot.overheadBytes = overheadBytes(slot);
+    this.overheadBytes += slot.overheadBytes;
   }
 
   /** The request is done and gets no reply. */
@@ -171,6 +195,7 @@ export class ReplyQueue {
     this.slots.clear();
     this.lastMessage = null;
     this.heldBytes = 0;
+    this.overheadBytes = 0;
     this.writer.clear();
   }
 
@@ -185,6 +210,7 @@ export class ReplyQueue {
       const { builtBytes, encodedBytesMax, protocol, reply } = slot;
       if (reply === undefined || slot.isWithheld || !this.hasRoom(encodedBytesMax)) break;
       this.heldBytes -= builtBytes;
+      this.overheadBytes -= slot.overheadBytes;
       if (slot === this.lastMessage) this.lastMessage = null;
       const failure = this.write(reply, protocol, slot.isRead);
       if (failure !== null && slot.isMessage) this.hasOverflowed = true;
@@ -211,6 +237,11 @@ function keep(slot: ReplySlot, reply: Reply): void {
   slot.reply = reply;
   slot.encodedBytesMax = replyBytes(reply);
   slot.builtBytes = builtBytes(reply, slot.encodedBytesMax);
+}
+
+/** A long value that a write answers with has usually left the store, so it counts. */
+function overheadBytes({ builtBytes: built, encodedBytesMax, isRead, reply = null }: ReplySlot): number {
+  return SLOT_BYTES + replyBytesMax(reply) - (isRead ? encodedBytesMax : built);
 }
 
 function builtBytes(reply: Reply, encodedBytesMax: number): number {

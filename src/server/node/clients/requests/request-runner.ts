@@ -11,12 +11,14 @@ import type { ClientCache } from '../context/client-cache.js';
 import { isBlocking, isQuick, NO_REPLY, type Request } from '../context/request.js';
 import type { Client } from '../context/server-context.js';
 import { ReadWeight } from '../limits/read-weight.js';
+import { ReplyForecast } from '../limits/reply-forecast.js';
 import { WindowShare } from '../limits/write-window.js';
 import { wordsToLog } from '../monitoring/slow-log.js';
 import { isPublishing, withReceivers } from '../pubsub/publishing.js';
 import type { ClientOutput, PushOrder } from '../replies/client-output.js';
 import { ReplyMode } from '../replies/reply-mode.js';
 import type { ReplySlot } from '../replies/reply-queue.js';
+import { PutOffReads } from './put-off-reads.js';
 import { askingForCalls, type RequestRecord, withoutCalls } from './request-record.js';
 
 /** Requests that are not answered at once. */
@@ -36,6 +38,8 @@ export class RequestRunner {
   private readonly running: RunningRequests;
   private readonly readWeight: ReadWeight;
   private readonly share: WindowShare;
+  private readonly forecast: ReplyForecast;
+  private readonly putOff: PutOffReads;
   private readonly writeScript: ((command: SingleCommand, answer: Answer) => void) | undefined;
   /** When the last reply was timed; 0 once it has left. */
   private answeredMs = 0;
@@ -51,11 +55,13 @@ export class RequestRunner {
     this.writeScript = client.server.engine.scriptPipeline?.();
     this.readWeight = new ReadWeight(client.server.engine);
     this.share = new WindowShare(client.server.writeWindow);
+    this.forecast = new ReplyForecast(client.server.memory);
+    this.putOff = new PutOffReads(client.server.engine, output, this.forecast);
   }
 
   /** Nothing may start until a running request is answered. */
   get isBlocked(): boolean {
-    if (this.client.interceptor?.awaitsReply) return true;
+    if (this.client.interceptor?.awaitsReply || this.forecast.isFull || !this.putOff.isEmpty) return true;
     return this.running.isAlone || this.runningArguments >= RUNNING_ARGUMENTS_MAX || this.share.isFull;
   }
 
@@ -84,14 +90,17 @@ export class RequestRunner {
     }
     const slot = this.output.replies.reserve();
     slot.isAboutKeys = request.type !== 'free';
-    if (request.type === 'write' || 'subject' in request) this.client.hasNewWrites = true;
+    if (request.type === 'write' || (request.type === 'alone' && 'subject' in request))
+      this.client.hasNewWrites = true;
     this.runningBytes += record.bytes;
     if (request.type === 'write') this.share.start(record.bytes, this.registerOf(request));
     const followsWrites = this.running.start(request);
+    const hasCommand = request.type === 'read' || request.type === 'write';
     const least = this.leastArgumentsOf(request);
-    const argumentCount = Math.max(least, 'command' in request ? request.command.arguments.length : 1);
+    const argumentCount = Math.max(least, hasCommand ? request.command.arguments.length : 1);
     this.runningArguments += argumentCount;
-    let answer = this.answerTo(record, request, argumentCount, slot, startedMs);
+    const plain = this.answerTo(record, request, argumentCount, slot, startedMs);
+    let answer = plain;
     // The connection may get an interceptor while a command is blocked.
     if (this.client.interceptor?.follows(request) || isBlocking(request))
       answer = this.intercepted(request, slot, answer);
@@ -99,6 +108,9 @@ export class RequestRunner {
     // A transaction, which runs alone, may turn tracking on.
     if (server.tracking.isActive || request.type === 'alone')
       answer = this.client.cache.follow(request, answer);
+    // Whatever follows a reply, such as the tracking of a cache, expects only one.
+    slot.mayRepeat =
+      request.type === 'read' && answer === plain && !followsWrites && !server.steps.isFollowed;
     if (server.steps.isFollowed) this.carryOutTraced(record, request, answer, followsWrites);
     else this.carryOut(record, request, answer, followsWrites);
     slot.isSilent = this.replyMode.isSilent;
@@ -120,6 +132,12 @@ export class RequestRunner {
   flushed(): void {
     this.answeredMs = 0;
     if (this.runningArguments === 0 && this.client.input.pendingBytes === 0) this.readWeight.reset();
+    this.putOff.resume();
+  }
+
+  /** Call this when the connection has ended. */
+  close(): void {
+    this.putOff.close();
   }
 
   private leastArgumentsOf(request: RunningRequest): number {
@@ -141,7 +159,19 @@ export class RequestRunner {
     const { type } = request;
     const register = this.registerOf(request);
     const sharesClock = isQuick(request, record.bytes);
-    return (reply) => {
+    const read = request.type === 'read' ? request : null;
+    const { route } = record;
+    const size = (read !== null || type === 'write') && route !== null ? this.forecast.sizeOf(route) : null;
+    if (size !== null) slot.expectedBytes = this.forecast.start(size.bytes);
+    const answer: Answer = (reply) => {
+      if (size !== null) this.forecast.end(slot.expectedBytes);
+      if (
+        read !== null &&
+        slot.mayRepeat &&
+        !this.client.isClosed &&
+        this.putOff.takes(read, slot, reply, answer)
+      )
+        return;
       // Quick replies that leave together are timed together.
       if (!sharesClock || this.answeredMs <= startedMs || this.client.isClosed)
         this.answeredMs = performance.now();
@@ -167,8 +197,10 @@ export class RequestRunner {
         this.output.replies.leaveOut(slot);
       else this.fill(slot, shown, record.name, type === 'read');
       if (type === 'read') this.readWeight.noteReply(slot.encodedBytesMax);
+      size?.note(slot.encodedBytesMax);
       this.output.flushSoon();
     };
+    return answer;
   }
 
   /** The key of a write under Paxos, which nearly all commands name first. */
@@ -201,6 +233,7 @@ export class RequestRunner {
   private fill(slot: ReplySlot, reply: Reply, command: BinaryString, mayRefuse = false): void {
     this.client.interceptor?.withhold(slot, command);
     this.output.replies.fill(slot, reply, this.client.protocol, mayRefuse);
+    this.output.filled(slot);
   }
 
   private carryOutTraced(

@@ -102,6 +102,8 @@ describe('replies', () => {
     const watcher = await host.connect();
     await watcher.call(['SET', 'k', 'x'.repeat(4 * MEBIBYTE)]);
     const clients = await Promise.all(Array.from({ length: 12 }, () => host.connect()));
+    // After a short reply, the node starts all their requests at once.
+    for (const client of clients) await client.call('GET none');
     for (const client of clients) client.send('GET k', 'GET k', 'PING');
     for (const client of clients) {
       const [one, two, pong] = await client.next(3);

@@ -24,7 +24,8 @@ describe('order', () => {
     const client = await connect();
     engine.refusal = 1;
     client.send(...Array<string>(300).fill('EVAL return 0'));
-    for (const count of [128, 128, 44]) {
+    // The first four show how long their replies are.
+    for (const count of [4, 128, 128, 40]) {
       await until(() => engine.open >= count);
       engine.release();
     }
@@ -127,6 +128,10 @@ describe('order', () => {
     );
     engine.orderedTerm = 3;
     const client = await connect();
+    client.send('GET a');
+    await until(() => engine.open === 1);
+    engine.release();
+    await client.next(1);
     client.send('SET a 1', ...Array.from({ length: 1500 }, () => 'GET a'));
     await until(() => engine.open === 1000);
     await turns();

@@ -82,6 +82,18 @@ describe('a queue of replies', () => {
     expect(queue.bytes).toBeLessThan(200);
   });
 
+  it('counts the objects of short replies that wait, and the long values that writes have taken', () => {
+    const overheadOf = (reply: Reply, isRead: boolean): number => {
+      const queue = new ReplyQueue(console, 1 << 20, 10, () => false);
+      queue.fill(queue.reserve(), reply, 2, isRead);
+      return queue.overheadBytes;
+    };
+    const long = new BytesReply(Buffer.alloc(100_000));
+    expect(overheadOf(1, false)).toBeGreaterThan(100);
+    expect(overheadOf(Array(1000).fill('ab'), true)).toBeGreaterThan(16_000);
+    expect([overheadOf(long, true) < 1000, overheadOf(long, false) > 100_000]).toEqual([true, true]);
+  });
+
   it('overflows when too much out-of-band data is not taken', () => {
     const queue = new ReplyQueue(console, 1000, 1000);
     queue.push(new PushReply(['x'.repeat(500)]), 3);

@@ -139,7 +139,15 @@ it('a client that has read at the limit is not hurried again', async () => {
 it('replies that wait for room do not wait for each other', () => {
   const memory = new ClientMemory({ inputBytesTotalMax: 100, outputBytesTotalMax: 100 }, () => []);
   const spool = { bytes: 0, isOpen: false, hasSlowReader: false };
-  const holder = { bytes: 60, spool, isHurried: false, hurry: () => {}, flushSoon: () => {} };
+  const holder = {
+    bytes: 60,
+    spool,
+    builtBytes: 0,
+    isHurried: false,
+    hurry() {},
+    evict() {},
+    flushSoon() {},
+  };
   memory.changeOutput(180, 120);
   expect(memory.hasRoom(holder, 60)).toBe(false);
   memory.changeOutput(-60, 0);
