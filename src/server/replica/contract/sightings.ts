@@ -7,9 +7,12 @@
 import type { BinaryString } from '../../../base/resp/reply.js';
 import { packTexts, unpackTexts } from '../../store/commands/streams/packed-texts.js';
 
-export interface GroupName {
+export interface StreamName {
   readonly database: number;
   readonly key: BinaryString;
+}
+
+export interface GroupName extends StreamName {
   readonly group: BinaryString;
 }
 
@@ -32,8 +35,8 @@ const STEP_MS = 1 / 1024;
 const SHARING_MS = 100;
 
 export class Sightings {
-  /** By `groupId`, and then by the name of the consumer. */
-  private readonly groups = new Map<BinaryString, Map<BinaryString, Sighting>>();
+  /** By `streamId`, and then by `consumerId`. */
+  private readonly streams = new Map<BinaryString, Map<BinaryString, Sighting>>();
   /** In the order of their arrival. */
   private readonly known = new Set<Sighting>();
   private bytes = 0;
@@ -90,6 +93,14 @@ export class Sightings {
     return forgotten;
   }
 
+  /** A key has been copied or moved over another. Its consumers count as seen now, since only a later sighting can replace those there. */
+  copy(from: StreamName, to: StreamName): void {
+    if (streamId(from) === streamId(to)) return;
+    for (const old of this.sightingsOf(to)) this.forget(old, old.consumer, this.nextMs());
+    for (const { consumer, group, isGone } of this.sightingsOf(from))
+      if (!isGone) this.see({ ...to, group, consumer }, this.nextMs());
+  }
+
   /** Takes back a `forget`, on this node alone. */
   restore(sighting: Sighting): void {
     const last = this.find(sighting);
@@ -105,8 +116,8 @@ export class Sightings {
     if (last !== undefined) this.remove(last);
     // A clock that is far ahead must not move the times of this node.
     if (sighting.timeMs < this.wallMs() + 1) this.latestMs = Math.max(this.latestMs, sighting.timeMs);
-    const id = groupId(sighting);
-    this.groups.set(id, (this.groups.get(id) ?? new Map()).set(sighting.consumer, sighting));
+    const id = streamId(sighting);
+    this.streams.set(id, (this.streams.get(id) ?? new Map()).set(consumerId(sighting), sighting));
     this.known.add(sighting);
     this.bytes += bytesOf(sighting);
     if (this.bytes > this.bytesMax) this.makeRoom();
@@ -124,7 +135,7 @@ export class Sightings {
   }
 
   protected find(name: ConsumerName): Sighting | undefined {
-    return this.groups.get(groupId(name))?.get(name.consumer);
+    return this.streams.get(streamId(name))?.get(consumerId(name));
   }
 
   protected seenMs(sighting: Sighting): number {
@@ -132,7 +143,11 @@ export class Sightings {
   }
 
   private sightingsIn(name: GroupName): readonly Sighting[] {
-    return [...(this.groups.get(groupId(name))?.values() ?? [])];
+    return this.sightingsOf(name).filter(({ group }) => group === name.group);
+  }
+
+  private sightingsOf(name: StreamName): readonly Sighting[] {
+    return [...(this.streams.get(streamId(name))?.values() ?? [])];
   }
 
   private makeRoom(): void {
@@ -143,10 +158,10 @@ export class Sightings {
   }
 
   private remove(sighting: Sighting): void {
-    const id = groupId(sighting);
-    const group = this.groups.get(id);
-    group?.delete(sighting.consumer);
-    if (group?.size === 0) this.groups.delete(id);
+    const id = streamId(sighting);
+    const stream = this.streams.get(id);
+    stream?.delete(consumerId(sighting));
+    if (stream?.size === 0) this.streams.delete(id);
     this.known.delete(sighting);
     this.bytes -= bytesOf(sighting);
   }
@@ -167,11 +182,11 @@ export function unpackSighting(packed: BinaryString): Sighting | null {
 }
 
 export function consumerId(name: ConsumerName): BinaryString {
-  return packTexts([groupId(name), name.consumer]);
+  return packTexts([streamId(name), name.group, name.consumer]);
 }
 
-function groupId({ database, group, key }: GroupName): BinaryString {
-  return packTexts([`${database}`, key, group]);
+function streamId({ database, key }: StreamName): BinaryString {
+  return packTexts([`${database}`, key]);
 }
 
 function bytesOf({ consumer, group, key }: Sighting): number {

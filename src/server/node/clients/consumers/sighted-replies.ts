@@ -2,7 +2,13 @@
 
 import { type BinaryString, ErrorReply, MapReply, type Reply } from '../../../../base/resp/reply.js';
 import { upperCase } from '../../../../base/resp/upper-case.js';
-import type { ConsumerName, GroupName, Sighting, Sightings } from '../../../replica/contract/sightings.js';
+import type {
+  ConsumerName,
+  GroupName,
+  Sighting,
+  Sightings,
+  StreamName,
+} from '../../../replica/contract/sightings.js';
 import type { ConsumerCall } from '../../../store/commands/scripts/interpreter.js';
 import { NEVER_ACTIVE } from '../../../store/commands/streams/group.js';
 import { parseStreamRead } from '../../../store/commands/streams/read-arguments.js';
@@ -69,6 +75,8 @@ export function withSightings(
   if (reply instanceof ErrorReply) return reply;
   for (const name of unservedIn(call)) sightings.see(name, timeMs);
   const [name, subcommand = '', key = '', group = '', consumer = ''] = words;
+  const destination = reply === 0 ? null : destinationOf(call);
+  if (destination !== null) sightings.copy({ database, key: words[1] ?? '' }, destination);
   if (name !== 'XINFO' && name !== 'XGROUP') return reply;
   const named = { database, key, group };
   const inGroup = (described: Reply): GroupName => ({ database, key, group: nameOf(described) });
@@ -95,6 +103,15 @@ export function withSightings(
     default:
       return reply;
   }
+}
+
+/** Null unless the command puts the value of its first key under another name. */
+function destinationOf({ database, words }: ConsumerCall): StreamName | null {
+  const [name, key = '', second = '', ...options] = words;
+  if (name === 'MOVE') return { database: Number(second), key };
+  if (name !== 'COPY' && name !== 'RENAME' && name !== 'RENAMENX') return null;
+  const at = options.findLastIndex((option) => upperCase(option) === 'DB');
+  return { database: at < 0 ? database : Number(options[at + 1]), key: second };
 }
 
 function describeGroup(described: Reply, sightings: Sightings, group: GroupName): Reply {

@@ -113,7 +113,7 @@ export class ScriptCalls implements Invocation {
     this.execution.isRevised = this.execution.isNewer || needsMark(words, this.permissions.clusterVersion);
     this.execution.isQuiet = this.execution.isNewer && needsThirdMark(words, this.permissions.clusterVersion);
     const reply = this.run(command, words);
-    return this.execution.isNewer && concernsConsumers(name) ? this.withSightings(words, reply) : reply;
+    return concernsConsumers(name) ? this.withSightings(words, reply) : reply;
   }
 
   private run(command: StoreCommand, words: readonly BinaryString[]): Reply {

@@ -25,9 +25,11 @@ const POLLS = new Map<string, (execution: Execution, words: readonly BinaryStrin
   ['XREADGROUP', xreadgroup],
 ]);
 
-/** Whether a command can show, create or delete a consumer. */
+const OTHERS: ReadonlySet<string> = new Set(['COPY', 'MOVE', 'RENAME', 'RENAMENX', 'XGROUP', 'XINFO']);
+
+/** Whether a command can show, create, move or delete a consumer. */
 export function concernsConsumers(name: BinaryString): boolean {
-  return POLLS.has(name) || name === 'XGROUP' || name === 'XINFO';
+  return POLLS.has(name) || OTHERS.has(name);
 }
 
 export function pollRead(poll: SingleCommand): ReadCommand {

@@ -74,6 +74,21 @@ test('a deleted consumer stays away until it asks again, and a new group has non
   expect(await names()).toEqual(['c']);
 });
 
+test.each([
+  ['RENAME t s'],
+  ['COPY t s REPLACE'],
+  ['DEL s', 'MOVE t 1', 'SELECT 1', 'COPY t s DB 0', 'SELECT 0'],
+])('after %s, a stream has the consumers of its source, and none of the former one', async (...commands) => {
+  const { client, names } = await start();
+  await client.ask(
+    'XGROUP CREATE t g $ MKSTREAM',
+    'XCLAIM s g former 0 1',
+    'XCLAIM t g source 0 1',
+    ...commands,
+  );
+  expect(await names()).toEqual(['source']);
+});
+
 test('a busy consumer needs no read before its writes, and survives a full disk once it finds nothing', async () => {
   const { client, engine } = await start();
   const poll = 'XREADGROUP GROUP g c COUNT 1 STREAMS s >';
