@@ -13,10 +13,11 @@ import { asReadReply, stopping } from '../replica/contract/error-replies.js';
 import type { Host } from '../replica/contract/host.js';
 import { RequestBatcher, Turns } from '../replica/shared/batcher.js';
 import { SharedScripts } from '../replica/shared/shared-scripts.js';
+import { SlowScriptGate } from '../replica/shared/slow-script-gate.js';
 import { scanByType } from '../replica/shared/typed-scan.js';
 import type { ReadCommand, SingleCommand, WriteCommand } from '../store/command.js';
 import { LocalScripts } from '../store/commands/scripts/local-scripts.js';
-import { hasScripts } from '../store/commands/scripts/script-entries.js';
+import { hasScripts, hasSlowScript } from '../store/commands/scripts/script-entries.js';
 import { isAboutDatabases } from '../store/fetched-keys.js';
 import { Keyspace } from '../store/keyspace/keyspace.js';
 import { StoredKeys } from '../store/keyspace/stored-keys.js';
@@ -96,6 +97,8 @@ export class EtcdEngine implements EtcdNodeEngine {
   private readonly writes: WriteQueue;
   private readonly members: Members;
   private readonly batcher: RequestBatcher;
+  /** Starts a request together with others. */
+  private readonly gate: SlowScriptGate;
   private readonly turns: Turns;
   private unanswered = 0;
   private isStopping = false;
@@ -127,6 +130,10 @@ export class EtcdEngine implements EtcdNodeEngine {
     this.turns = new Turns(host, () => this.startDue());
     const { wake } = this.turns;
     this.batcher = new RequestBatcher(host, wake);
+    this.gate = new SlowScriptGate(host, (start) => {
+      this.batcher.add(start);
+      wake();
+    });
     const { client, clock, machine, names } = this;
     this.sweeper = new FieldSweeper(names, clock, (command, answer) => this.write(command, answer));
     const cache = new KeyCache();
@@ -233,7 +240,7 @@ export class EtcdEngine implements EtcdNodeEngine {
         (name) => this.clock.view(name, known.get(name), nowMs),
         this.host.log,
       );
-    this.start(() => {
+    const start = (): void => {
       const first = run(NO_KEYS);
       if (first.missing.size === 0) reply(first.reply);
       else
@@ -245,7 +252,8 @@ export class EtcdEngine implements EtcdNodeEngine {
           },
           failed: reply,
         });
-    });
+    };
+    this.gate.enter(start, false);
   }
 
   get expiredKeys(): number {
@@ -405,13 +413,7 @@ export class EtcdEngine implements EtcdNodeEngine {
       time: NO_TIME,
       leaseWaits: 0,
     };
-    this.start(() => this.writes.add(write));
-  }
-
-  /** Starts a request together with others. */
-  private start(action: () => void): void {
-    this.batcher.add(action);
-    this.turns.wake();
+    this.gate.enter(() => this.writes.add(write), hasSlowScript(command, this.host.interpreter));
   }
 
   private counted(answer: Answer): Answer {
@@ -419,6 +421,7 @@ export class EtcdEngine implements EtcdNodeEngine {
     return (reply) => {
       this.unanswered -= 1;
       this.batcher.answered();
+      this.gate.leave();
       answer(reply instanceof ErrorReply ? withObstacle(reply, this.client.certificates.obstacle) : reply);
     };
   }

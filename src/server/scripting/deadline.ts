@@ -31,6 +31,9 @@ const WARMED_UP = new Error('The script should begin again with optimized code.'
 
 /** A script that reaches another limit, such as that on memory, counts as a runaway if it has worked this long. */
 const RUNAWAY_MS_MIN = 1000;
+/** A reply that waits for a slower script may use up a good part of a short time to live. */
+const SLOW_MS_MIN = 100;
+const SLOW_SCRIPTS_MAX = 64;
 
 export interface RunningScript extends ScriptCall {
   readonly text: BinaryString;
@@ -60,6 +63,8 @@ export const SYSTEM_CLOCKS: Clocks = {
 };
 
 export class Deadline {
+  /** See `Interpreter.slowScripts`. The oldest comes first. */
+  readonly slowScripts = new Set<string>();
   private isWarm = false;
   private readAtMs = 0;
   /** Null if the time up to the next reading does not count. */
@@ -131,10 +136,19 @@ export class Deadline {
   private end(error: ErrorReply | null): void {
     const { clocks, script, stopped, workedMs } = this;
     this.script = null;
+    if (script !== null) this.noteSpeed(script.name, workedMs - this.workedBeforeScriptMs);
     this.supervisor?.ended(error);
     if (!stopped.isEmpty) stopped.noteWork(clocks.nowMs() - this.beganMs);
     if (error === null || script === null || (this.abort === null && workedMs < RUNAWAY_MS_MIN)) return;
     stopped.add(script, workedMs, clocks.nowMs(), this.isKilled ? ALLOWED_AFTER_KILL_MS_MAX : ALLOWED_MS_MAX);
+  }
+
+  private noteSpeed(name: string, tookMs: number): void {
+    const { slowScripts } = this;
+    if (slowScripts.size > 0) slowScripts.delete(name);
+    if (tookMs < SLOW_MS_MIN) return;
+    for (const oldest of slowScripts) if (slowScripts.size >= SLOW_SCRIPTS_MAX) slowScripts.delete(oldest);
+    slowScripts.add(name);
   }
 
   /** Runs work that is not the script's own. */

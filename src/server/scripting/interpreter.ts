@@ -57,6 +57,10 @@ class LuaInterpreter implements Interpreter {
     return this.surroundings.withSightings;
   }
 
+  get slowScripts(): ReadonlySet<string> {
+    return this.deadline.slowScripts;
+  }
+
   withinTime<Result>(work: () => Result): Result {
     return this.deadline.run(work);
   }

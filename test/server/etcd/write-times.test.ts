@@ -72,3 +72,20 @@ it('a key that another gateway has kept alive does not seem expired to a write w
     await (await holding).send(600);
     expect([await other.ask('PERSIST k'), await reply]).toEqual([1, '1']);
   }));
+
+it('a lock is granted for its whole time beside a client that repeats a slow script', () =>
+  simulate(async (world) => {
+    const [gateway, other] = [world.gateway(), world.gateway()];
+    const script = slow("return redis.call('get', KEYS[1])");
+    let runs = 0;
+    const repeating = (async () => {
+      for (; runs < 30; runs += 1) await gateway.ask(script);
+    })();
+    while (runs === 0) await world.sleep(1);
+    for (const key of ['a', 'b', 'c']) {
+      await gateway.ask(`SET ${key} first NX PX 900`);
+      const grantedMs = gateway.clock.wallMs();
+      expect(await other.ask(`PEXPIRETIME ${key}`)).toBeGreaterThan(grantedMs + 800);
+    }
+    await repeating;
+  }));

@@ -40,6 +40,7 @@ export const UNTIMED: Interpreter = {
 
 /** Calls `pass` after each run of a script that has the word "slow" in it, so that a test can move its clocks. */
 export function withSlowScripts(pass: () => void): Interpreter {
+  const slowScripts = new Set<string>();
   const compile: Interpreter['compile'] = (name, text) => {
     const compiled = UNTIMED.compile(name, text);
     if (compiled instanceof ErrorReply || !text.includes('slow')) return compiled;
@@ -47,12 +48,13 @@ export function withSlowScripts(pass: () => void): Interpreter {
       try {
         return compiled.run(invocation);
       } finally {
+        slowScripts.add(name);
         pass();
       }
     };
     return { text, run };
   };
-  return { ...UNTIMED, compile };
+  return { ...UNTIMED, compile, slowScripts };
 }
 
 export const COUNT =

@@ -36,7 +36,7 @@ function setUp(supervisor?: ScriptSupervisor) {
       expect(call(line(at), FOR_EVER)).toMatch(/^ERR the script ran for more/);
     return time.nowMs - beganMs;
   };
-  return { call, runaways, time };
+  return { call, deadline, runaways, time };
 }
 
 test.each([
@@ -99,4 +99,11 @@ test('after a user has ended a script, the calls behind it take about a second t
     [killed, null],
   ]);
   expect(runaways(10, (at) => `loop job${at}`)).toBeLessThan(1000);
+});
+
+test('a script is known as slow until it has been quick', () => {
+  const { call, deadline } = setUp();
+  for (const line of ['drain', 'count']) call(line, 200);
+  for (const line of ['count', 'get']) call(line, 20);
+  expect([...deadline.slowScripts]).toEqual(['drain']);
 });

@@ -55,3 +55,19 @@ it.each([
   const { cluster } = await behindScript('raft', 'n1', slow, 'SET lock first NX PX 2000');
   expect(await cluster.send('n1', 'SET lock second NX PX 2000')).toEqual([null]);
 });
+
+it.each(['raft', 'paxos'] as const)(
+  'under %s, a write is answered before a script runs that was slow the last time',
+  async (engine) => {
+    const cluster = new ScriptCluster(engine);
+    const seen: unknown[] = [];
+    let replies: unknown[] = [];
+    cluster.interpreter = withSlowScripts(() => seen.push(replies[0]));
+    await cluster.restart();
+    await cluster.send('n1', SLOW);
+    seen.length = 0;
+    replies = cluster.post('n1', 'SET lock first NX PX 2000', script('return 1', 'k'), SLOW);
+    await cluster.until(() => replies[2] !== undefined);
+    expect(seen).toEqual(['OK']);
+  },
+);

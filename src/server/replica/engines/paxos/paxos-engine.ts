@@ -20,7 +20,7 @@ import type { ReadCommand, SingleCommand, WriteCommand } from '../../../store/co
 import { KEYSPACE_READ } from '../../../store/commands/internal-reads.js';
 import { LocalScripts } from '../../../store/commands/scripts/local-scripts.js';
 import { FIND_SCRIPT, shareKeyOf } from '../../../store/commands/scripts/script-cache.js';
-import { hasScripts } from '../../../store/commands/scripts/script-entries.js';
+import { hasScripts, hasSlowScript } from '../../../store/commands/scripts/script-entries.js';
 import { DATABASE_OUT_OF_RANGE, OUT_OF_MEMORY } from '../../../store/errors.js';
 import { mayGrow } from '../../../store/growth.js';
 import { DATABASE_COUNT, INTERNAL_DATABASE } from '../../../store/keyspace/keyspace.js';
@@ -51,6 +51,7 @@ import {
 import type { Locks } from '../../contract/lock-request.js';
 import { RequestBatcher } from '../../shared/batcher.js';
 import { SharedScripts } from '../../shared/shared-scripts.js';
+import { SlowScriptGate } from '../../shared/slow-script-gate.js';
 import { scanByType } from '../../shared/typed-scan.js';
 import { KeySurvey } from './key-survey.js';
 import { PaxosLocks } from './paxos-locks.js';
@@ -82,6 +83,8 @@ interface PendingRequest extends PendingChange {
   readonly isBatched: boolean;
 }
 
+type Change = (state: string | null) => SingleKeyResult;
+
 export class PaxosEngine implements PaxosNodeEngine {
   readonly kind = 'paxos';
   readonly hasTransactions = false;
@@ -102,6 +105,7 @@ export class PaxosEngine implements PaxosNodeEngine {
   private readonly scripts: SharedScripts;
   private readonly sweep: ExpirySweep;
   private readonly batcher: RequestBatcher;
+  private readonly gate: SlowScriptGate;
   private readonly pending = new Map<number, PendingRequest>();
   private readonly memberChanges = new Map<number, PendingChange>();
   private requests = 0;
@@ -121,6 +125,10 @@ export class PaxosEngine implements PaxosNodeEngine {
     });
     this.sweep = new ExpirySweep(parts.registers, parts.core, parts.host.random);
     this.batcher = new RequestBatcher(parts.host, parts.turns.wake);
+    this.gate = new SlowScriptGate(parts.host, (start) => {
+      this.batcher.add(start);
+      parts.turns.wake();
+    });
     this.lockRegisters = new PaxosLocks(parts, {
       read: (register, change, answer) => this.propose(register, change, answer),
       probe: (register, change, answer) => this.probe(register, change, answer),
@@ -177,7 +185,10 @@ export class PaxosEngine implements PaxosNodeEngine {
     const pending = this.pending.get(request);
     if (pending === undefined) return;
     this.pending.delete(request);
-    if (pending.isBatched) this.batcher.answered();
+    if (pending.isBatched) {
+      this.batcher.answered();
+      this.gate.leave();
+    }
     pending.answer(this.replyOf(outcome, this.parts.host.nowMs() - pending.startedMs));
   }
 
@@ -298,11 +309,11 @@ export class PaxosEngine implements PaxosNodeEngine {
   private decide(register: string, command: SingleCommand, answer: Answer): void {
     const change = (state: string | null): SingleKeyResult => this.change(state, command);
     if (command.isProbe) this.probe(register, change, answer);
-    else this.propose(register, change, answer);
+    else this.propose(register, change, answer, hasSlowScript(command, this.parts.host.interpreter));
   }
 
   /** Reads without a round if a majority has accepted what this node has, or nothing. A round would raise the figures that the reader shows. */
-  private probe(register: string, change: (state: string | null) => SingleKeyResult, answer: Answer): void {
+  private probe(register: string, change: Change, answer: Answer): void {
     this.parts.surveys.keys.agreement(partsOfRegister(register), answer, (agreed) => {
       const own = this.core.register(register)?.accepted ?? null;
       const isChosen =
@@ -316,16 +327,13 @@ export class PaxosEngine implements PaxosNodeEngine {
     this.parts.turns.wake();
   }
 
-  private propose(register: string, change: (state: string | null) => SingleKeyResult, answer: Answer): void {
+  private propose(register: string, change: Change, answer: Answer, isSlow = false): void {
     this.requests += 1;
     this.pending.set(this.requests, { answer, startedMs: this.parts.host.nowMs(), isBatched: true });
     const { steps } = this.parts.host;
     steps.requestStarted(steps.origin, register, this.requests);
     const request = this.requests;
-    this.batcher.add(() => {
-      this.core.request(request, register, change);
-    });
-    this.parts.turns.wake();
+    this.gate.enter(() => this.core.request(request, register, change), isSlow);
   }
 
   /** Memory and time are those of this moment: both may have changed while the request waited. */

@@ -55,6 +55,8 @@ export interface Interpreter {
   /** Missing where scripts run without a node, as in the simulator. */
   readonly askNode?: AskNode | undefined;
   readonly withSightings?: WithSightings | undefined;
+  /** The names of the scripts whose last run was slow. */
+  readonly slowScripts?: ReadonlySet<string>;
   /**
    * Runs work with scripts, and throws `ScriptTimedOut` if it takes too much processor time. That can happen at any report
    * to the work meter, so the work may change only state that the caller can drop. It may also be stopped and begun again, so it

@@ -1,5 +1,5 @@
 /** Encoded requests with scripts, and the log entries that take their place. */
-import { isScriptCommand } from '../../../../base/resp/catalog/scripts.js';
+import { isScriptCommand, scriptTraits } from '../../../../base/resp/catalog/scripts.js';
 import {
   commandHash,
   commandName,
@@ -11,11 +11,23 @@ import {
 } from '../../codec/command-codec.js';
 import type { SingleCommand, WriteCommand } from '../../command.js';
 import { EFFECTS_MARK } from '../internal-commands.js';
+import type { Interpreter } from './interpreter.js';
 
 /** Whether a command, or one in a transaction, needs the interpreter or the cache of scripts. */
 export function hasScripts(command: WriteCommand): boolean {
   if (command.kind === 'transaction') return command.commands.some(hasScripts);
   return command.kind === 'single' && isScriptCommand(command.arguments[0] ?? '');
+}
+
+/** Whether a request runs a script that was slow the last time. */
+export function hasSlowScript(command: WriteCommand, interpreter: Interpreter | undefined): boolean {
+  if (!interpreter?.slowScripts?.size || command.kind === 'clock') return false;
+  if (command.kind === 'transaction')
+    return command.commands.some((each) => hasSlowScript(each, interpreter));
+  const [verb = '', source = ''] = command.arguments;
+  const given = scriptTraits(verb)?.source;
+  if (given === undefined) return false;
+  return interpreter.slowScripts.has(given === 'sha' ? source.toLowerCase() : interpreter.nameOf(source));
 }
 
 /** Like `hasScripts`. Most commands need no decoding for it. */

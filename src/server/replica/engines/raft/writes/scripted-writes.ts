@@ -3,15 +3,16 @@
  * enters the log, so no script can make replicas differ or keep them from starting. A whole batch runs on one
  * `Speculation`, so scripts on the same key share a round trip.
  *
- * A batch has one time, so it ends once its scripts have used up the turn. The writes behind them get the time of the next turn.
+ * A batch has one time, so it ends once its scripts have used up the turn. The writes behind them get the time of the next turn. A script that
+ * was slow the last time also lets the writes before it be answered first, or their replies could grant locks that have expired.
  *
  * A long script holds up the heartbeats. Its progress causes signs of life instead (`life-signs.ts`).
  */
 import type { ErrorReply } from '../../../../../base/resp/reply.js';
 import { EntryKind, type LogIndex } from '../../../../../protocols/consensus/types.js';
-import { encodeCommand } from '../../../../store/codec/command-codec.js';
+import { decodeCommand, encodeCommand } from '../../../../store/codec/command-codec.js';
 import { type Interpreter, ScriptAborted } from '../../../../store/commands/scripts/interpreter.js';
-import { encodesScripts } from '../../../../store/commands/scripts/script-entries.js';
+import { encodesScripts, hasSlowScript } from '../../../../store/commands/scripts/script-entries.js';
 import { type Speculated, Speculation } from '../../../../store/commands/scripts/speculation.js';
 import { NO_INTERPRETER } from '../../../../store/errors.js';
 import { requestFailed } from '../../../../store/request-bugs.js';
@@ -41,6 +42,8 @@ export class ScriptedWrites {
   private speculation: Speculation | null = null;
   /** The first write for which the time of the batch is too old. It has to wait for the next turn. */
   firstLate: WriteBatch | undefined;
+  /** A slow script that waits for the replies to the entries up to `index`. Later entries, as for expiry, must not keep it waiting. */
+  private slow: { readonly write: WriteBatch; readonly index: LogIndex; mayRun: boolean } | null = null;
 
   constructor(private readonly parts: RaftParts) {}
 
@@ -69,7 +72,7 @@ export class ScriptedWrites {
   resolve(write: WriteBatch, timeMs: number, isOutOfMemory: boolean): Speculated | ErrorReply | null {
     const { core, host } = this.parts;
     if (host.interpreter === undefined) return NO_INTERPRETER;
-    if (!this.isPrepared(write) && this.mayRun(timeMs))
+    if (!this.isPrepared(write) && this.mayRun(timeMs) && !this.awaitsReplies(write))
       this.prepare(host.interpreter, this.batch.indexOf(write), timeMs, isOutOfMemory);
     const prepared = this.prepared.get(write);
     return prepared?.index === core.lastLogIndex + 1 ? prepared.outcome : null;
@@ -107,9 +110,33 @@ export class ScriptedWrites {
     return false;
   }
 
+  private awaitsReplies(write: WriteBatch): boolean {
+    const { core, host, store, turns } = this.parts;
+    if (this.slow?.write !== write)
+      this.slow = this.isSlow(write) ? { write, index: core.lastLogIndex, mayRun: false } : null;
+    const { slow } = this;
+    if (slow === null || slow.mayRun) return false;
+    // Replies leave at the end of the present input.
+    if (store.lastApplied >= Math.min(slow.index, core.lastLogIndex))
+      host.defer(() => {
+        slow.mayRun = true;
+        turns.wake();
+      });
+    return true;
+  }
+
+  private isSlow(write: WriteBatch): boolean {
+    const { interpreter } = this.parts.host;
+    return (
+      Boolean(interpreter?.slowScripts?.size) &&
+      hasSlowScript(decodeCommand(write.payload).command, interpreter)
+    );
+  }
+
   private prepare(interpreter: Interpreter, from: number, timeMs: number, isOutOfMemory: boolean): void {
     const { core, host, store } = this.parts;
     const writes = this.batch.slice(from);
+    this.slow = null;
     try {
       interpreter.withinTime(() => {
         const speculation = this.speculation?.canContinue(core, store.lastApplied, writes)
@@ -165,6 +192,7 @@ export class ScriptedWrites {
     const last = writes.findLastIndex(({ payload }) => encodesScripts(payload));
     for (const write of writes.slice(0, last + 1)) {
       if (encodesScripts(write.payload)) {
+        if (write !== writes[0] && this.isSlow(write)) return;
         this.running = write;
         const outcome = speculation.run(write.payload, timeMs, conditions, write.waiters.clientNode);
         this.prepared.set(write, { index: speculation.index, outcome });
