@@ -32,6 +32,12 @@ test.each(['7c832f9b-raft', '7c832f9b-paxos', '7c832f9b-etcd', '7c832f9b-shards'
   },
 );
 
+test('a dry run warns before the upgrade, and does not use up the warning', () => {
+  const home = stored('7c832f9b-raft');
+  for (const record of readableRecords(home)) warnOfFractions(home, record, true);
+  expect([takeNotices(home), noticesOfStart(home)]).toEqual([WARNING, WARNING]);
+});
+
 test.each(['.wal', '.snapshot'])('it is found without the files %s', (suffix) => {
   const home = stored('7c832f9b-raft');
   for (const file of filesIn(home.folder)) if (file.endsWith(suffix)) rmSync(join(home.folder, file));

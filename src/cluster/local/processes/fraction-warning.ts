@@ -21,8 +21,8 @@ const SCRIPT_MARK = /#KEEPSCRIPT|scripts\/\d[\s\S]{0,128}?[0-9a-f]{40}/;
 const MARK_BYTES_MAX = 256;
 const PIECE_BYTES = 1024 * 1024;
 
-/** Call it before nodes start, since they raise the version of the data. */
-export function warnOfFractions(home: Home, record: ClusterRecord): void {
+/** Call it before nodes start, since they raise the version of the data. After a dry run, the start warns again. */
+export function warnOfFractions(home: Home, record: ClusterRecord, isDryRun = false): void {
   const warned = join(home.clusterFolder(record.name), WARNED_FILE);
   if (!hasFormerSpelling(home, record) || isThere(warned)) return;
   const hasScripts = findScripts(home, record);
@@ -35,7 +35,7 @@ export function warnOfFractions(home: Home, record: ClusterRecord): void {
   the script no longer finds the old one, and begins a second one.
   To keep the old names, pass string.format('%.17g', number) instead.
   See: ${pagePath('docs/operating/fractions-in-scripts.md')}\n`,
-    () => attempt(() => writeFileSync(warned, '', { mode: 0o600 })),
+    () => isDryRun || attempt(() => writeFileSync(warned, '', { mode: 0o600 })),
   );
 }
 

@@ -20,6 +20,7 @@ import {
   stopEndpoint,
 } from '../endpoint/endpoint-process.js';
 import { findEtcd } from '../processes/etcd-settings.js';
+import { warnOfFractions } from '../processes/fraction-warning.js';
 import { NodeEndedError } from '../processes/node-exit.js';
 import { requireInSight, withNodesInSight } from '../processes/out-of-sight.js';
 import { processesBeforeStart, stopNodes } from '../processes/stop-nodes.js';
@@ -165,6 +166,7 @@ function outcomeOf({ down, isStopped, record }: Observed): UpResult['outcome'] {
 export async function previewStart(home: Home, request: UpRequest): Promise<UpPlan> {
   await requireInSight(home, request.name);
   const observed = await observe(home, request.name);
+  if (observed.record !== null && observed.isStopped) warnOfFractions(home, observed.record, true);
   return describePlan(request, observed, planStart(await withAddress(home, request, observed), observed));
 }
 
