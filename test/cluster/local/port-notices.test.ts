@@ -1,7 +1,9 @@
 /** A cluster that does not get the expected ports says why. No node runs here. */
+
 import { once } from 'node:events';
 import { createServer } from 'node:net';
 import { expect, onTestFinished, test } from 'vitest';
+import { findTakenPorts } from '../../../src/cluster/local/doctor/find-ports.js';
 import { keepPorts, releasePorts } from '../../../src/cluster/local/processes/kept-ports.js';
 import {
   type ClusterRecord,
@@ -106,4 +108,14 @@ test('ports that the user has chosen stay, and so do those of a cluster that is 
   }
   releasePorts(killed.home, killed.record);
   expect(await reclaimPorts(killed.home, killed.record)).not.toEqual(killed.record);
+});
+
+test('doctor has nothing to say about a port that the next start leaves by itself', async () => {
+  const first = await freeBasePort(4);
+  running(first);
+  const server = createServer().listen(first, '127.0.0.1');
+  onTestFinished(() => void server.close());
+  await once(server, 'listening');
+  const problems = [saved(first), saved(first, { portsFixed: true })].map(({ home }) => findTakenPorts(home));
+  expect(await Promise.all(problems)).toMatchObject([[], [{ finding: { kind: 'taken port' } }]]);
 });

@@ -10,6 +10,7 @@ import type { Home } from '../registry/home.js';
 import { isPortFree, portsOf } from '../registry/ports.js';
 import { saveClusterRecord } from '../registry/registry.js';
 import { moveToFreePorts } from '../start/new-cluster.js';
+import { leavesPortAtStart } from '../start/reclaim-ports.js';
 import { type Problem, underLock } from './findings.js';
 
 export async function findTakenPorts(home: Home): Promise<readonly Problem[]> {
@@ -23,7 +24,8 @@ export async function findTakenPorts(home: Home): Promise<readonly Problem[]> {
     for (const member of down) {
       const { id } = member;
       const ofNode: number[] = [];
-      for (const port of portsOf(member)) if (!(await isPortFree(port))) ofNode.push(port);
+      for (const port of portsOf(member))
+        if (!(await isPortFree(port)) && !leavesPortAtStart(home, record, port)) ofNode.push(port);
       taken.push(...ofNode);
       if (ofNode.length > 0) failedNodes.push(id);
     }

@@ -12,6 +12,7 @@ import { endProcess } from '../processes/stop-nodes.js';
 import { type ClusterRecord, listClusterNames, readableRecords } from '../registry/cluster-record.js';
 import { ENDPOINT, newPortHint, readEndpoint } from '../registry/endpoint-file.js';
 import type { Home } from '../registry/home.js';
+import { leavesPortAtStart } from '../start/reclaim-ports.js';
 import { endpointStatus } from '../state/endpoint-status.js';
 import { type Examination, type Problem, problemOfError, underLock } from './findings.js';
 
@@ -108,6 +109,7 @@ async function examineEndpoint(home: Home, record: ClusterRecord): Promise<Probl
   if (settings === null || status === null || status.reachable) return null;
   const { port } = settings;
   if (status.pid === null && (await obstacleAt(settings)) === IN_USE) {
+    if (leavesPortAtStart(home, record, port)) return null;
     const user = clusterListeningOn(home, port, cluster);
     const stop = user === null ? '' : ` (${stopAdvice(user)})`;
     const message = `The endpoint of "${cluster}" needs port ${port}, but ${nameListener(user)} is listening there.${stop} ${newPortHint(home.named(cluster), settings)}`;

@@ -19,15 +19,14 @@ export async function reclaimPorts(
   askedPort?: number,
 ): Promise<ClusterRecord> {
   const { members, name } = record;
-  if (record.portsFixed || record.attached !== undefined || keepsPorts(home, record)) return record;
+  if (!mayMove(home, record)) return record;
   // A node whose file is lost may still run.
   const ids = members.map(({ id }) => id);
   if ([...processesOf(home, name, ids).values()].flat().length > 0) return record;
   const first = Math.min(...members.map(({ clientPort }) => clientPort));
   const endpoint = askedPort === undefined ? knownEndpoint(home, name) : null;
-  // No file says who chose the endpoint's port, but conclave chooses one near those of the nodes.
-  const movable = endpoint !== null && Math.abs(endpoint.port - first) < PORT_DISTANCE ? endpoint : null;
-  const ofNodes = members.flatMap(portsOf).filter((port) => !immovablePorts(record).includes(port));
+  const movable = endpoint !== null && isMovable(record, endpoint.port) ? endpoint : null;
+  const ofNodes = members.flatMap(portsOf).filter((port) => isMovable(record, port));
   const ports = [...ofNodes, ...(movable === null ? [] : [movable.port])];
   // As in `PortPool.take`, the claim comes before the look at rivals.
   const claims = new PortClaims({ home, name });
@@ -52,4 +51,24 @@ export async function reclaimPorts(
     writeEndpoint(home, name, { ...movable, port });
   }
   return moved;
+}
+
+/** Whether the next start leaves this port of a cluster or its endpoint by itself, because another home has it. */
+export function leavesPortAtStart(home: Home, record: ClusterRecord, port: number): boolean {
+  return (
+    mayMove(home, record) &&
+    isMovable(record, port) &&
+    new PortPool(home, record.name).rivalFor(port) !== undefined
+  );
+}
+
+function mayMove(home: Home, record: ClusterRecord): boolean {
+  return !record.portsFixed && record.attached === undefined && !keepsPorts(home, record);
+}
+
+function isMovable(record: ClusterRecord, port: number): boolean {
+  const { members } = record;
+  if (members.flatMap(portsOf).includes(port)) return !immovablePorts(record).includes(port);
+  // No file says who chose the endpoint's port, but conclave chooses one near those of the nodes.
+  return Math.abs(port - Math.min(...members.map(({ clientPort }) => clientPort))) < PORT_DISTANCE;
 }
