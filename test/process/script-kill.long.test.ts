@@ -1,9 +1,11 @@
 /** What users see of a long script on real nodes, and each way to end it. */
 import { once } from 'node:events';
 import { connect } from 'node:net';
+import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { afterAll, beforeAll, expect, test, vi } from 'vitest';
+import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
 import type { Observation } from '../../src/cluster/api/observation.js';
+import { Conclave } from '../commands/conclave.js';
 import { plain } from '../server/store/machine.js';
 import { Cluster } from './cluster.js';
 
@@ -87,3 +89,14 @@ test.each([['node', 'stop', 'leader'], ['down']])(
     expect(await reply).toMatch(/^ERR the script kept its node from stopping/);
   },
 );
+
+test('dev does not wait for a long script when its command has ended', async () => {
+  const conclave = new Conclave();
+  onTestFinished(() => conclave.remove());
+  const send = `require('node:net').connect(process.env.REDIS_PORT, process.env.REDIS_HOST)
+    .write('EVAL "while true do redis.call(ARGV[1]) end" 0 PING\\r\\n')
+    setInterval(() => require('node:fs').existsSync(process.argv[1]) && process.exit(), 50)`;
+  const announcement = join(conclave.home.nodeFolder('default', 'n1'), 'long-script.json');
+  await conclave.output('dev', '--nodes', '1', '--', process.execPath, '-e', send, announcement);
+  expect(await conclave.output('logs')).toContain('kept its node from stopping');
+});

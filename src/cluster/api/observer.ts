@@ -1,6 +1,7 @@
 /** Ways to observe a cluster: events, log files of its nodes, and the steps of single commands. */
 
 import type { ClientsReport } from '../../contracts/report/client-report.js';
+import type { LongScript } from '../../contracts/report/long-script.js';
 import type { Unsupported } from '../../contracts/report/unsupported.js';
 import type { ShardId } from '../../contracts/shards/slots.js';
 import type { NodePresence } from '../../contracts/trace/command/command-trace.js';
@@ -187,6 +188,8 @@ export interface Observer {
   findWrite(node: string, write: SoughtWrite): Promise<EntryPosition | null>;
   /** The register of `key` first, unless it is empty, then some others. Rejects if no node answers. */
   inspectRegisters(key: string): Promise<readonly RegisterInspection[]>;
+  /** Those that run at present. It asks no node. */
+  longScripts(): readonly LongScript[];
   /** The applications' connections to each member. */
   listClients(timeoutMs: number): Promise<readonly NodeClients[]>;
   /** Rejects with `ClientError` unless every node answers. The caller closes it. */

@@ -187,7 +187,8 @@ function longScriptNotes({ longScripts = [] }: ClusterStatus, option: string): r
   if (longScripts.length === 0) return [];
   return [
     ...longScripts.map((script) => `${script.node} ${describeLongScript(script)}.`),
-    `Other requests wait. To end it without effect: ${killScriptCommand(option)}`,
+    'Other requests wait. To end it without any effect on the data, run:',
+    `  ${killScriptCommand(option)}`,
   ];
 }
 

@@ -9,6 +9,7 @@ import { DEV_REACH } from '../../../cluster/discovery/limits.js';
 import { findOtherRedis, type OtherRedis } from '../../../cluster/discovery/other-redis.js';
 import { REDIS_PORT } from '../../../cluster/discovery/redis-variables.js';
 import { lostVariables, programName } from '../../../cluster/discovery/running-program.js';
+import { SCRIPT_CHECK_MS } from '../../../contracts/liveness/script-files.js';
 import { mapOf } from '../../../contracts/report/fields.js';
 import { USAGE_FIELDS } from '../../../contracts/report/usage-report.js';
 import { describeLauncher, launchLine } from './launcher-text.js';
@@ -194,7 +195,16 @@ async function isUnusedSince(sinceMs: number, backend: Backend, node: string): P
   try {
     const timeoutMs = backend.answerTimeoutMs;
     const keys = await backend.keys({ nodes: [node], consistency: 'linearizable', timeoutMs, isProbe: true });
-    const usage = mapOf(USAGE_FIELDS).read(await keys.send(['TRACE', 'USAGE']).finally(() => keys.close()));
+    // A long script shows that a client has come, and Ctrl-C must not wait for it.
+    const timer = setInterval(
+      () => backend.observer.longScripts().length > 0 && keys.close(),
+      SCRIPT_CHECK_MS,
+    );
+    const reply = await keys.send(['TRACE', 'USAGE']).finally(() => {
+      clearInterval(timer);
+      keys.close();
+    });
+    const usage = mapOf(USAGE_FIELDS).read(reply);
     return usage?.clients === 0 && usage.lastUsedMs !== null && usage.lastUsedMs < sinceMs;
   } catch (error) {
     if (isOperatingError(error)) return false;

@@ -1,6 +1,8 @@
 /** Observes the nodes of a cluster on this machine, through their client ports and their log files. */
 
 import { join } from 'node:path';
+import { longScriptsIn } from '../../../../contracts/liveness/script-files.js';
+import type { LongScript } from '../../../../contracts/report/long-script.js';
 import { UNSUPPORTED_FILE, type Unsupported } from '../../../../contracts/report/unsupported.js';
 import type { ShardId } from '../../../../contracts/shards/slots.js';
 import type { ClusterEvent } from '../../../../contracts/trace/events.js';
@@ -118,6 +120,10 @@ export class LocalObserver implements Observer {
   async inspectRegisters(key: string): Promise<readonly RegisterInspection[]> {
     const { inspectRegisters } = await import('./inspect-node.js');
     return inspectRegisters(this.currentRecord(), key);
+  }
+
+  longScripts(): readonly LongScript[] {
+    return longScriptsIn(this.home.clusterFolder(this.opened.name));
   }
 
   async listClients(timeoutMs: number): Promise<readonly NodeClients[]> {
