@@ -153,7 +153,7 @@ export class GatewaySightings extends Sightings {
     });
   }
 
-  protected override seenMs(sighting: Sighting): number {
+  override seenMs(sighting: Sighting): number {
     const id = consumerId(sighting);
     const isPresent = [...this.others.values()].some((listing) => listing.get(id)?.isPresent);
     return isPresent ? this.wallMs() : sighting.timeMs;

@@ -62,8 +62,12 @@ export class Sightings {
 
   /** When each consumer of a group was last seen. */
   timesIn(name: GroupName): ReadonlyMap<BinaryString, number> {
-    const present = this.sightingsIn(name).filter(({ isGone }) => !isGone);
-    return new Map(present.map((sighting) => [sighting.consumer, Math.floor(this.seenMs(sighting))]));
+    return new Map(
+      present(this.sightingsIn(name)).map((sighting) => [
+        sighting.consumer,
+        Math.floor(this.seenMs(sighting)),
+      ]),
+    );
   }
 
   see(name: ConsumerName, timeMs: number): void {
@@ -80,25 +84,51 @@ export class Sightings {
     return () => undefined;
   }
 
-  /** Forgets one consumer, or all of a group, unless they were seen after `timeMs`. Returns their last sightings. */
+  /**
+   * Forgets one consumer, or all of a group, unless they were seen after `timeMs`. Returns their last sightings. One that is named is
+   * marked as gone even if it is unknown, because an earlier sighting may yet arrive.
+   */
   forget(name: GroupName, consumer: BinaryString | null, timeMs: number): readonly Sighting[] {
-    const known =
-      consumer === null ? this.sightingsIn(name) : [this.find({ ...name, consumer }) ?? []].flat();
-    const forgotten = known.filter((last) => !last.isGone && last.timeMs < timeMs);
-    for (const last of forgotten) {
-      const gone = { ...last, timeMs, isGone: true };
-      this.merge(gone);
-      this.share(gone);
-    }
-    return forgotten;
+    if (consumer === null)
+      return present(this.sightingsIn(name)).flatMap((last) => this.forget(name, last.consumer, timeMs));
+    const gone = { ...name, consumer, timeMs, isGone: true };
+    const last = this.find(gone);
+    if (!this.merge(gone)) return [];
+    this.share(gone);
+    return last?.isGone === false ? [last] : [];
   }
 
-  /** A key has been copied or moved over another. Its consumers count as seen now, since only a later sighting can replace those there. */
-  copy(from: StreamName, to: StreamName): void {
+  /** A key has been copied or moved over another. */
+  copy(from: StreamName, to: StreamName, timeMs: number): void {
     if (streamId(from) === streamId(to)) return;
-    for (const old of this.sightingsOf(to)) this.forget(old, old.consumer, this.nextMs());
-    for (const { consumer, group, isGone } of this.sightingsOf(from))
-      if (!isGone) this.see({ ...to, group, consumer }, this.nextMs());
+    this.replace(
+      this.sightingsOf(to),
+      present(this.sightingsOf(from)).map((each) => ({ ...each, ...to })),
+      timeMs,
+    );
+  }
+
+  /** Two databases have exchanged their keys. */
+  swap(one: number, other: number, timeMs: number): void {
+    if (one === other) return;
+    const former = present(this.all()).filter(({ database }) => database === one || database === other);
+    this.replace(
+      former,
+      former.map((each) => ({ ...each, database: each.database === one ? other : one })),
+      timeMs,
+    );
+  }
+
+  /** Any key may have got another value. */
+  forgetAll(): void {
+    this.replace(this.all(), [], this.nextMs());
+  }
+
+  /** The consumers that arrive count as seen at `timeMs`, since only a later sighting can replace those there. */
+  private replace(former: Iterable<Sighting>, arrived: readonly ConsumerName[], timeMs: number): void {
+    const leaving = present(former);
+    for (const name of arrived) this.see(name, timeMs);
+    for (const name of leaving) this.forget(name, name.consumer, timeMs);
   }
 
   /** Takes back a `forget`, on this node alone. */
@@ -134,11 +164,11 @@ export class Sightings {
     done();
   }
 
-  protected find(name: ConsumerName): Sighting | undefined {
+  find(name: ConsumerName): Sighting | undefined {
     return this.streams.get(streamId(name))?.get(consumerId(name));
   }
 
-  protected seenMs(sighting: Sighting): number {
+  seenMs(sighting: Sighting): number {
     return sighting.timeMs;
   }
 
@@ -146,7 +176,7 @@ export class Sightings {
     return this.sightingsOf(name).filter(({ group }) => group === name.group);
   }
 
-  private sightingsOf(name: StreamName): readonly Sighting[] {
+  sightingsOf(name: StreamName): readonly Sighting[] {
     return [...(this.streams.get(streamId(name))?.values() ?? [])];
   }
 
@@ -158,11 +188,11 @@ export class Sightings {
   }
 
   private remove(sighting: Sighting): void {
+    if (!this.known.delete(sighting)) return;
     const id = streamId(sighting);
     const stream = this.streams.get(id);
     stream?.delete(consumerId(sighting));
     if (stream?.size === 0) this.streams.delete(id);
-    this.known.delete(sighting);
     this.bytes -= bytesOf(sighting);
   }
 }
@@ -183,6 +213,10 @@ export function unpackSighting(packed: BinaryString): Sighting | null {
 
 export function consumerId(name: ConsumerName): BinaryString {
   return packTexts([streamId(name), name.group, name.consumer]);
+}
+
+function present(sightings: Iterable<Sighting>): readonly Sighting[] {
+  return [...sightings].filter(({ isGone }) => !isGone);
 }
 
 function streamId({ database, key }: StreamName): BinaryString {

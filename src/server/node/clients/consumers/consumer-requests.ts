@@ -3,6 +3,7 @@
  * nothing. Once a poll has found entries, the next ones go straight to the log, until one finds none.
  */
 
+import { scriptTraits } from '../../../../base/resp/catalog/scripts.js';
 import { type BinaryString, ErrorReply, isError, type Reply } from '../../../../base/resp/reply.js';
 import type { Answer } from '../../../replica/contract/engine.js';
 import type { WriteRequest } from '../../../replica/services/dispatch.js';
@@ -16,10 +17,18 @@ import type { Request } from '../context/request.js';
 import type { Client } from '../context/server-context.js';
 import { questionsFor, unservedIn, withSightings } from './sighted-replies.js';
 
+type Done = (replies: readonly Reply[]) => void;
+
 export class ConsumerRequests {
   private isBusy = false;
+  private followedCount = 0;
 
   constructor(private readonly client: Client) {}
+
+  /** A script changes sightings as it runs, and other commands when they are answered. So it must wait for those before it. */
+  holdsBack(request: Request): boolean {
+    return this.followedCount > 0 && request.type === 'write' && request.isScript;
+  }
 
   /** For a write with the third mark. */
   poll(write: WriteRequest): Request {
@@ -43,10 +52,14 @@ export class ConsumerRequests {
 
   /** Returns what to call with the reply of the engine. */
   follow(command: SingleCommand, answer: Answer): Answer {
+    this.followedCount += 1;
     const pass: Answer = (reply) => {
       const call: ConsumerCall = { database: command.database, words: command.arguments, reply };
       if (command.isQuiet) this.isBusy = !(reply instanceof ErrorReply) && unservedIn(call).length === 0;
-      this.complete([call], ([completed = null]) => answer(completed));
+      this.complete([call], [], ([completed = null]) => {
+        this.followedCount -= 1;
+        answer(completed);
+      });
     };
     return (reply) => {
       if (this.isBusy && command.isQuiet && isError(reply, 'MISCONF'))
@@ -55,22 +68,28 @@ export class ConsumerRequests {
     };
   }
 
-  /** Like `follow`, for the commands of a transaction and their replies. */
-  followAll(
-    commands: readonly SingleCommand[],
-    replies: readonly Reply[],
-    done: (replies: readonly Reply[]) => void,
-  ): void {
-    if (!commands.some(({ arguments: [name = ''] }) => concernsConsumers(name))) done(replies);
-    else
-      this.complete(
-        commands.map(({ arguments: words, database }, at) => ({
+  /** Like `follow`, for a transaction. The commands before its first script are timed now, so that they do not undo what scripts do. */
+  followAll(commands: readonly SingleCommand[]): (replies: readonly Reply[], done: Done) => void {
+    if (!commands.some(({ arguments: [name = ''] }) => concernsConsumers(name)))
+      return (replies, done) => done(replies);
+    const firstScript = commands.findIndex(({ arguments: [name = ''] }) => scriptTraits(name) !== undefined);
+    const timesMs = commands
+      .slice(0, Math.max(firstScript, 0))
+      .map((command) => this.timeOf(command.arguments));
+    return (replies, done) => {
+      const calls = commands.map(
+        ({ arguments: words, database }, at): ConsumerCall => ({
           database,
           words,
           reply: replies[at] ?? null,
-        })),
-        done,
+        }),
       );
+      this.complete(calls, timesMs, done);
+    };
+  }
+
+  private timeOf([name = '']: readonly BinaryString[]): number {
+    return concernsConsumers(name) ? this.client.server.sightings.nextMs() : 0;
   }
 
   private tryAsRead(command: SingleCommand, answer: Answer, otherwise: () => void): void {
@@ -81,16 +100,14 @@ export class ConsumerRequests {
     });
   }
 
-  private complete(calls: readonly ConsumerCall[], done: (replies: readonly Reply[]) => void): void {
+  /** `timesMs` has the times of the first calls. The others are timed now. */
+  private complete(calls: readonly ConsumerCall[], timesMs: readonly number[], done: Done): void {
     const { information, sightings } = this.client.server;
     if (information.clusterVersion() < QUIET_POLLS_VERSION) {
       done(calls.map(({ reply }) => reply));
       return;
     }
-    const timed = calls.map((call) => ({
-      call,
-      timeMs: concernsConsumers(call.words[0] ?? '') ? sightings.nextMs() : 0,
-    }));
+    const timed = calls.map((call, at) => ({ call, timeMs: timesMs[at] ?? this.timeOf(call.words) }));
     const finish = (): void =>
       this.askStore(calls, (read) => {
         const replies = timed.map(({ call, timeMs }) =>

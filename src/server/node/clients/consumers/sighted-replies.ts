@@ -2,13 +2,7 @@
 
 import { type BinaryString, ErrorReply, MapReply, type Reply } from '../../../../base/resp/reply.js';
 import { upperCase } from '../../../../base/resp/upper-case.js';
-import type {
-  ConsumerName,
-  GroupName,
-  Sighting,
-  Sightings,
-  StreamName,
-} from '../../../replica/contract/sightings.js';
+import type { ConsumerName, GroupName, Sightings, StreamName } from '../../../replica/contract/sightings.js';
 import type { ConsumerCall } from '../../../store/commands/scripts/interpreter.js';
 import { NEVER_ACTIVE } from '../../../store/commands/streams/group.js';
 import { parseStreamRead } from '../../../store/commands/streams/read-arguments.js';
@@ -63,30 +57,30 @@ export function questionsFor(
   return groups.filter((group) => sightings.timesIn(group).size > 0).map(consumersQuestion);
 }
 
-/** `timeMs` is when the store answered. `read` gives its reply to one of `questionsFor`. */
+/** `timeMs` places the call among the sightings. `read` gives its reply to one of `questionsFor`. */
 export function withSightings(
   sightings: Sightings,
   call: ConsumerCall,
   timeMs: number,
   read: (words: Words) => Reply,
-  forgot: (sighting: Sighting) => void = () => undefined,
 ): Reply {
   const { database, reply, words } = call;
   if (reply instanceof ErrorReply) return reply;
   for (const name of unservedIn(call)) sightings.see(name, timeMs);
   const [name, subcommand = '', key = '', group = '', consumer = ''] = words;
   const destination = reply === 0 ? null : destinationOf(call);
-  if (destination !== null) sightings.copy({ database, key: words[1] ?? '' }, destination);
+  if (destination !== null) sightings.copy({ database, key: words[1] ?? '' }, destination, timeMs);
+  if (name === 'SWAPDB') sightings.swap(Number(words[1]), Number(words[2]), timeMs);
   if (name !== 'XINFO' && name !== 'XGROUP') return reply;
   const named = { database, key, group };
   const inGroup = (described: Reply): GroupName => ({ database, key, group: nameOf(described) });
   switch (upperCase(subcommand)) {
     case 'CREATE':
     case 'DESTROY':
-      sightings.forget(named, null, timeMs).forEach(forgot);
+      sightings.forget(named, null, timeMs);
       return reply;
     case 'DELCONSUMER':
-      sightings.forget(named, consumer, timeMs).forEach(forgot);
+      sightings.forget(named, consumer, timeMs);
       return reply;
     case 'CREATECONSUMER':
       return sightings.timesIn(named).has(consumer) ? 0 : reply;

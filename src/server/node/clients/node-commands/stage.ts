@@ -14,7 +14,7 @@ const NO_PAST = new ErrorReply('NOTSUPPORTED only Raft without shards keeps a hi
 const TOO_MUCH = new ErrorReply("OOM after the rewind, the keys would take more than 'maxmemory'");
 
 export const stage: NodeBehaviour = {
-  run: ({ server: { engine, pause } }, words, answer) => {
+  run: ({ server: { engine, pause, sightings } }, words, answer) => {
     if (upperCase(words[1] ?? '') === 'HOLD') {
       pause.holdWrites(words[2] === 'ON' ? HOLD_MS : 0);
       answer(OK);
@@ -24,7 +24,12 @@ export const stage: NodeBehaviour = {
     const canStage = hasPast({ traits: ENGINES[kind], sharding: shards }) && memory !== null;
     const command = canStage ? stageCommand(words, memory) : NO_PAST;
     if (command instanceof ErrorReply) answer(command);
-    else engine.write(command, answer);
+    else
+      engine.write(command, (reply) => {
+        // A consumer that has found nothing is in no revision, and may have come after the point.
+        if (command.arguments[0] === RewindCommand.Commit && typeof reply === 'number') sightings.forgetAll();
+        answer(reply);
+      });
   },
 };
 

@@ -241,8 +241,9 @@ export class RequestInterpreter {
       subscribing: SubscribingTransaction | null,
     ): void => {
       const startedMs = performance.now();
+      const withSightings = this.consumers.followAll(command.commands);
       const merge = (stored: readonly Reply[]): void =>
-        this.consumers.followAll(command.commands, stored, (replies) =>
+        withSightings(stored, (replies) =>
           transaction.merge(client, record, replies, answer, subscribing, performance.now() - startedMs),
         );
       if (command.commands.length === 0 && watched.length === 0) merge([]);

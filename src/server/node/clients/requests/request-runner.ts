@@ -66,7 +66,7 @@ export class RequestRunner {
   }
 
   mayStart(request: Request): boolean {
-    return this.running.mayStart(request);
+    return this.running.mayStart(request) && !this.consumers.holdsBack(request);
   }
 
   /** `startedMs` is a recent reading of `performance.now()`. */

@@ -45,6 +45,8 @@ export class Effects {
   count = 0;
   /** The size of the commands, and of the replies that take memory while a replica applies them. */
   bytes = 0;
+  /** Changes what is kept outside the keys. An engine calls it once the request has run without being aborted. */
+  onFinish: (() => void) | null = null;
   private readonly parts: TransactionPart[] = [];
   private latest: SingleCommand[] = [];
   /**

@@ -44,10 +44,16 @@ export interface ConsumerCall {
   readonly reply: Reply;
 }
 
+export interface ScriptRun {
+  readonly commandArguments: readonly BinaryString[];
+  /** The scripts of a transaction share it. See `Effects.onFinish`. */
+  readonly request: { onFinish: (() => void) | null };
+}
+
 /** Tells the node of such a call, and returns the reply with what the node knows of consumers. `read` asks the store. */
 export type WithSightings = (
   call: ConsumerCall,
-  run: Invocation,
+  run: ScriptRun,
   read: (words: readonly BinaryString[]) => Reply,
 ) => Reply;
 

@@ -30,6 +30,12 @@ interface Runaway {
   readonly reply: ErrorReply;
 }
 
+interface Attempt {
+  readonly effects: Effects;
+  readonly overlay: Overlay;
+  readonly reply: Reply;
+}
+
 export class LocalScripts {
   private readonly plain: FetchedKeysMachine;
   /** Engines run a request again when its keys have changed, which must not stop the node again. */
@@ -69,19 +75,21 @@ export class LocalScripts {
     if (interpreter === undefined) return NO_INTERPRETER;
     if (runaway?.script === script) return runaway.reply;
     try {
-      const { overlay, reply } = interpreter.withinTime((): { overlay: Overlay; reply: Reply } => {
+      const { effects, overlay, reply } = interpreter.withinTime((): Attempt => {
         const machine = new FetchedKeysMachine(host.random);
         const overlay = new Overlay(keys, limitOverlay);
+        const effects = new Effects(host.random);
         machine.allowScripts({
           interpreter,
-          effects: new Effects(host.random),
+          effects,
           isOutOfMemory: this.isOutOfMemory(),
           clusterVersion: host.clusterVersion(),
           keepsEvaluated: false,
         });
-        return { overlay, reply: work(machine, overlay) };
+        return { effects, overlay, reply: work(machine, overlay) };
       });
       overlay.writeThrough();
+      effects.onFinish?.();
       return reply;
     } catch (thrown) {
       if (!(thrown instanceof ScriptAborted || thrown instanceof Refusal)) throw thrown;

@@ -132,7 +132,8 @@ export class ScriptCalls implements Invocation {
     const call: ConsumerCall = { database: execution.databaseNumber, words, reply };
     const read = (question: readonly BinaryString[]): Reply =>
       findCommand(question[0] ?? '')?.run(execution, question) ?? null;
-    return targets.interpreter.withSightings?.(call, this, read) ?? reply;
+    const run = { commandArguments: this.commandArguments, request: targets.effects };
+    return targets.interpreter.withSightings?.(call, run, read) ?? reply;
   }
 
   private askNode(words: readonly BinaryString[]): Reply | undefined {

@@ -141,6 +141,7 @@ export class Speculation {
     this.effectBytes += effects.bytes;
     const payload = effects.entryFor(request);
     this.end(payload, timeMs);
+    effects.onFinish?.();
     return { reply, payload, hasEffects: effects.count > 0 };
   }
 

@@ -25,7 +25,15 @@ const POLLS = new Map<string, (execution: Execution, words: readonly BinaryStrin
   ['XREADGROUP', xreadgroup],
 ]);
 
-const OTHERS: ReadonlySet<string> = new Set(['COPY', 'MOVE', 'RENAME', 'RENAMENX', 'XGROUP', 'XINFO']);
+const OTHERS: ReadonlySet<string> = new Set([
+  'COPY',
+  'MOVE',
+  'RENAME',
+  'RENAMENX',
+  'SWAPDB',
+  'XGROUP',
+  'XINFO',
+]);
 
 /** Whether a command can show, create, move or delete a consumer. */
 export function concernsConsumers(name: BinaryString): boolean {

@@ -2,6 +2,7 @@
 import { expect, test } from 'vitest';
 import { ErrorReply, NULL_ARRAY } from '../../../../../src/base/resp/reply.js';
 import { Sightings } from '../../../../../src/server/replica/contract/sightings.js';
+import { Effects } from '../../../../../src/server/store/commands/scripts/effects.js';
 import { UNTIMED } from '../../../replica/script-cluster.js';
 import { startHost, until } from '../harness.js';
 import { ServedShards } from '../shards/served-shards.js';
@@ -78,6 +79,8 @@ test.each([
   ['RENAME t s'],
   ['COPY t s REPLACE'],
   ['DEL s', 'MOVE t 1', 'SELECT 1', 'COPY t s DB 0', 'SELECT 0'],
+  ['DEL s', 'RENAMENX t s'],
+  ['COPY t s DB 1', 'SWAPDB 0 1'],
 ])('after %s, a stream has the consumers of its source, and none of the former one', async (...commands) => {
   const { client, names } = await start();
   await client.ask(
@@ -87,6 +90,17 @@ test.each([
     ...commands,
   );
   expect(await names()).toEqual(['source']);
+});
+
+test('a rewind leaves no consumer from after its point, unless it has met a conflict', async () => {
+  const { client, engine, names } = await start();
+  await client.call('XCLAIM s g late 0 1');
+  const commit = async (outcome: number | number[]) => {
+    engine.write = (_, answer) => answer(outcome);
+    expect(await client.call('STAGE COMMIT id 1 1')).toEqual(outcome);
+    return names();
+  };
+  expect([await commit([3]), await commit(7)]).toEqual([['late'], []]);
 });
 
 test('a busy consumer needs no read before its writes, and survives a full disk once it finds nothing', async () => {
@@ -137,11 +151,13 @@ test('a script that runs again finds the consumer that its first run has deleted
   await client.call('XREADGROUP GROUP g c STREAMS s >');
   const commandArguments = ['EVAL'];
   const countAndDelete = () => {
-    const run = { commandArguments, keyCount: 0, call: () => null };
+    const run = { commandArguments, request: new Effects(Math.random) };
     const call = (text: string, reply: 0 | []) =>
       server.withSightings({ database: 0, words: text.split(' '), reply }, run, () => null);
     const count = () => (call('XINFO CONSUMERS s g', []) as unknown[]).length;
-    return [count(), call('XGROUP DELCONSUMER s g c', 0), count()];
+    const replies = [count(), call('XGROUP DELCONSUMER s g c', 0), count()];
+    run.request.onFinish?.();
+    return replies;
   };
   expect([...countAndDelete(), ...countAndDelete()]).toEqual([1, 0, 0, 1, 0, 0]);
 });
