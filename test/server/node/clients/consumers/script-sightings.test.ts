@@ -70,3 +70,19 @@ test('in a transaction, a script counts after the commands before it, and before
   );
   expect(await names()).toEqual(['b', 'd']);
 });
+
+test('a script does not start before the reply to a command that could undo its consumers', async () => {
+  const host = await startHost();
+  const client = await host.connect();
+  const events: string[] = [];
+  host.engine.write = (command, answer) => {
+    const name = command.kind === 'single' ? command.arguments[0] : command.kind;
+    events.push(`${name} starts`);
+    void setImmediate().then(() => {
+      events.push(`${name} ends`);
+      answer(0);
+    });
+  };
+  await client.ask(CREATE, script(poll('a')));
+  expect(events).toEqual(['XGROUP starts', 'XGROUP ends', 'EVAL starts', 'EVAL ends']);
+});
