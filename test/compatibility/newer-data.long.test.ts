@@ -99,7 +99,10 @@ test.each<[FormatName, RegExp]>([
 
 test('a node of a newer cluster version is left alone', async () => {
   const conclave = await storedHome('7a08f8db-raft');
-  writeFileSync(join(conclave.home.nodeFolder('default', 'n3'), 'data/cluster-version-9'), '');
+  writeFileSync(
+    join(conclave.home.nodeFolder('default', 'n3'), `data/cluster-version-${newerVersion('clusterVersion')}`),
+    '',
+  );
   await expectUntouched(conclave, 'clusterVersion', /\/n3\//);
 });
 
