@@ -25,7 +25,8 @@ const POLLS = new Map<string, (execution: Execution, words: readonly BinaryStrin
   ['XREADGROUP', xreadgroup],
 ]);
 
-const OTHERS: ReadonlySet<string> = new Set([
+const CONCERNING: ReadonlySet<string> = new Set([
+  ...POLLS.keys(),
   'COPY',
   'MOVE',
   'RENAME',
@@ -37,7 +38,7 @@ const OTHERS: ReadonlySet<string> = new Set([
 
 /** Whether a command can show, create, move or delete a consumer. */
 export function concernsConsumers(name: BinaryString): boolean {
-  return POLLS.has(name) || OTHERS.has(name);
+  return CONCERNING.has(name);
 }
 
 export function pollRead(poll: SingleCommand): ReadCommand {
