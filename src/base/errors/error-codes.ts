@@ -109,6 +109,8 @@ export const ERROR_CODES: Readonly<Record<string, Readonly<Record<string, string
     REFUSED:
       'The cluster or a Redis server answered with an error that has no more specific code, or would do so for a line of a data file.',
     REPORT_FAILED: '`torture` or `lab` cannot write the folder of its report.',
+    RESTART_REFUSED:
+      'The next step of a rolling restart would cost the cluster or a shard its majority, or a fault would keep the node from catching up.',
     RIVAL_FAILED: 'A system that `--against` names did not start.',
     SOURCE_RESTARTED: 'A server of the source restarted during a `move`, and may have lost keys.',
     TARGET_NOT_EMPTY: 'The target of a `move` already has keys, and `--wipe` was not given.',

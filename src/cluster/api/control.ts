@@ -70,6 +70,38 @@ export interface NodeActionResult {
   readonly setAside?: string;
 }
 
+/** Follows a restart of one node after the other. */
+export interface RollingListener {
+  /** Receives a sentence before nodes are stopped or started. */
+  onStep?(text: string): void;
+  /** Called again and again with what is missing, such as `n2 has applied 10 of 900 entries`. */
+  onWait?(missing: string): void;
+  onCaughtUp?(node: NodeActionResult): void;
+}
+
+/** How far a rolling restart came. Every selected node is in one of the lists. */
+export interface RollingProgress {
+  /** These have caught up, too. */
+  readonly restarted: readonly string[];
+  /** Their restart has begun, but they were not seen to catch up. They may be down. */
+  readonly notBack: readonly string[];
+  readonly notRestarted: readonly string[];
+}
+
+/** A rolling restart ended early. It has the code of the reason, which is `INTERRUPTED` after Ctrl-C. */
+export class RollingStoppedError extends UserError {
+  constructor(
+    code: string,
+    message: string,
+    hint: string | null,
+    readonly rolling: RollingProgress,
+    /** Present if nodes did not start. */
+    readonly failed?: readonly NodeFailure[],
+  ) {
+    super(code, message, hint);
+  }
+}
+
 /** The shards whose majority is lost for good. All others keep every acknowledged write. */
 export interface LostShards {
   /** No copy of these is left. */
@@ -143,6 +175,15 @@ export interface Control {
   readonly ownsProcesses: boolean;
   /** Throws for an unknown node or selector, and if too few nodes start. */
   act(action: NodeAction, selector: string, patience: ActionPatience): Promise<readonly NodeActionResult[]>;
+  /**
+   * Restarts one node at a time, leaders last, and returns them in that order once the last has caught up. `timeoutMs` applies to each
+   * wait. Throws `RollingStoppedError` if a step would cost a group its majority, if a node does not return, and if it is aborted.
+   */
+  restartRolling(
+    selector: string,
+    patience: Patience,
+    listener: RollingListener,
+  ): Promise<readonly NodeActionResult[]>;
   readonly faults: FaultControl;
   /** For a temporary cluster, before a run of a command or a test: the nodes record what applications send from now on. */
   record(choice: RecordingChoice, patience: Patience): Promise<Recorder>;

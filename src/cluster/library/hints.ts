@@ -1,7 +1,7 @@
 /** Rewords hints, which are written for the command line, for those who call the library. */
 
 /** Ends a command that has no more arguments or flags. */
-const END = String.raw`(?=$|[\x60";.)]| ;)`;
+const END = String.raw`(?=$|[\x60";.)\n]| ;)`;
 const command = (pattern: string): RegExp => new RegExp(`conclave ${pattern}${END}`, 'g');
 const quoted = (words: string): string => (words.match(/\S+/g) ?? []).map((word) => `'${word}'`).join(', ');
 
@@ -10,6 +10,7 @@ const METHODS: readonly (readonly [RegExp, (first: string, second: string) => st
     command('node (kill|pause|resume|start|stop|restart)( [\\w,-]+|)'),
     (action, nodes) => `cluster.${action}(${quoted(nodes) || 'node'})`,
   ],
+  [command('node restart ([\\w,-]+) --rolling'), (nodes) => `cluster.restart('${nodes}', { rolling: true })`],
   [command('up'), () => "cluster.start('all')"],
   [command('down --wipe'), () => 'cluster.stop()'],
   [command('wait --for (\\w+)'), (condition) => `cluster.waitFor('${condition}')`],

@@ -18,6 +18,7 @@ export type {
   ClusterOptions,
   CommandEffect,
   FailOptions,
+  RestartOptions,
   Selector,
   Strike,
   StrikeOptions,

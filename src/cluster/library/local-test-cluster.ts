@@ -18,6 +18,7 @@ import { LocalAccess } from './local-access.js';
 import type {
   CommandEffect,
   FailOptions,
+  RestartOptions,
   Selector,
   Strike,
   StrikeOptions,
@@ -91,8 +92,14 @@ export class LocalTestCluster implements Omit<TestCluster, keyof ClusterAccess> 
     return this.act('start', nodes);
   }
 
-  restart(nodes: Selector): Promise<readonly string[]> {
-    return this.act('restart', nodes);
+  async restart(nodes: Selector, options: RestartOptions = {}): Promise<readonly string[]> {
+    // A misspelled option must not stop all nodes at once.
+    requireKnown('restart', options, RESTART_OPTIONS);
+    if (!options?.rolling) return this.act('restart', nodes);
+    const results = await this.run(() =>
+      controlOf(this.backend).restartRolling(String(nodes), this.patience, {}),
+    );
+    return results.map(({ id }) => id);
   }
 
   stop(): Promise<void>;
@@ -195,7 +202,9 @@ export class LocalTestCluster implements Omit<TestCluster, keyof ClusterAccess> 
   }
 }
 
-const OPTIONS: readonly string[] = [
+const RESTART_OPTIONS: readonly string[] = ['rolling'] satisfies (keyof RestartOptions)[];
+
+const FAIL_OPTIONS: readonly string[] = [
   'key',
   'skip',
   'times',
@@ -203,12 +212,17 @@ const OPTIONS: readonly string[] = [
   'seed',
 ] satisfies (keyof FailOptions)[];
 
+function requireKnown(method: string, options: object, known: readonly string[]): void {
+  const name = Object.keys(options ?? {}).find((given) => !known.includes(given));
+  if (name !== undefined)
+    throw usageError('UNKNOWN_OPTION', `${method} has no option ${name}.`, suggest(name, known));
+}
+
 /** Turns the typed form of a fault for single commands into the words of `conclave fault`. */
 function failNextWords(match: string, effect: string, options: FailOptions): readonly string[] {
+  requireKnown('failNext', options, FAIL_OPTIONS);
   const given = Object.entries({ ...options, times: options.times ?? 1 });
   const flags = given.flatMap(([name, value]) => {
-    if (!OPTIONS.includes(name))
-      throw usageError('UNKNOWN_OPTION', `failNext has no option ${name}.`, suggest(name, OPTIONS));
     const isUnlimited = name === 'times' && value === Number.POSITIVE_INFINITY;
     return value === undefined || isUnlimited ? [] : [`--${name}`, String(value)];
   });

@@ -99,6 +99,14 @@ export interface FailOptions {
   readonly seed?: number | undefined;
 }
 
+export interface RestartOptions {
+  /**
+   * Restarts one node at a time, leaders last, and waits until each has caught up. The names are returned in that order. Rejects with
+   * `RESTART_REFUSED` before a step that would cost the cluster or a shard its majority. Default: false, so all stop at once.
+   */
+  readonly rolling?: boolean | undefined;
+}
+
 export interface StrikeOptions {
   /** How many strikes to wait for; 1 by default. */
   readonly count?: number | undefined;
@@ -152,7 +160,7 @@ export interface TestCluster extends ClusterAccess {
   /** Starts nodes that are down, with the data that they had. */
   start(nodes: Selector): Promise<readonly string[]>;
   /** Stops nodes in an orderly way, then starts them again. */
-  restart(nodes: Selector): Promise<readonly string[]>;
+  restart(nodes: Selector, options?: RestartOptions): Promise<readonly string[]>;
   /** Without an argument, ends the cluster and deletes its data. Otherwise, stops these nodes in an orderly way. */
   stop(): Promise<void>;
   stop(nodes: Selector): Promise<readonly string[]>;

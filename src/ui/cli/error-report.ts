@@ -5,7 +5,12 @@ import { InterruptedError, isAbort } from '../../base/system/interruption.js';
 import { visible } from '../../base/text/printable.js';
 import { withoutPasswords } from '../../base/text/url-passwords.js';
 import { ClientError, explainClientError } from '../../cluster/api/client-error.js';
-import { type NodeFailure, NodesFailedError } from '../../cluster/api/control.js';
+import {
+  type NodeFailure,
+  NodesFailedError,
+  type RollingProgress,
+  RollingStoppedError,
+} from '../../cluster/api/control.js';
 import { NewerFormatError } from '../../contracts/versions/newer-format.js';
 
 export const EXIT_REFUSED = 1;
@@ -20,6 +25,7 @@ export interface ErrorReport {
   readonly exitCode: number;
   /** Nodes that did not start, with the reasons. */
   readonly failed?: readonly NodeFailure[] | undefined;
+  readonly rolling?: RollingProgress;
 }
 
 /** A message may repeat an argument that stands in the wrong place, such as a URL. `words` is the command line. */
@@ -33,6 +39,17 @@ export function describeError(error: unknown, words: readonly string[] = []): Er
 }
 
 function reportOf(error: unknown): ErrorReport {
+  if (error instanceof RollingStoppedError) {
+    const { code, failed, hint, message, rolling } = error;
+    return {
+      code,
+      message,
+      hint,
+      exitCode: code === 'INTERRUPTED' ? EXIT_INTERRUPTED : EXIT_REFUSED,
+      failed,
+      rolling,
+    };
+  }
   if (error instanceof UserError) {
     // The failure of a user's program has an exit code of its own.
     const { exitCode = error.kind === 'usage' ? EXIT_USAGE : EXIT_REFUSED }: { exitCode?: number } =
@@ -58,8 +75,8 @@ export function formatReport(report: ErrorReport, paint: (text: string) => strin
 }
 
 /** On stdout, for `--json`. */
-export function reportToJson({ code, message, hint, failed }: ErrorReport): unknown {
-  return { error: { code, message, hint, ...(failed === undefined ? {} : { failed }) } };
+export function reportToJson({ code, message, hint, failed, rolling }: ErrorReport): unknown {
+  return { error: { code, message, hint, ...(failed === undefined ? {} : { failed }), ...rolling } };
 }
 
 /** The errors of oclif's parser have an `oclif` property with the exit code. */

@@ -33,6 +33,7 @@ export const COMMANDS_BY_PAGE: Readonly<Record<string, readonly string[]>> = {
     'node promote',
     'node demote',
   ],
+  'docs/operating/restart.md': ['node restart'],
   'docs/operating/backup-and-migrate.md': ['backup', 'restore', 'move'],
   'docs/operating/repair.md': ['doctor', 'recover', 'node rebuild', 'node replace'],
   'docs/operating/etcd.md': ['attach', 'detach'],

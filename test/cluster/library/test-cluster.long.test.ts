@@ -2,7 +2,12 @@
 import { existsSync } from 'node:fs';
 import { Redis } from 'ioredis';
 import { afterAll, describe, expect, test } from 'vitest';
-import { startCluster, type TestCluster, UserError } from '../../../src/cluster/library/index.js';
+import {
+  type RestartOptions,
+  startCluster,
+  type TestCluster,
+  UserError,
+} from '../../../src/cluster/library/index.js';
 
 /** What an operation is rejected with. */
 async function failureOf(work: () => Promise<unknown>): Promise<UserError> {
@@ -40,6 +45,21 @@ describe('a Raft cluster', async () => {
     expect(await cluster.stop('n1')).toEqual(['n1']);
     expect(await cluster.restart(['n1', 'n2'])).toEqual(['n1', 'n2']);
     await cluster.waitFor('converged');
+  });
+
+  test('restarts one node at a time, but not one that the majority needs', async () => {
+    await cluster.stop('n3');
+    expect(await failureOf(() => cluster.restart('n1', { rolling: true }))).toMatchObject({
+      code: 'RESTART_REFUSED',
+      hint: "Run: cluster.start('n3')",
+    });
+    const misspelled = { roling: true } as RestartOptions;
+    expect(await failureOf(() => cluster.restart('all', misspelled))).toMatchObject({
+      code: 'UNKNOWN_OPTION',
+    });
+    const restarted = await cluster.restart('all', { rolling: true });
+    expect([restarted[0], [...restarted].sort()]).toEqual(['n3', ['n1', 'n2', 'n3']]);
+    expect(await cluster.get('after')).toBe('the crash');
   });
 
   test('has the failures of Redis, which its own commands do not meet', async () => {

@@ -84,6 +84,7 @@ function attachedControl(home: Home, backend: Backend): Control {
   return {
     ownsProcesses: false,
     act: refuse,
+    restartRolling: refuse,
     record: refuse,
     faults: {
       // The gateway carries out the faults of commands by itself, without touching etcd.

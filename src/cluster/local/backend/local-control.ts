@@ -18,6 +18,7 @@ import type {
   OnCatchingUp,
   OnRebuilding,
   Patience,
+  RollingListener,
   Survivor,
 } from '../../api/control.js';
 import type { FaultControl } from '../../api/faults/fault-control.js';
@@ -66,6 +67,16 @@ export class LocalControl implements Control {
   ): Promise<readonly NodeActionResult[]> {
     const [{ actOnNodes }, context] = await Promise.all([import('../nodes/node-actions.js'), this.context()]);
     return actOnNodes(context, this.backend.name, action, this.normal(selector), patience);
+  }
+
+  async restartRolling(
+    selector: string,
+    patience: Patience,
+    listener: RollingListener,
+  ): Promise<readonly NodeActionResult[]> {
+    await this.refuseFirstRelease();
+    const { rollSelected } = await import('../nodes/rolling-restart.js');
+    return rollSelected(await this.context(), this.backend.name, this.normal(selector), patience, listener);
   }
 
   async add(

@@ -9,7 +9,7 @@ import { poll } from '../../../base/system/poll.js';
 import { ENGINES } from '../../../contracts/report/engines.js';
 import { FORMATS } from '../../../contracts/versions/formats.js';
 import { clusterOption } from '../../api/clusters.js';
-import { type NodeActionResult, NodesFailedError, type Patience } from '../../api/control.js';
+import type { NodeActionResult, Patience } from '../../api/control.js';
 import type { Operation } from '../../api/operation.js';
 import { electionMsMax } from '../../api/timeouts.js';
 import {
@@ -21,12 +21,14 @@ import {
   type UpgradeResult,
 } from '../../api/upgrade.js';
 import { startEndpoint, stopEndpoint } from '../endpoint/endpoint-process.js';
-import { restart } from '../nodes/start-actions.js';
+import { leadersLast, restartInTurn, type Turn } from '../nodes/restart-in-turn.js';
+import { LocalRestartable } from '../nodes/restartable.js';
+import { SERVING_VOTERS_MIN } from '../nodes/spare-node.js';
 import { awaitWholeShards } from '../nodes/whole-shards.js';
 import { firstReleaseNodes } from '../processes/first-release.js';
 import { nodeEntryFile } from '../processes/launch.js';
 import { withNodesInSight } from '../processes/out-of-sight.js';
-import { processesBeforeStart, processesOf } from '../processes/stop-nodes.js';
+import { processesBeforeStart } from '../processes/stop-nodes.js';
 import {
   type ClusterRecord,
   isSupervised,
@@ -46,9 +48,6 @@ import { describeProblem, groupTroubles } from '../state/trouble.js';
 import { requirementOf, waitFor } from '../state/wait-for.js';
 import { withWritesHeld } from './hold-writes.js';
 import { upgradeLayout } from './upgrade-layout.js';
-
-/** With fewer, no majority is left while one restarts. */
-const SERVING_VOTERS_MIN = 3;
 
 interface UpgradePlan {
   /** Nodes that are down, or shut out because the cluster version is too new for them. They go first. */
@@ -73,8 +72,6 @@ export async function upgradeCluster(
 }
 
 class Upgrade {
-  private readonly done: UpgradedNode[] = [];
-
   constructor(
     private readonly home: Home,
     private readonly cluster: string,
@@ -88,11 +85,11 @@ class Upgrade {
   }
 
   async run(): Promise<UpgradeResult> {
-    const { cluster, done, home, record } = this;
+    const { cluster, home, record } = this;
     await processesBeforeStart(home, record, neededMembersOf(record));
     const nodes = await this.observe();
     const plan = planUpgrade(home, record, nodes);
-    const result = { cluster, version: packageVersion(), downtime: downtimeOf(record, plan), nodes: done };
+    const result = { cluster, version: packageVersion(), downtime: downtimeOf(record, plan), nodes: [] };
     const upgradesProcesses = plan.outdated.length > 0 || operationOf(record, 'upgrade') !== undefined;
     const upgradesData = hasEarlierData(home, record);
     if (!upgradesProcesses && !(upgradesData && nodes.some(isAlive))) {
@@ -104,12 +101,12 @@ class Upgrade {
     saveOperation(home, record, operation);
     if (result.downtime !== null) this.onStep(`Clients are not served for a moment: ${result.downtime}.`);
     if (upgradesProcesses) await this.restartEndpoint();
-    await this.restartAll(plan);
+    const done = await this.restartAll(plan);
     releaseVersion(home, record);
     await this.awaitClusterVersion();
     endOperation(home, record, operation);
     if (upgradesData) this.onStep(describeDataUpgrade(cluster, result.version));
-    return { ...result, outcome: 'upgraded' };
+    return { ...result, nodes: done, outcome: 'upgraded' };
   }
 
   /** Waits for nodes that an interrupted upgrade has only just launched. Throws if the version of one stays unknown. */
@@ -141,46 +138,33 @@ class Upgrade {
     await startEndpoint(home, cluster);
   }
 
-  private async restartAll({ absent, isAtOnce, outdated }: UpgradePlan): Promise<void> {
-    if (isAtOnce) await this.restart([...outdated, ...absent], 'Stopping and starting all nodes');
-    // The majority needs them while another node restarts.
-    else if (absent.length > 0) await this.restart(absent, `Starting ${absent.join(', ')}`);
-    const left = new Set(isAtOnce ? [] : outdated.filter((id) => !absent.includes(id)));
-    for (;;) {
-      const leader = await this.awaitHealth();
-      const next = [...left].find((id) => id !== leader || left.size === 1);
-      if (next === undefined) return;
-      left.delete(next);
-      // A leader hands over its leadership when it stops.
-      const who = next === leader ? `the leader ${next}` : next;
-      await this.restart([next], `Upgrading ${who} (${outdated.length - left.size} of ${outdated.length})`);
-    }
-  }
-
-  /** Ctrl-C takes effect only once the stopped nodes have been launched again. */
-  private async restart(ids: readonly string[], step: string): Promise<void> {
+  private async restartAll({ absent, isAtOnce, outdated }: UpgradePlan): Promise<readonly UpgradedNode[]> {
     const { cluster, home, options, record } = this;
-    options.signal?.throwIfAborted();
-    this.onStep(`${step}.`);
-    const processes = processesOf(home, cluster, neededMembersOf(record));
-    const context = { home, entryFile: nodeEntryFile() };
-    const restartNodes = (): Promise<readonly NodeActionResult[]> =>
-      restart({ ...context, record, processes, wait: options }, ids);
-    const results = await (record.attached === undefined
-      ? restartNodes()
-      : withWritesHeld(record, restartNodes));
-    const failures = results.flatMap(({ failure }) => failure ?? []);
-    const [first] = failures;
-    if (first !== undefined) throw new NodesFailedError(first.code, first.message, first.hint, failures);
-    for (const { id, pid } of results) {
-      this.done.push({ id, outcome: processes.get(id)?.length ? 'upgraded' : 'started', pid });
-    }
+    // The majority needs the absent nodes while another one restarts.
+    const first: Turn = isAtOnce
+      ? { ids: [...outdated, ...absent], step: 'Stopping and starting all nodes' }
+      : { ids: absent, step: `Starting ${absent.join(', ')}` };
+    const awaitTurn = async (left: readonly string[]): Promise<Turn> => {
+      if (first.ids.some((id) => left.includes(id))) return first;
+      await this.awaitHealth();
+      return leadersLast(record, await observeLocalNodes(home, record), left, 'Upgrading', outdated.length);
+    };
+    const Nodes = record.attached === undefined ? LocalRestartable : RestartableGateway;
+    const nodes = new Nodes({ home, entryFile: nodeEntryFile() }, cluster, options);
+    const ids = [...new Set([...first.ids, ...outdated])];
+    const done = await restartInTurn(nodes, ids, awaitTurn, { onStep: this.onStep });
+    await this.awaitHealth();
+    return done.map(({ id, outcome, pid }) => ({
+      id,
+      outcome: outcome === 'started' ? outcome : 'upgraded',
+      pid,
+    }));
   }
 
-  /** Resolves with the leader once every node has caught up and serves. A gateway can restart whatever the state of etcd. */
-  private async awaitHealth(): Promise<string | null> {
+  /** Resolves once every node has caught up and serves. A gateway can restart whatever the state of etcd. */
+  private async awaitHealth(): Promise<void> {
     const { home, options, record } = this;
-    if (record.attached !== undefined) return null;
+    if (record.attached !== undefined) return;
     const hint = `An upgrade needs every node. Faults end with: conclave fault heal${clusterOption(record)}.`;
     // The upgrade restarts the endpoint itself, so one that is down is no obstacle.
     const healthy = {
@@ -190,9 +174,8 @@ class Upgrade {
     };
     // Slow clusters need time for an election.
     const timeoutMs = options.timeoutMs + electionMsMax(record);
-    const { leader } = await waitFor(home, record, healthy, timeoutMs, options.signal);
+    await waitFor(home, record, healthy, timeoutMs, options.signal);
     await awaitWholeShards(home, record, neededMembersOf(record), options);
-    return leader;
   }
 
   private async awaitClusterVersion(): Promise<void> {
@@ -211,6 +194,12 @@ class Upgrade {
       options.timeoutMs,
       options.signal,
     );
+  }
+}
+
+class RestartableGateway extends LocalRestartable {
+  override restart(ids: readonly string[]): Promise<readonly NodeActionResult[]> {
+    return withWritesHeld(this.record, () => super.restart(ids));
   }
 }
 

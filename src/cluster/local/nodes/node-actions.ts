@@ -48,7 +48,9 @@ export async function actOnNodes(
   selector: string,
   options: LockWait & ActionPatience,
 ): Promise<readonly NodeActionResult[]> {
-  const results = await actUnderLock(context, cluster, action, selector, options);
+  const results = await withSelectedNodes(context, cluster, action, selector, options, (present, ids) =>
+    carryOut(action, present, ids),
+  );
   if (options.untilApplied !== true || !STARTING.includes(action)) return results;
   // The lock is free again, so that a node with a long log can be stopped meanwhile.
   const record = requireClusterRecord(context.home, cluster);
@@ -57,12 +59,14 @@ export async function actOnNodes(
   return results;
 }
 
-function actUnderLock(
+/** Does `work` under the operation lock, with the nodes that `selector` matches for `action`. */
+export function withSelectedNodes(
   context: ClusterContext,
   cluster: string,
   action: NodeAction,
   selector: string,
   wait: LockWait & ActionPatience,
+  work: (context: NodeContext, ids: readonly string[]) => Promise<readonly NodeActionResult[]>,
 ): Promise<readonly NodeActionResult[]> {
   const { home } = context;
   requireClusterRecord(home, cluster);
@@ -92,7 +96,7 @@ function actUnderLock(
     if (record.isResting && (action === 'start' || action === 'restart')) holdVersion(home, record);
     const stopped = record.isResting ? keepStopped(home, record) : record;
     const present = STARTING.includes(action) ? await reclaimPorts(home, stopped) : stopped;
-    return carryOut(action, { ...context, record: present, processes, wait }, chosen);
+    return work({ ...context, record: present, processes, wait }, chosen);
   };
   if (action === 'kill' && wait.ignoresLock) return requireInSight(home, cluster, onlySignals).then(act);
   return withNodesInSight(

@@ -18,6 +18,10 @@ export interface NodeActionOutput {
   readonly moves?: readonly ShardMove[];
 }
 
+export function formatOutcome({ id, outcome, pid }: NodeActionResult): string {
+  return `${id} ${outcome}${pid === null ? '' : ` (pid ${pid})`}\n`;
+}
+
 export abstract class NodeActionCommand extends BaseCommand {
   static override args = {
     selector: string({ required: true, ignoreStdin: true, description: SELECTOR_HELP }),
@@ -43,9 +47,7 @@ export abstract class NodeActionCommand extends BaseCommand {
         control.act(this.action, selector, { timeoutMs, signal, onProgress, untilApplied: true }),
       )
       .finally(() => progress.clear());
-    for (const node of nodes) {
-      this.print(`${node.id} ${node.outcome}${node.pid === null ? '' : ` (pid ${node.pid})`}\n`);
-    }
+    for (const node of nodes) this.print(formatOutcome(node));
     this.remark(formatFailures(nodes.flatMap(({ failure }) => failure ?? [])));
     return { cluster: backend.name, nodes };
   }
