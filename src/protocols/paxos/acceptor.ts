@@ -18,6 +18,8 @@ import type { PaxosState } from './state.js';
 export class Acceptor {
   /** Called when a tombstone is accepted. */
   onTombstone: (key: string, ballot: Ballot) => void = () => {};
+  /** Called when the ballot of another node is promised, with the ballot that was promised before. */
+  onRival: (prepare: Prepare, before: Ballot | null) => void = () => {};
 
   constructor(protected readonly state: PaxosState) {}
 
@@ -32,6 +34,7 @@ export class Acceptor {
       return;
     }
     if (!isSameBallot(known?.promised ?? null, ballot)) {
+      if (from !== state.id) this.onRival(message, known?.promised ?? null);
       state.durable.apply({ type: 'promised', key, ballot });
       state.statistics.promises += 1;
     }

@@ -32,6 +32,10 @@ export class BallotCounter {
     return { counter: this.newest, nodeId: this.nodeId };
   }
 
+  skip(count: number): void {
+    this.newest += count;
+  }
+
   /** Keeps the next ballot of this node above `ballot` (CASPaxos, section 2.1: fast-forward). */
   see(ballot: Ballot): void {
     if (ballot.counter > this.newest) this.newest = ballot.counter;

@@ -45,6 +45,7 @@ export class PaxosCore<Reply> {
     this.exchange = new ConfigurationExchange(this.state);
     this.changes = new MemberChanges(this.state, this.proposer, this.exchange);
     this.acceptor.onTombstone = (key, ballot) => this.collector.add(key, ballot);
+    this.acceptor.onRival = (prepare, before) => this.proposer.noteRivalPrepare(prepare, before);
     this.exchange.onChange = () => this.startAgain();
     const { acceptor, changes, collector, exchange, proposer, recovery } = this;
     this.dispatcher = new Dispatcher({ acceptor, changes, collector, exchange, proposer, recovery });

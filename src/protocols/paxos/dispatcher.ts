@@ -31,6 +31,7 @@ export class Dispatcher<Reply> {
         return;
       case 'accept':
         acceptor.handleAccept(message);
+        proposer.noteAccept(message);
         return;
       case 'accepted':
         proposer.handleAccepted(message);

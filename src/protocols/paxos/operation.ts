@@ -58,6 +58,8 @@ export class Operation<Reply> {
   round: Round | null = null;
   retryTick = 0;
   conflicts = 0;
+  /** Those of the conflicts that ended a round in its first phase. */
+  lostPrepares = 0;
   /** Whether the next ballot may be cached when the operation is done. */
   mayCache = true;
   /** The reply of the newest proposal. */

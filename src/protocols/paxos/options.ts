@@ -22,6 +22,8 @@ export interface PaxosOptions {
   readonly requestsMax: number;
   /** Whether each accept carries the prepare of the next round, which saves a round trip. */
   readonly preparesAhead: boolean;
+  /** Whether proposers take turns on a register: see `rivals.ts`. Default: they only wait at random, as in the papers. */
+  readonly takesTurns?: boolean | undefined;
   /** The number of ballot counters reserved at a time. Each reservation costs one record on disk. */
   readonly countersReserved: number;
   /** A tombstone is collected after this many ticks. A failed collection is retried after the same time. */

@@ -12,6 +12,7 @@ import type { Accept, Accepted, Invalidate, PromiseGiven, Rejected } from './mes
 import { type End, Operation, type Request, type Round } from './operation.js';
 import type { Acceptance, RegisterBallot, RegisterValue } from './register.js';
 import { Requests } from './requests.js';
+import { ballotsToSkip, RivalTurns } from './rivals.js';
 import type { PaxosState } from './state.js';
 
 export interface Prepared {
@@ -29,6 +30,7 @@ export class Proposer<Reply> {
   answers: Answer<Reply>[] = [];
   announcements = new Announcements();
   private readonly requests: Requests<Reply>;
+  private readonly rivals = new RivalTurns();
   private isConflictReported = false;
 
   constructor(protected readonly state: PaxosState) {
@@ -91,6 +93,7 @@ export class Proposer<Reply> {
     };
     this.isConflictReported = false;
     this.announcements.tick();
+    this.rivals.expire(this.state.nowTick);
     for (const request of this.requests.takeExpired((each) => leftOf(each) <= 0))
       this.refuse(request, 'noQuorum');
     for (const operation of this.requests.allActive())
@@ -117,6 +120,21 @@ export class Proposer<Reply> {
         this.prepare(operation);
       }
     }
+  }
+
+  /** This node's acceptor has promised the ballot of another proposer, in place of `before`. See `rivals.ts`. */
+  noteRivalPrepare(prepare: RegisterBallot, before: Ballot | null): void {
+    const { id, nowTick, options } = this.state;
+    if (!options.takesTurns) return;
+    // Most registers are not contended, and cost nothing here.
+    if (before?.nodeId === id || this.requests.active(prepare.key) !== null)
+      this.rivals.begin(prepare, nowTick + options.resendTicks);
+  }
+
+  /** This node's acceptor has handled an accept. */
+  noteAccept(accept: RegisterBallot): void {
+    const operation = this.rivals.end(accept) ? this.requests.active(accept.key) : null;
+    if (operation?.round === null && this.state.nowTick >= operation.retryTick) this.prepare(operation);
   }
 
   /** Phase 2a: after promises from a majority, proposes "the value of the highest-numbered proposal". */
@@ -270,9 +288,10 @@ export class Proposer<Reply> {
     }
   }
 
-  /** Not allowed yet during recovery. In that case it is retried at each tick until the request times out. */
+  /** Not allowed during recovery or a rival's turn. In that case it is retried at each tick until the request times out. */
   private prepare(operation: Operation<Reply>): void {
-    if (!this.state.mayPropose) return;
+    if (!this.state.mayPropose || this.rivals.has(operation.key)) return;
+    if (this.state.options.takesTurns) this.state.counter.skip(ballotsToSkip(operation.lostPrepares));
     this.sendRound(operation, this.beginRound(operation, this.state.nextBallot(), null));
   }
 
@@ -348,6 +367,7 @@ export class Proposer<Reply> {
     }
     operation.round = null;
     operation.conflicts += 1;
+    if (round.phase === 'prepare') operation.lostPrepares += 1;
     if (operation.conflicts >= options.roundsMax || operation.request.isCollection) {
       this.fail(operation, 'contended');
       return;

@@ -179,6 +179,7 @@ export function paxosSettings(configuration: NodeConfiguration): PaxosReplicaSet
       waitingPerKeyMax: 10_000,
       requestsMax: 100_000,
       preparesAhead: true,
+      takesTurns: true,
       countersReserved: 100_000,
       collectAfterTicks: ticksOf(COLLECT_AFTER_MS),
       collectedAtOnceMax: 1000,

@@ -116,6 +116,8 @@ export interface PlanChoices {
   readonly leaseReads?: boolean;
   /** Only for Raft without shards. */
   readonly adaptiveHeartbeat?: boolean;
+  /** Only for Paxos: proposers do not take turns as those of real nodes do, so their rounds overlap more often. */
+  readonly hasDuels?: boolean;
   readonly durationMs?: number;
   /** The number of founders. */
   readonly nodeCount?: number;

@@ -38,6 +38,7 @@ export class Chaos {
     this.network = new Network(size, {
       random: this.generator.next,
       preparesAhead: this.generator.pick([false, true, true]),
+      takesTurns: this.generator.pick([false, true]),
       countersReserved: this.generator.pick([2, 10, 1000]),
       collectAfterTicks: this.generator.pick([2, 10, 10_000]),
       requestTicks: this.generator.pick([20, 100]),

@@ -24,6 +24,7 @@ export const TUNING: PaxosReplicaSettings['paxos'] = {
   waitingPerKeyMax: 1_000,
   requestsMax: 10_000,
   preparesAhead: true,
+  takesTurns: true,
   countersReserved: 100,
   collectAfterTicks: 20,
   collectedAtOnceMax: 64,

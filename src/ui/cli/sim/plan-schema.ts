@@ -45,6 +45,7 @@ const anyPlan: v.GenericSchema<unknown, Plan> = fields({
     waitingPerKeyMax: count,
     requestsMax: count,
     preparesAhead: v.boolean(),
+    takesTurns: v.optional(v.boolean()),
     countersReserved: count,
     collectAfterTicks: count,
     collectedAtOnceMax: count,

@@ -151,9 +151,11 @@ export function engineOf(bug: PlantedBug): OwnEngineName | null {
 }
 
 /** What a run needs to show the bug, unless the user chooses. */
-export function choicesOf({ needsLeases, shardRules, workload = 'strings' }: PlantedBug): PlanChoices {
+export function choicesOf(bug: PlantedBug): PlanChoices {
+  const { makePaxosCore, needsLeases, shardRules, workload = 'strings' } = bug;
   return {
     workload,
+    ...(makePaxosCore && { hasDuels: true }),
     ...(needsLeases && { leaseReads: true }),
     ...(shardRules && { sharding: SHARDING_OF_BUGS }),
   };

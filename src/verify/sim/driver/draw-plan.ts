@@ -63,7 +63,7 @@ export function drawPlan(seed: number, choices: PlanChoices = {}): Plan {
   const drawn = choices.sharding === undefined ? ofRaft : withShards(ofRaft, choices.sharding);
   const ofEngine =
     choices.engine === 'paxos'
-      ? withSlowness(asPaxosPlan(drawn), choices.faults)
+      ? withSlowness(asPaxosPlan(drawn, choices), choices.faults)
       : withPipelines(withIdling(withLeases(withSlowness(drawn, choices.faults), choices), choices));
   const plan = withBursts(withWorkload(ofEngine, choices), choices);
   if (choices.schedule !== undefined) return withSchedule(plan, choices.schedule, choices.durationMs);
@@ -169,7 +169,7 @@ function joiningMax(step: StepPlan, members: number): number {
 }
 
 /** Adapts the plan to Paxos, which has no leaders to strike and no commands on several keys. */
-function asPaxosPlan(plan: Plan): Plan {
+function asPaxosPlan(plan: Plan, { hasDuels }: PlanChoices): Plan {
   const random = new Random(plan.seed, 'paxos');
   const faults = plan.faults
     .filter(({ name }) => name !== 'transfer')
@@ -183,6 +183,7 @@ function asPaxosPlan(plan: Plan): Plan {
   return {
     ...plan,
     engine: 'paxos',
+    paxos: { ...plan.paxos, takesTurns: hasDuels !== true },
     tickMs: random.pick([2, 5, 10]),
     workload: ofSingleKeys(plan.workload, random),
     faults,
