@@ -26,5 +26,9 @@ it('logs the reason, records that it stops and exits with code 0', async () => {
   await listenAs(other, (socket) => welcome(socket, () => socket.end(), REFUSALS.removed));
   expect(await exit).toBe(0);
   expect(await log).toMatch(/n1 was removed from the cluster, so it stops/);
-  expect(JSON.parse(readFileSync(processFile, 'utf8'))).toEqual({ pid: node.pid, isStopping: true });
+  expect(JSON.parse(readFileSync(processFile, 'utf8'))).toEqual({
+    pid: node.pid,
+    isStopping: true,
+    isDrained: true,
+  });
 });

@@ -9,8 +9,10 @@ import { systemErrorCode, UserError } from '../../base/errors/user-error.js';
 import { takeSocketLock } from '../../base/process/socket-lock.js';
 import { isExposed } from '../../base/system/bind-address.js';
 import { FileChanges } from '../../base/system/file-changes.js';
+import { pollUntil } from '../../base/system/poll.js';
 import { IncidentFile } from '../../contracts/journal/incident-file.js';
 import { progressedAtMs, witnessCluster } from '../../contracts/liveness/cluster-witness.js';
+import { DRAIN_TIMES } from '../../contracts/liveness/draining.js';
 import { killScripts } from '../../contracts/liveness/script-files.js';
 import {
   clientPassword,
@@ -18,6 +20,7 @@ import {
   HEALTH_CHECK,
   Home,
   healthReply,
+  isStartingNodes,
   LISTENING,
   listenAt,
   nodeLimits,
@@ -36,6 +39,8 @@ const ROUTINE_MS = 1000;
 const IDLE_ROUTINE_MS = 2000;
 /** A client that is silent for this long is no health check, and gets its node. */
 const FIRST_BYTES_MS = 50;
+/** How long a stopping endpoint waits for clients to close their side. */
+const CLOSE_MS = 500;
 const SCRIPT_KILL = /^(\*2\r\n\$6\r\nSCRIPT\r\n\$4\r\nKILL\r\n|SCRIPT KILL\r?\n)$/i;
 const SCRIPT_KILL_BYTES_MAX = 32;
 
@@ -51,6 +56,8 @@ const router = new Router(cluster, (message) => {
   incidents.report('outage', `The endpoint found that ${message}`);
 });
 const files = new FileChanges([endpointFile(home, name), home.recordFile(name)]);
+const listeners: Server[] = [];
+const clients = new Set<Socket>();
 
 witnessCluster(clusterFolder);
 
@@ -61,6 +68,7 @@ lockFolder()
   .then(() => listenAt(settings, newServer))
   .then(
     (servers) => {
+      listeners.push(...servers);
       for (const server of servers) server.on('error', (error) => log(error.message));
       log(`listening on port ${port} of localhost${bind === undefined ? '' : ` and ${bind}`}`);
       process.stdout.write(LISTENING);
@@ -86,7 +94,23 @@ async function lockFolder(): Promise<void> {
   const lock = await takeSocketLock(dirname(endpointFile(home, name)));
   if (lock === null) throw new Error('another process is the endpoint of this cluster');
   process.on('exit', () => lock.close());
-  process.on('SIGTERM', () => process.exit(0));
+  process.on('SIGTERM', () => void drain().then(() => process.exit(0)));
+}
+
+/** The endpoint does not know where a command ends, so the nodes drain its clients. Those without a node have sent it nothing. */
+async function drain(): Promise<void> {
+  for (const server of listeners.splice(0)) server.close();
+  for (const client of clients) if (!client.writableEnded && !router.hasAdmitted(client)) client.destroy();
+  const bytesOf = ({ bytesRead, bytesWritten }: Socket): number => bytesRead + bytesWritten;
+  const before = new Map([...clients].map((client) => [client, bytesOf(client)]));
+  router.drain();
+  await pollUntil({ timeoutMs: DRAIN_TIMES.totalMs }, () =>
+    [...clients].every((one) => one.writableFinished),
+  );
+  // The exit resets a connection on which more arrives. One that was idle has no replies to lose by that.
+  await pollUntil({ timeoutMs: CLOSE_MS }, () =>
+    [...clients].every((one) => bytesOf(one) === before.get(one)),
+  );
 }
 
 function newServer(): Server {
@@ -97,6 +121,7 @@ function newServer(): Server {
 async function serve(client: Socket): Promise<void> {
   // The socket closes after an error, and that is handled.
   client.on('error', () => undefined);
+  clients.add(client.once('close', () => clients.delete(client)));
   const first = await peek(client);
   if (client.destroyed) return;
   if (first?.toString('latin1') === HEALTH_CHECK)
@@ -162,6 +187,7 @@ function readCluster(): ServedCluster {
     nodes: settledMembersOf(record),
     password: clientPassword(record),
     requestTimeoutMs,
+    isStarting: () => isStartingNodes(home, name),
     progressedAtMs: (id) => progressedAtMs(home.nodeFolder(name, id)),
   };
 }

@@ -1,6 +1,7 @@
 /** Checks whether one node can serve, with a read that needs a majority, or by the slots that it reaches. */
 
 import { ErrorReply, MapReply } from '../../base/resp/reply.js';
+import { DRAIN_TIMES, isDraining } from '../../contracts/liveness/draining.js';
 import type { Sharding } from '../../contracts/shards/slots.js';
 import type { NodeAddress } from '../api/backend.js';
 import { ClientError } from '../api/client-error.js';
@@ -20,6 +21,8 @@ export interface ServedCluster extends ClusterIdentity {
   readonly requestTimeoutMs: number;
   /** When the node last made progress with long work, in milliseconds since the epoch. */
   progressedAtMs(id: string): number;
+  /** Whether a command is starting or restarting nodes. */
+  isStarting(): boolean;
 }
 
 /** All times are those of `performance.now()`. */
@@ -36,6 +39,8 @@ export class NodeCheck {
   slots = 0;
   /** Its connection has failed since it last answered, so it is not worth waiting for. */
   isUnreachable = false;
+  /** It finishes the commands of its clients and closes their connections itself, and takes no new ones. */
+  isDraining = false;
   private connection: NodeConnection | null = null;
   /** No check has ended yet. */
   isFirst = true;
@@ -61,12 +66,23 @@ export class NodeCheck {
         if (!(error instanceof ClientError)) throw error;
         this.slots = 0;
         this.isUnreachable = true;
+        this.isDraining = false;
         this.connection?.close();
       });
       this.isFirst = false;
     }
     this.isRunning = false;
     if (this.isClosed) this.close();
+  }
+
+  /** Has the node end the connections that have come through the endpoint. False if it is too old for that. */
+  async drain(): Promise<boolean> {
+    const reply = await this.connection
+      ?.call(['DRAIN', 'ENDPOINT'], DRAIN_TIMES.totalMs)
+      .catch((error: unknown) => {
+        if (!(error instanceof ClientError)) throw error;
+      });
+    return !(reply instanceof ErrorReply);
   }
 
   close(): void {
@@ -99,9 +115,10 @@ export class NodeCheck {
    */
   private async canServe(connection: NodeConnection, cluster: ServedCluster): Promise<boolean> {
     const { engine, requestTimeoutMs, sharding } = cluster;
-    if (sharding === undefined)
-      return !((await connection.call(quorumRead(engine), requestTimeoutMs)) instanceof ErrorReply);
-    const state = await connection.call(['CLUSTER', 'INFO'], requestTimeoutMs);
+    const question = sharding === undefined ? quorumRead(engine) : ['CLUSTER', 'INFO'];
+    const state = await connection.call(question, requestTimeoutMs);
+    this.isDraining = isDraining(state);
+    if (sharding === undefined) return !(state instanceof ErrorReply);
     this.slots = Number(/cluster_slots_ok:(\d+)/.exec(typeof state === 'string' ? state : '')?.[1] ?? 0);
     return 2 * this.slots > this.mostSlots();
   }

@@ -4,11 +4,16 @@
  */
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
+import { SLOW_MACHINE } from '../../base/progress/timeouts.js';
+import { timeouts } from '../../base/system/process-timeouts.js';
 import type { IncidentFile } from '../../contracts/journal/incident-file.js';
 import { GreetingReplies } from './greeting.js';
 import type { Route, Router } from './router.js';
 
 const NO_NODE = '-CLUSTERDOWN No node of the cluster accepts connections. See: conclave status\r\n';
+
+/** How long a client may take to close its side after the last reply. */
+const LINGER_MS = 1000;
 
 /** Shared by all connections: allocating a buffer for each read costs more than copying a short reply. */
 const replies = Buffer.allocUnsafe(256 * 1024);
@@ -79,10 +84,12 @@ async function join(
   node.on('close', (hasFailed) => {
     if (client.readable) incidents.wakeReader();
     // A client that is still writing would never read the rest, and so never learn of the end.
-    if (hasFailed && client.writableNeedDrain) client.destroy();
-    else client.removeAllListeners('data').resume().destroySoon();
+    if (hasFailed && !node.readableEnded && client.writableNeedDrain) client.destroy();
+    else endGently(client);
+    clients.delete(client);
   });
   client.on('data', (bytes) => {
+    if (node.readableEnded) return;
     if (!send(client, node, bytes)) client.pause();
     requests.sent(client, bytes);
   });
@@ -91,6 +98,16 @@ async function join(
   else client.once('end', () => node.end());
   client.resume();
   return true;
+}
+
+/** Closing a socket that has unread input resets it, which can discard replies. So what still arrives is dropped. */
+function endGently(client: Socket): void {
+  client.removeAllListeners('data').resume();
+  client.end(() => {
+    if (client.destroyed) return;
+    const linger = timeouts.start(LINGER_MS, () => client.destroy(), { excuses: SLOW_MACHINE });
+    client.once('close', () => linger.cancel());
+  });
 }
 
 /**

@@ -26,6 +26,8 @@ const MISSES_MAX = 3;
 const PREFERENCE_MS = 50;
 /** The first check of a node is slow. Without this wait, the clients would get the quickest node instead of the preferred one. */
 const FIRST_CHECK_MS = 500;
+/** How long a connection waits for nodes that are expected to serve soon. */
+const RETURN_MS_MAX = 60_000;
 
 export interface Route {
   readonly check: NodeCheck;
@@ -100,6 +102,18 @@ export class Router {
     }
   }
 
+  hasAdmitted(client: Socket): boolean {
+    return [...this.routes.values()].some(({ clients }) => clients.has(client));
+  }
+
+  /** Has the nodes end the connections of the endpoint's clients. */
+  drain(): void {
+    for (const route of this.routes.values()) {
+      if (route.clients.size === 0) continue;
+      void route.check.drain().then((isKnown) => isKnown || this.disconnect(route, 'cannot drain'));
+    }
+  }
+
   private planTick(delayMs = TICK_MS): void {
     if (this.isTickPlanned) return;
     this.isTickPlanned = true;
@@ -138,19 +152,27 @@ export class Router {
   /**
    * Adds the client to a node that has passed a check since this call, so never to one that failed just before it. Without a majority, a
    * node that answers will do: it explains that to the client. Null if there is none. `refused`: those that did not accept the connection.
+   *
+   * While nodes restart on purpose, the client waits for one that serves, because it would pass an error on to its application.
    */
-  async assign(client: Socket, refused: ReadonlySet<Route>): Promise<Route | null> {
+  async assign(client: Socket, refused: Set<Route>): Promise<Route | null> {
     const sinceMs = performance.now();
+    let waitingSinceMs = sinceMs;
     let preferenceEndMs = Number.POSITIVE_INFINITY;
     for (const route of this.routes.values()) this.check(route);
     for (;;) {
       this.planTick();
       await once(this.news, 'news');
       if (client.destroyed) return null;
-      const routes = this.byPreference().filter((route) => !refused.has(route));
+      const routes = this.byPreference().filter((route) => !refused.has(route) && !route.check.isDraining);
       const serving = routes.find(({ check }) => check.servedMs >= sinceMs);
+      if (serving === undefined && ageMs(sinceMs) < RETURN_MS_MAX && this.expectsNodes) {
+        // The node that has refused the connection may be the one that returns.
+        refused.clear();
+        waitingSinceMs = performance.now();
+      }
       const isLate =
-        performance.now() >= preferenceEndMs || hasTimedOut(sinceMs, 2 * this.doubtMs, SLOW_MACHINE);
+        performance.now() >= preferenceEndMs || hasTimedOut(waitingSinceMs, 2 * this.doubtMs, SLOW_MACHINE);
       const occupied = longestOccupied(routes);
       if (occupied !== undefined) {
         // The wait ends either way: a node that stays silent, or fails while another one serves, loses its clients.
@@ -172,11 +194,16 @@ export class Router {
     }
   }
 
+  private get expectsNodes(): boolean {
+    return [...this.routes.values()].some(({ check }) => check.isDraining) || this.cluster.isStarting();
+  }
+
   /** A node that answers may wait for one that is starved. While no node serves, it may also wait for the long work of its leader. */
   private hasFailedForLong(route: Route): boolean {
     const { address, doubtedMs } = route.check;
     if (doubtedMs === null) return false;
     if (!this.answers(route)) return true;
+    if (route.check.isDraining) return false;
     if (route.misses === 0 && [...this.routes.values()].some((one) => this.isWorking(one)))
       route.heldUpMs = performance.now();
     const excuses: Excuses = (cause, name) => cause !== 'work' || name === address.id;

@@ -8,6 +8,7 @@ import { upperCase } from '../../base/resp/upper-case.js';
 
 export const TOOL_COMMANDS: ReadonlySet<string> = new Set([
   'BACKUP',
+  'DRAIN',
   'ENDPOINT',
   'ETCD',
   'EVENTS',

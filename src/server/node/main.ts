@@ -49,9 +49,9 @@ async function run(): Promise<void> {
   const stop = (cause: string): void => {
     if (stopping) return;
     stopping = true;
-    markAsStopping(process.argv[2] ?? '', process.pid);
+    const isAnnounced = markAsStopping(process.argv[2] ?? '', process.pid);
     log.info({ cause }, 'stopping');
-    node.stop().then(
+    node.stop(isAnnounced).then(
       () => {
         // The last line of a log says why the node will not start again.
         if (node.isRemoved)

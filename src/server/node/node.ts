@@ -34,7 +34,7 @@ import { countSyncs } from '../wal/files/counted-syncs.js';
 import type { FileSystem } from '../wal/files/file-system.js';
 import { type FolderLock, lockFolder } from '../wal/files/folder-lock.js';
 import { directFileSystem, nodeFileSystem, unsyncedFileSystem } from '../wal/files/node-file-system.js';
-import { ClientServer, isAttached } from './clients/connections/client-server.js';
+import { ClientServer } from './clients/connections/client-server.js';
 import { Idleness } from './clients/connections/idleness.js';
 import { reportedVersion } from './clients/context/reported-version.js';
 import { UnsupportedCommands } from './clients/monitoring/unsupported-commands.js';
@@ -66,6 +66,7 @@ import { watchFolder } from './process/folder-watch.js';
 import { LongScripts } from './process/long-scripts.js';
 import type { NodeLog } from './process/node-log.js';
 import { hasFirstJournalWriter, markProgress } from './process/process-file.js';
+import { stopServing } from './stop-serving.js';
 
 const RUN_ID_BYTES = 20;
 
@@ -208,26 +209,15 @@ export class ClusterNode {
     this.watchIdleness();
   }
 
-  /**
-   * Hands over leadership, answers running requests, makes everything durable and closes all ports and files.
-   */
-  async stop(): Promise<void> {
-    const { configuration, lock, parts, transport } = this;
+  /** Drains, makes everything durable and closes all ports and files. `isAnnounced`: see `awaitOtherDrains`. */
+  async stop(isAnnounced: boolean): Promise<void> {
+    const { configuration, folder, lock, parts, transport } = this;
     this.stopWatching();
     clearInterval(this.idleTimer);
     this.clusterVersion.close();
     if (parts !== null) {
-      const { clients, replica } = parts;
-      this.events.record({ type: 'nodeStopping', term: replica.term });
-      clients.stopListening();
-      // Its clients have no other node to try. A refused write would fail, while one that was never read is sent to the next process.
-      if (isAttached(configuration)) await clients.close();
-      replica.engine.stopTakingWork();
-      await replica.handOver((peer) => transport.connected(peer), configuration.electionTimeoutMs);
-      await clients.close();
-      replica.stop();
-      await transport.close();
-      await replica.close();
+      this.events.record({ type: 'nodeStopping', term: parts.replica.term });
+      await stopServing({ ...parts, transport, folder, isAnnounced }, configuration.electionTimeoutMs);
     }
     await this.etcd?.stop(configuration.electionTimeoutMs);
     this.faults.close();

@@ -12,6 +12,7 @@ type Column = (typeof COLUMNS)[number];
 const OWN_COMMANDS = [
   'BACKUP',
   'CHANGES',
+  'DRAIN',
   'ETCD',
   'EVENTS',
   'FAULT',

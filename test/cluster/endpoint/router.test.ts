@@ -9,7 +9,12 @@ import { greeting, ListeningNode } from '../client/listening-node.js';
 import { raftStatus } from '../client/raft-status.js';
 
 type Conduct = 'serves' | 'refuses' | 'is silent';
-type Phase = { n1: Conduct; n2?: Conduct; evidence?: Record<string, ReturnType<Witness['look']>> };
+type Phase = {
+  n1: Conduct;
+  n2?: Conduct;
+  isStarting?: boolean;
+  evidence?: Record<string, ReturnType<Witness['look']>>;
+};
 
 /** Connects a client to n1. The result lets time pass, and says whether the client is still connected. */
 async function connected() {
@@ -42,6 +47,7 @@ async function connected() {
       requestTimeoutMs: 3000,
     } as const),
     nodes: nodes.map(({ address }) => address),
+    isStarting: () => phase.isStarting === true,
     progressedAtMs: (id: string) => (phase.evidence?.[id] === 'work' ? Date.now() : 0),
   };
   const router = new Router(cluster, () => {});

@@ -60,7 +60,7 @@ it('connects to the members in its log, at the addresses in its configuration fi
   );
   await node.start();
   await until('both members to be dialled', () => dialled.size === 2);
-  await node.stop();
+  await node.stop(true);
   expect([...dialled].sort()).toEqual([`n2 at ${moved.peerPort}`, `n4 at ${joined.peerPort}`]);
   expect(failures).toEqual([]);
 });
@@ -78,6 +78,6 @@ it('a node whose data says that it was removed reports that once, when it has st
   await started;
   expect(calls).toEqual(['removed', 'started']);
   expect(lines.filter((line) => line.includes('n1 was removed from the cluster'))).toHaveLength(1);
-  await node.stop();
+  await node.stop(true);
   expect(calls).toHaveLength(2);
 });

@@ -85,6 +85,15 @@ export const serverCommands = onNode('server', [
     summary: 'Reads and changes settings by their Redis names',
   },
   {
+    name: 'DRAIN',
+    arity: -1,
+    flags: ['admin', 'noscript', 'no_multi'],
+    changesNothing: true,
+    syntax: '[ENDPOINT]',
+    since: '0.11.0',
+    summary: 'Ends the connections of applications without failing a command, for conclave node remove',
+  },
+  {
     name: 'ENDPOINT',
     arity: -3,
     flags: ['admin', 'noscript', 'no_auth', 'no_multi'],

@@ -10,6 +10,7 @@ import { identityOfChild, signalProcess } from '../../../base/process/process-id
 import { SLOW_MACHINE } from '../../../base/progress/timeouts.js';
 import { builtFile } from '../../../base/system/built-file.js';
 import { timeouts } from '../../../base/system/process-timeouts.js';
+import { DRAIN_TIMES } from '../../../contracts/liveness/draining.js';
 import { clusterOption, type UpResult } from '../../api/clusters.js';
 import type { EndpointChoice } from '../../api/endpoint.js';
 import { type EndpointStatus, endpointState } from '../../api/status.js';
@@ -42,7 +43,7 @@ import { endpointStatus } from '../state/endpoint-status.js';
 import { IN_USE, NO_SUCH_ADDRESS, obstacleAt } from './listeners.js';
 
 const START_MS_MAX = 30_000;
-const GRACE_MS = 1000;
+const GRACE_MS = DRAIN_TIMES.totalMs + 1000;
 const PORT_ATTEMPTS_MAX = 5;
 
 /** Throws if the endpoint cannot listen where the request says. Call it before anything is started or changed. */

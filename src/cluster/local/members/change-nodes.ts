@@ -12,6 +12,7 @@ import { stopGraceMs, stopNodes } from '../processes/stop-nodes.js';
 import { type ClusterRecord, requireClusterRecord } from '../registry/cluster-record.js';
 import { endOperation, saveOperation } from '../registry/operations.js';
 import { whileCatchingUp } from './catching-up.js';
+import { whileDrained } from './drain-members.js';
 import { areLearners, areRemoved, areVoters } from './join-nodes.js';
 import { awaitMoves, requireShardMajorities } from './moving-replicas.js';
 import type { MemberOptions } from './request-change.js';
@@ -114,9 +115,11 @@ async function request(
 ): Promise<void> {
   if (due.length === 0) return;
   const { isDone } = PROCEDURES[action];
-  await whileCatchingUp(requests, action === 'promote' ? due : [], onProgress, (watched) =>
-    requestChange(watched, [action.toUpperCase(), ...due], (members) => isDone(members, due)),
-  );
+  const change = (): Promise<void> =>
+    whileCatchingUp(requests, action === 'promote' ? due : [], onProgress, (watched) =>
+      requestChange(watched, [action.toUpperCase(), ...due], (members) => isDone(members, due)),
+    );
+  await (action === 'remove' ? whileDrained(requests, due, change) : change());
 }
 
 /** Replicas follow the votes. So a node loses its vote first, and is removed once they have left it. */

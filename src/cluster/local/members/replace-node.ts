@@ -15,7 +15,8 @@ import { withNodesInSight } from '../processes/out-of-sight.js';
 import { stopGraceMs, stopNodes } from '../processes/stop-nodes.js';
 import { type ClusterRecord, requireClusterRecord } from '../registry/cluster-record.js';
 import { endOperation } from '../registry/operations.js';
-import { whileCatchingUp } from './catching-up.js';
+import { awaitCaughtUp, whileCatchingUp } from './catching-up.js';
+import { whileDrained } from './drain-members.js';
 import { areLearners, areRemoved, areVoters, joinNodes } from './join-nodes.js';
 import { awaitMoves, requireShardMajorities } from './moving-replicas.js';
 import type { MemberOptions } from './request-change.js';
@@ -96,8 +97,13 @@ async function exchangeAtOnce(
   const isDone = (now: readonly MemberReport[]): boolean => hasRole(now) && areRemoved(now, [former]);
   const replacing = areRemoved(known, [former]) ? [] : ['REPLACING', former];
   const words = hasRole(known) ? ['REMOVE', former] : ['PROMOTE', ...ids, ...replacing];
-  if (!isDone(known))
-    await whileCatchingUp(requests, ids, onProgress, (watched) => requestChange(watched, words, isDone));
+  if (!isDone(known)) {
+    // The old node keeps its clients for as long as it can. Under Paxos, the copying is a part of the change.
+    if (requests.record.engine === 'raft' && !hasRole(known)) await awaitCaughtUp(requests, ids, onProgress);
+    await whileDrained(requests, [former], () =>
+      whileCatchingUp(requests, ids, onProgress, (watched) => requestChange(watched, words, isDone)),
+    );
+  }
   registerVoters(requests.home, requests.record, ids, !asLearners);
 }
 
@@ -118,7 +124,8 @@ async function exchangeReplicas(
   registerVoters(requests.home, requests.record, ids, true);
   registerVoters(requests.home, requests.record, [former], false);
   await awaitMoves(requests, before, ids, onProgress);
-  if (!isGone(known)) await requestChange(requests, ['REMOVE', former], isGone);
+  if (!isGone(known))
+    await whileDrained(requests, [former], () => requestChange(requests, ['REMOVE', former], isGone));
 }
 
 /** Throws if the node is not a member: then it has no place that another one could take. */

@@ -12,6 +12,7 @@ import {
 } from '../../../base/process/process-identity.js';
 import { pollUntil } from '../../../base/system/poll.js';
 import { IncidentFile } from '../../../contracts/journal/incident-file.js';
+import { DRAIN_TIMES } from '../../../contracts/liveness/draining.js';
 import { endLongScript, SCRIPT_CHECK_MS } from '../../../contracts/liveness/script-files.js';
 import type { StopOutcome } from '../../api/control.js';
 import type { ClusterRecord } from '../registry/cluster-record.js';
@@ -22,18 +23,18 @@ import { findNodeProcesses } from './process-table.js';
 /** A killed process disappears at once, unless the kernel is waiting for a disk. */
 const KILLED_MS_MAX = 5000;
 
-/** Time to close connections and files, even on a slow disk. */
-const CLOSE_MS_MAX = 5000;
+/** Time to close connections and files after a drain that has reached its bound. */
+const CLOSE_MS_MAX = 1000;
 
 /** Time for an orderly stop once a long script has ended. */
 const AFTER_SCRIPT_MS = 1500;
 
 /**
- * How long an orderly stop may take. A node finishes its pending writes and hands over leadership, for up to
- * one election timeout each (`server/replica/engines/raft/hand-over.ts`), and then closes its connections and files.
+ * How long an orderly stop may take (`server/node/stop-serving.ts`). Between the drain and the closing, a node finishes the writes of
+ * other nodes and hands over leadership, for up to one election timeout each.
  */
 export function stopGraceMs({ electionTimeoutMs }: ClusterRecord): number {
-  return 2 * electionTimeoutMs + CLOSE_MS_MAX;
+  return DRAIN_TIMES.totalMs + 2 * electionTimeoutMs + CLOSE_MS_MAX;
 }
 
 /**
@@ -57,9 +58,11 @@ export async function stopNodes(
     if (performance.now() - beganMs < scriptGraceMs) return;
     for (const node of nodes) endLongScript(home.nodeFolder(cluster, node), 'stop');
   }, SCRIPT_CHECK_MS);
+  // All before the first signal: the nodes see from their files which others stop with them, and wait until those have drained.
+  const onFile = new Map(nodes.map((node) => [node, recordStop(home, cluster, node)]));
   const endings = await Promise.allSettled(
     nodes.map(async (node) => {
-      const outcome = await stopRecorded(home, cluster, node, () =>
+      const outcome = await stopRecorded(home, cluster, node, onFile.get(node) ?? null, () =>
         endAll(processes.get(node) ?? [], graceMs),
       );
       return [node, outcome] as const;
@@ -74,16 +77,21 @@ export async function stopNodes(
   return new Map(outcomes);
 }
 
-/** Records the stop before it happens, so that other commands do not take it for a crash. */
+/** Records the stop before it happens, so that other commands do not take it for a crash. Returns what was on file. */
+function recordStop(home: Home, cluster: string, node: string): RecordedProcess | null {
+  const onFile = readIfAllowed(home, cluster, node);
+  new IncidentFile(home.clusterFolder(cluster), Date.now).mark('begin', `process ${node}`);
+  if (onFile !== null) tryToWrite(home, cluster, node, { ...onFile, isStopping: true });
+  return onFile;
+}
+
 async function stopRecorded(
   home: Home,
   cluster: string,
   node: string,
+  onFile: RecordedProcess | null,
   end: () => Promise<StopOutcome>,
 ): Promise<StopOutcome> {
-  const onFile = readIfAllowed(home, cluster, node);
-  new IncidentFile(home.clusterFolder(cluster), Date.now).mark('begin', `process ${node}`);
-  if (onFile !== null) tryToWrite(home, cluster, node, { ...onFile, isStopping: true });
   try {
     const outcome = await end();
     forgetIfWritable(home, cluster, node);

@@ -39,6 +39,8 @@ const BREAKER_AGE_MS_MAX = 5000;
 const LOCK_MODE = 0o644;
 /** The operations that change the members, and so can make requests fail. */
 const DISTURBING = /^(?:node (?!kill|pause|resume|stop|start)|recover|upgrade)/;
+/** The operations after which nodes serve that did not. */
+const STARTING = /^(?:node (?:start|restart|replace)|up$|upgrade)/;
 
 /** The operation that stops a cluster of `dev` for its rest, or starts it again. */
 export const RESTING_OPERATION = 'dev';
@@ -104,6 +106,11 @@ export function readLock(home: Home, cluster: string): { owner: LockOwner | null
     if (isForbidden(error)) return { owner: null, stale: false };
     throw explainReadError(error, file);
   }
+}
+
+export function isStartingNodes(home: Home, cluster: string): boolean {
+  const lock = attempt(() => readLock(home, cluster));
+  return lock?.stale === false && STARTING.test(lock.owner?.operation ?? '');
 }
 
 /** The names of all locks, including stale ones. */

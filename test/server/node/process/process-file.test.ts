@@ -22,7 +22,7 @@ beforeEach(() => {
 afterEach(() => rmSync(folder, { recursive: true }));
 
 it('is marked only if it names this process', () => {
-  const mark = (): void => markAsStopping(join(folder, 'node.json'), 17);
+  const mark = (): boolean => markAsStopping(join(folder, 'node.json'), 17);
   for (const text of ['{"pid":18}', 'null', '{']) {
     writeFileSync(file, text);
     mark();

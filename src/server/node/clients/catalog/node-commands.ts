@@ -23,6 +23,7 @@ import { clientCommand } from '../node-commands/client.js';
 import { asking, clusterCommand } from '../node-commands/cluster.js';
 import { commandCommand } from '../node-commands/command.js';
 import { acl, echo, ping, quit, reset, select, setStale, unwatch } from '../node-commands/connection.js';
+import { drain } from '../node-commands/drain.js';
 import { etcd } from '../node-commands/etcd.js';
 import { fault } from '../node-commands/fault.js';
 import { changes, events, trace } from '../node-commands/feeds.js';
@@ -58,6 +59,7 @@ const BEHAVIOUR: Readonly<Record<NameIn<typeof DESCRIPTIONS>, NodeBehaviour>> = 
   CLUSTER: clusterCommand,
   COMMAND: commandCommand,
   CONFIG: configCommand,
+  DRAIN: drain,
   ECHO: echo,
   ENDPOINT: endpointCommand,
   ETCD: etcd,

@@ -5,6 +5,7 @@ import { SLOW_MACHINE } from '../../../../base/progress/timeouts.js';
 import { TOO_MANY_CLIENTS } from '../../../../base/resp/error-code.js';
 import { ErrorReply, type Reply } from '../../../../base/resp/reply.js';
 import { timeouts } from '../../../../base/system/process-timeouts.js';
+import { DRAIN_TIMES, type DrainTimes } from '../../../../contracts/liveness/draining.js';
 import type { Host } from '../../../replica/contract/host.js';
 import { BlockedClients } from '../../../replica/services/blocking/blocked-clients.js';
 import { DEFAULT_KEYS_MAX } from '../../../replica/services/tracking/tracked-keys.js';
@@ -41,6 +42,7 @@ import { Subscriptions } from '../pubsub/subscriptions.js';
 import { answerScript } from '../requests/script-questions.js';
 import { announceFailovers } from '../sentinel/failover-news.js';
 import { resetStatistics } from '../settings/config.js';
+import { ClientDrains } from './client-drains.js';
 import { ClientPort } from './client-port.js';
 import { Session } from './session.js';
 
@@ -48,7 +50,7 @@ const SWEEP_MS = 250;
 const IDLE_SWEEP_MS = 1000;
 /** The endpoint's checks alone stay below this. */
 const IDLE_COMMANDS_PER_SECOND = 5;
-/** How long a stopping node waits for clients to read their replies. */
+/** How long a node that has drained waits for clients to close their side. */
 const CLOSE_MS = 500;
 const POLL_MS = 5;
 /** How long a rejected client may take to read the error. */
@@ -67,7 +69,7 @@ const TIMERS: Required<Pick<Host, 'after' | 'defer' | 'nowMs' | 'timeouts'>> & P
   },
 };
 
-export function isAttached({ engine, etcdProgram }: ClientServerOptions['configuration']): boolean {
+function isAttached({ engine, etcdProgram }: ClientServerOptions['configuration']): boolean {
   return engine === 'etcd' && !etcdProgram;
 }
 
@@ -109,15 +111,17 @@ export class ClientServer {
   /** Null before `listen` and after `stopListening`. */
   private port: ClientPort | null = null;
   private readonly sessions = new Set<Session>();
+  private readonly drains: ClientDrains;
   private readonly context: ServerContext;
   private sweepTimer: NodeJS.Timeout | null = null;
   private accepted = 0;
   private readonly recorder: TrafficRecorder;
   readonly withSightings: WithSightings;
 
-  constructor(options: ClientServerOptions) {
+  constructor(options: ClientServerOptions, drainTimes: DrainTimes = DRAIN_TIMES) {
     const subscriptions = new Subscriptions(options.log, options.information.subscribersOf());
     this.withSightings = sightingsForScripts(options);
+    this.drains = new ClientDrains(this.sessions, drainTimes);
     const notes = new SharedNotes(options);
     this.recorder = new TrafficRecorder(options.log, (keepsClients) => {
       if (keepsClients) for (const session of this.sessions) session.interceptor?.failures.regainMaster();
@@ -127,6 +131,7 @@ export class ClientServer {
       ...options,
       ...observersOf(options),
       catalog: commandCatalog,
+      drains: this.drains,
       pause: new ClientPause(() => {
         for (const session of this.sessions) session.resume();
         this.context.blockedClients.resume();
@@ -193,18 +198,20 @@ export class ClientServer {
     if (this.sweepTimer !== null) clearTimeout(this.sweepTimer);
   }
 
+  /** Ends the connections of applications. Resolves once all that they had begun is answered, or at the bound. */
+  drain(): Promise<void> {
+    return this.drains.all(null);
+  }
+
   /** Ends every connection once its replies are written, and resolves when all are closed. */
   async close(): Promise<void> {
     this.stopListening();
-    this.context.pause.end();
-    const { configuration } = this.context;
-    // An attached etcd keeps running, so its answers are worth the time that any request may take.
-    const answerMs = isAttached(configuration) ? configuration.limits.requestTimeoutMs : 0;
     const destroyAll = (): void => {
       for (const session of this.sessions) session.destroy();
     };
-    const timeout = timeouts.start(answerMs + CLOSE_MS, destroyAll, { excuses: SLOW_MACHINE });
+    const timeout = timeouts.start(CLOSE_MS, destroyAll, { excuses: SLOW_MACHINE });
     for (const session of this.sessions) session.closeWhenAnswered();
+    this.context.pause.end();
     while (this.sessions.size > 0) await new Promise((resolve) => setTimeout(resolve, POLL_MS));
     timeout.cancel();
   }
@@ -273,12 +280,14 @@ export class ClientServer {
     const id = clientId(this.accepted, this.context.information.address.clientPort);
     const session: Session = new Session(id, this.context, socket, () => {
       this.sessions.delete(session);
+      this.drains.closed(session);
       // A connection without a command has only checked the port.
       if (!session.isTool && !session.isProbe && session.lastCommand !== 'NULL')
         this.context.usage.lastUsedMs = Date.now();
       this.recorder.closed(session);
     });
     this.sessions.add(session);
+    this.drains.opened(session);
     this.intercept(session);
   }
 

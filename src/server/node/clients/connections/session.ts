@@ -21,6 +21,7 @@ import { RequestInterpreter } from '../requests/request-interpreter.js';
 import { type RequestRecord, recordOf } from '../requests/request-record.js';
 import { RequestRunner } from '../requests/request-runner.js';
 import { ClientInput } from './client-input.js';
+import type { ConnectionDrain } from './connection-drain.js';
 
 /** If a request has to wait and more than this many bytes follow it, reading stops. */
 const WAITING_BYTES_PAUSE = 64 * 1024;
@@ -66,6 +67,7 @@ export class Session implements Client, MemoryHolder {
   readonly feeds: FollowedFeeds;
   readonly cache: ClientCache = new ClientCache(this);
   interceptor: Interceptor | null = null;
+  drain: ConnectionDrain | null = null;
   heldCopy: Client['heldCopy'] = null;
   /** Interpreted, but waiting for the running requests. */
   private held: { readonly record: RequestRecord; readonly request: Request } | null = null;
@@ -308,7 +310,9 @@ export class Session implements Client, MemoryHolder {
 
   /** Whether replies wait for the other requests that have arrived. As in Redis, they never wait for a blocked or paused command. */
   get holdsReplies(): boolean {
-    if (!this.interceptor?.holdsBatch || this.isClosing) return false;
+    if (this.isClosing || this.hasBacklog) return false;
+    if (this.drain?.holdsReplies) return true;
+    if (!this.interceptor?.holdsBatch) return false;
     if (this.blocked !== null || this.input.isPostponed || this.isFull) return false;
     const hasMore = !this.input.needsMore && this.input.pendingBytes > 0;
     return this.interceptor.awaitsReply || this.held !== null || hasMore;
@@ -336,7 +340,7 @@ export class Session implements Client, MemoryHolder {
   }
 
   /** Whether a request was taken but not started. */
-  private get isHolding(): boolean {
+  get isHolding(): boolean {
     return this.held !== null || this.input.isPostponed;
   }
 
@@ -351,7 +355,7 @@ export class Session implements Client, MemoryHolder {
   private nextRecord(): RequestRecord | null {
     try {
       const commandArguments = this.input.next();
-      if (commandArguments === null) return null;
+      if (commandArguments === null || this.drain?.stops(commandArguments[0] ?? '')) return null;
       if (this.interceptor?.isFinished) this.interceptor = null;
       const isPaused = this.server.pause.isActive && this.interpreter.isPaused(commandArguments);
       if (this.interceptor?.stops(commandArguments[0] ?? '') || isPaused) {
@@ -368,7 +372,8 @@ export class Session implements Client, MemoryHolder {
 
   private interpret(record: RequestRecord): Request | null {
     try {
-      return (this.interceptor ?? this.interpreter).interpret(record, this.input.refusalOfGiven);
+      const refusal = this.drain?.refusalOf(record.words[0] ?? '') ?? this.input.refusalOfGiven;
+      return (this.interceptor ?? this.interpreter).interpret(record, refusal);
     } catch (error) {
       return this.fail(error);
     }

@@ -117,6 +117,8 @@ export interface ServerContext extends ClientServerOptions {
   readonly statistics: ServerStatistics;
   readonly catalog: CommandCatalog;
   readonly pause: ClientPause;
+  /** See `ClientDrains`. */
+  readonly drains: { all(holder: Client): Promise<void>; ofEndpoint(): Promise<void> };
   readonly blockedClients: BlockedClients;
   /** Null if the engine has no history of changes. */
   readonly watchers: NodeWatchers | null;

@@ -73,6 +73,11 @@ export class Interceptor implements ClientInterceptor {
     return this.client.server.commandFaults.mayLoseBatch && !this.client.isTool;
   }
 
+  /** Whether replies wait for the end of a fault. */
+  get withholds(): boolean {
+    return this.withheld.length > 0;
+  }
+
   /** Whether the session must keep reading although a request waits. */
   get needsInput(): boolean {
     return this.isCut || this.recorder.batcher.isHolding(this.client);

@@ -44,7 +44,12 @@ export function subscribe(kind: SubscriptionKind): NodeBehaviour {
       if (client.isExecuting) prepare(kind === 'sharded' ? SHARDED_IN_TRANSACTION : null);
       // Clients of Sentinel subscribe on every node, and would wait for one that is cut off.
       else if (names.every(isSentinelName)) begin(null);
-      else catchUpPatiently(client, prepare);
+      else
+        catchUpPatiently(client, (failure) => {
+          // The connection ends, as in a drain, so the client will subscribe again.
+          if (failure !== null && client.isClosing) answer(NO_REPLY);
+          else prepare(failure);
+        });
     },
   };
 }

@@ -25,6 +25,10 @@ export class BlockingRequests {
     private readonly consumers: ConsumerRequests,
   ) {}
 
+  get isRunning(): boolean {
+    return this.end !== null;
+  }
+
   /** Whether a blocking command has found nothing and waits. */
   get isWaiting(): boolean {
     return this.end !== null && this.client.blocked !== null;

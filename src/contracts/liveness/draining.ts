@@ -1,0 +1,32 @@
+/** What a node that drains, the endpoint and the tools agree on. */
+
+import { ErrorReply, type Reply } from '../../base/resp/reply.js';
+
+/** All in milliseconds. */
+export interface DrainTimes {
+  /** A client that has sent nothing for this long has finished its pipeline. */
+  readonly silenceMs: number;
+  /** After this, a connection ends between any two transactions, and WAIT and LOCK wait no longer. */
+  readonly patienceMs: number;
+  /** How long a client may be silent in the middle of a request or a transaction. */
+  readonly midwayMs: number;
+  /** After this, no command starts, not even the rest of a pipeline. */
+  readonly inputMs: number;
+  /** The bound of the whole drain. */
+  readonly totalMs: number;
+}
+
+export const DRAIN_TIMES: DrainTimes = {
+  silenceMs: 20,
+  patienceMs: 250,
+  midwayMs: 1000,
+  inputMs: 3000,
+  totalMs: 4000,
+};
+
+/** Only conclave's own clients get it. Those of earlier releases also ask another node after this code. */
+export const DRAINING = new ErrorReply('CLUSTERDOWN this node is leaving; ask another one. Nothing was done');
+
+export function isDraining(reply: Reply): boolean {
+  return reply instanceof ErrorReply && reply.message === DRAINING.message;
+}

@@ -1,0 +1,112 @@
+/**
+ * Ends one connection of a node that leaves, so that each command is either answered or has done nothing. Clients send unanswered commands
+ * again, but pass errors on to the application, so the connection closes instead of refusing any.
+ *
+ * It must not close in the middle of a pipeline or a transaction: some libraries then fail its rest, and others repeat all of it. The protocol
+ * does not mark where a pipeline ends. So the replies are held back for a moment, which makes a client that waits for them fall silent.
+ */
+
+import { SLOW_MACHINE } from '../../../../base/progress/timeouts.js';
+import type { BinaryString, ErrorReply } from '../../../../base/resp/reply.js';
+import { timeouts } from '../../../../base/system/process-timeouts.js';
+import { isForApplications, isToolCommand } from '../../../../contracts/faults/tool-commands.js';
+import { DRAINING, type DrainTimes } from '../../../../contracts/liveness/draining.js';
+import type { Client } from '../context/server-context.js';
+import type { Interceptor } from '../interception/interceptor.js';
+import type { RequestInterpreter } from '../requests/request-interpreter.js';
+import { nameIn } from '../requests/request-runner.js';
+import type { ClientInput } from './client-input.js';
+
+export interface DrainedClient extends Client {
+  readonly input: ClientInput;
+  readonly interpreter: RequestInterpreter;
+  readonly interceptor: Interceptor | null;
+  /** Whether a request was taken but not started. */
+  readonly isHolding: boolean;
+}
+
+export class ConnectionDrain {
+  private readonly sinceMs = performance.now();
+
+  /** `isBarred`: no more commands of an application start. A connection that is opened during a drain begins like that. */
+  constructor(
+    private readonly client: DrainedClient,
+    private readonly times: DrainTimes,
+    private isBarred: boolean,
+  ) {}
+
+  /** conclave's own clients keep their connections, since they observe and control the node. */
+  get staysOpen(): boolean {
+    return this.client.isTool && this.client.endpoint === null;
+  }
+
+  /** A client that has opened a transaction may need the replies to continue it. */
+  get holdsReplies(): boolean {
+    const { input, server } = this.client;
+    return !this.isBarred && !(input.needsMore && this.isInTransaction) && !server.memory.isFull;
+  }
+
+  /** Whether nothing of an application runs any more, and all its replies have left. Those that a fault withholds never will. */
+  get isDone(): boolean {
+    const { interceptor, isClosed, lastCommand, output } = this.client;
+    if (isClosed) return true;
+    return (
+      this.isBarred &&
+      (output.isDone || isToolCommand(nameIn(lastCommand)) || interceptor?.withholds === true)
+    );
+  }
+
+  /** Returns whether a request must not start. It then ends the connection. */
+  stops(name: BinaryString): boolean {
+    if (this.staysOpen || !this.bars(name)) return false;
+    this.client.closeWhenAnswered();
+    return true;
+  }
+
+  /** The error for a request on a connection that stays open. Its client then asks another node. */
+  refusalOf(name: BinaryString): ErrorReply | null {
+    return this.bars(name) ? DRAINING : null;
+  }
+
+  /** Call this regularly, when the node has read what has arrived. */
+  advance(): void {
+    const { client } = this;
+    if (!this.isBarred && this.mayEnd) {
+      this.isBarred = true;
+      if (!this.staysOpen) client.closeWhenAnswered();
+      else if (client.interpreter.blocking.isRunning) client.interpreter.blocking.leave();
+      client.output.flushSoon();
+    }
+    // WAIT and LOCK may have done something, so they are answered, as if their time were up.
+    if (this.isBarred && !client.interpreter.blocking.isRunning && this.hasLasted(this.times.patienceMs))
+      client.blocked?.('TIMEOUT');
+  }
+
+  private bars(name: BinaryString): boolean {
+    return this.isBarred && isForApplications(name);
+  }
+
+  private get mayEnd(): boolean {
+    const { client, times } = this;
+    const { blocking } = client.interpreter;
+    const { input } = client;
+    if (client.isProbe || client.isClosing || this.hasLasted(times.inputMs)) return true;
+    // What follows would wait for a fault or a pause to end, or for an element.
+    if (input.isPostponed || blocking.isWaiting) return true;
+    const isPatient = !this.hasLasted(times.patienceMs);
+    if (client.blocked !== null) return !isPatient;
+    if (client.isHolding || !input.needsMore || blocking.isRunning) return false;
+    if (this.isInTransaction || input.isHalfRequestPending)
+      return this.hasLasted(times.midwayMs, input.receivedMs);
+    // A client that does not wait for its replies never falls silent.
+    return !isPatient || performance.now() - input.receivedMs >= times.silenceMs;
+  }
+
+  private get isInTransaction(): boolean {
+    return this.client.queuedCommands >= 0 || this.client.watchedKeys.length > 0;
+  }
+
+  private hasLasted(durationMs: number, sinceMs = this.sinceMs): boolean {
+    return timeouts.leftMs(sinceMs, durationMs, SLOW_MACHINE) <= 0;
+  }
+}
