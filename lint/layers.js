@@ -249,6 +249,7 @@ export const FOUNDATIONS = {
     'peers',
     'clients',
     'open-replica.ts',
+    'stop-serving.ts',
     'node.ts',
     'main.ts',
   ],
