@@ -20,7 +20,7 @@ export interface Group {
 }
 
 /** The group of all nodes comes first. */
-export function groupsOf(record: ClusterRecord, nodes: readonly ObservedNode[]): readonly Group[] {
+function groupsOf(record: ClusterRecord, nodes: readonly ObservedNode[]): readonly Group[] {
   const shards = shardGroups(record, nodes).map((shard) => ({ shard, nodes: shard.nodes }));
   return [{ shard: null, nodes: settledAmong(nodes) }, ...shards];
 }

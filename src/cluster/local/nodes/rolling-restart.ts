@@ -91,7 +91,7 @@ function withProgress(record: ClusterRecord, error: unknown, progress: RollingPr
   const option = clusterOption(record);
   const next =
     left.length === 0
-      ? `To see whether it is back: conclave status${option}`
+      ? `To see the state of the nodes: conclave status${option}`
       : `${reason.hint === null ? 'To continue' : 'Then continue'}: conclave node restart ${left.join()} --rolling${option}`;
   return new RollingStoppedError(
     reason.code,

@@ -127,12 +127,13 @@ describe('the next node waits', () => {
 
   it.each<[string, Scene]>([
     ['n3 has applied 7 of 100 entries', { applied: { n3: 7 } }],
+    ['n3 does not follow the leader', { leaderless: ['n3'] }],
     ['n3 is recovering', { recovering: ['n3'] }],
     ['n3 does not answer', { states: { n3: 'silent' } }],
   ])('while the majority needs another node, and %s', async (missing, scene) => {
     const cluster = new ScriptedCluster(scene);
     const relieve = () => {
-      Object.assign(cluster.group, { applied: {}, recovering: [] });
+      Object.assign(cluster.group, { applied: {}, leaderless: [], recovering: [] });
       delete cluster.states.n3;
     };
     expect(await waitsOf(cluster, relieve, ['n2'])).toEqual([`[] ${missing}`]);

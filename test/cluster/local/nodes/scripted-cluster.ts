@@ -23,6 +23,8 @@ export interface ScriptedGroup {
   /** The entries that nodes have applied, if they are behind. */
   applied?: Record<string, number>;
   recovering?: string[];
+  /** Nodes that have not heard from the leader. */
+  leaderless?: string[];
 }
 
 export interface Scene extends Partial<ScriptedGroup> {
@@ -130,7 +132,8 @@ export class ScriptedCluster implements Restartable {
 function replicaOf(id: string, group: ScriptedGroup): object {
   const { commitIndex = 100, learners = [], voters, votersOutgoing = [], leader = voters[0] } = group;
   return {
-    ...{ role: leader === id ? 'leader' : 'follower', leader, term: 2, lastLogTerm: 2 },
+    ...{ role: leader === id ? 'leader' : 'follower', term: 2, lastLogTerm: 2 },
+    leader: group.leaderless?.includes(id) ? null : leader,
     ...{ commitIndex, lastLogIndex: commitIndex, lastApplied: group.applied?.[id] ?? commitIndex },
     ...{ voters, votersOutgoing, learners, isRecovering: group.recovering?.includes(id) ?? false },
   };
