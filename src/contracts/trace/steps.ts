@@ -93,6 +93,13 @@ export type Step =
   | { readonly type: 'messageReceived'; readonly from: NodeId; readonly message: TracedMessage }
   /** Raft: a follower forwards the write to its leader, or a node the read to a replica, where the steps have another origin. */
   | { readonly type: 'forwarded'; readonly origin: string; readonly requestId: number }
+  /** Raft: the leader was lost or deposed before it answered. A later term shows that the write was done, or that it never will be. */
+  | {
+      readonly type: 'writeSettled';
+      readonly origin: string;
+      readonly formerLeader: NodeId;
+      readonly isDone: boolean;
+    }
   | {
       readonly type: 'proposed';
       readonly origin: string;

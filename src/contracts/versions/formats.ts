@@ -20,8 +20,8 @@ export const FORMATS = {
   /** Version 3 is only in a log that is synced in the background, until it is closed. */
   durableMark: { version: 3, title: 'durable mark', code: 'DATA_TOO_NEW', magic: 'DRB' },
   snapshot: { version: 1, title: 'snapshot file', code: 'DATA_TOO_NEW', magic: 'CONCSNP' },
-  /** Version 1 has only strings. Only a store with hash fields that expire has version 3. */
-  store: { version: 3, title: 'Raft store', code: 'DATA_TOO_NEW', magic: 'conclave machine ' },
+  /** Version 1 has only strings. Only a store with hash fields that expire has version 3, and only one with receipts version 4. */
+  store: { version: 4, title: 'Raft store', code: 'DATA_TOO_NEW', magic: 'conclave machine ' },
   /** Only in a cluster with shards. */
   sharedLog: { version: 2, title: 'log of shards', code: 'DATA_TOO_NEW', magic: 'CONCGRP' },
   registers: { version: 1, title: 'Paxos registers', code: 'DATA_TOO_NEW', magic: 'CONCPAX' },
@@ -61,11 +61,11 @@ export const FORMATS = {
   /** Version 3 adds `sentFrom` and `undecided`. A release that ignored them would accept too much. Only a file with the harm `half done` has version 4. */
   accepted: { version: 4, title: 'accepted findings', code: 'ACCEPTED_TOO_NEW' },
   ring: { version: 1, title: 'ring', code: 'RING_TOO_NEW' },
-  /** Version 7 adds bursts, and gives each source of chance its own random stream. Version 8 adds read leases, version 9 the adaptive heartbeat, and version 10 hash fields that expire. */
-  plan: { version: 10, title: 'simulation plan', code: 'PLAN_TOO_NEW' },
+  /** Version 7 adds bursts, and gives each source of chance its own random stream. Version 8 adds read leases, version 9 the adaptive heartbeat, version 10 hash fields that expire, and version 11 the workload `failover`. */
+  plan: { version: 11, title: 'simulation plan', code: 'PLAN_TOO_NEW' },
   run: { version: 1, title: 'torture run', code: 'RUN_TOO_NEW' },
   // Raise it for every new kind of entry or register state: see `server/node/peers/cluster-version.ts`.
-  clusterVersion: { version: 9, title: 'cluster version', code: 'DATA_TOO_NEW' },
+  clusterVersion: { version: 10, title: 'cluster version', code: 'DATA_TOO_NEW' },
   /** Version 4 carries runs, version 5 the order of forwarded writes, and version 6 the adaptive heartbeat. Each connection uses the newest version that both ends know. */
   peerProtocol: { version: 6, title: 'peer protocol', code: 'PEER_TOO_NEW' },
 } as const satisfies Record<string, Format>;

@@ -1,8 +1,25 @@
 /** The commands that go into the log, and the reads that the machine answers. */
 import type { BinaryString } from '../../base/resp/reply.js';
 
+/** Names a write, so that its sender can ask what became of it: see `receipts/receipts.ts`. */
+export interface WriteId {
+  /** A random number, which the sending process draws anew at each start. */
+  readonly sender: number;
+  /** It rises with each write of the sender. */
+  readonly number: number;
+  /** The sender will not ask about any write with a lower number. */
+  readonly firstOpen: number;
+}
+
+/** What any command may have that comes from conclave's own client. */
+interface Identified {
+  readonly id?: WriteId;
+  /** The command itself does not run. It only selects the log in which to ask about the earlier write with this `id`. */
+  readonly isInquiry?: true;
+}
+
 /** One command of one client; `arguments[0]` is its name in uppercase. */
-export interface SingleCommand {
+export interface SingleCommand extends Identified {
   readonly kind: 'single';
   /** 0 to 15. */
   readonly database: number;
@@ -32,14 +49,14 @@ export interface WatchedKey {
 }
 
 /** MULTI … EXEC: applied as a unit, or not at all if the version of a watched key has changed. */
-export interface TransactionCommand {
+export interface TransactionCommand extends Identified {
   readonly kind: 'transaction';
   readonly watched: readonly WatchedKey[];
   readonly commands: readonly SingleCommand[];
 }
 
 /** Only advances the machine's clock, so that due keys expire. Proposed by the leader. */
-interface ClockCommand {
+interface ClockCommand extends Identified {
   readonly kind: 'clock';
 }
 

@@ -26,6 +26,7 @@ import {
   setsClock,
 } from './codec/command-codec.js';
 import { digestOf } from './codec/digest.js';
+import { trailerOf } from './codec/entry-trailer.js';
 import { FrozenKeys } from './codec/frozen-keys.js';
 import { freeze } from './codec/frozen-machine.js';
 import { isPlainSet, PlainSet } from './codec/plain-set.js';
@@ -46,6 +47,7 @@ import { FENCED } from './locks/rules.js';
 import { isSlowRead } from './long-commands.js';
 import { finish, type LongTask } from './long-task.js';
 import type { Audience, Publication } from './publication.js';
+import { RECEIPTS_READ, Receipts } from './receipts/receipts.js';
 import { isRead, wouldExceed } from './reply-room.js';
 import { type BugLog, isAllocationFailure, requestFailed } from './request-bugs.js';
 import { countedBytes } from './revised-commands.js';
@@ -77,6 +79,8 @@ export class Store {
   /** The changes of each entry, reported as soon as all of it is applied. */
   readonly changes: ChangeFeed = this.listeners;
   readonly history: ChangeRing;
+  /** Do not keep it: a snapshot replaces it. */
+  receipts: Receipts = new Receipts();
   private readonly recorder: ChangeRecorder;
 
   /** `log` gets the bugs of reads, which then answer with an error. Without it, they are thrown. */
@@ -159,8 +163,7 @@ export class Store {
       !this.startRecording() && isPlainSet(payload, start)
         ? this.applySet(index, payload, start, end)
         : this.run(this.begin(index, payload, start, end));
-    this.advance(index);
-    return reply;
+    return this.end(index, payload, start, end, reply);
   }
 
   /**
@@ -171,8 +174,7 @@ export class Store {
     this.startRecording();
     if (setsClock(payload, 0)) yield* this.setClockBack(-commandTime(payload));
     const reply = yield* this.runLong(this.begin(index, payload, 0, payload.length));
-    this.advance(index);
-    return reply;
+    return this.end(index, payload, 0, payload.length, reply);
   }
 
   /** Moves past the entry at `index`, which must follow `lastApplied`. Enough for an entry without a command. */
@@ -201,6 +203,7 @@ export class Store {
   read(command: ReadCommand, nowMs: number, random: () => number): Reply {
     const name = command.arguments[0] ?? '';
     invariant(commandTable.get(name)?.kind !== 'write', () => `${name} is not a read`);
+    if (name === RECEIPTS_READ) return this.receipts.describeNode(Number(command.arguments[1]));
     this.prepareRead(command, nowMs);
     this.execution.random = random;
     return this.run(command);
@@ -219,7 +222,11 @@ export class Store {
    * Replaced records stay in memory until it has been read to the end or abandoned.
    */
   snapshot(lifetime: SliceLifetime = 'lasting'): Iterable<Uint8Array> {
-    return serialise(freeze(this.keyspace, this.clockMs, this.appliedIndex), lifetime);
+    return serialise(
+      freeze(this.keyspace, this.clockMs, this.appliedIndex),
+      lifetime,
+      this.receipts.encoded(),
+    );
   }
 
   /** The keys at `lastApplied`, frozen before this returns. The caller reads them to the end, or ends them. */
@@ -233,7 +240,8 @@ export class Store {
   }
 
   /** Replaces everything by a machine that was loaded from a snapshot. */
-  replace({ keyspace, lastApplied, timeMs }: RestoredMachine): void {
+  replace({ keyspace, lastApplied, receipts = new Receipts(), timeMs }: RestoredMachine): void {
+    this.receipts = receipts;
     this.keyspace = keyspace;
     this.stored = new StoredKeys(keyspace, this.publish, this.lockChanged);
     keyspace.recorder = this.recorder;
@@ -308,6 +316,16 @@ export class Store {
     execution.random = this.random.next;
     this.random.restart(index);
     return command;
+  }
+
+  /** Moves past an entry that has run, and returns its reply. */
+  private end(index: LogIndex, bytes: Uint8Array, start: number, end: number, reply: Reply): Reply {
+    const { clockMs, receipts } = this;
+    const own =
+      trailerOf(bytes, start) === 0 ? reply : receipts.applied(index, bytes, start, end, reply, clockMs);
+    receipts.expire(clockMs);
+    this.advance(index);
+    return own;
   }
 
   private run(command: StoredCommand): Reply {

@@ -67,8 +67,7 @@ interface ReplicatedMachine {
   /**
    * A read that takes effect after all writes of its keys that were submitted before it, and before those that follow.
    * Under Raft, it goes through the log (dissertation, section 6.4). Only for commands that every machine answers alike,
-   * and only while `orderedTerm` is the term in which all these writes were submitted. If that term ends too early, the
-   * answer is an error.
+   * and only while `orderedTerm` is the term in which all these writes were submitted.
    */
   readonly readInOrder: ((command: ReadCommand, answer: Answer) => void) | null;
   /** Starts a linearizable read under a lease, usually answering it before it returns. False: nothing was done, so call `read`. */

@@ -68,12 +68,7 @@ export function hiddenBySnapshot(): ErrorReply {
   );
 }
 
-/** For a read that had to follow writes of its connection; those writes get their own answers. */
-export function leaderChanged(): ErrorReply {
-  return new ErrorReply('TRYAGAIN the leader changed before the read was replicated; nothing was done');
-}
-
-/** Another leader's entry was committed in its place, so the write can never be (Raft, section 5.3). */
+/** The write was lost with its leader, and sending it again could put it behind a later one. */
 export function overwritten(): ErrorReply {
   return new ErrorReply('TRYAGAIN the leader changed before the write was replicated; nothing was done');
 }

@@ -32,6 +32,16 @@ export interface ForwardOrder {
   readonly incarnation: number;
   /** The sender waits for no write with a lower number. */
   readonly firstOpen: number;
+  /** The leader puts the incarnation and the number of each write into its entry, as its id. From cluster version 10. */
+  readonly wantsIds?: true;
+}
+
+/** The sender has waited long for the writes before `requestId`. The leader of `term` asks for those that it lacks, and repeats its answers. */
+export interface ForwardReminder {
+  readonly type: 'forwardReminder';
+  readonly requestId: number;
+  readonly term: Term;
+  readonly order: ForwardOrder;
 }
 
 /** The leader lacks `count` forwarded writes from `requestId` on, and has a later one. */
@@ -142,6 +152,7 @@ interface News {
 export type GroupMessage =
   | Forward
   | ForwardGap
+  | ForwardReminder
   | ForwardReply
   | ProgressQuestion
   | ProgressAnswer

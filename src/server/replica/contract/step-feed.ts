@@ -138,6 +138,11 @@ export class StepFeed {
     if (origin !== null) this.record({ type: 'forwarded', origin, requestId });
   }
 
+  /** The write of `origin` has outlived the leader that it was given to. It was done, or it goes to the next leader. */
+  writeSettled(origin: string | null, formerLeader: NodeId, isDone: boolean): void {
+    if (origin !== null) this.record({ type: 'writeSettled', origin, formerLeader, isDone });
+  }
+
   /** A leader was asked for a read index. */
   readQueued(message: ReadIndex, afterRound: number, isLeased = false): void {
     if (this.isFollowed)

@@ -7,7 +7,7 @@
  * high bit of a database marks a revised command (see `revised-commands.ts`). Another bit marks a script that runs as on a
  * replica of Redis. It is only forwarded, and only under a fault that all nodes know. From version 6, a third bit asks for the calls of a
  * forwarded script. From version 8, that bit together with the high one is the second mark of a revised command. From version 9,
- * all three bits are the third mark.
+ * all three bits are the third mark. From version 10, the body may be followed by a trailer (`entry-trailer.ts`).
  */
 
 import { readList } from '../../../base/bytes/composite-fields.js';
@@ -16,6 +16,7 @@ import { PayloadWriter } from '../../../base/bytes/payload-writer.js';
 import { UnknownEntryError } from '../../../contracts/versions/unknown-entry.js';
 import type { SingleCommand, TransactionCommand, WatchedKey, WriteCommand } from '../command.js';
 import { nameAt } from './command-names.js';
+import { appendId, commandEnd, ID_BYTES, KIND_MASK, Trailer } from './entry-trailer.js';
 
 const TIME_BYTES = 8;
 /** The sign of a time, and the mark of a count that has more bytes. */
@@ -43,13 +44,15 @@ export function encodeCommand(command: WriteCommand, timeMs: number): Uint8Array
 
 /** The room that `writeCommand` needs. */
 export function commandBytesMax(command: WriteCommand): number {
-  return TIME_BYTES + 1 + bodyBytesMax(command);
+  return TIME_BYTES + 1 + bodyBytesMax(command) + (command.id === undefined ? 0 : ID_BYTES);
 }
 
 /** Like `encodeCommand`, into a buffer that has other commands too. */
 export function writeCommand(writer: PayloadWriter, command: WriteCommand, timeMs: number): void {
+  const start = writer.length;
   writer.writeFloat64(timeMs);
-  if (command.kind === 'single') {
+  if (command.isInquiry) writer.writeByte(KIND_CLOCK | Trailer.Inquiry);
+  else if (command.kind === 'single') {
     writer.writeByte(KIND_SINGLE);
     writeSingle(writer, command);
   } else if (command.kind === 'transaction') {
@@ -58,6 +61,7 @@ export function writeCommand(writer: PayloadWriter, command: WriteCommand, timeM
   } else {
     writer.writeByte(KIND_CLOCK);
   }
+  if (command.id !== undefined) appendId(writer, start, Trailer.ClientId, command.id);
 }
 
 /** Consecutive commands of a transaction. */
@@ -96,13 +100,13 @@ export function setsClock(bytes: Uint8Array, start: number): boolean {
 /** The name of an encoded single command with a few arguments, without decoding it; else null. */
 export function commandName(payload: Uint8Array, start = 0): string | null {
   const countAt = start + TIME_BYTES + 2;
-  if (payload[start + TIME_BYTES] !== KIND_SINGLE || (payload[countAt] ?? 0) >= HIGH_BIT) return null;
+  if (kindAt(payload, start) !== KIND_SINGLE || (payload[countAt] ?? 0) >= HIGH_BIT) return null;
   return nameAt(payload, countAt + 2, countAt + 2 + (payload[countAt + 1] ?? 0));
 }
 
 /** Whether the name of the encoded command that starts at `start` begins with `prefix`. It may have any number of arguments. */
 export function nameBeginsWith(bytes: Uint8Array, start: number, prefix: string): boolean {
-  if (bytes[start + TIME_BYTES] !== KIND_SINGLE) return false;
+  if (kindAt(bytes, start) !== KIND_SINGLE) return false;
   let countAt = start + TIME_BYTES + 2;
   while ((bytes[countAt] ?? 0) >= HIGH_BIT) countAt += 1;
   for (let at = 0; at < prefix.length; at += 1) {
@@ -111,9 +115,13 @@ export function nameBeginsWith(bytes: Uint8Array, start: number, prefix: string)
   return true;
 }
 
+function kindAt(bytes: Uint8Array, start: number): number {
+  return (bytes[start + TIME_BYTES] ?? KIND_MASK) & KIND_MASK;
+}
+
 /** Whether an encoded command is a transaction with watched keys. */
 export function watchesKeys(payload: Uint8Array): boolean {
-  return payload[TIME_BYTES] === KIND_TRANSACTION && payload[TIME_BYTES + 1] !== 0;
+  return kindAt(payload, 0) === KIND_TRANSACTION && payload[TIME_BYTES + 1] !== 0;
 }
 
 /** Whether `entry` is the command in `payload` with this time. */
@@ -177,7 +185,7 @@ export function openCommand(
   start = 0,
   end: number = payload.length,
 ): { command: StoredCommand; timeMs: number } {
-  const reader = new PayloadReader(payload, start, end);
+  const reader = new PayloadReader(payload, start, commandEnd(payload, start, end));
   const timeMs = reader.readFloat64();
   const command = readCommand(reader);
   if (command.kind !== 'transaction') reader.expectEnd();
@@ -203,7 +211,7 @@ export function commandBeginning(payload: Uint8Array, wordsMax: number): Command
     commands.push(words);
     left -= words.length;
   }
-  return { kind, commands, isWhole: reader.position === payload.length };
+  return { kind, commands, isWhole: reader.position === commandEnd(payload, 0, payload.length) };
 }
 
 function readCommand(reader: PayloadReader): StoredCommand {
@@ -213,7 +221,7 @@ function readCommand(reader: PayloadReader): StoredCommand {
 }
 
 function readKind(reader: PayloadReader): WriteCommand['kind'] {
-  const kind = reader.readByte();
+  const kind = reader.readByte() & KIND_MASK;
   if (kind === KIND_SINGLE) return 'single';
   if (kind === KIND_TRANSACTION) return 'transaction';
   if (kind === KIND_CLOCK) return 'clock';

@@ -42,7 +42,7 @@ class Lanes {
   }
 }
 
-/** 16 hexadecimal digits that cover everything in a snapshot. Yields whenever it may pause. */
+/** 16 hexadecimal digits that cover everything in a snapshot but the receipts. Yields whenever it may pause. */
 export function* digestOf(machine: FrozenMachine): LongTask<string> {
   const lanes = new Lanes();
   lanes.addNumber(machine.lastApplied);

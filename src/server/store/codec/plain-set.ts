@@ -9,9 +9,9 @@ import { Encoding } from '../keyspace/key-record.js';
 import type { NewRecord } from '../keyspace/key-table.js';
 import { DATABASE_COUNT } from '../keyspace/keyspace.js';
 import { setsClock } from './command-codec.js';
+import { commandEnd, KIND_AT, KIND_MASK } from './entry-trailer.js';
 
 /** A single command with three arguments, the first of which is `SET`; the database comes in between. */
-const KIND_AT = 8;
 const DATABASE_AT = 9;
 const ARGUMENTS_AT = 10;
 const KEY_AT = 15;
@@ -21,7 +21,7 @@ const NO_BYTES: Uint8Array = new Uint8Array(0);
 export function isPlainSet(bytes: Uint8Array, start: number): boolean {
   const at = start + ARGUMENTS_AT;
   const isSet = bytes[at + 1] === 3 && bytes[at + 2] === 83 && bytes[at + 3] === 69 && bytes[at + 4] === 84;
-  if (!isSet || bytes[at] !== 3 || bytes[start + KIND_AT] !== 0) return false;
+  if (!isSet || bytes[at] !== 3 || ((bytes[start + KIND_AT] as number) & KIND_MASK) !== 0) return false;
   return (bytes[start + DATABASE_AT] as number) < DATABASE_COUNT && !setsClock(bytes, start);
 }
 
@@ -38,7 +38,7 @@ export class PlainSet implements NewRecord {
 
   /** The command from `start` to `end` must be a plain SET. */
   read(bytes: Uint8Array, start: number, end: number, version: number): void {
-    const reader = new PayloadReader(bytes, start + KEY_AT, end);
+    const reader = new PayloadReader(bytes, start + KEY_AT, commandEnd(bytes, start, end));
     const keyLength = reader.readCount();
     this.key.moveTo(bytes, reader.pass(keyLength), keyLength);
     const { value } = this;

@@ -4,7 +4,7 @@
  */
 import {
   MalformedBytesError,
-  type PayloadReader,
+  PayloadReader,
   TruncatedBytesError,
 } from '../../../base/bytes/payload-reader.js';
 import { PiecewiseReader } from '../../../base/bytes/piecewise-reader.js';
@@ -14,18 +14,22 @@ import { KeyBytes } from '../keyspace/key-bytes.js';
 import { isCollection } from '../keyspace/key-record.js';
 import type { NewRecord } from '../keyspace/key-table.js';
 import { INTERNAL_DATABASE, Keyspace } from '../keyspace/keyspace.js';
+import { Receipts } from '../receipts/receipts.js';
 import { encodingIn, expiresIn } from './record-head.js';
-import { END_OF_DATABASES, markFor, SNAPSHOT_MARKS } from './snapshot-format.js';
+import { END_OF_DATABASES, markFor, RECEIPTS_MARK, SNAPSHOT_MARKS } from './snapshot-format.js';
 
 export interface RestoredMachine {
   readonly keyspace: Keyspace;
   readonly lastApplied: number;
   readonly timeMs: number;
+  /** Left out if there are none. */
+  readonly receipts?: Receipts;
 }
 
 export class SnapshotLoader {
   private readonly pieces = new PiecewiseReader((reader) => this.readNext(reader));
   private readonly keyspace = new Keyspace();
+  private receipts: Receipts | null = null;
   private mark = '';
   private lastApplied = 0;
   private timeMs = 0;
@@ -41,9 +45,10 @@ export class SnapshotLoader {
 
   /** The machine, once all pieces were added. Throws `MalformedBytesError`. */
   finish(): RestoredMachine {
-    const { keyspace, lastApplied, pieces, timeMs } = this;
+    const { keyspace, lastApplied, pieces, receipts, timeMs } = this;
     if (this.readPart !== null) throw new TruncatedBytesError(pieces.undecodedBytes);
     if (pieces.undecodedBytes > 0) throw new MalformedBytesError('unexpected bytes after the end', 0);
+    if (receipts !== null) return { keyspace, lastApplied, timeMs, receipts };
     if (markFor(keyspace, this.number) !== this.mark)
       throw new MalformedBytesError('the format does not match the content', 0);
     return { keyspace, lastApplied, timeMs };
@@ -66,7 +71,7 @@ export class SnapshotLoader {
   private readonly readDatabase = (reader: PayloadReader): void => {
     const number = reader.readByte();
     if (number === END_OF_DATABASES) {
-      this.readPart = null;
+      this.readPart = this.mark === RECEIPTS_MARK ? this.readReceipts : null;
       return;
     }
     if (number > INTERNAL_DATABASE || number <= this.number)
@@ -77,6 +82,15 @@ export class SnapshotLoader {
     this.recordsLeft = reader.readCount();
     this.number = number;
     this.readPart = this.recordsLeft === 0 ? this.readDatabase : this.readRecord;
+  };
+
+  private readonly readReceipts = (reader: PayloadReader): void => {
+    const length = reader.readCount();
+    const start = reader.pass(length);
+    const whole = new PayloadReader(reader.bytes, start, start + length);
+    this.receipts = Receipts.read(whole);
+    whole.expectEnd();
+    this.readPart = null;
   };
 
   private readDeletionVersions(reader: PayloadReader, database: Database): void {

@@ -6,7 +6,7 @@ import type { RecordMemory } from '../keyspace/record-memory.js';
 import type { Address } from '../keyspace/slabs.js';
 import { deletionsOf, type FrozenDatabase, type FrozenMachine } from './frozen-machine.js';
 import { recordHead } from './record-head.js';
-import { END_OF_DATABASES } from './snapshot-format.js';
+import { END_OF_DATABASES, RECEIPTS_MARK } from './snapshot-format.js';
 
 const SLICE_BYTES = 64 * 1024;
 
@@ -20,9 +20,10 @@ export type SliceLifetime = 'lasting' | 'borrowed';
 export function* serialise(
   machine: FrozenMachine,
   lifetime: SliceLifetime,
+  receipts: Uint8Array | null = null,
 ): Generator<Uint8Array, void, undefined> {
   const output = new OutputBuffer();
-  output.writeString(machine.snapshotMark);
+  output.writeString(receipts === null ? machine.snapshotMark : RECEIPTS_MARK);
   output.writeFloat64(machine.lastApplied);
   output.writeFloat64(machine.timeMs);
   try {
@@ -34,6 +35,10 @@ export function* serialise(
     for (const { records } of machine.databases) records.end();
   }
   output.writeByte(END_OF_DATABASES);
+  if (receipts !== null) {
+    output.writeCount(receipts.length);
+    output.writeLastingBytes(receipts);
+  }
   yield* slicesOf(output, lifetime);
 }
 

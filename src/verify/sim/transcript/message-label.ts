@@ -53,6 +53,8 @@ function plainLabel(message: ReplicaMessage, isDelivered: boolean): string {
       return `${name} ${(message.count === undefined ? [message.payload] : itemsOf(message.payload)).map(payloadText).join('; ')}`;
     case 'forwardGap':
       return 'forwarded writes are missing';
+    case 'forwardReminder':
+      return 'forwarded writes are unanswered';
     case 'forwardReply':
       return unbatched(message).length === 1
         ? name

@@ -11,7 +11,10 @@ import { FORMATS } from '../../../../contracts/versions/formats.js';
 import type { NodeId } from '../../../../protocols/consensus/types.js';
 import {
   type Forward,
+  type ForwardGap,
+  type ForwardOrder,
   type ForwardOutcome,
+  type ForwardReminder,
   type ForwardReply,
   type GroupMessage,
   type ProgressAnswer,
@@ -20,6 +23,7 @@ import {
   unbatched,
 } from '../../../replica/contract/replica-message.js';
 import { packSighting, type Sighting, unpackSighting } from '../../../replica/contract/sightings.js';
+import { decodeReply, encodeReply } from '../../../store/codec/reply-codec.js';
 import { DamagedRecordError } from '../../../wal/errors.js';
 import type { Announcement } from '../cluster-version.js';
 import { SUBSCRIPTION_KINDS, type SubscriberCount } from '../subscriber-counts.js';
@@ -33,7 +37,6 @@ import {
   readRequestId,
 } from './message-codec.js';
 import { decodePaxosMessage, encodePaxosMessage } from './paxos-message-codec.js';
-import { decodeReply, encodeReply } from './reply-codec.js';
 import {
   decodeHeartbeats,
   decodeNews,
@@ -71,6 +74,10 @@ const FORWARD_GAP = 19;
 const SUBSCRIBER_COUNT = 20;
 // Likewise for version 9.
 const SIGHTING = 21;
+// Likewise for version 10.
+const IDENTIFIED_FORWARD = 22;
+const IDENTIFIED_FORWARD_BATCH = 23;
+const FORWARD_REMINDER = 24;
 
 const ORDER_PROTOCOL = 5;
 const ANNOUNCEMENT_BYTES = 3;
@@ -159,9 +166,8 @@ function writeContent(output: OutputBuffer, frame: ReplicaMessage, protocol: num
       writeForward(output, frame, protocol);
       return;
     case 'forwardGap':
-      output.writeByte(FORWARD_GAP);
-      output.writeFloat64(frame.requestId);
-      output.writeFloat64(frame.count);
+    case 'forwardReminder':
+      writeLoss(output, frame);
       return;
     case 'forwardReply':
     case 'readReply':
@@ -214,15 +220,32 @@ function writeForward(output: OutputBuffer, forward: Forward, protocol: number):
   const { count, order, payload, requestId, term } = forward;
   if (order === undefined || protocol < ORDER_PROTOCOL)
     output.writeByte(count === undefined ? FORWARD : FORWARD_BATCH);
-  else {
-    output.writeByte(count === undefined ? ORDERED_FORWARD : ORDERED_FORWARD_BATCH);
-    output.writeFloat64(order.incarnation);
-    output.writeFloat64(order.firstOpen);
-  }
+  else if (order.wantsIds)
+    writeOrder(output, count === undefined ? IDENTIFIED_FORWARD : IDENTIFIED_FORWARD_BATCH, order);
+  else writeOrder(output, count === undefined ? ORDERED_FORWARD : ORDERED_FORWARD_BATCH, order);
   output.writeFloat64(requestId);
   output.writeFloat64(term);
   // A retry stamps a new time into these bytes. That is harmless, since the node that proposes them stamps them anyway.
   output.writeLastingBytes(payload);
+}
+
+function writeLoss(output: OutputBuffer, frame: ForwardGap | ForwardReminder): void {
+  if (frame.type === 'forwardGap') output.writeByte(FORWARD_GAP);
+  else writeOrder(output, FORWARD_REMINDER, frame.order);
+  output.writeFloat64(frame.requestId);
+  output.writeFloat64(frame.type === 'forwardGap' ? frame.count : frame.term);
+}
+
+function writeOrder(output: OutputBuffer, kind: number, order: ForwardOrder): void {
+  output.writeByte(kind);
+  output.writeFloat64(order.incarnation);
+  output.writeFloat64(order.firstOpen);
+}
+
+function readOrder(reader: PayloadReader, wantsIds: boolean): ForwardOrder {
+  const incarnation = readRequestId(reader);
+  const firstOpen = readRequestId(reader);
+  return wantsIds ? { incarnation, firstOpen, wantsIds } : { incarnation, firstOpen };
 }
 
 function writeOutcomes(output: OutputBuffer, frame: ForwardReply | ReadReply): void {
@@ -287,9 +310,19 @@ function readGroupMessage(kind: number, reader: PayloadReader): GroupMessage {
     case FORWARD_BATCH:
       return readForward(reader, kind === FORWARD_BATCH);
     case ORDERED_FORWARD:
-    case ORDERED_FORWARD_BATCH: {
-      const order = { incarnation: readRequestId(reader), firstOpen: readRequestId(reader) };
-      return Object.assign(readForward(reader, kind === ORDERED_FORWARD_BATCH), { order });
+    case ORDERED_FORWARD_BATCH:
+    case IDENTIFIED_FORWARD:
+    case IDENTIFIED_FORWARD_BATCH: {
+      const order = readOrder(reader, kind >= IDENTIFIED_FORWARD);
+      const isBatch = kind === ORDERED_FORWARD_BATCH || kind === IDENTIFIED_FORWARD_BATCH;
+      return Object.assign(readForward(reader, isBatch), { order });
+    }
+    case FORWARD_REMINDER: {
+      const order = readOrder(reader, true);
+      const requestId = readRequestId(reader);
+      const term = readInteger(reader);
+      reader.expectEnd();
+      return { type: 'forwardReminder', requestId, term, order };
     }
     case FORWARD_GAP: {
       const gap = {

@@ -11,6 +11,7 @@ import {
   STREAM_STEPS,
   type StreamMessage,
 } from '../../../replica/contract/replica-message.js';
+import { decodeReply, encodeReply } from '../../../store/codec/reply-codec.js';
 import { MalformedFrameError } from './malformed-frame-error.js';
 import {
   decodeMessage,
@@ -19,7 +20,6 @@ import {
   readInteger,
   writeConfiguration,
 } from './message-codec.js';
-import { decodeReply, encodeReply } from './reply-codec.js';
 
 const LENGTH_BYTES = 4;
 

@@ -35,6 +35,7 @@ import {
   type MessageSource,
   type RaftNodeEngine,
 } from '../../contract/engine.js';
+import { asReadReply } from '../../contract/error-replies.js';
 import { excusesUnder } from '../../contract/timeouts.js';
 import { AppliedHistory } from './applied-history.js';
 import { ClockEntries } from './clock-entries.js';
@@ -90,7 +91,7 @@ export class RaftEngine implements RaftNodeEngine {
   readonly messages: MessageSource;
   readonly locks: RaftLocks;
   readonly core: RaftCore;
-  private readonly store: Store;
+  readonly store: Store;
   private readonly pending: PendingWrites;
   readonly reads: LinearizableReads;
   readonly machine: SharedMachine;
@@ -183,7 +184,11 @@ export class RaftEngine implements RaftNodeEngine {
   }
 
   readInOrder(command: ReadCommand, answer: Answer): void {
-    this.proposer.readInOrder(command, answer);
+    const { host } = this.parts;
+    const startedMs = host.nowMs();
+    this.router.write(command, (reply) =>
+      answer(reply instanceof ErrorReply ? asReadReply(reply, host.nowMs() - startedMs) : reply),
+    );
   }
 
   get expiredKeys(): number {
@@ -274,7 +279,7 @@ export class RaftEngine implements RaftNodeEngine {
 
   /** Number of unanswered writes that were proposed here. */
   get unansweredWrites(): number {
-    return this.pending.size + this.proposer.unconfirmed;
+    return this.proposer.unansweredWrites;
   }
 
   /**
@@ -378,10 +383,9 @@ export class RaftEngine implements RaftNodeEngine {
   }
 
   private termBegan(index: LogIndex, term: Term): void {
-    this.pending.termBegan(index, term);
+    this.proposer.termBegan(index, term);
     this.memberChanges.termBegan(term);
-    this.proposer.announceCommit();
-    this.router.termBegan(term, this.core);
+    this.router.termBegan(term, this.core, this.store.receipts.ofNodes);
     this.locks.termBegan(term);
   }
 

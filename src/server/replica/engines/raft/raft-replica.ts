@@ -179,6 +179,9 @@ export class RaftReplica implements NodeReplica {
         // Writes that have overtaken others cause no turn, and wait for a tick.
         this.driver.ticker.plan();
         return;
+      case 'forwardReminder':
+        proposer.remind(from, message);
+        return;
       case 'forwardGap':
         router.resend(from, message);
         return;

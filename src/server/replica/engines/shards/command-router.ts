@@ -48,7 +48,7 @@ export class CommandRouter implements Shards {
   write(command: WriteCommand, covered: readonly Shard[], answer: Answer, isWanted?: () => boolean): void {
     const shard = this.refusalOf(command) ?? this.shardOf(command);
     if (shard instanceof ErrorReply) answer(shard);
-    else if (command.kind !== 'clock' && hasScripts(command))
+    else if (command.kind !== 'clock' && !command.isInquiry && hasScripts(command))
       this.scripts.write(shard ?? nearestOf(covered, this.dependencies.self), command, answer);
     else if (shard !== null) shard.write(command, answer, isWanted);
     else if (command.kind === 'single' && isAboutDatabases(command)) writeDatabases(command, covered, answer);

@@ -1,5 +1,7 @@
 /** Encoded requests with scripts, and the log entries that take their place. */
 import { isScriptCommand, scriptTraits } from '../../../../base/resp/catalog/scripts.js';
+import type { Reply } from '../../../../base/resp/reply.js';
+import { replyBytesMax } from '../../../../base/resp/reply-size.js';
 import {
   commandHash,
   commandName,
@@ -9,7 +11,9 @@ import {
   openCommand,
   type TransactionPart,
 } from '../../codec/command-codec.js';
+import { trailerOf, withReply } from '../../codec/entry-trailer.js';
 import type { SingleCommand, WriteCommand } from '../../command.js';
+import { KEPT_REPLY_BYTES_MAX, REPLY_NOT_KEPT } from '../../receipts/receipt-table.js';
 import { EFFECTS_MARK } from '../internal-commands.js';
 import type { Interpreter } from './interpreter.js';
 
@@ -57,6 +61,12 @@ export function encodeEffects(
   const mark = { kind: 'single', database: 0, arguments: [EFFECTS_MARK, fingerprintOf(request)] } as const;
   if (earlier.length > 0) return joinParts([encodePart([mark]), ...earlier, encodePart(effects)]);
   return encodeCommand({ kind: 'transaction', watched: [], commands: [mark, ...effects] }, 0);
+}
+
+/** The entry with the effects of a request. If the request has an id, the entry also carries its reply, which no replica could work out. */
+export function carryingReply(effects: Uint8Array, reply: Reply, request: Uint8Array): Uint8Array {
+  if (trailerOf(request) === 0) return effects;
+  return withReply(effects, replyBytesMax(reply) > KEPT_REPLY_BYTES_MAX ? REPLY_NOT_KEPT : reply, request);
 }
 
 /** The fingerprint of the request whose effects an entry has; null for any other entry. */

@@ -24,6 +24,7 @@ import { commandTable } from '../command-table.js';
 import { SeededRandom } from '../execution.js';
 import { internalCommands } from '../internal-commands.js';
 import { Effects, limitOverlay } from './effects.js';
+import { carryingReply } from './script-entries.js';
 import type { ScriptRequest } from './scripts.js';
 
 /** Beyond this, waiting until entries are applied is cheaper than running them twice. */
@@ -139,7 +140,7 @@ export class Speculation {
     else if (command.kind === 'transaction' && command.watched.every(this.isUnchanged))
       reply = scripted.runAll(command.commands, overlay, this.nowMs);
     this.effectBytes += effects.bytes;
-    const payload = effects.entryFor(request);
+    const payload = carryingReply(effects.entryFor(request), reply, request);
     this.end(payload, timeMs);
     effects.onFinish?.();
     return { reply, payload, hasEffects: effects.count > 0 };

@@ -37,6 +37,7 @@ const NOTHING_SENT: Sent = { prevLogIndex: 0, prevLogTerm: 0, entries: [] };
 
 /** An engine with a real core and machine; writes become durable when the test calls `sync`. */
 class Rig {
+  clusterVersion = 2;
   nowMs = 0;
   readonly disk = { isShortOfRoom: false };
   readonly store = new Store();
@@ -95,7 +96,7 @@ class Rig {
       nowMs: () => this.nowMs,
       wallMs: () => 1_000_000 + this.nowMs,
       random: () => 0,
-      clusterVersion: () => 2,
+      clusterVersion: () => this.clusterVersion,
       after: (_delayMs: number, action: () => void) => this.startTimer(action),
       defer: (action: () => void) => (this.collectsWrites ? void this.startTimer(action) : action()),
     };
@@ -444,18 +445,23 @@ describe('on a leader', () => {
     expect(replies).toEqual([OK, '1', OK, '2']);
   });
 
-  it('an ordered read is never sent to another leader, where it might overtake earlier writes', () => {
+  it('an ordered read goes to the next leader only once the writes before it are decided', () => {
     const rig = new Rig(['n1']);
+    rig.clusterVersion = 10;
     rig.lead();
     rig.engine.write(command('SET', 'a', '1'), take);
     rig.turn();
     rig.engine.readInOrder(command('GET', 'a'), take);
-    rig.follow('n2', rig.core.term + 1);
+    const { lastLogIndex, term } = rig.core;
+    rig.follow('n2', term + 1);
     expect(rig.engine.orderedTerm).toBeNull();
     rig.elapse();
     rig.turn();
     expect(rig.forwarded).toEqual([]);
-    expect(replies.map(message)).toEqual([expect.stringMatching(/^TRYAGAIN .*nothing was done/)]);
+    const entries = [new LogEntry(lastLogIndex, term + 1, EntryKind.Noop, new Uint8Array(0))];
+    rig.follow('n2', term + 1, { prevLogIndex: lastLogIndex - 1, prevLogTerm: term, entries });
+    expect(rig.sent.map((each) => each.command)).toEqual([command('SET', 'a', '1'), command('GET', 'a')]);
+    expect(replies).toEqual([]);
   });
 
   it('an ordered read is reported as having done nothing, even if its entry may be committed', () => {

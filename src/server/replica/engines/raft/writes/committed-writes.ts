@@ -9,8 +9,10 @@
  * section 3.5). An entry of T that is not among the first i entries can therefore never be committed. So a
  * write that is not found there was not done, will not be done, and may be sent to another leader.
  *
- * A write that is found may be this one or the same command from another client. Entries do not name their
- * request, which would make each of them larger, so the outcome of such a write stays unknown.
+ * From cluster version 10, the entry of a forwarded write has an id, and the receipts show which writes are among
+ * those entries, and their replies (`store/receipts/receipts.ts`). The rest of this file serves a cluster that is
+ * still being upgraded. It searches the log for the command. One that is found may be this write or the same
+ * command from another client, so its outcome stays unknown.
  *
  * A request with scripts is not in the log itself, but its effects are, with its fingerprint. One without effects is
  * never found, and running it again does no harm.

@@ -8,12 +8,19 @@ import { invariant } from '../../../../../protocols/consensus/invariant.js';
 import type { LogIndex, NodeId, Term } from '../../../../../protocols/consensus/types.js';
 import { notCommittedInTime } from '../../../contract/error-replies.js';
 import type { Host } from '../../../contract/host.js';
-import type { Forward, ForwardGap } from '../../../contract/replica-message.js';
+import type {
+  Forward,
+  ForwardGap,
+  ForwardOrder,
+  ForwardReminder,
+} from '../../../contract/replica-message.js';
 import { hasTimedOut, type TimeoutHost } from '../../../contract/timeouts.js';
 import type { WriteBatch } from './write-batch.js';
 
 /** Leaves room to count up within the range of exact integers in a double. */
 const FIRST_REQUEST_MAX = 2 ** 52;
+
+const REMINDER_BACKOFF_MAX = 4;
 
 /** A batch, the leader that it is sent to, and where in the log its entries can be. */
 export interface ForwardedBatch {
@@ -23,9 +30,11 @@ export interface ForwardedBatch {
   readonly term: Term;
   /** The entries can only come after this index: everything committed before sending is in that leader's log. */
   readonly afterIndex: LogIndex;
+  /** Whether its entries get ids, which needs cluster version 10. */
+  readonly hasIds: boolean;
 }
 
-interface OpenBatch extends ForwardedBatch {
+export interface OpenBatch extends ForwardedBatch {
   /** The number of its first write. */
   readonly request: number;
   /** Whether it was sent to its leader more than once. */
@@ -41,7 +50,10 @@ export class ForwardedWrites {
   /** In the order of the request numbers, of which each write has one. */
   private batches: OpenBatch[] = [];
   private lastRequest: number;
-  private readonly incarnation: number;
+  /** The sender in the ids of this process's writes to one group. */
+  readonly incarnation: number;
+  /** The oldest open write as of the last tick, and when the leader is reminded of it next. */
+  private stalled = { request: 0, remindAtMs: 0, delayMs: 0 };
 
   /**
    * Numbers start at a random value: the leader may answer a write from before this node restarted, and that
@@ -114,14 +126,44 @@ export class ForwardedWrites {
     return batch.slice(from, to);
   }
 
-  takeAll(): readonly ForwardedBatch[] {
+  takeAll(): readonly OpenBatch[] {
     const taken = this.batches;
     this.batches = [];
     return taken;
   }
 
+  /** Whether the fate of all open writes can be learned. The cluster version never falls, so the oldest decides. */
+  get haveIds(): boolean {
+    return this.batches[0]?.hasIds === true;
+  }
+
   peerLost(peer: NodeId): void {
-    if (peer === this.leader) this.isLost = true;
+    if (peer !== this.leader) return;
+    if (this.haveIds) this.stalled = { request: this.batches[0]?.request ?? 0, remindAtMs: 0, delayMs: 0 };
+    else this.isLost = true;
+  }
+
+  /**
+   * A reminder, if the oldest write has been open for `delayMs`; later ones follow at growing intervals. Without it, a message that was lost
+   * with no other behind it would be missed by nobody.
+   */
+  reminderDue(nowMs: number, delayMs: number): ForwardReminder | null {
+    const [oldest] = this.batches;
+    if (oldest?.hasIds !== true) return null;
+    const { stalled } = this;
+    if (stalled.request !== oldest.request) {
+      this.stalled = { request: oldest.request, remindAtMs: nowMs + delayMs, delayMs };
+      return null;
+    }
+    if (nowMs < stalled.remindAtMs) return null;
+    stalled.delayMs = Math.min(Math.max(2 * stalled.delayMs, delayMs), REMINDER_BACKOFF_MAX * delayMs);
+    stalled.remindAtMs = nowMs + stalled.delayMs;
+    return {
+      type: 'forwardReminder',
+      requestId: this.lastRequest + 1,
+      term: this.term,
+      order: this.orderOf(oldest),
+    };
   }
 
   expire(host: TimeoutHost, excuses: Excuses): void {
@@ -133,9 +175,16 @@ export class ForwardedWrites {
       batch.answerAll(notCommittedInTime(host.nowMs() - batch.waiters.startedMs));
   }
 
-  private messageOf({ batch, request: requestId, term }: OpenBatch): Forward {
+  private orderOf({ hasIds, request }: OpenBatch): ForwardOrder {
+    const { incarnation } = this;
+    const firstOpen = this.batches[0]?.request ?? request;
+    return hasIds ? { incarnation, firstOpen, wantsIds: true } : { incarnation, firstOpen };
+  }
+
+  private messageOf(open: OpenBatch): Forward {
+    const { batch, request: requestId, term } = open;
     const { bytes, count, end, start } = batch;
-    const order = { incarnation: this.incarnation, firstOpen: this.batches[0]?.request ?? requestId };
+    const order = this.orderOf(open);
     return count === 1
       ? { type: 'forward', requestId, term, order, payload: batch.payload }
       : { type: 'forward', requestId, term, order, payload: bytes.subarray(start, end), count };

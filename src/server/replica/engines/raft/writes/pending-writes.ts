@@ -5,15 +5,10 @@ import type { Reply } from '../../../../../base/resp/reply.js';
 import type { Applying } from '../../../../../contracts/report/applying.js';
 import { invariant } from '../../../../../protocols/consensus/invariant.js';
 import type { LogIndex, Term } from '../../../../../protocols/consensus/types.js';
-import {
-  hiddenBySnapshot,
-  notCommittedInTime,
-  overwritten,
-  writeBehindLog,
-} from '../../../contract/error-replies.js';
+import { hiddenBySnapshot, notCommittedInTime, writeBehindLog } from '../../../contract/error-replies.js';
 import { hasTimedOut, type TimeoutHost } from '../../../contract/timeouts.js';
 import { Queue } from '../../../shared/queue.js';
-import type { Waiters, WriteBatch } from './write-batch.js';
+import { NOT_DONE, type Waiters, type WriteBatch } from './write-batch.js';
 
 /** The writes of a batch that are not answered yet. They have consecutive numbers and indexes. */
 interface PendingRange {
@@ -32,29 +27,30 @@ export class PendingWrites {
    */
   private readonly latest = new Queue<PendingRange>();
   private latestTerm: Term = 0;
-  /** Single writes from earlier terms in which it led, oldest first; each has a different index. */
-  private readonly former = new Map<LogIndex, PendingRange>();
+  /** Single writes from earlier terms in which it led, oldest first. Those of different terms may have the same index. */
+  private former: PendingRange[] = [];
 
   constructor(private readonly timeoutMs: number) {}
+
+  /** The term of the oldest write. */
+  get oldestTerm(): Term {
+    return (this.former[0] ?? this.latest.first)?.term ?? Number.POSITIVE_INFINITY;
+  }
 
   /** The batch has the entries from `index` on. */
   add(index: LogIndex, term: Term, { count, first, waiters }: WriteBatch): void {
     if (term !== this.latestTerm) this.beginTerm(term);
-    // This node may have proposed another write at such an index while it led before. That one is lost only once
-    // another entry is committed there, so it moves to `former` and is answered as unknown.
-    for (let at = 0; at < count && this.former.size > 0; at += 1) {
-      const former = this.takeFormer(index + at);
-      if (former !== undefined)
-        this.answerFirst(former, notCommittedInTime(waiters.startedMs - former.waiters.startedMs));
-    }
     this.latest.push({ index, first, count, term, waiters });
     this.size += count;
   }
 
   /** The entry at `index` was applied and the machine returned `reply`. */
   applied(index: LogIndex, term: Term, reply: Reply): void {
-    const pending = this.latest.first?.index === index ? this.latest.first : this.takeFormer(index);
-    if (pending !== undefined) this.answerFirst(pending, pending.term === term ? reply : overwritten());
+    // The log has a prefix of the writes of a term, and `termBegan` removes the rest.
+    const former = this.former[0]?.index === index ? this.former.shift() : undefined;
+    if (former !== undefined) this.answerFirst(former, former.term === term ? reply : NOT_DONE);
+    const { first } = this.latest;
+    if (first?.index === index) this.answerFirst(first, first.term === term ? reply : NOT_DONE);
     if ((this.latest.first?.index ?? Infinity) <= index) invariant(false, `entry ${index} skips a write`);
   }
 
@@ -63,7 +59,10 @@ export class PendingWrites {
    * writes proposed in earlier terms at this index or later can never be committed.
    */
   termBegan(index: LogIndex, term: Term): void {
-    this.answerWhere((pending) => pending.index >= index && pending.term < term, overwritten);
+    this.answerWhere(
+      (pending) => pending.index >= index && pending.term < term,
+      () => NOT_DONE,
+    );
   }
 
   /** A snapshot replaced everything up to `index`. */
@@ -73,11 +72,10 @@ export class PendingWrites {
 
   /** Answers writes that have timed out; their entries may still be committed later. `progress`: how far the node has applied its log. */
   expire(host: TimeoutHost, excuses?: Excuses, progress?: Applying): void {
-    for (const pending of this.former.values()) {
-      if (!hasTimedOut(host, pending.waiters.startedMs, this.timeoutMs, excuses)) return;
-      const waitedMs = host.nowMs() - pending.waiters.startedMs;
-      this.former.delete(pending.index);
-      this.answerFirst(pending, notCommittedInTime(waitedMs));
+    for (let first = this.former[0]; first !== undefined; first = this.former[0]) {
+      if (!hasTimedOut(host, first.waiters.startedMs, this.timeoutMs, excuses)) return;
+      this.former.shift();
+      this.answerFirst(first, notCommittedInTime(host.nowMs() - first.waiters.startedMs));
     }
     for (let first = this.latest.first; first !== undefined; first = this.latest.first) {
       if (!hasTimedOut(host, first.waiters.startedMs, this.timeoutMs, excuses)) return;
@@ -101,7 +99,7 @@ export class PendingWrites {
 
   private beginTerm(term: Term): void {
     invariant(term > this.latestTerm, 'a write is proposed in an earlier term');
-    for (const pending of this.takeLatest()) this.former.set(pending.index, pending);
+    this.former = this.former.concat(this.takeLatest());
     this.latestTerm = term;
   }
 
@@ -117,16 +115,9 @@ export class PendingWrites {
     );
   }
 
-  private takeFormer(index: LogIndex): PendingRange | undefined {
-    if (this.former.size === 0) return undefined;
-    const pending = this.former.get(index);
-    this.former.delete(index);
-    return pending;
-  }
-
   private answerWhere(isMeant: (pending: PendingRange) => boolean, reply: () => Reply): void {
-    const meant = [...this.former.values()].filter(isMeant);
-    for (const { index } of meant) this.former.delete(index);
+    const meant = this.former.filter(isMeant);
+    this.former = this.former.filter((pending) => !isMeant(pending));
     for (const pending of this.takeLatest()) {
       if (isMeant(pending)) meant.push(pending);
       else this.latest.push(pending);

@@ -5,11 +5,18 @@
  * Each message names the first write that its sender still waits for. Earlier ones are dropped from then on, so a write that its
  * sender has given up never follows a later one.
  *
+ * Answers may be lost too. So they are kept until their sender no longer waits for them, and repeated when it sends a reminder.
+ *
  * The numbers need not outlast a term or a process: writes are bound to a term, and no node leads the same term twice.
  */
 
 import type { NodeId, Term } from '../../../../../protocols/consensus/types.js';
-import type { ForwardGap, ForwardOrder } from '../../../contract/replica-message.js';
+import type {
+  ForwardGap,
+  ForwardOrder,
+  ForwardReminder,
+  ForwardReply,
+} from '../../../contract/replica-message.js';
 import { type TimeoutHost, timeLeftMs } from '../../../contract/timeouts.js';
 import type { WriteBatch } from './write-batch.js';
 
@@ -25,12 +32,16 @@ interface Sequence {
   early: WriteBatch[];
   /** For how many ticks the same write has been missing. */
   stalledTicks: number;
+  /** The answers that the sender may not have received, oldest first. */
+  answers: ForwardReply[];
+  /** When the newest batch arrived. */
+  heardMs: number;
 }
 
 interface ReorderDependencies {
   readonly requestMs: number;
   deliver(batch: WriteBatch): void;
-  send(to: NodeId, message: ForwardGap): void;
+  send(to: NodeId, message: ForwardGap | ForwardReply): void;
 }
 
 export class ReorderBuffer {
@@ -41,13 +52,9 @@ export class ReorderBuffer {
   constructor(private readonly dependencies: ReorderDependencies) {}
 
   /** This node must lead `term`. */
-  add(sender: NodeId, term: Term, { firstOpen, incarnation }: ForwardOrder, batch: WriteBatch): void {
-    if (term !== this.term) this.release();
-    this.term = term;
-    const name = `${sender} ${incarnation}`;
-    const sequence = this.sequences.get(name) ?? { sender, next: firstOpen, early: [], stalledTicks: 0 };
-    this.sequences.set(name, sequence);
-    sequence.next = Math.max(sequence.next, firstOpen);
+  add(sender: NodeId, term: Term, order: ForwardOrder, batch: WriteBatch): void {
+    const sequence = this.advance(sender, term, order);
+    sequence.heardMs = batch.waiters.startedMs;
     if (batch.first <= sequence.next || this.earlyBytes < EARLY_BYTES_MAX) {
       const { early } = sequence;
       early.splice(early.findLastIndex(({ first }) => first <= batch.first) + 1, 0, batch);
@@ -56,20 +63,31 @@ export class ReorderBuffer {
     this.deliverDue(sequence);
   }
 
+  /** Call this for each answer to writes that `add` was given in the present term. */
+  answered(sender: NodeId, { incarnation }: ForwardOrder, answer: ForwardReply): void {
+    this.sequences.get(`${sender} ${incarnation}`)?.answers.push(answer);
+  }
+
+  /** This node must lead the term of the reminder. */
+  remind(sender: NodeId, { order, requestId, term }: ForwardReminder): void {
+    const sequence = this.advance(sender, term, order);
+    this.deliverDue(sequence);
+    for (const answer of sequence.answers) this.dependencies.send(sender, answer);
+    this.reportGaps(sequence, requestId);
+  }
+
   get isEmpty(): boolean {
     return this.earlyBytes === 0;
   }
 
   /** Asks for missing writes after 2, 4, 8, … ticks, because they may only be slow. */
   tick(host: TimeoutHost): void {
-    if (this.isEmpty) return;
+    const { requestMs } = this.dependencies;
     for (const sequence of this.sequences.values()) {
-      const { early } = sequence;
+      const { answers, early, heardMs } = sequence;
+      if (answers.length > 0 && timeLeftMs(host, heardMs, 2 * requestMs) < 0) sequence.answers = [];
       // The sender has given these up by now.
-      while (
-        early[0] !== undefined &&
-        timeLeftMs(host, early[0].waiters.startedMs, this.dependencies.requestMs) < 0
-      )
+      while (early[0] !== undefined && timeLeftMs(host, early[0].waiters.startedMs, requestMs) < 0)
         this.takeFirst(sequence);
       sequence.stalledTicks = early.length === 0 ? 0 : sequence.stalledTicks + 1;
       const ticks = sequence.stalledTicks;
@@ -84,6 +102,23 @@ export class ReorderBuffer {
     this.sequences.clear();
     this.earlyBytes = 0;
     for (const batch of batches) this.dependencies.deliver(batch);
+  }
+
+  /** The sequence of a sender, without the writes that it no longer waits for. */
+  private advance(sender: NodeId, term: Term, { firstOpen, incarnation }: ForwardOrder): Sequence {
+    if (term !== this.term) this.release();
+    this.term = term;
+    const name = `${sender} ${incarnation}`;
+    let sequence = this.sequences.get(name);
+    if (sequence === undefined) {
+      sequence = { sender, next: firstOpen, early: [], stalledTicks: 0, answers: [], heardMs: 0 };
+      this.sequences.set(name, sequence);
+    }
+    sequence.next = Math.max(sequence.next, firstOpen);
+    const { answers } = sequence;
+    while (answers[0] !== undefined && answers[0].requestId + (answers[0].following?.length ?? 0) < firstOpen)
+      answers.shift();
+    return sequence;
   }
 
   private deliverDue(sequence: Sequence): void {
@@ -102,9 +137,10 @@ export class ReorderBuffer {
     return batch;
   }
 
-  private reportGaps({ early, next, sender }: Sequence): void {
+  /** `end`: the sender has also sent all writes before this one. */
+  private reportGaps({ early, next, sender }: Sequence, end = 0): void {
     let requestId = next;
-    for (const { count, first } of early) {
+    for (const { count, first } of [...early, { first: end, count: 0 }]) {
       if (first > requestId)
         this.dependencies.send(sender, { type: 'forwardGap', requestId, count: first - requestId });
       requestId = first + count;

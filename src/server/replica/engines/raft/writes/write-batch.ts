@@ -3,16 +3,22 @@
  * and proposed as a whole, and its bytes become a range of log entries. Each command keeps its own entry and its own outcome, so a
  * batch is split wherever its commands fare differently.
  */
+import { copyBytes } from '../../../../../base/bytes/copy-bytes.js';
 import { PayloadWriter } from '../../../../../base/bytes/payload-writer.js';
 import { ITEM_LENGTH_BYTES, readItemLength, writeItemLength } from '../../../../../base/bytes/runs.js';
-import type { Reply } from '../../../../../base/resp/reply.js';
+import { ErrorReply, type Reply } from '../../../../../base/resp/reply.js';
 import type { NodeId, Term } from '../../../../../protocols/consensus/types.js';
 import { writeCommand } from '../../../../store/codec/command-codec.js';
+import { appendId, ID_BYTES, Trailer } from '../../../../store/codec/entry-trailer.js';
 import type { WriteCommand } from '../../../../store/command.js';
+import type { ForwardOrder } from '../../../contract/replica-message.js';
 
 /** Batches share buffers, which grow from the smaller size to the larger one. So only a single command makes a larger batch. */
 const BUFFER_BYTES_MIN = 1024;
 export const BUFFER_BYTES_MAX = 64 * 1024;
+
+/** The answer to a write that is not in the log and never will be, so that another leader may take it. It never reaches a client. */
+export const NOT_DONE = new ErrorReply('TRYAGAIN this node does not lead that term; nothing was done');
 
 /** Who waits for a batch. Its parts share this record. */
 export interface Waiters {
@@ -26,6 +32,8 @@ export interface Waiters {
   readonly origin: string | null;
   /** The node that has forwarded the writes; undefined for those of this node. */
   readonly clientNode?: NodeId;
+  /** Of forwarded writes. */
+  readonly order?: ForwardOrder | undefined;
   /** For a single write: see `Engine.write`. */
   readonly isWanted: (() => boolean) | undefined;
 }
@@ -111,6 +119,28 @@ export class BatchWriter {
     const writer = this.reserve(ITEM_LENGTH_BYTES + payload.length);
     if (count === undefined) writeItemLength(writer.buffer, writer.skip(ITEM_LENGTH_BYTES), payload.length);
     writer.buffer.set(payload, writer.skip(payload.length));
+    this.count = count ?? 1;
+    return this.take(first, waiters);
+  }
+
+  /** Like `copy`, but each command gets the id that its sender and its number give it. */
+  copyWithIds(
+    payload: Uint8Array,
+    count: number | undefined,
+    first: number,
+    waiters: Waiters,
+    { firstOpen, incarnation }: ForwardOrder,
+  ): WriteBatch {
+    const writer = this.reserve(ITEM_LENGTH_BYTES + payload.length + (count ?? 1) * ID_BYTES);
+    const id = { sender: incarnation, number: first, firstOpen };
+    for (let at = 0; at < payload.length; id.number += 1) {
+      const from = count === undefined ? 0 : at + ITEM_LENGTH_BYTES;
+      at = count === undefined ? payload.length : from + readItemLength(payload, at);
+      writeItemLength(writer.buffer, writer.skip(ITEM_LENGTH_BYTES), at - from + ID_BYTES);
+      const start = writer.skip(at - from);
+      copyBytes(payload, from, at, writer.buffer, start);
+      appendId(writer, start, Trailer.NodeId, id);
+    }
     this.count = count ?? 1;
     return this.take(first, waiters);
   }

@@ -5,7 +5,7 @@
 
 import { ITEM_LENGTH_BYTES, readItemLength } from '../../../../../base/bytes/runs.js';
 import { isScriptCommand } from '../../../../../base/resp/catalog/scripts.js';
-import { ErrorReply, type Reply } from '../../../../../base/resp/reply.js';
+import { ErrorReply, isError } from '../../../../../base/resp/reply.js';
 import { invariant } from '../../../../../protocols/consensus/invariant.js';
 import {
   EntryKind,
@@ -15,32 +15,24 @@ import {
 } from '../../../../../protocols/consensus/types.js';
 import type { RaftCore } from '../../../../../protocols/raft/core.js';
 import { commandName, setCommandTime } from '../../../../store/codec/command-codec.js';
-import type { ReadCommand } from '../../../../store/command.js';
+import { Trailer, trailerOf } from '../../../../store/codec/entry-trailer.js';
 import { encodesScripts } from '../../../../store/commands/scripts/script-entries.js';
 import { OUT_OF_MEMORY } from '../../../../store/errors.js';
 import { isExpanding } from '../../../../store/growth.js';
 import type { Answer } from '../../../contract/engine.js';
-import {
-  asReadReply,
-  diskIsFull,
-  leaderChanged,
-  overwritten,
-  stopping,
-  tooManyWaiting,
-} from '../../../contract/error-replies.js';
-import type { Forward } from '../../../contract/replica-message.js';
+import { diskIsFull, stopping, tooManyWaiting } from '../../../contract/error-replies.js';
+import type { Forward, ForwardReminder } from '../../../contract/replica-message.js';
 import { hasTimedOut } from '../../../contract/timeouts.js';
 import type { BatchingGroup } from '../../../shared/batcher.js';
 import type { RaftParts } from '../raft-parts.js';
 import { ForwardReplies } from './forward-replies.js';
+import { InquiryGate } from './inquiry-gate.js';
 import { MemoryGate } from './memory-gate.js';
 import type { PendingWrites } from './pending-writes.js';
 import { ReorderBuffer } from './reorder-buffer.js';
 import { ScriptedWrites } from './scripted-writes.js';
-import { BatchWriter, BUFFER_BYTES_MAX, type Waiters, type WriteBatch } from './write-batch.js';
-
-/** The answer to a write that is bound to a term which this node does not lead. It never reaches a client. */
-const REFUSED = new ErrorReply('TRYAGAIN this node does not lead that term; nothing was done');
+import { UnloggedScripts } from './unlogged-scripts.js';
+import { BatchWriter, BUFFER_BYTES_MAX, NOT_DONE, type Waiters, type WriteBatch } from './write-batch.js';
 
 /**
  * What became of a batch.
@@ -55,7 +47,6 @@ type Admission = 'proposed' | 'answered' | 'waiting' | 'refused';
 interface Routing {
   /** Takes back a batch that may go to any leader. */
   forward(batch: WriteBatch): void;
-  boundBatch(command: ReadCommand, answer: Answer, term: Term): WriteBatch;
 }
 
 export class WriteProposer {
@@ -71,6 +62,8 @@ export class WriteProposer {
   private fullAtIndex: LogIndex | null = null;
   private readonly memory: MemoryGate;
   private readonly scripts: ScriptedWrites;
+  private readonly unlogged: UnloggedScripts;
+  private readonly inquiries: InquiryGate;
   private readonly reordering: ReorderBuffer;
   private readonly forwardedWriter = new BatchWriter();
   /** Has only what is about to become entries: the effects of scripts, and the copies of `compacted`. */
@@ -81,8 +74,6 @@ export class WriteProposer {
   /** The followers learn of the newest commit in the next turn. */
   private isCommitDue = false;
   private isStopped = false;
-  /** The number of scripts without effects that wait for a confirmation. */
-  unconfirmed = 0;
 
   constructor(
     private readonly parts: RaftParts,
@@ -91,13 +82,15 @@ export class WriteProposer {
     private readonly times: { readonly requestMs: number },
     private readonly router: Routing,
     /** Answers once this replica has applied every write that was acknowledged before the call. */
-    private readonly confirm: (origin: string | null, answer: Answer) => void,
+    confirm: (origin: string | null, answer: Answer) => void,
   ) {
     const { core, turns } = parts;
     this.core = core;
     this.group = { isDue: false, undecided: () => this.proposedIndex - core.commitIndex, wake: turns.wake };
     this.memory = new MemoryGate(parts);
     this.scripts = new ScriptedWrites(parts);
+    this.unlogged = new UnloggedScripts(core, confirm);
+    this.inquiries = new InquiryGate(parts);
     this.reordering = new ReorderBuffer({
       requestMs: times.requestMs,
       deliver: (batch) => this.addForwarded(batch),
@@ -115,21 +108,21 @@ export class WriteProposer {
     return this.held.length + this.queued.length > 0;
   }
 
+  /** The number of writes that were proposed or have run, and are not answered yet. */
+  get unansweredWrites(): number {
+    return this.pending.size + this.unlogged.size;
+  }
+
+  /** Whether some of those belong to a term that this node no longer leads. They may yet have to go to another leader. */
+  get hasUndecidedWrites(): boolean {
+    if (this.unansweredWrites === 0) return false;
+    const { role, term } = this.core;
+    return role !== 'leader' || Math.min(this.pending.oldestTerm, this.unlogged.oldestTerm) < term;
+  }
+
   add(batch: WriteBatch): void {
     this.queued.push(batch);
     this.parts.shares.batcher.add(this.group, batch.end - batch.start, batch.count);
-  }
-
-  /** A read in order with the writes. It is never sent elsewhere, where it might overtake them. */
-  readInOrder(command: ReadCommand, answer: Answer): void {
-    const answerRead: Answer = (reply) => {
-      if (!(reply instanceof ErrorReply)) answer(reply);
-      else if (reply === REFUSED) answer(leaderChanged());
-      else answer(asReadReply(reply, this.parts.host.nowMs() - startedMs));
-    };
-    const batch = this.router.boundBatch(command, answerRead, this.core.term);
-    const { startedMs } = batch.waiters;
-    this.add(batch);
   }
 
   /** Writes that `follower` forwards to the leader of a term. If this node is not that leader, it rejects them and does not forward them. */
@@ -137,18 +130,39 @@ export class WriteProposer {
     const { host, turns } = this.parts;
     const replies = new ForwardReplies(requestId + (count ?? 1) - 1, host, (message) => {
       turns.send(follower, message);
+      if (order?.wantsIds && this.leads(term)) this.reordering.answered(follower, order, message);
       this.announceCommit();
     });
-    const batch = this.forwardedWriter.copy(payload, count, requestId, {
-      answer: (number, value) => replies.add(number, value === REFUSED ? null : { value }),
+    const waiters: Waiters = {
+      answer: (number, value) => {
+        // The sender will find the outcome in the receipts.
+        if (order?.wantsIds && this.core.term > term && isError(value, 'UNKNOWNOUTCOME')) return;
+        replies.add(number, value === NOT_DONE ? null : { value });
+      },
       onlyInTerm: term,
       startedMs: host.nowMs(),
       origin: host.steps.origin,
       clientNode: follower,
+      order,
       isWanted: undefined,
-    });
+    };
+    const batch = order?.wantsIds
+      ? this.forwardedWriter.copyWithIds(payload, count, requestId, waiters, order)
+      : this.forwardedWriter.copy(payload, count, requestId, waiters);
     if (order !== undefined && this.leads(term)) this.reordering.add(follower, term, order, batch);
     else this.addForwarded(batch);
+  }
+
+  /** A node that no longer leads the term leaves the answer to the receipts. */
+  remind(follower: NodeId, reminder: ForwardReminder): void {
+    if (this.leads(reminder.term)) this.reordering.remind(follower, reminder);
+  }
+
+  /** The first entry of the leader of `term` was applied at `index`, which decides the writes of all earlier terms. */
+  termBegan(index: LogIndex, term: Term): void {
+    this.pending.termBegan(index, term);
+    for (const { reply, write } of this.unlogged.termBegan(term)) write.answerAll(reply);
+    this.announceCommit();
   }
 
   /**
@@ -206,7 +220,7 @@ export class WriteProposer {
     this.isStopped = true;
     const { held } = this;
     this.held = [];
-    for (const batch of held) batch.answerAll(stopping());
+    for (const batch of held) batch.answerAll(batch.waiters.onlyInTerm === null ? stopping() : NOT_DONE);
   }
 
   /** Whether a batch is about to follow. With shards, the one that the node waits for may have nothing for this group. */
@@ -221,12 +235,12 @@ export class WriteProposer {
 
   private addForwarded(batch: WriteBatch): void {
     if (this.leads(batch.waiters.onlyInTerm)) this.add(batch);
-    else batch.answerAll(REFUSED);
+    else batch.answerAll(NOT_DONE);
   }
 
   private propose(withQueued: boolean): void {
     const { core, held, memory } = this;
-    const due = withQueued ? this.queued.splice(0) : [];
+    const due = withQueued ? this.unlogged.withRecords(this.queued.splice(0), this.entryWriter) : [];
     this.group.isDue = false;
     if (held.length + due.length === 0) return;
     const timeMs = this.parts.clock.stamp(core.term);
@@ -263,7 +277,7 @@ export class WriteProposer {
     if (admission !== 'refused') return admission;
     this.bytesToCopy = BUFFER_BYTES_MAX;
     if (onlyInTerm === null) this.router.forward(batch);
-    else batch.answerAll(REFUSED);
+    else batch.answerAll(NOT_DONE);
     return admission;
   }
 
@@ -276,6 +290,9 @@ export class WriteProposer {
     if (this.core.commitIndex === this.fullAtIndex || batch === this.scripts.firstLate) return 'waiting';
     if (batch.count > 1) return this.proposeHere(this.compacted(batch), timeMs);
     const { payload } = batch;
+    const verdict = this.inquiries.decide(payload);
+    if (verdict === 'wait') return 'waiting';
+    if (verdict !== 'admit') return reject(batch, verdict);
     const decision = this.memory.decide(payload);
     if (decision === 'wait') return 'waiting';
     if (decision === 'reject') {
@@ -297,7 +314,7 @@ export class WriteProposer {
     this.bytesToCopy = BUFFER_BYTES_MAX;
     if (result instanceof ErrorReply) return reject(batch, result);
     if (!result.hasEffects && scripts.sawOnlyStore(batch, timeMs)) {
-      this.answerAsRead(batch, result.reply);
+      this.unlogged.add(batch, result.reply, result.payload);
       return 'answered';
     }
     const { first, waiters } = batch;
@@ -306,23 +323,6 @@ export class WriteProposer {
       waiters.answer(first, own instanceof ErrorReply ? own : result.reply);
     const effects = this.entryWriter.copy(result.payload, undefined, first, { ...waiters, answer });
     return this.proposeHere(effects, timeMs);
-  }
-
-  /**
-   * A script that has only read the store needs no entry. Its reply holds if this node still led after it ran, which a read in the same
-   * term shows. It also holds if a later leader has added nothing but the empty entry that begins its term.
-   */
-  private answerAsRead(batch: WriteBatch, reply: Reply): void {
-    const { core, store } = this.parts;
-    const { lastLogIndex, term } = core;
-    this.unconfirmed += 1;
-    this.confirm(batch.waiters.origin, (confirmed) => {
-      const next = lastLogIndex + 1;
-      const isUnchanged = store.lastApplied === next && (core.termAt(next) ?? 0) > term;
-      this.unconfirmed -= 1;
-      if (confirmed instanceof ErrorReply) batch.answerAll(confirmed);
-      else batch.answerAll(core.term === term || isUnchanged ? reply : overwritten());
-    });
   }
 
   /** An entry keeps its whole buffer in memory, also the scripts and rejected writes in it. So the writes after one of those are copied. */
@@ -350,6 +350,7 @@ export class WriteProposer {
     );
     this.parts.clock.appended(timeMs, proposed.term);
     this.memory.appended(batch, this.core.lastLogIndex);
+    this.inquiries.appended(bytes, start + ITEM_LENGTH_BYTES, proposed.index);
     this.pending.add(proposed.index, proposed.term, batch);
     this.parts.host.steps.proposed(waiters.origin, proposed);
     return 'proposed';
@@ -361,10 +362,11 @@ function reject(batch: WriteBatch, error: ErrorReply): Admission {
   return 'answered';
 }
 
-/** Whether the commands go into the log as they are, and their size tells how much memory they may take. */
+/** Whether the commands go into the log as they are and without a look at the receipts, and their size tells how much memory they may take. */
 function hasPlainCommands({ bytes, end, start }: WriteBatch): boolean {
   for (let at = start; at < end; at += ITEM_LENGTH_BYTES + readItemLength(bytes, at)) {
     const name = commandName(bytes, at + ITEM_LENGTH_BYTES);
+    if (trailerOf(bytes, at + ITEM_LENGTH_BYTES) & Trailer.ClientId) return false;
     if (name === null || isScriptCommand(name) || isExpanding(name)) return false;
   }
   return true;

@@ -4,19 +4,27 @@
  * known.
  *
  * A write is never executed twice: it gets another attempt only if the previous one certainly did nothing and never will. Either the
- * node that received it reports this, or the log of a later term shows it (`committed-writes.ts`).
+ * node that received it reports this, or the log of a later term shows it (`committed-writes.ts`). If it was done, its receipt has the reply. A
+ * node without a replica reads the receipts from one that has it.
  *
  * Writes take effect in the order of their arrival here. Within a term, the leader restores that order (`reorder-buffer.ts`). Later
  * writes wait while those of an earlier term are open, and a write gets no other attempt once a later one may have taken effect.
  */
 
 import { SLOW_MACHINE } from '../../../../../base/progress/timeouts.js';
-import { isError } from '../../../../../base/resp/reply.js';
+import { isError, type Reply } from '../../../../../base/resp/reply.js';
+import { WRITE_IDS_VERSION } from '../../../../../contracts/versions/write-ids.js';
 import { invariant } from '../../../../../protocols/consensus/invariant.js';
 import type { LogIndex, NodeId, Term } from '../../../../../protocols/consensus/types.js';
 import type { RaftCore } from '../../../../../protocols/raft/core.js';
 import { commandBytesMax } from '../../../../store/codec/command-codec.js';
-import type { WriteCommand } from '../../../../store/command.js';
+import { type ReadCommand, singleCommand, type WriteCommand } from '../../../../store/command.js';
+import {
+  type ReceiptTable,
+  replyOnRecord,
+  type SenderRecord,
+} from '../../../../store/receipts/receipt-table.js';
+import { RECEIPTS_READ, recordIn } from '../../../../store/receipts/receipts.js';
 import type { Answer } from '../../../contract/engine.js';
 import { leaderLost, overwritten, stopping, WITHDRAWN } from '../../../contract/error-replies.js';
 import type { Host } from '../../../contract/host.js';
@@ -25,7 +33,7 @@ import { excusesUnder, hasTimedOut } from '../../../contract/timeouts.js';
 import { type CommittedLog, CommittedWrites } from './committed-writes.js';
 import { ForwardedWrites } from './forwarded-writes.js';
 import { WaitingWrites } from './waiting-writes.js';
-import { BatchWriter, type Waiters, type WriteBatch } from './write-batch.js';
+import { BatchWriter, NOT_DONE, type Waiters, type WriteBatch } from './write-batch.js';
 import type { WriteProposer } from './write-proposer.js';
 
 /** What this node knows of a group, from its replica or from a routing update. */
@@ -37,12 +45,12 @@ export interface GroupView {
 
 export interface LocalReplica {
   readonly core: GroupView & Pick<RaftCore, 'role'>;
-  readonly proposer: Pick<WriteProposer, 'add' | 'flush' | 'hasWrites' | 'stop'>;
+  readonly proposer: Pick<WriteProposer, 'add' | 'flush' | 'hasUndecidedWrites' | 'hasWrites' | 'stop'>;
 }
 
 export interface RouterDependencies {
   readonly self: NodeId;
-  readonly host: Pick<Host, 'nowMs' | 'random' | 'steps'>;
+  readonly host: Pick<Host, 'clusterVersion' | 'nowMs' | 'random' | 'steps'>;
   readonly requestMs: number;
   readonly electionMs: number;
   /** This node's replica in any state. */
@@ -54,7 +62,9 @@ export interface RouterDependencies {
   /** Has `flush` called at the beginning of the next turn. */
   flushSoon(): void;
   /** See `Host.send`. */
-  send(to: NodeId, message: Extract<GroupMessage, { type: 'forward' }>): boolean;
+  send(to: NodeId, message: Extract<GroupMessage, { type: 'forward' | 'forwardReminder' }>): boolean;
+  /** A linearizable read from a replica on any node. Left out for a group that is always on this node. */
+  read?(command: ReadCommand, answer: Answer): void;
 }
 
 const NO_VIEW: GroupView = { leader: null, term: 0, commitIndex: 0 };
@@ -70,6 +80,8 @@ export class WriteRouter {
   private lastDone = -1;
   /** Since when a later term than that of the forwarded writes is known. */
   private supersededMs: number | null = null;
+  /** Whether another node is being asked for the receipts. */
+  private isAsking = false;
   private isStopped = false;
 
   constructor(private readonly group: RouterDependencies) {
@@ -97,20 +109,14 @@ export class WriteRouter {
     // A write that may be withdrawn, or that is traced, needs a record of its own.
     const isAlone = isWanted !== undefined || origin !== null;
     this.collect(command, answer, isAlone);
-    if (isAlone) this.send(this.takeBatch(null, origin, isWanted));
+    if (isAlone) this.send(this.takeBatch(origin, isWanted));
     else if (this.answers.length === 1) this.group.flushSoon();
-  }
-
-  /** A batch of one command that only the leader of `term` may propose, after all earlier writes have been routed. */
-  boundBatch(command: WriteCommand, answer: Answer, term: Term): WriteBatch {
-    this.collect(command, answer, true);
-    return this.takeBatch(term, this.group.host.steps.origin, undefined);
   }
 
   /** Routes the writes that have arrived since the last call. */
   flush(): void {
     // An answer that is known at once may lead to another write.
-    while (this.answers.length > 0) this.send(this.takeBatch(null, null, undefined));
+    while (this.answers.length > 0) this.send(this.takeBatch(null, undefined));
   }
 
   /** Keeps the batch instead if there is no other node to send it to, or if earlier writes must be sent first. */
@@ -122,9 +128,11 @@ export class WriteRouter {
       this.waiting.add(batch);
       return;
     }
-    const message = forwarded.add({ leader, term, afterIndex: commitIndex, batch });
+    const message = forwarded.add({ leader, term, afterIndex: commitIndex, batch, hasIds: this.hasReceipts });
     this.supersededMs = null;
     group.host.steps.forwarded(batch.waiters.origin, message.requestId);
+    // If this batch does not wait for the replica's own writes, as when that has left the group, they must not be sent again behind it.
+    if (group.replica()?.proposer.hasUndecidedWrites) this.noteDone(batch.first);
     if (group.send(leader, message)) return;
     forwarded.removeNewest();
     this.waiting.add(batch);
@@ -176,18 +184,10 @@ export class WriteRouter {
   }
 
   /** An entry of `term` is committed in `log`: writes forwarded in earlier terms are in the log before it, or never will be. */
-  termBegan(term: Term, log: CommittedLog): void {
-    if (this.forwarded.isEmpty || this.forwarded.term >= term) return;
-    const forwarded = this.forwarded.takeAll();
-    const committed = new CommittedWrites(log, forwarded);
-    for (const each of forwarded) {
-      for (const write of each.batch.split()) {
-        if (committed.mayHold(each, write.payload)) {
-          this.noteDone(write.first);
-          write.answerAll(leaderLost(each.leader));
-        } else this.waiting.add(write);
-      }
-    }
+  termBegan(term: Term, log: CommittedLog, receipts: Pick<ReceiptTable, 'recordOf'>): void {
+    const { forwarded } = this;
+    if (!forwarded.isEmpty && forwarded.term < term)
+      this.settle(receipts.recordOf(forwarded.incarnation), log);
     this.retryWaiting();
   }
 
@@ -195,7 +195,8 @@ export class WriteRouter {
   update(): void {
     if (this.forwarded.isEmpty && this.waiting.isEmpty) return;
     const { host } = this.group;
-    if (this.group.serving() === null) this.giveUpSuperseded();
+    if (this.group.serving() === null) this.settleSuperseded();
+    this.remindLeader();
     const excuses = excusesUnder(this.view.leader);
     this.forwarded.expire(host, excuses);
     this.waiting.expire(host, excuses);
@@ -221,7 +222,13 @@ export class WriteRouter {
 
   /** Whether there is a write that the present leader may never answer. */
   private get isInDoubt(): boolean {
+    if (this.group.serving()?.proposer.hasUndecidedWrites && this.hasReceipts) return true;
     return !this.forwarded.isEmpty && this.forwarded.hasDoubtful(this.view.term);
+  }
+
+  /** In earlier cluster versions, writes fail when their leader is lost. Scenarios and saved simulation plans rely on that. */
+  private get hasReceipts(): boolean {
+    return this.group.host.clusterVersion() >= WRITE_IDS_VERSION;
   }
 
   private get isSuperseded(): boolean {
@@ -239,22 +246,61 @@ export class WriteRouter {
     this.answers.push(answer);
   }
 
-  private takeBatch(
-    onlyInTerm: Term | null,
-    origin: string | null,
-    isWanted: Waiters['isWanted'],
-  ): WriteBatch {
+  private takeBatch(origin: string | null, isWanted: Waiters['isWanted']): WriteBatch {
     const { answers, arrivals: first } = this;
     this.answers = [];
     this.arrivals += answers.length;
-    const answer: Waiters['answer'] = (number, reply) => answers[number - first]?.(reply);
-    return this.writer.take(first, {
-      answer,
-      onlyInTerm,
-      startedMs: this.group.host.nowMs(),
-      origin,
-      isWanted,
-    });
+    let singles: readonly WriteBatch[] | undefined;
+    const answer: Waiters['answer'] = (number, reply) => {
+      if (reply !== NOT_DONE) return answers[number - first]?.(reply);
+      // This node has proposed the write as leader, and another leader's entry took its place.
+      if (!this.hasReceipts) return answers[number - first]?.(overwritten());
+      singles ??= batch.split();
+      const { payload, waiters } = singles[number - first] as WriteBatch;
+      // The lost entry shares these bytes and may still be on its way to a peer, so it must not get a new time.
+      this.sendAgain(new BatchWriter().copy(payload, undefined, number, waiters), this.group.self);
+    };
+    const startedMs = this.group.host.nowMs();
+    const batch = this.writer.take(first, { answer, onlyInTerm: null, startedMs, origin, isWanted });
+    return batch;
+  }
+
+  private sendAgain(write: WriteBatch, formerLeader: NodeId): void {
+    this.group.host.steps.writeSettled(write.waiters.origin, formerLeader, false);
+    this.waiting.add(write);
+  }
+
+  /** Decides all forwarded writes. `record`, and `log` if there is one, must include an entry of a later term than theirs. */
+  private settle(record: SenderRecord, log: CommittedLog | null): void {
+    const { haveIds } = this.forwarded;
+    const batches = this.forwarded.takeAll();
+    const committed = haveIds || log === null ? null : new CommittedWrites(log, batches);
+    const answered: (readonly [WriteBatch, Reply])[] = [];
+    for (const open of batches) {
+      const { afterIndex, batch, hasIds, leader, request } = open;
+      for (const [at, write] of batch.split().entries()) {
+        let reply: Reply | undefined;
+        if (hasIds) reply = replyOnRecord(record, request + at, afterIndex + 1);
+        else if (committed?.mayHold(open, write.payload) !== false) reply = leaderLost(leader);
+        if (reply === undefined) this.sendAgain(write, leader);
+        else {
+          if (!isError(reply, 'UNKNOWNOUTCOME'))
+            this.group.host.steps.writeSettled(write.waiters.origin, leader, true);
+          this.noteDone(write.first);
+          answered.push([write, reply]);
+        }
+      }
+    }
+    // An answer may lead to another write, which must not overtake those that are sent again.
+    for (const [write, reply] of answered) write.answerAll(reply);
+  }
+
+  private remindLeader(): void {
+    const { forwarded, group } = this;
+    const { leader, term } = this.view;
+    if (leader === null || term !== forwarded.term) return;
+    const reminder = forwarded.reminderDue(group.host.nowMs(), group.electionMs);
+    if (reminder !== null) group.send(leader, reminder);
   }
 
   private send(batch: WriteBatch): void {
@@ -264,15 +310,34 @@ export class WriteRouter {
       this.group.replica()?.proposer.flush();
       this.forward(batch);
     } else if (this.mustWait) this.waiting.add(batch);
-    else serving.proposer.add(batch);
+    else {
+      if (serving.proposer.hasUndecidedWrites) this.noteDone(batch.first);
+      serving.proposer.add(batch);
+    }
   }
 
-  /**
-   * A later term has committed an entry, so the writes of earlier ones have happened or never will. Without the log, only their
-   * leader can say which. One that has handed over does so in a moment.
-   */
-  private giveUpSuperseded(): void {
+  /** A later term has committed an entry, so the writes of earlier ones have happened or never will. This node has no log that says which. */
+  private settleSuperseded(): void {
     if (this.forwarded.isEmpty || !this.isSuperseded) return;
+    if (this.forwarded.haveIds) this.askForReceipts();
+    else this.giveUpSoon();
+  }
+
+  private askForReceipts(): void {
+    if (this.isAsking) return;
+    const { incarnation, term } = this.forwarded;
+    this.isAsking = true;
+    this.group.read?.(singleCommand([RECEIPTS_READ, String(incarnation)]), (reply) => {
+      this.isAsking = false;
+      // After an error, the next tick asks again.
+      if (typeof reply !== 'string' || this.forwarded.term !== term) return;
+      this.settle(recordIn(reply), null);
+      this.retryWaiting();
+    });
+  }
+
+  /** Only their leader can answer writes without ids. One that has handed over does so in a moment. */
+  private giveUpSoon(): void {
     const { electionMs, host } = this.group;
     this.supersededMs ??= host.nowMs();
     if (this.forwarded.isLost || hasTimedOut(host, this.supersededMs, electionMs, SLOW_MACHINE))

@@ -1,8 +1,5 @@
 /**
  * The way from this node to one shard, and this node's end of the ways from the others.
- *
- * A node without a replica has no log in which to look for a forwarded write. So if the leader is lost, the write gets
- * `UNKNOWNOUTCOME`.
  */
 
 import { REPLY_BYTES_MAX } from '../../../../../base/resp/limits.js';
@@ -61,6 +58,7 @@ export class ShardRoute implements Shard {
       ...options,
       replica: () => options.replica()?.engine ?? null,
       serving: () => this.local,
+      read: (command, answer) => this.reads.read(command, 'linearizable', answer),
       flushSoon: () => options.beforeTurn(() => this.writes.flush()),
     });
     this.reads = new RelayedReads(options, this);

@@ -10,7 +10,7 @@ const payload = encodeCommand({ kind: 'single', database: 0, arguments: ['SET', 
 
 /** The same command, sent to the leader of term 1 when entries up to `afterIndex` were committed. */
 function sentAfter(afterIndex: number): ForwardedBatch {
-  return { leader: 'n2', term: 1, afterIndex, batch: batchOf() };
+  return { leader: 'n2', term: 1, afterIndex, batch: batchOf(), hasIds: false };
 }
 
 /** Which of the writes may be in a log that starts with these entries at `firstLogIndex`. */

@@ -4,7 +4,7 @@ import { batchOf } from './batches.js';
 
 const batch = batchOf();
 
-const destination = { leader: 'n1', term: 1, afterIndex: 0 };
+const destination = { leader: 'n1', term: 1, afterIndex: 0, hasIds: true };
 
 it('ignores an answer to a write from an earlier run of the node', () => {
   const before = new ForwardedWrites(3_000, { random: () => 0.25 });

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { ErrorReply, OK, type Reply } from '../../../../../../src/base/resp/reply.js';
 import { PendingWrites } from '../../../../../../src/server/replica/engines/raft/writes/pending-writes.js';
+import { NOT_DONE } from '../../../../../../src/server/replica/engines/raft/writes/write-batch.js';
 import { batchOf } from './batches.js';
 
 function answers(): { list: Reply[]; take: (reply: Reply) => void } {
@@ -67,15 +68,15 @@ describe('a write that this node proposed', () => {
     expect(list.map(message)).toEqual([expect.stringMatching(/^UNKNOWNOUTCOME .*snapshot/)]);
   });
 
-  it('has an unknown outcome when this node leads again and reuses its index', () => {
+  it('stays undecided when this node leads again and reuses its index, until one of the two is committed', () => {
     const pending = new PendingWrites(1000);
     const first = answers();
     const second = answers();
     pending.add(5, 2, batchOf({ answer: first.take }));
     pending.add(5, 4, batchOf({ startedMs: 10, answer: second.take }));
-    expect(message(first.list[0])).toMatch(/^UNKNOWNOUTCOME/);
+    expect(first.list).toEqual([]);
     pending.applied(5, 4, OK);
-    expect(second.list).toEqual([OK]);
+    expect([first.list, second.list]).toEqual([[NOT_DONE], [OK]]);
   });
 
   it('is answered normally if it is from an earlier leadership, alongside current ones', () => {
@@ -129,7 +130,8 @@ describe('a batch that this node proposed', () => {
     const { codes, pending } = proposed();
     pending.add(7, 4, batchOf({ count: 2 }));
     pending.applied(6, 2, 'second');
-    expect(codes).toEqual(['1 first', '3 UNKNOWNOUTCOME', '4 UNKNOWNOUTCOME', '2 second']);
+    pending.termBegan(7, 4);
+    expect(codes).toEqual(['1 first', '2 second', '3 TRYAGAIN', '4 TRYAGAIN']);
   });
 
   it('times out only as far as it is not answered', () => {

@@ -10,6 +10,7 @@ import {
   WriteRouter,
 } from '../../../../../../src/server/replica/engines/raft/writes/write-router.js';
 import { encodeCommand } from '../../../../../../src/server/store/codec/command-codec.js';
+import { ReceiptTable } from '../../../../../../src/server/store/receipts/receipt-table.js';
 
 function commandOf(number: number) {
   return { kind: 'single', database: 0, arguments: ['INCR', String(number)] } as const;
@@ -21,6 +22,8 @@ function numberIn(payload: Uint8Array): string {
 
 class Route {
   nowMs = 0;
+  /** Writes have no ids in this version. */
+  version = 9;
   known: GroupView = { leader: 'n2', term: 1, commitIndex: 4 };
   core: LocalReplica['core'] | null = null;
   isServing = true;
@@ -32,7 +35,12 @@ class Route {
   readonly held: WriteBatch[] = [];
   readonly router: WriteRouter = new WriteRouter({
     self: 'n1',
-    host: { nowMs: () => this.nowMs, random: () => 0, steps: new StepFeed('n1', () => 0) },
+    host: {
+      clusterVersion: () => this.version,
+      nowMs: () => this.nowMs,
+      random: () => 0,
+      steps: new StepFeed('n1', () => 0),
+    },
     requestMs: 3000,
     electionMs: 300,
     replica: () => this.replica,
@@ -63,7 +71,13 @@ class Route {
       this.sent.push(`${numberIn(write.payload)} to the replica`);
       this.held.push(write);
     };
-    const proposer = { add, flush: () => {}, stop: () => {}, hasWrites: this.held.length > 0 };
+    const proposer = {
+      add,
+      flush: () => {},
+      stop: () => {},
+      hasWrites: this.held.length > 0,
+      hasUndecidedWrites: false,
+    };
     return this.core && { core: this.core, proposer };
   }
 }
@@ -119,10 +133,14 @@ it('the log of a new replica decides the writes that were forwarded before it ca
   route.write(2);
   route.lead(2);
   const entries = [new LogEntry(5, 1, EntryKind.Command, encodeCommand(commandOf(1), 0))];
-  route.router.termBegan(2, {
-    firstLogIndex: 1,
-    committedEntries: (from) => entries.filter(({ index }) => index >= from),
-  });
+  route.router.termBegan(
+    2,
+    {
+      firstLogIndex: 1,
+      committedEntries: (from) => entries.filter(({ index }) => index >= from),
+    },
+    new ReceiptTable(),
+  );
   expect(route.errors).toEqual(['1: UNKNOWNOUTCOME']);
   expect(route.sent).toEqual(['1 to n2', '2 to n2', '2 to the replica']);
 });
@@ -144,7 +162,7 @@ it.each(['answered', 'in the log'])('a write is not sent to the next leader if a
   if (fate === 'answered') route.router.forwardAnswered('n2', route.requests[1] as number, [{ value: OK }]);
   route.lead(2);
   const entries = [new LogEntry(5, 1, EntryKind.Command, encodeCommand(commandOf(2), 0))];
-  route.router.termBegan(2, { firstLogIndex: 1, committedEntries: () => entries });
+  route.router.termBegan(2, { firstLogIndex: 1, committedEntries: () => entries }, new ReceiptTable());
   expect(route.errors).toContain('1: TRYAGAIN');
   expect(route.sent).toEqual(['1 to n2', '2 to n2']);
 });
@@ -157,7 +175,7 @@ it('the refusal of a write that was sent twice decides nothing, since the other 
   route.router.forwardAnswered('n2', requestId, [null]);
   route.lead(2);
   const entries = [new LogEntry(5, 1, EntryKind.Command, encodeCommand(commandOf(1), 0))];
-  route.router.termBegan(2, { firstLogIndex: 1, committedEntries: () => entries });
+  route.router.termBegan(2, { firstLogIndex: 1, committedEntries: () => entries }, new ReceiptTable());
   route.router.update();
   expect([route.sent, route.errors]).toEqual([['1 to n2', '1 to n2'], ['1: UNKNOWNOUTCOME']]);
 });

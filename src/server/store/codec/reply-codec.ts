@@ -1,12 +1,12 @@
 /**
- * Replies as bytes between nodes. The Redis protocol is not suitable: neither version distinguishes all kinds
+ * Replies as bytes between nodes, in the log and in snapshots. The Redis protocol is not suitable: neither version distinguishes all kinds
  * of replies, and a follower answers each client in the version that the client chose.
  */
 
-import { readList } from '../../../../base/bytes/composite-fields.js';
-import type { OutputBuffer } from '../../../../base/bytes/output-buffer.js';
-import type { PayloadReader } from '../../../../base/bytes/payload-reader.js';
-import { countStep } from '../../../../base/progress/work-meter.js';
+import { readList } from '../../../base/bytes/composite-fields.js';
+import { OutputBuffer } from '../../../base/bytes/output-buffer.js';
+import type { PayloadReader } from '../../../base/bytes/payload-reader.js';
+import { countStep } from '../../../base/progress/work-meter.js';
 import {
   BytesReply,
   DoubleReply,
@@ -20,15 +20,14 @@ import {
   SetReply,
   SimpleString,
   VerbatimReply,
-} from '../../../../base/resp/reply.js';
-import { invariant } from '../../../../protocols/consensus/invariant.js';
-import { MalformedFrameError } from './malformed-frame-error.js';
+} from '../../../base/resp/reply.js';
+import { invariant } from '../../../protocols/consensus/invariant.js';
 
 /** How deeply replies may be nested. */
 const REPLY_DEPTH_MAX = 16;
 const BIG_INTEGER = /^-?\d{1,19}$/;
 
-/** The numbers are on the wire: never renumber. */
+/** The numbers are on the wire and on disk: never renumber. */
 const TAGS = {
   null: 0,
   nullArray: 1,
@@ -61,6 +60,13 @@ export function encodeReply(output: OutputBuffer, reply: Reply, depth = 0): void
   else if (reply === null) output.writeByte(TAGS.null);
   else if (reply === NULL_ARRAY) output.writeByte(TAGS.nullArray);
   else encodeObject(output, reply, depth);
+}
+
+/** One reply in a buffer of its own. */
+export function encodedReply(reply: Reply): Buffer {
+  const output = new OutputBuffer();
+  encodeReply(output, reply);
+  return Buffer.concat(output.take());
 }
 
 function encodeObject(output: OutputBuffer, reply: Extract<Reply, object>, depth: number): void {
@@ -110,10 +116,10 @@ function writePairs(output: OutputBuffer, tag: number, { entries }: MapReply, de
   for (const pair of entries) for (const item of pair) encodeReply(output, item, depth + 1);
 }
 
-/** The reply at the reader's position. Throws MalformedFrameError or MalformedBytesError. */
+/** The reply at the reader's position. Throws `MalformedBytesError`. */
 export function decodeReply(reader: PayloadReader, depth = 0): Reply {
   countStep();
-  if (depth > REPLY_DEPTH_MAX) throw new MalformedFrameError('its reply is nested too deeply');
+  if (depth > REPLY_DEPTH_MAX) return reader.fail('its reply is nested too deeply');
   switch (reader.readByte()) {
     case TAGS.null:
       return null;
@@ -150,19 +156,19 @@ export function decodeReply(reader: PayloadReader, depth = 0): Reply {
     case TAGS.nestedMap:
       return new NestedMapReply(readPairs(reader, depth));
     default:
-      throw new MalformedFrameError('unknown kind of reply');
+      return reader.fail('unknown kind of reply');
   }
 }
 
 function readInteger(reader: PayloadReader): number {
   const value = reader.readFloat64();
   if (Number.isSafeInteger(value)) return value;
-  throw new MalformedFrameError(`${value} is not an integer`);
+  return reader.fail(`${value} is not an integer`);
 }
 
 function readBigInteger(reader: PayloadReader): bigint {
   const digits = reader.readString();
-  if (!BIG_INTEGER.test(digits)) throw new MalformedFrameError('invalid number in its reply');
+  if (!BIG_INTEGER.test(digits)) return reader.fail('invalid number in its reply');
   return BigInt(digits);
 }
 
@@ -172,7 +178,7 @@ function readItems(reader: PayloadReader, depth: number): Reply[] {
 
 function readPairs(reader: PayloadReader, depth: number): (readonly [Reply, Reply])[] {
   const items = readItems(reader, depth);
-  if (items.length % 2 === 1) throw new MalformedFrameError('a map in its reply lacks a value');
+  if (items.length % 2 === 1) return reader.fail('a map in its reply lacks a value');
   const pairs: (readonly [Reply, Reply])[] = [];
   for (let at = 0; at < items.length; at += 2) {
     countStep();

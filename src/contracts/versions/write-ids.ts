@@ -1,0 +1,23 @@
+/**
+ * How conclave's own client gives a write an id, and asks what became of one whose reply it has lost.
+ *
+ * - `RAFT ONCE sender number firstOpen command…` runs the command, and the cluster keeps its reply for a while.
+ * - `RAFT OUTCOME sender number firstOpen command…` is an _inquiry_. It does not run the command, and answers with an array that has the
+ *   reply to the write with this id. If that write was not done, it never will be, and the array has `NEVER_DONE`. An error outside
+ *   an array leaves the outcome unknown.
+ */
+
+/** From this cluster version on, entries may have ids, and snapshots receipts. */
+export const WRITE_IDS_VERSION = 10;
+
+export const ONCE = 'ONCE';
+export const OUTCOME = 'OUTCOME';
+/** The number of words before the command. */
+export const ID_WORDS = 5;
+
+/** A client's numbers come from its clock, which may be behind that of an earlier client. The error ends with the number to exceed. */
+export const NUMBER_TOO_LOW =
+  'TRYAGAIN nothing was done, because the number of the write must be higher than ';
+
+/** What an inquiry finds if the write was not done. The write gets the same if it arrives later. */
+export const NEVER_DONE = 'TRYAGAIN the write was lost with its node; nothing was done';
