@@ -47,6 +47,8 @@ export interface CallOptions {
    * lost, the call fails with UNREACHABLE instead of using another node.
    */
   readonly isBound: boolean;
+  /** Inside a transaction: MULTI and the commands that were queued. With them, another node can tell what became of EXEC. */
+  readonly transaction?: readonly (readonly BinaryString[])[] | undefined;
 }
 
 /** The reply to a command, or the error with which `Keys.send` would reject. */

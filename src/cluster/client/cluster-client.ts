@@ -1,6 +1,6 @@
 /**
  * Runs commands on any live node of a cluster. A command is sent to another node only if it certainly had no
- * effect on the first, so nothing ever happens twice.
+ * effect on the first, so nothing ever happens twice. Under Raft, another node can tell: see `identified-writes.ts`.
  */
 
 import { setMaxListeners } from 'node:events';
@@ -26,8 +26,17 @@ import {
 import type { CallOptions, CallWatcher, Following, Outcome } from '../api/keys.js';
 import { type ApplicationNode, findApplicationNode } from './application-node.js';
 import { connectToAny } from './connect-to-any.js';
-import { Attempt, type ClusterClientOptions, clientClosed, databaseOf, handshakeOf } from './failover.js';
+import {
+  Attempt,
+  type ClusterClientOptions,
+  clientClosed,
+  databaseOf,
+  handshakeOf,
+  resultOf,
+  settlesWithin,
+} from './failover.js';
 import { followCommand } from './follow-command.js';
+import { IdentifiedWrites, LostWrite } from './identified-writes.js';
 import type { NodeConnection } from './node-connection.js';
 import { quorumRead } from './quorum-read.js';
 import { clusterError, refusedBy } from './translate-errors.js';
@@ -66,12 +75,18 @@ export class ClusterClient {
   /** The version of the settings that each connection has. One with an older version gets no more commands. */
   private readonly versions = new WeakMap<NodeConnection, number | undefined>();
   private readonly closing = new AbortController();
+  private readonly writes: IdentifiedWrites;
   private searchedMs = Number.NEGATIVE_INFINITY;
 
   /** Connects on the first command. */
   constructor(private readonly options: ClusterClientOptions) {
     // Calls that start at the same time may all connect. Node.js would warn of more than ten listeners.
     setMaxListeners(0, this.closing.signal);
+    this.writes = new IdentifiedWrites(
+      options.members,
+      (nodes, timeoutMs) => this.open(new Attempt(options.members, timeoutMs), nodes),
+      this.closing.signal,
+    );
   }
 
   /** The node that received the last command, while its connection is open. */
@@ -85,7 +100,7 @@ export class ClusterClient {
    */
   async call(
     commandArguments: readonly BinaryString[],
-    { isBound }: CallOptions = { isBound: false },
+    { isBound, transaction }: CallOptions = { isBound: false },
   ): Promise<Reply> {
     if (isBound && this.connectedTo === null) throw connectionGone();
     if (!isBound && isScriptKill(commandArguments) && (await this.options.killScripts?.())) return OK;
@@ -98,7 +113,17 @@ export class ClusterClient {
       const isJoined = joined !== null && joined === this.usable(attempt);
       const connection = isJoined ? joined : await this.connect(attempt, isBound);
       const askedAt = performance.now();
-      const ask = (): Promise<Reply | ClientError> => this.ask(connection, commandArguments, attempt);
+      const ask = (): Promise<Reply | ClientError> =>
+        this.writes.carryOut({
+          connection,
+          command: commandArguments,
+          transaction,
+          attempt,
+          send: (words) => this.ask(connection, commandArguments, attempt, words),
+          abandon: () => {
+            if (this.connection === connection) this.retire();
+          },
+        });
       const askOther = (): Promise<Reply | ClientError | null> =>
         this.askOther(connection, commandArguments, attempt);
       const mayAskOther = !isBound && readsKeys(commandArguments) && blockingMsOf(commandArguments) === 0;
@@ -113,7 +138,12 @@ export class ClusterClient {
       if (sharding && key !== undefined) outcome.shard ??= shardOfKey(key, sharding.shards);
       if (isBound) throw outcome;
       if (outcome.code === 'OVERLOADED') await attempt.backOff(outcome);
-      else attempt.refused(connection.address, outcome, performance.now() - askedAt);
+      else
+        attempt.refused(
+          connection.address,
+          outcome,
+          outcome instanceof LostWrite ? 0 : performance.now() - askedAt,
+        );
     }
   }
 
@@ -163,7 +193,7 @@ export class ClusterClient {
     // With shards, only the state of the command's own shard matters.
     const shardRead = key === undefined ? null : ['EXISTS', key];
     const read = sharding ? shardRead : quorumRead(cluster?.().engine);
-    const outcome = read && (await ask(connection, read, attempt.remainingMs()));
+    const outcome = read && (await resultOf(connection, read, attempt.remainingMs()));
     return outcome instanceof ClientError ? outcome : null;
   }
 
@@ -261,10 +291,12 @@ export class ClusterClient {
     return false;
   }
 
+  /** `sent` is the command with its id, if it has one. */
   private ask(
     connection: NodeConnection,
     commandArguments: readonly BinaryString[],
     attempt: Attempt,
+    sent: readonly BinaryString[] = commandArguments,
   ): Promise<Reply | ClientError> {
     const watched = this.watcher?.({
       node: connection.address.id,
@@ -272,7 +304,7 @@ export class ClusterClient {
       command: commandArguments,
     });
     const timeoutMs = Math.min(attempt.remainingMs() + blockingMsOf(commandArguments), TIMER_MS_MAX);
-    return ask(connection, commandArguments, timeoutMs, (reply) => {
+    return resultOf(connection, sent, timeoutMs, (reply) => {
       watched?.(reply);
       this.remember(connection, commandArguments, reply);
     });
@@ -367,23 +399,6 @@ function answered(error: ClientError): boolean {
   return error.code !== 'TIMEOUT' && error.code !== 'UNKNOWN_OUTCOME';
 }
 
-/** The answer to the command itself, or the error if the cluster could not run it. */
-async function ask(
-  connection: NodeConnection,
-  commandArguments: readonly BinaryString[],
-  timeoutMs: number,
-  answered?: (reply: Reply) => void,
-): Promise<Reply | ClientError> {
-  try {
-    const reply = await connection.call(commandArguments, timeoutMs);
-    answered?.(reply);
-    return clusterError(reply, connection.address) ?? reply;
-  } catch (error) {
-    if (error instanceof ClientError) return error;
-    throw error;
-  }
-}
-
 /**
  * The result of `first`, or, if that takes longer than `hedgeMs`, the first answer of `first` or
  * `askSecond`. If both fail, the error of `first`. Neither promise may reject.
@@ -406,16 +421,6 @@ async function firstAnswer<Answer>(
     };
     void first.then(take);
     void second.then(take);
-  });
-}
-
-function settlesWithin(promise: Promise<unknown>, ms: number): Promise<boolean> {
-  return new Promise((resolve) => {
-    const timer = setTimeout(() => resolve(false), ms);
-    void promise.then(() => {
-      clearTimeout(timer);
-      resolve(true);
-    });
   });
 }
 

@@ -11,6 +11,7 @@ import { TOOL_NAME } from '../../contracts/faults/tool-commands.js';
 import type { EngineName } from '../../contracts/report/engines.js';
 import { PROBE_NAME } from '../../contracts/report/probe-name.js';
 import type { ShardId, Sharding } from '../../contracts/shards/slots.js';
+import { WRITE_IDS_VERSION } from '../../contracts/versions/write-ids.js';
 import type { NodeAddress } from '../api/backend.js';
 import { ClientError, type ClientErrorCode } from '../api/client-error.js';
 import { describeAddress } from './node-address.js';
@@ -97,6 +98,7 @@ async function checkMember(
     if (error instanceof ClientError && NOT_A_STATUS.includes(error.code)) return null;
     throw beforeFirstCommand(error);
   });
+  connection.takesIds = cluster.engine === 'raft' && (report?.clusterVersion ?? 0) >= WRITE_IDS_VERSION;
   if (report !== null) return;
   throw new ClientError(
     'UNREACHABLE',

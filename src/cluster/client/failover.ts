@@ -3,6 +3,7 @@
  * commands that must not run twice. Calls of locks are safe to repeat and a watch resumes, so those two choose nodes more freely.
  */
 
+import type { BinaryString, Reply } from '../../base/resp/reply.js';
 import { remainingMsOf } from '../../base/system/process-timeouts.js';
 import type { Consistency } from '../../contracts/report/engines.js';
 import type { Sharding } from '../../contracts/shards/slots.js';
@@ -11,6 +12,8 @@ import { ClientError } from '../api/client-error.js';
 import type { KeysOptions } from '../api/keys.js';
 import type { Entrances } from './application-node.js';
 import type { ClusterIdentity, ConnectOptions } from './connect-to-node.js';
+import type { NodeConnection } from './node-connection.js';
+import { clusterError } from './translate-errors.js';
 
 /** How long to wait before retrying on an overloaded cluster. */
 const OVERLOADED_PAUSE_MS = 50;
@@ -115,5 +118,32 @@ export class Attempt {
     // Cut off at the deadline, a write would end with an unknown outcome instead of a clear refusal.
     const hasTime = this.remainingMs() > tookMs * RETRY_TIME_FACTOR;
     if (!isWorthIt || !hasTime || this.left.length === 0) throw this.refusal;
+  }
+}
+
+export function settlesWithin(promise: Promise<unknown>, ms: number): Promise<boolean> {
+  return new Promise((resolve) => {
+    const timer = setTimeout(() => resolve(false), ms);
+    void promise.then(() => {
+      clearTimeout(timer);
+      resolve(true);
+    });
+  });
+}
+
+/** The answer to the command itself, or the error if the cluster could not run it. */
+export async function resultOf(
+  connection: NodeConnection,
+  commandArguments: readonly BinaryString[],
+  timeoutMs: number,
+  answered?: (reply: Reply) => void,
+): Promise<Reply | ClientError> {
+  try {
+    const reply = await connection.call(commandArguments, timeoutMs);
+    answered?.(reply);
+    return clusterError(reply, connection.address) ?? reply;
+  } catch (error) {
+    if (error instanceof ClientError) return error;
+    throw error;
   }
 }

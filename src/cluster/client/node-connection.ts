@@ -34,6 +34,8 @@ interface PendingCall {
 }
 
 export class NodeConnection {
+  /** Whether the node takes writes with ids, as the handshake has shown. */
+  takesIds = false;
   private readonly decoder = new ReplyDecoder(REPLY_LIMITS);
   private readonly pending: PendingCall[] = [];
   private receivedMs = performance.now();

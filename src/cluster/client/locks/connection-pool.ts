@@ -1,8 +1,10 @@
 /** Lends connections to one user at a time: a call that waits for a lock, or a transaction, blocks its connection. */
 
 import type { NodeAddress } from '../../api/backend.js';
+import { connectToAny } from '../connect-to-any.js';
 import { connectToNode } from '../connect-to-node.js';
 import { type ClusterClientOptions, clientClosed, handshakeOf } from '../failover.js';
+import { IdentifiedWrites } from '../identified-writes.js';
 import type { NodeConnection } from '../node-connection.js';
 
 const IDLE_MAX = 32;
@@ -12,9 +14,17 @@ export class ConnectionPool {
   /** The node that answered last. */
   private preferred: string | null = null;
   private readonly users = new Set<AbortController>();
-  private isClosed = false;
+  private readonly closing = new AbortController();
+  readonly writes: IdentifiedWrites;
 
-  constructor(readonly options: ClusterClientOptions) {}
+  constructor(readonly options: ClusterClientOptions) {
+    const { signal } = this.closing;
+    this.writes = new IdentifiedWrites(
+      options.members,
+      (nodes, timeoutMs) => connectToAny(nodes, { ...handshakeOf(options), timeoutMs, signal }),
+      signal,
+    );
+  }
 
   /** In the order in which to try them. */
   get members(): readonly NodeAddress[] {
@@ -29,7 +39,7 @@ export class ConnectionPool {
   /** Aborts the signal of `work` once that has ended, or before, if `signal` is aborted or the pool is closed. */
   async scope<T>(signal: AbortSignal | undefined, work: (over: AbortSignal) => Promise<T>): Promise<T> {
     signal?.throwIfAborted();
-    if (this.isClosed) throw clientClosed();
+    if (this.closing.signal.aborted) throw clientClosed();
     const user = new AbortController();
     const abort = (): void => user.abort(signal?.reason);
     signal?.addEventListener('abort', abort);
@@ -74,7 +84,7 @@ export class ConnectionPool {
   }
 
   close(): void {
-    this.isClosed = true;
+    this.closing.abort();
     for (const user of this.users) user.abort(clientClosed());
     for (const { connection } of this.idle.splice(0)) connection.close();
   }

@@ -5,7 +5,8 @@ import { type BinaryString, ErrorReply, type Reply } from '../../../base/resp/re
 import { toPrintable } from '../../../base/text/printable.js';
 import { ClientError } from '../../api/client-error.js';
 import type { Fence } from '../../api/locks.js';
-import { Attempt } from '../failover.js';
+import { Attempt, resultOf } from '../failover.js';
+import { LostWrite } from '../identified-writes.js';
 import type { NodeConnection } from '../node-connection.js';
 import { clusterError, refusedBy } from '../translate-errors.js';
 import type { ConnectionPool } from './connection-pool.js';
@@ -26,20 +27,25 @@ export function sendFenced(
       const shareMs = Math.ceil(attempt.remainingMs() / (attempt.left.length + 1));
       try {
         return await pool.lend(address, shareMs, over, async (connection) => {
-          await prepare(connection, fence, command, shareMs);
-          const replies = checked(
-            await connection.call(['EXEC'], attempt.remainingMs()),
+          const transaction = [['MULTI'], ['FENCE', fence.name, String(fence.token)], command];
+          await prepare(connection, fence, transaction, shareMs);
+          const result = await pool.writes.carryOut({
             connection,
-            fence,
-            'EXEC',
-          );
+            command: ['EXEC'],
+            transaction,
+            attempt,
+            send: (words) => resultOf(connection, words, attempt.remainingMs()),
+            abandon: () => connection.close(),
+          });
+          if (result instanceof ClientError) throw result;
+          const replies = checked(result, connection, fence, 'EXEC');
           return checked(Array.isArray(replies) ? replies.at(-1) : replies, connection, fence, command[0]);
         });
       } catch (error) {
         if (!(error instanceof ClientError)) throw error;
         // The next node could not report a missing quorum in time.
         if (error.code === 'NO_QUORUM' && attempt.remainingMs() < patienceMs) throw error;
-        attempt.refused(address, error, performance.now() - askedMs);
+        attempt.refused(address, error, error instanceof LostWrite ? 0 : performance.now() - askedMs);
       }
     }
     throw new ClientError('UNREACHABLE', 'no nodes left to try', 'see `conclave status`');
@@ -50,10 +56,10 @@ export function sendFenced(
 async function prepare(
   connection: NodeConnection,
   fence: Fence,
-  command: readonly BinaryString[],
+  transaction: readonly (readonly BinaryString[])[],
   timeoutMs: number,
 ): Promise<void> {
-  for (const step of [['MULTI'], ['FENCE', fence.name, String(fence.token)], command]) {
+  for (const step of transaction) {
     const reply = await connection.call(step, timeoutMs).catch((error: unknown) => {
       if (!(error instanceof ClientError) || error.code === 'TOO_LARGE') throw error;
       throw new ClientError(

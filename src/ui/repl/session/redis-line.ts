@@ -1,12 +1,13 @@
 /**
  * Sends Redis commands over a connection of their own, and remembers the state that they leave on it. The selected database and
- * options such as READONLY are set again on each new connection. WATCH and MULTI cannot be: once they are lost, the transaction
- * can only be ended, and none of it runs.
+ * options such as READONLY are set again on each new connection. So is a transaction, if another node can take it. WATCH cannot
+ * be: once it is lost, its transaction can only be ended, and none of it runs.
  */
 
 import { UserError } from '../../../base/errors/user-error.js';
 import { type BinaryString, OK, type Reply } from '../../../base/resp/reply.js';
 import type { Backend } from '../../../cluster/api/backend.js';
+import { ClientError } from '../../../cluster/api/client-error.js';
 import {
   ConnectionSettings,
   isReset,
@@ -18,6 +19,9 @@ import type { Keys, KeysOptions } from '../../../cluster/api/keys.js';
 import { routeKeyOf } from './open-keys.js';
 
 type Words = readonly BinaryString[];
+
+/** How many nodes a command of a transaction may lose. */
+const MOVES_MAX = 2;
 
 /** Where a command is sent, and how. */
 export interface Route {
@@ -31,6 +35,8 @@ export class RedisLine {
   lost: 'WATCH' | 'MULTI' | null = null;
   private isLossReported = false;
   private isWatching = false;
+  /** MULTI and the commands that the node has queued; null outside a transaction, and once one of them has failed. */
+  private queued: Words[] | null = null;
   private readonly settings = new ConnectionSettings();
   private current: { readonly route: Route; readonly keys: Keys } | null = null;
 
@@ -45,9 +51,12 @@ export class RedisLine {
     const answer = this.lost === null ? null : this.answerAfterLoss(name);
     if (answer !== null) return answer;
     const keys = await this.keysFor(route);
-    const reply = await keys.send(words, { isBound: this.isBound }).catch((error: unknown) => {
+    const reply = await this.send(keys, words).catch((error: unknown) => {
+      this.queued = null;
       throw this.failed(error, name, keys);
     });
+    if (name === 'MULTI') this.queued = [];
+    this.queued?.push(words);
     this.remember(name);
     return reply;
   }
@@ -90,6 +99,38 @@ export class RedisLine {
     return this.lost === null && (this.inTransaction || this.isWatching);
   }
 
+  /** Whether another node could take over a transaction. */
+  private get mayMove(): boolean {
+    const route = this.current?.route;
+    return !this.isWatching && route !== undefined && (route.options.nodes ?? route.backend.nodes).length > 1;
+  }
+
+  /** Until EXEC, a node only queues commands, so they can be queued again on another. */
+  private async send(keys: Keys, words: Words): Promise<Reply> {
+    const name = nameOf(words);
+    const { queued } = this;
+    for (let moves = 0; ; moves += 1) {
+      let isSent = false;
+      try {
+        if (queued !== null && this.mayMove && keys.connectedTo === null) await this.queueAgain(keys, queued);
+        isSent = true;
+        return await keys.send(words, { isBound: this.isBound, transaction: queued ?? undefined });
+      } catch (error) {
+        const isLost = error instanceof ClientError && keys.connectedTo === null;
+        const isUnknown = isLost && isSent && name === 'EXEC' && error.code !== 'UNREACHABLE';
+        const isInTransaction = queued !== null || (name === 'MULTI' && !this.inTransaction);
+        if (isLost && !isUnknown && isInTransaction && this.mayMove && moves < MOVES_MAX) continue;
+        if (isSent) throw error;
+        this.disconnect();
+        throw this.lossError(name === 'EXEC' ? 'Start it again.' : undefined);
+      }
+    }
+  }
+
+  private async queueAgain(keys: Keys, queued: readonly Words[]): Promise<void> {
+    for (const [place, words] of queued.entries()) await keys.send(words, { isBound: place > 0 });
+  }
+
   private async keysFor(route: Route): Promise<Keys> {
     const { current } = this;
     const isSame =
@@ -104,6 +145,8 @@ export class RedisLine {
 
   private noticeLoss(): void {
     if (!this.isBound || (this.current?.keys.connectedTo ?? null) !== null) return;
+    if (this.queued !== null && this.mayMove) return;
+    this.queued = null;
     this.lost = this.inTransaction ? 'MULTI' : 'WATCH';
     this.isLossReported = false;
   }
@@ -161,6 +204,7 @@ export class RedisLine {
     const isStale = this.lost !== null;
     this.inTransaction = false;
     this.isWatching = false;
+    this.queued = null;
     this.lost = null;
     if (isStale) this.disconnect();
   }

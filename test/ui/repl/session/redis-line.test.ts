@@ -31,7 +31,7 @@ function connection(): { route: Route; lose: () => void; callOptions: (CallOptio
     given = options;
     return keys;
   };
-  const backend = { connectionKey: 'one', keys: open } as unknown as Backend;
+  const backend = { connectionKey: 'one', nodes: [{ id: 'n1' }], keys: open } as unknown as Backend;
   const lose = (): void => {
     isLost = true;
   };

@@ -7,6 +7,7 @@ import type { Socket } from 'node:net';
 import { ProtocolError } from '../../../../base/resp/protocol-error.js';
 import { type BinaryString, ErrorReply, PushReply, type Reply } from '../../../../base/resp/reply.js';
 import type { ProtocolVersion } from '../../../../base/resp/reply-writer.js';
+import { ID_WORDS } from '../../../../contracts/versions/write-ids.js';
 import { requestFailed } from '../../../store/request-bugs.js';
 import { ClientCache } from '../context/client-cache.js';
 import { FollowedFeeds } from '../context/followed-feeds.js';
@@ -17,6 +18,7 @@ import type { MemoryHolder } from '../limits/client-memory.js';
 import { endCopy } from '../node-commands/backup.js';
 import { ClientOutput } from '../replies/client-output.js';
 import type { ReplyMode } from '../replies/reply-mode.js';
+import { identityIn } from '../requests/identified-requests.js';
 import { RequestInterpreter } from '../requests/request-interpreter.js';
 import { type RequestRecord, recordOf } from '../requests/request-record.js';
 import { RequestRunner } from '../requests/request-runner.js';
@@ -354,15 +356,18 @@ export class Session implements Client, MemoryHolder {
 
   private nextRecord(): RequestRecord | null {
     try {
-      const commandArguments = this.input.next();
-      if (commandArguments === null || this.drain?.stops(commandArguments[0] ?? '')) return null;
+      const given = this.input.next();
+      if (given === null) return null;
+      const identity = identityIn(this, given);
+      const commandArguments = identity === null ? given : given.slice(ID_WORDS);
+      if (this.drain?.stops(commandArguments[0] ?? '')) return null;
       if (this.interceptor?.isFinished) this.interceptor = null;
       const isPaused = this.server.pause.isActive && this.interpreter.isPaused(commandArguments);
       if (this.interceptor?.stops(commandArguments[0] ?? '') || isPaused) {
-        if (!this.isClosed) this.input.postpone(commandArguments);
+        if (!this.isClosed) this.input.postpone(given);
         return null;
       }
-      const record = recordOf(this, commandArguments, this.input.givenBytes);
+      const record = recordOf(this, commandArguments, this.input.givenBytes, identity);
       this.lastCommand = record.name;
       return record;
     } catch (error) {

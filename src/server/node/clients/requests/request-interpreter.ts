@@ -11,7 +11,7 @@ import {
 import { upperCase } from '../../../../base/resp/upper-case.js';
 import type { Answer } from '../../../replica/contract/engine.js';
 import { Dispatcher, type Route } from '../../../replica/services/dispatch.js';
-import type { WatchedKey } from '../../../store/command.js';
+import type { WatchedKey, WriteId } from '../../../store/command.js';
 import { checkArity, unknownCommand } from '../../../store/commands/arity.js';
 import { checkSizes, checkVersion } from '../../../store/commands/command-checks.js';
 import { EXACT_VERSION, VERSION_READ } from '../../../store/commands/internal-reads.js';
@@ -26,6 +26,7 @@ import { isPublishing } from '../pubsub/publishing.js';
 import { checkSubscriberMode } from '../pubsub/subscriber-mode.js';
 import { ShardRequests } from '../shards/shard-requests.js';
 import { BlockingRequests } from './blocking-requests.js';
+import { inquiryAbout, inquiryAboutExec, mayHaveId, NO_RECEIPT } from './identified-requests.js';
 import { RefusedTransaction } from './refused-transaction.js';
 import { askingForCalls, isKnown, type KnownRecord, type RequestRecord } from './request-record.js';
 import { changesSubscriptions, SubscribingTransaction } from './subscribing-transaction.js';
@@ -126,8 +127,9 @@ export class RequestInterpreter {
 
   accept(valid: KnownRecord): Request {
     const { transaction } = this;
-    const { arguments: commandArguments, command, route } = valid;
+    const { arguments: commandArguments, command, identity, route } = valid;
     const { name } = valid.specification;
+    if (identity?.isInquiry) return this.inquiry(valid, identity.id);
     if (transaction?.queues(name)) {
       const reply = transaction.enqueue(valid);
       valid.stage = reply instanceof ErrorReply ? 'rejected' : 'queued';
@@ -137,7 +139,7 @@ export class RequestInterpreter {
     if (name === 'EXEC') return this.execute(valid);
     if (command !== null) return this.nodeRequest(command, commandArguments);
     if (route === null) return this.transactionRequest(name, commandArguments);
-    return this.machineRequest(route, commandArguments);
+    return this.machineRequest(route, commandArguments, identity?.id);
   }
 
   /**
@@ -183,7 +185,7 @@ export class RequestInterpreter {
     };
   }
 
-  private machineRequest(route: Route, commandArguments: readonly BinaryString[]): Request {
+  private machineRequest(route: Route, commandArguments: readonly BinaryString[], id?: WriteId): Request {
     const { cache, database, interceptor, stale } = this.client;
     const plain = this.dispatcher.commandOf(database, commandArguments);
     const command = interceptor?.failures.forEngine(plain) ?? plain;
@@ -193,10 +195,25 @@ export class RequestInterpreter {
     const consistency = stale && cache.options === null ? 'stale' : 'linearizable';
     const request = this.dispatcher.requestFor(route, command, consistency);
     if (request.type === 'blocking') return this.blocking.request(request.wait);
-    if (request.type === 'write') return command.isQuiet ? this.consumers.poll(request) : request;
+    if (request.type === 'write') {
+      const write =
+        id && mayHaveId(this.client, command) ? { ...request, command: { ...command, id } } : request;
+      return command.isQuiet ? this.consumers.poll(write) : write;
+    }
     return this.blocking.afterWaiters(
       this.client.isProbe ? { ...request, command: { ...request.command, isProbe: true } } : request,
     );
+  }
+
+  /** Only what `machineRequest` and `execute` give an id has a receipt. A blocking command has none, because it may write many times. */
+  private inquiry(record: KnownRecord, id: WriteId): Request {
+    const { client, dispatcher } = this;
+    const { route, specification } = record;
+    if (specification.name === 'EXEC') return inquiryAboutExec(client, this.execute(record), id);
+    if (route === null || record.command !== null) return answered(NO_RECEIPT);
+    const command = dispatcher.commandOf(client.database, record.arguments);
+    const isBlocking = dispatcher.requestFor(route, command, 'linearizable').type === 'blocking';
+    return isBlocking ? answered(NO_RECEIPT) : inquiryAbout(client, command, id);
   }
 
   private transactionRequest(name: string, commandArguments: readonly BinaryString[]): Request {
@@ -232,7 +249,9 @@ export class RequestInterpreter {
       return answered(new ErrorReply('EXECABORT Transaction discarded because of previous errors.'));
     }
     if (transaction.isLong) client.server.expectLongWork();
-    const command = transaction.toCommand(this.dispatcher, client, watched);
+    const plain = transaction.toCommand(this.dispatcher, client, watched);
+    const id = record.identity?.id;
+    const command = id && mayHaveId(client, plain) ? { ...plain, id } : plain;
     const refusal = this.sharded?.refusalOfTransaction(command, transaction.writes) ?? null;
     if (refusal !== null) return answered(refusal);
     const run = (

@@ -12,6 +12,7 @@ import type { NodeCommand } from '../context/node-command.js';
 import type { Client } from '../context/server-context.js';
 import { isStandalone } from '../endpoint/identity.js';
 import type { ObservedRequest, RequestStage } from '../monitoring/request-observer.js';
+import type { Identity } from './identified-requests.js';
 
 /** No command has a longer name. */
 const NAME_LENGTH_MAX = 64;
@@ -29,6 +30,8 @@ export interface RequestRecord extends ObservedRequest {
   isFollowed: boolean;
   calls: Calls | null;
   executed: RequestRecord[] | null;
+  /** Null unless conclave's own client has given the command an id. */
+  readonly identity: Identity | null;
 }
 
 export interface KnownRecord extends RequestRecord {
@@ -36,7 +39,12 @@ export interface KnownRecord extends RequestRecord {
 }
 
 /** `words` are as the client sent them, never empty. */
-export function recordOf(client: Client, words: readonly BinaryString[], bytes: number): RequestRecord {
+export function recordOf(
+  client: Client,
+  words: readonly BinaryString[],
+  bytes: number,
+  identity: Identity | null,
+): RequestRecord {
   const sent = words[0] ?? '';
   const known = knownCommand(sent, isStandalone(client));
   const specification = known?.specification;
@@ -58,10 +66,14 @@ export function recordOf(client: Client, words: readonly BinaryString[], bytes: 
     route,
     database: client.database,
     stage: 'taken',
-    isObserved: !client.isProbe && (route !== null || !isOwnRequest(name, words, client.isTool)),
+    isObserved:
+      !client.isProbe &&
+      !identity?.isInquiry &&
+      (route !== null || !isOwnRequest(name, words, client.isTool)),
     isFollowed: false,
     calls: null,
     executed: null,
+    identity,
   };
 }
 

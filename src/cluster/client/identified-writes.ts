@@ -1,0 +1,200 @@
+/**
+ * Gives writes an id, so that another node can say what became of one whose own node was lost, hangs or has lost its majority. The write
+ * itself is never sent twice under one id: the inquiry either finds its reply, or makes sure that it never happens.
+ */
+import { randomInt } from 'node:crypto';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { blockingMsOf } from '../../base/resp/blocking-time.js';
+import { describedCommand } from '../../base/resp/catalog/catalog.js';
+import { REQUEST_ARGUMENTS_MAX } from '../../base/resp/limits.js';
+import { type BinaryString, ErrorReply, type Reply } from '../../base/resp/reply.js';
+import { ID_WORDS, NEVER_DONE, NUMBER_TOO_LOW, ONCE, OUTCOME } from '../../contracts/versions/write-ids.js';
+import type { NodeAddress } from '../api/backend.js';
+import { ClientError, unanswered } from '../api/client-error.js';
+import { nameOf } from '../api/connection-commands.js';
+import { type Attempt, settlesWithin } from './failover.js';
+import { describeAddress } from './node-address.js';
+import type { NodeConnection } from './node-connection.js';
+import { clusterError } from './translate-errors.js';
+
+type Words = readonly BinaryString[];
+type Result = Reply | ClientError;
+
+/** After this long without a reply, a node has as long again to show on a new connection that it still runs. */
+const SILENT_MS = 500;
+const INQUIRY_PAUSE_MS = 50;
+const SENDERS = 2 ** 48 - 1;
+const MICROSECONDS_PER_MILLISECOND = 1000;
+
+/** Connects to one of `nodes`, with the settings of the client. Rejects with `ClientError`. */
+type Connect = (nodes: readonly NodeAddress[], timeoutMs: number) => Promise<NodeConnection>;
+
+export interface Write {
+  readonly connection: NodeConnection;
+  readonly command: Words;
+  /** For EXEC: MULTI and the queued commands. */
+  readonly transaction: readonly Words[] | undefined;
+  readonly attempt: Attempt;
+  /** Sends `words` for the command. It never rejects. */
+  send(words: Words): Promise<Result>;
+  /** The connection must get no further commands. */
+  abandon(): void;
+}
+
+/** The write was not done and never will be, so it may be sent to another node. */
+export class LostWrite extends ClientError {
+  constructor(address: NodeAddress) {
+    const message = `${describeAddress(address)} was lost before it carried out the command; nothing was done`;
+    super('UNREACHABLE', message, 'try again');
+  }
+}
+
+export class IdentifiedWrites {
+  private readonly sender = randomInt(1, SENDERS);
+  private lastNumber = 0;
+  /** In rising order. */
+  private readonly open = new Set<number>();
+  /** The writes of a connection share one check of its node, and one connection for their inquiries. */
+  private readonly checks = new WeakMap<NodeConnection, Promise<boolean>>();
+  private shared: Promise<NodeConnection | null> | null = null;
+  private sharers = 0;
+
+  constructor(
+    private readonly members: () => readonly NodeAddress[],
+    private readonly connect: Connect,
+    private readonly closed: AbortSignal,
+  ) {}
+
+  /** The result of `write.send`. If that is unknown, then what another node says of the write, or `LostWrite`. */
+  async carryOut(write: Write): Promise<Result> {
+    if (!this.needsId(write)) return write.send(write.command);
+    const number = Math.max(this.lastNumber + 1, Date.now() * MICROSECONDS_PER_MILLISECOND);
+    this.lastNumber = number;
+    this.open.add(number);
+    try {
+      const sent = write.send(this.withId(ONCE, number, write.command));
+      const result = (await this.isAnswered(write, sent)) ? await sent : null;
+      if (result instanceof ClientError && result.code === 'OVERLOADED') this.noteTooLow(result);
+      if (result !== null && !isUnknown(result)) return result;
+      write.abandon();
+      // The node may yet answer, as when it was only slow.
+      const known = sent.then((late) => (isUnknown(late) ? inquired : late));
+      const inquired = this.inquire(write, number).then((found) => (found === undefined ? sent : found));
+      return await Promise.race([known, inquired]);
+    } finally {
+      this.open.delete(number);
+    }
+  }
+
+  /** A client that has only one node can ask nobody, and its writes pay nothing. */
+  private needsId({ command, connection, transaction }: Write): boolean {
+    if (!connection.takesIds || command.length > REQUEST_ARGUMENTS_MAX - ID_WORDS) return false;
+    const isWrite =
+      transaction === undefined
+        ? describedCommand(command[0] ?? '')?.kind === 'write'
+        : nameOf(command) === 'EXEC';
+    return isWrite && blockingMsOf(command) === 0 && this.members().length > 1;
+  }
+
+  private withId(verb: string, number: number, command: Words): Words {
+    const [firstOpen = number] = this.open;
+    return [
+      'RAFT',
+      verb,
+      String(this.sender),
+      String(number),
+      String(Math.min(firstOpen, number)),
+      ...command,
+    ];
+  }
+
+  private noteTooLow({ message }: ClientError): void {
+    const [, least] = message.split(new ErrorReply(NUMBER_TOO_LOW).detail);
+    if (least !== undefined) this.lastNumber = Math.max(this.lastNumber, Number.parseInt(least, 10));
+  }
+
+  /** False as soon as the node seems to hang. */
+  private async isAnswered({ connection }: Write, sent: Promise<Result>): Promise<boolean> {
+    while (!(await settlesWithin(sent, SILENT_MS))) {
+      if (!(await Promise.race([sent.then(() => true), this.isRunning(connection)]))) return false;
+    }
+    return true;
+  }
+
+  private isRunning(connection: NodeConnection): Promise<boolean> {
+    const check =
+      this.checks.get(connection) ??
+      this.connect([connection.address], SILENT_MS)
+        .catch(unanswered)
+        .then((opened) => {
+          opened?.close();
+          this.checks.delete(connection);
+          return opened !== null;
+        });
+    this.checks.set(connection, check);
+    return check;
+  }
+
+  /** Asks until there is an answer. Undefined if there is none in time. */
+  private async inquire(write: Write, number: number): Promise<Result | undefined> {
+    const { attempt, command, connection } = write;
+    const others = this.members().filter(({ id }) => id !== connection.address.id);
+    for (let turn = 0; this.open.has(number) && !this.closed.aborted; turn += 1) {
+      const first = turn % others.length;
+      const nodes = [...others.slice(first), ...others.slice(0, first)];
+      const reply = await this.ask(write, nodes, this.withId(OUTCOME, number, command));
+      // No other node runs, as after `down`.
+      if (reply === undefined) return undefined;
+      if (Array.isArray(reply)) {
+        const [outcome = null] = reply as readonly Reply[];
+        if (outcome instanceof ErrorReply && outcome.message === NEVER_DONE)
+          return new LostWrite(connection.address);
+        return clusterError(outcome, connection.address) ?? outcome;
+      }
+      if (isFinal(reply) || attempt.remainingMs() <= 2 * INQUIRY_PAUSE_MS) return undefined;
+      await sleep(INQUIRY_PAUSE_MS);
+    }
+    return undefined;
+  }
+
+  /** Undefined if none of the nodes can be reached, and null if the one that was asked fails. */
+  private async ask(
+    { attempt, transaction }: Write,
+    nodes: readonly NodeAddress[],
+    inquiry: Words,
+  ): Promise<Reply | undefined> {
+    const opening = (): Promise<NodeConnection | null> =>
+      this.connect(nodes, attempt.remainingMs()).catch(unanswered);
+    // A transaction is queued again, which needs a connection of its own.
+    const isShared = transaction === undefined;
+    if (isShared) {
+      this.shared ??= opening();
+      this.sharers += 1;
+    }
+    const connection = await (isShared ? this.shared : opening());
+    try {
+      if (connection === null) return undefined;
+      if (!connection.takesIds) return null;
+      for (const words of transaction ?? []) {
+        // After a refused MULTI, the commands would run.
+        if ((await connection.call(words, attempt.remainingMs())) instanceof ErrorReply) return null;
+      }
+      return await connection.call(inquiry, attempt.remainingMs());
+    } catch (error) {
+      return unanswered(error);
+    } finally {
+      if (isShared) this.sharers -= 1;
+      if (isShared && this.sharers === 0) this.shared = null;
+      if (!isShared || this.sharers === 0) connection?.close();
+    }
+  }
+}
+
+function isUnknown(result: Result): boolean {
+  return result instanceof ClientError && result.code === 'UNKNOWN_OUTCOME';
+}
+
+/** Whether asking again would not help. A node that has no majority has already waited for one. */
+function isFinal(reply: Reply): boolean {
+  return reply instanceof ErrorReply && reply.code !== 'TRYAGAIN';
+}
