@@ -69,13 +69,13 @@ class MessageChooser {
 
   private reasonForAppend({ from, to }: Arrow, message: MessageOf<'appendEntries'>): About | null {
     const { scope } = this;
-    const index = scope.entryIn(message.firstIndex, message.lastIndex);
+    const index = scope.entryIn(message.firstIndex, message.lastIndex, message.term);
     if (index !== null) {
       this.unacknowledged.add(`${to} ${from} ${index}`);
       return { type: 'entry', index };
     }
     for (const entry of scope.entries) {
-      const coversEntry = message.commitIndex >= entry.index && message.term >= entry.term;
+      const coversEntry = !entry.isLost && message.commitIndex >= entry.index && message.term >= entry.term;
       if (coversEntry && this.isFirst(`commit ${from} ${to} ${entry.index}`))
         return { type: 'commit', index: entry.index };
     }

@@ -20,10 +20,19 @@ function notesOf(step: PlacedStep, scope: Scope): readonly NoteItem[] {
   switch (step.type) {
     case 'proposed':
       return scope.hasOrigin(step.origin) ? [note('proposed', { index: step.index })] : [];
+    case 'writeSettled': {
+      const { formerLeader, isDone, origin } = step;
+      return scope.hasOrigin(origin)
+        ? [{ ...note(isDone ? 'survived' : 'sentAgain', {}), formerLeader }]
+        : [];
+    }
     case 'entriesDurable':
     case 'committed':
     case 'applied': {
-      const index = scope.entryIn(step.firstIndex, step.lastIndex);
+      const index =
+        step.type === 'entriesDurable'
+          ? scope.entryIn(step.firstIndex, step.lastIndex, scope.newestTerm(step.timeMs))
+          : scope.entryIn(step.firstIndex, step.lastIndex);
       return index === null ? [] : [note(step.type === 'entriesDurable' ? 'durable' : step.type, { index })];
     }
     case 'readAsked':

@@ -37,7 +37,7 @@ export function itemText(item: TraceItem, waitsForDisk: boolean): ItemText {
     : (purposeText(item) ?? messageText(item.message, storage));
 }
 
-function noteText({ ballot, index, kind, majoritiesOf }: NoteItem, storage: Storage): ItemText {
+function noteText({ ballot, formerLeader, index, kind, majoritiesOf }: NoteItem, storage: Storage): ItemText {
   switch (kind) {
     case 'proposed':
       return {
@@ -56,6 +56,16 @@ function noteText({ ballot, index, kind, majoritiesOf }: NoteItem, storage: Stor
       };
     case 'applied':
       return { label: `applied ${index}`, detail: null };
+    case 'survived':
+      return {
+        label: 'was done',
+        detail: `${formerLeader} never answered, but the next leader has kept the entry, and its receipt has the reply`,
+      };
+    case 'sentAgain':
+      return {
+        label: 'not done',
+        detail: `the write was lost when ${formerLeader} ceased to lead, so it goes to the next leader`,
+      };
     case 'leased':
       return { label: 'lease', detail: 'the leader has a lease, so it need not ask whether it still leads' };
     case 'readConfirmed':

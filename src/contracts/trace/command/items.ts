@@ -55,6 +55,8 @@ export type NoteKind =
   | 'durable'
   | 'committed'
   | 'applied'
+  | 'survived'
+  | 'sentAgain'
   | 'leased'
   | 'readConfirmed'
   | 'prepared'
@@ -71,6 +73,8 @@ export interface NoteItem extends Item {
   readonly ballot: string | null;
   /** If the entry changes the members: the sets of voters of which a majority each has to have it. */
   readonly majoritiesOf: readonly (readonly NodeId[])[] | null;
+  /** For a write that has outlived its leader. */
+  readonly formerLeader?: NodeId;
   readonly atMs: number;
 }
 

@@ -26,6 +26,8 @@ interface ScopedEntry {
   readonly term: Term;
   /** See the step `proposed`; null if the entry does not change the members. */
   readonly majoritiesOf: readonly (readonly NodeId[])[] | null;
+  /** A later leader has put another entry in its place. */
+  isLost?: true;
 }
 
 interface ScopedRound {
@@ -48,6 +50,7 @@ export class Scope {
   /** Ballot and key; the ballot names the proposer. */
   private readonly registers = new Set<string>();
   private readonly origins = new Map<string, Window | null>();
+  private readonly terms: { readonly term: Term; readonly fromMs: number }[] = [];
   private readonly forwards = new Set<string>();
   private readonly contexts = new Set<string>();
   private readonly questions = new Set<string>();
@@ -90,9 +93,17 @@ export class Scope {
     return this.registers.has(`${ballot} ${key}`);
   }
 
-  /** The index of the command's first entry in the range, if any. */
-  entryIn(firstIndex: LogIndex, lastIndex: LogIndex): LogIndex | null {
-    return this.entries.find(({ index }) => firstIndex <= index && index <= lastIndex)?.index ?? null;
+  /** The index of the command's first entry in the range, if any. One that was lost counts only for what happened in its own `term`. */
+  entryIn(firstIndex: LogIndex, lastIndex: LogIndex, term?: Term): LogIndex | null {
+    const isInRange = ({ index }: ScopedEntry): boolean => firstIndex <= index && index <= lastIndex;
+    return (
+      this.entries.find((entry) => isInRange(entry) && (!entry.isLost || entry.term === term))?.index ?? null
+    );
+  }
+
+  /** The highest term in which a leader had sent entries or a heartbeat by then. */
+  newestTerm(timeMs: number): Term | undefined {
+    return this.terms.findLast(({ fromMs }) => fromMs <= timeMs)?.term;
   }
 
   /** The sets of voters that decide the entry, if it changes the members. */
@@ -140,6 +151,10 @@ export class Scope {
           this.entries.push({ index, term, majoritiesOf });
         }
         return;
+      case 'writeSettled':
+        if (step.isDone || !this.origins.has(step.origin)) return;
+        for (const entry of this.entries) entry.isLost = true;
+        return;
       case 'readAsked':
       case 'readQueued':
       case 'messageSent':
@@ -153,6 +168,8 @@ export class Scope {
   /** A read is confirmed by the next round to begin, and by no other, unless a lease confirms it. */
   private takeRead(step: Extract<PlacedStep, { type: 'readAsked' | 'readQueued' | 'messageSent' }>): void {
     if (step.type === 'messageSent') {
+      if (step.message.type === 'appendEntries' && step.message.term > (this.terms.at(-1)?.term ?? 0))
+        this.terms.push({ term: step.message.term, fromMs: step.timeMs });
       // The request is sent at the end of the turn in which the read arrived, before any later one.
       if (step.message.type !== 'readIndex' || !this.askingLeader.delete(step.node)) return;
       this.questions.add(step.message.question);
