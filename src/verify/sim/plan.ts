@@ -11,8 +11,16 @@ import type { NodeId } from '../../protocols/consensus/types.js';
 import type { PaxosReplicaSettings } from '../../server/replica/engines/paxos/paxos-parts.js';
 import { WORKLOAD_NAMES, type Workload } from '../workload/workload.js';
 
-/** `locks`: strings, and clients that compete for locks. `watch`: all types, and clients that watch keys. `cache`: strings, and clients with caches. `order`: strings, and clients that do not wait for replies. `expiry`: strings, and hash fields that expire. */
-export const SIMULATED_WORKLOADS = [...WORKLOAD_NAMES, 'locks', 'watch', 'cache', 'order', 'expiry'] as const;
+/** `locks`: strings, and clients that compete for locks. `watch`: all types, and clients that watch keys. `cache`: strings, and clients with caches. `order`: strings, and clients that do not wait for replies. `expiry`: strings, and hash fields that expire. `failover`: all types, and clients that ask another node about a lost write. */
+export const SIMULATED_WORKLOADS = [
+  ...WORKLOAD_NAMES,
+  'locks',
+  'watch',
+  'cache',
+  'order',
+  'expiry',
+  'failover',
+] as const;
 export type SimulatedWorkload = (typeof SIMULATED_WORKLOADS)[number];
 
 export type PlannedSharding = Pick<Sharding, 'replicas' | 'shards'>;
@@ -23,6 +31,8 @@ export interface Plan {
   readonly seed: number;
   /** As in plan files up to version 6: each node, the network and each kind of client has a single random stream. */
   readonly sharesStreams?: true | undefined;
+  /** As in plan files up to version 10: the cluster keeps no receipts. */
+  readonly lacksReceipts?: true | undefined;
   readonly engine: OwnEngineName;
   readonly sharding?: PlannedSharding | undefined;
   /** How long faults and clients are active. After that, the cluster is left undisturbed. */
@@ -58,6 +68,10 @@ export interface Plan {
   readonly caches?: number | undefined;
   /** The number of clients that let hash fields expire. */
   readonly expiryClients?: number | undefined;
+  /** The number of clients that give their writes ids, as conclave's own client does. */
+  readonly inquirers?: number | undefined;
+  /** The faults strike one node at a time, and the timeouts are those of real nodes. So no request may fail at the other nodes. */
+  readonly keepsMajority?: true | undefined;
   /** The most writes that a pipelining client of each node sends in a row. */
   readonly burstMax?: number | undefined;
   readonly faults: readonly PlannedFault[];

@@ -12,6 +12,7 @@ import { planSchema } from './plan-schema.js';
 
 const VERSION = FORMATS.plan.version;
 const OWN_STREAMS_VERSION = 7;
+const RECEIPTS_VERSION = 11;
 const FILE = fields({
   version: v.picklist(Array.from({ length: VERSION }, (_, at) => at + 1)),
   plan: planSchema,
@@ -45,7 +46,11 @@ export function readPlanFile(file: string): PlanInFile {
   const converted = convertFirstReleasePlan(content);
   const { version, plan, bug, invariant } = checkShape(FILE, converted ?? content, source);
   return {
-    plan: version < OWN_STREAMS_VERSION ? { ...plan, sharesStreams: true } : plan,
+    plan: {
+      ...plan,
+      ...(version < OWN_STREAMS_VERSION && { sharesStreams: true }),
+      ...(version < RECEIPTS_VERSION && { lacksReceipts: true }),
+    },
     bug: bug === null ? null : findBug(bug).name,
     invariant,
     ...(converted === null ? {} : { isConverted: true }),

@@ -53,12 +53,18 @@ import { commitOldTerm } from './replication/commit-old-term.js';
 import { snapshotKeepsConflictingSuffix } from './replication/snapshot-keeps-conflicting-suffix.js';
 import { snapshotMovesBackwards } from './replication/snapshot-moves-backwards.js';
 import { truncateOnStaleAppend } from './replication/truncate-on-stale-append.js';
+import {
+  expiredReceiptMeansNotDone,
+  receiptsNotInSnapshot,
+  writeAfterInquiry,
+} from './requests/faulty-receipts.js';
 import { forwardAgainUnseen } from './requests/forward-again-unseen.js';
 import { forwardsReordered } from './requests/forwards-reordered.js';
 import { leaseAfterFailedTransfer } from './requests/lease-after-failed-transfer.js';
 import { leasePromiseForgotten } from './requests/lease-promise-forgotten.js';
 import { leaseReadOnJumpingClock } from './requests/lease-read-on-jumping-clock.js';
 import { leaseUntilStepDown } from './requests/lease-until-step-down.js';
+import { lostForwardUnnoticed } from './requests/lost-forward-unnoticed.js';
 import { readFromAnyNode } from './requests/read-from-any-node.js';
 import { readIndexBeforeFirstCommit } from './requests/read-index-before-first-commit.js';
 import { readWithoutReadIndex } from './requests/read-without-read-index.js';
@@ -79,6 +85,7 @@ const raftBugs: readonly PlantedBug[] = [
   cutTailVotes,
   deposedLeaderRenews,
   doubleApplyAfterRestart,
+  expiredReceiptMeansNotDone,
   folderNotSynced,
   forwardAgainUnseen,
   forwardsReordered,
@@ -91,6 +98,7 @@ const raftBugs: readonly PlantedBug[] = [
   leaseReadOnJumpingClock,
   leaseUntilStepDown,
   logNotSynced,
+  lostForwardUnnoticed,
   majorityOfOthers,
   noStepDownOnHigherTerm,
   oldMajorityDecides,
@@ -99,6 +107,7 @@ const raftBugs: readonly PlantedBug[] = [
   readFromAnyNode,
   readIndexBeforeFirstCommit,
   readWithoutReadIndex,
+  receiptsNotInSnapshot,
   removedLeaderCounts,
   scriptReadsOwnClock,
   snapshotKeepsConflictingSuffix,
@@ -110,6 +119,7 @@ const raftBugs: readonly PlantedBug[] = [
   voteNotPersisted,
   voteWithoutUpToDateCheck,
   wipedNodeVotes,
+  writeAfterInquiry,
 ];
 
 const paxosBugs: readonly PlantedBug[] = [

@@ -1,9 +1,14 @@
-/** Checks that a slow or paused machine makes requests slower and nothing else, in a run that has no other faults. */
+/**
+ * Checks that faults make requests slower and nothing else, in two kinds of runs: those with only a slow or paused machine, and those in
+ * which one node fails at a time.
+ */
 import { ErrorReply, isError, type Reply } from '../../../base/resp/reply.js';
 import type { NodeId } from '../../../protocols/consensus/types.js';
 import type { Answer } from '../../../server/replica/contract/engine.js';
+import { hiddenBySnapshot } from '../../../server/replica/contract/error-replies.js';
+import { BRIEF_MS_MAX } from '../faults/single-failures.js';
 import { hasOnlySlowness } from '../faults/slowness.js';
-import type { Plan } from '../plan.js';
+import { foundersOf, type Plan, type PlannedFault } from '../plan.js';
 import { ViolationError } from '../violation.js';
 import type { EventQueue } from '../world/event-queue.js';
 
@@ -11,24 +16,53 @@ const FAILURES = ['CLUSTERDOWN', 'TRYAGAIN', 'UNKNOWNOUTCOME'] as const;
 
 export class NoRequestFails {
   private readonly applies: boolean;
+  /** The newest fault of each node. */
+  private readonly struck = new Map<NodeId, PlannedFault>();
 
   constructor(
     private readonly plan: Plan,
     private readonly queue: EventQueue,
     private readonly violated: (error: ViolationError) => void,
   ) {
-    this.applies = hasOnlySlowness(plan);
+    this.applies = plan.keepsMajority === true || hasOnlySlowness(plan);
+  }
+
+  faultBegan(fault: PlannedFault, nodes: readonly NodeId[]): void {
+    if (fault.name !== 'members') for (const node of nodes) this.struck.set(node, fault);
   }
 
   /** Call this when a node takes a request. Its reply counts even if the client has given up by then. */
   watch(node: NodeId, answer: Answer): Answer {
-    if (!this.applies || this.queue.nowMs >= this.plan.durationMs) return answer;
+    const startedMs = this.queue.nowMs;
+    if (!this.applies || startedMs >= this.plan.durationMs) return answer;
     return (reply: Reply) => {
-      if (reply instanceof ErrorReply && FAILURES.some((code) => isError(reply, code))) {
-        const message = `${node} answered "${reply.message}", although the machine was only slow or paused`;
-        this.violated(new ViolationError('slowness fails no request', message));
-      }
+      if (reply instanceof ErrorReply && FAILURES.some((code) => isError(reply, code)))
+        this.judge(node, reply, startedMs);
       answer(reply);
     };
+  }
+
+  private judge(node: NodeId, error: ErrorReply, startedMs: number): void {
+    const answered = `${node} answered "${error.message}", although`;
+    if (!this.plan.keepsMajority)
+      this.violated(
+        new ViolationError('slowness fails no request', `${answered} the machine was only slow or paused`),
+      );
+    else if (!this.isExcused(node, error, startedMs))
+      this.violated(
+        new ViolationError('a majority fails no request', `${answered} it could reach a majority in time`),
+      );
+  }
+
+  private isExcused(node: NodeId, error: ErrorReply, startedMs: number): boolean {
+    const isLeaving = this.plan.faults.some(
+      ({ name, target }) => name === 'members' && !target.includes(node),
+    );
+    if (isLeaving || !foundersOf(this.plan).includes(node)) return true;
+    const fault = this.struck.get(node);
+    if (fault === undefined || fault.untilMs < startedMs) return false;
+    // A leader's own writes have no receipts.
+    const isHidden = error.detail.endsWith(hiddenBySnapshot().detail);
+    return isHidden || Math.round(fault.untilMs - fault.atMs) > BRIEF_MS_MAX;
   }
 }

@@ -10,6 +10,7 @@ import { ENGINES } from '../../../contracts/report/engines.js';
 import { drawWorkload, ofSingleKeys, withApplications } from '../../workload/workload.js';
 import { drawFaults, drawLastingFaults, withLeaseFaults } from '../faults/draw-faults.js';
 import { DEMOTED, drawSpareCount, KEPT } from '../faults/draw-member-changes.js';
+import { withSingleFailures } from '../faults/single-failures.js';
 import { withSlowness } from '../faults/slowness.js';
 import {
   DEFAULT_DURATION_MS,
@@ -40,6 +41,8 @@ const LOCK_RUNS = 0.4;
 const WATCH_RUNS = 0.5;
 const CACHES_PER_NODE = 2;
 const EXPIRY_CLIENTS = 3;
+const INQUIRERS = 4;
+const SINGLE_FAILURE_RUNS = 0.5;
 /** The share of runs that check the order within a connection. */
 const ORDER_RUNS = 0.25;
 /**
@@ -64,11 +67,17 @@ export function drawPlan(seed: number, choices: PlanChoices = {}): Plan {
   const ofEngine =
     choices.engine === 'paxos'
       ? withSlowness(asPaxosPlan(drawn, choices), choices.faults)
-      : withPipelines(withIdling(withLeases(withSlowness(drawn, choices.faults), choices), choices));
+      : asRaftPlan(withSlowness(drawn, choices.faults), choices);
   const plan = withBursts(withWorkload(ofEngine, choices), choices);
   if (choices.schedule !== undefined) return withSchedule(plan, choices.schedule, choices.durationMs);
   const lasting = drawLastingFaults(new Random(seed, 'lasting faults'), choices.faults);
-  return lasting === undefined || !ENGINES[plan.engine].hasLeader ? plan : { ...plan, lasting };
+  return lasting === undefined || plan.keepsMajority || !ENGINES[plan.engine].hasLeader
+    ? plan
+    : { ...plan, lasting };
+}
+
+function asRaftPlan(plan: Plan, choices: PlanChoices): Plan {
+  return withPipelines(withIdling(withLeases(withFailovers(plan, choices), choices), choices));
 }
 
 function withShards(plan: Plan, sharding: PlannedSharding): Plan {
@@ -82,10 +91,20 @@ function withShards(plan: Plan, sharding: PlannedSharding): Plan {
   };
 }
 
+/** The other runs keep their faults, under which writes may fail, but must still happen at most once. */
+function withFailovers(plan: Plan, { faults, nodeCount = 3, schedule, workload }: PlanChoices): Plan {
+  if (workload !== 'failover') return plan;
+  const isFree = faults === undefined && schedule === undefined && nodeCount >= 3;
+  const isSingle = isFree && new Random(plan.seed, 'failovers').chance(SINGLE_FAILURE_RUNS);
+  return { ...(isSingle ? withSingleFailures(plan) : plan), inquirers: INQUIRERS };
+}
+
 function withLeases(plan: Plan, { faults, leaseReads }: PlanChoices): Plan {
   if (leaseReads !== true || plan.sharding !== undefined) return plan;
   const random = new Random(plan.seed, 'leases');
   const leaseMs = Math.round(random.pick(LEASE_TIMEOUTS) * plan.electionTimeoutTicks * plan.tickMs);
+  if (plan.keepsMajority)
+    return { ...plan, leaseMs: Math.min(leaseMs, plan.electionTimeoutTicks * plan.tickMs) };
   return { ...plan, leaseMs, faults: withLeaseFaults(random, plan, faults) };
 }
 
@@ -120,7 +139,9 @@ function withPipelines(plan: Plan): Plan {
 function withBursts(plan: Plan, { workload }: PlanChoices): Plan {
   const random = new Random(plan.seed, 'bursts');
   const isDrawn = random.chance(ORDER_RUNS) && workload === undefined;
-  return isDrawn || workload === 'order' ? { ...plan, burstMax: random.pick([3, 6, 12]) } : plan;
+  return isDrawn || workload === 'order' || workload === 'failover'
+    ? { ...plan, burstMax: random.pick([3, 6, 12]) }
+    : plan;
 }
 
 /** Draws from streams of its own, so that the rest of the plan is the same for every workload. */

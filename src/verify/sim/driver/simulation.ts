@@ -28,6 +28,7 @@ import type { Violation, ViolationError } from '../violation.js';
 import { CacheClients } from '../workload/cache-clients.js';
 import { type ClientObserver, type ClientPorts, Clients } from '../workload/clients.js';
 import { ExpiryClients } from '../workload/expiry-clients.js';
+import { InquiringClients } from '../workload/inquiring-clients.js';
 import { keyPrefixesOf } from '../workload/key-prefixes.js';
 import { LockClients } from '../workload/lock-clients.js';
 import { PipeliningClients } from '../workload/pipelining-clients.js';
@@ -36,7 +37,8 @@ import { EventQueue } from '../world/event-queue.js';
 import { FrontEnd } from '../world/front-end.js';
 import { Network, type SimulatedLink } from '../world/network.js';
 import { RandomStreams } from '../world/random-streams.js';
-import type { Sabotage } from '../world/replicas.js';
+import type { OpenReplica, Sabotage } from '../world/replicas.js';
+import { withoutReceipts } from '../world/simulated-host.js';
 import { SimulatedNode } from '../world/simulated-node.js';
 import { digestStep, TraceDigest } from './digest.js';
 import type { SimulatedEngine } from './engines/engine.js';
@@ -101,6 +103,7 @@ export class Simulation {
   private readonly cacheClients: CacheClients | null;
   private readonly pipeliningClients: PipeliningClients;
   private readonly expiryClients: ExpiryClients;
+  private readonly inquiringClients: InquiringClients;
   private readonly nemesis: Nemesis;
   private readonly leaderReturns: LeaderReturns | null;
   private readonly noRequestFails: NoRequestFails;
@@ -139,6 +142,7 @@ export class Simulation {
     this.cacheClients = caches === undefined ? null : new CacheClients(plan, caches, ports('caches'));
     this.pipeliningClients = new PipeliningClients(plan, ports('pipelining clients'));
     this.expiryClients = new ExpiryClients(plan, ports('expiry clients'));
+    this.inquiringClients = new InquiringClients(plan, ports('inquiring clients'));
     this.nemesis = this.createNemesis(streams('faults'));
     this.noRequestFails = new NoRequestFails(plan, this.queue, (error) => this.violated(error));
     this.leaderReturns =
@@ -222,7 +226,9 @@ export class Simulation {
     };
     const { sabotage = {} } = this.options;
     const founders = newConfiguration(foundersOf(plan));
-    return new SimulatedNode(id, founders, this.engine.openReplica(plan, id, sabotage), ports, sabotage);
+    const open = this.engine.openReplica(plan, id, sabotage);
+    const openOlder: OpenReplica = (host, clock) => open(withoutReceipts(host), clock);
+    return new SimulatedNode(id, founders, plan.lacksReceipts ? openOlder : open, ports, sabotage);
   }
 
   /** As on a real node, a peer behind a cut link is not seen. */
@@ -303,6 +309,7 @@ export class Simulation {
       notify: (phase, fault, struck) => {
         this.step({ type: 'fault', timeMs: this.nowMs, phase, fault, struck });
         if (phase === 'begins') this.clients.hurry();
+        if (phase === 'begins') this.noRequestFails.faultBegan(fault, struck);
         if (fault.refusal === undefined) this.leaderReturns?.faultChanged(phase);
       },
     });
@@ -345,6 +352,7 @@ export class Simulation {
     this.lookAt(node);
     if (node.replica === null) return;
     this.checker.stepped(node.id, node.replica);
+    this.options.sabotage?.afterStep?.(node.replica, node.groups);
     this.watchClients?.stepped(node.replica);
   }
 
@@ -361,6 +369,7 @@ export class Simulation {
     this.cacheClients?.stop();
     this.pipeliningClients.stop();
     this.expiryClients.stop();
+    this.inquiringClients.stop();
     for (const node of this.nodes) {
       node.resume();
       node.start();

@@ -23,6 +23,7 @@ const LEAVING = ['demoted', 'removed', 'removed and stopped', 'kept'] as const s
 
 /** The `amount` that keeps all nodes. */
 export const DEMOTED = LEAVING.indexOf('demoted');
+export const REMOVED = LEAVING.indexOf('removed');
 /** Takes the place of `DEMOTED` under Paxos, and is never drawn. */
 export const KEPT = LEAVING.indexOf('kept');
 

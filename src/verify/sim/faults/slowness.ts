@@ -8,17 +8,17 @@ import type { PaxosPlan, Plan } from '../plan.js';
 /** Without other faults to meet, slowness tests nothing unless it exceeds the timeouts. */
 const FACTORS: readonly number[] = [1, 5, 20];
 
-/** The ticks are coarser than those of real nodes, which saves steps. No other plan has them. */
-const SETTINGS = {
+/** The ticks are coarser than those of real nodes, which saves steps. No plan with drawn settings has them. */
+export const REAL_TIMES = {
   tickMs: 25,
   heartbeatTicks: 2,
   electionTimeoutTicks: 12,
   requestTimeoutMs: 3_000,
-  snapshotLogBytes: 64_000_000,
   messageBytesMax: 1_000_000,
   inflightMessagesMax: 2,
   latency: { minMs: 0.1, maxMs: 0.5 },
 } satisfies Partial<Plan>;
+const SNAPSHOT_LOG_BYTES = 64_000_000;
 const PAXOS_SETTINGS = {
   resendTicks: 4,
   backoffTicksMax: 6,
@@ -32,12 +32,18 @@ export function withSlowness(plan: Plan, chosen: readonly string[] = []): Plan {
   if (chosen.length === 0 || !chosen.every(isSlowness)) return plan;
   const random = new Random(plan.seed, 'slowness');
   const faults = plan.faults.map((fault) => ({ ...fault, amount: fault.amount * random.pick(FACTORS) }));
-  return { ...plan, ...SETTINGS, paxos: { ...plan.paxos, ...PAXOS_SETTINGS }, faults };
+  return {
+    ...plan,
+    ...REAL_TIMES,
+    snapshotLogBytes: SNAPSHOT_LOG_BYTES,
+    paxos: { ...plan.paxos, ...PAXOS_SETTINGS },
+    faults,
+  };
 }
 
 /** This still holds once such a plan was saved or shrunk. */
 export function hasOnlySlowness({ faults, tickMs }: Plan): boolean {
-  return tickMs === SETTINGS.tickMs && faults.every(({ name }) => isSlowness(name));
+  return tickMs === REAL_TIMES.tickMs && faults.every(({ name }) => isSlowness(name));
 }
 
 function isSlowness(kind: string): boolean {

@@ -4,6 +4,7 @@ import type { Locks } from '../../../server/replica/contract/lock-request.js';
 import { BlockedClients } from '../../../server/replica/services/blocking/blocked-clients.js';
 import type { BlockingSettings } from '../../../server/replica/services/blocking/waiting-room.js';
 import { Dispatcher, routeOf, runLockCommand } from '../../../server/replica/services/dispatch.js';
+import type { SingleCommand } from '../../../server/store/command.js';
 import type { HistoryCommand } from '../../check/history.js';
 
 const SUBSCRIBE_AGAIN_MS = 100;
@@ -45,6 +46,11 @@ export class FrontEnd {
       this.blocked ??= new BlockedClients(engine, this.host, this.settings);
       this.blocked.add(request.wait, { answer });
     }
+  }
+
+  /** For a command with an id. An inquiry must be answered, but the write itself is refused if it comes after that. */
+  write(command: SingleCommand, answer: Answer): void {
+    this.engine.write(command, command.isInquiry ? this.watch(answer) : answer);
   }
 
   /** Keeps a client subscribed to all messages. `begin` is called for each subscription, and returns the list for its messages. */

@@ -34,6 +34,7 @@ export interface Sabotage {
   readonly wrapHistory?: (history: ChangeHistory) => ChangeHistory;
   readonly wrapTracked?: (engine: TrackedEngine) => TrackedEngine;
   readonly alterMessage?: (message: ReplicaMessage) => ReplicaMessage;
+  readonly afterStep?: (replica: SimulatedReplica, groups: readonly (ShardId | null)[]) => void;
   readonly wrapDisk?: (disk: FileSystem) => FileSystem;
 }
 

@@ -2,6 +2,7 @@
 
 import { Timeouts, type Witness } from '../../../base/progress/timeouts.js';
 import { FORMATS } from '../../../contracts/versions/formats.js';
+import { WRITE_IDS_VERSION } from '../../../contracts/versions/write-ids.js';
 import type { NodeId } from '../../../protocols/consensus/types.js';
 import type { Host } from '../../../server/replica/contract/host.js';
 import { StepFeed } from '../../../server/replica/contract/step-feed.js';
@@ -31,6 +32,11 @@ interface SimulatedProcess extends Pick<Host, 'failed' | 'fileSystem' | 'record'
   readonly plan: PlanAction;
   /** Without one, all time counts against timeouts. */
   readonly witness: Witness | undefined;
+}
+
+/** The same host in the last cluster version without receipts, in which what older releases saved takes the same steps as then. */
+export function withoutReceipts(host: Host): Host {
+  return { ...host, clusterVersion: () => WRITE_IDS_VERSION - 1 };
 }
 
 export function simulatedHost({

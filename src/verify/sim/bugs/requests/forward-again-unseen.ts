@@ -1,10 +1,11 @@
 /**
- * Skips the search of the log before a forwarded write is sent to the next leader: any write that the lost
- * leader did not answer counts as not executed.
+ * Any write that the lost leader did not answer counts as not executed: its entry has no id, so no receipt shows it. In a plan without
+ * receipts, the search of the log finds nothing.
  */
 import type { LogEntry } from '../../../../protocols/consensus/types.js';
 import { RaftCore } from '../../../../protocols/raft/core.js';
 import type { PlantedBug } from '../planted-bug.js';
+import { alteringGroupMessages } from './altered-messages.js';
 
 class SeesNoEntries extends RaftCore {
   override committedEntries(): readonly LogEntry[] {
@@ -21,4 +22,9 @@ export const forwardAgainUnseen: PlantedBug = {
     'write again. A counter is incremented twice, or an overwritten value comes back.',
   source: 'redisraft #13 (a write replayed by a proxy); dissertation, section 6.3',
   makeCore: () => (options, recovered) => new SeesNoEntries(options, recovered),
+  alterMessage: alteringGroupMessages((message) => {
+    if (message.type !== 'forward' || message.order === undefined) return message;
+    const { firstOpen, incarnation } = message.order;
+    return { ...message, order: { firstOpen, incarnation } };
+  }),
 };

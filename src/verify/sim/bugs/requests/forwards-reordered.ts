@@ -1,12 +1,6 @@
 /** Forwards writes without their order, so the leader proposes them as they arrive. */
-import type { GroupMessage } from '../../../../server/replica/contract/replica-message.js';
 import type { PlantedBug } from '../planted-bug.js';
-
-function withoutOrder(message: GroupMessage): GroupMessage {
-  if (message.type !== 'forward') return message;
-  const { order: _order, ...unordered } = message;
-  return unordered;
-}
+import { alteringGroupMessages } from './altered-messages.js';
 
 export const forwardsReordered: PlantedBug = {
   name: 'forwards-reordered',
@@ -17,8 +11,9 @@ export const forwardsReordered: PlantedBug = {
     'value. The history is linearizable, because the writes overlap.',
   source: 'conclave 0.3.0',
   workload: 'order',
-  alterMessage: (message) => {
-    if (message.type === 'shard') return { ...message, message: withoutOrder(message.message) };
-    return message.type === 'forward' ? withoutOrder(message) : message;
-  },
+  alterMessage: alteringGroupMessages((message) => {
+    if (message.type !== 'forward') return { ...message, term: 0 };
+    const { order: _order, ...unordered } = message;
+    return unordered;
+  }),
 };
