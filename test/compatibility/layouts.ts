@@ -12,10 +12,11 @@ import { encodeValue } from '../../src/server/etcd/keys/stored-value.js';
 import { encodedFrame } from '../../src/server/node/peers/frames/frame-codec.js';
 import type { ReplicaMessage, SurveyMessage } from '../../src/server/replica/contract/replica-message.js';
 import { encodeRecords } from '../../src/server/replica/engines/paxos/register-codec.js';
+import { BatchWriter } from '../../src/server/replica/engines/raft/writes/write-batch.js';
 import { encodeCommand } from '../../src/server/store/codec/command-codec.js';
-import { singleCommand } from '../../src/server/store/command.js';
+import { singleCommand, type WriteCommand } from '../../src/server/store/command.js';
 import { KEEP_SCRIPT, Origin } from '../../src/server/store/commands/scripts/script-cache.js';
-import { encodeEffects } from '../../src/server/store/commands/scripts/script-entries.js';
+import { carryingReply, encodeEffects } from '../../src/server/store/commands/scripts/script-entries.js';
 import { Encoding } from '../../src/server/store/keyspace/key-record.js';
 import { SingleRecord } from '../../src/server/store/keyspace/single-record.js';
 import { GroupCommand, LockCommand } from '../../src/server/store/locks/handlers.js';
@@ -85,6 +86,25 @@ function scriptEffects(): Buffer {
   const { store } = new Machine();
   store.apply(1, entry);
   return Buffer.concat([entry, snapshotOf(store)]);
+}
+
+/** A forwarded write of conclave's own client, an inquiry, and the effects of a script, with the store that has their receipts. */
+function receipts(): Buffer {
+  const id = { sender: 1, number: 3, firstOpen: 2 };
+  const forwarded = (command: WriteCommand, number: number): Uint8Array =>
+    new BatchWriter().copyWithIds(encodeCommand(command, START_MS), undefined, number, {} as never, {
+      incarnation: 4,
+      firstOpen: 5,
+    }).payload;
+  const request = forwarded(singleCommand(['EVAL', 'text', '0']), 8);
+  const log = [
+    forwarded({ ...singleCommand(['INCR', key]), id }, 6),
+    forwarded({ kind: 'clock', id, isInquiry: true }, 7),
+    carryingReply(encodeEffects(request, [singleCommand(['DEL', key])]), ['text', 9], request),
+  ];
+  const store = new Store();
+  for (const entry of log) store.apply(store.lastApplied + 1, entry);
+  return Buffer.concat([...log, snapshotOf(store)]);
 }
 
 function locks(): Buffer {
@@ -302,6 +322,20 @@ export const LAYOUTS: Readonly<Record<string, Uint8Array>> = {
   'snapshot trailer': encodeSnapshotTrailer(2, 3),
   commands: Buffer.concat(machine().log),
   'effects of a script, and the cache of scripts': scriptEffects(),
+  'ids of writes, and receipts': receipts(),
+  'message forward, with ids': encodedFrame({
+    type: 'forward',
+    requestId: 1,
+    term: 2,
+    payload: salt,
+    order: { incarnation: 3, firstOpen: 4, wantsIds: true },
+  }),
+  'message forwardReminder': encodedFrame({
+    type: 'forwardReminder',
+    requestId: 1,
+    term: 2,
+    order: { incarnation: 3, firstOpen: 4, wantsIds: true },
+  }),
   'commands and records of locks': locks(),
   rewind: rewind(),
   store: snapshotOf(machine().store),

@@ -320,6 +320,11 @@ const batches: fc.Arbitrary<ReplicaMessage> = fc.oneof(
     following: fc.array(outcomes, { maxLength: 3 }),
   }),
 );
+const orderWithIds = fc.record({
+  incarnation: integer,
+  firstOpen: integer,
+  wantsIds: fc.constant(true as const),
+});
 const frames: fc.Arbitrary<ReplicaMessage> = fc.oneof(
   batches,
   messages.map((message): ReplicaMessage => ({ type: 'raft', message })),
@@ -331,7 +336,13 @@ const frames: fc.Arbitrary<ReplicaMessage> = fc.oneof(
     requestId: integer,
     term: integer,
     payload: bytes,
-    order: fc.record({ incarnation: integer, firstOpen: integer }),
+    order: fc.oneof(fc.record({ incarnation: integer, firstOpen: integer }), orderWithIds),
+  }),
+  fc.record({
+    type: fc.constant('forwardReminder' as const),
+    requestId: integer,
+    term: integer,
+    order: orderWithIds,
   }),
   fc.record({ type: fc.constant('forward' as const), requestId: integer, term: integer, payload: bytes }),
   fc.record({
