@@ -12,6 +12,7 @@ import { ProtocolError } from '../../base/resp/protocol-error.js';
 import { type BinaryString, PushReply, type Reply } from '../../base/resp/reply.js';
 import { ReplyDecoder } from '../../base/resp/reply-decoder.js';
 import { replyTimeout } from '../../base/system/process-timeouts.js';
+import { DRAINED } from '../../contracts/liveness/draining.js';
 import type { NodeAddress } from '../api/backend.js';
 import { ClientError } from '../api/client-error.js';
 import { describeAddress } from './node-address.js';
@@ -199,7 +200,8 @@ export class NodeConnection {
       return;
     }
     if (reply instanceof PushReply) {
-      this.handlers.push?.(reply.items);
+      if (reply.items[0] === DRAINED) this.endWith(() => unreachable(this.address, 'the node is leaving'));
+      else this.handlers.push?.(reply.items);
       return;
     }
     const call = this.pending.shift();

@@ -20,7 +20,7 @@ import {
   HEALTH_CHECK,
   Home,
   healthReply,
-  isStartingNodes,
+  isRestartingNodes,
   LISTENING,
   listenAt,
   nodeLimits,
@@ -187,7 +187,7 @@ function readCluster(): ServedCluster {
     nodes: settledMembersOf(record),
     password: clientPassword(record),
     requestTimeoutMs,
-    isStarting: () => isStartingNodes(home, name),
+    isRestarting: () => isRestartingNodes(home, name),
     progressedAtMs: (id) => progressedAtMs(home.nodeFolder(name, id)),
   };
 }

@@ -21,8 +21,8 @@ export interface ServedCluster extends ClusterIdentity {
   readonly requestTimeoutMs: number;
   /** When the node last made progress with long work, in milliseconds since the epoch. */
   progressedAtMs(id: string): number;
-  /** Whether a command is starting or restarting nodes. */
-  isStarting(): boolean;
+  /** Whether a command is stopping or starting nodes. */
+  isRestarting(): boolean;
 }
 
 /** All times are those of `performance.now()`. */

@@ -68,6 +68,8 @@ export class Router {
   private readonly news = new EventEmitter().setMaxListeners(0);
   private hasServed = false;
   private isTickPlanned = false;
+  /** As of the last tick: nodes are leaving or returning on purpose. */
+  private expectsNodes = false;
 
   constructor(
     public cluster: ServedCluster,
@@ -129,6 +131,7 @@ export class Router {
     const routes = [...this.routes.values()];
     const isChoosing = this.news.listenerCount('news') > 0;
     const isInDoubt = routes.some(({ check, clients }) => clients.size > 0 && check.doubtedMs !== null);
+    this.expectsNodes = isChoosing && (routes.some(({ check }) => check.isDraining) || this.cluster.isRestarting());
     this.judge();
     this.news.emit('news');
     for (const route of routes)
@@ -192,10 +195,6 @@ export class Router {
         serving ?? routes.find((one) => this.answers(one)) ?? routes.find((one) => this.isWorking(one));
       return route === undefined ? null : admit(client, route);
     }
-  }
-
-  private get expectsNodes(): boolean {
-    return [...this.routes.values()].some(({ check }) => check.isDraining) || this.cluster.isStarting();
   }
 
   /** A node that answers may wait for one that is starved. While no node serves, it may also wait for the long work of its leader. */

@@ -11,5 +11,5 @@ export {
 } from './registry/endpoint-file.js';
 export { Home } from './registry/home.js';
 export { nodeLimits } from './registry/node-limits.js';
-export { isStartingNodes } from './registry/operation-lock.js';
+export { isRestartingNodes } from './registry/operation-lock.js';
 export { clientPassword } from './registry/password.js';

@@ -27,6 +27,9 @@ export const DRAIN_TIMES: DrainTimes = {
 /** Only conclave's own clients get it. Those of earlier releases also ask another node after this code. */
 export const DRAINING = new ErrorReply('CLUSTERDOWN this node is leaving; ask another one. Nothing was done');
 
+/** The last push to one of conclave's own clients: the commands that are still unanswered have done nothing. */
+export const DRAINED = 'drained';
+
 export function isDraining(reply: Reply): boolean {
   return reply instanceof ErrorReply && reply.message === DRAINING.message;
 }

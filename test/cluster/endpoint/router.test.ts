@@ -12,7 +12,7 @@ type Conduct = 'serves' | 'refuses' | 'is silent';
 type Phase = {
   n1: Conduct;
   n2?: Conduct;
-  isStarting?: boolean;
+  isRestarting?: boolean;
   evidence?: Record<string, ReturnType<Witness['look']>>;
 };
 
@@ -47,7 +47,7 @@ async function connected() {
       requestTimeoutMs: 3000,
     } as const),
     nodes: nodes.map(({ address }) => address),
-    isStarting: () => phase.isStarting === true,
+    isRestarting: () => phase.isRestarting === true,
     progressedAtMs: (id: string) => (phase.evidence?.[id] === 'work' ? Date.now() : 0),
   };
   const router = new Router(cluster, () => {});

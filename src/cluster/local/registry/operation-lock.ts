@@ -39,8 +39,8 @@ const BREAKER_AGE_MS_MAX = 5000;
 const LOCK_MODE = 0o644;
 /** The operations that change the members, and so can make requests fail. */
 const DISTURBING = /^(?:node (?!kill|pause|resume|stop|start)|recover|upgrade)/;
-/** The operations after which nodes serve that did not. */
-const STARTING = /^(?:node (?:start|restart|replace)|up$|upgrade)/;
+/** The operations that stop or start nodes on purpose. */
+const RESTARTING = /^(?:node (?:stop|start|restart|replace)|up$|upgrade)/;
 
 /** The operation that stops a cluster of `dev` for its rest, or starts it again. */
 export const RESTING_OPERATION = 'dev';
@@ -108,9 +108,9 @@ export function readLock(home: Home, cluster: string): { owner: LockOwner | null
   }
 }
 
-export function isStartingNodes(home: Home, cluster: string): boolean {
+export function isRestartingNodes(home: Home, cluster: string): boolean {
   const lock = attempt(() => readLock(home, cluster));
-  return lock?.stale === false && STARTING.test(lock.owner?.operation ?? '');
+  return lock?.stale === false && RESTARTING.test(lock.owner?.operation ?? '');
 }
 
 /** The names of all locks, including stale ones. */

@@ -22,6 +22,7 @@ import {
 } from '../../../../src/contracts/configuration/configuration.js';
 import { JOURNALS_FOLDER } from '../../../../src/contracts/faults/journal.js';
 import { IncidentFile } from '../../../../src/contracts/journal/incident-file.js';
+import type { DrainTimes } from '../../../../src/contracts/liveness/draining.js';
 import { FORMATS } from '../../../../src/contracts/versions/formats.js';
 import { ClientServer } from '../../../../src/server/node/clients/connections/client-server.js';
 import type { NodeInformation } from '../../../../src/server/node/clients/context/server-context.js';
@@ -72,6 +73,7 @@ export interface HostOptions {
   readonly faultsFolder?: string;
   readonly clusterFolder?: string;
   readonly unsupportedFile?: string;
+  readonly drainTimes?: DrainTimes;
 }
 
 export class Host {
@@ -185,7 +187,7 @@ export async function startHost(options: HostOptions = {}): Promise<Host> {
       longestPauseMs: () => 120,
       ...options.information,
     },
-  });
+  }, options.drainTimes);
   started = server;
   await server.listen('127.0.0.1', port);
   const host = new Host(server, engine, events, steps, messages, faults, port, lines);

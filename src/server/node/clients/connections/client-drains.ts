@@ -34,11 +34,11 @@ export class ClientDrains {
     if (this.holders.size > 0) connection.drain = new ConnectionDrain(connection, this.times, true);
   }
 
-  /** The connections of applications still end, but new ones are served again. */
+  /** Once the last holder is gone, the connections that have not ended yet are served again. */
   closed(holder: Client): void {
     if (!this.holders.delete(holder) || this.holders.size > 0) return;
     for (const connection of this.connections) {
-      if (!connection.drain?.staysOpen) continue;
+      if (connection.isClosing) continue;
       connection.drain = null;
       connection.resume();
     }

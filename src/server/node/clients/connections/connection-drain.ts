@@ -10,12 +10,14 @@ import { SLOW_MACHINE } from '../../../../base/progress/timeouts.js';
 import type { BinaryString, ErrorReply } from '../../../../base/resp/reply.js';
 import { timeouts } from '../../../../base/system/process-timeouts.js';
 import { isForApplications, isToolCommand } from '../../../../contracts/faults/tool-commands.js';
-import { DRAINING, type DrainTimes } from '../../../../contracts/liveness/draining.js';
+import { DRAINED, DRAINING, type DrainTimes } from '../../../../contracts/liveness/draining.js';
 import type { Client } from '../context/server-context.js';
 import type { Interceptor } from '../interception/interceptor.js';
 import type { RequestInterpreter } from '../requests/request-interpreter.js';
 import { nameIn } from '../requests/request-runner.js';
 import type { ClientInput } from './client-input.js';
+
+const DRAINED_PUSH = `>1\r\n$${DRAINED.length}\r\n${DRAINED}\r\n`;
 
 export interface DrainedClient extends Client {
   readonly input: ClientInput;
@@ -36,7 +38,7 @@ export class ConnectionDrain {
   ) {}
 
   /** conclave's own clients keep their connections, since they observe and control the node. */
-  get staysOpen(): boolean {
+  private get staysOpen(): boolean {
     return this.client.isTool && this.client.endpoint === null;
   }
 
@@ -48,12 +50,17 @@ export class ConnectionDrain {
 
   /** Whether nothing of an application runs any more, and all its replies have left. Those that a fault withholds never will. */
   get isDone(): boolean {
-    const { interceptor, isClosed, lastCommand, output } = this.client;
-    if (isClosed) return true;
-    return (
-      this.isBarred &&
-      (output.isDone || isToolCommand(nameIn(lastCommand)) || interceptor?.withholds === true)
-    );
+    const { interceptor, isClosed, isHolding, isTool, lastCommand, output } = this.client;
+    const isControlling = isTool && !isHolding && isToolCommand(nameIn(lastCommand));
+    return isClosed || (this.isBarred && (output.isDone || isControlling || interceptor?.withholds === true));
+  }
+
+  /** What follows the last reply. conclave's own client would otherwise report the outcome of its next write as unknown. */
+  get lastWords(): string {
+    const { client } = this;
+    const { monitors, subscriptions } = client.server;
+    const isFollowing = client.feeds.isFollowing || subscriptions.has(client) || monitors.clients.has(client);
+    return client.isTool && client.protocol === 3 && !isFollowing ? DRAINED_PUSH : '';
   }
 
   /** Returns whether a request must not start. It then ends the connection. */

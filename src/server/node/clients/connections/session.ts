@@ -312,9 +312,8 @@ export class Session implements Client, MemoryHolder {
 
   /** Whether replies wait for the other requests that have arrived. As in Redis, they never wait for a blocked or paused command. */
   get holdsReplies(): boolean {
-    if (this.isClosing || this.hasBacklog) return false;
-    if (this.drain?.holdsReplies) return true;
-    if (!this.interceptor?.holdsBatch) return false;
+    if (this.drain?.holdsReplies && !this.isClosing && !this.hasBacklog) return true;
+    if (!this.interceptor?.holdsBatch || this.isClosing) return false;
     if (this.blocked !== null || this.input.isPostponed || this.isFull) return false;
     const hasMore = !this.input.needsMore && this.input.pendingBytes > 0;
     return this.interceptor.awaitsReply || this.held !== null || hasMore;
@@ -408,7 +407,7 @@ export class Session implements Client, MemoryHolder {
     if (hasAllInput && this.output.isDone) {
       this.isClosing = true;
       this.cache.stop();
-      this.output.end();
+      this.output.end(this.drain?.lastWords);
     } else if (!this.isClosing && this.socket.isPaused()) this.regulateInput();
     this.note();
   }

@@ -201,9 +201,10 @@ export class ClientOutput implements OutputHolder {
     if (change !== 0 || builtChange !== 0) this.server.memory.changeOutput(change, builtChange);
   }
 
-  end(): void {
+  /** `last` follows all replies. */
+  end(last = ''): void {
     if (this.socket.writableEnded) return;
-    this.socket.end(() => {
+    this.socket.end(last, () => {
       if (!this.closed)
         this.lingerTimer = timeouts.start(LINGER_MS, () => this.socket.destroy(), { excuses: SLOW_MACHINE });
     });
