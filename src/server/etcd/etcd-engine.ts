@@ -81,7 +81,7 @@ export class EtcdEngine implements EtcdNodeEngine {
   readonly messages: WatchedMessages;
   readonly locks: EtcdLocks;
   readonly registry: GatewayRegistry | undefined;
-  private readonly client: EtcdClient;
+  readonly client: EtcdClient;
   private readonly clock: ExpiryClock;
   private readonly skew: ClockSkew;
   private readonly collector: LeaseCollector;

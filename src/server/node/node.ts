@@ -211,15 +211,14 @@ export class ClusterNode {
 
   /** Drains, makes everything durable and closes all ports and files. `isAnnounced`: see `awaitOtherDrains`. */
   async stop(isAnnounced: boolean): Promise<void> {
-    const { configuration, folder, lock, parts, transport } = this;
+    const { configuration, etcd, folder, lock, parts, transport } = this;
     this.stopWatching();
     clearInterval(this.idleTimer);
     this.clusterVersion.close();
     if (parts !== null) {
       this.events.record({ type: 'nodeStopping', term: parts.replica.term });
-      await stopServing({ ...parts, transport, folder, isAnnounced }, configuration.electionTimeoutMs);
-    }
-    await this.etcd?.stop(configuration.electionTimeoutMs);
+      await stopServing({ ...parts, transport, etcd, folder, isAnnounced }, configuration);
+    } else await etcd?.stop(configuration.electionTimeoutMs);
     this.faults.close();
     onProgress(null);
     await lock?.release();

@@ -24,6 +24,7 @@ import {
   isAboutUser,
   isPermissionDenied,
 } from './call-failure.js';
+import { CallGate } from './call-gate.js';
 import { CertificateCheck } from './certificate-check.js';
 import { DatabaseGrowth } from './database-growth.js';
 import { type Endpoint, Endpoints } from './endpoints.js';
@@ -53,6 +54,7 @@ export class EtcdClient {
   readonly endpoints: Endpoints;
   readonly health: HealthChecker;
   readonly certificates: CertificateCheck;
+  readonly gate: CallGate;
   /** How long a transaction of several requests may be; a single write may be longer. It falls when etcd refuses one. */
   operationsMax = OPERATIONS_MAX;
   /** That of the last answer. */
@@ -76,6 +78,7 @@ export class EtcdClient {
     this.endpoints = new Endpoints(access, pin, host, transport, (connection) =>
       this.logins.identify(connection),
     );
+    this.gate = new CallGate(host);
     this.logins = new Logins(access, this.endpoints, host);
     this.checkedKey = new KeyNames(access.prefix).rangeOf(0).key;
     this.health = new HealthChecker(this.endpoints, host, (member) => this.check(member));
@@ -106,6 +109,22 @@ export class EtcdClient {
    * are called in a later turn.
    */
   call<Request, Answer>(
+    method: Method<Request, Answer>,
+    request: Request,
+    options: CallRequest,
+    done: (answer: Answer) => void,
+    failed: (failure: CallFailure) => void,
+  ): void {
+    const ending =
+      <Result>(take: (result: Result) => void) =>
+      (result: Result): void => {
+        this.gate.ended();
+        take(result);
+      };
+    this.gate.pass(() => this.callBest(method, request, options, ending(done), ending(failed)));
+  }
+
+  private callBest<Request, Answer>(
     method: Method<Request, Answer>,
     request: Request,
     options: CallRequest,

@@ -25,6 +25,8 @@ export interface EtcdProcessOptions extends EtcdLogTargets {
 
 /** The shell reads from a pipe that only the node holds open. A line says that etcd has ended already. */
 const WATCH = 'trap "" HUP INT TERM; read -r line || kill -9 "$1"';
+/** A member that stops logs one of these once it has finished its calls and leads no longer. It may run for another second. */
+const HANDED_OVER = /leadership transfer (finished|failed)|skipped leadership transfer/;
 const CLOSE_MS_MAX = 1000;
 const PORT_WAIT_MS_MAX = 2000;
 
@@ -32,6 +34,7 @@ export class EtcdProcess {
   /** Resolves once the process has ended. */
   private readonly ended: Promise<void>;
   private isStopping = false;
+  private handedOver = (): void => undefined;
 
   /** Resolves once the process runs, before it listens. Throws `PORT_TAKEN` and `ETCD_NOT_FOUND`. */
   static async start(options: EtcdProcessOptions): Promise<EtcdProcess> {
@@ -52,7 +55,10 @@ export class EtcdProcess {
   ) {
     const watch = watchOver(child.pid ?? 0);
     const output = new EtcdLog(names, targets);
-    createInterface({ input: child.stderr }).on('line', (line) => output.add(line));
+    createInterface({ input: child.stderr }).on('line', (line) => {
+      output.add(line);
+      if (this.isStopping && HANDED_OVER.test(line)) this.handedOver();
+    });
     this.ended = new Promise((resolve) => {
       // Unlike `exit`, after the last line of its output.
       child.once('close', (code, signal) => {
@@ -66,8 +72,10 @@ export class EtcdProcess {
   /**
    * Lets etcd transfer its leadership and close its files, then kills it: if no other member is left, it would wait for several
    * seconds. What it has acknowledged is on disk in any case. Resolves once it has ended.
+   * `handedOver` is called as soon as the other members do without it, if its log shows that.
    */
-  async stop(transferMsMax: number): Promise<void> {
+  async stop(transferMsMax: number, handedOver = this.handedOver): Promise<void> {
+    this.handedOver = handedOver;
     this.isStopping = true;
     this.child.kill('SIGTERM');
     const timer = setTimeout(() => this.child.kill('SIGKILL'), transferMsMax + CLOSE_MS_MAX);

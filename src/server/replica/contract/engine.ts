@@ -208,6 +208,8 @@ export interface EtcdNodeEngine extends ReplicatedMachine {
   countKeys(): Promise<number | ErrorReply>;
   /** See `GatewayRegistry`. */
   readonly registry?: { readonly sightings: Sightings; readonly needsStoredPolls: boolean } | undefined;
+  /** See `CallGate`. */
+  readonly client: { readonly gate: { hold(idle: () => void): () => void } };
   /** Whether the prefix is known to allow hash fields that expire. */
   readonly hasExpiringFields: boolean;
   /** Lets all gateways of the prefix store such fields, and large collections in parts. */

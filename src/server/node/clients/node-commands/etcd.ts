@@ -1,6 +1,6 @@
-/** ETCD STATUS | LEADER | TRANSFER node | UPGRADE | PROBE | MEMBERS | HELP. */
+/** ETCD STATUS | LEADER | TRANSFER node | UPGRADE | PROBE | HOLD | MEMBERS | HELP. */
 
-import { ErrorReply, SimpleString } from '../../../../base/resp/reply.js';
+import { ErrorReply, OK, SimpleString } from '../../../../base/resp/reply.js';
 import { upperCase } from '../../../../base/resp/upper-case.js';
 import { ETCD_FIELDS } from '../../../../contracts/report/etcd-report.js';
 import { writeFields } from '../../../../contracts/report/fields.js';
@@ -14,6 +14,7 @@ const HELP: readonly string[] = [
   'ETCD TRANSFER member: hand the leadership of etcd to another member.',
   'ETCD UPGRADE: allow expiring hash fields and large collections. All gateways need 0.10.0 or later.',
   'ETCD PROBE: the --max-txn-ops of etcd, up to the value that queue libraries need.',
+  'ETCD HOLD: finish the calls to etcd, and make none until this connection closes, for at most 2 seconds.',
   ...MEMBER_HELP.etcd,
 ];
 
@@ -44,6 +45,9 @@ export const etcd: NodeBehaviour = {
         return;
       case 'PROBE':
         void engine.probeTransactions().then(answer);
+        return;
+      case 'HOLD':
+        client.feeds.follow('hold', () => engine.client.gate.hold(() => answer(OK)));
         return;
       default:
         answer(HELP.map((line) => new SimpleString(line)));
