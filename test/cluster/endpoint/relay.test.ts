@@ -1,6 +1,7 @@
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { timeouts } from '../../../src/base/system/process-timeouts.js';
 import { OpenRequests } from '../../../src/cluster/endpoint/open-requests.js';
 import { relay } from '../../../src/cluster/endpoint/relay.js';
 import type { Router } from '../../../src/cluster/endpoint/router.js';
@@ -20,9 +21,9 @@ function owned(socket: Socket): Socket {
   return socket.on('error', () => undefined);
 }
 
-test('a client that only writes learns that its node has reset the connection', async () => {
+async function relayedClient(allowHalfOpen: boolean) {
   const [node, endpoint] = [await listen(), await listen()];
-  const client = owned(connect(endpoint.port, '127.0.0.1'));
+  const client = owned(connect({ port: endpoint.port, host: '127.0.0.1', allowHalfOpen }));
   const route = {
     check: { address: { host: '127.0.0.1', clientPort: node.port } },
     clients: new Set(),
@@ -35,10 +36,26 @@ test('a client that only writes learns that its node has reset the connection', 
     [],
     new IncidentFile('/nowhere', Date.now),
   );
+  return { client, node, relayed };
+}
+
+test('a client that only writes learns that its node has reset the connection', async () => {
+  const { client, node, relayed } = await relayedClient(false);
   const bytes = Buffer.alloc(64 * 1024 * 1024);
   // These stand for the replies that the client has not read.
   relayed.write(bytes);
   client.write(bytes);
   (await node.accepted).resetAndDestroy();
   await eventually(() => expect(client.destroyed).toBe(true));
+});
+
+test('what a client sends after its node has closed is dropped, and does not reset the connection', async () => {
+  const { client, node, relayed } = await relayedClient(true);
+  // The time for the client to close its side never ends.
+  const linger = vi.spyOn(timeouts, 'start').mockReturnValue({ cancel: () => {}, restart: () => {} });
+  onTestFinished(() => linger.mockRestore());
+  (await node.accepted).resume().end(':1\r\n');
+  await once(relayed, 'finish');
+  expect(await new Promise((resolve) => client.write(Buffer.alloc(16 * 1024 * 1024), resolve))).toBeFalsy();
+  expect(String(await once(client, 'data'))).toBe(':1\r\n');
 });

@@ -5,10 +5,11 @@ import { SELF, Timeouts, type Witness } from '../../../src/base/progress/timeout
 import { ErrorReply } from '../../../src/base/resp/reply.js';
 import { timeouts } from '../../../src/base/system/process-timeouts.js';
 import { Router } from '../../../src/cluster/endpoint/router.js';
+import { DRAINING } from '../../../src/contracts/liveness/draining.js';
 import { greeting, ListeningNode } from '../client/listening-node.js';
 import { raftStatus } from '../client/raft-status.js';
 
-type Conduct = 'serves' | 'refuses' | 'is silent';
+type Conduct = 'serves' | 'refuses' | 'drains' | 'is silent';
 type Phase = {
   n1: Conduct;
   n2?: Conduct;
@@ -16,12 +17,13 @@ type Phase = {
   evidence?: Record<string, ReturnType<Witness['look']>>;
 };
 
-/** Connects a client to n1. The result lets time pass, and says whether the client is still connected. */
+/** Connects a client to n1. The result lets time pass, and says whether the client is still connected. Its `arrive` brings another client. */
 async function connected() {
   let phase: Phase = { n1: 'serves', n2: 'refuses' };
   const start = (id: 'n1' | 'n2') => {
     const answer = greeting(([name]) => {
       if (name === 'RAFT') return raftStatus({ id });
+      if (phase[id] === 'drains') return DRAINING;
       return phase[id] === 'refuses' ? new ErrorReply('CLUSTERDOWN no majority') : 0;
     });
     return ListeningNode.start(id, (...request) =>
@@ -59,12 +61,19 @@ async function connected() {
   });
   const client = new Socket();
   expect((await Promise.all([router.assign(client, new Set()), pass(1000)]))[0]?.check.address.id).toBe('n1');
-  return async (durationMs: number, next: Phase) => {
+  const staysFor = async (durationMs: number, next: Phase) => {
     phase = next;
     router.checkRoutinely();
     await pass(durationMs);
     return !client.destroyed;
   };
+  const arrive = (next: Phase) => {
+    phase = next;
+    const given: (string | null)[] = [];
+    void router.assign(new Socket(), new Set()).then((route) => given.push(route?.check.address.id ?? null));
+    return given;
+  };
+  return Object.assign(staysFor, { arrive });
 }
 
 async function pass(durationMs: number): Promise<void> {
@@ -98,4 +107,23 @@ it('gives a follower time to catch up after the long work of its leader', async 
   const staysFor = await connected();
   await staysFor(5000, { n1: 'refuses', n2: 'refuses', evidence: { n2: 'work' } });
   expect(await staysFor(700, { n1: 'refuses' })).toBe(true);
+});
+
+it('leaves its clients to a node that drains, and gives new ones to another', async () => {
+  const staysFor = await connected();
+  const given = staysFor.arrive({ n1: 'drains' });
+  expect(await staysFor(4000, { n1: 'drains' })).toBe(true);
+  expect(given).toEqual(['n2']);
+});
+
+it.each<Phase>([
+  { n1: 'drains', n2: 'refuses' },
+  { n1: 'refuses', n2: 'refuses', isRestarting: true },
+])('lets a new client wait for a node that serves while %o', async (phase) => {
+  const staysFor = await connected();
+  const given = staysFor.arrive(phase);
+  await staysFor(5000, phase);
+  expect(given).toEqual([]);
+  await staysFor(500, { n1: 'serves', n2: 'refuses' });
+  expect(given).toEqual(['n1']);
 });

@@ -102,7 +102,8 @@ export class ConnectionDrain {
     if (input.isPostponed || blocking.isWaiting) return true;
     const isPatient = !this.hasLasted(times.patienceMs);
     if (client.blocked !== null) return !isPatient;
-    if (client.isHolding || !input.needsMore || blocking.isRunning) return false;
+    const hasUnstarted = client.isHolding || (!input.needsMore && input.pendingBytes > 0);
+    if (hasUnstarted || blocking.isRunning) return false;
     if (this.isInTransaction || input.isHalfRequestPending)
       return this.hasLasted(times.midwayMs, input.receivedMs);
     // A client that does not wait for its replies never falls silent.
