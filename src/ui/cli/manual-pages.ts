@@ -34,6 +34,7 @@ export const COMMANDS_BY_PAGE: Readonly<Record<string, readonly string[]>> = {
     'node demote',
   ],
   'docs/operating/restart.md': ['node restart'],
+  'docs/operating/planned-stops.md': ['node stop'],
   'docs/operating/backup-and-migrate.md': ['backup', 'restore', 'move'],
   'docs/operating/repair.md': ['doctor', 'recover', 'node rebuild', 'node replace'],
   'docs/operating/etcd.md': ['attach', 'detach'],

@@ -177,8 +177,7 @@ export class Session implements Client, MemoryHolder {
   }
 
   get unfinishedBytes(): number {
-    if (this.isClosing) return 0;
-    return this.input.heldBytes + this.interpreter.heldBytes;
+    return this.isClosing ? 0 : this.input.heldBytes + this.interpreter.heldBytes;
   }
 
   get outputBytes(): number {
