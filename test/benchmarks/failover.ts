@@ -3,6 +3,7 @@
  *
  * `npm run benchmark -- failover [--like-init] [--before OTHER/bin/run.js] [--rounds 20] [--only TEXT]`. `--like-init` gives each build the settings of a
  * new project. `--before` compares it with another build in turns, also under load, through the endpoint and after a pause.
+ * With both, a kill under load must take at most 0.3 of the time of c14345d1, whose followers wait for the lease of the dead leader.
  * `--heartbeat` instead compares a new project with one that has turned the adaptive heartbeat off, and with etcd.
  */
 import { parseArgs } from 'node:util';
@@ -63,6 +64,8 @@ async function compare(own: BenchmarkCluster, other: BenchmarkCluster, names: st
   const ways: Record<string, (cluster: BenchmarkCluster) => Promise<number>> = {
     'at a follower after a kill': (cluster) => failoverMs(cluster, 0),
     'at a follower after a kill under load': (cluster) => failoverMs(cluster, 0, 'kill under load'),
+    'of reads at a follower after a kill under load': (cluster) =>
+      failoverMs(cluster, 0, 'kill under load', 'read'),
     'at a follower after a pause': (cluster) => failoverMs(cluster, 0, 'pause'),
     'through the endpoint after a kill': (cluster) => endpointGapMs(cluster, 'kill'),
     'through the endpoint after a pause': (cluster) => endpointGapMs(cluster, 'pause'),
@@ -73,6 +76,7 @@ async function compare(own: BenchmarkCluster, other: BenchmarkCluster, names: st
       () => gapMs(other),
       rounds,
     );
-    report(`failover ${way}, ${names}`, medians, 'ms', 'at most 1');
+    const endsLease = values['like-init'] && way.endsWith('under load');
+    report(`failover ${way}, ${names}`, medians, 'ms', endsLease ? 'at most 0.3 of c14345d1' : 'at most 1');
   }
 }

@@ -61,13 +61,13 @@ export const FORMATS = {
   /** Version 3 adds `sentFrom` and `undecided`. A release that ignored them would accept too much. Only a file with the harm `half done` has version 4. */
   accepted: { version: 4, title: 'accepted findings', code: 'ACCEPTED_TOO_NEW' },
   ring: { version: 1, title: 'ring', code: 'RING_TOO_NEW' },
-  /** Version 7 adds bursts, and gives each source of chance its own random stream. Version 8 adds read leases, version 9 the adaptive heartbeat, version 10 hash fields that expire, and version 11 the workload `failover`. */
+  /** Version 7 adds bursts, and gives each source of chance its own random stream. Version 8 adds read leases, version 9 the adaptive heartbeat, version 10 hash fields that expire, and version 11 the workload `failover`, proofs of a leader's death and the turns of Paxos. */
   plan: { version: 11, title: 'simulation plan', code: 'PLAN_TOO_NEW' },
   run: { version: 1, title: 'torture run', code: 'RUN_TOO_NEW' },
   // Raise it for every new kind of entry or register state: see `server/node/peers/cluster-version.ts`.
   clusterVersion: { version: 10, title: 'cluster version', code: 'DATA_TOO_NEW' },
-  /** Version 4 carries runs, version 5 the order of forwarded writes, and version 6 the adaptive heartbeat. Each connection uses the newest version that both ends know. */
-  peerProtocol: { version: 6, title: 'peer protocol', code: 'PEER_TOO_NEW' },
+  /** Version 4 carries runs, version 5 the order of forwarded writes, version 6 the adaptive heartbeat, and version 7 the identity of the sender's process. Each connection uses the newest version that both ends know. */
+  peerProtocol: { version: 7, title: 'peer protocol', code: 'PEER_TOO_NEW' },
 } as const satisfies Record<string, Format>;
 
 export type FormatName = keyof typeof FORMATS;

@@ -6,7 +6,7 @@
 import type { Effects, RefusalReason } from '../consensus/effects.js';
 import { invariant } from '../consensus/invariant.js';
 import type { MemberChange } from '../consensus/member-change.js';
-import type { LogIndex, NodeId, SnapshotMetadata } from '../consensus/types.js';
+import type { LogIndex, NodeId, SnapshotMetadata, Term } from '../consensus/types.js';
 import { sendHeartbeats, wake, wakeForWork } from './adaptive/idling.js';
 import { handleDisconnected } from './adaptive/lost-leader.js';
 import { CoreView } from './core-view.js';
@@ -23,7 +23,7 @@ import { handleUnreachable, sendToFollowers } from './replication/replication.js
 import { handleInstalled, handleRejected } from './replication/snapshot-receiving.js';
 import { noteLeaderContact, resetElectionTimer } from './roles.js';
 import { RaftState } from './state.js';
-import { step } from './step.js';
+import { handleLeaderEnded, step } from './step.js';
 import { quietTicks, tick } from './ticking.js';
 import { transferLeadership } from './transfer.js';
 
@@ -218,6 +218,14 @@ export class RaftCore extends CoreView {
    */
   peerDisconnected(id: NodeId): void {
     handleDisconnected(this.state, id);
+  }
+
+  /**
+   * The process that led `term` is proven to have ended, so this node need not wait for its read lease. A closed connection or a
+   * silence is no proof: if that process still runs, it may answer reads with stale values.
+   */
+  leaderEnded(term: Term): void {
+    handleLeaderEnded(this.state, term);
   }
 
   /** A request waits at this node for longer than usual. With `idleHeartbeatTicks`, the usual timeouts then apply even if the leader is idle. */

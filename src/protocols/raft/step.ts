@@ -1,9 +1,10 @@
 /** Handles a message: first its term (Figure 2, "Rules for Servers"), then its content. */
+import type { Term } from '../consensus/types.js';
 import { wake } from './adaptive/idling.js';
-import { overtakeRival } from './adaptive/lost-leader.js';
+import { awaitTurn, overtakeRival } from './adaptive/lost-leader.js';
 import { handleRequestVote, handleRequestVoteResponse, ignoresForLeader } from './election.js';
 import type { InstallSnapshotResponse, RaftMessage } from './messages.js';
-import { isBoundByPromise } from './reads/lease.js';
+import { releasePromise, withholdsAnswer } from './reads/lease.js';
 import { handleReadIndex, handleReadIndexResponse } from './reads/reads.js';
 import { noteRecovery } from './recovery.js';
 import { answerStaleLeader, handleAppendEntries } from './replication/appending.js';
@@ -25,9 +26,17 @@ export function step(state: RaftState, message: RaftMessage): void {
   }
   if (message.type === 'requestVote') wake(state);
   // A promise also holds after this node has learned of a later term.
-  if (message.type === 'requestVote' && !message.leadershipTransfer && isBoundByPromise(state)) return;
+  if (message.type === 'requestVote' && withholdsAnswer(state, message)) return;
   if (message.term > state.currentTerm && !handleLaterTerm(state, message)) return;
   handle(state, message);
+}
+
+/** See `RaftCore.leaderEnded`. A request that is handled now might as well have arrived now. */
+export function handleLeaderEnded(state: RaftState, term: Term): void {
+  if (!releasePromise(state, term)) return;
+  const request = state.lease?.unanswered ?? null;
+  if (request === null) awaitTurn(state);
+  else step(state, request);
 }
 
 /** Adopts a later term, except from a PreVote. Returns false if the message must be ignored. */

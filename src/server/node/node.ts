@@ -58,6 +58,7 @@ import { LoopPauses } from './loop/loop-pauses.js';
 import { openReplica } from './open-replica.js';
 import { ClusterVersion } from './peers/cluster-version.js';
 import { OWN_OFFER } from './peers/handshake/offer.js';
+import { LeaderDeaths } from './peers/leader-deaths.js';
 import { PeerTransport } from './peers/peer-transport.js';
 import { peerWitness } from './peers/peer-witness.js';
 import { DEFAULT_TRANSPORT_LIMITS } from './peers/transport-options.js';
@@ -312,6 +313,9 @@ export class ClusterNode {
       offer: OWN_OFFER,
       clusterVersion: this.clusterVersion,
       limits: DEFAULT_TRANSPORT_LIMITS,
+      leaderDeaths: configuration.leaseReads
+        ? new LeaderDeaths((term) => this.parts?.replica.leaderEnded?.(term))
+        : undefined,
       handlers: {
         frame: (from, message) => this.receive(from, message),
         partialFrame: (from) => this.parts?.replica.noteActivity?.(from),

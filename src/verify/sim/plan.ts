@@ -47,6 +47,8 @@ export interface Plan {
   readonly electionTimeoutTicks: number;
   /** How long a read lease lasts; only for Raft without shards. Default: no leases. */
   readonly leaseMs?: number | undefined;
+  /** With leases: the nodes get proof that a leader's process has ended, each after up to this long, and sometimes never. Default: no proofs. */
+  readonly proofMsMax?: number | undefined;
   /** Turns the adaptive heartbeat on; only for Raft without shards. Default: a fixed interval. */
   readonly idleHeartbeatMs?: number | undefined;
   /** The times in which the sessions of the workload send nothing, in their order. */

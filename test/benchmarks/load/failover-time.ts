@@ -1,6 +1,6 @@
-/** How long three nodes accept no writes after the leader is killed or paused. */
+/** How long three nodes serve no requests after the leader is killed or paused. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { SimpleString } from '../../../src/base/resp/reply.js';
+import { ErrorReply } from '../../../src/base/resp/reply.js';
 import type { BenchmarkCluster } from '../harness.js';
 import { longestGap } from './endpoint-gap.js';
 
@@ -9,18 +9,20 @@ const CALL_MS_MAX = 10_000;
 /** Long enough for a leader with the adaptive heartbeat to become idle. As much again at random covers every moment of its interval. */
 const IDLE_MS = 1000;
 const LOAD_MS = 300;
+const REQUESTS = { read: ['GET', 'before'], write: ['SET', 'after', 'x'] } as const;
 
 type Fault = 'kill' | 'kill under load' | 'pause';
 
-/** Leaves all nodes running. `round` chooses the follower that gets the writes. */
+/** Leaves all nodes running. `round` chooses the follower that gets the requests. */
 export async function failoverMs(
   cluster: BenchmarkCluster,
   round: number,
   fault: Fault = 'kill',
+  request: 'read' | 'write' = 'write',
 ): Promise<number> {
   await cluster.conclave('wait', '--for', 'converged');
   const { id, pid } = await cluster.leader();
-  const gapMs = await strikeLeader(cluster, { id, pid }, round, fault);
+  const gapMs = await strikeLeader(cluster, { id, pid }, round, fault, REQUESTS[request]);
   await cluster.conclave('node', fault === 'pause' ? 'resume' : 'start', id);
   return gapMs;
 }
@@ -35,12 +37,13 @@ export async function endpointGapMs(cluster: BenchmarkCluster, fault: 'kill' | '
   return gapMs;
 }
 
-/** Milliseconds from the signal until a write that was sent to a follower after it is acknowledged. */
+/** Milliseconds from the signal until a request that was sent to a follower after it succeeds. */
 async function strikeLeader(
   cluster: BenchmarkCluster,
   leader: { id: string; pid: number },
   round: number,
   fault: Fault,
+  request: readonly string[],
 ): Promise<number> {
   const followers = cluster.members.filter((member) => member.id !== leader.id);
   const follower = followers[round % followers.length];
@@ -54,8 +57,8 @@ async function strikeLeader(
     process.kill(leader.pid, fault === 'pause' ? 'SIGSTOP' : 'SIGKILL');
     const killed = performance.now();
     for (;;) {
-      const reply = await connection.call(['SET', 'after', 'x'], CALL_MS_MAX);
-      if (reply instanceof SimpleString) return performance.now() - killed;
+      const reply = await connection.call(request, CALL_MS_MAX);
+      if (!(reply instanceof ErrorReply)) return performance.now() - killed;
     }
   } finally {
     connection.close();

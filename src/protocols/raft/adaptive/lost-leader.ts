@@ -4,7 +4,7 @@
  * ignore the PreVote (section 4.2.3), and no term changes.
  *
  * All followers learn of a crash at once, so they take turns in the order of the configuration, which avoids a split vote. The turns
- * begin when the promise for a lease has ended, since no one would answer before.
+ * begin when the promise for a lease has ended, since no one would answer before. Proof of the leader's death ends it at once.
  */
 import { votersOf } from '../../consensus/quorum.js';
 import type { NodeId } from '../../consensus/types.js';

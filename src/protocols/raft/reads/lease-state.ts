@@ -1,4 +1,6 @@
 /** What a node knows of read leases. The rules, and their proof, are in `lease.ts`. */
+import type { Term } from '../../consensus/types.js';
+import type { RequestVote } from '../messages.js';
 import type { LeaseOptions } from '../options.js';
 
 export const NEVER = Number.NEGATIVE_INFINITY;
@@ -6,6 +8,12 @@ export const NEVER = Number.NEGATIVE_INFINITY;
 export class LeaseState {
   /** Until then, this node votes for no one. */
   promisedUntilMs: number;
+  /** The end of the promise that the previous process may have given. This one does not know to whom. */
+  readonly inheritedUntilMs: number;
+  /** The term of the leader that has got the newest promise of this process; 0 if none has. */
+  promisedTerm: Term = 0;
+  /** The last request for a vote that the newest promise has kept this node from answering. */
+  unanswered: RequestVote | null = null;
   /** Every member has promised. Followers learn that from their leader, so that the next one need not hear from a failed node. */
   isAgreed = false;
   /** On a leader: when its lease ends. */
@@ -19,6 +27,7 @@ export class LeaseState {
     readonly options: LeaseOptions,
     mayHavePromised: boolean,
   ) {
-    this.promisedUntilMs = mayHavePromised ? options.nowMs() + options.durationMs : NEVER;
+    this.inheritedUntilMs = mayHavePromised ? options.nowMs() + options.durationMs : NEVER;
+    this.promisedUntilMs = this.inheritedUntilMs;
   }
 }

@@ -19,12 +19,16 @@
  * - A promise has two exceptions. One is the election that a TimeoutNow starts, which for the first later leader comes from the
  *   leader of T. That message may arrive at any time, so a leader that has sent one has no lease for the rest of its term. The other
  *   is a node that is the only voter, so a leader that is not a voter itself has no lease.
+ * - A follower is also freed if the process that got its newest promise has ended. If that was the leader of T, it answers no read
+ *   afterwards, and a later process of its node can only lead a later term. If not, it led a later term before this vote, so the
+ *   candidate is not the first later leader. Each voter needs the proof itself: it takes no candidate's word for it.
  *
  * So there is no such voter, and no such leader. Nodes that do not promise, such as those of earlier releases, are never counted.
  * Beyond what the proof needs, leases begin only once every member has promised, and end as soon as one answers without doing so.
  */
 import { isQuorum, isVoter, quorumValue } from '../../consensus/quorum.js';
-import type { AppendEntries, AppendEntriesResponse } from '../messages.js';
+import type { Term } from '../../consensus/types.js';
+import type { AppendEntries, AppendEntriesResponse, RequestVote } from '../messages.js';
 import type { Progress } from '../replication/progress.js';
 import type { RaftState } from '../state.js';
 import { NEVER } from './lease-state.js';
@@ -33,7 +37,24 @@ import { NEVER } from './lease-state.js';
 export function givePromise({ lease }: RaftState, message: AppendEntries): void {
   if (lease === null) return;
   lease.promisedUntilMs = lease.options.nowMs() + lease.options.durationMs;
+  lease.promisedTerm = message.term;
+  lease.unanswered = null;
   lease.isAgreed = message.usesLeases === true;
+}
+
+/** The process that led `term` has ended. Returns whether that ends the newest promise of this process. */
+export function releasePromise({ lease }: RaftState, term: Term): boolean {
+  if (lease === null || term === 0 || lease.promisedTerm !== term) return false;
+  lease.promisedUntilMs = lease.inheritedUntilMs;
+  return true;
+}
+
+/** Whether a promise keeps this node from answering. The candidate may only have been the first to see the leader's end, so its request is kept. */
+export function withholdsAnswer(state: RaftState, request: RequestVote): boolean {
+  if (state.lease === null || request.leadershipTransfer) return false;
+  const isBound = isBoundByPromise(state);
+  state.lease.unanswered = isBound ? request : null;
+  return isBound;
 }
 
 /** Whether a promise keeps this node from voting, unless its leader has asked for the election. */

@@ -1,6 +1,7 @@
 /** A connection accepted on the peer port. It is untrusted until it has proved which peer it is. */
 
 import type { Socket } from 'node:net';
+import type { ProcessIdentity } from '../../../base/process/process-identity.js';
 import type { Timeout } from '../../../base/progress/timeouts.js';
 import { timeouts } from '../../../base/system/process-timeouts.js';
 import type { MemberAddress, NodeId } from '../../../protocols/consensus/types.js';
@@ -11,6 +12,7 @@ import type { ConnectionProblem } from './connection-log.js';
 import {
   decodeAnnouncement,
   decodeFrame,
+  decodeIdentity,
   decodeSighting,
   decodeSubscriberCount,
   FRAME_LENGTH_BYTES,
@@ -33,6 +35,8 @@ export interface IncomingHandlers {
   /** The peer has announced its cluster version. */
   announced(): void;
   sighted(sighting: Sighting): void;
+  /** The peer has named its process. */
+  identified(identity: ProcessIdentity): void;
   /** `bytes` is its size on the wire. */
   frame(from: NodeId, frame: ReplicaMessage, bytes: number): void;
   /** Part of a frame has arrived, and the rest is still on its way. */
@@ -145,6 +149,7 @@ export class IncomingPeer {
       if ('inForce' in frame) this.adopt(frame);
       else if ('subscribers' in frame) this.subscribers.set(frame);
       else if ('consumer' in frame) this.handlers.sighted(frame);
+      else if ('bootId' in frame) this.handlers.identified(frame);
       else {
         this.traffic.messagesReceived += 1;
         this.handlers.frame(peer, frame, this.frameBytes);
@@ -178,7 +183,9 @@ export class IncomingPeer {
     });
   }
 
-  private nextFrame(peer: NodeId): ReplicaMessage | Announcement | SubscriberCount | Sighting | null {
+  private nextFrame(
+    peer: NodeId,
+  ): ReplicaMessage | Announcement | SubscriberCount | Sighting | ProcessIdentity | null {
     try {
       const bytes = this.frames.next();
       if (bytes === null) return null;
@@ -187,6 +194,7 @@ export class IncomingPeer {
         decodeAnnouncement(bytes) ??
         decodeSubscriberCount(bytes) ??
         decodeSighting(bytes) ??
+        decodeIdentity(bytes) ??
         decodeFrame(bytes, peer, this.options.self.id)
       );
     } catch (error) {

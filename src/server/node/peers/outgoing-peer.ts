@@ -13,6 +13,7 @@ import type { ConnectionLog } from './connection-log.js';
 import {
   encodeAnnouncement,
   encodeFrame,
+  encodeIdentity,
   encodeSighting,
   encodeSubscriberCount,
   FRAME_LENGTH_BYTES,
@@ -22,6 +23,7 @@ import type { PartialFrame } from './frames/partial-frame.js';
 import { DialerHandshake } from './handshake/dialer-handshake.js';
 import { HandshakeError } from './handshake/handshake.js';
 import { NO_OFFER, type Offer, refusalOf } from './handshake/offer.js';
+import { IDENTITY_PROTOCOL } from './leader-deaths.js';
 import type { PeerLink, PeerTraffic } from './peer-traffic.js';
 import type { SubscriberCount } from './subscriber-counts.js';
 import type { TransportLimits, TransportOptions } from './transport-options.js';
@@ -228,6 +230,8 @@ export class OutgoingPeer {
     this.provenAtMs = performance.now();
     this.loggedReason = '';
     this.announce(this.announcement);
+    const identity = this.options.leaderDeaths?.own;
+    if (identity && this.protocol >= IDENTITY_PROTOCOL) this.sendFact(encodeIdentity(identity));
     this.options.handlers.peerUp(this.peer.id);
   }
 

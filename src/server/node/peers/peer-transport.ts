@@ -29,6 +29,7 @@ import { PartialFrame } from './frames/partial-frame.js';
 import { HandshakeError, REFUSALS } from './handshake/handshake.js';
 import { refusalOf } from './handshake/offer.js';
 import { type IncomingHandlers, IncomingPeer } from './incoming-peer.js';
+import { Sender } from './leader-deaths.js';
 import { OutgoingPeers } from './outgoing-peer.js';
 import { type PeerLink, PeerTraffic } from './peer-traffic.js';
 import { SubscriberCounts } from './subscriber-counts.js';
@@ -216,6 +217,7 @@ export class PeerTransport {
   async close(): Promise<void> {
     this.closed = true;
     this.late.close();
+    this.options.leaderDeaths?.close();
     for (const connection of [...this.unproven, ...this.incoming.values()]) connection.close();
     const outgoing = this.outgoing.close();
     // A port cannot be closed while it is being opened.
@@ -263,15 +265,24 @@ export class PeerTransport {
       return;
     }
     this.makeRoom();
+    const { leaderDeaths } = this.options;
+    const sender = new Sender();
     const handlers: IncomingHandlers = {
       admit: (peer) => this.admit(peer),
       proven: (peer) => this.proven(peer, connection),
       announced: () => this.agreeOnVersion(),
       sighted: (sighting) => this.sightings.merge(sighting),
-      frame: (from, frame, bytes) => this.receive(from, frame, bytes),
+      identified: (identity) => leaderDeaths?.identify(sender, identity),
+      frame: (from, frame, bytes) => {
+        sender.note(frame);
+        this.receive(from, frame, bytes);
+      },
       partialFrame: (from) => this.receiveSign(from, () => this.options.handlers.partialFrame(from)),
       refused: (problem) => this.log.refused(problem),
-      closed: () => this.disconnected(connection),
+      closed: () => {
+        this.disconnected(connection);
+        if (!this.closed) leaderDeaths?.connectionClosed(sender);
+      },
     };
     const connection = new IncomingPeer(socket, this.options, handlers, this.traffic);
     this.unproven.add(connection);

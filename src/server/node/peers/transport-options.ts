@@ -8,6 +8,7 @@ import type { EventLoop } from '../loop/event-loop.js';
 import type { NodeLog } from '../process/node-log.js';
 import type { ClusterVersion } from './cluster-version.js';
 import type { Offer } from './handshake/offer.js';
+import type { LeaderDeaths } from './leader-deaths.js';
 
 export interface TransportOptions {
   readonly self: MemberAddress;
@@ -21,6 +22,8 @@ export interface TransportOptions {
   readonly log: Pick<NodeLog, 'error' | 'warn'>;
   readonly loop: EventLoop;
   readonly handlers: TransportHandlers;
+  /** Only with read leases. The transport closes it. */
+  readonly leaderDeaths?: LeaderDeaths | undefined;
   readonly limits: TransportLimits;
 }
 

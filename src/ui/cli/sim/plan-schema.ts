@@ -62,6 +62,7 @@ const anyPlan: v.GenericSchema<unknown, Plan> = fields({
   founders: whole(1, PLAN_NODES_MAX),
   tickMs: period,
   leaseMs: v.optional(period),
+  proofMsMax: v.optional(moment),
   idleHeartbeatMs: v.optional(period),
   quietTimes: v.optional(v.array(fields({ atMs: moment, untilMs: moment }))),
   requestTimeoutMs: period,

@@ -53,6 +53,7 @@ import { commitOldTerm } from './replication/commit-old-term.js';
 import { snapshotKeepsConflictingSuffix } from './replication/snapshot-keeps-conflicting-suffix.js';
 import { snapshotMovesBackwards } from './replication/snapshot-moves-backwards.js';
 import { truncateOnStaleAppend } from './replication/truncate-on-stale-append.js';
+import { closedConnectionEndsLease } from './requests/closed-connection-ends-lease.js';
 import {
   expiredReceiptMeansNotDone,
   receiptsNotInSnapshot,
@@ -78,6 +79,7 @@ const raftBugs: readonly PlantedBug[] = [
   batchAnsweredInPart,
   campaignWithAppliedConfiguration,
   changeSkippedAtSnapshot,
+  closedConnectionEndsLease,
   commitBeyondVerified,
   commitOldTerm,
   configurationAtCommit,

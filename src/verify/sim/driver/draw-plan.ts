@@ -50,6 +50,8 @@ const ORDER_RUNS = 0.25;
  * lease it is only the promises that prevent an election.
  */
 const LEASE_TIMEOUTS: readonly number[] = [0.75, 0.75, 2, 6];
+/** How late the proof of a leader's death may come, in leases. After the longest, its node may lead again. */
+const PROOF_LEASES: readonly number[] = [0, 0.05, 0.5, 4];
 /** The interval of an idle leader, in election timeouts. Real nodes have about the second. */
 const IDLE_TIMEOUTS: readonly number[] = [1, 3, 3, 10];
 /** The share of the quiet times in which only the first fault strikes, so that the cluster is idle before it and has time after it. */
@@ -103,9 +105,10 @@ function withLeases(plan: Plan, { faults, leaseReads }: PlanChoices): Plan {
   if (leaseReads !== true || plan.sharding !== undefined) return plan;
   const random = new Random(plan.seed, 'leases');
   const leaseMs = Math.round(random.pick(LEASE_TIMEOUTS) * plan.electionTimeoutTicks * plan.tickMs);
+  const proofMsMax = new Random(plan.seed, 'proofs').pick(PROOF_LEASES) * leaseMs;
   if (plan.keepsMajority)
-    return { ...plan, leaseMs: Math.min(leaseMs, plan.electionTimeoutTicks * plan.tickMs) };
-  return { ...plan, leaseMs, faults: withLeaseFaults(random, plan, faults) };
+    return { ...plan, leaseMs: Math.min(leaseMs, plan.electionTimeoutTicks * plan.tickMs), proofMsMax };
+  return { ...plan, leaseMs, proofMsMax, faults: withLeaseFaults(random, { ...plan, leaseMs }, faults) };
 }
 
 /** A leader becomes idle only if the clients leave it alone, and if faults do for a moment. */

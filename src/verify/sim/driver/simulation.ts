@@ -326,10 +326,12 @@ export class Simulation {
     const isUp = change === 'started';
     if (!isUp && change !== 'killed' && change !== 'lost power' && change !== 'failed') return;
     if (!isUp) this.checker.forget(node.id);
+    const { proofMsMax } = this.plan;
     for (const peer of this.nodes) {
       if (peer === node) continue;
       if (isUp) peer.regainConnection(node.id);
       else peer.loseConnection(node.id);
+      if (!isUp && proofMsMax !== undefined && node.ledTerm > 0) peer.proveEnd(node.ledTerm, proofMsMax);
     }
   }
 

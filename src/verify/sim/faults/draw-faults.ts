@@ -84,9 +84,13 @@ export function withLeaseFaults(
   allowed: PlanChoices['faults'],
 ): readonly PlannedFault[] {
   const { durationMs, faults, nodes } = plan;
-  const draw = [forgottenPromises, lateTimeoutNow].find(() => random.chance(LEASE_FAULT_RUNS));
-  if (draw === undefined || nodes.length < 3) return faults;
   const timeoutMs = plan.electionTimeoutTicks * plan.tickMs;
+  // A short lease is over before any election, so it makes no difference whether the leader counts as dead.
+  const ofLongLease = (plan.leaseMs ?? 0) > timeoutMs ? [seemingDeath] : [];
+  const draw = [forgottenPromises, lateTimeoutNow, ...ofLongLease].find(() =>
+    random.chance(LEASE_FAULT_RUNS),
+  );
+  if (draw === undefined || nodes.length < 3) return faults;
   const cutMs = CUT_TIMEOUTS * timeoutMs;
   const added: PlannedFault[] = [];
   for (let atMs = CALM_AT_START_MS + cutMs; atMs + cutMs < durationMs; atMs += random.between(2, 4) * cutMs)
@@ -106,6 +110,22 @@ function forgottenPromises(
   return [
     { name: 'partition', atMs, untilMs: atMs + CUT_TIMEOUTS * timeoutMs, target: 'leader', amount: 0 },
     { name: 'crash', atMs: crashMs, untilMs: crashMs + 1, target, amount: 0 },
+  ];
+}
+
+/** The leader is cut off and its connections close, as if its process had ended. In half of the cases, it really has, and restarts. */
+function seemingDeath(
+  random: Random,
+  _nodes: Plan['nodes'],
+  atMs: number,
+  timeoutMs: number,
+): PlannedFault[] {
+  const untilMs = atMs + CUT_TIMEOUTS * timeoutMs;
+  const closeMs = atMs + random.between(0, timeoutMs / 4);
+  const ofLeader = { target: 'leader', amount: 0 } as const;
+  return [
+    { ...ofLeader, name: 'partition', atMs, untilMs },
+    { ...ofLeader, name: random.pick(['lost-connection', 'crash']), atMs: closeMs, untilMs: closeMs + 1 },
   ];
 }
 

@@ -6,7 +6,7 @@
 import type { Witness } from '../../../base/progress/timeouts.js';
 import { groupOf, type ShardId } from '../../../contracts/shards/slots.js';
 import type { ReplicaEvent } from '../../../contracts/trace/events.js';
-import { type Configuration, GROUP_ID, type NodeId } from '../../../protocols/consensus/types.js';
+import { type Configuration, GROUP_ID, type NodeId, type Term } from '../../../protocols/consensus/types.js';
 import type { Engine } from '../../../server/replica/contract/engine.js';
 import type { Host } from '../../../server/replica/contract/host.js';
 import type { ReplicaMessage } from '../../../server/replica/contract/replica-message.js';
@@ -28,6 +28,8 @@ import { NodeFaults } from './node-faults.js';
 import type { RandomStreams } from './random-streams.js';
 import { groupsOf, type OpenReplica, replicaOf, type Sabotage, type SimulatedReplica } from './replicas.js';
 import { simulatedHost } from './simulated-host.js';
+
+const PROOF_CHANCE = 0.8;
 
 export type ProcessChange = 'started' | 'killed' | 'lost power' | 'damaged' | 'paused' | 'resumed' | 'failed';
 
@@ -72,6 +74,8 @@ export class SimulatedNode {
   isDeployed = false;
   /** That of the running process, or else of the last one. */
   lastReplica: SimulatedReplica | null = null;
+  /** The last term that the running process, or else the last one, has led; 0 if none. */
+  ledTerm: Term = 0;
   private incarnation: Incarnation | null = null;
   /** The actions that slowness has delayed may be due after it has ended. */
   private delayedUntilMs = 0;
@@ -161,6 +165,7 @@ export class SimulatedNode {
     if (this.incarnation !== null || !this.isDeployed) return;
     const incarnation: Incarnation = { replica: null, frontEnd: null, backlog: [] };
     this.incarnation = incarnation;
+    this.ledTerm = 0;
     this.ports.changed(this, 'started', '');
     const { wrapDisk } = this.sabotage;
     const disk = this.disk.mount({
@@ -263,6 +268,13 @@ export class SimulatedNode {
       this.replica?.peerDown(peer);
       this.raft?.peerDisconnected(peer);
     });
+  }
+
+  /** The process that led `term` has ended. Like a real node, this one may learn of that late, or not at all. */
+  proveEnd(term: Term, delayMsMax: number): void {
+    const random = this.ports.random.of('proofs');
+    if (random.chance(PROOF_CHANCE))
+      this.plan(random.between(0, delayMsMax), () => this.raft?.leaderEnded(term));
   }
 
   regainConnection(peer: NodeId): void {
@@ -370,6 +382,7 @@ export class SimulatedNode {
       record: (event) => {
         if (this.incarnation !== incarnation) return;
         if (event.type === 'recoveryEnded' && event.shard === undefined) this.hasRecovered = true;
+        if (event.type === 'roleChanged' && event.to === 'leader') this.ledTerm = event.term;
         ports.record(id, event);
       },
       failed: (error) => this.failed(incarnation, error),

@@ -54,6 +54,7 @@ export interface TestTransportOptions {
   readonly clusterId?: string;
   readonly offer?: Offer;
   readonly clusterVersion?: TransportOptions['clusterVersion'];
+  readonly leaderDeaths?: TransportOptions['leaderDeaths'];
   readonly secret?: string;
   readonly messageDelayMs?: number;
   readonly limits?: Partial<TransportLimits>;
@@ -86,6 +87,7 @@ export function transportOf(
     clusterVersion: options.clusterVersion ?? { inForce: 1, isHeld: false, raise: () => undefined },
     log: { error: note, warn: note },
     loop: new EventLoop(),
+    leaderDeaths: options.leaderDeaths,
     handlers: {
       frame: options.frame ?? ((from, frame) => frames.push({ from, frame })),
       partialFrame: (from) => partialFrames.push(from),

@@ -7,6 +7,8 @@ import { readList, writeList } from '../../../../base/bytes/composite-fields.js'
 import { OutputBuffer, UNCOPIED_BYTES_MIN } from '../../../../base/bytes/output-buffer.js';
 import { MalformedBytesError, PayloadReader } from '../../../../base/bytes/payload-reader.js';
 import { countItems } from '../../../../base/bytes/runs.js';
+import { attempt } from '../../../../base/errors/user-error.js';
+import { isProcessIdentity, type ProcessIdentity } from '../../../../base/process/process-identity.js';
 import { FORMATS } from '../../../../contracts/versions/formats.js';
 import type { NodeId } from '../../../../protocols/consensus/types.js';
 import {
@@ -78,6 +80,8 @@ const SIGHTING = 21;
 const IDENTIFIED_FORWARD = 22;
 const IDENTIFIED_FORWARD_BATCH = 23;
 const FORWARD_REMINDER = 24;
+// From version 7 of the protocol.
+const IDENTITY = 25;
 
 const ORDER_PROTOCOL = 5;
 const ANNOUNCEMENT_BYTES = 3;
@@ -145,15 +149,30 @@ export function decodeSubscriberCount(bytes: Buffer): SubscriberCount | null {
 
 /** This frame is for the transport too. */
 export function encodeSighting(sighting: Sighting): Buffer {
-  const packed = packSighting(sighting);
-  const frame = Buffer.allocUnsafe(FRAME_LENGTH_BYTES + 1 + packed.length);
-  frame.write(packed, frame.writeUInt8(SIGHTING, frame.writeUInt32LE(1 + packed.length)), 'latin1');
-  return frame;
+  return frameOf(SIGHTING, Buffer.from(packSighting(sighting), 'latin1'));
 }
 
 /** Null for any other frame. `bytes` excludes the length prefix. */
 export function decodeSighting(bytes: Buffer): Sighting | null {
   return bytes[0] === SIGHTING ? unpackSighting(bytes.toString('latin1', 1)) : null;
+}
+
+/** The process that sends on this connection: see `leader-deaths.ts`. */
+export function encodeIdentity(identity: ProcessIdentity): Buffer {
+  return frameOf(IDENTITY, Buffer.from(JSON.stringify(identity)));
+}
+
+/** Null for any other frame. `bytes` excludes the length prefix. */
+export function decodeIdentity(bytes: Buffer): ProcessIdentity | null {
+  if (bytes[0] !== IDENTITY) return null;
+  const identity: unknown = attempt(() => JSON.parse(bytes.toString('utf8', 1)));
+  return isProcessIdentity(identity) ? identity : null;
+}
+
+function frameOf(kind: number, content: Buffer): Buffer {
+  const frame = Buffer.allocUnsafe(FRAME_LENGTH_BYTES + 1 + content.length);
+  content.copy(frame, frame.writeUInt8(kind, frame.writeUInt32LE(1 + content.length)));
+  return frame;
 }
 
 function writeContent(output: OutputBuffer, frame: ReplicaMessage, protocol: number): void {

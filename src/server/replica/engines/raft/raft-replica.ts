@@ -232,6 +232,12 @@ export class RaftReplica implements NodeReplica {
     this.turns.wake();
   }
 
+  leaderEnded(term: Term): void {
+    this.driver.ticker.catchUp();
+    this.core.leaderEnded(term);
+    this.turns.wake();
+  }
+
   checkDisk(): void {
     this.machine.wal.checkDisk();
   }
