@@ -168,6 +168,7 @@ export function choicesOf(bug: PlantedBug): PlanChoices {
   return {
     workload,
     ...(makePaxosCore && { hasDuels: true }),
+    ...(bug.needsAdaptiveHeartbeat && { adaptiveHeartbeat: true }),
     ...(needsLeases && { leaseReads: true }),
     ...(shardRules && { sharding: SHARDING_OF_BUGS }),
   };

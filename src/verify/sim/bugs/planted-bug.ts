@@ -16,6 +16,8 @@ export interface PlantedBug extends Sabotage {
   readonly workload?: SimulatedWorkload;
   /** The bug is in read leases, so its runs have them. */
   readonly needsLeases?: true;
+  /** It shows when a closed connection starts an election, so its runs have the adaptive heartbeat. */
+  readonly needsAdaptiveHeartbeat?: true;
   /** The search for a seed begins with the plans that have many of these faults. Worth giving for a bug that rarely shows. */
   readonly exposedBy?: readonly string[];
   /** Among those, it begins with the plans whose settings favour the bug. */

@@ -17,7 +17,7 @@ export const BUG_SEEDS: Readonly<Record<string, BugSeed>> = {
   'batch-answered-in-part': { seed: 17, invariant: 'committed entries are on a majority' },
   'campaign-with-applied-configuration': { seed: 2578, invariant: 'liveness' },
   'change-skipped-at-snapshot': { seed: 4, invariant: 'watchers get every change' },
-  'closed-connection-ends-lease': { seed: 1015, invariant: 'linearizability' },
+  'closed-connection-ends-lease': { seed: 4842, invariant: 'linearizability' },
   'commit-beyond-verified': { seed: 2, invariant: 'state machine safety' },
   'commit-old-term': { seed: 319, invariant: 'committed entries are kept' },
   'configuration-at-commit': { seed: 7, invariant: 'liveness' },

@@ -85,7 +85,7 @@ export function withLeaseFaults(
 ): readonly PlannedFault[] {
   const { durationMs, faults, nodes } = plan;
   const timeoutMs = plan.electionTimeoutTicks * plan.tickMs;
-  // A short lease is over before any election, so it makes no difference whether the leader counts as dead.
+  // A short lease leaves little time in which it matters whether the leader counts as dead.
   const ofLongLease = (plan.leaseMs ?? 0) > timeoutMs ? [seemingDeath] : [];
   const draw = [forgottenPromises, lateTimeoutNow, ...ofLongLease].find(() =>
     random.chance(LEASE_FAULT_RUNS),

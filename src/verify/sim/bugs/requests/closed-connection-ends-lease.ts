@@ -21,6 +21,7 @@ export const closedConnectionEndsLease: PlantedBug = {
     'old one still counts on their promises, and serves stale values until its lease ends.',
   source: 'dissertation, section 6.4.1',
   needsLeases: true,
+  needsAdaptiveHeartbeat: true,
   exposedBy: ['lost-connection', 'partition'],
   isLikelyIn: readsUnderLongLease,
   makeCore: () => (options, recovered) => new TrustsTheSocket(options, recovered),
