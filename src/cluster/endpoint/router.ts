@@ -131,7 +131,8 @@ export class Router {
     const routes = [...this.routes.values()];
     const isChoosing = this.news.listenerCount('news') > 0;
     const isInDoubt = routes.some(({ check, clients }) => clients.size > 0 && check.doubtedMs !== null);
-    this.expectsNodes = isChoosing && (routes.some(({ check }) => check.isDraining) || this.cluster.isRestarting());
+    this.expectsNodes =
+      isChoosing && (routes.some(({ check }) => check.isDraining) || this.cluster.isRestarting());
     this.judge();
     this.news.emit('news');
     for (const route of routes)
