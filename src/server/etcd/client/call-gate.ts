@@ -5,7 +5,7 @@
 import type { Host } from '../../replica/contract/host.js';
 
 /** The writes that wait must still be answered within their timeout. */
-export const HOLD_MS_MAX = 2000;
+const HOLD_MS_MAX = 2000;
 
 interface Hold {
   /** Null once it was called. */
