@@ -8,11 +8,10 @@
  */
 import { OutputBuffer } from '../../../base/bytes/output-buffer.js';
 import { PayloadReader } from '../../../base/bytes/payload-reader.js';
-import { type BinaryString, ErrorReply, type Reply } from '../../../base/resp/reply.js';
+import { type BinaryString, ErrorReply, type Reply, SimpleString } from '../../../base/resp/reply.js';
 import { NEVER_DONE, NUMBER_TOO_LOW } from '../../../contracts/versions/write-ids.js';
 import type { LogIndex } from '../../../protocols/consensus/types.js';
 import { clientIdIn, nodeIdIn, replyIn, Trailer, trailerOf } from '../codec/entry-trailer.js';
-import { decodeReply, encodedReply } from '../codec/reply-codec.js';
 import type { WriteId } from '../command.js';
 import { ReceiptTable, readRecord, replyOnRecord, type SenderRecord, writeRecord } from './receipt-table.js';
 
@@ -21,6 +20,9 @@ export const RECEIPTS_READ = '#RECEIPTS';
 
 /** The receipt of a write whose client asked about it before it arrived. */
 const CANCELLED = new ErrorReply(NEVER_DONE);
+
+/** No other status has a line feed. */
+const QUOTED_ERROR = '\n';
 
 export class Receipts {
   constructor(
@@ -57,8 +59,7 @@ export class Receipts {
     const node = nodeIdIn(bytes, start, end);
     const carried = replyIn(bytes, start, end);
     const isInquiry = client !== null && (trailerOf(bytes, start) & Trailer.Inquiry) !== 0;
-    // Encoded, an error that the write got differs from one that the inquiry got.
-    const own = isInquiry ? encodedReply(this.settle(client, timeMs)).toString('latin1') : reply;
+    const own = isInquiry ? quoted(this.settle(client, timeMs)) : reply;
     const kept = carried === undefined ? own : carried;
     if (client !== null && !isInquiry) this.ofClients.keep(client, client.number, kept, timeMs);
     if (node !== null) this.ofNodes.keep(node, index, kept, timeMs);
@@ -97,7 +98,13 @@ export function recordIn(reply: BinaryString): SenderRecord {
   return readRecord(new PayloadReader(Buffer.from(reply, 'latin1')));
 }
 
-/** The reply to a write, from the reply to an inquiry about it. */
-export function outcomeIn(reply: BinaryString): Reply {
-  return decodeReply(new PayloadReader(Buffer.from(reply, 'latin1')));
+/** An error that the write got must differ from one that the inquiry got. An array around it could exceed the limit on nesting. */
+function quoted(reply: Reply): Reply {
+  return reply instanceof ErrorReply ? new SimpleString(QUOTED_ERROR + reply.message) : reply;
+}
+
+/** The reply to a write, from the reply to an inquiry about it, which must not be an error. */
+export function outcomeIn(reply: Reply): Reply {
+  const isQuoted = reply instanceof SimpleString && reply.text.startsWith(QUOTED_ERROR);
+  return isQuoted ? new ErrorReply(reply.text.slice(QUOTED_ERROR.length), 'received') : reply;
 }

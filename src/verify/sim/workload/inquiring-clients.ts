@@ -3,7 +3,7 @@
  * counter of its own, so the next reply shows a write that was done twice, or done although the client was told that it never would be.
  */
 import type { Random } from '../../../base/random/random.js';
-import { isError, type Reply } from '../../../base/resp/reply.js';
+import { ErrorReply, isError, type Reply } from '../../../base/resp/reply.js';
 import type { Answer } from '../../../server/replica/contract/engine.js';
 import { type SingleCommand, singleCommand } from '../../../server/store/command.js';
 import { outcomeIn } from '../../../server/store/receipts/receipts.js';
@@ -87,7 +87,7 @@ export class InquiringClients {
   private inquire(counter: Counter, write: SingleCommand, left: number, end: Answer): void {
     const node = counter.random.pick(this.ports.nodes);
     this.send(node, { ...write, isInquiry: true }, this.plan.requestTimeoutMs, (reply) => {
-      if (typeof reply === 'string') end(outcomeIn(reply));
+      if (reply !== null && !(reply instanceof ErrorReply)) end(outcomeIn(reply));
       else if (left > 1 && !this.isStopped) this.inquire(counter, write, left - 1, end);
       else end(null);
     });

@@ -71,8 +71,8 @@ function inquire(
   found: Answer,
 ): void {
   server.engine.write({ ...command, id, isInquiry: true }, (reply) => {
-    if (typeof reply === 'string') found(outcomeIn(reply));
-    else failed(reply);
+    if (reply instanceof ErrorReply) failed(reply);
+    else found(outcomeIn(reply));
   });
 }
 

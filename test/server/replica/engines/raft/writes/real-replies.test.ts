@@ -127,7 +127,7 @@ describe("an inquiry of conclave's own client", () => {
   const inquire = async (cluster: ScriptCluster, node: string): Promise<unknown> => {
     const inquiry = { ...single('INCR k'), id, isInquiry: true } as const;
     const reply: Reply = await cluster.call(node, (engine, done) => engine.write(inquiry, done));
-    return plain(outcomeIn(String(reply)));
+    return plain(outcomeIn(reply));
   };
   const neverDone = expect.stringContaining(NEVER_DONE);
 
