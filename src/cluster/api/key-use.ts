@@ -22,8 +22,8 @@ export function keyUseOf(command: readonly BinaryString[]): KeyUse | null {
 /** Reports the commands that a client sends. */
 export function watchKeyUses(onKeyUse: ((use: KeyUse) => void) | undefined): CallWatcher | null {
   if (onKeyUse === undefined) return null;
-  return ({ command }) => {
-    const use = keyUseOf(command);
+  return ({ command, isInquiry }) => {
+    const use = isInquiry ? null : keyUseOf(command);
     if (use !== null) onKeyUse(use);
     return () => undefined;
   };

@@ -60,6 +60,8 @@ interface SentCall {
   /** `host:port` of the client's end of the connection. */
   readonly client: string;
   readonly command: readonly BinaryString[];
+  /** The command is not sent again: this node is asked what became of it. */
+  readonly isInquiry?: true;
 }
 
 /**

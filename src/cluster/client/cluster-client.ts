@@ -119,6 +119,7 @@ export class ClusterClient {
           command: commandArguments,
           transaction,
           attempt,
+          watcher: this.watcher,
           send: (words) => this.ask(connection, commandArguments, attempt, words),
           abandon: () => {
             if (this.connection === connection) this.retire();

@@ -12,6 +12,7 @@ import { ID_WORDS, NEVER_DONE, NUMBER_TOO_LOW, ONCE, OUTCOME } from '../../contr
 import type { NodeAddress } from '../api/backend.js';
 import { ClientError, unanswered } from '../api/client-error.js';
 import { nameOf } from '../api/connection-commands.js';
+import type { CallWatcher } from '../api/keys.js';
 import { type Attempt, settlesWithin } from './failover.js';
 import { describeAddress } from './node-address.js';
 import type { NodeConnection } from './node-connection.js';
@@ -35,6 +36,7 @@ export interface Write {
   /** For EXEC: MULTI and the queued commands. */
   readonly transaction: readonly Words[] | undefined;
   readonly attempt: Attempt;
+  readonly watcher?: CallWatcher | null;
   /** Sends `words` for the command. It never rejects. */
   send(words: Words): Promise<Result>;
   /** The connection must get no further commands. */
@@ -159,7 +161,7 @@ export class IdentifiedWrites {
 
   /** Undefined if none of the nodes can be reached, and null if the one that was asked fails. */
   private async ask(
-    { attempt, transaction }: Write,
+    { attempt, command, transaction, watcher }: Write,
     nodes: readonly NodeAddress[],
     inquiry: Words,
   ): Promise<Reply | undefined> {
@@ -179,7 +181,11 @@ export class IdentifiedWrites {
         // After a refused MULTI, the commands would run.
         if ((await connection.call(words, attempt.remainingMs())) instanceof ErrorReply) return null;
       }
-      return await connection.call(inquiry, attempt.remainingMs());
+      const { address, localAddress: client } = connection;
+      const watched = watcher?.({ node: address.id, client, command, isInquiry: true });
+      const reply = await connection.call(inquiry, attempt.remainingMs());
+      watched?.(Array.isArray(reply) ? (reply[0] ?? null) : reply);
+      return reply;
     } catch (error) {
       return unanswered(error);
     } finally {

@@ -105,7 +105,7 @@ function arrivalOf({ left, receivedMs, to }: Arrow, followed: ReadonlySet<NodeId
 }
 
 function clientItems(request: AskedRequest, scope: Scope, followed: ReadonlySet<NodeId>): MessageItem[] {
-  const { answer, answeredMs, askedMs, command, node } = request;
+  const { answer, answeredMs, askedMs, command, isInquiry, node } = request;
   const window = scope.received.get(request);
   const isReporting = followed.has(node);
   const about = { type: 'itself' } as const;
@@ -113,7 +113,7 @@ function clientItems(request: AskedRequest, scope: Scope, followed: ReadonlySet<
     type: 'message',
     from: CLIENT,
     to: node,
-    message: { type: 'request', command },
+    message: { type: 'request', command, ...(isInquiry && { isInquiry }) },
     about,
     sentMs: askedMs,
     receivedMs: window?.fromMs ?? null,

@@ -105,7 +105,11 @@ function purposeText({ about, message }: MessageItem): ItemText | null {
 export function messageText(message: Message, storage: Storage = SYNCED): ItemText {
   switch (message.type) {
     case 'request':
-      return plain(message.command.join(' '));
+      if (!message.isInquiry) return plain(message.command.join(' '));
+      return {
+        label: 'was it done?',
+        detail: `${message.command.join(' ')} got no reply, so a new entry looks up its receipt, or else cancels it`,
+      };
     case 'reply':
     case 'forwardReply':
       return replyText(message.reply ?? 'not the leader');

@@ -9,7 +9,7 @@ export const CLIENT = 'client';
 
 /** What the client sends and receives. */
 type ClientMessage =
-  | { readonly type: 'request'; readonly command: readonly string[] }
+  | { readonly type: 'request'; readonly command: readonly string[]; readonly isInquiry?: true }
   | { readonly type: 'reply'; readonly reply: string };
 
 /**

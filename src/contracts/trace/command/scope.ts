@@ -13,6 +13,8 @@ export interface AskedRequest {
   readonly client: string;
   /** Shortened by `shortCommand`. */
   readonly command: readonly string[];
+  /** It only asks what became of the command, whose first node was lost. */
+  readonly isInquiry?: true;
   /** On the same clock as the steps. */
   readonly askedMs: number;
   /** Null until the answer arrives. */

@@ -76,11 +76,12 @@ export class WatchedContext implements CommandContext {
       }
     });
 
-  private readonly watch: CallWatcher = ({ client, command, node }) => {
+  private readonly watch: CallWatcher = ({ client, command, isInquiry, node }) => {
     const request: AskedRequest = {
       node,
       client,
       command: shortCommand(command),
+      ...(isInquiry && { isInquiry }),
       askedMs: nowMs(),
       answeredMs: null,
       answer: null,

@@ -2,6 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import { pairMessages } from '../../../../src/contracts/trace/command/arrows.js';
 import { chooseMessages } from '../../../../src/contracts/trace/command/choose-messages.js';
+import { chooseNotes } from '../../../../src/contracts/trace/command/choose-notes.js';
 import { type AskedRequest, Scope } from '../../../../src/contracts/trace/command/scope.js';
 import type { PlacedStep, Step } from '../../../../src/contracts/trace/steps.js';
 
@@ -35,6 +36,25 @@ it('begins with the request that matches client, node, command name and time', (
   );
   const origins = ['n1/before', 'n2/elsewhere', 'n1/stranger', 'n1/greeting', 'n1/it', 'n1/again'];
   expect(origins.filter((origin) => scope.hasOrigin(origin))).toEqual(['n1/it']);
+});
+
+it.each([
+  [false, ['proposed 4', 'sentAgain null', 'proposed 5', 'committed 5']],
+  [true, ['proposed 4', 'committed 4', 'survived null']],
+])('says what became of a write whose leader was lost (done: %s)', (isDone, notes) => {
+  const again = [
+    at(16, 'n1', { type: 'proposed', origin: 'n1/1', index: 5, term: 3 }),
+    at(17, 'n1', { type: 'committed', firstIndex: 5, lastIndex: 5 }),
+  ];
+  const steps = [
+    received(11, 'n1', 'n1/1'),
+    at(12, 'n1', { type: 'forwarded', origin: 'n1/1', requestId: 7 }),
+    at(13, 'n2', { type: 'proposed', origin: 'n1>7', index: 4, term: 2 }),
+    at(14, 'n1', { type: 'committed', firstIndex: 4, lastIndex: 4 }),
+    at(15, 'n1', { type: 'writeSettled', origin: 'n1/1', formerLeader: 'n2', isDone }),
+    ...(isDone ? [] : again),
+  ];
+  expect(chooseNotes(steps, scopeOf(...steps)).map(({ index, kind }) => `${kind} ${index}`)).toEqual(notes);
 });
 
 it('includes the write that was forwarded for it, and no other', () => {
