@@ -12,9 +12,14 @@ const PROGRAMS = fileURLToPath(new URL('../../test/applications/programs', impor
 export async function commandsPerSecond(
   port: number,
   command: string,
-  { keys, pipeline = 1, requests }: { keys: number; pipeline?: number; requests: number },
+  {
+    clients = CLIENTS,
+    keys,
+    pipeline = 1,
+    requests,
+  }: { clients?: number; keys: number; pipeline?: number; requests: number },
 ): Promise<number> {
-  const options = ['-p', port, '-c', CLIENTS, '-n', requests, '-r', keys, '-P', pipeline, '--csv'].map(
+  const options = ['-p', port, '-c', clients, '-n', requests, '-r', keys, '-P', pipeline, '--csv'].map(
     String,
   );
   const output = await program('redis-benchmark', [...options, ...command.split(' ')]);
