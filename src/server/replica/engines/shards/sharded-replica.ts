@@ -240,7 +240,14 @@ export class ShardedReplica implements NodeReplica {
     held.dropLeaving((shard) => directory.get(shard));
     if (!this.isHandingOver) {
       for (const [shard, replica] of held.all)
-        groups.movers.get(shard)?.tick(replica, placements.targetOf(shard), this.rules.nextChange);
+        groups.movers
+          .get(shard)
+          ?.tick(
+            replica,
+            this.routes[shard] as ShardRoute,
+            placements.targetOf(shard),
+            this.rules.nextChange,
+          );
     }
     groups.measureData(held.all);
     this.trimmer.tick();

@@ -2,6 +2,7 @@
 import { expect, test } from 'vitest';
 import { newConfiguration } from '../../../../../src/protocols/consensus/configuration.js';
 import { ShardMover } from '../../../../../src/server/replica/engines/shards/moving/shard-mover.js';
+import { ShardedNodes } from './sharded-nodes.js';
 
 const TARGET = { version: 2, nodes: ['n1', 'n2', 'n3'] };
 const configurationOf = (version: number, voters: string[]) => ({
@@ -24,8 +25,23 @@ test.each([
     const configuration = tick === 0 ? configurationOf(version, voters) : configurationOf(2, TARGET.nodes);
     mover.tick(
       { engine, core: { ...leader, configuration, committedConfiguration: configuration } } as never,
+      { askIfApplied: (_, done) => done(true) },
       TARGET,
     );
   }
   expect(successors).toEqual(expected);
+});
+
+test('a node that has restarted gets its shard back only once it shows that it has applied the log', async () => {
+  const nodes = await new ShardedNodes(3, 1).up();
+  const preferred = nodes.state(0).planned[0]!;
+  nodes.kill(preferred);
+  await nodes.pass(1500);
+  nodes.carries = ({ message }) => message.type !== 'shard' || message.message.type !== 'readReply';
+  await nodes.start(preferred);
+  await nodes.pass(4000);
+  expect(nodes.state(0).leader).toMatch(new RegExp(`^(?!${preferred})n`));
+  nodes.carries = () => true;
+  await nodes.settle();
+  expect(nodes.state(0).leader).toBe(preferred);
 });

@@ -3,6 +3,7 @@
 import type { RaftEvent } from '../../../../../protocols/consensus/events.js';
 import type { LogIndex, NodeId, Term } from '../../../../../protocols/consensus/types.js';
 import type { RaftReplica } from '../../raft/raft-replica.js';
+import type { ShardRoute } from '../routing/shard-route.js';
 import { type Leading, nextChange, successorOf, type Target } from './next-step.js';
 import { versionOf } from './placements.js';
 
@@ -15,6 +16,8 @@ export class ShardMover {
   /** False if someone has chosen this leader although the preferred one was there. It then stays until that changes. */
   private owesLeadership = true;
   private isHandingOver = false;
+  /** The open or answered question whether the preferred leader has applied its log. */
+  private applying: { isDone: boolean } | null = null;
 
   /** `settleTicks`: how long the preferred leader must have answered before it takes over. */
   constructor(private readonly settleTicks: number) {}
@@ -29,7 +32,12 @@ export class ShardMover {
   }
 
   /** The turn of this tick carries out what is begun here. */
-  tick({ core, engine }: RaftReplica, target: Target, changeToward = nextChange): void {
+  tick(
+    { core, engine }: RaftReplica,
+    route: Pick<ShardRoute, 'askIfApplied'>,
+    target: Target,
+    changeToward = nextChange,
+  ): void {
     if (core.role !== 'leader') return;
     const leading = this.leading(core);
     const [preferred] = target.nodes;
@@ -43,6 +51,7 @@ export class ShardMover {
       (versionOf(core.configuration) === target.version &&
         core.configuration.voters.some((id) => !target.nodes.includes(id)));
     this.readyTicks = isSameTerm && isVoter ? this.readyTicks + 1 : 0;
+    if (this.readyTicks <= this.settleTicks) this.applying = null;
     this.term = core.term;
     this.version = target.version;
     this.commitIndexBefore = core.commitIndex;
@@ -54,7 +63,8 @@ export class ShardMover {
       leading.ready.includes(preferred) &&
       this.owesLeadership &&
       this.readyTicks > this.settleTicks &&
-      leading.configuration.placement?.version === target.version;
+      leading.configuration.placement?.version === target.version &&
+      this.hasApplied(route, preferred);
     const successor = successorOf(leading, target) ?? (isDue ? preferred : null);
     if (successor === null || core.configuration !== core.committedConfiguration || this.isHandingOver)
       return;
@@ -63,6 +73,18 @@ export class ShardMover {
     engine.transferLeadership(successor, () => {
       this.isHandingOver = false;
     });
+  }
+
+  /** A node that has restarted has all entries long before it has applied them, and as leader it would hold up the shard until then. */
+  private hasApplied(route: Pick<ShardRoute, 'askIfApplied'>, node: NodeId): boolean {
+    if (this.applying !== null) return this.applying.isDone;
+    const applying = { isDone: false };
+    this.applying = applying;
+    route.askIfApplied(node, (hasApplied) => {
+      applying.isDone = hasApplied;
+      if (!hasApplied && this.applying === applying) this.applying = null;
+    });
+    return applying.isDone;
   }
 
   private preferredIsAway(): void {

@@ -24,6 +24,8 @@ interface Read {
   readonly consistency: Consistency;
   readonly answer: Answer;
   readonly startedMs: number;
+  /** The only node that may answer; null if any replica may. */
+  readonly only: NodeId | null;
   /** Null if no node is working on it. */
   asked: NodeId | null;
   askedMs: number;
@@ -41,10 +43,19 @@ export class RelayedReads {
     this.lastRequest = randomFirstNumber(parts.host);
   }
 
-  read(command: ReadCommand, consistency: Consistency, answer: Answer): void {
+  read(command: ReadCommand, consistency: Consistency, answer: Answer, only: NodeId | null = null): void {
     const startedMs = this.parts.host.nowMs();
     const { steps } = this.parts.host;
-    const read = { command, consistency, answer, startedMs, asked: null, askedMs: startedMs, attempts: 0 };
+    const read = {
+      command,
+      consistency,
+      answer,
+      startedMs,
+      only,
+      asked: null,
+      askedMs: startedMs,
+      attempts: 0,
+    };
     this.lastRequest += 1;
     this.reads.set(this.lastRequest, read);
     steps.forwarded(steps.origin, this.lastRequest);
@@ -86,13 +97,15 @@ export class RelayedReads {
   private ask(requestId: number, read: Read, nowMs: number): void {
     const { parts } = this;
     const { local, replicas } = this.shard;
-    if (local !== null) {
+    if (local !== null && read.only === null) {
       this.reads.delete(requestId);
       local.read(read.command, read.consistency, read.answer);
       return;
     }
     const to =
-      (read.attempts === 0 ? parts.known()?.leader : null) ?? replicas[read.attempts % replicas.length];
+      read.only ??
+      (read.attempts === 0 ? parts.known()?.leader : null) ??
+      replicas[read.attempts % replicas.length];
     const payload = encodeCommand(read.command, 0);
     const message = { type: 'read', requestId, isStale: read.consistency === 'stale', payload } as const;
     read.asked = to !== undefined && to !== parts.self && parts.send(to, message) ? to : null;

@@ -108,6 +108,11 @@ export class ShardRoute implements Shard {
     (this.local ?? this.reads).read(command, consistency, (reply) => answer(this.named(reply)));
   }
 
+  /** Asks whether the replica on `node` has applied what is committed now. It says so by answering a read in time. */
+  askIfApplied(node: NodeId, done: (hasApplied: boolean) => void): void {
+    this.reads.read(CATCH_UP_READ, 'linearizable', (reply) => done(!(reply instanceof ErrorReply)), node);
+  }
+
   follow(reader: StreamReader): Stream {
     return this.streams.follow(reader);
   }
