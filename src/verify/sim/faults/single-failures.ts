@@ -4,7 +4,7 @@
  */
 import { Random } from '../../../base/random/random.js';
 import type { NodeId } from '../../../protocols/consensus/types.js';
-import { numberedNodes, type Plan, type PlannedFault } from '../plan.js';
+import { type DrawnFault, numberedNodes, type Plan, type PlannedFault } from '../plan.js';
 import { REMOVED } from './draw-member-changes.js';
 import { REAL_TIMES } from './slowness.js';
 
@@ -13,13 +13,15 @@ const KINDS: readonly string[] = [
   'crash',
   'pause',
   'partition',
-  'partition',
+  'one-way-partition',
+  'one-way-partition',
   'lost-connection',
   'transfer',
 ];
 /** Shorter than an election, about as long, and long enough for one. */
 const BRIEF_MS: readonly number[] = [50, 400, 1_000];
 const LONG_MS = 4_000;
+const LEADER_CHANCE = 0.8;
 const LONG_CHANCE = 0.15;
 /** The time that a node gets to catch up before the next one fails. */
 const CALM_MS = 1_500;
@@ -40,14 +42,7 @@ export function withSingleFailures(plan: Plan): Plan {
       plan.durationMs,
       atMs + (random.chance(LONG_CHANCE) ? LONG_MS : random.pick(BRIEF_MS)),
     );
-    const target = name === 'transfer' || random.chance(0.8) ? 'leader' : [random.pick(nodes)];
-    faults.push({
-      name,
-      atMs,
-      untilMs,
-      target,
-      amount: name === 'transfer' ? random.integer(0, founders - 1) : 0,
-    });
+    faults.push({ name, atMs, untilMs, ...drawFault(random, name, nodes) });
     atMs = untilMs + random.between(CALM_MS, 2 * CALM_MS);
   }
   if (isReplacing) faults.push(replacement(random, nodes, plan.durationMs));
@@ -61,6 +56,13 @@ export function withSingleFailures(plan: Plan): Plan {
     faults: faults.sort((one, other) => one.atMs - other.atMs),
     keepsMajority: true,
   };
+}
+
+/** A follower that hears nothing still forwards writes, so it is their answers that are lost. */
+function drawFault(random: Random, name: string, nodes: readonly NodeId[]): DrawnFault {
+  if (name === 'transfer') return { target: 'leader', amount: random.integer(0, nodes.length - 1) };
+  if (name === 'one-way-partition') return { target: [random.pick(nodes)], amount: 1 };
+  return { target: random.chance(LEADER_CHANCE) ? 'leader' : [random.pick(nodes)], amount: 0 };
 }
 
 /** The last node takes the place of the first. With shards, replicas move for that. */

@@ -43,6 +43,7 @@ describe('the list of planted bugs', () => {
           bug.wrapHistory ??
           bug.wrapTracked ??
           bug.alterMessage ??
+          bug.afterStep ??
           bug.wrapDisk,
         name,
       ).toBeDefined();

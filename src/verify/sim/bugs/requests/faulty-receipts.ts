@@ -3,6 +3,9 @@ import { Receipts } from '../../../../server/store/receipts/receipts.js';
 import { replicaOf, type Sabotage } from '../../world/replicas.js';
 import type { PlantedBug } from '../planted-bug.js';
 
+/** With this, nearly every entry is followed by a snapshot. */
+const SMALL_LOG_BYTES = 100;
+
 function replacingReceipts(replace: (real: Receipts) => Receipts): NonNullable<Sabotage['afterStep']> {
   const replaced = new WeakSet<Receipts>();
   return (replica, groups) => {
@@ -43,6 +46,8 @@ export const receiptsNotInSnapshot: PlantedBug = {
     'the write for not done, and the write is sent again. A counter is incremented twice.',
   source: 'dissertation, sections 5.1 and 6.3',
   workload: 'failover',
+  exposedBy: ['crash', 'partition'],
+  isLikelyIn: ({ snapshotLogBytes }) => snapshotLogBytes <= SMALL_LOG_BYTES,
   afterStep: replacingReceipts(({ ofClients, ofNodes }) => new NotInSnapshots(ofNodes, ofClients)),
 };
 
