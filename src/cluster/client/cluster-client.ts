@@ -118,6 +118,7 @@ export class ClusterClient {
           connection,
           command: commandArguments,
           transaction,
+          isBound,
           attempt,
           watcher: this.watcher,
           send: (words) => this.ask(connection, commandArguments, attempt, words),

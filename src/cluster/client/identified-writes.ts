@@ -35,6 +35,8 @@ export interface Write {
   readonly command: Words;
   /** For EXEC: MULTI and the queued commands. */
   readonly transaction: readonly Words[] | undefined;
+  /** See `CallOptions`. */
+  readonly isBound: boolean;
   readonly attempt: Attempt;
   readonly watcher?: CallWatcher | null;
   /** Sends `words` for the command. It never rejects. */
@@ -89,12 +91,12 @@ export class IdentifiedWrites {
   }
 
   /** A client that has only one node can ask nobody, and its writes pay nothing. */
-  private needsId({ command, connection, transaction }: Write): boolean {
+  private needsId({ command, connection, isBound, transaction }: Write): boolean {
     if (!connection.takesIds || command.length > REQUEST_ARGUMENTS_MAX - ID_WORDS) return false;
-    const isWrite =
-      transaction === undefined
-        ? describedCommand(command[0] ?? '')?.kind === 'write'
-        : nameOf(command) === 'EXEC';
+    // A bound command may only be queued, and then runs without its id.
+    const isWrite = isBound
+      ? transaction !== undefined && nameOf(command) === 'EXEC'
+      : describedCommand(command[0] ?? '')?.kind === 'write';
     return isWrite && blockingMsOf(command) === 0 && this.members().length > 1;
   }
 
@@ -174,8 +176,10 @@ export class IdentifiedWrites {
       this.sharers += 1;
     }
     const connection = await (isShared ? this.shared : opening());
+    const close = (): void => connection?.close();
+    this.closed.addEventListener('abort', close);
     try {
-      if (connection === null) return undefined;
+      if (connection === null || this.closed.aborted) return undefined;
       if (!connection.takesIds) return null;
       for (const words of transaction ?? []) {
         // After a refused MULTI, the commands would run.
@@ -189,9 +193,10 @@ export class IdentifiedWrites {
     } catch (error) {
       return unanswered(error);
     } finally {
+      this.closed.removeEventListener('abort', close);
       if (isShared) this.sharers -= 1;
       if (isShared && this.sharers === 0) this.shared = null;
-      if (!isShared || this.sharers === 0) connection?.close();
+      if (!isShared || this.sharers === 0) close();
     }
   }
 }

@@ -141,6 +141,26 @@ describe.each([0, 2])('with %i shards', (shards) => {
     expect(await relay.held?.()).toMatch(/^-TRYAGAIN .*nothing was done/);
     expect(await keys.get('k')).toBe(String(count + 1));
 
+    const [token] =
+      /\d+/.exec(String(plain(await keys.send(['LOCK', 'ACQUIRE', '{k}', 'me', '600000'])))) ?? [];
+    for (const [at, loss] of (['done', 'undone'] as const).entries()) {
+      const fenced = open();
+      relay.loses = ['EXEC', loss];
+      await fenced.send(['PING']);
+      expect(await fenced.increment('k', '1', { name: '{k}', token: Number(token) })).toBe(
+        String(count + 2 + at),
+      );
+    }
+
+    // A queued command runs with its EXEC, so no inquiry may call it undone.
+    const queuing = open();
+    relay.loses = ['EXEC', 'done'];
+    await queuing.send(['PING']);
+    const together = [['MULTI'], ['INCR', 'k'], ['EXEC']].map((words) =>
+      queuing.send(words, { isBound: true }),
+    );
+    expect((await Promise.allSettled(together))[1]).toMatchObject({ reason: { code: 'UNKNOWN_OUTCOME' } });
+
     await keys.send(['RPUSH', 'jobs', 'a']);
     relay.loses = ['BLPOP', 'done'];
     await expect(open().send(['BLPOP', 'jobs', '0'])).rejects.toMatchObject({ code: 'UNKNOWN_OUTCOME' });

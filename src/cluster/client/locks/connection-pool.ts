@@ -1,5 +1,6 @@
 /** Lends connections to one user at a time: a call that waits for a lock, or a transaction, blocks its connection. */
 
+import { setMaxListeners } from 'node:events';
 import type { NodeAddress } from '../../api/backend.js';
 import { connectToAny } from '../connect-to-any.js';
 import { connectToNode } from '../connect-to-node.js';
@@ -19,6 +20,8 @@ export class ConnectionPool {
 
   constructor(readonly options: ClusterClientOptions) {
     const { signal } = this.closing;
+    // Many writes may ask at once. Node.js would warn of more than ten listeners.
+    setMaxListeners(0, signal);
     this.writes = new IdentifiedWrites(
       options.members,
       (nodes, timeoutMs) => connectToAny(nodes, { ...handshakeOf(options), timeoutMs, signal }),

@@ -33,6 +33,7 @@ export function sendFenced(
             connection,
             command: ['EXEC'],
             transaction,
+            isBound: true,
             attempt,
             send: (words) => resultOf(connection, words, attempt.remainingMs()),
             abandon: () => connection.close(),

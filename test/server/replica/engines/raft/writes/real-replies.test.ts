@@ -155,7 +155,8 @@ describe("an inquiry of conclave's own client", () => {
     if (leader === 'the next leader') cluster.node('n1').kill();
     const leading = () => cluster.nodes.find(({ raft }) => raft?.core.role === 'leader');
     await cluster.until(() => leading() !== undefined);
-    const late = cluster.post(leading()!.id, { ...single('INCR k'), id });
+    // A write that adds data would wait for the memory gate of a new leader anyway.
+    const late = cluster.post(leading()!.id, { ...single('LPOP jobs'), id });
     await cluster.pass(20);
     cluster.isLost = () => false;
     await cluster.until(() => late.length > 0);
