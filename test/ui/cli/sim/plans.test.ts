@@ -191,6 +191,7 @@ describe('a plan file', () => {
     { workload: 'cache' },
     { workload: 'expiry' },
     { workload: 'order' },
+    { workload: 'failover' },
     { leaseReads: true },
     { adaptiveHeartbeat: true },
     { sharding: { shards: 4, replicas: 2 } },
@@ -202,10 +203,13 @@ describe('a plan file', () => {
     expect(readPlanFile(file)).toEqual(saved);
   });
 
-  it.each([1, 2, 3, 4, 5, 6])('of version %i keeps its shared random streams', (version) => {
-    writeFileSync(file, JSON.stringify({ version, plan, bug: null, invariant: 'x' }));
-    expect(readPlanFile(file).plan).toEqual({ ...plan, sharesStreams: true });
-  });
+  it.each([1, 2, 3, 4, 5, 6])(
+    'of version %i keeps its shared random streams, and has no receipts',
+    (version) => {
+      writeFileSync(file, JSON.stringify({ version, plan, bug: null, invariant: 'x' }));
+      expect(readPlanFile(file).plan).toEqual({ ...plan, sharesStreams: true, lacksReceipts: true });
+    },
+  );
 
   it('may have shards only under Raft', async () => {
     const sharded = drawPlan(1, { sharding: { shards: 4, replicas: 2 } });
