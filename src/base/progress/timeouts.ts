@@ -209,7 +209,8 @@ export class Timeouts {
     for (let at = this.delays.length - 1; at >= 0; at -= 1) {
       const delay = this.delays[at];
       if (delay === undefined || delay.untilMs <= sinceMs) break;
-      if (!excuses(delay.cause, delay.name)) continue;
+      // A delay ends in the future only if a test has faked the clock. It would excuse all time until then.
+      if (delay.untilMs > nowMs || !excuses(delay.cause, delay.name)) continue;
       const fromMs = Math.max(delay.fromMs, sinceMs);
       excusedMs += Math.max(0, Math.min(delay.untilMs, reachedMs) - fromMs);
       reachedMs = Math.min(reachedMs, fromMs);

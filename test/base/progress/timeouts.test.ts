@@ -6,6 +6,7 @@ import {
   type Excuses,
   SELF,
   SLOW_MACHINE,
+  Timeouts,
 } from '../../../src/base/progress/timeouts.js';
 import { virtualTimeouts } from './virtual-timeouts.js';
 
@@ -99,4 +100,19 @@ it('a wait that is restarted in time never looks at a process', () => {
 
 it('a timer that is lost does not pass for an endless stall', () => {
   expect(endOf(({ timeouts }) => timeouts.expectTimer(10))).toBeLessThan(4000);
+});
+
+it('a stall on a faked clock that ran ahead excuses nothing afterwards', () => {
+  let nowMs = 0;
+  const timeouts = new Timeouts({
+    nowMs: () => nowMs,
+    after: () => () => {},
+    names: () => [],
+    look: () => null,
+  });
+  const fired = timeouts.expectTimer(10);
+  nowMs = 3_600_000;
+  fired();
+  nowMs = 5000;
+  expect(timeouts.leftMs(1000, 3000)).toBe(-1000);
 });
