@@ -45,7 +45,7 @@ describe('routing', () => {
     for (const { id } of serving) expect(await nodes.ask(third, `INCR ${nodes.keyOf(id)}`)).toEqual([1]);
   });
 
-  it('a write whose leader dies is not sent again, and later ones go to the next leader', async () => {
+  it('a write whose leader dies gets its reply without being sent again, and later ones go to the next leader', async () => {
     const nodes = await new ShardedNodes(4, 2).up();
     const [key, outsider, leader] = [nodes.keyOf(0), outsiderOf(nodes, 0), nodes.state(0).leader as string];
     nodes.carries = ({ from, to }) => from !== leader || to !== outsider;
@@ -54,7 +54,7 @@ describe('routing', () => {
     nodes.kill(leader);
     const killedMs = nodes.nowMs;
     expect(await nodes.ask(outsider, `INCR ${key}`)).toEqual([2]);
-    expect(lost).toEqual([expect.stringContaining('UNKNOWNOUTCOME shard 0')]);
+    expect(lost).toEqual([1]);
     expect(nodes.nowMs - killedMs).toBeLessThan(1500);
   });
 
@@ -66,11 +66,11 @@ describe('routing', () => {
     const read = nodes.send(outsider, `GET ${key}`);
     await nodes.until(() => nodes.node(outsider).routes[0]?.leader !== leader);
     const electedMs = nodes.nowMs;
-    expect(await nodes.ask(outsider, `INCR ${key}`)).toEqual([1]);
-    expect(lost).toEqual([expect.stringContaining('UNKNOWNOUTCOME')]);
+    expect(await nodes.ask(outsider, `INCR ${key}`)).toEqual([2]);
+    expect(lost).toEqual([1]);
     expect(nodes.nowMs - electedMs).toBeLessThan(500);
     await nodes.until(() => read.length > 0);
-    expect([null, '1']).toContain(read[0]);
+    expect([null, '1', '2']).toContain(read[0]);
   });
 });
 
