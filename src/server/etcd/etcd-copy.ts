@@ -11,7 +11,7 @@ import type { KeyCopy } from '../replica/contract/engine.js';
 import { KeyArchiver } from '../store/codec/key-archiver.js';
 import { SingleRecord } from '../store/keyspace/single-record.js';
 import { partsMissing } from './error-replies.js';
-import type { ExpiryClock } from './keys/expiry-clock.js';
+import type { ExpiryClock } from './expiry/expiry-clock.js';
 import { heldKeyOf, type States } from './keys/held-key.js';
 import type { KeyNames, NameRange } from './keys/key-names.js';
 import { PartedRecord } from './keys/parted-record.js';

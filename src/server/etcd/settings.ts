@@ -1,11 +1,11 @@
 /** What a gateway is started with. */
 
-import type { SecureContextOptions } from 'node:tls';
 import type { Configuration, NodeId } from '../../protocols/consensus/types.js';
+import type { ClusterPin, EtcdAccess } from './client/access.js';
 import type { GatewayIdentity } from './gateways/gateway-entry.js';
-import type { PartSettings } from './parts/part-layout.js';
+import type { LayoutSettings } from './parts/large-collections.js';
 
-export interface EtcdSettings {
+export interface EtcdSettings extends LayoutSettings {
   readonly id: NodeId;
   /** The gateways of the cluster. */
   readonly configuration: Configuration;
@@ -16,36 +16,4 @@ export interface EtcdSettings {
   readonly identity?: GatewayIdentity;
   /** Only for an etcd that conclave has started. The history of any other belongs to its operator. */
   readonly quotaBytes?: number | undefined;
-  /** Even an empty prefix gets parts only on request, because earlier releases may use it. */
-  readonly keepsLayout?: boolean;
-  /** Left out: `PART_SETTINGS`. */
-  readonly parts?: PartSettings | undefined;
-}
-
-/** The only etcd cluster that a gateway may use. Ids are hexadecimal, as in the log of etcd. */
-export interface ClusterPin {
-  /** Null until the gateway has reached etcd for the first time. */
-  readonly id: string | null;
-  save(id: string): void;
-  /** Where the gateway has found further members. Left out if it uses only the given endpoints. */
-  readonly learned?: { readonly urls: readonly string[]; save(urls: readonly string[]): void };
-}
-
-/** What secure connections need besides the defaults of Node.js: authorities to trust, and a certificate of the node with its key. */
-export type Certificates = Pick<SecureContextOptions, 'ca' | 'cert' | 'key'>;
-
-export interface EtcdAccess {
-  /** Client URLs of the members, the preferred one first. */
-  readonly endpoints: readonly string[];
-  readonly prefix: string;
-  readonly user: string | null;
-  /** The contents of files, because the node reads them. */
-  readonly password: string | null;
-  /** It becomes another object when the files have changed. */
-  readonly certificates: Certificates;
-  /** Why the present files of the certificates cannot be used. */
-  readonly fileProblem?: string | null;
-  /** These read the files again. */
-  renewCertificates?(): void;
-  renewPassword?(): void;
 }

@@ -2,9 +2,9 @@
 import { expect, it } from 'vitest';
 import type { CallFailure } from '../../../src/server/etcd/client/call-failure.js';
 import type { EtcdClient } from '../../../src/server/etcd/client/etcd-client.js';
-import { ExpiryLeases } from '../../../src/server/etcd/keys/expiry-leases.js';
+import { ExpiryLeases } from '../../../src/server/etcd/expiry/expiry-leases.js';
+import { OpenLeases } from '../../../src/server/etcd/expiry/open-leases.js';
 import { privateLease, sharedLease } from '../../../src/server/etcd/keys/lease-ids.js';
-import { OpenLeases } from '../../../src/server/etcd/keys/open-leases.js';
 
 const TIMEOUT_MS = 1000;
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { ETCD_QUOTA_BYTES } from '../../../src/base/resp/limits.js';
-import { GrowthCompactor } from '../../../src/server/etcd/growth-compactor.js';
+import { GrowthCompactor } from '../../../src/server/etcd/members/growth-compactor.js';
 
 const MEBIBYTE = 1024 ** 2;
 

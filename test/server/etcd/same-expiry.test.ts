@@ -3,9 +3,9 @@ import { expect, test } from 'vitest';
 import { METHODS, type Method } from '../../../src/contracts/etcd/messages.js';
 import { failureOf } from '../../../src/server/etcd/client/call-failure.js';
 import type { EtcdClient } from '../../../src/server/etcd/client/etcd-client.js';
-import { ExpiryLeases } from '../../../src/server/etcd/keys/expiry-leases.js';
+import { ExpiryLeases } from '../../../src/server/etcd/expiry/expiry-leases.js';
+import { OpenLeases } from '../../../src/server/etcd/expiry/open-leases.js';
 import { expiryOf, taggedLease, wideLease } from '../../../src/server/etcd/keys/lease-ids.js';
-import { OpenLeases } from '../../../src/server/etcd/keys/open-leases.js';
 import { EtcdModel } from './sim/etcd-model.js';
 import { simulate } from './sim/world.js';
 

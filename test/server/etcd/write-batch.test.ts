@@ -4,7 +4,7 @@ import { LEASE, MOD_REVISION, OPERATIONS_MAX, VALUE } from '../../../src/contrac
 import { ABSENT, type HeldKey } from '../../../src/server/etcd/keys/held-key.js';
 import { KeyNames } from '../../../src/server/etcd/keys/key-names.js';
 import { expiryOf, isForeign, privateLease, sharedLease } from '../../../src/server/etcd/keys/lease-ids.js';
-import { Trial } from '../../../src/server/etcd/keys/trial.js';
+import { Trial } from '../../../src/server/etcd/trial.js';
 import type { Write } from '../../../src/server/etcd/writes/write.js';
 import { WriteBatch } from '../../../src/server/etcd/writes/write-batch.js';
 import { WritePreparation } from '../../../src/server/etcd/writes/write-preparation.js';

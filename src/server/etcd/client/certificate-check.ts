@@ -1,6 +1,6 @@
 /** Finds out whether certificates keep a gateway from members of etcd. gRPC only reports that there is no connection. */
 import { describeInvalidity, isAboutCertificate, probeEtcd } from '../../../base/system/probe-etcd.js';
-import type { EtcdAccess } from '../settings.js';
+import type { EtcdAccess } from './access.js';
 import { isSecure } from './advertised-urls.js';
 import type { Endpoint, Endpoints } from './endpoints.js';
 

@@ -6,11 +6,11 @@
 import { errorMessage } from '../../../base/errors/user-error.js';
 import type { Member } from '../../../contracts/etcd/messages.js';
 import type { Host } from '../../replica/contract/host.js';
-import { MemberHealth } from '../members/member-health.js';
-import type { ClusterPin, EtcdAccess } from '../settings.js';
+import type { ClusterPin, EtcdAccess } from './access.js';
 import { mayTry } from './advertised-urls.js';
 import { type CallFailure, isAboutUser, misattached } from './call-failure.js';
 import type { Identity } from './identify.js';
+import { MemberHealth } from './member-health.js';
 import type { Connection, Transport } from './transport.js';
 
 /** How long the first connections may take. */

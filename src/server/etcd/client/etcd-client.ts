@@ -13,9 +13,7 @@ import {
 import { invariant } from '../../../protocols/consensus/invariant.js';
 import type { Host } from '../../replica/contract/host.js';
 import { KeyNames } from '../keys/key-names.js';
-import { isAboutMember, provesHealth, writesKeys } from '../members/call-kinds.js';
-import { HealthChecker } from '../members/health-checker.js';
-import type { ClusterPin, EtcdAccess } from '../settings.js';
+import type { ClusterPin, EtcdAccess } from './access.js';
 import {
   type CallError,
   type CallFailure,
@@ -25,9 +23,11 @@ import {
   isPermissionDenied,
 } from './call-failure.js';
 import { CallGate } from './call-gate.js';
+import { isAboutMember, provesHealth, writesKeys } from './call-kinds.js';
 import { CertificateCheck } from './certificate-check.js';
 import { DatabaseGrowth } from './database-growth.js';
 import { type Endpoint, Endpoints } from './endpoints.js';
+import { HealthChecker } from './health-checker.js';
 import { Logins } from './logins.js';
 import { UNREADABLE } from './member-connection.js';
 import { networkTransport, type Transport } from './transport.js';

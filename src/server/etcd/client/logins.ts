@@ -2,10 +2,10 @@
 import { METHODS } from '../../../contracts/etcd/messages.js';
 import { invariant } from '../../../protocols/consensus/invariant.js';
 import type { Host } from '../../replica/contract/host.js';
-import { Backoff } from '../members/backoff.js';
-import { isAboutMember } from '../members/call-kinds.js';
-import type { EtcdAccess } from '../settings.js';
+import type { EtcdAccess } from './access.js';
+import { Backoff } from './backoff.js';
 import { type CallFailure, failureOf, isAboutToken, isAboutUser } from './call-failure.js';
+import { isAboutMember } from './call-kinds.js';
 import type { Endpoint, Endpoints } from './endpoints.js';
 import { type Identity, identify, type Login } from './identify.js';
 import type { Connection } from './transport.js';

@@ -5,7 +5,7 @@ import { attempt } from '../../../base/errors/user-error.js';
 import { SLOW_MACHINE } from '../../../base/progress/timeouts.js';
 import { timeouts } from '../../../base/system/process-timeouts.js';
 import type { Method } from '../../../contracts/etcd/messages.js';
-import type { Certificates } from '../settings.js';
+import type { Certificates } from './access.js';
 import type { CallError } from './call-failure.js';
 import { FOR_STREAMS, openChannel, RECONNECT_MS_MIN } from './open-channel.js';
 

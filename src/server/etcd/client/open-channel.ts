@@ -2,7 +2,7 @@
 import { isIP } from 'node:net';
 import { checkServerIdentity, createSecureContext } from 'node:tls';
 import { Channel, type ChannelOptions, credentials } from '@grpc/grpc-js';
-import type { Certificates } from '../settings.js';
+import type { Certificates } from './access.js';
 
 export const RECONNECT_MS_MIN = 50;
 

@@ -1,7 +1,8 @@
 /** All the ways in which a gateway reaches etcd. The tests put a model of etcd behind them, and run everything above on virtual time. */
-import { type MemberMetrics, readMetrics, readTimeMs } from '../members/member-metrics.js';
-import type { EtcdAccess } from '../settings.js';
+
+import type { EtcdAccess } from './access.js';
 import { MemberConnection } from './member-connection.js';
+import { type MemberMetrics, readMetrics, readTimeMs } from './member-metrics.js';
 
 /** The public members of `MemberConnection`, which documents them. */
 export type Connection = Pick<MemberConnection, keyof MemberConnection>;

@@ -4,8 +4,6 @@ import { attempt } from '../../../base/errors/user-error.js';
 import type { GatewayReport } from '../../../contracts/report/etcd-report.js';
 import { FORMATS } from '../../../contracts/versions/formats.js';
 
-/** Under the prefix. The id of the entry's lease follows, in hexadecimal. */
-export const GATEWAYS_NAME = 'gateways/';
 const TEXT_LENGTH_MAX = 64;
 
 export type GatewayIdentity = Omit<GatewayReport, 'reads'>;

@@ -10,17 +10,11 @@ import { invariant } from '../../../protocols/consensus/invariant.js';
 import type { Host } from '../../replica/contract/host.js';
 import { type CallFailure, isPermissionDenied } from '../client/call-failure.js';
 import type { EtcdClient, OpenStream } from '../client/etcd-client.js';
-import { type KeyNames, type NameRange, namesAfter } from '../keys/key-names.js';
+import { GATEWAYS_NAME, type KeyNames, type NameRange, namesAfter } from '../keys/key-names.js';
 import { gatewayLease } from '../keys/lease-ids.js';
 import type { PrefixLayout } from '../parts/prefix-layout.js';
 import { resultOf } from '../reads/range-pages.js';
-import {
-  decodeEntry,
-  encodeEntry,
-  GATEWAYS_NAME,
-  type GatewayIdentity,
-  sightingsIn,
-} from './gateway-entry.js';
+import { decodeEntry, encodeEntry, type GatewayIdentity, sightingsIn } from './gateway-entry.js';
 import { GatewaySightings, packListing } from './gateway-sightings.js';
 
 /** An entry survives two renewals that fail. */

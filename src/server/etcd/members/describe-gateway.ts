@@ -2,15 +2,22 @@
 
 import type { EtcdStatus } from '../../../contracts/report/etcd-report.js';
 import { quotaWarnings } from '../../../contracts/report/etcd-storage.js';
+import type { Configuration, NodeId } from '../../../protocols/consensus/types.js';
+import type { EtcdAccess } from '../client/access.js';
 import type { EtcdClient } from '../client/etcd-client.js';
-import type { EtcdSettings } from '../settings.js';
 import type { Members } from './members.js';
 
 /** Counted since the gateway started. */
 type WriteStatistics = Pick<EtcdStatus, 'calls' | 'commands' | 'conflicts'>;
 
+interface Gateway {
+  readonly id: NodeId;
+  readonly configuration: Configuration;
+  readonly access: Pick<EtcdAccess, 'prefix'>;
+}
+
 export function describeGateway(
-  { access, configuration, id }: EtcdSettings,
+  { access, configuration, id }: Gateway,
   { isConnecting, isProxied, preferred, reports }: Members,
   client: Pick<EtcdClient, 'certificates' | 'endpoint' | 'endpoints' | 'health' | 'isRejected'>,
   statistics: WriteStatistics,

@@ -4,11 +4,11 @@
  */
 
 import { type Header, METHODS, type MemberStatus } from '../../../contracts/etcd/messages.js';
+import { Backoff } from '../client/backoff.js';
 import type { CallFailure } from '../client/call-failure.js';
 import type { EtcdClient } from '../client/etcd-client.js';
+import type { MemberMetrics } from '../client/member-metrics.js';
 import type { Transport } from '../client/transport.js';
-import { Backoff } from './backoff.js';
-import type { MemberMetrics } from './member-metrics.js';
 
 /** Shorter than the tools wait for the status of a gateway, so that a member which hangs does not make it look dead. */
 export const ANSWER_MS_MAX = 300;

@@ -3,9 +3,9 @@
 import { METHODS, type MemberStatus } from '../../../contracts/etcd/messages.js';
 import type { EtcdMemberReport, Health } from '../../../contracts/report/etcd-report.js';
 import { invariant } from '../../../protocols/consensus/invariant.js';
+import type { EtcdAccess } from '../client/access.js';
 import type { EtcdClient } from '../client/etcd-client.js';
-import type { GrowthCompactor } from '../growth-compactor.js';
-import type { EtcdAccess } from '../settings.js';
+import type { GrowthCompactor } from './growth-compactor.js';
 import { type Alarm, alarmsIn, listAlarms } from './member-alarms.js';
 import { reportsOf, type Survey } from './member-reports.js';
 import { ANSWER_MS_MAX, MemberStatuses } from './member-status.js';

@@ -4,10 +4,9 @@ import type { EtcdClient } from '../client/etcd-client.js';
 import type { KeyCache } from '../keys/key-cache.js';
 import type { KeyNames } from '../keys/key-names.js';
 import type { RangePages } from '../reads/range-pages.js';
-import type { EtcdSettings } from '../settings.js';
 import { DraftWriter } from './drafts.js';
 import { PartCollector } from './part-collector.js';
-import { PART_SETTINGS, PartNames } from './part-layout.js';
+import { PART_SETTINGS, PartNames, type PartSettings } from './part-layout.js';
 import { PartLoader } from './part-loader.js';
 import { PartPlanner } from './part-planner.js';
 import { PrefixLayout } from './prefix-layout.js';
@@ -22,6 +21,13 @@ interface Dependencies {
   readonly wake: () => void;
 }
 
+export interface LayoutSettings {
+  /** Even an empty prefix gets parts only on request, because earlier releases may use it. */
+  readonly keepsLayout?: boolean;
+  /** Left out: `PART_SETTINGS`. */
+  readonly parts?: PartSettings | undefined;
+}
+
 export class LargeCollections {
   readonly names: PartNames;
   readonly layout: PrefixLayout;
@@ -34,7 +40,7 @@ export class LargeCollections {
 
   constructor(
     { cache, client, host, names, pages, timeoutMs, wake }: Dependencies,
-    { keepsLayout = false, parts: settings = PART_SETTINGS }: Pick<EtcdSettings, 'keepsLayout' | 'parts'>,
+    { keepsLayout = false, parts: settings = PART_SETTINGS }: LayoutSettings,
   ) {
     const onProgress = (): void => {
       this.progressMs = host.nowMs();

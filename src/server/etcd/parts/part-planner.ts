@@ -10,7 +10,7 @@ import { collectionTooLarge, FIELDS_NEED_UPGRADE } from '../error-replies.js';
 import { PARTED_BYTES_MAX } from '../keys/key-cache.js';
 import type { KeyNames } from '../keys/key-names.js';
 import { PartedRecord } from '../keys/parted-record.js';
-import type { Trial } from '../keys/trial.js';
+import type { Trial } from '../trial.js';
 import { type Draft, lengthOf, type WantedDraft } from './drafts.js';
 import type { PartNames, PartSettings } from './part-layout.js';
 import { logBytesOf, type Plan, PlannedRecord } from './planned-record.js';

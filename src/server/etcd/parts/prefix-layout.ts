@@ -9,8 +9,7 @@ import type { EtcdStatus } from '../../../contracts/report/etcd-report.js';
 import { FORMATS } from '../../../contracts/versions/formats.js';
 import type { Host } from '../../replica/contract/host.js';
 import { DENIED, FULL } from '../client/call-failure.js';
-import { GATEWAYS_NAME } from '../gateways/gateway-entry.js';
-import { type KeyNames, type NameRange, namesAfter } from '../keys/key-names.js';
+import { GATEWAYS_NAME, type KeyNames, type NameRange, namesAfter } from '../keys/key-names.js';
 import { type RangePages, resultOf } from '../reads/range-pages.js';
 
 /** A version is only ever taken back by a restore of etcd, or by deleting the prefix. */

@@ -21,7 +21,7 @@ import { DATABASE_COUNT, Keyspace } from '../../store/keyspace/keyspace.js';
 import { StoredKeys } from '../../store/keyspace/stored-keys.js';
 import type { LongTask } from '../../store/long-task.js';
 import { guardTask, requestFailed } from '../../store/request-bugs.js';
-import type { ExpiryClock } from '../keys/expiry-clock.js';
+import type { ExpiryClock } from '../expiry/expiry-clock.js';
 import type { KeyNames } from '../keys/key-names.js';
 import { expiryOf } from '../keys/lease-ids.js';
 import { isNameCursor, KeyScan } from './key-scan.js';

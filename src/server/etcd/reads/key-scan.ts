@@ -12,7 +12,7 @@ import type { Host } from '../../replica/contract/host.js';
 import type { parseScan } from '../../store/commands/scan.js';
 import { HASH_LIMIT } from '../../store/keyspace/key-hash.js';
 import { REVISION_GONE } from '../error-replies.js';
-import type { ExpiryClock } from '../keys/expiry-clock.js';
+import type { ExpiryClock } from '../expiry/expiry-clock.js';
 import type { KeyNames } from '../keys/key-names.js';
 import { PAGE_KEYS_MAX, type Page, type RangePages } from './range-pages.js';
 

@@ -4,7 +4,7 @@
  */
 import { scriptTraits } from '../../../base/resp/catalog/scripts.js';
 import type { KeyNames } from '../keys/key-names.js';
-import type { KeyCommand, Trial } from '../keys/trial.js';
+import type { KeyCommand, Trial } from '../trial.js';
 
 const SCRIPTS_MAX = 64;
 /** A time to live is no longer expected after this many runs without it. */

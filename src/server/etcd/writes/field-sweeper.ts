@@ -10,10 +10,10 @@ import { SWEEP_FIELDS } from '../../store/commands/internal-commands.js';
 import { FieldSchedule } from '../../store/keyspace/field-schedule.js';
 import { isDue } from '../../store/keyspace/key-record.js';
 import type { SingleRecord } from '../../store/keyspace/single-record.js';
-import type { ExpiryClock } from '../keys/expiry-clock.js';
+import type { ExpiryClock } from '../expiry/expiry-clock.js';
 import type { KeyNames } from '../keys/key-names.js';
 import { PartedRecord } from '../keys/parted-record.js';
-import type { Trial } from '../keys/trial.js';
+import type { Trial } from '../trial.js';
 
 /** Beyond this, the hash that is due last is forgotten until a command uses it again. */
 const HASHES_MAX = 1_000_000;

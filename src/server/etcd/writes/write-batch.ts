@@ -22,8 +22,8 @@ import type { KeyNames } from '../keys/key-names.js';
 import { encodeOverwritten } from '../keys/overwritten.js';
 import { PartedRecord } from '../keys/parted-record.js';
 import { encodeValue, hasOneForm } from '../keys/stored-value.js';
-import { TO_BE_DECIDED, type Trial } from '../keys/trial.js';
 import { PlannedRecord } from '../parts/planned-record.js';
+import { TO_BE_DECIDED, type Trial } from '../trial.js';
 import type { Place } from './script-pipeline.js';
 import type { Write } from './write.js';
 

@@ -4,7 +4,7 @@
  */
 
 import type { Host } from '../../replica/contract/host.js';
-import type { ExpiryClock } from '../keys/expiry-clock.js';
+import type { ExpiryClock } from '../expiry/expiry-clock.js';
 import type { Write, WriteTime } from './write.js';
 
 /** A time is too old once trials, such as those of slow scripts, have taken this long since. */

@@ -3,8 +3,8 @@
 import type { Answer } from '../../replica/contract/engine.js';
 import type { HeldKey } from '../keys/held-key.js';
 import type { NameRange } from '../keys/key-names.js';
-import type { KeyCommand, Trial } from '../keys/trial.js';
 import type { Draft } from '../parts/drafts.js';
+import type { KeyCommand, Trial } from '../trial.js';
 import type { Contender } from '../turns/turn-taker.js';
 import type { Place } from './script-pipeline.js';
 

@@ -5,7 +5,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { errorMessage } from '../../../base/errors/user-error.js';
 import { readPasswordFile } from '../../../base/input/password-file.js';
 import type { EtcdAccess as NamedFiles } from '../../../contracts/configuration/configuration.js';
-import type { Certificates, EtcdAccess } from '../../etcd/settings.js';
+import type { Certificates, EtcdAccess } from '../../etcd/client/access.js';
 import { FatalError } from '../process/fatal-error.js';
 import { readNeeded, saveLines, unreadable } from './gateway-files.js';
 

@@ -10,8 +10,8 @@ import {
   shortfallOf,
 } from '../../../../src/contracts/report/leadership.js';
 import type { ObservedEtcd } from '../../../../src/contracts/report/node-report.js';
-import { writesKeys } from '../../../../src/server/etcd/members/call-kinds.js';
-import { MemberHealth } from '../../../../src/server/etcd/members/member-health.js';
+import { writesKeys } from '../../../../src/server/etcd/client/call-kinds.js';
+import { MemberHealth } from '../../../../src/server/etcd/client/member-health.js';
 import { ScriptedMembers, urlOf } from './scripted-members.js';
 
 const FIRST_SERVES_NOTHING = /1 (Put|Range)/;

@@ -2,8 +2,8 @@
 import { onTestFinished, vi } from 'vitest';
 import { METHODS } from '../../../../src/contracts/etcd/messages.js';
 import { EtcdClient } from '../../../../src/server/etcd/client/etcd-client.js';
+import type { MemberMetrics } from '../../../../src/server/etcd/client/member-metrics.js';
 import type { Connection, Transport } from '../../../../src/server/etcd/client/transport.js';
-import type { MemberMetrics } from '../../../../src/server/etcd/members/member-metrics.js';
 import { Members } from '../../../../src/server/etcd/members/members.js';
 import type { Host } from '../../../../src/server/replica/contract/host.js';
 

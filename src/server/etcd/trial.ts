@@ -4,26 +4,26 @@
  */
 
 import { createHash } from 'node:crypto';
-import { type ErrorReply, NULL_ARRAY, OK, type Reply } from '../../../base/resp/reply.js';
-import type { SingleCommand, TransactionCommand } from '../../store/command.js';
-import { countDueFields, hasFieldTimes } from '../../store/commands/hashes/field-times.js';
-import { ScriptAborted } from '../../store/commands/scripts/interpreter.js';
-import type { LocalScripts } from '../../store/commands/scripts/local-scripts.js';
-import { hasScripts } from '../../store/commands/scripts/script-entries.js';
-import { Encoding, isDue, typeName } from '../../store/keyspace/key-record.js';
-import type { Keys } from '../../store/keyspace/keys.js';
-import { SingleRecord } from '../../store/keyspace/single-record.js';
-import { FENCE_CHECK } from '../../store/locks/handlers.js';
-import { FENCED } from '../../store/locks/rules.js';
-import type { Publication } from '../../store/publication.js';
-import { type BugLog, requestFailed } from '../../store/request-bugs.js';
-import { tooManyUnknownKeys } from '../error-replies.js';
-import { encodeToken } from '../locks/claim.js';
-import { LockNames } from '../locks/lock-names.js';
-import { ABSENT, type HeldKey } from './held-key.js';
-import type { KeyNames } from './key-names.js';
-import { encodeMessage } from './message-list.js';
-import { contentOrHead } from './parted-record.js';
+import { type ErrorReply, NULL_ARRAY, OK, type Reply } from '../../base/resp/reply.js';
+import type { SingleCommand, TransactionCommand } from '../store/command.js';
+import { countDueFields, hasFieldTimes } from '../store/commands/hashes/field-times.js';
+import { ScriptAborted } from '../store/commands/scripts/interpreter.js';
+import type { LocalScripts } from '../store/commands/scripts/local-scripts.js';
+import { hasScripts } from '../store/commands/scripts/script-entries.js';
+import { Encoding, isDue, typeName } from '../store/keyspace/key-record.js';
+import type { Keys } from '../store/keyspace/keys.js';
+import { SingleRecord } from '../store/keyspace/single-record.js';
+import { FENCE_CHECK } from '../store/locks/handlers.js';
+import { FENCED } from '../store/locks/rules.js';
+import type { Publication } from '../store/publication.js';
+import { type BugLog, requestFailed } from '../store/request-bugs.js';
+import { tooManyUnknownKeys } from './error-replies.js';
+import { ABSENT, type HeldKey } from './keys/held-key.js';
+import type { KeyNames } from './keys/key-names.js';
+import { encodeMessage } from './keys/message-list.js';
+import { contentOrHead } from './keys/parted-record.js';
+import { encodeToken } from './locks/claim.js';
+import { LockNames } from './locks/lock-names.js';
 
 export type KeyCommand = SingleCommand | TransactionCommand;
 

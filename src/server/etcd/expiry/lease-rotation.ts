@@ -4,7 +4,7 @@
  */
 
 import { invariant } from '../../../protocols/consensus/invariant.js';
-import { expiryOf, OPEN_TAGS, taggedLease, WIDE_TAGS, wideLease } from './lease-ids.js';
+import { expiryOf, OPEN_TAGS, taggedLease, WIDE_TAGS, wideLease } from '../keys/lease-ids.js';
 import type { OpenLeases } from './open-leases.js';
 
 /** A lease gets this many keys in a row. */

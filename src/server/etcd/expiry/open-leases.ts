@@ -5,9 +5,9 @@
  */
 
 import { METHODS } from '../../../contracts/etcd/messages.js';
+import type { EtcdAccess } from '../client/access.js';
 import type { EtcdClient } from '../client/etcd-client.js';
-import type { EtcdAccess } from '../settings.js';
-import { pledgeOf, ttlSecondsFor } from './lease-ids.js';
+import { pledgeOf, ttlSecondsFor } from '../keys/lease-ids.js';
 
 export class OpenLeases {
   constructor(

@@ -7,8 +7,8 @@ import { LEASE, METHODS, MOD_REVISION } from '../../../contracts/etcd/messages.j
 import type { Host } from '../../replica/contract/host.js';
 import { isDue } from '../../store/keyspace/key-record.js';
 import type { EtcdClient } from '../client/etcd-client.js';
-import { expiringAt, type HeldKey } from './held-key.js';
-import { expiryOf } from './lease-ids.js';
+import { expiringAt, type HeldKey } from '../keys/held-key.js';
+import { expiryOf } from '../keys/lease-ids.js';
 
 /** Smaller differences between the two clocks are noise. */
 const STEP_MS_MIN = 50;

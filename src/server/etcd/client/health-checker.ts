@@ -4,7 +4,7 @@
  */
 import type { Health, QuorumState } from '../../../contracts/report/etcd-report.js';
 import type { Host } from '../../replica/contract/host.js';
-import type { Endpoint, Endpoints } from '../client/endpoints.js';
+import type { Endpoint, Endpoints } from './endpoints.js';
 
 /** The shortest time between two checks of a member that is not healthy. */
 const PAUSE_MS_MIN = 50;

@@ -9,7 +9,7 @@ import { METHODS } from '../../../contracts/etcd/messages.js';
 import type { Host } from '../../replica/contract/host.js';
 import { hasTimedOut } from '../../replica/contract/timeouts.js';
 import type { EtcdClient } from '../client/etcd-client.js';
-import { expiryOf, privateLease, sharedLease, ttlSecondsFor } from './lease-ids.js';
+import { expiryOf, privateLease, sharedLease, ttlSecondsFor } from '../keys/lease-ids.js';
 import { LeaseRotation } from './lease-rotation.js';
 import type { OpenLeases } from './open-leases.js';
 

@@ -2,8 +2,8 @@
  * Compacts an etcd that conclave has started whenever it has grown by a step. etcd itself compacts only by age or by the number of
  * revisions, so fast writes of long values would use up its quota first. The history of the last step always stays.
  */
-import { METHODS } from '../../contracts/etcd/messages.js';
-import type { EtcdClient } from './client/etcd-client.js';
+import { METHODS } from '../../../contracts/etcd/messages.js';
+import type { EtcdClient } from '../client/etcd-client.js';
 
 /** The history takes up to two steps. The rest is room for the writes that arrive until etcd has freed the older one. */
 const STEPS_IN_FREE_SPACE = 16;

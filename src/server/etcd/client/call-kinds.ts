@@ -1,6 +1,6 @@
 /** What a call risks at a member that fails, and what its result says about the member. */
 import { METHODS, type SentTransaction } from '../../../contracts/etcd/messages.js';
-import type { CallFailure } from '../client/call-failure.js';
+import type { CallFailure } from './call-failure.js';
 
 const WRITES: readonly string[] = [METHODS.put.path, METHODS.deleteRange.path];
 const PROOFS: readonly string[] = [...WRITES, METHODS.range.path, METHODS.transaction.path];

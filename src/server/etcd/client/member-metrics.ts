@@ -4,7 +4,7 @@ import { request as requestSecurely } from 'node:https';
 import { buffer } from 'node:stream/consumers';
 import { promisify } from 'node:util';
 import { gunzip } from 'node:zlib';
-import type { Certificates } from '../settings.js';
+import type { Certificates } from './access.js';
 
 /** Short, because the status of the other members waits for it. */
 const ANSWER_MS_MAX = 150;

@@ -9,10 +9,10 @@ import { noMajority, partsMissing, writtenByOthers } from '../error-replies.js';
 import type { States } from '../keys/held-key.js';
 import type { KeyCache } from '../keys/key-cache.js';
 import { ContentNeeded, PartedRecord } from '../keys/parted-record.js';
-import type { Trial } from '../keys/trial.js';
-import type { PartLoader } from '../parts/part-loader.js';
-import type { KeyReader } from './key-reader.js';
-import { resultOf } from './range-pages.js';
+import type { KeyReader } from '../reads/key-reader.js';
+import { resultOf } from '../reads/range-pages.js';
+import type { Trial } from '../trial.js';
+import type { PartLoader } from './part-loader.js';
 
 /** Smaller collections are loaded along with the one that is needed, or a script on many of them would run once for each. */
 const ALONG_BYTES_MAX = 256 * 1024;
