@@ -3,8 +3,7 @@
  * after the command arrived.
  */
 
-import { ErrorReply, OK, type Reply } from '../../base/resp/reply.js';
-import { METHODS } from '../../contracts/etcd/messages.js';
+import { ErrorReply, type Reply } from '../../base/resp/reply.js';
 import type { Consistency } from '../../contracts/report/engines.js';
 import { type EtcdStatus, isServing } from '../../contracts/report/etcd-report.js';
 import type { Configuration, NodeId } from '../../protocols/consensus/types.js';
@@ -19,12 +18,10 @@ import type { ReadCommand, SingleCommand, WriteCommand } from '../store/command.
 import { LocalScripts } from '../store/commands/scripts/local-scripts.js';
 import { hasScripts, hasSlowScript } from '../store/commands/scripts/script-entries.js';
 import { isAboutDatabases } from '../store/fetched-keys.js';
-import { Keyspace } from '../store/keyspace/keyspace.js';
-import { StoredKeys } from '../store/keyspace/stored-keys.js';
 import { ChangeWatch } from './change-watch.js';
 import { EtcdClient } from './client/etcd-client.js';
 import type { Transport } from './client/transport.js';
-import { notSupported, transferFailed, withObstacle } from './error-replies.js';
+import { withObstacle } from './error-replies.js';
 import { type CopyParts, EtcdCopy } from './etcd-copy.js';
 import { EtcdHistory } from './etcd-history.js';
 import { ExpiryClock } from './expiry/expiry-clock.js';
@@ -41,6 +38,7 @@ import { GrowthCompactor } from './members/growth-compactor.js';
 import { LeaderWatchdog } from './members/leader-watchdog.js';
 import { ANSWER_MS_MAX } from './members/member-status.js';
 import { Members } from './members/members.js';
+import { moveLeader } from './members/move-leader.js';
 import { LargeCollections } from './parts/large-collections.js';
 import { TrialReader } from './parts/trial-reader.js';
 import { ForeignLeases } from './reads/foreign-leases.js';
@@ -51,6 +49,7 @@ import { probeTransactions } from './reads/transaction-probe.js';
 import type { EtcdSettings } from './settings.js';
 import { type KeyCommand, Trial } from './trial.js';
 import { WatchedMessages } from './watched-messages.js';
+import { deletedBy } from './writes/delete-ranges.js';
 import { FieldSweeper } from './writes/field-sweeper.js';
 import { LeaseCollector } from './writes/lease-collector.js';
 import { type Place, ScriptPipeline } from './writes/script-pipeline.js';
@@ -190,7 +189,7 @@ export class EtcdEngine implements EtcdNodeEngine {
     if (this.isStopping) answer(stopping());
     else if (command.kind === 'clock') answer(null);
     else {
-      const deletes = this.deletedBy(command);
+      const deletes = deletedBy(command, this.machine, this.names);
       if (deletes instanceof ErrorReply) answer(deletes);
       else if (hasScripts(command)) this.scripts.write(command, answer);
       else this.enqueue(command, deletes, answer, isWanted);
@@ -213,7 +212,7 @@ export class EtcdEngine implements EtcdNodeEngine {
   }
 
   refusalOf(command: KeyCommand): ErrorReply | null {
-    const deletes = this.deletedBy(command);
+    const deletes = deletedBy(command, this.machine, this.names);
     return deletes instanceof ErrorReply ? deletes : null;
   }
 
@@ -316,28 +315,8 @@ export class EtcdEngine implements EtcdNodeEngine {
     this.client.certificates.run(this.host.wallMs());
   }
 
-  /** Only the leader can move the leadership. */
   transferLeadership(target: NodeId, answer: Answer): void {
-    this.members.ask(() => {
-      const id = this.members.idOf(target);
-      const { leader } = this.status();
-      const endpoint = this.members.reports.find(({ name }) => name === leader)?.endpoint;
-      if (id === null) answer(new ErrorReply(`ERR ${target} is not a member of etcd`));
-      else if (leader === target) answer(OK);
-      else if (endpoint === undefined) {
-        answer(new ErrorReply('CLUSTERDOWN etcd has no leader that this node can reach; nothing was done'));
-      } else {
-        const { requestTimeoutMs } = this.settings;
-        this.client.callAt(
-          endpoint,
-          METHODS.moveLeader,
-          { target: id },
-          requestTimeoutMs,
-          () => answer(OK),
-          (failure) => answer(transferFailed(target, failure)),
-        );
-      }
-    });
+    moveLeader(this.members, this.client, target, this.settings.requestTimeoutMs, answer);
   }
 
   copyKeys(answer: (copy: KeyCopy | ErrorReply) => void): void {
@@ -424,25 +403,5 @@ export class EtcdEngine implements EtcdNodeEngine {
       this.gate.leave();
       answer(reply instanceof ErrorReply ? withObstacle(reply, this.client.certificates.obstacle) : reply);
     };
-  }
-
-  /** The keys that a command deletes whatever they are; null if it is about certain keys. */
-  private deletedBy(command: KeyCommand): readonly NameRange[] | ErrorReply | null {
-    if (command.kind === 'transaction') {
-      if (!command.commands.some(isAboutDatabases)) return null;
-      return notSupported(
-        'etcd cannot combine commands on whole databases with others. Use them without MULTI',
-      );
-    }
-    return isAboutDatabases(command) ? this.flushedBy(command) : null;
-  }
-
-  private flushedBy(command: SingleCommand): readonly NameRange[] | ErrorReply {
-    const [name = ''] = command.arguments;
-    // Without keys, this only checks the arguments.
-    const reply: Reply = this.machine.run(command, new StoredKeys(new Keyspace()), 0);
-    if (reply instanceof ErrorReply) return reply;
-    if (name === 'SWAPDB') return notSupported('etcd cannot exchange all keys of two databases at once');
-    return name === 'FLUSHALL' ? this.names.databases : [this.names.rangeOf(command.database)];
   }
 }

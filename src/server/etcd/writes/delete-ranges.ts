@@ -1,14 +1,42 @@
 /** Empties databases: all at once if etcd allows it, or else one after the other. */
 
+import { ErrorReply } from '../../../base/resp/reply.js';
 import { METHODS, type TransactionAnswer } from '../../../contracts/etcd/messages.js';
+import type { LocalScripts } from '../../store/commands/scripts/local-scripts.js';
+import { isAboutDatabases } from '../../store/fetched-keys.js';
+import { Keyspace } from '../../store/keyspace/keyspace.js';
+import { StoredKeys } from '../../store/keyspace/stored-keys.js';
 import { type CallFailure, isTooLong } from '../client/call-failure.js';
 import type { EtcdClient } from '../client/etcd-client.js';
-import type { NameRange } from '../keys/key-names.js';
+import { notSupported } from '../error-replies.js';
+import type { KeyNames, NameRange } from '../keys/key-names.js';
+import type { KeyCommand } from '../trial.js';
 import type { WriteBarrier } from './write-barrier.js';
 
 /** etcd takes seconds to delete hundreds of thousands of keys, and does nothing else meanwhile. */
 const OPTIONS = { timeoutMs: 60_000 };
 const PARTLY_DONE: CallFailure = { type: 'unknown', text: 'only some databases were emptied' };
+
+/** The keys that a command deletes whatever they are; null if it is about certain keys. */
+export function deletedBy(
+  command: KeyCommand,
+  machine: LocalScripts,
+  names: KeyNames,
+): readonly NameRange[] | ErrorReply | null {
+  if (command.kind === 'transaction') {
+    if (!command.commands.some(isAboutDatabases)) return null;
+    return notSupported(
+      'etcd cannot combine commands on whole databases with others. Use them without MULTI',
+    );
+  }
+  if (!isAboutDatabases(command)) return null;
+  const [name = ''] = command.arguments;
+  // Without keys, this only checks the arguments.
+  const reply = machine.run(command, new StoredKeys(new Keyspace()), 0);
+  if (reply instanceof ErrorReply) return reply;
+  if (name === 'SWAPDB') return notSupported('etcd cannot exchange all keys of two databases at once');
+  return name === 'FLUSHALL' ? names.databases : [names.rangeOf(command.database)];
+}
 
 export function deleteRanges(
   client: EtcdClient,
