@@ -4,7 +4,7 @@ import { ErrorReply, type Reply } from '../../base/resp/reply.js';
 
 /** All in milliseconds. */
 export interface DrainTimes {
-  /** A client that has sent nothing for this long has finished its pipeline. */
+  /** A client that has sent nothing for this long has finished its pipeline. A thread of Ruby can pause for 100 ms between two commands. */
   readonly silenceMs: number;
   /** After this, a connection ends between any two transactions, and WAIT and LOCK wait no longer. */
   readonly patienceMs: number;
@@ -17,8 +17,8 @@ export interface DrainTimes {
 }
 
 export const DRAIN_TIMES: DrainTimes = {
-  silenceMs: 20,
-  patienceMs: 250,
+  silenceMs: 150,
+  patienceMs: 400,
   midwayMs: 1000,
   inputMs: 3000,
   totalMs: 4000,

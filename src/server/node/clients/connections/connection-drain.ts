@@ -106,8 +106,8 @@ export class ConnectionDrain {
     if (hasUnstarted || blocking.isRunning) return false;
     if (this.isInTransaction || input.isHalfRequestPending)
       return this.hasLasted(times.midwayMs, input.receivedMs);
-    // A client that does not wait for its replies never falls silent.
-    return !isPatient || performance.now() - input.receivedMs >= times.silenceMs;
+    // conclave's own clients send the rest of a pipeline elsewhere. A client that does not wait for its replies never falls silent.
+    return client.isTool || !isPatient || this.hasLasted(times.silenceMs, input.receivedMs);
   }
 
   private get isInTransaction(): boolean {

@@ -207,6 +207,13 @@ describe('a client that waits', () => {
 });
 
 describe("conclave's own client", () => {
+  it('need not fall silent', async () => {
+    const host = await start({ silenceMs: NEVER });
+    const tool = await served(host, AS_TOOL);
+    await host.server.drain();
+    expect(await tool.ask('INCR n')).toEqual([`-${DRAINING.message}`]);
+  });
+
   it('still sees the node, and is told to ask another one for keys', async () => {
     const host = await start();
     const tool = await served(host, AS_TOOL);
