@@ -28,6 +28,7 @@ Exits with code 1 if no member of etcd can be used. With --foreground, it does s
     '<%= config.bin %> attach --etcd https://a:2379,https://b:2379 --cacert ca.pem --cert me.pem --key me.key -c prod',
     '<%= config.bin %> attach --etcd https://a:2379 --user app --password-file secret.txt --gateway',
     '<%= config.bin %> attach --etcd https://a:2379 -c prod --foreground --port 6379',
+    '<%= config.bin %> attach --etcd https://a:2379 --standalone --client-password-file clients.txt',
   ];
 
   static override flags = {
@@ -59,9 +60,13 @@ Exits with code 1 if no member of etcd can be used. With --foreground, it does s
       dependsOn: ['password-file'],
     }),
     'password-file': fileFlag({
-      description: 'File with the password of the user; "-" reads standard input.',
+      description: 'File with the password of that etcd user; "-" reads standard input.',
       helpValue: 'FILE',
       dependsOn: ['user'],
+    }),
+    'client-password-file': fileFlag({
+      description: 'File with the password that clients of the gateway must send; "-" reads standard input.',
+      helpValue: 'FILE',
     }),
     prefix: string({
       description: 'Keys of conclave start with it in etcd (default: "conclave/").',
@@ -69,6 +74,9 @@ Exits with code 1 if no member of etcd can be used. With --foreground, it does s
     }),
     gateway: boolean({ default: false, description: 'Keep the gateway running for applications.' }),
     foreground: boolean({ description: 'Run the gateway until this command is stopped.' }),
+    standalone: boolean({
+      description: 'Show applications one Redis without cluster support. Implies --gateway.',
+    }),
     port: wholeFlag(
       PORT_MIN,
       PORT_MAX,

@@ -146,8 +146,12 @@ export interface AttachRequest {
   };
   /** That of `user`. */
   readonly password?: string | undefined;
+  /** What the clients of the gateway must send. Undefined: they need no password. */
+  readonly clientPassword?: string | undefined;
   /** Keep the gateway running for applications. */
   readonly isGatewayKept: boolean;
+  /** Applications see one Redis without cluster support. */
+  readonly isStandalone?: boolean | undefined;
   /** Where the gateway listens for clients. Undefined: the port that it had, or a free one. */
   readonly port?: number | undefined;
 }

@@ -94,6 +94,16 @@ export interface NodeConfiguration extends StoredSettings {
   readonly etcdProgram?: string | null;
   /** Stop once no client was connected for this long; null or left out: keep running. */
   readonly idleMsMax?: number | null;
+  /** Applications see one Redis without cluster support. Only for the gateway to an attached etcd, which has no endpoint. */
+  readonly isStandalone?: true | undefined;
+}
+
+/** Whether the node is the gateway to an etcd that others operate. */
+export function isAttached({
+  engine,
+  etcdProgram,
+}: Pick<NodeConfiguration, 'engine' | 'etcdProgram'>): boolean {
+  return engine === 'etcd' && !etcdProgram;
 }
 
 /** All files are absolute paths. */

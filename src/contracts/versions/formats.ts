@@ -27,9 +27,9 @@ export const FORMATS = {
   registers: { version: 1, title: 'Paxos registers', code: 'DATA_TOO_NEW', magic: 'CONCPAX' },
   /**
    * Saved before a node starts. Version 2 keeps out releases before 0.2.0, which do not check the cluster version. Only a cluster
-   * with shards has version 3, and version 2 of `node`.
+   * with shards has version 3, and version 2 of `node`. Only an attachment with a standalone gateway has version 4.
    */
-  cluster: { version: 3, title: 'cluster record', code: 'HOME_TOO_NEW' },
+  cluster: { version: 4, title: 'cluster record', code: 'HOME_TOO_NEW' },
   /** The version is in the name of the file. */
   moveJournal: { version: 1, title: 'move journal', code: 'HOME_TOO_NEW' },
   /** The version is in the name of the folder. A release ignores a pin that it does not know. */
@@ -73,11 +73,15 @@ export const FORMATS = {
 export type FormatName = keyof typeof FORMATS;
 export type BinaryFormat = 'log' | 'durableMark' | 'snapshot' | 'store' | 'sharedLog' | 'registers';
 
-/** The oldest version that keeps out the releases that would misread the shards of a cluster, or its parts on etcd. */
-export function versionFor(
-  format: 'cluster' | 'node',
-  { hasParts, sharding }: { readonly hasParts?: unknown; readonly sharding?: unknown },
-): number {
+interface Versioned {
+  readonly attached?: { readonly isStandalone?: true | undefined } | undefined;
+  readonly hasParts?: unknown;
+  readonly sharding?: unknown;
+}
+
+/** The oldest version that keeps out the releases that would misread the shards of a cluster, its parts on etcd, or its standalone gateway. */
+export function versionFor(format: 'cluster' | 'node', { attached, hasParts, sharding }: Versioned): number {
+  if (format === 'cluster' && attached?.isStandalone) return 4;
   if (format === 'cluster') return sharding === undefined ? 2 : 3;
   if (hasParts) return 3;
   return sharding === undefined ? 1 : 2;

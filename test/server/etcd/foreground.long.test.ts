@@ -1,8 +1,12 @@
 /** Who starts and stops the gateway to an attached etcd. */
+import { rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { Redis } from 'ioredis';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { actOnNodes } from '../../../src/cluster/local/nodes/node-actions.js';
 import { nodeEntryFile } from '../../../src/cluster/local/processes/launch.js';
+import { requireClusterRecord } from '../../../src/cluster/local/registry/cluster-record.js';
 import { freePort } from '../../cluster/local/free-ports.js';
 import type { Conclave } from '../../commands/conclave.js';
 import { eventually } from '../../eventually.js';
@@ -90,5 +94,55 @@ describe.skipIf(!hasEtcd)('a gateway', () => {
     expect((await conclave.run(['env'])).stderr).toBe('');
     await serve(conclave, etcd.url).logs(`${READY} to redis://127.0.0.1:${port}`);
     expect(conclave.pids()).toHaveLength(1);
+  });
+
+  test('has the password and the mode of its last command, however it is started', async () => {
+    const [etcd, conclave, port] = [await Etcd.start(), newHome(), await freePort()];
+    const passwordOptions = (password: string): string[] => {
+      const file = join(conclave.home.folder, 'clients.txt');
+      writeFileSync(file, `${password}\n`, { mode: 0o600 });
+      return ['--client-password-file', file];
+    };
+    const infoWith = async (password?: string): Promise<string> => {
+      const redis = new Redis(port, '127.0.0.1', { password, lazyConnect: true, retryStrategy: () => null });
+      let refusal = '';
+      redis.on('error', ({ message }) => {
+        refusal ||= message;
+      });
+      return redis
+        .info()
+        .catch(({ message }) => refusal || message)
+        .finally(() => redis.disconnect());
+    };
+    const options = ['--port', String(port), '--standalone', ...passwordOptions('first-secret')];
+    expect(await conclave.output('attach', '--etcd', etcd.url, ...options)).not.toContain('first-secret');
+    conclave.kill();
+    rmSync(conclave.home.recordFile('default'));
+    await conclave.run(['doctor', '--fix']);
+    // This command starts the gateway, and sends READONLY, which a standalone Redis refuses.
+    expect(await conclave.output('exec', 'EXISTS', 'health', '--consistency', 'stale')).toContain('0');
+    expect(requireClusterRecord(conclave.home, 'default').version).toBe(4);
+    expect(await conclave.output('env')).toContain(`redis://default:first-secret@127.0.0.1:${port}`);
+    expect(await infoWith()).toContain('NOAUTH');
+    expect(await infoWith('first-secret')).toMatch(/redis_mode:standalone.*role:master.*cluster_enabled:0/s);
+    expect(await conclave.output('logs')).not.toContain('first-secret');
+
+    const second = serve(conclave, etcd.url, ...passwordOptions('second-secret'));
+    await second.logs(READY);
+    expect(await infoWith('first-secret')).toContain('WRONGPASS');
+    expect(await infoWith('second-secret')).toContain('redis_mode:cluster');
+    expect(requireClusterRecord(conclave.home, 'default').version).toBe(2);
+    second.child.kill('SIGTERM');
+    expect((await second.outcome).stderr).not.toContain('-secret');
+
+    const third = serve(conclave, etcd.url);
+    await third.logs(READY);
+    await third.logs('Clients no longer need a password');
+    expect(await infoWith()).toContain('role:master');
+    const bothPiped = ['--user', 'app', '--password-file', '-', '--client-password-file', '-'];
+    expect(await conclave.failure('attach', '--etcd', etcd.url, ...bothPiped)).toMatchObject({
+      code: 'BAD_PASSWORD_FILE',
+      message: expect.stringContaining('only one'),
+    });
   });
 });

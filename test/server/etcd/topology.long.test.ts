@@ -140,7 +140,9 @@ describe.skipIf(!hasEtcd)('a gateway (needs etcd)', () => {
     expect([await ask('INCR a'), await ask('INCR a'), await ask('KEYS *')]).toEqual([1, 2, ['a']]);
     expect(result.status).toMatchObject({ quorum: true, leader: null, leaderUnknown: true });
     expect(await conclave.output('wait', '--for', 'healthy')).toContain('leader unknown');
-    expect(JSON.stringify(await ask('INFO'))).toContain('master_link_status:up');
+    expect(JSON.stringify(await ask('INFO'))).toMatch(/role:master.*etcd_quorum:confirmed/);
+    expect(await ask('ROLE')).toEqual(['master', expect.any(Number), []]);
+    expect(JSON.stringify(await ask('HELLO 3'))).toMatch(/"role".{1,2}"master"/);
   });
 
   test('calls a voter instead of a learner, and asks for one if it has none', async () => {

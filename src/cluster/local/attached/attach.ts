@@ -302,7 +302,7 @@ function passwordFile(home: Home, name: string): string {
 }
 
 export async function recordOf(home: Home, request: AttachRequest): Promise<ClusterRecord> {
-  const { isGatewayKept, name, password } = request;
+  const { clientPassword, isGatewayKept, isStandalone, name, password } = request;
   const pool = new PortPool(home, name, request.port === undefined ? [] : [request.port]);
   const [ports] = await chooseFreePorts(1, findBasePort(home, process.env), pool, { forEtcd: false });
   const { electionTimeoutMs, heartbeatMs } = chooseTiming('normal');
@@ -319,7 +319,9 @@ export async function recordOf(home: Home, request: AttachRequest): Promise<Clus
     attached: {
       access: accessOf(request, password === undefined ? null : passwordFile(home, name)),
       isGatewayKept,
+      ...(isStandalone && { isStandalone }),
     },
+    ...(clientPassword !== undefined && { password: clientPassword }),
     hasParts: true,
     heartbeatMs,
     electionTimeoutMs,

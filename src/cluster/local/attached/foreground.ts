@@ -120,8 +120,15 @@ class ForegroundGateway {
     const fresh = await recordOf(home, { ...usableFirst(request, problems), port });
     const foreground = identityOf(process.pid);
     assert(fresh.attached !== undefined && foreground !== null);
+    const { password: formerPassword, ...kept } = known ?? fresh;
+    if (formerPassword !== undefined && fresh.password === undefined)
+      this.log(
+        'warn',
+        'Clients no longer need a password, because this command has no --client-password-file.',
+      );
     const record = {
-      ...(known ?? fresh),
+      ...kept,
+      ...(fresh.password !== undefined && { password: fresh.password }),
       members: fresh.members,
       attached: { ...fresh.attached, foreground },
     };

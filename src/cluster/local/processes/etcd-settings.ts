@@ -24,10 +24,10 @@ const IDLE_MS_MAX = 60_000;
 export function etcdPart(
   { attached, etcdProgram, members }: ClusterRecord,
   node: string,
-): Pick<NodeConfiguration, 'etcd' | 'etcdProgram' | 'idleMsMax'> {
+): Pick<NodeConfiguration, 'etcd' | 'etcdProgram' | 'idleMsMax' | 'isStandalone'> {
   if (attached !== undefined) {
     const idleMsMax = attached.isGatewayKept ? null : IDLE_MS_MAX;
-    return { etcd: attached.access, etcdProgram: null, idleMsMax };
+    return { etcd: attached.access, etcdProgram: null, idleMsMax, isStandalone: attached.isStandalone };
   }
   if (etcdProgram === undefined) return {};
   const own = members.filter(({ id }) => id === node);

@@ -39,6 +39,8 @@ interface AttachedEtcd {
   readonly access: EtcdAccess;
   /** The gateway also serves applications, so it does not stop when no one is connected. */
   readonly isGatewayKept: boolean;
+  /** Applications see one Redis without cluster support. */
+  readonly isStandalone?: true | undefined;
   /** The last `attach --foreground`, which may have ended. Only such a command starts this gateway. */
   readonly foreground?: ProcessIdentity;
 }
@@ -308,7 +310,7 @@ const sharding = v.object({
   redirects: v.boolean(),
 });
 const RECORD = v.object({
-  version: v.picklist([1, 2, FORMATS.cluster.version]),
+  version: v.picklist([1, 2, 3, FORMATS.cluster.version]),
   engine: v.picklist(ENGINE_NAMES),
   ...v.entriesFromList(['name', 'clusterId', 'clusterSecret'], v.string()),
   ...v.entriesFromList(['heartbeatMs', 'electionTimeoutMs', 'createdMs'], v.number()),
@@ -339,7 +341,11 @@ const RECORD = v.object({
   unfinishedMove: v.optional(move),
   // The gateway checks the rest when it starts.
   attached: v.optional(
-    v.object({ access: v.object({ endpoints: texts }), foreground: v.optional(v.custom(isProcessIdentity)) }),
+    v.object({
+      access: v.object({ endpoints: texts }),
+      isStandalone: v.optional(v.literal(true)),
+      foreground: v.optional(v.custom(isProcessIdentity)),
+    }),
   ),
 });
 

@@ -57,7 +57,7 @@ function parseConfiguration(home: Home, name: string, file: string): ClusterReco
     return null;
   const { clusterId, clusterSecret, engine, members, heartbeatMs, electionTimeoutMs, password } =
     configuration;
-  const { etcd, etcdProgram, founders, idleMsMax, messageDelayMs } = configuration;
+  const { etcd, etcdProgram, founders, idleMsMax, isStandalone, messageDelayMs } = configuration;
   const record = {
     version: versionFor('cluster', configuration),
     ...home.named(name),
@@ -75,7 +75,7 @@ function parseConfiguration(home: Home, name: string, file: string): ClusterReco
     ...(typeof etcdProgram === 'string' ? { etcdProgram } : {}),
     // An etcd without a program is one that others operate.
     ...(isObject(etcd) && etcdProgram === null
-      ? { attached: { access: etcd, isGatewayKept: idleMsMax === null } }
+      ? { attached: { access: etcd, isGatewayKept: idleMsMax === null, isStandalone } }
       : {}),
     ...(configuration.hasParts ? { hasParts: true } : {}),
     ...(configuration.skipsSync ? { skipsSync: true } : {}),

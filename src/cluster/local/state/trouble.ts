@@ -286,7 +286,9 @@ function attachCommand(record: ClusterRecord): string | null {
     'conclave attach',
     ...options.flatMap(([flag, value]) => (value === null ? [] : [flag, shellWord(value)])),
     '--password-file FILE',
+    ...(record.password === undefined ? [] : ['--client-password-file CLIENT_FILE']),
     ...(attached.isGatewayKept ? ['--gateway'] : []),
+    ...(attached.isStandalone ? ['--standalone'] : []),
   ]
     .join(' ')
     .concat(clusterOption(record));

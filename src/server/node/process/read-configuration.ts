@@ -70,6 +70,7 @@ const GATEWAY = v.object({
   hasParts: v.optional(v.literal(true)),
   etcdProgram: v.nullish(text, null),
   idleMsMax: v.nullish(whole(1), null),
+  isStandalone: v.optional(v.literal(true)),
 });
 
 /** Throws a `FatalError` that names the file and the invalid field. */

@@ -7,7 +7,7 @@ import type { Paint } from '../../../base/text/paint.js';
 import { type AttachRequest, type AttachResult, clusterOption } from '../../../cluster/api/clusters.js';
 import type { CommandContext } from '../command-context.js';
 import { formatAdvice } from './findings-text.js';
-import { readGivenPassword } from './given-password.js';
+import { readGivenPassword, warnOfReaders } from './given-password.js';
 import { formatStatus } from './status-text.js';
 
 interface AttachFlags {
@@ -17,6 +17,8 @@ interface AttachFlags {
   readonly key?: string | undefined;
   readonly user?: string | undefined;
   readonly 'password-file'?: string | undefined;
+  readonly 'client-password-file'?: string | undefined;
+  readonly standalone?: boolean | undefined;
   readonly prefix?: string | undefined;
   readonly gateway: boolean;
   readonly foreground?: boolean | undefined;
@@ -37,7 +39,7 @@ export function parseEndpoints(text: string): readonly string[] {
   );
 }
 
-/** Reads the password. Relative paths are resolved, since the gateway runs in another folder. */
+/** Reads the passwords. Relative paths are resolved, since the gateway runs in another folder. */
 export async function attachRequest(
   name: string,
   flags: AttachFlags,
@@ -54,7 +56,19 @@ export async function attachRequest(
   const [caFile, certificateFile, keyFile] = [cacert, cert, key].map((file) =>
     file === undefined ? undefined : resolve(file),
   );
-  const passwordFile = flags['password-file'];
+  const { 'client-password-file': clientFile, 'password-file': passwordFile } = flags;
+  if (passwordFile === '-' && clientFile === '-') {
+    throw usageError(
+      'BAD_PASSWORD_FILE',
+      'Standard input can hold only one of the two passwords.',
+      'Give a file to --password-file or to --client-password-file.',
+    );
+  }
+  const read = async (file: string | undefined): Promise<string | undefined> =>
+    file === undefined ? undefined : readGivenPassword(file, context);
+  const [password, clientPassword] = [await read(passwordFile), await read(clientFile)];
+  const warning = warnOfReaders(lastingPath(clientFile));
+  if (warning !== '') context.writeMessage(warning);
   return {
     name,
     etcd: {
@@ -66,14 +80,17 @@ export async function attachRequest(
       user,
       passwordSource: lastingPath(passwordFile),
     },
-    password: passwordFile === undefined ? undefined : await readGivenPassword(passwordFile, context),
-    isGatewayKept: gateway || flags.foreground === true || flags.port !== undefined,
+    password,
+    clientPassword,
+    isGatewayKept:
+      gateway || flags.foreground === true || flags.standalone === true || flags.port !== undefined,
+    isStandalone: flags.standalone,
     port: flags.port,
   };
 }
 
 export function formatAttachResult(
-  { isGatewayKept, name }: AttachRequest,
+  { clientPassword, isGatewayKept, name }: AttachRequest,
   { advice = [], port, problems, status }: AttachResult,
   paint: Paint,
   option: string = clusterOption({ name }),
@@ -82,7 +99,9 @@ export function formatAttachResult(
     paint('yellow', `${endpoint} cannot be used: ${reason}.\n`),
   );
   const commands = [`conclave status${option}`, `conclave dash${option}`, `conclave detach${option}`];
-  const use = isGatewayKept ? `Applications can connect to redis://127.0.0.1:${port}\n` : '';
+  const login =
+    clientPassword === undefined ? '' : `They need the password, which this prints: conclave env${option}\n`;
+  const use = isGatewayKept ? `Applications can connect to redis://127.0.0.1:${port}\n${login}` : '';
   return `Attached "${name}".\n${warnings.join('')}${use}\n${formatStatus(status, paint)}${formatAdvice(advice)}\nTry: ${commands.map((one) => paint('cyan', one)).join('\n     ')}\n`;
 }
 

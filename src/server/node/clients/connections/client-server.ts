@@ -5,6 +5,7 @@ import { SLOW_MACHINE } from '../../../../base/progress/timeouts.js';
 import { TOO_MANY_CLIENTS } from '../../../../base/resp/error-code.js';
 import { ErrorReply, type Reply } from '../../../../base/resp/reply.js';
 import { timeouts } from '../../../../base/system/process-timeouts.js';
+import { isAttached } from '../../../../contracts/configuration/configuration.js';
 import { DRAIN_TIMES, type DrainTimes } from '../../../../contracts/liveness/draining.js';
 import type { Host } from '../../../replica/contract/host.js';
 import { BlockedClients } from '../../../replica/services/blocking/blocked-clients.js';
@@ -68,10 +69,6 @@ const TIMERS: Required<Pick<Host, 'after' | 'defer' | 'nowMs' | 'timeouts'>> & P
     return () => clearTimeout(timer);
   },
 };
-
-function isAttached({ engine, etcdProgram }: ClientServerOptions['configuration']): boolean {
-  return engine === 'etcd' && !etcdProgram;
-}
 
 /** The gateways of an attached etcd have different cluster ids, and the same revisions. */
 function watchersOf({ configuration, engine }: ClientServerOptions): ServerContext['watchers'] {

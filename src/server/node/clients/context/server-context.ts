@@ -179,7 +179,7 @@ export interface ClientInterceptor {
 }
 
 /** What decides how a node describes itself. A script has this too, although it has no connection. */
-export type Viewer = Pick<Client, 'endpoint' | 'interceptor' | 'server'>;
+export type Viewer = Pick<Client, 'endpoint' | 'interceptor' | 'isTool' | 'server'>;
 
 /** One connected client, as commands see it. */
 export interface Client extends CachingClient {

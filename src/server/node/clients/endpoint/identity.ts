@@ -3,14 +3,15 @@
 import { isIP } from 'node:net';
 import { OK } from '../../../../base/resp/reply.js';
 import { upperCase } from '../../../../base/resp/upper-case.js';
+import { isAttached } from '../../../../contracts/configuration/configuration.js';
 import { isLedReport } from '../../../../contracts/report/engines.js';
 import { SYNTAX_ERROR } from '../../../store/errors.js';
 import { immediately, type NodeBehaviour } from '../context/node-command.js';
 import type { Viewer } from '../context/server-context.js';
 
-/** Whether the client is to see one Redis without cluster support. */
-export function isStandalone({ endpoint }: Viewer): boolean {
-  return endpoint?.isStandalone === true;
+/** Whether the client is to see one Redis without cluster support. conclave's own tools need READONLY, so they see the node as it is. */
+export function isStandalone({ endpoint, isTool, server }: Viewer): boolean {
+  return endpoint === null ? server.configuration.isStandalone === true && !isTool : endpoint.isStandalone;
 }
 
 /** Whether the client has come from beyond loopback, so that it can reach only the endpoint. */
@@ -34,9 +35,13 @@ export function isSoleMaster(client: Viewer): boolean {
   return isStandalone(client) || engine.transferLeadership === null || engine.shards !== null;
 }
 
-/** A follower accepts writes too, and the clients of the endpoint have no other address to turn to. */
+/**
+ * A follower accepts writes too, and the clients of the endpoint or of an attached gateway have no other address to turn to. The nodes of
+ * a local cluster name one master among them, on every engine, because clients of Cluster and Sentinel compare their answers.
+ */
 export function isMaster(client: Viewer): boolean {
-  if (client.endpoint !== null || isSoleMaster(client)) return true;
+  if (client.endpoint !== null || isSoleMaster(client) || isAttached(client.server.configuration))
+    return true;
   const status = client.server.engine.status();
   return isLedReport(status) && status.role === 'leader';
 }

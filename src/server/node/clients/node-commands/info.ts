@@ -250,7 +250,7 @@ function replicationFields(client: Viewer): readonly Field[] {
     ];
   }
   const leader = information.members().find((member) => member.id === status.leader);
-  // The leader of an attached etcd is no node that a client could connect to.
+  // A member of etcd may serve before the gateway has learned who leads.
   const isLinked = leader !== undefined || (status.engine === 'etcd' && isServing(status));
   return [
     ['role', 'slave'],

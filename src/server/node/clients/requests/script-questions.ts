@@ -46,6 +46,7 @@ function viewerOf(server: ServerContext): Viewer {
   return {
     server,
     interceptor: null,
+    isTool: false,
     endpoint: { isStandalone: server.engine.shards === null, port, host: undefined },
   };
 }
