@@ -12,6 +12,7 @@ import { KeyArchiver } from '../store/codec/key-archiver.js';
 import { SingleRecord } from '../store/keyspace/single-record.js';
 import { partsMissing } from './error-replies.js';
 import type { ExpiryClock } from './expiry/expiry-clock.js';
+import type { OpenWrites } from './expiry/open-writes.js';
 import { heldKeyOf, type States } from './keys/held-key.js';
 import type { KeyNames, NameRange } from './keys/key-names.js';
 import { PartedRecord } from './keys/parted-record.js';
@@ -51,11 +52,13 @@ export class EtcdCopy implements KeyCopy {
   ) {}
 
   /** The copy as of now. */
-  static open(parts: CopyParts): Promise<KeyCopy | ErrorReply> {
+  static open(parts: CopyParts, writes: Pick<OpenWrites, 'answered'>): Promise<KeyCopy | ErrorReply> {
     const { clock, names, pages } = parts;
     const options = { consistency, keysOnly: true, limit: 1 } as const;
     return resultOf(async () => {
       const nowMs = clock.nowMs();
+      // One of them may prolong a key that the copy would leave out.
+      await writes.answered();
       const { revision } = await pages.read(names.rangeOf(0), options);
       const firsts = await Promise.all(
         names.databases.map((range) => pages.read(range, { ...options, revision })),

@@ -27,6 +27,7 @@ import { EtcdHistory } from './etcd-history.js';
 import { ExpiryClock } from './expiry/expiry-clock.js';
 import { ExpiryLeases } from './expiry/expiry-leases.js';
 import { OpenLeases } from './expiry/open-leases.js';
+import { type Look, OpenWrites } from './expiry/open-writes.js';
 import { GatewayRegistry } from './gateways/gateway-registry.js';
 import type { States } from './keys/held-key.js';
 import { KeyCache } from './keys/key-cache.js';
@@ -82,6 +83,7 @@ export class EtcdEngine implements EtcdNodeEngine {
   readonly registry: GatewayRegistry | undefined;
   readonly client: EtcdClient;
   private readonly clock: ExpiryClock;
+  private readonly open: OpenWrites;
   private readonly skew: ClockSkew;
   private readonly collector: LeaseCollector;
   private readonly sweeper: FieldSweeper;
@@ -107,7 +109,7 @@ export class EtcdEngine implements EtcdNodeEngine {
     private readonly host: Host,
     transport?: Transport,
   ) {
-    const { access, requestTimeoutMs: timeoutMs } = settings;
+    const { access, quotaBytes, requestTimeoutMs: timeoutMs } = settings;
     this.names = new KeyNames(access.prefix);
     this.machine = new LocalScripts(host);
     const run = (command: KeyCommand, answer: Answer): void => this.enqueue(command, null, answer);
@@ -134,6 +136,7 @@ export class EtcdEngine implements EtcdNodeEngine {
       wake();
     });
     const { client, clock, machine, names } = this;
+    this.open = new OpenWrites(clock, names);
     this.sweeper = new FieldSweeper(names, clock, (command, answer) => this.write(command, answer));
     const cache = new KeyCache();
     const foreign = new ForeignLeases(client, host);
@@ -155,8 +158,7 @@ export class EtcdEngine implements EtcdNodeEngine {
     this.trialReaders = { linearizable: trialReader('linearizable'), stale: trialReader('stale') };
     this.copyParts = { pages, names, foreign, clock, loader };
     this.history = new EtcdHistory(client, this.copyParts, host, timeoutMs);
-    this.listing = new KeyListing(pages, names, clock, host);
-    const { quotaBytes } = settings;
+    this.listing = new KeyListing(pages, names, host);
     const compactor = quotaBytes === undefined ? null : new GrowthCompactor(client, quotaBytes);
     this.members = new Members(client, access, () => host.nowMs(), compactor);
     this.writes = new WriteQueue({
@@ -167,6 +169,7 @@ export class EtcdEngine implements EtcdNodeEngine {
       leader: new LeaderWatchdog(this.members, client, host, wake),
       leases,
       clock,
+      open: this.open,
       collector: this.collector,
       reader: this.trialReaders.linearizable,
     });
@@ -222,37 +225,14 @@ export class EtcdEngine implements EtcdNodeEngine {
   }
 
   read(command: ReadCommand, consistency: Consistency, answer: Answer): void {
-    if (isAboutDatabases(command)) {
-      if (!scanByType(command, (part, done) => this.read(part, consistency, done), answer))
-        this.listing.read(command, consistency, answer);
-      return;
-    }
-    const nowMs = this.clock.nowMs();
-    const { machine, names } = this;
-    const reply = this.counted(answer);
-    const run = (known: States): Trial =>
-      new Trial(
-        command,
-        nowMs,
-        machine,
-        names,
-        (name) => this.clock.view(name, known.get(name), nowMs),
-        this.host.log,
+    if (!isAboutDatabases(command))
+      this.open.read(consistency, (look, done) => this.readKeys(command, consistency, look, done), answer);
+    else if (!scanByType(command, (part, done) => this.read(part, consistency, done), answer))
+      this.open.read(
+        consistency,
+        (look, done) => this.listing.read(command, consistency, look, done),
+        answer,
       );
-    const start = (): void => {
-      const first = run(NO_KEYS);
-      if (first.missing.size === 0) reply(first.reply);
-      else
-        this.trialReaders[consistency].read(first.used, {
-          run,
-          done: (trial) => {
-            this.sweeper.note(trial);
-            reply(trial.reply);
-          },
-          failed: reply,
-        });
-    };
-    this.gate.enter(start, false);
   }
 
   get expiredKeys(): number {
@@ -320,7 +300,7 @@ export class EtcdEngine implements EtcdNodeEngine {
   }
 
   copyKeys(answer: (copy: KeyCopy | ErrorReply) => void): void {
-    void EtcdCopy.open(this.copyParts).then(answer);
+    void EtcdCopy.open(this.copyParts, this.open).then(answer);
   }
 
   stopTakingWork(): void {
@@ -339,6 +319,7 @@ export class EtcdEngine implements EtcdNodeEngine {
     this.registry?.tick();
     void this.skew.measureIfDue(endpoint);
     this.clock.tick();
+    this.open.tick();
     this.messages.tick();
     this.changes.tick();
     this.history.tick();
@@ -360,6 +341,25 @@ export class EtcdEngine implements EtcdNodeEngine {
     this.readers.stale.startDue();
   }
 
+  private readKeys(command: ReadCommand, consistency: Consistency, look: Look, answer: Answer): void {
+    const { clock, host, machine, names } = this;
+    const { nowMs } = look;
+    const reply = this.counted(answer);
+    const run = (known: States): Trial =>
+      new Trial(command, nowMs, machine, names, (name) => clock.view(name, known.get(name), nowMs), host.log);
+    const done = (trial: Trial): void => {
+      this.sweeper.note(trial);
+      look.note(trial.looked);
+      reply(trial.reply);
+    };
+    const start = (): void => {
+      const first = run(NO_KEYS);
+      if (first.missing.size === 0) reply(first.reply);
+      else this.trialReaders[consistency].read(first.used, { run, done, failed: reply });
+    };
+    this.gate.enter(start, false);
+  }
+
   /** Writes that start together run at the same time, so keys with the same time to live share a lease. */
   private enqueue(
     command: KeyCommand,
@@ -368,12 +368,14 @@ export class EtcdEngine implements EtcdNodeEngine {
     isWanted?: () => boolean,
     place?: Place,
   ): void {
+    const close = this.open.add(command, this.clock.nowMs());
     const write: Write = {
       command,
       deletes,
       isWanted,
       place,
       answer: this.counted((reply) => {
+        close(write.trial);
         if (write.trial !== null) this.sweeper.note(write.trial);
         answer(reply);
       }),

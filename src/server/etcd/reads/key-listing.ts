@@ -21,7 +21,7 @@ import { DATABASE_COUNT, Keyspace } from '../../store/keyspace/keyspace.js';
 import { StoredKeys } from '../../store/keyspace/stored-keys.js';
 import type { LongTask } from '../../store/long-task.js';
 import { guardTask, requestFailed } from '../../store/request-bugs.js';
-import type { ExpiryClock } from '../expiry/expiry-clock.js';
+import type { Look } from '../expiry/open-writes.js';
 import type { KeyNames } from '../keys/key-names.js';
 import { expiryOf } from '../keys/lease-ids.js';
 import { isNameCursor, KeyScan } from './key-scan.js';
@@ -46,17 +46,16 @@ export class KeyListing {
   constructor(
     private readonly pages: RangePages,
     private readonly names: KeyNames,
-    private readonly clock: ExpiryClock,
     private readonly host: Pick<Host, 'defer' | 'log' | 'nowMs' | 'random'>,
   ) {
     this.longTasks = new LongTasks(host, () => true);
-    this.scan = new KeyScan(pages, names, clock, host);
+    this.scan = new KeyScan(pages, names, host);
   }
 
-  read(command: ReadCommand, consistency: Consistency, answer: Answer): void {
+  read(command: ReadCommand, consistency: Consistency, look: Look, answer: Answer): void {
     if (command.database >= DATABASE_COUNT) answer(DATABASE_OUT_OF_RANGE);
     else {
-      void resultOf(() => this.replyTo(command, consistency))
+      void resultOf(() => this.replyTo(command, consistency, look))
         .catch((error: unknown) => requestFailed(this.host.log, command.arguments[0] ?? '', error))
         .then(answer);
     }
@@ -79,44 +78,43 @@ export class KeyListing {
     }
   }
 
-  private async replyTo(command: ReadCommand, consistency: Consistency): Promise<Reply> {
+  private async replyTo(command: ReadCommand, consistency: Consistency, look: Look): Promise<Reply> {
     const { arguments: words, database } = command;
     const [name = ''] = words;
-    if (name === 'DBSIZE' || name === KEYSPACE_READ) return this.count(command, consistency);
-    if (name === 'RANDOMKEY') return this.chooseKey(command, consistency);
+    if (name === 'DBSIZE' || name === KEYSPACE_READ) return this.count(command, consistency, look);
+    if (name === 'RANDOMKEY') return this.chooseKey(command, consistency, look);
     if (name === 'SCAN') {
       const options = parseScan(words);
       if (options instanceof ErrorReply) return options;
       const cursor = Number(words[1]);
-      if (isNameCursor(cursor)) return this.scan.next({ ...options, cursor, database, consistency });
+      if (isNameCursor(cursor)) return this.scan.next({ ...options, cursor, database, consistency, look });
     }
-    const keyspace = await this.list(database, consistency);
+    const keyspace = await this.list(database, consistency, look);
     const read = longReads.get(name);
-    if (read === undefined) return this.run(command, keyspace);
-    return this.inSlices(() => read(this.executionOn(keyspace, database), words));
+    if (read === undefined) return this.run(command, keyspace, look);
+    return this.inSlices(() => read(this.executionOn(keyspace, database, look), words));
   }
 
   /** A key that exists now. In a large database, the next one from a place that is chosen among the names of a moment ago. */
-  private async chooseKey(command: ReadCommand, consistency: Consistency): Promise<Reply> {
+  private async chooseKey(command: ReadCommand, consistency: Consistency, look: Look): Promise<Reply> {
     const { database } = command;
     const kept = this.kept.get(database);
-    const place = kept && this.run(command, kept.keyspace);
+    const place = kept && this.run(command, kept.keyspace, look);
     if (typeof place === 'string') {
       const range = { ...this.names.rangeOf(database), key: this.names.nameOf(database, place) };
       const [found] = (await this.pages.read(range, { consistency, limit: 1 })).keyValues;
-      if (found && !this.clock.hasExpired(found.key, found, this.clock.nowMs()))
-        return this.names.keyIn(database, found.key);
+      if (found && !look.hasExpired(found)) return this.names.keyIn(database, found.key);
     }
-    const keyspace = await this.list(database, consistency);
+    const keyspace = await this.list(database, consistency, look);
     if (keyspace.database(database).keys.size <= PAGE_KEYS_MAX) this.kept.delete(database);
     else this.kept.set(database, { keyspace, listedMs: this.host.nowMs() });
-    return this.run(command, keyspace);
+    return this.run(command, keyspace, look);
   }
 
-  private async list(database: number, consistency: Consistency): Promise<Keyspace> {
+  private async list(database: number, consistency: Consistency, look: Look): Promise<Keyspace> {
     const keyspace = new Keyspace();
     for await (const page of this.pages.list(this.names.rangeOf(database), { consistency })) {
-      await this.inSlices(() => this.addTo(keyspace, database, page));
+      await this.inSlices(() => this.addTo(keyspace, database, page, look));
     }
     return keyspace;
   }
@@ -125,21 +123,20 @@ export class KeyListing {
    * Reads one page. In a database of more keys than that, those that have expired count until etcd deletes them, which takes a few
    * seconds.
    */
-  private async count(command: ReadCommand, consistency: Consistency): Promise<Reply> {
+  private async count(command: ReadCommand, consistency: Consistency, look: Look): Promise<Reply> {
     const page = await this.pages.readNames(this.names.rangeOf(command.database), { consistency });
     const keyspace = new Keyspace();
-    await this.inSlices(() => this.addTo(keyspace, command.database, page));
-    const reply = this.run(command, keyspace);
+    await this.inSlices(() => this.addTo(keyspace, command.database, page, look));
+    const reply = this.run(command, keyspace, look);
     if (!page.more) return reply;
     return Array.isArray(reply) ? [page.count, ...reply.slice(1)] : page.count;
   }
 
-  private *addTo(keyspace: Keyspace, database: number, { keyValues }: Page): LongTask<void> {
+  private *addTo(keyspace: Keyspace, database: number, { keyValues }: Page, look: Look): LongTask<void> {
     const { keys } = keyspace.database(database);
-    const nowMs = this.clock.nowMs();
     for (const [position, found] of keyValues.entries()) {
       if (position % SLICE_KEYS === 0) yield;
-      if (this.clock.hasExpired(found.key, found, nowMs)) continue;
+      if (look.hasExpired(found)) continue;
       keys.put(KeyBytes.of(this.names.keyIn(database, found.key)), {
         value: '',
         encoding: Encoding.Automatic,
@@ -155,15 +152,15 @@ export class KeyListing {
     return new Promise((resolve) => this.longTasks.add(guarded, resolve));
   }
 
-  private run({ arguments: words, database }: ReadCommand, keyspace: Keyspace): Reply {
+  private run({ arguments: words, database }: ReadCommand, keyspace: Keyspace, look: Look): Reply {
     const [name = ''] = words;
     const run = commandTable.get(name)?.run ?? internalReads.get(name);
-    return run?.(this.executionOn(keyspace, database), words) ?? null;
+    return run?.(this.executionOn(keyspace, database, look), words) ?? null;
   }
 
-  private executionOn(keyspace: Keyspace, database: number): Execution {
+  private executionOn(keyspace: Keyspace, database: number, look: Look): Execution {
     const execution = new Execution(new StoredKeys(keyspace));
-    execution.nowMs = this.clock.nowMs();
+    execution.nowMs = look.nowMs;
     execution.random = this.host.random;
     execution.select(database);
     return execution;

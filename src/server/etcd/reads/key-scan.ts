@@ -12,7 +12,7 @@ import type { Host } from '../../replica/contract/host.js';
 import type { parseScan } from '../../store/commands/scan.js';
 import { HASH_LIMIT } from '../../store/keyspace/key-hash.js';
 import { REVISION_GONE } from '../error-replies.js';
-import type { ExpiryClock } from '../expiry/expiry-clock.js';
+import type { Look } from '../expiry/open-writes.js';
 import type { KeyNames } from '../keys/key-names.js';
 import { PAGE_KEYS_MAX, type Page, type RangePages } from './range-pages.js';
 
@@ -26,6 +26,7 @@ const KEPT_KEYS_MAX = 200_000;
 interface Scan extends Exclude<ReturnType<typeof parseScan>, ErrorReply> {
   readonly database: number;
   readonly consistency: Consistency;
+  readonly look: Look;
 }
 
 /** Positive cursors below `HASH_LIMIT` are hashes, from gateways of earlier releases. */
@@ -40,7 +41,6 @@ export class KeyScan {
   constructor(
     private readonly pages: RangePages,
     private readonly names: KeyNames,
-    private readonly clock: ExpiryClock,
     private readonly host: Pick<Host, 'nowMs'>,
   ) {}
 
@@ -62,9 +62,8 @@ export class KeyScan {
       );
     }
     // A key that seems to have expired may have got more time since the page was read.
-    const nowMs = this.clock.nowMs();
-    const isOutdated = wanted.some((one) => this.clock.hasExpired(one.key, one, nowMs));
-    return isOutdated ? this.readFrom(key, count, scan) : this.reply(page, position, scan, nowMs);
+    const isOutdated = wanted.some((one) => scan.look.hasExpired(one));
+    return isOutdated ? this.readFrom(key, count, scan) : this.reply(page, position, scan);
   }
 
   /** Frees pages that are not used any more. */
@@ -84,16 +83,15 @@ export class KeyScan {
 
   /** Reads one more name, with which the scan continues. */
   private async readFrom(key: string, count: number, scan: Scan): Promise<Reply> {
-    const nowMs = this.clock.nowMs();
     const range = { ...this.names.rangeOf(scan.database), key };
     const page = await this.pages.readNames(range, { consistency: scan.consistency, limit: count + 1 });
-    return this.reply(page, 0, scan, nowMs);
+    return this.reply(page, 0, scan);
   }
 
-  private reply(page: Page, position: number, { count, database, pattern }: Scan, nowMs: number): Reply {
+  private reply(page: Page, position: number, { count, database, look, pattern }: Scan): Reply {
     const keys = page.keyValues
       .slice(position, position + count)
-      .filter((one) => !this.clock.hasExpired(one.key, one, nowMs))
+      .filter((one) => !look.hasExpired(one))
       .map(({ key }) => this.names.keyIn(database, key))
       .filter(compileNameGlob(pattern));
     const left = page.count - position - count;

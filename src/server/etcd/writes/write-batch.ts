@@ -57,6 +57,8 @@ interface RunWrite {
 interface Unit {
   readonly keys: Map<string, UnitKey>;
   readonly writes: RunWrite[];
+  /** The latest time at which one of its writes runs. */
+  reachedMs: number;
   /** As etcd counts them, at most. */
   operations: number;
   /** For watchers: the changes that later writes of the unit have replaced. Null if there are none. */
@@ -117,6 +119,11 @@ export class WriteBatch {
     if (key === undefined) return undefined;
     if (key.after === undefined) return key.expected ?? undefined;
     return { record: key.after, modRevision: TO_BE_DECIDED, lease: key.lease };
+  }
+
+  /** The latest time at which a write in the batch may have seen the key. */
+  reachedMs(name: string): number {
+    return this.unitOf.get(name)?.reachedMs ?? 0;
   }
 
   has(place: Place): boolean {
@@ -188,6 +195,7 @@ export class WriteBatch {
     }
     if (units.size === 0) this.units.push(unit);
     unit.operations = operations;
+    unit.reachedMs = Math.max(unit.reachedMs, trial.nowMs);
     if (overwritten !== '') this.list(overwritten, unit);
     this.longest = longest;
     this.bytes = bytes;
@@ -297,7 +305,7 @@ function operationsOf(unitCount: number, longest: number): number {
 }
 
 function newUnit(): Unit {
-  return { keys: new Map(), writes: [], operations: 0, overwritten: null };
+  return { keys: new Map(), writes: [], reachedMs: 0, operations: 0, overwritten: null };
 }
 
 /** The operations that a write adds for the parts of its collections, at most. */

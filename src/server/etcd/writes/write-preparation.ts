@@ -4,8 +4,10 @@ import { ErrorReply } from '../../../base/resp/reply.js';
 import type { Host } from '../../replica/contract/host.js';
 import type { LocalScripts } from '../../store/commands/scripts/local-scripts.js';
 import { writtenByOthers } from '../error-replies.js';
+import { isDueBetween } from '../expiry/due-between.js';
 import type { ExpiryClock } from '../expiry/expiry-clock.js';
 import type { ExpiryLeases } from '../expiry/expiry-leases.js';
+import type { OpenWrites } from '../expiry/open-writes.js';
 import { ABSENT, type HeldKey, isSame } from '../keys/held-key.js';
 import type { KeyCache } from '../keys/key-cache.js';
 import type { KeyNames } from '../keys/key-names.js';
@@ -28,6 +30,7 @@ export interface PreparationParts {
   readonly names: KeyNames;
   readonly cache: KeyCache;
   readonly clock: ExpiryClock;
+  readonly open: Pick<OpenWrites, 'reachedMs' | 'sinceMs'>;
   readonly leases: ExpiryLeases;
   readonly reader: TrialReader;
   readonly large: LargeCollections;
@@ -73,6 +76,25 @@ export class WritePreparation {
 
   /** Runs a write on keys as `find` knows them, after the writes that `earlier` has. */
   try(write: Write, find: (name: string) => HeldKey | undefined, earlier?: WriteBatch): Trial {
+    const trial = this.run(write, find, earlier);
+    if (earlier === undefined || !this.isOvertaken(trial, earlier)) return trial;
+    this.times.advance(write);
+    write.trial = null;
+    return this.run(write, find, earlier);
+  }
+
+  /** Whether the trial finds something alive that an earlier write has seen expire. */
+  private isOvertaken({ looked, nowMs }: Trial, earlier?: WriteBatch): boolean {
+    const { clock, open } = this.parts;
+    for (const [name, held] of looked) {
+      const reachedMs = Math.max(open.reachedMs(name), earlier?.reachedMs(name) ?? 0);
+      // After a step back of the clock, a new time would not help.
+      if (isDueBetween(held, nowMs, reachedMs) && reachedMs <= clock.nowMs()) return true;
+    }
+    return false;
+  }
+
+  private run(write: Write, find: (name: string) => HeldKey | undefined, earlier?: WriteBatch): Trial {
     const { clock, host, machine, names } = this.parts;
     this.times.fix(write);
     const { command } = write;
@@ -163,6 +185,10 @@ export class WritePreparation {
   /** Then answers the write if it changes nothing, or returns it to the queue with what was read. */
   readKeys(write: Write): void {
     const release = this.queue.hold(write);
+    const { sinceMs } = this.parts.open;
+    // A script may turn to a key that it does not hold, and that another write is prolonging.
+    const isDoubtful = ({ looked, nowMs }: Trial): boolean =>
+      [...looked].some(([name, held]) => isDueBetween(held, sinceMs, nowMs) && !write.names.includes(name));
     this.parts.reader.read(write.names, {
       run: (states) => this.try(write, (name) => states.get(name)),
       done: (trial, states) => {
@@ -172,7 +198,8 @@ export class WritePreparation {
           const held = states.get(name);
           if (held !== undefined) this.parts.cache.put(name, held);
         }
-        if (trial.changes.size === 0) write.answer(trial.reply);
+        if (trial.changes.size === 0 && !isDoubtful(trial) && !this.isOvertaken(trial))
+          write.answer(trial.reply);
         else this.queue.resume([write]);
       },
       failed: (reply) => {

@@ -52,6 +52,12 @@ export class WriteTimes {
     return true;
   }
 
+  /** Gives the write the present time, even if that costs its trial and its leases. */
+  advance(write: Write): void {
+    this.renewed = this.now();
+    write.time = this.renewed;
+  }
+
   /** A slow etcd takes long for every lease, so that wait alone is no reason to ask for another. */
   private needsTime({ leaseWaits, time }: Write): boolean {
     if (leaseWaits > 0) return leaseWaits <= LEASE_WAITS_MAX && this.isBehindWork(time);
