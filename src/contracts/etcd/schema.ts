@@ -73,7 +73,8 @@ export const SCHEMA = {
   },
   TxnResponse: { header, succeeded: [2, 'bool'], answers: [3, 'ResponseOp', 'repeated'] },
 
-  WatchRequest: { create: [1, 'WatchCreateRequest'] },
+  WatchRequest: { create: [1, 'WatchCreateRequest'], cancel: [2, 'WatchCancelRequest'] },
+  WatchCancelRequest: { watchId: [1, 'number'] },
   WatchCreateRequest: {
     key: [1, 'bytes'],
     rangeEnd: [2, 'bytes'],
@@ -85,6 +86,7 @@ export const SCHEMA = {
   },
   WatchResponse: {
     header,
+    watchId: [2, 'number'],
     created: [3, 'bool'],
     canceled: [4, 'bool'],
     /** Not 0 if the next revision has been compacted. */

@@ -7,6 +7,7 @@ import { timeouts } from '../../../base/system/process-timeouts.js';
 import type { Method } from '../../../contracts/etcd/messages.js';
 import type { Certificates } from './access.js';
 import type { CallError } from './call-failure.js';
+import { MemberStreams } from './member-streams.js';
 import { FOR_STREAMS, openChannel, RECONNECT_MS_MIN } from './open-channel.js';
 
 /** The library itself would wait forever for a handshake. */
@@ -44,7 +45,7 @@ export class MemberConnection {
   /** Those with which `channel` was opened. */
   private presented: Certificates;
   /** Opened by the first stream, and closed with `channel`. */
-  private streamChannel: Channel | null = null;
+  private streams: MemberStreams | null = null;
   /** Those in progress. Closing a channel does not end them. */
   private readonly calls = new Set<ReturnType<Channel['createCall']>>();
   /** How many calls have ended before their deadline. */
@@ -105,46 +106,19 @@ export class MemberConnection {
    * returned function, nothing more is reported.
    */
   stream<Request, Answer>(
-    { answer, path, request }: Method<Request, Answer>,
+    method: Method<Request, Answer>,
     sent: Request,
     token: string | null,
     received: (answer: Answer) => void,
     ended: (error: CallError) => void,
   ): () => void {
     // Left alone, it would try again with certificates that may have been renewed since.
-    if (this.streamChannel?.getConnectivityState(false) === connectivityState.TRANSIENT_FAILURE) {
-      this.streamChannel.close();
-      this.streamChannel = null;
-    }
-    this.streamChannel ??= openChannel(this.endpoint, this.certificates(), FOR_STREAMS);
-    const call = this.streamChannel.createCall(path, Number.POSITIVE_INFINITY, null, null, null);
-    const cancel = (): void => {
-      if (this.calls.delete(call)) call.cancelWithStatus(status.CANCELLED, 'the stream is no longer needed');
-    };
-    this.calls.add(call);
-    call.start(metadataOf(true, token), {
-      onReceiveMetadata: () => undefined,
-      onReceiveMessage: (message: Buffer) => {
-        if (!this.calls.has(call)) return;
-        const decoded = decodedBy(answer, message);
-        if (decoded === null) {
-          cancel();
-          ended(UNREADABLE);
-          return;
-        }
-        received(decoded);
-        call.startRead();
-      },
-      onReceiveStatus: (result) => {
-        // The answer exceeds the limit of the channel, or the 2 GiB that a member can send.
-        const isTooLarge =
-          result.code === status.RESOURCE_EXHAUSTED && result.details.includes('larger than max');
-        if (this.calls.delete(call)) ended(isTooLarge ? UNREADABLE : errorOf(result));
-      },
+    if (this.streams?.hasFailed) this.retireStreams();
+    this.streams ??= new MemberStreams(openChannel(this.endpoint, this.certificates(), FOR_STREAMS));
+    return this.streams.open(method, sent, metadataOf(true, token), {
+      received,
+      ended: (result) => ended(result === null || isTooLarge(result) ? UNREADABLE : errorOf(result)),
     });
-    call.startRead();
-    call.sendMessageWithContext({}, request.encode(sent));
-    return cancel;
   }
 
   /** A connection that works is kept, because certificates count only in the handshake. */
@@ -157,7 +131,7 @@ export class MemberConnection {
     this.generation += 1;
     for (const call of this.calls) call.cancelWithStatus(status.CANCELLED, 'the connection was lost');
     this.channel.close();
-    this.streamChannel?.close();
+    this.streams?.close();
   }
 
   private get isConnected(): boolean {
@@ -241,9 +215,13 @@ export class MemberConnection {
     this.presented = this.certificates();
     this.channel = openChannel(this.endpoint, this.presented);
     channel.close();
-    this.streamChannel?.close();
-    this.streamChannel = null;
+    this.retireStreams();
     this.connectSoon(this.channel);
+  }
+
+  private retireStreams(): void {
+    this.streams?.retire();
+    this.streams = null;
   }
 }
 
@@ -252,6 +230,11 @@ function metadataOf(needsLeader: boolean, token: string | null): Metadata {
   if (needsLeader) metadata.set('hasleader', 'true');
   if (token) metadata.set('token', token);
   return metadata;
+}
+
+/** The answer exceeds the limit of the channel, or the 2 GiB that a member can send. */
+function isTooLarge({ code, details }: StatusObject): boolean {
+  return code === status.RESOURCE_EXHAUSTED && details.includes('larger than max');
 }
 
 function errorOf({ code, details }: StatusObject): CallError {
