@@ -3,6 +3,8 @@
  *
  * `npm run benchmark -- gateways [SECTION...] [--other OTHER/bin/run.js] [--rounds 5] [--seconds 8] [--concurrency 4]`
  *
+ * - `commands`: GET, SET and SET EX on one gateway, from 1 and from 20 clients, also against the other build.
+ * - `shared`: the queue on three gateways, against the other build.
  * - `queue`: jobs a second on three gateways against one, and the lost races for each job.
  * - `adds`: the slowest `add` on three gateways, beside a backlog and beside a producer that adds in bulk.
  * - `holder`: the longest wait after the holder of a turn is paused or killed.
@@ -29,7 +31,7 @@ interface MachineReport {
   readonly errors: readonly string[];
 }
 
-const SECTIONS = { queue, adds, holder, rates, mixed };
+const SECTIONS = { commands, shared, queue, adds, holder, rates, mixed };
 const THREE = [RUN, RUN, RUN];
 const BACKLOG = 20_000;
 const { positionals, values } = parseArgs({
@@ -61,6 +63,57 @@ for (const [name, section] of Object.entries(SECTIONS)) {
     await cluster.conclave('up', '--engine', 'etcd', '--nodes', '1');
     await section(`http://127.0.0.1:${cluster.members[0]!.etcdPort}`);
   });
+}
+
+async function commands(etcd: string): Promise<void> {
+  await withGateways(etcd, [RUN], ([ours]) =>
+    withGateways(etcd, [values.other ?? []].flat(), async ([theirs]) => {
+      // GET comes after SET, so that it finds its keys.
+      for (const command of [
+        'SET key:__rand_int__ VALUE',
+        'GET key:__rand_int__',
+        'SET key:__rand_int__ VALUE EX 3600',
+      ]) {
+        for (const [clients, requestsPerSecond] of [
+          [1, 200],
+          [20, 1500],
+        ] as const) {
+          const rateAt = ({ port }: Gateway): Promise<number> =>
+            commandsPerSecond(port, command.replace('VALUE', 'v'.repeat(100)), {
+              clients,
+              keys: 1000,
+              requests: Math.ceil(requestsPerSecond * seconds),
+            });
+          const title = `${command.replace(/ key\S*( VALUE)?/, '')} from ${clients} ${clients === 1 ? 'client' : 'clients'}`;
+          if (theirs === undefined) {
+            const measured: number[] = [];
+            while (measured.length <= rounds) measured.push(await rateAt(ours!));
+            console.log(`${title}: ${Math.round(median(measured.slice(1)))} a second`);
+          } else {
+            const both = await afterWarmingUp(
+              () => rateAt(ours!),
+              () => rateAt(theirs),
+            );
+            report(`${title}, this build and the other`, both, 'a second', 'at least 0.9');
+          }
+        }
+      }
+    }),
+  );
+}
+
+async function shared(etcd: string): Promise<void> {
+  const { other } = values;
+  if (other === undefined) return;
+  await withGateways(etcd, THREE, (ours) =>
+    withGateways(etcd, [other, other, other], async (theirs) => {
+      const both = await afterWarmingUp(
+        async () => (await work(ours)).rate,
+        async () => (await work(theirs)).rate,
+      );
+      report('one queue on three gateways, this build and the other', both, 'jobs/s', 'at least 0.9');
+    }),
+  );
 }
 
 async function queue(etcd: string): Promise<void> {
@@ -187,11 +240,11 @@ async function mixed(etcd: string): Promise<void> {
 async function work(gateways: readonly Gateway[], queueOf?: () => string, bulk = 1) {
   const lostRaces = async (): Promise<number> =>
     sum(await Promise.all(gateways.map((gateway) => figureOf(gateway, 'conflicts'))));
-  const [before, shared, startMs] = [await lostRaces(), newName(), Date.now() + 2500];
+  const [before, common, startMs] = [await lostRaces(), newName(), Date.now() + 2500];
   const reports = await Promise.all(
     [bulk, 1, 1].map((count, at) =>
       reportOf<MachineReport>(gateways[at % gateways.length]!.port, 'bullmq-shared.js', [
-        queueOf?.() ?? shared,
+        queueOf?.() ?? common,
         seconds,
         values.concurrency,
         count,
