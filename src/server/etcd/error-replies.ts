@@ -45,6 +45,13 @@ export function tooBusy(waitedMs: number): ErrorReply {
   );
 }
 
+/** etcd serves again, but the write has used up its time. */
+export function interrupted(waitedMs: number): ErrorReply {
+  return new ErrorReply(
+    `CLUSTERDOWN etcd lost its leader or a member, and could not begin with this within ${Math.round(waitedMs)} ms. Nothing was done`,
+  );
+}
+
 export function notSupported(reason: string): ErrorReply {
   return new ErrorReply(`NOTSUPPORTED ${reason}`);
 }

@@ -40,6 +40,7 @@ import { LeaderWatchdog } from './members/leader-watchdog.js';
 import { ANSWER_MS_MAX } from './members/member-status.js';
 import { Members } from './members/members.js';
 import { moveLeader } from './members/move-leader.js';
+import { Outages } from './members/outages.js';
 import { LargeCollections } from './parts/large-collections.js';
 import { TrialReader } from './parts/trial-reader.js';
 import { ForeignLeases } from './reads/foreign-leases.js';
@@ -97,6 +98,7 @@ export class EtcdEngine implements EtcdNodeEngine {
   private readonly listing: KeyListing;
   private readonly writes: WriteQueue;
   private readonly members: Members;
+  private readonly outages: Outages;
   private readonly batcher: RequestBatcher;
   /** Starts a request together with others. */
   private readonly gate: SlowScriptGate;
@@ -117,13 +119,9 @@ export class EtcdEngine implements EtcdNodeEngine {
     this.client = new EtcdClient(access, settings.pin, host, transport);
     this.changes = new ChangeWatch(this.client, this.names, host);
     this.skew = new ClockSkew(this.client.transport, host);
-    const leases = new ExpiryLeases(
-      this.client,
-      host,
-      timeoutMs,
-      (lease) => this.collector.add(lease, timeoutMs),
-      new OpenLeases(this.client, access, timeoutMs),
-    );
+    const collect = (lease: bigint): void => this.collector.add(lease, timeoutMs);
+    const openLeases = new OpenLeases(this.client, access, timeoutMs);
+    const leases = new ExpiryLeases(this.client, host, timeoutMs, collect, openLeases);
     this.clock = new ExpiryClock(this.client, host, () => {
       leases.forget();
       this.skew.measureSoon();
@@ -161,8 +159,10 @@ export class EtcdEngine implements EtcdNodeEngine {
     this.listing = new KeyListing(pages, names, host);
     const compactor = quotaBytes === undefined ? null : new GrowthCompactor(client, quotaBytes);
     this.members = new Members(client, access, () => host.nowMs(), compactor);
+    this.outages = new Outages(client, host);
     this.writes = new WriteQueue({
       ...common,
+      outages: this.outages,
       machine,
       changes: this.changes,
       large: this.large,
@@ -315,6 +315,7 @@ export class EtcdEngine implements EtcdNodeEngine {
       this.listing.scan.forget();
       this.large.layout.checkSoon();
     }
+    this.outages.tick();
     this.large.tick();
     this.registry?.tick();
     void this.skew.measureIfDue(endpoint);

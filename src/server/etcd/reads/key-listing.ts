@@ -8,7 +8,7 @@ import type { Consistency } from '../../../contracts/report/engines.js';
 import type { Answer } from '../../replica/contract/engine.js';
 import type { Host } from '../../replica/contract/host.js';
 import { LongTasks } from '../../replica/shared/long-tasks.js';
-import type { ReadCommand } from '../../store/command.js';
+import { type ReadCommand, singleCommand } from '../../store/command.js';
 import { commandTable } from '../../store/commands/command-table.js';
 import { Execution } from '../../store/commands/execution.js';
 import { internalReads, KEYSPACE_READ } from '../../store/commands/internal-reads.js';
@@ -25,6 +25,7 @@ import type { Look } from '../expiry/open-writes.js';
 import type { KeyNames } from '../keys/key-names.js';
 import { expiryOf } from '../keys/lease-ids.js';
 import { isNameCursor, KeyScan } from './key-scan.js';
+import { KeyspaceFigures, type Sample } from './keyspace-figures.js';
 import { PAGE_KEYS_MAX, type Page, type RangePages, resultOf } from './range-pages.js';
 
 /** RANDOMKEY lists a large database only this often. */
@@ -42,6 +43,7 @@ export class KeyListing {
   /** By database. */
   private readonly kept = new Map<number, KeptList>();
   private readonly longTasks: LongTasks;
+  private readonly figures: KeyspaceFigures;
 
   constructor(
     private readonly pages: RangePages,
@@ -50,6 +52,7 @@ export class KeyListing {
   ) {
     this.longTasks = new LongTasks(host, () => true);
     this.scan = new KeyScan(pages, names, host);
+    this.figures = new KeyspaceFigures(host);
   }
 
   read(command: ReadCommand, consistency: Consistency, look: Look, answer: Answer): void {
@@ -81,7 +84,9 @@ export class KeyListing {
   private async replyTo(command: ReadCommand, consistency: Consistency, look: Look): Promise<Reply> {
     const { arguments: words, database } = command;
     const [name = ''] = words;
-    if (name === 'DBSIZE' || name === KEYSPACE_READ) return this.count(command, consistency, look);
+    if (name === 'DBSIZE') return this.count(database, consistency, look);
+    if (name === KEYSPACE_READ)
+      return this.figures.of(database, (limit) => this.sample(database, consistency, look, limit));
     if (name === 'RANDOMKEY') return this.chooseKey(command, consistency, look);
     if (name === 'SCAN') {
       const options = parseScan(words);
@@ -123,13 +128,23 @@ export class KeyListing {
    * Reads one page. In a database of more keys than that, those that have expired count until etcd deletes them, which takes a few
    * seconds.
    */
-  private async count(command: ReadCommand, consistency: Consistency, look: Look): Promise<Reply> {
-    const page = await this.pages.readNames(this.names.rangeOf(command.database), { consistency });
+  private async count(database: number, consistency: Consistency, look: Look): Promise<number> {
+    const { isWhole, keys, stored } = await this.sample(database, consistency, look);
+    return isWhole ? keys : stored;
+  }
+
+  private async sample(
+    database: number,
+    consistency: Consistency,
+    look: Look,
+    limit = PAGE_KEYS_MAX,
+  ): Promise<Sample> {
+    const page = await this.pages.readNames(this.names.rangeOf(database), { consistency, limit });
     const keyspace = new Keyspace();
-    await this.inSlices(() => this.addTo(keyspace, command.database, page, look));
-    const reply = this.run(command, keyspace, look);
-    if (!page.more) return reply;
-    return Array.isArray(reply) ? [page.count, ...reply.slice(1)] : page.count;
+    await this.inSlices(() => this.addTo(keyspace, database, page, look));
+    const figures = this.run(singleCommand([KEYSPACE_READ], database), keyspace, look);
+    const [keys = 0, expires = 0, averageMs = 0] = Array.isArray(figures) ? figures.map(Number) : [];
+    return { stored: page.count, isWhole: !page.more, keys, expires, averageMs };
   }
 
   private *addTo(keyspace: Keyspace, database: number, { keyValues }: Page, look: Look): LongTask<void> {

@@ -15,9 +15,10 @@ import { hasTimedOut, timeLeftMs } from '../../replica/contract/timeouts.js';
 import type { ChangeWatch } from '../change-watch.js';
 import { type CallFailure, isPermissionDenied, isTooLong } from '../client/call-failure.js';
 import type { EtcdClient } from '../client/etcd-client.js';
-import { noMajority, outcomeUnknown, tooBusy } from '../error-replies.js';
+import { outcomeUnknown } from '../error-replies.js';
 import { ContentNeeded } from '../keys/parted-record.js';
 import type { LeaderWatchdog } from '../members/leader-watchdog.js';
+import type { Outages } from '../members/outages.js';
 import { TurnTaker } from '../turns/turn-taker.js';
 import { BatchCall } from './batch-call.js';
 import { deleteRanges } from './delete-ranges.js';
@@ -44,6 +45,7 @@ export interface WriteParts extends PreparationParts {
   readonly collector: LeaseCollector;
   readonly host: Pick<Host, 'after' | 'log' | 'nowMs' | 'random' | 'randomBytes'>;
   readonly leader: Pick<LeaderWatchdog, 'isLost'>;
+  readonly outages: Pick<Outages, 'explainWait' | 'refusal'>;
   readonly timeoutMs: number;
   /** Called when there may be something to send. */
   readonly wake: () => void;
@@ -90,7 +92,7 @@ export class WriteQueue {
 
   add(write: Write): void {
     if (this.waiting.length >= WAITING_MAX) {
-      write.answer(tooManyWaiting());
+      write.answer(this.parts.outages.refusal ?? tooManyWaiting());
       return;
     }
     this.statistics.commands += 1;
@@ -390,17 +392,13 @@ export class WriteQueue {
 
   /** Nothing was done for a write that still waits. */
   private endOverdue(): void {
-    const { client, host, timeoutMs } = this.parts;
-    const nowMs = host.nowMs();
+    const { host, outages, timeoutMs } = this.parts;
     const oldest = this.waiting[0];
     const isOverdue = (write: Write): boolean => hasTimedOut(host, this.countedFrom(write), timeoutMs);
     if (this.isDeleting || oldest === undefined || !isOverdue(oldest)) return;
     const overdue = new Set(this.waiting.filter(isOverdue));
     this.waiting = this.waiting.filter((write) => !overdue.has(write));
-    for (const { answer, startedMs } of overdue) {
-      const refusal = client.decidedMs > startedMs ? tooBusy : noMajority;
-      answer(refusal(nowMs - startedMs));
-    }
+    for (const { answer, startedMs } of overdue) answer(outages.explainWait(startedMs));
   }
 }
 

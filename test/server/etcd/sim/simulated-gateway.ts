@@ -6,6 +6,7 @@ import type { Transport } from '../../../../src/server/etcd/client/transport.js'
 import type { EtcdEngine } from '../../../../src/server/etcd/etcd-engine.js';
 import { EtcdReplica } from '../../../../src/server/etcd/etcd-replica.js';
 import type { EtcdSettings } from '../../../../src/server/etcd/settings.js';
+import type { Host } from '../../../../src/server/replica/contract/host.js';
 import type { HistoryCommand } from '../../../../src/verify/check/history.js';
 import { NodeClock } from '../../../../src/verify/sim/world/clock.js';
 import type { EventQueue } from '../../../../src/verify/sim/world/event-queue.js';
@@ -38,6 +39,8 @@ export class SimulatedGateway extends Pausable {
   readonly engine: EtcdEngine;
   readonly frontEnd: FrontEnd;
   readonly clock: NodeClock;
+  /** It is silent, and all simulated processes share it. */
+  readonly log: Host['log'];
   /** Every call that it has made. */
   readonly calls: Call[] = [];
   intercept: (call: Call) => unknown = (call) => call.send();
@@ -74,6 +77,7 @@ export class SimulatedGateway extends Pausable {
         throw error;
       },
     });
+    this.log = host.log;
     const caller = {
       after,
       latencyMs: () => latencyMs * random.of('network').between(0.5, 1.5),

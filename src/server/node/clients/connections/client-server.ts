@@ -30,6 +30,7 @@ import { ClientMemory } from '../limits/client-memory.js';
 import { ClientPause } from '../limits/client-pause.js';
 import { WriteWindow } from '../limits/write-window.js';
 import { CommandFollowers } from '../monitoring/command-followers.js';
+import { FailureLog } from '../monitoring/failure-log.js';
 import { Monitors } from '../monitoring/monitors.js';
 import { NodeIncidents } from '../monitoring/node-incidents.js';
 import { RequestObservers } from '../monitoring/request-observer.js';
@@ -85,15 +86,19 @@ function observersOf({
   engine,
   incidentFile,
   information,
+  log,
   unsupported,
 }: ClientServerOptions): Pick<ServerContext, ObserverName | 'incidents' | 'observers'> {
   const incidents = new NodeIncidents(incidentFile, configuration.nodeId);
+  // The other engines log the elections and disks behind their failures. What goes wrong in etcd is not in a gateway's log.
+  const failures = configuration.engine === 'etcd' ? new FailureLog(log) : null;
   const slowLog = new SlowLog();
   const named = {
     statistics: new ServerStatistics(),
     commandStatistics: new CommandStatistics((request, error) => {
       unsupported.requestFailed(request, error);
       incidents.requestFailed(request, error);
+      failures?.requestFailed(request, error);
     }),
     usage: new Usage(engine),
     lookups: new KeyLookups(engine),

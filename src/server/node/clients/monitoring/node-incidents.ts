@@ -9,6 +9,8 @@ import type { FailureKind, IncidentFile } from '../../../../contracts/journal/in
 import type { ObservedRequest } from './request-observer.js';
 
 const OUTAGE_CODES: ReadonlySet<string | null> = new Set(['CLUSTERDOWN', 'TRYAGAIN', 'UNKNOWNOUTCOME']);
+/** etcd is full, denies the gateway's user, or is another cluster. */
+const REFUSAL_CODES: ReadonlySet<string | null> = new Set(['OOM', 'NOPERM', 'MISCONF']);
 const INJECTED: ReadonlySet<string> = new Set(Object.values(REDIS_ERRORS));
 /** Errors come from other nodes as text, so only their words can tell them apart. */
 const SCRIPT_TIME = /^ERR the script ran for more than|^TRYAGAIN another call of this script/;
@@ -43,6 +45,13 @@ export class NodeIncidents {
     if (hasFaults !== this.hasFaults) this.file.mark(hasFaults ? 'begin' : 'end', `faults ${this.node}`);
     this.hasFaults = hasFaults;
   }
+}
+
+/** Whether the node could not serve a request that was in order. An injected error, or one that a script has made up, is not that. */
+export function isOwnFailure(command: string, error: ErrorReply): boolean {
+  const { code, message } = error;
+  if (!REFUSAL_CODES.has(code)) return kindOf(command, error) !== null;
+  return !INJECTED.has(message) && (scriptTraits(command) === undefined || OWN_WORDS.test(message));
 }
 
 function kindOf(command: string, { code, message }: ErrorReply): FailureKind | null {
