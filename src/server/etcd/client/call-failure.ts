@@ -16,7 +16,15 @@ export interface CallError {
 /** Nothing was done. Another member, or the same one a little later, may carry the call out. */
 interface NotDone {
   readonly type: 'notDone';
-  readonly reason: 'unreachable' | 'noLeader' | 'token' | 'lease' | 'leaseExists' | 'learner' | 'revision';
+  readonly reason:
+    | 'unreachable'
+    | 'noLeader'
+    | 'token'
+    | 'lease'
+    | 'leaseExists'
+    | 'learner'
+    | 'revision'
+    | 'barrier';
 }
 
 /** etcd carried nothing out and never will. */

@@ -29,6 +29,8 @@ export interface Endpoint {
   failure: CallFailure | null;
   /** A learner serves only its status and stale reads. */
   isLearner: boolean;
+  /** That of its last answer that needed a majority; 0 before the first. */
+  term: number;
   readonly health: MemberHealth;
   /** Whether it does not know the token, as after a restart. The others may. */
   refusesToken: boolean;
@@ -188,6 +190,7 @@ export class Endpoints {
       identified: null,
       failure: null,
       isLearner: false,
+      term: 0,
       health: new MemberHealth(),
       refusesToken: false,
     };

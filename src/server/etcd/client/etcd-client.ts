@@ -30,9 +30,12 @@ import { type Endpoint, Endpoints } from './endpoints.js';
 import { HealthChecker } from './health-checker.js';
 import { Logins } from './logins.js';
 import { UNREADABLE } from './member-connection.js';
+import { StuckCalls } from './stuck-calls.js';
 import { networkTransport, type Transport } from './transport.js';
 
 const CHECK_MS_MAX = 2000;
+/** The status code of gRPC. */
+const DEADLINE_EXCEEDED = 4;
 const UNREACHABLE: CallFailure = { type: 'notDone', reason: 'unreachable' };
 
 export interface CallRequest {
@@ -40,6 +43,8 @@ export interface CallRequest {
   /** Whether an answer from a member without a leader is good enough. */
   readonly mayBeStale?: boolean;
   readonly isProbe?: boolean;
+  /** Whether the caller of a write can do without its answer, so that the call may end early, as any other does, when it seems stuck. */
+  readonly survivesLoss?: boolean;
 }
 
 export interface OpenStream {
@@ -55,6 +60,7 @@ export class EtcdClient {
   readonly health: HealthChecker;
   readonly certificates: CertificateCheck;
   readonly gate: CallGate;
+  readonly stuck: StuckCalls;
   /** How long a transaction of several requests may be; a single write may be longer. It falls when etcd refuses one. */
   operationsMax = OPERATIONS_MAX;
   /** That of the last answer. */
@@ -82,6 +88,7 @@ export class EtcdClient {
     this.logins = new Logins(access, this.endpoints, host);
     this.checkedKey = new KeyNames(access.prefix).rangeOf(0).key;
     this.health = new HealthChecker(this.endpoints, host, (member) => this.check(member));
+    this.stuck = new StuckCalls(this.health, host);
     this.certificates = new CertificateCheck(access, this.endpoints);
   }
 
@@ -140,11 +147,15 @@ export class EtcdClient {
       );
       return;
     }
+    const finish =
+      options.survivesLoss || !writesKeys(method.path, request)
+        ? this.stuck.watch(member, !options.mayBeStale, (text) => failed({ type: 'unknown', text }))
+        : (): boolean => true;
     const answered = (answer: Answer): void => {
       if (!options.mayBeStale) this.decidedMs = this.host.nowMs();
-      done(answer);
+      if (finish()) done(answer);
     };
-    this.callMember(member, method, request, options, answered, failed);
+    this.callMember(member, method, request, options, answered, (failure) => finish() && failed(failure));
   }
 
   /** Calls one member, whether it answered before or not. */
@@ -286,6 +297,7 @@ export class EtcdClient {
         if (!mayBeStale && provesHealth(method.path)) {
           health.served(epoch, this.host.nowMs());
           this.decidedHeader = header ?? null;
+          member.term = header?.raftTerm ?? 0;
           logins.rejection = null;
         }
         done(answer);
@@ -297,6 +309,9 @@ export class EtcdClient {
         // A status gets so little time that a member which is only busy may miss it.
         if (isAboutMember(failure) && mayBeStale && !provesHealth(method.path)) health.doubt();
         else if (isAboutMember(failure)) health.failed(epoch, this.host.nowMs());
+        // A restored etcd does not refuse a token that names a later index of its log, but waits for that index.
+        if (token && error.status === DEADLINE_EXCEEDED && this.health.quorum === 'lost')
+          logins.logIn(member);
         const isLearner = failure.type === 'notDone' && failure.reason === 'learner';
         member.isLearner ||= isLearner;
         failed((isLearner && this.endpoints.refusal) || failure);

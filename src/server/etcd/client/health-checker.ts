@@ -12,6 +12,11 @@ const PAUSE_MS_MIN = 50;
 const OVERDUE_MS = 300;
 /** How long a served call stands in for a check. A tool that asks gets a new one, because its user may just have killed the leader. */
 const ROUTINE_AGE_MS_MAX = 500;
+/** A member that serves calls is still checked this often, because the time of a call depends on its work. */
+const COMPARED_MS = 900;
+/** A member is slow if its checks take this many times as long as those of the fastest, and this much more. */
+const SLOW_FACTOR = 2;
+const SLOW_MS = 50;
 
 interface Check {
   readonly sentMs: number;
@@ -31,14 +36,14 @@ export class HealthChecker {
     private readonly read: (member: Endpoint) => Promise<void>,
   ) {}
 
-  /** The first of the healthiest members; null if none is connected. */
+  /** The first of the healthiest members that is not slow; null if none is connected. */
   get best(): Endpoint | null {
     const { endpoints, voters } = this;
-    const first = (state: Health): Endpoint | undefined =>
-      voters.find(({ health, refusesToken }) => health.state === state && !refusesToken);
+    const all = (state: Health): readonly Endpoint[] =>
+      voters.filter(({ health, refusesToken }) => health.state === state && !refusesToken);
     return (
-      first('healthy') ??
-      first('unknown') ??
+      this.firstQuick(all('healthy')) ??
+      all('unknown')[0] ??
       voters.find(({ health }) => health.state !== 'failing') ??
       voters[0] ??
       endpoints.all.find((member) => endpoints.isUsable(member)) ??
@@ -59,6 +64,17 @@ export class HealthChecker {
     return this.voters.some((other) => other !== member && other.health.state !== 'failing');
   }
 
+  /** Whether a member fails or hangs while another one serves. */
+  hasLeft(member: Endpoint): boolean {
+    const { best } = this;
+    if (best === member || best?.health.state !== 'healthy' || this.isOverdue(best)) return false;
+    if (member.health.state === 'failing' || !this.endpoints.isUsable(member)) return true;
+    // Where all members are slow, a check is overdue at any of them.
+    return (
+      this.silentMsOf(member) > OVERDUE_MS + SLOW_FACTOR * best.health.lastCheckMs && this.isOverdue(member)
+    );
+  }
+
   /** Checks the members that would be preferred to `chosen` if they were healthy. */
   checkRivalsOf(chosen: Endpoint): void {
     for (const member of this.voters) {
@@ -76,16 +92,27 @@ export class HealthChecker {
     return this.endpoints.all.filter((member) => !member.isLearner && this.endpoints.isUsable(member));
   }
 
+  private firstQuick(members: readonly Endpoint[]): Endpoint | undefined {
+    const delays = members.map((member) =>
+      Math.max(member.health.checkMs, this.isOverdue(member) ? this.silentMsOf(member) : 0),
+    );
+    const limitMs = SLOW_FACTOR * Math.min(...delays) + SLOW_MS;
+    return members[delays.findIndex((delayMs) => delayMs <= limitMs)];
+  }
+
   private lastCheckOf(member: Endpoint): Check | undefined {
     const check = this.checks.get(member);
     return check?.generation === member.connection.generation ? check : undefined;
   }
 
-  private isOverdue(member: Endpoint): boolean {
+  /** How long a member has served nothing although it is being checked. */
+  private silentMsOf(member: Endpoint): number {
     const check = this.lastCheckOf(member);
-    if (!check?.pending) return false;
-    const silentMs = this.host.nowMs() - Math.max(check.sentMs, member.health.servedMs);
-    return silentMs > OVERDUE_MS + 2 * member.connection.roundTripMs;
+    return check?.pending ? this.host.nowMs() - Math.max(check.sentMs, member.health.servedMs) : 0;
+  }
+
+  private isOverdue(member: Endpoint): boolean {
+    return this.silentMsOf(member) > OVERDUE_MS + 2 * member.connection.roundTripMs;
   }
 
   private checkIfDue(member: Endpoint, isRoutine: boolean): Promise<void> | null {
@@ -97,6 +124,7 @@ export class HealthChecker {
       generation: member.connection.generation,
       pending: this.read(member).then(() => {
         check.pending = null;
+        member.health.checked(this.host.nowMs() - nowMs);
       }),
     };
     this.checks.set(member, check);
@@ -105,8 +133,12 @@ export class HealthChecker {
 
   private dueMsOf(member: Endpoint, isRoutine: boolean): number {
     const { retryMs, servedMs, state } = member.health;
-    if (state === 'healthy') return servedMs + (isRoutine ? ROUTINE_AGE_MS_MAX : 0);
-    const earliestMs = (this.lastCheckOf(member)?.sentMs ?? Number.NEGATIVE_INFINITY) + PAUSE_MS_MIN;
+    const checkedMs = this.lastCheckOf(member)?.sentMs ?? Number.NEGATIVE_INFINITY;
+    if (state === 'healthy') {
+      const dueMs = servedMs + (isRoutine ? ROUTINE_AGE_MS_MAX : 0);
+      return this.hasAlternativeTo(member) ? Math.min(dueMs, checkedMs + COMPARED_MS) : dueMs;
+    }
+    const earliestMs = checkedMs + PAUSE_MS_MIN;
     // While no member serves, a backoff would only make the outage longer.
     const canWait = state === 'failing' && isRoutine && this.hasAlternativeTo(member);
     return canWait ? Math.max(earliestMs, retryMs) : earliestMs;

@@ -54,8 +54,10 @@ export async function identify(
   const wantsUser = (): boolean => failure.type === 'refused' || isAboutToken(failure);
 
   let answer = await describe(null);
-  if (answer === null && wantsUser() && knownToken) answer = await describe(knownToken);
-  if (answer === null && wantsUser() && login !== null) {
+  const needsUser = answer === null && wantsUser();
+  if (needsUser && knownToken) answer = await describe(knownToken);
+  // A restored etcd may never answer a call with an old token, so any failure is a reason to log in.
+  if (needsUser && answer === null && login !== null) {
     const session = await ask(METHODS.authenticate, login, null);
     answer = session && ((await describe(session.token ?? null)) ?? session);
   }

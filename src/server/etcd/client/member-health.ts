@@ -15,6 +15,9 @@ export class MemberHealth {
   epoch = 0;
   /** When the member last served a call, in monotonic milliseconds. */
   servedMs = Number.NEGATIVE_INFINITY;
+  /** The shorter time of its last two checks, because a single one may have met an election or a large write. */
+  checkMs = 0;
+  lastCheckMs = 0;
   /** A success does not reset the backoff, so a member that keeps relapsing stays out for longer. */
   private readonly backoff = new Backoff(PAUSE_MS_MIN, PAUSE_MS_MAX);
 
@@ -27,6 +30,11 @@ export class MemberHealth {
     if (!this.isCurrent(epoch)) return;
     this.state = 'healthy';
     this.servedMs = nowMs;
+  }
+
+  checked(tookMs: number): void {
+    this.checkMs = Math.min(this.lastCheckMs, tookMs);
+    this.lastCheckMs = tookMs;
   }
 
   failed(epoch: number, nowMs: number): void {

@@ -11,6 +11,7 @@ import {
 } from '../../../../src/contracts/report/leadership.js';
 import type { ObservedEtcd } from '../../../../src/contracts/report/node-report.js';
 import { writesKeys } from '../../../../src/server/etcd/client/call-kinds.js';
+import { identify } from '../../../../src/server/etcd/client/identify.js';
 import { MemberHealth } from '../../../../src/server/etcd/client/member-health.js';
 import { ScriptedMembers, urlOf } from './scripted-members.js';
 
@@ -80,6 +81,22 @@ it.each([
 it('a late status keeps no write from the only member', async () => {
   const etcd = await start(1, { hanging: /Status/ });
   expect(await etcd.write(1)).toEqual(['done']);
+});
+
+it.each([1, 3])('a gateway logs in again if %i restored members wait for its old token', async (count) => {
+  const etcd = await start(count, { awaitsToken: true });
+  expect(await etcd.write(1)).toEqual(['done']);
+});
+
+it('a restored member that answers only users is identified despite the old token', async () => {
+  const etcd = await start(1);
+  etcd.awaitsToken = true;
+  const identity = identify(etcd.client.endpoints.all[0]!.connection, 'old', {
+    name: 'app',
+    password: 'old',
+  });
+  await vi.advanceTimersByTimeAsync(10_000);
+  expect(await identity).toMatchObject({ clusterId: 1n });
 });
 
 it('neither an answer from before a failure nor a new connection clears the failure', () => {

@@ -21,6 +21,8 @@ export class ScriptedMembers {
   /** The password that etcd expects. It is also the only valid token. */
   password = 'old';
   passwordInFile = 'old';
+  /** Whether calls with a token hang until the next login, as after a restore. */
+  awaitsToken = false;
   metrics: Partial<MemberMetrics> | null = { hasLeader: true, quotaBytes: 1, version: '3.5.30' };
   readonly client: EtcdClient;
   readonly members: Members;
@@ -90,10 +92,12 @@ export class ScriptedMembers {
     const call: Connection['call'] = ({ path }, request, { timeoutMs, token }, done, failed) => {
       const name = `${member} ${path.split('/').at(-1)}`;
       this.calls.push(name);
-      const fail = (text: string, delayMs = 1): unknown =>
-        setTimeout(failed, delayMs, { status: 2, text, isUnsent: false });
+      const fail = (text: string, delayMs = 1, status = 2): unknown =>
+        setTimeout(failed, delayMs, { status, text, isUnsent: false });
       const { password } = request as { password?: string };
-      if (this.hanging.test(name)) return fail('there was no answer in time', timeoutMs);
+      if (password) this.awaitsToken = false;
+      if (this.hanging.test(name) || (token && this.awaitsToken))
+        return fail('there was no answer in time', timeoutMs, 4);
       if ((password ?? token) !== this.password)
         return fail(password ? 'authentication failed' : 'invalid auth token');
       if (this.denied.test(name)) return fail('permission denied');
