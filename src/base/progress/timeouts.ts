@@ -11,7 +11,7 @@ export const SELF = '';
 /**
  * - `stall`: a timer of this process was late.
  * - `starvation`: the system shows a process as waiting for the processor or the disk.
- * - `work`: a node gives life signs during long work.
+ * - `work`: a node gives life signs during long work, or etcd elects a leader.
  */
 export type DelayCause = 'stall' | 'starvation' | 'work';
 
@@ -107,6 +107,11 @@ export class Timeouts {
   /** Whether a process waits for the processor or the disk at present. This serves timeouts that a core counts in ticks. */
   isStarved(name: string): boolean {
     return this.look(name, this.ports.nowMs(), LOOK_MS_MIN) === 'starvation';
+  }
+
+  /** Takes the evidence that something which is no process of the cluster has been at work from `fromMs` until now. */
+  noteWork(name: string, fromMs: number): void {
+    this.add({ cause: 'work', name, fromMs, untilMs: this.ports.nowMs() }, fromMs);
   }
 
   /** Announces a timer, whose lateness then shows a stall. Call the returned function when it fires or is cancelled. */

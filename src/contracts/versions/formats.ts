@@ -49,8 +49,8 @@ export const FORMATS = {
   /** Version 1 has only strings, and version 2 no fields that expire. */
   backup: { version: 3, title: 'backup', code: 'BACKUP_TOO_NEW' },
   // Version 2 adds names outside the databases, for scripts, messages, locks and watchers. Version 3 adds parts. Older gateways ignore them.
-  // Version 4 adds `gateways/` and `turns/`, which they ignore too.
-  etcdKeys: { version: 4, title: 'key names in etcd', code: 'DATA_TOO_NEW' },
+  // Version 4 adds `gateways/` and `turns/`, and version 5 `~receipts/`, which they ignore too.
+  etcdKeys: { version: 5, title: 'key names in etcd', code: 'DATA_TOO_NEW' },
   // Version 1 has only strings. Its gateways see the bytes of a collection: see `server/etcd/keys/stored-value.ts`.
   // Version 3 adds the heads of large collections, but only where `server/etcd/parts/prefix-layout.ts` allows them.
   // Version 4 adds hash fields that expire, likewise.

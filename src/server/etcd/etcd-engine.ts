@@ -48,6 +48,7 @@ import { KeyListing } from './reads/key-listing.js';
 import { KeyReader } from './reads/key-reader.js';
 import { RangePages } from './reads/range-pages.js';
 import { probeTransactions } from './reads/transaction-probe.js';
+import { GuardedCalls } from './receipts/guarded-calls.js';
 import type { EtcdSettings } from './settings.js';
 import { type KeyCommand, Trial } from './trial.js';
 import { WatchedMessages } from './watched-messages.js';
@@ -83,6 +84,7 @@ export class EtcdEngine implements EtcdNodeEngine {
   readonly locks: EtcdLocks;
   readonly registry: GatewayRegistry | undefined;
   readonly client: EtcdClient;
+  readonly guarded: GuardedCalls;
   private readonly clock: ExpiryClock;
   private readonly open: OpenWrites;
   private readonly skew: ClockSkew;
@@ -138,19 +140,19 @@ export class EtcdEngine implements EtcdNodeEngine {
     this.sweeper = new FieldSweeper(names, clock, (command, answer) => this.write(command, answer));
     const cache = new KeyCache();
     const foreign = new ForeignLeases(client, host);
-    this.readers = {
-      linearizable: new KeyReader(client, foreign, cache, host, { timeoutMs, wake, mayBeStale: false }),
-      stale: new KeyReader(client, foreign, cache, host, { timeoutMs, wake, mayBeStale: true }),
-    };
+    const keyReader = (mayBeStale: boolean): KeyReader =>
+      new KeyReader(client, foreign, cache, host, { timeoutMs, wake, mayBeStale });
+    this.readers = { linearizable: keyReader(false), stale: keyReader(true) };
     const reader = this.readers.linearizable;
     this.collector = new LeaseCollector(client, reader, host, (lease) => leases.retire(lease));
     this.messages = new WatchedMessages({ changes: this.changes, reader, names, host, timeoutMs });
     const pages = new RangePages(client, host, timeoutMs);
-    const common = { cache, client, host, names, timeoutMs, wake };
-    this.large = new LargeCollections({ ...common, pages }, settings);
+    this.guarded = new GuardedCalls({ client, host, names, pages, timeoutMs, wake });
+    const common = { cache, client, clock, guarded: this.guarded, host, names, pages, timeoutMs, wake };
+    this.large = new LargeCollections(common, settings);
     const { layout, loader } = this.large;
     this.registry = settings.identity && new GatewayRegistry({ ...common, layout }, settings.identity);
-    this.locks = new EtcdLocks({ client, host, layout, timeoutMs }, names, this.changes);
+    this.locks = new EtcdLocks({ ...common, layout }, names, this.changes);
     const trialReader = (consistency: Consistency): TrialReader =>
       new TrialReader(this.readers[consistency], loader, cache, host, { consistency, timeoutMs });
     this.trialReaders = { linearizable: trialReader('linearizable'), stale: trialReader('stale') };
@@ -159,7 +161,7 @@ export class EtcdEngine implements EtcdNodeEngine {
     this.listing = new KeyListing(pages, names, host);
     const compactor = quotaBytes === undefined ? null : new GrowthCompactor(client, quotaBytes);
     this.members = new Members(client, access, () => host.nowMs(), compactor);
-    this.outages = new Outages(client, host);
+    this.outages = new Outages(client, this.members, host);
     this.writes = new WriteQueue({
       ...common,
       outages: this.outages,
@@ -168,7 +170,6 @@ export class EtcdEngine implements EtcdNodeEngine {
       large: this.large,
       leader: new LeaderWatchdog(this.members, client, host, wake),
       leases,
-      clock,
       open: this.open,
       collector: this.collector,
       reader: this.trialReaders.linearizable,
@@ -316,6 +317,8 @@ export class EtcdEngine implements EtcdNodeEngine {
       this.large.layout.checkSoon();
     }
     this.outages.tick();
+    this.client.stuck.tick();
+    this.guarded.tick();
     this.large.tick();
     this.registry?.tick();
     void this.skew.measureIfDue(endpoint);

@@ -69,7 +69,7 @@ export class EtcdReplica implements NodeReplica {
   }
 
   async close(): Promise<void> {
-    await this.engine.registry?.leave();
+    await Promise.all([this.engine.registry?.leave(), this.engine.guarded.leave()]);
     this.engine.close();
   }
 

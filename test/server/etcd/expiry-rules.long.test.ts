@@ -48,8 +48,10 @@ describe('leases', () => {
       const timeMs = gateway.clock.wallMs() + HOUR_MS;
       const reply = gateway.ask(`SET a 1 PXAT ${timeMs}`);
       const late = await gateway.hold(/"put":\{"key":"p\/0\/a"/);
+      const allow = gateway.refuseBarriers();
       late.fail();
       expect(await reply).toMatch(/^UNKNOWNOUTCOME/);
+      allow();
       for (const command of ['SET later 1 EX 500', 'DEL later']) await gateway.ask(command);
       expect((await remainingLeases(world)).map(expiryOf)).toEqual([timeMs]);
       // After the later writes, the barrier keeps this one from taking effect.

@@ -78,7 +78,7 @@ async function clientOf(cluster: EtcdCluster): Promise<(...words: string[]) => P
 }
 
 describe.skipIf(!hasEtcd)('a gateway that gets no answer to a write (needs etcd)', () => {
-  it('says that the outcome is unknown, and does not repeat the write', async () => {
+  it('finds the real reply, and does not repeat the write', async () => {
     const [ports, proxyPort] = [await portsFor(1), await freePort()];
     const proxy = new MutedProxy(ports[0]!);
     await proxy.listen(proxyPort);
@@ -95,7 +95,7 @@ describe.skipIf(!hasEtcd)('a gateway that gets no answer to a write (needs etcd)
       expect(await answer.json()).toMatchObject({ kvs: [{ value: Buffer.from('2').toString('base64') }] });
     });
     proxy.disconnect();
-    expect(await reply).toMatch(/^UNKNOWNOUTCOME etcd did not confirm the write/);
+    expect(await reply).toBe(2);
     await eventually(async () => expect(await ask('GET', 'counter')).toBe('2'));
   });
 });

@@ -7,6 +7,8 @@ import { OVERWRITTEN_NAME } from './overwritten.js';
 
 /** The content of large collections comes after all other names, so that watch streams can leave it out. */
 export const CONTENT_NAME = '~parts/';
+/** The barriers and receipts of the gateways. Watch streams leave these out too. */
+export const RECEIPTS_NAME = '~receipts/';
 /** The entries of the gateways. The id of an entry's lease follows, in hexadecimal. */
 export const GATEWAYS_NAME = 'gateways/';
 

@@ -8,7 +8,7 @@
  *   for any time, but more leases of other programs would have it. To a gateway that knows only format 2, it is such a lease.
  * - A pledge, which lets any gateway attach keys to a lease of format 2 or 3 (see `open-leases.ts`): its own mark, then a hash.
  * - The lease of a lock: another mark, then 48 random bits. Only etcd knows its end.
- * - The lease of a gateway's entry: likewise.
+ * - The lease of a gateway's entry, or of its receipts: likewise.
  */
 import { createHash } from 'node:crypto';
 import type { Host } from '../../replica/contract/host.js';

@@ -13,6 +13,7 @@ import type { CallFailure } from '../client/call-failure.js';
 import type { EtcdClient } from '../client/etcd-client.js';
 import { noMajority, outcomeUnknown, withObstacle, writtenByOthers } from '../error-replies.js';
 import { lockLease } from '../keys/lease-ids.js';
+import type { GuardedCalls } from '../receipts/guarded-calls.js';
 
 /** A member that takes longer is given up, and the next one is asked. */
 const ATTEMPT_MS_MAX = 1000;
@@ -21,6 +22,7 @@ const MS_PER_SECOND = 1000;
 
 export interface CallParts {
   readonly client: Pick<EtcdClient, 'call' | 'certificates'>;
+  readonly guarded: Pick<GuardedCalls, 'prepare' | 'refusal' | 'send'>;
   readonly host: Pick<Host, 'after' | 'nowMs' | 'random' | 'wallMs'>;
   readonly layout: { readonly isSettled: boolean };
   readonly timeoutMs: number;
@@ -43,8 +45,20 @@ export class LockCalls {
 
   /** Null if nothing was done, and the request should start again. */
   async once(transaction: SentTransaction): Promise<TransactionAnswer | null> {
-    const timeoutMs = Math.max(ATTEMPT_MS_MAX, this.leftMs);
-    const result = await this.call(METHODS.transaction, transaction, timeoutMs);
+    const { guarded } = this.parts;
+    while (!guarded.prepare()) {
+      if (guarded.refusal !== null) refuse(guarded.refusal);
+      await this.pause();
+    }
+    const result = await new Promise<Result<TransactionAnswer>>((resolve) =>
+      guarded.send({
+        transaction,
+        timeoutMs: Math.max(ATTEMPT_MS_MAX, this.leftMs),
+        isIndivisible: true,
+        done: (answer) => resolve({ type: 'done', answer }),
+        failed: resolve,
+      }),
+    );
     if (result.type === 'done') return result.answer;
     if (result.type === 'unknown') refuse(outcomeUnknown(result.text, this.waitedMs));
     if (result.type === 'refused')
@@ -116,7 +130,7 @@ export class LockCalls {
       this.parts.client.call(
         method,
         request,
-        { timeoutMs },
+        { timeoutMs, survivesLoss: true },
         (answer) => resolve({ type: 'done', answer }),
         resolve,
       ),

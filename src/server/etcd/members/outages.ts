@@ -1,13 +1,16 @@
-/** Follows whether etcd serves this gateway: for the log, and to name the real reason why a write has waited too long. */
+/** Follows whether etcd serves this gateway: for the log, to let requests outlast a long election, and to name the real reason why a write has waited too long. */
 
 import type { ErrorReply } from '../../../base/resp/reply.js';
 import type { Host } from '../../replica/contract/host.js';
 import type { EtcdClient } from '../client/etcd-client.js';
 import { interrupted, noMajority, tooBusy } from '../error-replies.js';
+import type { Members } from './members.js';
 
 /** An ordinary election is shorter. This also bounds the warnings about a quorum that comes and goes. */
 const UNREPORTED_MS = 2000;
 const REMINDER_MS = 60_000;
+/** With etcd's defaults, each round of an election takes up to two seconds. This part of one does not count. By its start, all members have been asked anew. */
+const ELECTION = { fromMs: 1000, untilMs: 4000 };
 
 export class Outages {
   /** When the present outage was noticed; null if there is none. */
@@ -15,6 +18,9 @@ export class Outages {
   private warnedMs: number | null = null;
   /** When there last was an outage, an election, or a change of the member that gets the calls. */
   private disturbedMs = Number.NEGATIVE_INFINITY;
+  /** When a quorum was last confirmed, and when `tick` was last called. */
+  private confirmedMs = Number.NEGATIVE_INFINITY;
+  private tickedMs = 0;
   private term: number | undefined;
   private endpoint: string | null = null;
 
@@ -23,7 +29,8 @@ export class Outages {
       EtcdClient,
       'decidedHeader' | 'decidedMs' | 'endpoint' | 'health' | 'isRejected'
     >,
-    private readonly host: Pick<Host, 'log' | 'nowMs'>,
+    private readonly members: Pick<Members, 'reports'>,
+    private readonly host: Pick<Host, 'log' | 'nowMs' | 'timeouts'>,
   ) {}
 
   /** The error for a write that cannot even wait; null if there is no outage. */
@@ -42,6 +49,9 @@ export class Outages {
     this.endpoint = endpoint;
     if (quorum === 'confirmed') this.end(nowMs);
     else if (quorum === 'lost' || endpoint === null) this.continue(nowMs);
+    if (quorum === 'confirmed') this.confirmedMs = nowMs;
+    else if (this.isElecting(nowMs - this.confirmedMs)) this.host.timeouts?.noteWork('etcd', this.tickedMs);
+    this.tickedMs = nowMs;
   }
 
   /** The error for a write that has waited since `startedMs`, and was never sent. */
@@ -49,6 +59,13 @@ export class Outages {
     const waitedMs = this.host.nowMs() - startedMs;
     if (this.beganMs !== null || this.client.decidedMs <= startedMs) return noMajority(waitedMs);
     return this.disturbedMs > startedMs ? interrupted(waitedMs) : tooBusy(waitedMs);
+  }
+
+  /** A majority that answers but does not serve is probably electing a leader. */
+  private isElecting(lastedMs: number): boolean {
+    if (lastedMs < ELECTION.fromMs || lastedMs > ELECTION.untilMs) return false;
+    const voters = this.members.reports.filter(({ isLearner }) => !isLearner);
+    return 2 * voters.filter(({ reachable }) => reachable).length > voters.length;
   }
 
   private continue(nowMs: number): void {

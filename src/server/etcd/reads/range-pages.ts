@@ -100,7 +100,7 @@ export class RangePages {
   /** Makes a call that may be repeated. */
   call<Request, Answer>(method: Method<Request, Answer>, request: Request): Promise<Answer> {
     return this.retry((done, failed) =>
-      this.client.call(method, request, { timeoutMs: this.timeoutMs }, done, failed),
+      this.client.call(method, request, { timeoutMs: this.timeoutMs, survivesLoss: true }, done, failed),
     );
   }
 

@@ -1,44 +1,35 @@
-/** The call for a batch: its transaction behind the write barrier, with what turns add if there is room, in a form that etcd's quota counts. */
+/** The call for a batch: its transaction, with what turns add if there is room. */
 import type { SentTransaction, TransactionAnswer } from '../../../contracts/etcd/messages.js';
 import { isCollection } from '../../store/keyspace/key-record.js';
 import { type CallFailure, isTooLong, TOO_LARGE } from '../client/call-failure.js';
 import { NEEDS_PARTS, tooManyKeys } from '../error-replies.js';
+import { lengthOf } from '../receipts/transaction-limits.js';
 import type { Piggyback } from '../turns/turn-taker.js';
-import { lengthOf, wrapForQuota } from './transaction-limits.js';
-import type { WriteBarrier } from './write-barrier.js';
 import type { Outcome, WriteBatch } from './write-batch.js';
 
 export class BatchCall {
-  readonly request: SentTransaction;
-  private readonly isWrapped: boolean;
+  readonly transaction: SentTransaction;
   private readonly piggybackEnded: ReturnType<Piggyback['sending']> | null = null;
 
   constructor(
     private readonly batch: WriteBatch,
-    barrier: WriteBarrier,
     piggyback: Piggyback | null,
   ) {
-    let transaction = barrier.guard(batch.toTransaction());
-    if (piggyback !== null) {
-      const longer = { ...transaction, success: [...(transaction.success ?? []), ...piggyback.operations] };
-      // One operation stays free for the wrapper.
-      if (lengthOf(longer) <= Math.max(batch.operationsMax - 1, lengthOf(transaction))) {
-        transaction = longer;
-        this.piggybackEnded = piggyback.sending();
-      }
-    }
-    const wrapper = wrapForQuota(transaction);
-    this.isWrapped = wrapper !== null;
-    this.request = wrapper ?? transaction;
+    const transaction = batch.toTransaction();
+    this.transaction = transaction;
+    if (piggyback === null) return;
+    const longer = { ...transaction, success: [...(transaction.success ?? []), ...piggyback.operations] };
+    // One operation stays free for the receipt.
+    if (lengthOf(longer) > Math.max(batch.operationsMax - 1, lengthOf(transaction))) return;
+    this.transaction = longer;
+    this.piggybackEnded = piggyback.sending();
   }
 
   get hasPiggyback(): boolean {
     return this.piggybackEnded !== null;
   }
 
-  answered(outer: TransactionAnswer): readonly Outcome[] {
-    const inner = this.isWrapped && outer.answers[0]?.transaction;
-    const answer = inner ? { ...inner, header: outer.header } : outer;
+  answered(answer: TransactionAnswer): readonly Outcome[] {
     this.piggybackEnded?.(answer);
     return this.batch.outcomes(answer);
   }

@@ -1,7 +1,7 @@
 /** Empties databases: all at once if etcd allows it, or else one after the other. */
 
 import { ErrorReply } from '../../../base/resp/reply.js';
-import { METHODS, type TransactionAnswer } from '../../../contracts/etcd/messages.js';
+import { METHODS } from '../../../contracts/etcd/messages.js';
 import type { LocalScripts } from '../../store/commands/scripts/local-scripts.js';
 import { isAboutDatabases } from '../../store/fetched-keys.js';
 import { Keyspace } from '../../store/keyspace/keyspace.js';
@@ -10,8 +10,8 @@ import { type CallFailure, isTooLong } from '../client/call-failure.js';
 import type { EtcdClient } from '../client/etcd-client.js';
 import { notSupported } from '../error-replies.js';
 import type { KeyNames, NameRange } from '../keys/key-names.js';
+import type { GuardedCalls } from '../receipts/guarded-calls.js';
 import type { KeyCommand } from '../trial.js';
-import type { WriteBarrier } from './write-barrier.js';
 
 /** etcd takes seconds to delete hundreds of thousands of keys, and does nothing else meanwhile. */
 const OPTIONS = { timeoutMs: 60_000 };
@@ -40,7 +40,7 @@ export function deletedBy(
 
 export function deleteRanges(
   client: EtcdClient,
-  barrier: WriteBarrier,
+  guarded: GuardedCalls,
   ranges: readonly NameRange[],
   done: () => void,
   failed: (failure: CallFailure) => void,
@@ -51,12 +51,15 @@ export function deleteRanges(
     if (range === undefined) done();
     else client.call(METHODS.deleteRange, range, OPTIONS, () => deleteFrom(position + 1), stop);
   };
-  const success = ranges.map((deleteRange) => ({ deleteRange }));
-  const answered = ({ succeeded }: TransactionAnswer): void =>
-    succeeded ? done() : deleteRanges(client, barrier, ranges, done, failed);
-  client.call(METHODS.transaction, barrier.guard({ success }), OPTIONS, answered, (failure) => {
-    // Above its quota, etcd may refuse every transaction, but never a plain deletion.
-    if (isTooLong(failure) || (failure.type === 'refused' && failure.isFull)) deleteFrom(0);
-    else failed(failure);
+  guarded.send({
+    ...OPTIONS,
+    transaction: { success: ranges.map((deleteRange) => ({ deleteRange })) },
+    isIndivisible: true,
+    done,
+    failed: (failure) => {
+      // Above its quota, etcd may refuse every transaction, but never a plain deletion.
+      if (isTooLong(failure) || (failure.type === 'refused' && failure.isFull)) deleteFrom(0);
+      else failed(failure);
+    },
   });
 }

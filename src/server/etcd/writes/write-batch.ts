@@ -101,6 +101,11 @@ export class WriteBatch {
     }
   }
 
+  /** Whether sending it may take long. */
+  get isLarge(): boolean {
+    return this.bytes > BYTES_MAX / 4;
+  }
+
   get isEmpty(): boolean {
     return this.units.length === 0;
   }
@@ -236,9 +241,6 @@ export class WriteBatch {
   /** What became of each unit. */
   outcomes(answer: TransactionAnswer): readonly Outcome[] {
     const revision = answer.header?.revision ?? 0;
-    // Only the barrier can stop a call of several units.
-    if (this.units.length > 1 && !answer.succeeded)
-      return this.units.map(({ writes }) => ({ writes, isDone: false, states: [] }));
     if (this.units.length === 1) {
       return this.units.map((unit) => outcomeOf(unit, answer.succeeded, answer.answers, revision));
     }
@@ -299,7 +301,7 @@ export class WriteBatch {
   }
 }
 
-/** etcd subtracts the number of outer operations from what it allows within each. One more is for `wrapForQuota`. */
+/** etcd subtracts the number of outer operations from what it allows within each. One more is for the receipt, or for `wrapForQuota`. */
 function operationsOf(unitCount: number, longest: number): number {
   return unitCount > 1 ? unitCount + longest + 1 : longest;
 }

@@ -7,25 +7,24 @@
  */
 
 import { ErrorReply, OK } from '../../../base/resp/reply.js';
-import { METHODS } from '../../../contracts/etcd/messages.js';
 import { invariant } from '../../../protocols/consensus/invariant.js';
 import { tooManyWaiting, WITHDRAWN } from '../../replica/contract/error-replies.js';
 import type { Host } from '../../replica/contract/host.js';
 import { hasTimedOut, timeLeftMs } from '../../replica/contract/timeouts.js';
 import type { ChangeWatch } from '../change-watch.js';
-import { type CallFailure, isPermissionDenied, isTooLong } from '../client/call-failure.js';
+import { type CallFailure, isTooLong } from '../client/call-failure.js';
 import type { EtcdClient } from '../client/etcd-client.js';
 import { outcomeUnknown } from '../error-replies.js';
 import { ContentNeeded } from '../keys/parted-record.js';
 import type { LeaderWatchdog } from '../members/leader-watchdog.js';
 import type { Outages } from '../members/outages.js';
+import type { GuardedCalls } from '../receipts/guarded-calls.js';
 import { TurnTaker } from '../turns/turn-taker.js';
 import { BatchCall } from './batch-call.js';
 import { deleteRanges } from './delete-ranges.js';
 import type { LeaseCollector } from './lease-collector.js';
 import { QuotaAlarm } from './quota-alarm.js';
 import type { Write } from './write.js';
-import { WriteBarrier } from './write-barrier.js';
 import { type Outcome, WriteBatch } from './write-batch.js';
 import { WriteConflicts } from './write-conflicts.js';
 import { type LeftQueue, type PreparationParts, WritePreparation } from './write-preparation.js';
@@ -41,6 +40,7 @@ const EXTENSION_MS_MAX = 60_000;
 
 export interface WriteParts extends PreparationParts {
   readonly client: EtcdClient;
+  readonly guarded: GuardedCalls;
   readonly changes: ChangeWatch;
   readonly collector: LeaseCollector;
   readonly host: Pick<Host, 'after' | 'log' | 'nowMs' | 'random' | 'randomBytes'>;
@@ -49,13 +49,6 @@ export interface WriteParts extends PreparationParts {
   readonly timeoutMs: number;
   /** Called when there may be something to send. */
   readonly wake: () => void;
-}
-
-/** What the gateway knew when it sent a call. */
-interface BeforeCall {
-  /** Whether etcd had raised the alarm of its quota. */
-  readonly wasFull: boolean;
-  readonly barrierAccess: WriteBarrier['access'];
 }
 
 export class WriteQueue {
@@ -74,12 +67,10 @@ export class WriteQueue {
 
   private readonly preparation: WritePreparation;
   private readonly alarm: QuotaAlarm;
-  private readonly barrier: WriteBarrier;
   private readonly conflicts: WriteConflicts;
 
   constructor(private readonly parts: WriteParts) {
     this.alarm = new QuotaAlarm(parts.client);
-    this.barrier = new WriteBarrier(parts.client, parts.names.withPrefix('write-barrier'), parts.timeoutMs);
     this.turns = new TurnTaker(parts, this.busy);
     const queue: LeftQueue = {
       hold: (write) => this.hold(write),
@@ -105,18 +96,12 @@ export class WriteQueue {
   /** Sends what can be sent. Call it once everything that has arrived is handled, and from time to time. */
   startDue(): void {
     this.endOverdue();
+    const { refusal } = this.parts.guarded;
+    if (refusal !== null) this.refuse(this.waiting.splice(0), refusal, false);
     this.turns.update();
     // Until the waiting writes have been looked at, it is not known whether they need a turn.
     if (this.waiting.length > 0 && !this.mayStart) return;
     while (this.waiting.length > 0 && this.mayStart) {
-      if (this.barrier.isDue) {
-        this.barrier.write((refusal) => {
-          if (refusal !== undefined) this.refuse(this.waiting.splice(0), refusal, false);
-          if (this.barrier.isDue) this.pause();
-          else this.parts.wake();
-        });
-        return;
-      }
       const blocked = new Set<string>();
       const batch = this.compose(blocked);
       if (batch.isEmpty) break;
@@ -126,7 +111,7 @@ export class WriteQueue {
   }
 
   private get mayStart(): boolean {
-    if (this.parts.leader.isLost || this.barrier.isWriting) return false;
+    if (this.parts.leader.isLost || !this.parts.guarded.stopLostCalls()) return false;
     return !this.isDeleting && this.cancelPause === null && this.calls < CALLS_MAX;
   }
 
@@ -198,9 +183,11 @@ export class WriteQueue {
     if (isKnown && (trial.changes.size > 0 || joinsTurn || batch.decides(write.names))) {
       const wanted = large.planner.plan(trial, write.drafts);
       if (wanted instanceof ErrorReply) write.answer(wanted);
-      else if (wanted.size === 0)
+      else if (wanted.size === 0) {
+        // The first write of a batch decides, so that the barrier is never written between two of them.
+        if (batch.isEmpty && !this.parts.guarded.prepare()) return false;
         return batch.add(write, trial, (name) => this.preparation.leaseFor(trial, name));
-      else if (!isNext() || !this.conflicts.mayDraft(write)) return false;
+      } else if (!isNext() || !this.conflicts.mayDraft(write)) return false;
       // A draft costs too much to rest on a guess.
       else if (write.known.size === 0) this.preparation.readKeys(write);
       else void this.preparation.writeDrafts(write, wanted);
@@ -213,9 +200,9 @@ export class WriteQueue {
 
   /** Deletes all keys in a range, once every write before it is done. Later ones wait for it. */
   private deleteRange(write: Write): void {
-    const { cache, client, collector } = this.parts;
+    const { cache, client, collector, guarded } = this.parts;
     const { deletes } = write;
-    if (deletes === null || this.calls > 0 || this.preparing > 0) return;
+    if (deletes === null || this.calls > 0 || this.preparing > 0 || !guarded.prepare()) return;
     this.waiting.splice(this.waiting.indexOf(write), 1);
     this.isDeleting = true;
     const end = (): void => {
@@ -223,10 +210,10 @@ export class WriteQueue {
       this.isDeleting = false;
       this.parts.wake();
     };
-    const before = this.beforeCall();
+    const wasFull = this.alarm.isRaised;
     deleteRanges(
       client,
-      this.barrier,
+      guarded,
       deletes,
       () => {
         end();
@@ -236,7 +223,7 @@ export class WriteQueue {
       },
       (failure) => {
         end();
-        this.handle([write], failure, before);
+        this.handle([write], failure, wasFull);
       },
     );
   }
@@ -269,14 +256,15 @@ export class WriteQueue {
   }
 
   private send(batch: WriteBatch, blocked: ReadonlySet<string>): void {
-    const { client, host, timeoutMs } = this.parts;
+    const { guarded, host, timeoutMs } = this.parts;
+    const { writes } = batch;
     const sentMs = host.nowMs();
-    const sinceMs = Math.min(...batch.writes.map((write) => this.countedFrom(write)));
+    const sinceMs = Math.min(...writes.map((write) => this.countedFrom(write)));
     this.calls += 1;
     this.statistics.calls += 1;
-    invariant(!this.barrier.isDue && !this.isDeleting, 'a write overtakes the barrier or a flush');
+    invariant(!this.isDeleting, 'a write overtakes a flush');
     const piggyback = this.turns.piggyback(batch.mayEndTurn, (name) => batch.isFull || blocked.has(name));
-    const call = new BatchCall(batch, this.barrier, piggyback);
+    const call = new BatchCall(batch, piggyback);
     for (const name of batch.names) {
       invariant(!this.busy.has(name), 'a key is in two calls at once');
       this.busy.add(name);
@@ -286,18 +274,19 @@ export class WriteQueue {
       for (const name of batch.names) this.busy.delete(name);
       this.parts.wake();
     };
-    const before = this.beforeCall();
+    const wasFull = this.alarm.isRaised;
     const settled = this.parts.collector.sending(batch.leased());
-    client.call(
-      METHODS.transaction,
-      call.request,
-      { timeoutMs: Math.max(CALL_MS_MIN, timeLeftMs(host, sinceMs, timeoutMs)) },
-      (answer) => {
+    guarded.send({
+      transaction: call.transaction,
+      timeoutMs: Math.max(CALL_MS_MIN, timeLeftMs(host, sinceMs, timeoutMs)),
+      isIndivisible: writes.length === 1,
+      isLarge: batch.isLarge,
+      done: (answer) => {
         end();
         for (const outcome of call.answered(answer)) this.finish(outcome, host.nowMs() - sentMs);
         settled();
       },
-      (reported) => {
+      failed: (reported) => {
         end();
         const failure = call.failed(reported, this.parts.large.areEnabled);
         for (const name of batch.names) this.parts.cache.doubt(name);
@@ -306,11 +295,11 @@ export class WriteQueue {
         const mayBePiggyback =
           call.hasPiggyback &&
           failure.type === 'refused' &&
-          (failure.isAboutOne || (failure.isFull && before.wasFull));
-        if (mayBePiggyback || (isTooLong(failure) && this.shorten(batch))) this.resume(batch.writes);
-        else this.handle(batch.writes, failure, before);
+          (failure.isAboutOne || (failure.isFull && wasFull));
+        if (mayBePiggyback || (isTooLong(failure) && this.shorten(batch))) this.resume(writes);
+        else this.handle(writes, failure, wasFull);
       },
-    );
+    });
   }
 
   /** Makes the next transaction for these writes shorter. Returns false if that is impossible. */
@@ -342,20 +331,9 @@ export class WriteQueue {
     );
   }
 
-  private beforeCall(): BeforeCall {
-    return { wasFull: this.alarm.isRaised, barrierAccess: this.barrier.access };
-  }
-
-  private handle(
-    writes: readonly Write[],
-    failure: CallFailure,
-    { barrierAccess, wasFull }: BeforeCall,
-  ): void {
-    if (barrierAccess === 'untested' && isPermissionDenied(failure)) {
-      // Writing the barrier shows whether it was the reason.
-      this.barrier.isDue = true;
-      this.resume(writes);
-    } else if (failure.type === 'notDone') {
+  /** `wasFull`: whether etcd had raised the alarm of its quota when the call was sent. */
+  private handle(writes: readonly Write[], failure: CallFailure, wasFull: boolean): void {
+    if (failure.type === 'notDone') {
       if (failure.reason === 'lease') this.parts.leases.forget();
       // etcd may come back from a snapshot.
       for (const write of writes) write.known = new Map();
@@ -369,7 +347,6 @@ export class WriteQueue {
       );
     } else {
       if (failure.type === 'refused') this.alarm.check();
-      else this.barrier.isDue = true;
       const reason = failure.type === 'refused' ? 'its database has just reached the quota' : failure.text;
       const nowMs = this.parts.host.nowMs();
       for (const { answer, startedMs } of writes) answer(outcomeUnknown(reason, nowMs - startedMs));
@@ -387,7 +364,8 @@ export class WriteQueue {
   /** When its timeout began. */
   private countedFrom({ place, startedMs: arrivedMs }: Write): number {
     const startedMs = Math.max(arrivedMs, place?.pipeline.progressMs ?? arrivedMs);
-    return Math.min(Math.max(startedMs, this.parts.large.progressMs), startedMs + EXTENSION_MS_MAX);
+    const { guarded, large } = this.parts;
+    return Math.min(Math.max(startedMs, large.progressMs, guarded.preparedMs), startedMs + EXTENSION_MS_MAX);
   }
 
   /** Nothing was done for a write that still waits. */

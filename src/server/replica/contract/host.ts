@@ -57,7 +57,7 @@ export interface Host {
   /** Work that runs in slices has used up one, and continues in the next turn. */
   workContinues?(): void;
   /** Knows which time must not count against a timeout. Use it through `timeouts.ts`. Left out: all time counts. */
-  readonly timeouts?: Pick<Timeouts, 'isStarved' | 'leftMs' | 'start'> | undefined;
+  readonly timeouts?: Pick<Timeouts, 'isStarved' | 'leftMs' | 'noteWork' | 'start'> | undefined;
   /** Many keys were given up, so their memory can go back to the system. */
   freeMemory?(): void;
   /** The replica cannot continue; its process must end. */

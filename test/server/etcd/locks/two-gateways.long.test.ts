@@ -87,8 +87,12 @@ describe('a gateway with locks', () => {
     simulate(async (world) => {
       const [one, other] = await gateways(world);
       const unknown = async (line: string): Promise<void> => {
-        void one.holdNextWrite().then((call) => call.loseAnswer());
-        expect(await one.send(line)).toBe('UNKNOWNOUTCOME');
+        const reply = one.send(line);
+        const call = await one.holdNextWrite();
+        const allow = one.gateway.refuseBarriers();
+        await call.loseAnswer();
+        expect(await reply).toBe('UNKNOWNOUTCOME');
+        allow();
       };
       await unknown('LOCK ACQUIRE a x 60000');
       const token = await other.acquire('a x 60000');

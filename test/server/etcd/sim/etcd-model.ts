@@ -1,7 +1,7 @@
 /**
  * A model of etcd's methods, from the bytes of a request to those of its answer. All its members share one store.
  *
- * It leaves out users, TLS, elections, stale reads and the size of the database. Tests of those need a real etcd.
+ * It leaves out users, TLS, votes, stale reads and the size of the database. Tests of those need a real etcd.
  */
 import type { Received, Sent } from '../../../../src/contracts/etcd/codec.js';
 import { METHODS, NO_SPACE, OPERATIONS_MAX } from '../../../../src/contracts/etcd/messages.js';
@@ -34,6 +34,8 @@ export const methodAt = (path: string): MethodName => NAMES.get(path)!;
 
 export class EtcdModel {
   leader = 1n;
+  /** An election only raises it. The calls that it drops are the test's to choose. */
+  term = 2;
   store = new ModelStore();
   leases = new Map<bigint, { readonly ttlSeconds: number; readonly sinceMs: number }>();
   /** Its --max-txn-ops. */
@@ -87,6 +89,7 @@ export class EtcdModel {
     const [store, leases] = [this.store.copy(), [...this.leases]];
     return () => {
       this.store = store.copy();
+      this.term = 2;
       this.leases = new Map(leases.map(([id, lease]) => [id, { ...lease, sinceMs: this.nowMs() }]));
     };
   }
@@ -158,7 +161,7 @@ export class EtcdModel {
     status: () => ({
       version: 'model',
       leader: this.leader,
-      raftTerm: 2,
+      raftTerm: this.term,
       raftIndex: this.store.revision,
       raftAppliedIndex: this.store.revision,
       errors: this.isFull ? ['memberID:1 alarm:NOSPACE '] : [],
@@ -167,7 +170,7 @@ export class EtcdModel {
   };
 
   private header(memberId: bigint): Received['ResponseHeader'] {
-    return { clusterId: 7n, memberId, revision: this.store.revision, raftTerm: 2 };
+    return { clusterId: 7n, memberId, revision: this.store.revision, raftTerm: this.term };
   }
 
   private run(...operations: Partial<Operation>[]): Sent['TxnResponse'] {

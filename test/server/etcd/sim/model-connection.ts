@@ -31,7 +31,7 @@ export class Pausable {
   private postponed: (() => void)[] | null = null;
   private pauses = 0;
 
-  constructor(private readonly queue: EventQueue) {}
+  constructor(protected readonly queue: EventQueue) {}
 
   get isPaused(): boolean {
     return this.postponed !== null;

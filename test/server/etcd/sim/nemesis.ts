@@ -50,6 +50,12 @@ export class Nemesis {
     'lost call': (call: Call) => call.fail(),
     'slow call': (call: Call) => this.later(call.send),
     'late call': (call: Call) => Promise.all([call.fail(), this.later(call.send)]),
+    'dropped call': () => undefined,
+    election: async (call: Call) => {
+      if (this.random.chance(0.3)) await call.send(60_000);
+      await this.world.sleep(this.random.between(0, 200));
+      this.world.etcd.term += 1;
+    },
     'paused gateway': (call: Call, gateway: SimulatedGateway) =>
       Promise.all([call.send(), this.later(gateway.pause())]),
     'killed gateway': async (call: Call, gateway: SimulatedGateway) => {

@@ -36,9 +36,28 @@ export const PLANTED_FAULTS: readonly PlantedFault[] = [
   },
   {
     name: 'the write barrier is missing',
-    finding: /late call has undone/,
+    finding: /late call has undone|lost its order/,
     theme: 'late calls',
-    run: (seed) => withoutComparisons(seed, /write-barrier/),
+    run: (seed) => withoutComparisons(seed, /receipts/),
+  },
+  {
+    name: 'a call leaves no receipt',
+    finding: /is not linearizable|lost its order/,
+    theme: 'lost calls',
+    run: (seed) =>
+      withChangedCalls(seed, /receipts\/\w+\/\d/, ({ success = [], ...rest }) => ({
+        ...rest,
+        success: success.with(0, { range: { key: 'none' } }),
+      })),
+  },
+  {
+    name: 'a lost answer is recovered from the present instead of the history',
+    finding: /is not linearizable|lost its order/,
+    theme: 'lost calls',
+    run: (seed) =>
+      withChangedCalls(seed, /"range":{"key":"p\/0[^}]*"revision":[1-9]/, ({ success = [] }) => ({
+        success: success.map(({ range }) => ({ range: { ...range, revision: 0 } })),
+      })),
   },
 ];
 
@@ -50,11 +69,19 @@ function withoutComparisons(seed: number, keys: RegExp, calls = keys): Promise<u
       operation.transaction ? { transaction: without(operation.transaction) } : operation,
     ),
   });
+  return withChangedCalls(seed, calls, without);
+}
+
+function withChangedCalls(
+  seed: number,
+  calls: RegExp,
+  change: (sent: SentTransaction) => SentTransaction,
+): Promise<unknown> {
   return randomRun(seed, (gateway) => {
     const usual = gateway.intercept;
     gateway.intercept = (call) => {
       if (call.method === 'transaction' && calls.test(call.text))
-        call.request = without(call.request as SentTransaction);
+        call.request = change(call.request as SentTransaction);
       return usual(call);
     };
   });

@@ -5,7 +5,7 @@ import { randomRun } from './random-run.js';
 import { themeNameOf } from './themes.js';
 
 /** Each theme has 50 of these seeds, and about a quarter of those find even the rarest fault. */
-const SEEDS = Array.from({ length: 400 }, (_, at) => at + 1);
+const SEEDS = Array.from({ length: 600 }, (_, at) => at + 1);
 
 test('a seed gives the same run again', async () => {
   const first = await randomRun(1);

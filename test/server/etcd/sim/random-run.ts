@@ -1,5 +1,6 @@
 /** One seeded run: several gateways serve random clients under faults, and must then be right, recover, and leave no garbage. */
 
+import { ErrorReply } from '../../../../src/base/resp/reply.js';
 import { PartedRecord } from '../../../../src/server/etcd/keys/parted-record.js';
 import { decodeValue } from '../../../../src/server/etcd/keys/stored-value.js';
 import { judgeMessages, type Subscription } from '../../../../src/verify/workload/judge-messages.js';
@@ -7,9 +8,9 @@ import { SMALL_PARTS, STORED_PART } from '../parts/small-parts.js';
 import type { EtcdModel } from './etcd-model.js';
 import { Nemesis } from './nemesis.js';
 import { RandomClients } from './random-clients.js';
-import type { SimulatedGateway } from './simulated-gateway.js';
+import { REQUEST_MS_MAX, type SimulatedGateway } from './simulated-gateway.js';
 import { themeOf } from './themes.js';
-import { Timelines } from './timelines.js';
+import { isRefusal, isUnknown, Timelines } from './timelines.js';
 import { simulate } from './world.js';
 
 /** Rejects with the first broken rule. `plant` gets each new gateway. */
@@ -26,8 +27,16 @@ export function randomRun(seed: number, plant?: (gateway: SimulatedGateway) => v
     };
     const timelines = new Timelines(world);
     const subscriptions: Subscription[] = [];
+    const failures: string[] = [];
     const nemesis = new Nemesis(world, theme, timelines, options, (gateway) => {
       plant?.(gateway);
+      gateway.replied = (reply, tookMs) => {
+        if (!(reply instanceof ErrorReply)) return;
+        const isExcused =
+          !theme.isUnnoticed && (tookMs >= REQUEST_MS_MAX || reply.message.includes('compacted'));
+        if (!isExcused && (isUnknown(reply) || (theme.isUnnoticed && isRefusal(reply))))
+          failures.push(reply.message);
+      };
       if (random.chance(0.3))
         gateway.frontEnd.subscribe(
           () => subscriptions[subscriptions.push({ node: gateway.id, messages: [] }) - 1]!.messages,
@@ -40,6 +49,7 @@ export function randomRun(seed: number, plant?: (gateway: SimulatedGateway) => v
     const cold = world.gateway(options);
     await Promise.all([...nemesis.gateways, cold].map((gateway) => clients.readAll(gateway)));
     timelines.check();
+    if (failures.length > 0) throw new Error(`A request has no real reply: ${failures[0]}`);
     const problem = timelines.ended.length === 0 && judgeMessages([...timelines.present], subscriptions);
     if (problem) throw new Error(problem);
     // A restore may have undone the mark that allows parts, and gateways collect only where it exists.

@@ -19,6 +19,9 @@ import { type Call, ModelConnection, type ModelMember, Pausable } from './model-
 
 const KILLED = new ErrorReply('UNKNOWNOUTCOME the gateway was killed');
 const SLOW_SCRIPT_MS = 1000;
+export const REQUEST_MS_MAX = 5000;
+/** Matches the call that raises the barrier. */
+export const BARRIER = /"put":{"key":"[^"]*~receipts\/\w+\/barrier/;
 
 export interface GatewayOptions extends Partial<EtcdSettings> {
   readonly prefix?: string;
@@ -26,6 +29,8 @@ export interface GatewayOptions extends Partial<EtcdSettings> {
   readonly members?: readonly ModelMember[];
   /** The mean time of a message to or from etcd. */
   readonly latencyMs?: number;
+  /** Whether its timeouts leave out stalls and elections, as those of a real process do. */
+  readonly hasExcuses?: boolean;
 }
 
 interface Surroundings {
@@ -44,6 +49,8 @@ export class SimulatedGateway extends Pausable {
   /** Every call that it has made. */
   readonly calls: Call[] = [];
   intercept: (call: Call) => unknown = (call) => call.send();
+  /** Gets each reply, with the time that its request has taken. */
+  replied: (reply: Reply, tookMs: number) => void = () => {};
   isKilled = false;
   /** Its clocks move on during slow scripts, while virtual time stands still. */
   private workedMs = 0;
@@ -52,7 +59,7 @@ export class SimulatedGateway extends Pausable {
   constructor(
     readonly id: string,
     world: Surroundings,
-    { latencyMs = 1, members = world.members, prefix = 'p/', ...given }: GatewayOptions,
+    { hasExcuses, latencyMs = 1, members = world.members, prefix = 'p/', ...given }: GatewayOptions,
   ) {
     super(world.queue);
     const random = world.random.of(id);
@@ -68,7 +75,7 @@ export class SimulatedGateway extends Pausable {
       interpreter: withSlowScripts(() => {
         this.workedMs += SLOW_SCRIPT_MS;
       }),
-      witness: undefined,
+      witness: hasExcuses ? { names: () => [], look: () => null } : undefined,
       // A gateway has no files and no peers.
       fileSystem: undefined as never,
       send: () => false,
@@ -95,7 +102,7 @@ export class SimulatedGateway extends Pausable {
     const settings = {
       id,
       configuration: newConfiguration([id]),
-      requestTimeoutMs: 5000,
+      requestTimeoutMs: REQUEST_MS_MAX,
       access: {
         endpoints: members.map(({ url }) => url),
         prefix,
@@ -115,11 +122,13 @@ export class SimulatedGateway extends Pausable {
 
   run(command: HistoryCommand): Promise<Reply> {
     return new Promise((answer) => {
+      const startedMs = this.queue.nowMs;
       this.pending.add(answer);
       this.after(0, () => {
         if (this.isKilled) return answer(KILLED);
         this.frontEnd.run(command, (reply) => {
           if (!this.pending.delete(answer)) throw new Error(`${JSON.stringify(command)} was answered twice.`);
+          this.replied(reply, this.queue.nowMs - startedMs);
           answer(reply);
         });
       });
@@ -150,6 +159,16 @@ export class SimulatedGateway extends Pausable {
   /** Resolves when etcd has handled the next such call. */
   async next(pattern: RegExp): Promise<void> {
     await (await this.hold(pattern)).send();
+  }
+
+  /** Keeps the outcome of lost calls unknown until the returned function is called. */
+  refuseBarriers(text = 'etcdserver: no leader'): () => void {
+    let isRefusing = true;
+    const usual = this.intercept;
+    this.intercept = (call) => (isRefusing && BARRIER.test(call.text) ? call.fail(text) : usual(call));
+    return () => {
+      isRefusing = false;
+    };
   }
 
   /** The calls that are on their way still arrive. */

@@ -10,6 +10,8 @@ const FAULTS = [
   'lost call',
   'slow call',
   'late call',
+  'dropped call',
+  'election',
   'paused gateway',
   'killed gateway',
   'paused member',
@@ -28,6 +30,8 @@ export interface Theme {
   /** Kinds of calls, each with the chance that one is struck. The first kind that matches counts. */
   readonly targets: readonly (readonly [RegExp, number])[];
   readonly sweepMs: number;
+  /** Whether its faults are so short that no request may fail. */
+  readonly isUnnoticed?: boolean;
 }
 
 const COLLECTION = /deleteRange[^}]*~parts/;
@@ -67,6 +71,25 @@ const THEMES = {
     faults: ['late call'],
     targets: [[WRITE, 0.2]],
     sweepMs: 1000,
+  },
+  'lost calls': {
+    clients: ['commands', 'commands', 'commands', 'commands', 'commands', 'lists', 'pipeline', 'lock'],
+    listSteps: ['push', 'read', 'pop'],
+    faults: ['lost answer', 'lost answer', 'lost call', 'late call', 'election'],
+    targets: [
+      [/"transaction".*"put"/, 0.7],
+      [/receipts|"revision":[1-9]/, 0.1],
+    ],
+    sweepMs: 1000,
+    isUnnoticed: true,
+  },
+  'lost calls and restores': {
+    clients: ['commands', 'commands', 'lists', 'lists'],
+    listSteps: ['push', 'read', 'pop'],
+    faults: ['lost answer', 'lost answer', 'late call', 'restore'],
+    targets: [[/receipts|"revision":[1-9]/, 0.2]],
+    sweepMs: 1000,
+    isUnnoticed: true,
   },
 } as const satisfies Record<string, Theme>;
 export type ThemeName = keyof typeof THEMES;

@@ -1,4 +1,5 @@
 /** The history of a run in which etcd may be restored. A restore ends one timeline and begins another, and each must be linearizable. */
+import { inspect } from 'node:util';
 import { isError, type Reply } from '../../../../src/base/resp/reply.js';
 import { checkHistory } from '../../../../src/verify/check/check-history.js';
 import type { HistoryCommand, Operation } from '../../../../src/verify/check/history.js';
@@ -55,7 +56,9 @@ export class Timelines {
       const result = checkHistory(operations, { stepsMax: STEPS_MAX });
       if (result.verdict === 'Unknown') throw new Error('The history is too hard to check.');
       if (result.verdict === 'Illegal')
-        throw new Error(`The history is not linearizable: ${JSON.stringify(result.violation.unplaced[0])}`);
+        throw new Error(
+          `The history is not linearizable: ${inspect(result.violation.unplaced[0], { depth: 5 })}`,
+        );
     }
   }
 }

@@ -1,0 +1,256 @@
+/**
+ * Sends the transactions that must not happen twice, and finds out what became of those whose answer does not come.
+ *
+ * Each writes a _receipt_: its number, under a key of this gateway that no other open call uses. After a loss, nothing is sent until the barrier
+ * is raised. A call whose receipt is there then gets its real answer, and any other has done nothing and never will.
+ */
+import { ErrorReply } from '../../../base/resp/reply.js';
+import { type KeyValue, METHODS, type TransactionAnswer } from '../../../contracts/etcd/messages.js';
+import { invariant } from '../../../protocols/consensus/invariant.js';
+import type { Host } from '../../replica/contract/host.js';
+import { hasTimedOut } from '../../replica/contract/timeouts.js';
+import { type CallFailure, isPermissionDenied, isTooLong, TOO_LARGE } from '../client/call-failure.js';
+import { writesKeys } from '../client/call-kinds.js';
+import type { EtcdClient } from '../client/etcd-client.js';
+import { REVISION_GONE } from '../error-replies.js';
+import type { KeyNames } from '../keys/key-names.js';
+import { type RangePages, resultOf } from '../reads/range-pages.js';
+import { GuardedCall, type GuardedRequest, type Receipt } from './guarded-call.js';
+import { recoverAnswer } from './recover-answer.js';
+import { type Barrier, type Receipts, WriteBarrier } from './write-barrier.js';
+
+const RETRY_MS = 20;
+/** An etcd that is full refuses barriers and receipts, but must still get the deletions that make room. Calls go without them for this long. */
+const FULL_MS = 1000;
+const STOPPED: CallFailure = { type: 'notDone', reason: 'barrier' };
+
+interface Dependencies {
+  readonly client: Pick<EtcdClient, 'call' | 'revision'>;
+  readonly pages: Pick<RangePages, 'call' | 'readAll'>;
+  readonly names: KeyNames;
+  readonly host: Pick<Host, 'after' | 'log' | 'nowMs' | 'randomBytes' | 'timeouts'>;
+  readonly timeoutMs: number;
+  /** Called when calls may be sent again, or `refusal` has been set. */
+  readonly wake: () => void;
+}
+
+export class GuardedCalls {
+  /** Why etcd has just refused the barrier. Writes would get the same error. */
+  refusal: ErrorReply | null = null;
+  private readonly barrier: WriteBarrier;
+  private readonly open = new Set<GuardedCall>();
+  /** Whether a call may be lost, or the barrier may not have the value that calls compare. */
+  private isDue = false;
+  private isWriting = false;
+  private unguardedUntilMs = Number.NEGATIVE_INFINITY;
+  private sent = 0;
+
+  constructor(private readonly dependencies: Dependencies) {
+    const { client, host, names, timeoutMs } = dependencies;
+    this.barrier = new WriteBarrier(client, names, host, timeoutMs);
+  }
+
+  /** When the present barrier was ready. Writes that had to wait for it get that time back. */
+  get preparedMs(): number {
+    return this.barrier.current?.createdMs ?? Number.NEGATIVE_INFINITY;
+  }
+
+  /** Returns whether no lost call can take effect any more. Otherwise it sees to that, and `wake` is called later. */
+  stopLostCalls(): boolean {
+    if (this.isDue && !this.isWriting && this.isGuarding && this.barrier.condition !== null)
+      void this.write(() => this.raise());
+    return !this.isWriting;
+  }
+
+  /** Returns whether a call may be sent now. Otherwise it sees to that, and `wake` is called later. */
+  prepare(): boolean {
+    if (!this.stopLostCalls()) return false;
+    if (this.barrier.isUsable || !this.isGuarding) return true;
+    // The receipts of all open calls belong to one barrier.
+    if (this.open.size === 0) void this.write(() => this.barrier.create());
+    return false;
+  }
+
+  /** Call it in the turn in which `prepare` has allowed it. The outcome is unknown only if etcd cannot tell it in time. */
+  send(request: GuardedRequest): void {
+    invariant(!this.isWriting, 'a write overtakes the barrier');
+    const isGuarded =
+      this.isGuarding && !this.isDue && writesKeys(METHODS.transaction.path, request.transaction);
+    const { condition = null, current = null } = isGuarded ? this.barrier : {};
+    const call = new GuardedCall(
+      request,
+      this.dependencies.host.nowMs(),
+      condition,
+      current && this.newReceipt(current),
+    );
+    this.open.add(call);
+    this.transmit(call);
+  }
+
+  /** Call it regularly. */
+  tick(): void {
+    const { host } = this.dependencies;
+    for (const call of this.open) {
+      const { isRecovering, loss, receipt, request, sentMs } = call;
+      // A member drops a proposal without telling anyone, for example while its leader tries in vain to hand over.
+      if (!hasTimedOut(host, sentMs, request.timeoutMs / 2)) continue;
+      if (loss !== null && hasTimedOut(host, sentMs, request.timeoutMs))
+        this.end(call, { type: 'unknown', text: loss });
+      else if (receipt !== null && !isRecovering && !request.isLarge) this.demandBarrier();
+    }
+  }
+
+  /** Removes the keys of this gateway from etcd. */
+  leave(): Promise<void> {
+    return this.barrier.remove();
+  }
+
+  private get isGuarding(): boolean {
+    return this.dependencies.host.nowMs() >= this.unguardedUntilMs;
+  }
+
+  private newReceipt({ folder, lease }: Barrier): Receipt {
+    const used = new Set([...this.open].map(({ receipt }) => receipt?.key));
+    let number = 0;
+    while (used.has(folder + number)) number += 1;
+    this.sent += 1;
+    return { key: folder + number, value: String(this.sent), lease };
+  }
+
+  private transmit(call: GuardedCall): void {
+    const transaction = call.toTransaction();
+    const options = { timeoutMs: call.request.timeoutMs, survivesLoss: call.receipt !== null };
+    this.dependencies.client.call(
+      METHODS.transaction,
+      transaction,
+      options,
+      (answer) => this.open.has(call) && this.answered(call, answer),
+      (failure) => this.open.has(call) && this.failed(call, failure),
+    );
+  }
+
+  private answered(call: GuardedCall, outer: TransactionAnswer): void {
+    const answer = call.answerIn(outer);
+    // Without a receipt, the answer does not show which comparison has failed.
+    const mayBeStopped = answer === null || (call.receipt === null && !answer.succeeded);
+    if (mayBeStopped && call.barrier !== null && !this.barrier.isShared) this.demandBarrier();
+    this.end(call, answer ?? STOPPED);
+  }
+
+  private failed(call: GuardedCall, failure: CallFailure): void {
+    if (failure.type === 'unknown') {
+      call.loss = failure.text;
+      if (!writesKeys(METHODS.transaction.path, call.request.transaction)) this.end(call, STOPPED);
+      else if (!call.isRecovering) {
+        this.demandBarrier();
+        if (call.receipt === null) this.end(call, failure);
+      }
+    } else if (failure.type === 'refused' && failure.isFull && call.receipt !== null)
+      void this.repeatUnguarded(call);
+    else if (isAboutSize(failure) && call.request.isIndivisible && call.shrink()) this.transmit(call);
+    else {
+      // The user may have lost its right to the barrier, which raising it shows.
+      if (isPermissionDenied(failure) && call.barrier !== null) this.demandBarrier();
+      this.end(call, failure);
+    }
+  }
+
+  /** A barrier that is being written comes after all open calls, and is due again if it fails. */
+  private demandBarrier(): void {
+    if (this.isWriting) return;
+    this.isDue = true;
+    this.stopLostCalls();
+  }
+
+  private async write(attempt: () => Promise<CallFailure | null>): Promise<void> {
+    const { host, wake } = this.dependencies;
+    this.isWriting = true;
+    const failure = await attempt();
+    const isDenied = failure !== null && isPermissionDenied(failure);
+    if (isDenied && this.barrier.isShared) this.unguardedUntilMs = Number.POSITIVE_INFINITY;
+    else if (isDenied) {
+      host.log.warn({}, 'the etcd user may not write receipts, so the outcome of a lost write stays unknown');
+      this.barrier.share();
+    }
+    this.isDue = failure !== null && this.barrier.condition !== null;
+    if (failure?.type === 'refused' && failure.isFull) this.unguardedUntilMs = host.nowMs() + FULL_MS;
+    else if (failure !== null && !isDenied) {
+      this.refusal = failure.type === 'refused' ? failure.reply : null;
+      if (this.refusal !== null) wake();
+      await new Promise<void>((resolve) => host.after(RETRY_MS, resolve));
+      this.refusal = null;
+    }
+    this.isWriting = false;
+    if (this.open.size > 0) this.stopLostCalls();
+    wake();
+  }
+
+  private async raise(): Promise<CallFailure | null> {
+    const result = await this.barrier.raise();
+    if ('type' in result) return result;
+    for (const call of this.open)
+      if (call.receipt !== null && !call.isRecovering) this.judge(call, result.receipts);
+    return null;
+  }
+
+  private judge(call: GuardedCall, receipts: Receipts): void {
+    const receipt = call.receiptAmong(receipts ?? []);
+    if (receipt !== undefined) void this.recover(call, receipt);
+    else this.end(call, receipts === null ? { type: 'unknown', text: 'its receipt has expired' } : STOPPED);
+  }
+
+  private async recover(call: GuardedCall, { modRevision }: KeyValue): Promise<void> {
+    const { pages } = this.dependencies;
+    call.isRecovering = true;
+    const answer = await resultOf(() => recoverAnswer(pages, call.request.transaction, modRevision), 0);
+    // An etcd that was restored meanwhile has other changes at the same revisions, but has lost the receipt too.
+    const receipt = await this.readReceipt(call);
+    if (receipt === undefined || receipt instanceof ErrorReply) this.judgeAgain(call);
+    else if (!(answer instanceof ErrorReply)) this.end(call, answer);
+    else {
+      const text = answer === REVISION_GONE ? 'etcd has compacted the revision of the write' : answer.message;
+      this.end(call, { type: 'unknown', text });
+    }
+  }
+
+  /** Only the barrier that the call has compared can tell its fate. */
+  private judgeAgain(call: GuardedCall): void {
+    if (!this.open.has(call)) return;
+    call.isRecovering = false;
+    call.loss ??= 'its receipt could not be read';
+    if (call.receipt?.lease === this.barrier.current?.lease) this.demandBarrier();
+    else this.end(call, { type: 'unknown', text: call.loss });
+  }
+
+  /** etcd stores the write that reaches its quota, and refuses it all the same. */
+  private async repeatUnguarded(call: GuardedCall): Promise<void> {
+    this.unguardedUntilMs = Math.max(this.unguardedUntilMs, this.dependencies.host.nowMs() + FULL_MS);
+    call.isRecovering = true;
+    const receipt = await this.readReceipt(call);
+    if (!this.open.has(call)) return;
+    if (receipt instanceof ErrorReply) this.end(call, { type: 'unknown', text: 'its database is full' });
+    else if (receipt !== undefined) await this.recover(call, receipt);
+    else {
+      call.isRecovering = false;
+      call.barrier = null;
+      call.receipt = null;
+      this.transmit(call);
+    }
+  }
+
+  private readReceipt(call: GuardedCall): Promise<KeyValue | undefined | ErrorReply> {
+    const read = this.dependencies.pages.call(METHODS.range, { key: call.receipt?.key ?? '' });
+    return resultOf(async () => call.receiptAmong((await read).keyValues), 0);
+  }
+
+  private end(call: GuardedCall, result: TransactionAnswer | CallFailure): void {
+    if (!this.open.delete(call)) return;
+    if ('type' in result) call.request.failed(result);
+    else call.request.done(result);
+    this.dependencies.wake();
+  }
+}
+
+function isAboutSize(failure: CallFailure): boolean {
+  return isTooLong(failure) || (failure.type === 'refused' && failure.reply === TOO_LARGE);
+}

@@ -1,0 +1,151 @@
+/**
+ * The barrier of this gateway: one key in etcd, whose value every guarded call compares. Once it has a new value, no earlier call can take
+ * effect any more, even if it is still on its way, for example inside a member that is paused. The receipts beside it are then final.
+ *
+ * The barrier and the receipts share a lease, so they end together, and a gateway that is killed leaves nothing behind.
+ *
+ * An etcd user may have rights only to single names under the prefix, as earlier releases have listed them. Its gateway has no receipts, and
+ * shares one barrier with the others of that kind.
+ */
+import {
+  type KeyValue,
+  LEASE,
+  LESS,
+  METHODS,
+  type Method,
+  MOD_REVISION,
+  type SentCompare,
+  VALUE,
+} from '../../../contracts/etcd/messages.js';
+import type { Host } from '../../replica/contract/host.js';
+import type { CallFailure } from '../client/call-failure.js';
+import type { EtcdClient } from '../client/etcd-client.js';
+import { type KeyNames, namesAfter, RECEIPTS_NAME } from '../keys/key-names.js';
+import { gatewayLease } from '../keys/lease-ids.js';
+
+/** The lease is never renewed. After half of this time, the next write begins a new barrier. */
+const TTL_SECONDS = 600;
+const USED_MS_MAX = (1000 * TTL_SECONDS) / 2;
+/** A stop does not wait long for an etcd that is down. */
+const LEAVING_MS_MAX = 500;
+
+/** The barrier with one of its values. */
+export interface Barrier {
+  /** The beginning of its name, and of those of its receipts. */
+  readonly folder: string;
+  readonly key: string;
+  readonly value: string;
+  readonly lease: bigint;
+  readonly createRevision: number;
+  readonly createdMs: number;
+}
+
+/** What the earlier calls have left; null if that has gone with the lease. */
+export type Receipts = readonly KeyValue[] | null;
+
+export class WriteBarrier {
+  /** Null until it is created, and once etcd has lost it. */
+  current: Barrier | null = null;
+  /** Each attempt has its own value, because one that got no answer may still be stored. */
+  private attempts = 0;
+  isShared = false;
+
+  constructor(
+    private readonly client: Pick<EtcdClient, 'call' | 'revision'>,
+    private readonly names: KeyNames,
+    private readonly host: Pick<Host, 'nowMs' | 'randomBytes'>,
+    /** That of writes. With less, a slow etcd would never confirm the barrier, and get no writes at all. */
+    private readonly timeoutMs: number,
+  ) {}
+
+  get isUsable(): boolean {
+    return (
+      this.isShared || (this.current !== null && this.host.nowMs() - this.current.createdMs < USED_MS_MAX)
+    );
+  }
+
+  /** The condition for a call that is sent now; null if there is no barrier. */
+  get condition(): SentCompare | null {
+    const { client, current, sharedKey: key } = this;
+    if (this.isShared) return { result: LESS, target: MOD_REVISION, key, modRevision: client.revision + 1 };
+    return current && { target: VALUE, key: current.key, value: current.value };
+  }
+
+  share(): void {
+    this.isShared = true;
+    this.current = null;
+  }
+
+  /** Replaces the barrier and its receipts, so no call may be open. Resolves to null, or to why it has failed. */
+  async create(): Promise<CallFailure | null> {
+    const lease = gatewayLease(this.host);
+    const grant = await this.call(METHODS.leaseGrant, { id: lease, ttlSeconds: TTL_SECONDS });
+    if ('type' in grant) return grant;
+    const folder = this.names.withPrefix(`${RECEIPTS_NAME}${lease.toString(16)}/`);
+    const put = { key: `${folder}barrier`, value: this.newValue(), lease };
+    const answer = await this.call(METHODS.put, put);
+    if (!('type' in answer)) {
+      void this.remove();
+      const createRevision = answer.header?.revision ?? 0;
+      this.current = { ...put, folder, createRevision, createdMs: this.host.nowMs() };
+      return null;
+    }
+    void this.call(METHODS.leaseRevoke, { id: lease });
+    return answer;
+  }
+
+  /** Stops all calls that were sent until now. */
+  async raise(): Promise<{ readonly receipts: Receipts } | CallFailure> {
+    const { current: barrier } = this;
+    if (barrier === null) {
+      const answer = await this.call(METHODS.put, { key: this.sharedKey });
+      return 'type' in answer ? answer : { receipts: null };
+    }
+    const { folder, key, lease } = barrier;
+    const value = this.newValue();
+    const answer = await this.call(METHODS.transaction, {
+      compare: [{ target: LEASE, key, lease }],
+      success: [{ range: namesAfter(folder) }, { put: { key, value, lease } }],
+    });
+    if ('type' in answer) return answer;
+    if (answer.succeeded) {
+      this.current = { ...barrier, value };
+      return { receipts: answer.answers[0]?.range?.keyValues ?? [] };
+    }
+    const isUndone =
+      (answer.header?.revision ?? 0) < barrier.createRevision || (await this.hasNeverExisted(barrier));
+    this.current = null;
+    return { receipts: isUndone ? [] : null };
+  }
+
+  /** Deletes the barrier and the receipts, which also stops the calls that are still on their way. */
+  async remove(): Promise<void> {
+    if (this.current !== null)
+      await this.call(METHODS.leaseRevoke, { id: this.current.lease }, LEAVING_MS_MAX);
+  }
+
+  private get sharedKey(): string {
+    return this.names.withPrefix('write-barrier');
+  }
+
+  /** If so, etcd was restored to a time before the barrier, and has none of its calls. Otherwise the lease may have ended after any of them. */
+  private async hasNeverExisted({ createRevision: revision, key }: Barrier): Promise<boolean> {
+    const past = await this.call(METHODS.range, { key, revision });
+    return !('type' in past) && past.keyValues.length === 0;
+  }
+
+  private newValue(): string {
+    this.attempts += 1;
+    return String(this.attempts);
+  }
+
+  private call<Request, Answer>(
+    method: Method<Request, Answer>,
+    request: Request,
+    timeoutMs: number = this.timeoutMs,
+  ): Promise<Answer | CallFailure> {
+    return new Promise((resolve) =>
+      this.client.call(method, request, { timeoutMs, survivesLoss: true }, resolve, resolve),
+    );
+  }
+}
