@@ -106,11 +106,40 @@ describe('a call whose answer is lost', () => {
       const gateway = await openGateway(world);
       const answer = gateway.ask('INCR a');
       await (await gateway.hold(WRITE)).loseAnswer();
-      const resume = gateway.pause();
-      await world.sleep(601_000);
-      resume();
+      world.etcd.delete('p/~receipts/', 'p/~receipts0');
       expect(await answer).toMatch(/^UNKNOWNOUTCOME/);
       expect(await gateway.ask('INCR a')).toBe(3);
+    }));
+
+  it.each([
+    ['another call', 0],
+    ['the time for a new barrier', 298_000],
+  ])('keeps its receipt although %s has come meanwhile', (_, idleMs) =>
+    simulate(async (world) => {
+      const gateway = await openGateway(world);
+      const resume = gateway.pause();
+      await world.sleep(idleMs);
+      resume();
+      const first = gateway.ask('INCR a');
+      const call = await gateway.hold(WRITE);
+      await call.send(60_000);
+      await world.sleep(1500);
+      const second = gateway.ask('INCR b');
+      await world.sleep(100);
+      call.fail();
+      expect(await Promise.all([first, second, first.then(() => gateway.ask('GET a'))])).toEqual([2, 2, '2']);
+    }),
+  );
+
+  it('gets its reply if etcd has stored it, but reports that it has reached the quota', () =>
+    simulate(async (world) => {
+      const gateway = await openGateway(world);
+      const answer = gateway.ask('INCR a');
+      const call = await gateway.hold(WRITE);
+      await call.send(60_000);
+      world.etcd.isFull = true;
+      call.fail('etcdserver: mvcc: database space exceeded');
+      expect(await answer).toBe(2);
     }));
 
   it('stays unknown if only a compacted revision could tell which of its writes were done', () =>
@@ -153,6 +182,24 @@ describe('a call that is late', () => {
     }),
   );
 
+  it('is not overtaken by the barrier if it is large', () =>
+    simulate(async (world) => {
+      const gateway = await openGateway(world);
+      gateway.intercept = (call) => world.sleep(call.text.length / 100).then(() => call.send());
+      expect(await gateway.ask(['SET', 'a', 'x'.repeat(300_000)])).toBe('OK');
+    }));
+
+  it('is not given up early if it has no receipt', () =>
+    simulate(async (world) => {
+      const gateway = world.gateway();
+      gateway.intercept = (call) =>
+        /receipts/.test(call.text) ? call.fail('etcdserver: permission denied') : call.send();
+      await gateway.ask('SET a 1');
+      await world.sleep(1100);
+      void world.sleep(900).then(world.members[0]!.pause());
+      expect(await gateway.ask('INCR a')).toBe(2);
+    }));
+
   it('is not stopped by the barrier of another gateway', () =>
     simulate(async (world) => {
       const [other, one] = [await openGateway(world), await openGateway(world)];
@@ -192,6 +239,14 @@ describe('receipts', () => {
         expect(await gateway.ask('GET a')).toBe(value);
       }),
   );
+
+  it('are written again after etcd was restored without them', () =>
+    simulate(async (world) => {
+      const restore = world.snapshot();
+      const gateway = await openGateway(world);
+      await restore();
+      expect(await gateway.ask('SET a 5')).toBe('OK');
+    }));
 
   it('are not written for a command that changes nothing', () =>
     simulate(async (world) => {

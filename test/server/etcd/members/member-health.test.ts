@@ -84,7 +84,9 @@ it('a late status keeps no write from the only member', async () => {
 });
 
 it.each([1, 3])('a gateway logs in again if %i restored members wait for its old token', async (count) => {
-  const etcd = await start(count, { awaitsToken: true });
+  const etcd = await start(count);
+  etcd.awaitsToken = true;
+  await etcd.idle(5);
   expect(await etcd.write(1)).toEqual(['done']);
 });
 
