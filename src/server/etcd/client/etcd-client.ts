@@ -147,9 +147,10 @@ export class EtcdClient {
       );
       return;
     }
+    const term = options.mayBeStale ? 0 : member.term || (this.decidedHeader?.raftTerm ?? 0);
     const finish =
       options.survivesLoss || !writesKeys(method.path, request)
-        ? this.stuck.watch(member, !options.mayBeStale, (text) => failed({ type: 'unknown', text }))
+        ? this.stuck.watch(member, term, (text) => failed({ type: 'unknown', text }))
         : (): boolean => true;
     const answered = (answer: Answer): void => {
       if (!options.mayBeStale) this.decidedMs = this.host.nowMs();

@@ -12,7 +12,7 @@ const SUSPICIOUS_MS = 100;
 interface WatchedCall {
   readonly member: Endpoint;
   readonly sentMs: number;
-  /** That of its member when it was sent; 0 if that was unknown, or the call needs no leader. */
+  /** The term in which it was sent; 0 if that was unknown, or the call needs no leader. */
   readonly term: number;
   readonly abandon: (reason: string) => void;
 }
@@ -28,8 +28,8 @@ export class StuckCalls {
   ) {}
 
   /** The returned function ends the watch, and returns false if the call has been abandoned. */
-  watch(member: Endpoint, needsLeader: boolean, abandon: WatchedCall['abandon']): () => boolean {
-    const call = { member, sentMs: this.host.nowMs(), term: needsLeader ? member.term : 0, abandon };
+  watch(member: Endpoint, term: number, abandon: WatchedCall['abandon']): () => boolean {
+    const call = { member, sentMs: this.host.nowMs(), term, abandon };
     this.calls.add(call);
     return () => this.calls.delete(call);
   }
@@ -51,7 +51,7 @@ export class StuckCalls {
   }
 
   private whyStuck({ member, term }: WatchedCall): string | null {
-    if (term !== 0 && term !== member.term) return 'etcd has changed its leader';
+    if (term !== 0 && member.term !== 0 && term !== member.term) return 'etcd has changed its leader';
     return this.health.hasLeft(member) ? 'its member does not serve' : null;
   }
 }

@@ -188,13 +188,14 @@ export class GuardedCalls {
   private async raise(): Promise<CallFailure | null> {
     const result = await this.barrier.raise();
     if ('type' in result) return result;
-    for (const call of this.open)
-      if (call.receipt !== null && !call.isRecovering) this.judge(call, result.receipts);
+    for (const call of this.open) if (call.receipt !== null) this.judge(call, result.receipts);
     return null;
   }
 
   private judge(call: GuardedCall, receipts: Receipts): void {
     const receipt = call.receiptAmong(receipts ?? []);
+    // Only a restore takes back a call that is known to be done.
+    if (call.isRecovering && (receipt !== undefined || receipts === null)) return;
     if (receipt !== undefined) void this.recover(call, receipt);
     else this.end(call, receipts === null ? { type: 'unknown', text: 'its receipt has expired' } : STOPPED);
   }

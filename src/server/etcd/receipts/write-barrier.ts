@@ -112,8 +112,8 @@ export class WriteBarrier {
       this.current = { ...barrier, value };
       return { receipts: answer.answers[0]?.range?.keyValues ?? [] };
     }
-    const isUndone =
-      (answer.header?.revision ?? 0) < barrier.createRevision || (await this.hasNeverExisted(barrier));
+    const isUndone = await this.hasNeverExisted(barrier);
+    if (typeof isUndone !== 'boolean') return isUndone;
     this.current = null;
     return { receipts: isUndone ? [] : null };
   }
@@ -129,9 +129,13 @@ export class WriteBarrier {
   }
 
   /** If so, etcd was restored to a time before the barrier, and has none of its calls. Otherwise the lease may have ended after any of them. */
-  private async hasNeverExisted({ createRevision: revision, key }: Barrier): Promise<boolean> {
+  private async hasNeverExisted({ createRevision: revision, key }: Barrier): Promise<boolean | CallFailure> {
     const past = await this.call(METHODS.range, { key, revision });
-    return !('type' in past) && past.keyValues.length === 0;
+    if (!('type' in past)) return past.keyValues.length === 0;
+    if (past.type !== 'notDone' || past.reason !== 'revision') return past;
+    // That revision is either compacted, or not reached yet.
+    const present = await this.call(METHODS.range, { key });
+    return 'type' in present ? present : (present.header?.revision ?? 0) < revision;
   }
 
   private newValue(): string {
