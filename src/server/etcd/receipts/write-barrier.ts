@@ -112,7 +112,7 @@ export class WriteBarrier {
       this.current = { ...barrier, value };
       return { receipts: answer.answers[0]?.range?.keyValues ?? [] };
     }
-    const isUndone = await this.hasNeverExisted(barrier);
+    const isUndone = await this.hasNeverExisted(barrier, answer.header?.revision ?? 0);
     if (typeof isUndone !== 'boolean') return isUndone;
     this.current = null;
     return { receipts: isUndone ? [] : null };
@@ -129,13 +129,14 @@ export class WriteBarrier {
   }
 
   /** If so, etcd was restored to a time before the barrier, and has none of its calls. Otherwise the lease may have ended after any of them. */
-  private async hasNeverExisted({ createRevision: revision, key }: Barrier): Promise<boolean | CallFailure> {
+  private async hasNeverExisted(
+    { createRevision: revision, key }: Barrier,
+    presentRevision: number,
+  ): Promise<boolean | CallFailure> {
+    if (presentRevision < revision) return true;
     const past = await this.call(METHODS.range, { key, revision });
     if (!('type' in past)) return past.keyValues.length === 0;
-    if (past.type !== 'notDone' || past.reason !== 'revision') return past;
-    // That revision is either compacted, or not reached yet.
-    const present = await this.call(METHODS.range, { key });
-    return 'type' in present ? present : (present.header?.revision ?? 0) < revision;
+    return past.type === 'notDone' && past.reason === 'revision' ? false : past;
   }
 
   private newValue(): string {
