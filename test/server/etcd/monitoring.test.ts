@@ -4,6 +4,7 @@ import { ErrorReply } from '../../../src/base/resp/reply.js';
 import { REDIS_ERRORS } from '../../../src/contracts/faults/command-rule.js';
 import { FULL } from '../../../src/server/etcd/client/call-failure.js';
 import { noMajority } from '../../../src/server/etcd/error-replies.js';
+import { Outages } from '../../../src/server/etcd/members/outages.js';
 import { commandCatalog } from '../../../src/server/node/clients/catalog/command-catalog.js';
 import { FailureLog } from '../../../src/server/node/clients/monitoring/failure-log.js';
 import { singleCommand } from '../../../src/server/store/command.js';
@@ -60,7 +61,7 @@ test('a lost quorum is logged once a minute, and a short one not at all', () =>
 
 /** The reply to a write that waits behind another of its key, which etcd keeps from ending while it serves reads. */
 async function overdueReply(world: World, meanwhile: (gateway: SimulatedGateway) => unknown) {
-  const gateway = world.gateway();
+  const gateway = world.gateway({ requestTimeoutMs: 3000 });
   await world.sleep(1000);
   gateway.intercept = (call) =>
     call.method === 'transaction' && call.text.includes('p/0/a')
@@ -81,13 +82,30 @@ test('a write that times out blames the load only if etcd has served all the tim
   );
   const interrupt = async (world: World) => {
     const starts = stopAll(world);
-    await world.sleep(1500);
+    await world.sleep(1000);
     for (const start of starts) start();
   };
   expect(await simulate((world) => overdueReply(world, () => interrupt(world)))).toMatch(
     /CLUSTERDOWN etcd lost its leader/,
   );
 });
+
+test('the load is not blamed while the members hang and their checks have not timed out yet', () =>
+  simulate(async (world) => {
+    const gateway = world.gateway();
+    const { client } = gateway.engine;
+    const outages = new Outages(client, { reports: [] }, { log: gateway.log, nowMs: gateway.clock.nowMs });
+    await gateway.ask('GET a');
+    const startedMs = client.decidedMs - 1;
+    expect(outages.explainWait(startedMs).code).toBe('TRYAGAIN');
+    for (const member of world.members) member.pause();
+    await world.sleep(1800);
+    expect([client.health.quorum, outages.explainWait(startedMs).code]).toEqual(['unknown', 'CLUSTERDOWN']);
+    await world.until(() => client.health.quorum === 'lost');
+    expect(outages.refusal).toBeNull();
+    outages.tick();
+    expect(outages.refusal?.code).toBe('CLUSTERDOWN');
+  }));
 
 test('failed requests are logged at once and then counted, unless they are injected or made up by a script', () => {
   vi.useFakeTimers();

@@ -11,6 +11,8 @@ const UNREPORTED_MS = 2000;
 const REMINDER_MS = 60_000;
 /** With etcd's defaults, each round of an election takes up to two seconds. This part of one does not count. By its start, all members have been asked anew. */
 const ELECTION = { fromMs: 1000, untilMs: 4000 };
+/** An etcd that is only busy answers some call within this time. */
+const SILENCE_MS_MAX = 1000;
 
 export class Outages {
   /** When the present outage was noticed; null if there is none. */
@@ -56,8 +58,12 @@ export class Outages {
 
   /** The error for a write that has waited since `startedMs`, and was never sent. */
   explainWait(startedMs: number): ErrorReply {
-    const waitedMs = this.host.nowMs() - startedMs;
-    if (this.beganMs !== null || this.client.decidedMs <= startedMs) return noMajority(waitedMs);
+    const { decidedMs, health } = this.client;
+    const nowMs = this.host.nowMs();
+    const waitedMs = nowMs - startedMs;
+    // Members that hang count as failing only once their checks have timed out, which may be later than this.
+    const isSilent = health.quorum !== 'confirmed' && nowMs - decidedMs > SILENCE_MS_MAX;
+    if (this.beganMs !== null || isSilent || decidedMs <= startedMs) return noMajority(waitedMs);
     return this.disturbedMs > startedMs ? interrupted(waitedMs) : tooBusy(waitedMs);
   }
 
