@@ -59,6 +59,7 @@ export const METHODS = {
   /** A stream, with one answer for each request. */
   leaseKeepAlive: method('Lease/LeaseKeepAlive', 'LeaseKeepAliveRequest', 'LeaseKeepAliveResponse'),
   leaseTimeToLive: method('Lease/LeaseTimeToLive', 'LeaseTimeToLiveRequest', 'LeaseTimeToLiveResponse'),
+  leaseLeases: method('Lease/LeaseLeases', 'Empty', 'LeaseLeasesResponse'),
   memberList: method('Cluster/MemberList', 'Empty', 'MemberListResponse'),
   status: method('Maintenance/Status', 'Empty', 'StatusResponse'),
   /** Without a request for a change, it lists the alarms. */

@@ -6,6 +6,8 @@ const header = [1, 'ResponseHeader'] as const;
 
 export const SCHEMA = {
   Empty: {},
+  /** The beginning of any answer. */
+  Headed: { header },
   /** `revision` is that of the whole store after the call. */
   ResponseHeader: {
     clusterId: [1, 'id'],
@@ -102,8 +104,16 @@ export const SCHEMA = {
   LeaseKeepAliveRequest: { id: [1, 'id'] },
   /** The time to live is 0 if the lease does not exist. */
   LeaseKeepAliveResponse: { header, ttlSeconds: [3, 'number'] },
-  LeaseTimeToLiveRequest: { id: [1, 'id'] },
-  LeaseTimeToLiveResponse: { header, ttlSeconds: [3, 'number'], grantedSeconds: [4, 'number'] },
+  LeaseTimeToLiveRequest: { id: [1, 'id'], keys: [2, 'bool'] },
+  /** The granted time is 0 if the lease does not exist. */
+  LeaseTimeToLiveResponse: {
+    header,
+    ttlSeconds: [3, 'number'],
+    grantedSeconds: [4, 'number'],
+    keys: [5, 'bytes', 'repeated'],
+  },
+  LeaseStatus: { id: [1, 'id'] },
+  LeaseLeasesResponse: { header, leases: [2, 'LeaseStatus', 'repeated'] },
 
   Member: {
     id: [1, 'id'],

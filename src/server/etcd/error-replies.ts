@@ -52,6 +52,13 @@ export function interrupted(waitedMs: number): ErrorReply {
   );
 }
 
+export function wrongClock(aheadMs: number): ErrorReply {
+  const skew = `${Math.round(Math.abs(aheadMs) / 1000)} s ${aheadMs > 0 ? 'ahead of' : 'behind'}`;
+  return new ErrorReply(
+    `MISCONF the clock of this gateway is about ${skew} those of the other gateways, so it cannot tell which keys have expired; nothing was done. Synchronize the clocks of the gateways and of etcd, for example with NTP`,
+  );
+}
+
 export function notSupported(reason: string): ErrorReply {
   return new ErrorReply(`NOTSUPPORTED ${reason}`);
 }

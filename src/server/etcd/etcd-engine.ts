@@ -24,16 +24,15 @@ import type { Transport } from './client/transport.js';
 import { withObstacle } from './error-replies.js';
 import { type CopyParts, EtcdCopy } from './etcd-copy.js';
 import { EtcdHistory } from './etcd-history.js';
-import { ExpiryClock } from './expiry/expiry-clock.js';
 import { ExpiryLeases } from './expiry/expiry-leases.js';
 import { OpenLeases } from './expiry/open-leases.js';
 import { type Look, OpenWrites } from './expiry/open-writes.js';
+import { ClockGuard } from './gateways/clock-guard.js';
 import { GatewayRegistry } from './gateways/gateway-registry.js';
 import type { States } from './keys/held-key.js';
 import { KeyCache } from './keys/key-cache.js';
 import { KeyNames, type NameRange } from './keys/key-names.js';
 import { EtcdLocks } from './locks/etcd-locks.js';
-import { ClockSkew } from './members/clock-skew.js';
 import { describeGateway } from './members/describe-gateway.js';
 import { GrowthCompactor } from './members/growth-compactor.js';
 import { LeaderWatchdog } from './members/leader-watchdog.js';
@@ -55,6 +54,7 @@ import { WatchedMessages } from './watched-messages.js';
 import { deletedBy } from './writes/delete-ranges.js';
 import { FieldSweeper } from './writes/field-sweeper.js';
 import { LeaseCollector } from './writes/lease-collector.js';
+import { LeaseReaper } from './writes/lease-reaper.js';
 import { type Place, ScriptPipeline } from './writes/script-pipeline.js';
 import type { Write } from './writes/write.js';
 import { WriteQueue } from './writes/write-queue.js';
@@ -85,9 +85,9 @@ export class EtcdEngine implements EtcdNodeEngine {
   readonly registry: GatewayRegistry | undefined;
   readonly client: EtcdClient;
   readonly guarded: GuardedCalls;
-  private readonly clock: ExpiryClock;
+  private readonly guard: ClockGuard;
   private readonly open: OpenWrites;
-  private readonly skew: ClockSkew;
+  private readonly reaper: LeaseReaper;
   private readonly collector: LeaseCollector;
   private readonly sweeper: FieldSweeper;
   private readonly names: KeyNames;
@@ -120,22 +120,16 @@ export class EtcdEngine implements EtcdNodeEngine {
     this.scripts = new SharedScripts(host, { share: (_key, command, answer) => run(command, answer), run });
     this.client = new EtcdClient(access, settings.pin, host, transport);
     this.changes = new ChangeWatch(this.client, this.names, host);
-    this.skew = new ClockSkew(this.client.transport, host);
-    const collect = (lease: bigint): void => this.collector.add(lease, timeoutMs);
+    this.guard = new ClockGuard(this.client, host, settings, () => leases.forget());
     const openLeases = new OpenLeases(this.client, access, timeoutMs);
+    const collect = (lease: bigint): void => this.collector.add(lease, timeoutMs);
     const leases = new ExpiryLeases(this.client, host, timeoutMs, collect, openLeases);
-    this.clock = new ExpiryClock(this.client, host, () => {
-      leases.forget();
-      this.skew.measureSoon();
-    });
     this.turns = new Turns(host, () => this.startDue());
     const { wake } = this.turns;
     this.batcher = new RequestBatcher(host, wake);
-    this.gate = new SlowScriptGate(host, (start) => {
-      this.batcher.add(start);
-      wake();
-    });
-    const { client, clock, machine, names } = this;
+    this.gate = new SlowScriptGate(host, (start) => this.startSoon(start));
+    const { client, guard, machine, names } = this;
+    const { clock } = guard;
     this.open = new OpenWrites(clock, names);
     this.sweeper = new FieldSweeper(names, clock, (command, answer) => this.write(command, answer));
     const cache = new KeyCache();
@@ -147,8 +141,10 @@ export class EtcdEngine implements EtcdNodeEngine {
     this.collector = new LeaseCollector(client, reader, host, (lease) => leases.retire(lease));
     this.messages = new WatchedMessages({ changes: this.changes, reader, names, host, timeoutMs });
     const pages = new RangePages(client, host, timeoutMs);
-    this.guarded = new GuardedCalls({ client, host, names, pages, timeoutMs, wake });
-    const common = { cache, client, clock, guarded: this.guarded, host, names, pages, timeoutMs, wake };
+    const basics = { client, host, names, pages, timeoutMs, wake };
+    this.guarded = new GuardedCalls(basics);
+    const common = { ...basics, cache, clock, guard, guarded: this.guarded };
+    this.reaper = new LeaseReaper({ ...common, openLeases });
     this.large = new LargeCollections(common, settings);
     const { layout, loader } = this.large;
     this.registry = settings.identity && new GatewayRegistry({ ...common, layout }, settings.identity);
@@ -226,18 +222,17 @@ export class EtcdEngine implements EtcdNodeEngine {
   }
 
   read(command: ReadCommand, consistency: Consistency, answer: Answer): void {
-    if (!isAboutDatabases(command))
-      this.open.read(consistency, (look, done) => this.readKeys(command, consistency, look, done), answer);
-    else if (!scanByType(command, (part, done) => this.read(part, consistency, done), answer))
-      this.open.read(
-        consistency,
-        (look, done) => this.listing.read(command, consistency, look, done),
-        answer,
-      );
+    const isListing = isAboutDatabases(command);
+    if (isListing && scanByType(command, (part, done) => this.read(part, consistency, done), answer)) return;
+    const attempt = (look: Look, done: Answer): void =>
+      isListing
+        ? this.listing.read(command, consistency, look, done)
+        : this.readKeys(command, consistency, look, done);
+    this.guard.admit(() => this.open.read(consistency, attempt, answer), answer);
   }
 
   get expiredKeys(): number {
-    return this.clock.expiredKeys;
+    return this.guard.clock.expiredKeys;
   }
 
   status(): EtcdStatus {
@@ -246,7 +241,7 @@ export class EtcdEngine implements EtcdNodeEngine {
       this.members,
       this.client,
       this.writes.statistics,
-      this.skew.aheadMs,
+      this.guard,
     );
     // With an alarm, etcd refuses the entries of gateways that start.
     const gateways = status.alarms.length > 0 ? null : (this.registry?.gateways ?? null);
@@ -301,7 +296,7 @@ export class EtcdEngine implements EtcdNodeEngine {
   }
 
   copyKeys(answer: (copy: KeyCopy | ErrorReply) => void): void {
-    void EtcdCopy.open(this.copyParts, this.open).then(answer);
+    this.guard.admit(() => void EtcdCopy.open(this.copyParts, this.open).then(answer), answer);
   }
 
   stopTakingWork(): void {
@@ -310,9 +305,8 @@ export class EtcdEngine implements EtcdNodeEngine {
 
   /** Call it regularly: it ends writes that have waited too long. */
   tick(): void {
-    const { endpoint } = this.client;
     // etcd may come back from a snapshot, with other keys at the same revisions.
-    if (endpoint === null) {
+    if (this.client.endpoint === null) {
       this.listing.scan.forget();
       this.large.layout.checkSoon();
     }
@@ -321,8 +315,8 @@ export class EtcdEngine implements EtcdNodeEngine {
     this.guarded.tick();
     this.large.tick();
     this.registry?.tick();
-    void this.skew.measureIfDue(endpoint);
-    this.clock.tick();
+    this.guard.tick();
+    this.reaper.tick();
     this.open.tick();
     this.messages.tick();
     this.changes.tick();
@@ -338,6 +332,11 @@ export class EtcdEngine implements EtcdNodeEngine {
     this.client.close();
   }
 
+  private startSoon(start: () => void): void {
+    this.batcher.add(start);
+    this.turns.wake();
+  }
+
   private startDue(): void {
     this.batcher.startDue();
     this.writes.startDue();
@@ -346,8 +345,8 @@ export class EtcdEngine implements EtcdNodeEngine {
   }
 
   private readKeys(command: ReadCommand, consistency: Consistency, look: Look, answer: Answer): void {
-    const { clock, host, machine, names } = this;
-    const { nowMs } = look;
+    const { host, machine, names } = this;
+    const [{ clock }, { nowMs }] = [this.guard, look];
     const reply = this.counted(answer);
     const run = (known: States): Trial =>
       new Trial(command, nowMs, machine, names, (name) => clock.view(name, known.get(name), nowMs), host.log);
@@ -372,7 +371,7 @@ export class EtcdEngine implements EtcdNodeEngine {
     isWanted?: () => boolean,
     place?: Place,
   ): void {
-    const close = this.open.add(command, this.clock.nowMs());
+    const close = this.open.add(command, this.guard.clock.nowMs());
     const write: Write = {
       command,
       deletes,

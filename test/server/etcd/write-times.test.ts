@@ -1,11 +1,15 @@
 /** A write that was held up in a gateway runs at the time when its turn comes. */
 import { expect, it } from 'vitest';
+import { expiryOf } from '../../../src/server/etcd/keys/lease-ids.js';
 import type { SimulatedGateway } from './sim/simulated-gateway.js';
 import { simulate } from './sim/world.js';
 
 const slow = (text: string, key = 'k'): string[] => ['EVAL', `${text} -- slow`, '1', key];
+/** The lease of the gateway's own entry does not count. */
 const leaseCalls = ({ calls }: SimulatedGateway): number =>
-  calls.filter(({ method }) => method === 'leaseGrant').length;
+  calls.filter(
+    ({ method, request }) => method === 'leaseGrant' && expiryOf((request as { id: bigint }).id) !== null,
+  ).length;
 
 it.each([
   ['uses no key', slow('return 1')],

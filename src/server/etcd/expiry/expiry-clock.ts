@@ -22,7 +22,11 @@ type Version = Pick<HeldKey, 'lease' | 'modRevision'>;
 export class ExpiryClock {
   /** Those that a command has met. etcd removes the others without telling a gateway. */
   expiredKeys = 0;
+  /** False until the clock has been judged, and while it is wrong. See `gateways/clock-guard.ts`. */
+  isTrusted = false;
+  /** The wall clock minus the monotonic clock: now, and when it was last trusted. */
   private offsetMs: number;
+  private trustedOffsetMs: number | null = null;
   private lastStepBack = { fromMs: 0, revision: 0 };
   /** Keys that commands have found expired, the oldest first. */
   private readonly seen = new Map<string, Version>();
@@ -38,7 +42,7 @@ export class ExpiryClock {
     this.offsetMs = host.wallMs() - host.nowMs();
   }
 
-  /** Whole milliseconds since the epoch. */
+  /** Whole milliseconds since the epoch. It does not follow a step to a wrong time, so the commands that are running end rightly. */
   nowMs(): number {
     const beforeMs = this.host.nowMs();
     const wallMs = this.host.wallMs();
@@ -46,12 +50,26 @@ export class ExpiryClock {
     if (this.host.nowMs() - beforeMs > STEP_MS_MIN) return this.nowMs();
     const stepMs = wallMs - beforeMs - this.offsetMs;
     this.offsetMs += stepMs;
-    if (stepMs < -STEP_MS_MIN) {
+    const wasTrusted = this.isTrusted;
+    if (Math.abs(stepMs) > STEP_MS_MIN) this.stepped();
+    if (!this.isTrusted) return Math.floor(beforeMs + (this.trustedOffsetMs ?? this.offsetMs));
+    this.trustedOffsetMs = this.offsetMs;
+    if (wasTrusted && stepMs < -STEP_MS_MIN) {
       this.lastStepBack = { fromMs: wallMs - stepMs, revision: this.client.revision };
       this.revived = [...this.seen].filter(([, { lease }]) => !isDue(expiryOf(lease), wallMs));
     }
-    if (Math.abs(stepMs) > STEP_MS_MIN) this.stepped();
     return Math.floor(wallMs);
+  }
+
+  /** What has expired only by a wrong clock is alive for all others, so it is forgotten and not deleted. */
+  trust(isTrusted: boolean): void {
+    if (isTrusted) this.trustedOffsetMs = this.offsetMs;
+    if (!isTrusted || !this.isTrusted) {
+      this.seen.clear();
+      this.revived = [];
+      this.lastStepBack = { fromMs: 0, revision: 0 };
+    }
+    this.isTrusted = isTrusted;
   }
 
   /** Once true for a version of a key, it stays true. */
@@ -76,7 +94,7 @@ export class ExpiryClock {
   /** Notices a step while no command arrives, and deletes what it has revived. */
   tick(): void {
     this.nowMs();
-    const next = this.isDeleting ? undefined : this.revived.pop();
+    const next = this.isDeleting || !this.isTrusted ? undefined : this.revived.pop();
     if (next === undefined) return;
     const [key, { lease, modRevision }] = next;
     const compare = [

@@ -1,6 +1,6 @@
 /**
  * Finds further leases for an expiry time that many keys have. Only so many ids can express one time, so gateways and their restarts
- * must share them. The creator of an open lease promises never to revoke it, by creating a second lease without keys: its pledge.
+ * must share them. The creator of an open lease promises not to revoke it before its time, by creating a second lease without keys: its pledge.
  * Any gateway that finds the pledge may attach keys.
  */
 
@@ -59,7 +59,7 @@ export class OpenLeases {
   }
 
   /** etcd refuses a put if the lease has a key that the user may not write, so each prefix and user has its own pledges. */
-  private pledgeOf(lease: bigint): bigint {
+  pledgeOf(lease: bigint): bigint {
     return pledgeOf(lease, this.access.prefix, this.access.user);
   }
 }

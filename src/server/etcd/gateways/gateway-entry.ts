@@ -8,18 +8,30 @@ const TEXT_LENGTH_MAX = 64;
 
 export type GatewayIdentity = Omit<GatewayReport, 'reads'>;
 
+/** See `gateway-clocks.ts`. */
+export interface ClockStamp {
+  readonly timeMs: number;
+  readonly round: number;
+}
+
 /** `sightings` are packed: see `gateway-sightings.ts`. */
-export function encodeEntry(identity: GatewayIdentity, sightings = ''): string {
+export function encodeEntry(identity: GatewayIdentity, sightings = '', clock?: ClockStamp): string {
   const { etcdKeys, etcdLease, etcdValues } = FORMATS;
   const reads = { keys: etcdKeys.version, values: etcdValues.version, leases: etcdLease.version };
   const consumers = Buffer.from(sightings, 'latin1').toString('base64');
-  return Buffer.from(JSON.stringify({ ...identity, reads, consumers })).toString('latin1');
+  return Buffer.from(JSON.stringify({ ...identity, reads, consumers, clock })).toString('latin1');
 }
 
 /** The packed sightings of an entry; null if its release shares none. */
 export function sightingsIn(value: string): string | null {
   const { consumers } = fieldsOf(attempt((): unknown => JSON.parse(value)));
   return typeof consumers === 'string' ? Buffer.from(consumers, 'base64').toString('latin1') : null;
+}
+
+/** Null if its release has none. */
+export function stampIn(value: string): ClockStamp | null {
+  const { round, timeMs } = fieldsOf(fieldsOf(attempt((): unknown => JSON.parse(value))).clock);
+  return isCount(timeMs) && isCount(round) ? { timeMs, round } : null;
 }
 
 /** Null if the value is not an entry. Any user of the prefix may have written it, so its texts are made safe for a terminal. */

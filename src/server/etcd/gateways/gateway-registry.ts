@@ -1,7 +1,7 @@
 /**
  * Keeps this gateway's entry in etcd, and reads those of the others. The entry has a lease, so it ends soon after its gateway, and
- * renewing it creates no revision. The list informs people and `upgrade`, and carries the sightings of consumers. No command fails
- * without it.
+ * renewing it creates no revision. The list informs people and `upgrade`, and carries the sightings of consumers and the
+ * stamps of the clocks. No command fails without it.
  */
 
 import { METHODS, type Method } from '../../../contracts/etcd/messages.js';
@@ -14,6 +14,7 @@ import { GATEWAYS_NAME, type KeyNames, type NameRange, namesAfter } from '../key
 import { gatewayLease } from '../keys/lease-ids.js';
 import type { PrefixLayout } from '../parts/prefix-layout.js';
 import { resultOf } from '../reads/range-pages.js';
+import type { ClockGuard } from './clock-guard.js';
 import { decodeEntry, encodeEntry, type GatewayIdentity, sightingsIn } from './gateway-entry.js';
 import { GatewaySightings, packListing } from './gateway-sightings.js';
 
@@ -33,6 +34,7 @@ const ENTRIES_MAX = 1000;
 
 interface Dependencies {
   readonly client: Pick<EtcdClient, 'call' | 'stream'>;
+  readonly guard: Pick<ClockGuard, 'awaitsAnswers' | 'peers'>;
   readonly host: Pick<Host, 'nowMs' | 'randomBytes' | 'wallMs'>;
   readonly layout: Pick<PrefixLayout, 'collections' | 'isUsed'>;
   readonly names: KeyNames;
@@ -84,10 +86,11 @@ export class GatewayRegistry {
   }
 
   tick(): void {
-    const { host, layout } = this.dependencies;
+    const { guard, host, layout } = this.dependencies;
     if (this.isUsed && this.sharing === null && host.nowMs() >= this.sharingDueMs) {
       this.sharingDueMs = host.nowMs() + SHARING_MS;
-      if (this.sightings.isAhead) void this.share();
+      if (this.sightings.isAhead || guard.peers.isStampDue) void this.share();
+      if (guard.awaitsAnswers) void this.refresh();
     }
     if (this.isRenewing || this.hasLeft || host.nowMs() < this.dueMs || layout.collections === 'unknown')
       return;
@@ -113,10 +116,16 @@ export class GatewayRegistry {
   }
 
   private async read(): Promise<boolean | null> {
+    const { guard, host } = this.dependencies;
+    const sentMs = host.nowMs();
     const page = await this.call(METHODS.range, { ...this.range, limit: ENTRIES_MAX });
     this.listed = null;
-    if ('type' in page) return null;
+    if ('type' in page) {
+      if (page.type === 'refused') guard.peers.noteListed();
+      return null;
+    }
     const { entry } = this;
+    guard.peers.adopt(page.keyValues, entry.key, page.header?.revision ?? 0, sentMs);
     // A key without a lease is at most the copy of an entry, and would never end.
     const others = page.keyValues.filter(({ key, lease }) => key !== entry.key && lease !== 0n);
     const shared = others.map(({ key, value }) => ({ key, packed: sightingsIn(value), value }));
@@ -183,8 +192,10 @@ export class GatewayRegistry {
   private async put(): Promise<CallFailure | null> {
     if (this.hasLeft) return null;
     const listing = this.sightings.listing();
-    this.entry = { ...this.entry, value: encodeEntry(this.identity, packListing(listing)) };
+    const { stamp, stored } = this.dependencies.guard.peers.stamp();
+    this.entry = { ...this.entry, value: encodeEntry(this.identity, packListing(listing), stamp) };
     const put = await this.call(METHODS.put, this.entry);
+    stored(!('type' in put));
     if ('type' in put) return put;
     this.sightings.written = listing;
     return null;

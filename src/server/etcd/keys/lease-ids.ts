@@ -1,7 +1,7 @@
 /**
  * The id of a key's lease contains its expiry time, so every gateway knows the exact time and the value stays plain.
  *
- * - Format 1, shared: a mark of 16 bits, then 48 bits of milliseconds. Any gateway may attach keys, so it is never revoked.
+ * - Format 1, shared: a mark of 16 bits, then 48 bits of milliseconds. Any gateway may attach keys, so it is not revoked before its time.
  * - Format 2, private: the next mark, a tag of 6 bits, then 42 bits of milliseconds. Only its creator attaches keys. To a gateway
  *   that knows only format 1, it is the lease of another program.
  * - Format 3, wide: another mark, a tag of 12 bits, 35 bits of seconds, and a bit that adds 999 milliseconds. A shorter mark would leave room

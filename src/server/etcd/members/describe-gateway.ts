@@ -1,10 +1,12 @@
 /** What a gateway reports about itself and about etcd. */
 
+import type { ErrorReply } from '../../../base/resp/reply.js';
 import type { EtcdStatus } from '../../../contracts/report/etcd-report.js';
 import { quotaWarnings } from '../../../contracts/report/etcd-storage.js';
 import type { Configuration, NodeId } from '../../../protocols/consensus/types.js';
 import type { EtcdAccess } from '../client/access.js';
 import type { EtcdClient } from '../client/etcd-client.js';
+import type { ClockSkew } from './clock-skew.js';
 import type { Members } from './members.js';
 
 /** Counted since the gateway started. */
@@ -21,7 +23,7 @@ export function describeGateway(
   { isConnecting, isProxied, preferred, reports }: Members,
   client: Pick<EtcdClient, 'certificates' | 'endpoint' | 'endpoints' | 'health' | 'isRejected'>,
   statistics: WriteStatistics,
-  skewMs: number,
+  clock: { readonly refusal: ErrorReply | null; readonly skew: Pick<ClockSkew, 'aheadMs'> },
 ): Omit<EtcdStatus, 'collections' | 'expiringFields' | 'gateways'> {
   const leader = leaderAmong(reports);
   const isLeader = preferred?.reachable === true && preferred.name === leader;
@@ -50,7 +52,8 @@ export function describeGateway(
     obstacle: client.certificates.obstacle,
     warnings: [
       ...client.certificates.warnings,
-      ...warningsOf(client, skewMs),
+      ...(clock.refusal === null ? [] : [`The gateway refuses commands: ${clock.refusal.message}.`]),
+      ...warningsOf(client, clock.refusal === null ? clock.skew.aheadMs : 0),
       ...healthWarnings(reports),
       ...quotaWarnings(reports),
     ],

@@ -27,7 +27,7 @@ export class FieldSweeper {
 
   constructor(
     private readonly names: KeyNames,
-    private readonly clock: Pick<ExpiryClock, 'nowMs'>,
+    private readonly clock: Pick<ExpiryClock, 'isTrusted' | 'nowMs'>,
     /** The trial of each sweep must come back to `note`, which plans the next one. */
     private readonly write: (command: SingleCommand, answer: Answer) => void,
   ) {}
@@ -41,6 +41,7 @@ export class FieldSweeper {
   tick(): void {
     const { clock, running, schedule } = this;
     while (schedule.size > 0 && running.size < SWEEPS_AT_ONCE && schedule.nextMs <= clock.nowMs()) {
+      if (!clock.isTrusted) return;
       const name = schedule.first;
       // The sweep that is running may have read the hash before the change that has planned this one.
       if (running.has(name)) schedule.set(name, clock.nowMs() + RETRY_MS);

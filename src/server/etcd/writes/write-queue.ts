@@ -15,6 +15,7 @@ import type { ChangeWatch } from '../change-watch.js';
 import { type CallFailure, isTooLong } from '../client/call-failure.js';
 import type { EtcdClient } from '../client/etcd-client.js';
 import { outcomeUnknown } from '../error-replies.js';
+import type { ClockGuard } from '../gateways/clock-guard.js';
 import { ContentNeeded } from '../keys/parted-record.js';
 import type { LeaderWatchdog } from '../members/leader-watchdog.js';
 import type { Outages } from '../members/outages.js';
@@ -43,6 +44,7 @@ export interface WriteParts extends PreparationParts {
   readonly guarded: GuardedCalls;
   readonly changes: ChangeWatch;
   readonly collector: LeaseCollector;
+  readonly guard: Pick<ClockGuard, 'mustWait' | 'refusal'>;
   readonly host: Pick<Host, 'after' | 'log' | 'nowMs' | 'random' | 'randomBytes'>;
   readonly leader: Pick<LeaderWatchdog, 'isLost'>;
   readonly outages: Pick<Outages, 'explainWait' | 'refusal'>;
@@ -82,8 +84,11 @@ export class WriteQueue {
   }
 
   add(write: Write): void {
-    if (this.waiting.length >= WAITING_MAX) {
-      write.answer(this.parts.outages.refusal ?? tooManyWaiting());
+    const { guard, outages } = this.parts;
+    const refusal =
+      this.waiting.length >= WAITING_MAX ? (outages.refusal ?? tooManyWaiting()) : guard.refusal;
+    if (refusal !== null) {
+      write.answer(refusal);
       return;
     }
     this.statistics.commands += 1;
@@ -143,12 +148,13 @@ export class WriteQueue {
 
   /** Returns false if the write has to wait. */
   private place(write: Write, batch: WriteBatch, isBlocked: (write: Write) => boolean): boolean {
-    if (write.isWanted?.() === false) {
-      write.answer(WITHDRAWN);
+    const { cache, guard, large } = this.parts;
+    const refusal = write.isWanted?.() === false ? WITHDRAWN : guard.refusal;
+    if (refusal !== null) {
+      write.answer(refusal);
       return true;
     }
-    const { cache, large } = this.parts;
-    if (!large.layout.isSettled) {
+    if (guard.mustWait() || !large.layout.isSettled) {
       void large.layout.refresh();
       this.pause();
       return false;

@@ -151,12 +151,17 @@ export class EtcdModel {
       if (ttlSeconds > 0) this.leases.set(id, { ttlSeconds, sinceMs: this.nowMs() });
       return { ttlSeconds };
     },
-    leaseTimeToLive: ({ id }) => {
+    leaseTimeToLive: ({ id, keys }) => {
       const lease = this.leases.get(id);
       return lease
-        ? { ttlSeconds: Math.trunc(this.secondsLeft(id)), grantedSeconds: lease.ttlSeconds }
+        ? {
+            ttlSeconds: Math.trunc(this.secondsLeft(id)),
+            grantedSeconds: lease.ttlSeconds,
+            keys: keys ? this.keysOf(id) : [],
+          }
         : { ttlSeconds: -1 };
     },
+    leaseLeases: () => ({ leases: [...this.leases.keys()].map((id) => ({ id })) }),
     memberList: () => ({ members: MEMBERS }),
     status: () => ({
       version: 'model',
@@ -196,8 +201,11 @@ export class EtcdModel {
 
   private revoke(id: bigint): void {
     this.leases.delete(id);
-    const names = [...this.store.keys.values()].filter(({ lease }) => lease === id).map(({ key }) => key);
-    this.run(...names.sort().map((key) => ({ deleteRange: { key, rangeEnd: '' } })));
+    this.run(...this.keysOf(id).map((key) => ({ deleteRange: { key, rangeEnd: '' } })));
+  }
+
+  private keysOf(id: bigint): string[] {
+    return [...this.store.keys.values()].flatMap(({ key, lease }) => (lease === id ? key : [])).sort();
   }
 
   private checkLease(id: bigint): void {

@@ -59,6 +59,8 @@ export class ModelMember extends Pausable {
   readonly connections = new Set<ModelConnection>();
   /** Counts the times that it was stopped. A call does not outlast that. */
   life = 0;
+  /** Null if it does not show its time. */
+  clockAheadMs: number | null = 0;
   private stops = 0;
 
   constructor(

@@ -31,6 +31,9 @@ function comparable(answer: { header?: { revision: number } | null }): unknown {
   const text = JSON.stringify({ ...answer, revision: answer.header?.revision }, (name, value) => {
     if (name === 'header' || name === 'memberId') return undefined;
     if (name === 'ttlSeconds') return Math.sign(value);
+    // etcd lists these in any order.
+    if (name === 'keys' && Array.isArray(value)) return value.toSorted();
+    if (name === 'leases') return value.map(({ id }: { id: bigint }) => String(id)).sort();
     return typeof value === 'bigint' ? String(value) : value;
   });
   return JSON.parse(text);
@@ -144,6 +147,10 @@ function randomCalls(random: Random, model: EtcdModel): () => [MethodName, unkno
           ['deleteRange', span()],
           ['leaseGrant', { id: lease(), ttlSeconds: 9000 }],
           [random.pick(['leaseRevoke', 'leaseTimeToLive']), { id: lease() }],
+          random.pick<[MethodName, unknown]>([
+            ['leaseTimeToLive', { id: lease(), keys: true }],
+            ['leaseLeases', {}],
+          ]),
         ]);
 }
 

@@ -97,7 +97,10 @@ export class SimulatedGateway extends Pausable {
       connect: (url, connected) =>
         new ModelConnection(world.members.find((member) => member.url === url)!, caller, connected),
       readMetrics: async () => null,
-      readTimeMs: async () => Math.floor(trueClock.wallMs() / 1000) * 1000,
+      readTimeMs: async (url) => {
+        const { clockAheadMs } = world.members.find((member) => member.url === url)!;
+        return clockAheadMs === null ? null : Math.floor((trueClock.wallMs() + clockAheadMs) / 1000) * 1000;
+      },
     };
     const settings = {
       id,

@@ -1,0 +1,166 @@
+/**
+ * Ends the leases that have outlived their time. Each new leader of etcd starts all leases again, so a key that lives longer than the
+ * time between two elections would never be deleted.
+ *
+ * Leases end by themselves within one term. So one gateway of the prefix looks for them after its start and after each election, and
+ * then calls etcd only when one of those is due.
+ */
+
+import { ErrorReply } from '../../../base/resp/reply.js';
+import { LEASE, METHODS, type Method } from '../../../contracts/etcd/messages.js';
+import type { Host } from '../../replica/contract/host.js';
+import { type CallFailure, isPermissionDenied } from '../client/call-failure.js';
+import type { EtcdClient } from '../client/etcd-client.js';
+import type { OpenLeases } from '../expiry/open-leases.js';
+import type { ClockGuard } from '../gateways/clock-guard.js';
+import type { KeyNames } from '../keys/key-names.js';
+import { type DueLease, findDueLeases } from '../reads/due-leases.js';
+import { type RangePages, resultOf } from '../reads/range-pages.js';
+
+/** By then, etcd has ended a lease that no election has prolonged. */
+const OVERDUE_MS = 5000;
+/** After a start, an election or a failure, etcd has better things to do. */
+const CALM_MS = 5000;
+/** A lease that was new at the search has got its keys by then, even if the clock of its creator is far behind. */
+const FILLING_MS = 10_000;
+/** The pause after a search, for each lease or key that it has read. */
+const PAUSE_MS_PER_ITEM = 0.5;
+const LEASES_AT_ONCE = 32;
+const ANSWER_MS_MAX = 10_000;
+
+interface ReaperParts {
+  readonly client: Pick<EtcdClient, 'call' | 'decidedHeader' | 'endpoint'>;
+  readonly pages: RangePages;
+  readonly names: KeyNames;
+  readonly host: Pick<Host, 'defer' | 'nowMs'>;
+  readonly guard: Pick<ClockGuard, 'clock' | 'peers' | 'skew'>;
+  readonly openLeases: Pick<OpenLeases, 'areNeeded' | 'pledgeOf'>;
+}
+
+export class LeaseReaper {
+  /** The earliest last. */
+  private due: DueLease[] = [];
+  /** The last search has left out the leases from this time on. */
+  private untilMs = Number.POSITIVE_INFINITY;
+  private term = 0;
+  /** When leases may first have been started again since the last search; null if they have not. */
+  private restartedMs: number | null;
+  /** That of etcd at the last search from the beginning. */
+  private searchedRevision = 0;
+  private nextSearchMs = 0;
+  private restsUntilMs = 0;
+  private isBusy = false;
+
+  constructor(private readonly parts: ReaperParts) {
+    this.restartedMs = parts.host.nowMs();
+  }
+
+  tick(): void {
+    const { client, guard, host } = this.parts;
+    const nowMs = host.nowMs();
+    const term = client.decidedHeader?.raftTerm ?? 0;
+    // A restored etcd may have the same term again.
+    if (term !== this.term || client.endpoint === null) this.restartedMs ??= nowMs;
+    this.term = term;
+    if (this.isBusy || nowMs < this.restsUntilMs || client.endpoint === null) return;
+    const overdueMs = this.overdueMs();
+    if (!guard.clock.isTrusted || !guard.peers.isSenior) return;
+    if ((this.due.at(-1)?.expiresAtMs ?? Number.POSITIVE_INFINITY) <= overdueMs)
+      this.run(this.reap(overdueMs));
+    else if (nowMs < this.nextSearchMs) return;
+    else if (this.restartedMs !== null && nowMs - this.restartedMs >= CALM_MS) this.run(this.searchAnew());
+    else if (this.untilMs <= overdueMs) this.run(this.search(this.untilMs));
+  }
+
+  /** A lease of this time or earlier is overdue by this gateway's clock, and also by that of etcd. */
+  private overdueMs(): number {
+    const { guard, host } = this.parts;
+    const etcdMs = host.nowMs() + (guard.skew.etcd?.minMs ?? Number.POSITIVE_INFINITY);
+    return Math.min(guard.clock.nowMs(), etcdMs) - OVERDUE_MS;
+  }
+
+  private run(work: Promise<boolean>): void {
+    this.isBusy = true;
+    void work.then((isDone) => {
+      this.isBusy = false;
+      if (isDone) this.tick();
+      else this.restsUntilMs = this.parts.host.nowMs() + CALM_MS;
+    });
+  }
+
+  private async searchAnew(): Promise<boolean> {
+    const { names, pages } = this.parts;
+    const { restartedMs } = this;
+    this.restartedMs = null;
+    const range = { key: names.rangeOf(0).key, rangeEnd: '' };
+    const page = await resultOf(() => pages.read(range, { consistency: 'linearizable', limit: 1 }));
+    // Without a new revision, no key has got a lease since the last search.
+    const revision = page instanceof ErrorReply ? 0 : page.revision;
+    const isDone = (revision !== 0 && revision === this.searchedRevision) || (await this.search(0));
+    if (isDone) this.searchedRevision = revision;
+    else this.restartedMs = restartedMs;
+    return isDone;
+  }
+
+  private async search(fromMs: number): Promise<boolean> {
+    const found = await resultOf(() => findDueLeases(this.parts, fromMs));
+    if (found instanceof ErrorReply) return false;
+    const nowMs = this.parts.host.nowMs();
+    this.due = found.leases;
+    this.untilMs = found.untilMs;
+    this.restsUntilMs = nowMs + FILLING_MS;
+    this.nextSearchMs = nowMs + PAUSE_MS_PER_ITEM * found.readCount;
+    return true;
+  }
+
+  private async reap(overdueMs: number): Promise<boolean> {
+    const { due } = this;
+    const count = due.slice(-LEASES_AT_ONCE).filter(({ expiresAtMs }) => expiresAtMs <= overdueMs).length;
+    const leases = due.splice(-count);
+    const ended = await Promise.all(leases.map(({ id }) => this.end(id)));
+    due.push(...leases.filter((_, at) => !ended[at]));
+    return !ended.includes(false);
+  }
+
+  /** Resolves to false if it should be tried again. A key that was renewed has another lease, so it is never deleted. */
+  private async end(id: bigint): Promise<boolean> {
+    const { guard, names, openLeases } = this.parts;
+    const lease = await this.call(METHODS.leaseTimeToLive, { id, keys: true }, true);
+    if ('type' in lease) return isFinal(lease);
+    const own = lease.keys.filter((name) => names.placeOf(name) !== null);
+    // Revoking would delete the keys of others too.
+    if (own.length < lease.keys.length) return this.deleteKeys(own, id);
+    // An empty lease may be that of another prefix, so the clocks of this one are not evidence enough.
+    if (lease.grantedSeconds === 0 || (own.length === 0 && guard.skew.etcd === null)) return true;
+    if (openLeases.areNeeded) {
+      const pledge = { id: openLeases.pledgeOf(id) };
+      const found = await this.call(METHODS.leaseTimeToLive, pledge, true);
+      if (!('type' in found) && found.grantedSeconds > 0) await this.call(METHODS.leaseRevoke, pledge);
+    }
+    const revoked = await this.call(METHODS.leaseRevoke, { id });
+    return !('type' in revoked) || isFinal(revoked);
+  }
+
+  private async deleteKeys(keys: readonly string[], lease: bigint): Promise<boolean> {
+    for (const key of keys) {
+      const request = { compare: [{ target: LEASE, key, lease }], success: [{ deleteRange: { key } }] };
+      const answer = await this.call(METHODS.transaction, request);
+      if ('type' in answer && !isFinal(answer)) return false;
+    }
+    return true;
+  }
+
+  private call<Request, Answer>(
+    method: Method<Request, Answer>,
+    request: Request,
+    mayBeStale = false,
+  ): Promise<Answer | CallFailure> {
+    const options = { timeoutMs: ANSWER_MS_MAX, mayBeStale };
+    return new Promise((end) => this.parts.client.call(method, request, options, end, end));
+  }
+}
+
+/** The lease has gone, or has keys that this user may not touch. */
+function isFinal(failure: CallFailure): boolean {
+  return isPermissionDenied(failure) || (failure.type === 'notDone' && failure.reason === 'lease');
+}

@@ -1,0 +1,219 @@
+/** A gateway whose clock the others contradict refuses commands, and harms no key. */
+import { describe, expect, test } from 'vitest';
+import { encodeEntry } from '../../../src/server/etcd/gateways/gateway-entry.js';
+import type { GatewayOptions, SimulatedGateway } from './sim/simulated-gateway.js';
+import { simulate, type World } from './sim/world.js';
+
+const HOUR_MS = 3_600_000;
+/** A gateway asks, the others read and answer, and it reads that. */
+const COMPARED_MS = 7500;
+const REFUSAL = /^MISCONF the clock of this gateway is about \d+ s (ahead of|behind) .* NTP$/;
+
+function start(world: World, aheadMs = 0, options: GatewayOptions = {}): SimulatedGateway {
+  const gateway = world.gateway(options);
+  gateway.clock.jump(aheadMs);
+  return gateway;
+}
+
+async function startAll<const Offsets extends number[]>(world: World, ...offsets: Offsets) {
+  const gateways = offsets.map((aheadMs) => start(world, aheadMs));
+  await world.sleep(COMPARED_MS);
+  return gateways as { [At in keyof Offsets]: SimulatedGateway };
+}
+
+function serving(gateways: readonly SimulatedGateway[]): Promise<boolean[]> {
+  return Promise.all(
+    gateways.map(async (gateway) => {
+      const reply = await gateway.ask('EXISTS health');
+      if (reply !== 0) expect(reply).toMatch(REFUSAL);
+      return reply === 0;
+    }),
+  );
+}
+
+async function keepServing(world: World, gateways: readonly SimulatedGateway[], forMs: number) {
+  for (const endMs = world.nowMs + forMs; world.nowMs < endMs; await world.sleep(250))
+    expect(await serving(gateways)).not.toContain(false);
+}
+
+function setEtcd({ members }: World, aheadMs: number | null): void {
+  for (const member of members) member.clockAheadMs = aheadMs;
+}
+
+/** What a gateway of 0.10.0 shows of itself. */
+function addEarlierRelease({ etcd, nowMs }: World, host: string): void {
+  const lease = BigInt(etcd.leases.size + 100);
+  etcd.leases.set(lease, { ttlSeconds: 9000, sinceMs: nowMs });
+  etcd.put(`p/gateways/${host}`, encodeEntry({ host, port: 6379, pid: 1, release: '0.10.0' }), lease);
+}
+
+test.each<[string, number[], number | null, boolean[]]>([
+  ['one of three is ahead', [0, 0, HOUR_MS], 0, [true, true, false]],
+  ['one of three is behind', [0, 0, -HOUR_MS], 0, [true, true, false]],
+  ['one of three is ten seconds ahead', [0, 0, 10_000], 0, [true, true, false]],
+  ['they differ by two seconds', [0, 0, 2000], 0, [true, true, true]],
+  ['etcd shares the wrong clock', [0, 0, HOUR_MS], HOUR_MS, [true, true, false]],
+  ['etcd shows no time', [0, 0, HOUR_MS], null, [true, true, false]],
+  ['two of five are wrong, like etcd', [0, 0, 0, 9000, 9000], 9000, [true, true, true, false, false]],
+  ['all three differ', [0, HOUR_MS, -HOUR_MS], 0, [true, false, false]],
+  ['two differ', [0, HOUR_MS], 0, [true, false]],
+  ['two differ and etcd shows no time', [0, HOUR_MS], null, [true, true]],
+  ['only etcd is wrong', [0, 0], HOUR_MS, [true, true]],
+  ['one is alone', [HOUR_MS], 0, [true]],
+])('the majority serves if %s', (_, offsets, etcdAheadMs, expected) =>
+  simulate(async (world) => {
+    setEtcd(world, etcdAheadMs);
+    expect(await serving(await startAll(world, ...offsets))).toEqual(expected);
+  }),
+);
+
+describe('a gateway that steps an hour ahead', () => {
+  test('takes no lock and deletes nothing, says why, and serves as soon as its clock is right', () =>
+    simulate(async (world) => {
+      const [right, , wrong] = await startAll(world, 0, 0, 0);
+      await wrong.ask('SET lock a NX EX 600', 'HSET h kept 1', 'HSETEX h EX 25 FIELDS 1 f 1');
+      await wrong.ask('SET edge 1 EX 3618');
+      wrong.clock.jump(HOUR_MS);
+      for (const command of ['SET lock b NX EX 600', 'HGETALL h', 'KEYS *', 'FLUSHALL'])
+        expect(await wrong.ask(command)).toMatch(REFUSAL);
+      expect(await new Promise((done) => wrong.engine.copyKeys(done))).toMatchObject({ code: 'MISCONF' });
+      await keepServing(world, [right], 20_000);
+      expect(wrong.engine.status().warnings).toEqual([expect.stringMatching(/refuses commands.* ahead of/)]);
+      wrong.clock.correct();
+      expect(await wrong.ask('MGET lock edge', 'HGET h f')).toEqual([['a', '1'], '1']);
+      expect(wrong.engine.status().warnings).toEqual([]);
+      // It still knows the hash that it has to sweep.
+      const revisionOfHash = () => world.etcd.store.keys.get('p/0/h')!.modRevision;
+      const revision = revisionOfHash();
+      await world.sleep(6000);
+      expect(revisionOfHash()).toBeGreaterThan(revision);
+    }));
+
+  test('does not give that time to the commands that it has begun', () =>
+    simulate(async (world) => {
+      const [right, , wrong] = await startAll(world, 0, 0, 0);
+      await right.ask('SET lock a EX 600');
+      const [holding, reply] = [wrong.hold(/p\/0\/lock/), wrong.ask('SET lock b NX')];
+      const read = await holding;
+      await world.sleep(600);
+      wrong.clock.jump(HOUR_MS);
+      await read.send();
+      expect([await reply, await right.ask('GET lock')]).toEqual([null, 'a']);
+    }));
+
+  test('stays out while the other one is restarted', () =>
+    simulate(async (world) => {
+      const [right, wrong] = await startAll(world, 0, 0);
+      wrong.clock.jump(HOUR_MS);
+      right.kill();
+      await world.sleep(15_000);
+      expect(await serving([wrong, start(world)])).toEqual([false, true]);
+    }));
+
+  test('serves again within seconds if all clocks have done so, as after a sleep', () =>
+    simulate(async (world) => {
+      const gateways = await startAll(world, 0, 0, 0);
+      setEtcd(world, HOUR_MS);
+      for (const { clock } of gateways) clock.jump(HOUR_MS);
+      await world.sleep(1500);
+      await keepServing(world, gateways, 5000);
+    }));
+});
+
+describe('a gateway that starts an hour ahead', () => {
+  test.each<[string, (world: World) => unknown]>([
+    ['another gateway', () => undefined],
+    ['a member with its clock', ({ members }) => Object.assign(members[0]!, { clockAheadMs: HOUR_MS })],
+  ])('refuses its very first commands beside %s', (_, prepare) =>
+    simulate(async (world) => {
+      prepare(world);
+      const [right] = await startAll(world, 0);
+      await right.ask('SET lock a EX 600');
+      const wrong = start(world, HOUR_MS);
+      for (const reply of await Promise.all([wrong.ask('SET lock b NX'), wrong.ask('GET lock')]))
+        expect(reply).toMatch(REFUSAL);
+      await keepServing(world, [right], COMPARED_MS);
+    }),
+  );
+
+  test('is judged by the time of etcd beside an earlier release', () =>
+    simulate(async (world) => {
+      addEarlierRelease(world, 'old');
+      const wrong = start(world, HOUR_MS);
+      expect(await serving([wrong])).toEqual([false]);
+      await world.sleep(COMPARED_MS);
+      expect(await serving([wrong])).toEqual([false]);
+      wrong.clock.correct();
+      expect(await serving([wrong])).toEqual([true]);
+    }));
+
+  test('deletes no key that it has found expired before it learned better', () =>
+    simulate(async (world) => {
+      setEtcd(world, null);
+      const [right] = await startAll(world, 0, 0);
+      await right.ask('SET k 1 EX 600');
+      const wrong = start(world, HOUR_MS);
+      expect(await wrong.ask('GET k')).toBeNull();
+      await world.sleep(COMPARED_MS);
+      expect(await serving([wrong])).toEqual([false]);
+      wrong.clock.correct();
+      await world.sleep(1000);
+      expect([await wrong.ask('GET k'), await right.ask('GET k')]).toEqual(['1', '1']);
+    }));
+});
+
+describe('a gateway with a right clock keeps serving', () => {
+  test('beside two wrong ones and two of an earlier release', () =>
+    simulate(async (world) => {
+      for (const host of ['old1', 'old2']) addEarlierRelease(world, host);
+      expect(await serving(await startAll(world, 0, HOUR_MS, HOUR_MS))).toEqual([true, false, false]);
+    }));
+
+  test('beside a wrong one that is killed again and again', () =>
+    simulate(async (world) => {
+      const rights = await startAll(world, 0, 0);
+      const identity = { host: 'wrong', port: 6379, pid: 1, release: '' };
+      for (let round = 0; round < 10; round += 1) {
+        const wrong = start(world, HOUR_MS, { identity });
+        await keepServing(world, rights, 1000);
+        wrong.kill();
+      }
+    }));
+
+  test('when another one joins while etcd is wrong', () =>
+    simulate(async (world) => {
+      setEtcd(world, HOUR_MS);
+      const [first] = await startAll(world, 0);
+      const second = start(world);
+      await keepServing(world, [first], COMPARED_MS);
+      expect(await serving([second])).toEqual([true]);
+    }));
+
+  test('when a restore brings back old stamps', () =>
+    simulate(async (world) => {
+      const former = await startAll(world, 0, 0);
+      const restore = world.snapshot();
+      for (const gateway of former) gateway.kill();
+      await world.sleep(15_000);
+      const gateways = await startAll(world, 0);
+      await restore();
+      await keepServing(world, gateways, 15_000);
+    }));
+});
+
+test('a clock that drifts without a step is noticed', () =>
+  simulate(async (world) => {
+    const gateways = await startAll(world, 0, 0, 0);
+    gateways[2].clock.setRate(1.2);
+    await world.sleep(70_000);
+    expect(await serving(gateways)).toEqual([true, true, false]);
+  }));
+
+test('idle gateways create no revisions once they have compared their clocks, even if one is wrong', () =>
+  simulate(async (world) => {
+    await startAll(world, 0, 0);
+    await startAll(world, HOUR_MS);
+    const { revision } = world.etcd.store;
+    await world.sleep(70_000);
+    expect(world.etcd.store.revision).toBe(revision);
+  }));
