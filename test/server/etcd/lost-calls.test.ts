@@ -1,5 +1,6 @@
 /** A write whose call to etcd is lost or late takes effect once, and gets its real reply. */
 import { describe, expect, it } from 'vitest';
+import { SMALL_PARTS } from './parts/small-parts.js';
 import type { Call } from './sim/model-connection.js';
 import { BARRIER, REQUEST_MS_MAX } from './sim/simulated-gateway.js';
 import { simulate, type World } from './sim/world.js';
@@ -111,25 +112,27 @@ describe('a call whose answer is lost', () => {
       expect(await gateway.ask('INCR a')).toBe(3);
     }));
 
-  it.each([
-    ['another call', 0],
-    ['the time for a new barrier', 298_000],
-  ])('keeps its receipt although %s has come meanwhile', (_, idleMs) =>
+  it('keeps its receipt although another call has come meanwhile', () =>
     simulate(async (world) => {
       const gateway = await openGateway(world);
-      const resume = gateway.pause();
-      await world.sleep(idleMs);
-      resume();
       const first = gateway.ask('INCR a');
       const call = await gateway.hold(WRITE);
       await call.send(60_000);
-      await world.sleep(1500);
-      const second = gateway.ask('INCR b');
-      await world.sleep(100);
+      expect(await gateway.ask('INCR b')).toBe(2);
       call.fail();
-      expect(await Promise.all([first, second, first.then(() => gateway.ask('GET a'))])).toEqual([2, 2, '2']);
-    }),
-  );
+      expect([await first, await gateway.ask('GET a')]).toEqual([2, '2']);
+    }));
+
+  it('holds back other writes only for their usual time, although it is a flush', () =>
+    simulate(async (world) => {
+      const gateway = await openGateway(world);
+      const [flushed, startedMs] = [gateway.ask('FLUSHALL'), world.nowMs];
+      await gateway.hold(WRITE);
+      for (const member of world.members) member.stop();
+      expect(await gateway.ask('SET a 2')).toMatch(/^CLUSTERDOWN/);
+      expect(await flushed).toMatch(/^UNKNOWNOUTCOME/);
+      expect(world.nowMs - startedMs).toBeLessThan(2 * REQUEST_MS_MAX);
+    }));
 
   it('gets its reply if etcd has stored it, but reports that it has reached the quota', () =>
     simulate(async (world) => {
@@ -185,8 +188,27 @@ describe('a call that is late', () => {
   it('is not overtaken by the barrier if it is large', () =>
     simulate(async (world) => {
       const gateway = await openGateway(world);
-      gateway.intercept = (call) => world.sleep(call.text.length / 100).then(() => call.send());
-      expect(await gateway.ask(['SET', 'a', 'x'.repeat(300_000)])).toBe('OK');
+      gateway.intercept = (call) => world.sleep(call.text.length / 20).then(() => call.send());
+      expect(await gateway.ask(['SET', 'a', 'x'.repeat(60_000)])).toBe('OK');
+    }));
+
+  it('is not given up if all proposals are as slow, and the first one gets time for its barrier', () =>
+    simulate(async (world) => {
+      const gateway = world.gateway();
+      await gateway.ask('GET a');
+      await world.sleep(1100);
+      gateway.intercept = (call) =>
+        world
+          .sleep(/^lease(Grant|Revoke)/.test(call.method) || /receipts/.test(call.text) ? 3000 : 0)
+          .then(() => call.send());
+      for (const count of [1, 2, 3]) expect(await gateway.ask('INCR a')).toBe(count);
+    }));
+
+  it('is repeated if it was to grant a lease', () =>
+    simulate(async (world) => {
+      const gateway = await openGateway(world);
+      const [, reply] = await Promise.all([gateway.hold(/ttlSeconds/), gateway.ask('SET a 1 EX 100')]);
+      expect(reply).toBe('OK');
     }));
 
   it('is not given up early if it has no receipt', () =>
@@ -254,17 +276,35 @@ describe('receipts', () => {
       expect(world.etcd.names(/receipts/)).toEqual([]);
     }));
 
-  it('stay few over time, and go when their gateway stops or after it was killed', () =>
+  it('do not make a prefix look used that was deleted', () =>
+    simulate(async (world) => {
+      const gateway = await openGateway(world);
+      world.etcd.delete('p/', 'p0');
+      await gateway.ask('FLUSHALL');
+      await world.sleep(35_000);
+      expect(await gateway.ask('HSETEX h EX 100 FIELDS 1 f v')).toBe(1);
+    }));
+
+  it('begin when a user is granted them', () =>
+    simulate(async (world) => {
+      const gateway = world.gateway();
+      gateway.intercept = (call) =>
+        /receipts|write-barrier/.test(call.text) ? call.fail('etcdserver: permission denied') : call.send();
+      await gateway.ask('SET a 1');
+      gateway.intercept = (call) => call.send();
+      await world.sleep(301_000).then(gateway.pause());
+      await gateway.ask('SET a 2');
+      expect(world.etcd.names(/receipts/)).toHaveLength(2);
+    }));
+
+  it('last as long as their gateway, and go when it stops or after it was killed', () =>
     simulate(async (world) => {
       const [killed, stopped] = [await openGateway(world), await openGateway(world)];
       killed.kill();
-      for (const count of [1, 2]) {
-        const resume = stopped.pause();
-        await world.sleep(301_000);
-        resume();
-        expect(await stopped.ask('INCR c')).toBe(count);
+      for (const _ of [1, 2]) {
+        await world.sleep(301_000).then(stopped.pause());
+        await world.sleep(200);
       }
-      await world.sleep(100);
       expect(world.etcd.names(/receipts/)).toHaveLength(2);
       await stopped.replica.close();
       expect(world.etcd.names(/receipts/)).toEqual([]);
@@ -302,6 +342,18 @@ describe('a member that', () => {
       expect(world.nowMs - startedMs).toBeLessThan(REQUEST_MS_MAX / 5);
     }),
   );
+
+  it('hangs does not fail a write that needs a draft', () =>
+    simulate(async (world) => {
+      const gateway = world.gateway({ parts: SMALL_PARTS });
+      await gateway.ask('SET a 1');
+      await world.sleep(1100);
+      const reply = gateway.ask(['RPUSH', 'list', 'x'.repeat(2000)]);
+      (await gateway.hold(/parts\/drafts/)).member.pause();
+      const startedMs = world.nowMs;
+      expect(await reply).toBe(1);
+      expect(world.nowMs - startedMs).toBeLessThan(1000);
+    }));
 
   it.each([
     [200, 'e2'],

@@ -60,7 +60,8 @@ it('a write that needs a lease gets through a stream of slow scripts', () =>
     const gateway = world.gateway({ requestTimeoutMs: 60_000 });
     await gateway.ask(slow('return 1'));
     gateway.intercept = async (call) => {
-      if (call.method === 'leaseGrant') await gateway.ask(slow('return 1'));
+      // A grant that a revocation overtakes would count as dropped.
+      if (/^lease(Grant|Revoke)/.test(call.method)) await gateway.ask(slow('return 1'));
       return call.send();
     };
     expect(await gateway.ask('SET k 1 PX 60000')).toBe('OK');

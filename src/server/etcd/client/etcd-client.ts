@@ -13,6 +13,7 @@ import {
 import { invariant } from '../../../protocols/consensus/invariant.js';
 import type { Host } from '../../replica/contract/host.js';
 import { KeyNames } from '../keys/key-names.js';
+import { NO_LEASE } from '../keys/lease-ids.js';
 import type { ClusterPin, EtcdAccess } from './access.js';
 import {
   type CallError,
@@ -34,6 +35,7 @@ import { StuckCalls } from './stuck-calls.js';
 import { networkTransport, type Transport } from './transport.js';
 
 const CHECK_MS_MAX = 2000;
+const PROPOSAL_MS_MAX = 5000;
 /** The status code of gRPC. */
 const DEADLINE_EXCEEDED = 4;
 const UNREACHABLE: CallFailure = { type: 'notDone', reason: 'unreachable' };
@@ -45,6 +47,8 @@ export interface CallRequest {
   readonly isProbe?: boolean;
   /** Whether the caller of a write can do without its answer, so that the call may end early, as any other does, when it seems stuck. */
   readonly survivesLoss?: boolean;
+  /** Whether a write may be too long to be sent at once, so that later calls can pass it. */
+  readonly isLarge?: boolean;
 }
 
 export interface OpenStream {
@@ -88,7 +92,7 @@ export class EtcdClient {
     this.logins = new Logins(access, this.endpoints, host);
     this.checkedKey = new KeyNames(access.prefix).rangeOf(0).key;
     this.health = new HealthChecker(this.endpoints, host, (member) => this.check(member));
-    this.stuck = new StuckCalls(this.health, host);
+    this.stuck = new StuckCalls(this.health, host, (member, applied) => this.proposeNothing(member, applied));
     this.certificates = new CertificateCheck(access, this.endpoints);
   }
 
@@ -148,9 +152,12 @@ export class EtcdClient {
       return;
     }
     const term = options.mayBeStale ? 0 : member.term || (this.decidedHeader?.raftTerm ?? 0);
+    const isWrite = writesKeys(method.path, request);
+    const keepsOrder = (isWrite || method.path === METHODS.leaseGrant.path) && !options.isLarge;
+    const abandon = (text: string): void => failed({ type: 'unknown', text });
     const finish =
-      options.survivesLoss || !writesKeys(method.path, request)
-        ? this.stuck.watch(member, term, (text) => failed({ type: 'unknown', text }))
+      options.survivesLoss || !isWrite
+        ? this.stuck.watch({ member, term, keepsOrder, abandon })
         : (): boolean => true;
     const answered = (answer: Answer): void => {
       if (!options.mayBeStale) this.decidedMs = this.host.nowMs();
@@ -217,6 +224,16 @@ export class EtcdClient {
     };
   }
 
+  /** Renews a lease, or fails silently. The stream stays open until the answer, because etcd's gRPC proxy drops the request of one that has ended. */
+  keepAlive(id: bigint): void {
+    const end = (): void => {
+      cancelTimer();
+      stream?.cancel();
+    };
+    const cancelTimer = this.host.after(PROPOSAL_MS_MAX, end);
+    const stream = this.stream(METHODS.leaseKeepAlive, { id }, end, end);
+  }
+
   /** Estimates how many bytes were written after a revision, also outside the prefix. It is 0 if etcd does not report its size. */
   estimateHistory(after: number, timeoutMs: number, done: (bytes: number) => void): void {
     const member = this.choose();
@@ -244,6 +261,20 @@ export class EtcdClient {
 
   private choose(): Endpoint | null {
     return this.isClosed ? null : this.health.best;
+  }
+
+  /** Revoking a lease that does not exist goes through etcd's log, but needs no permission and creates no revision. */
+  private proposeNothing(member: Endpoint, applied: () => void): void {
+    this.callMember(
+      member,
+      METHODS.leaseRevoke,
+      { id: NO_LEASE },
+      { timeoutMs: PROPOSAL_MS_MAX },
+      applied,
+      (failure) => {
+        if (failure.type === 'notDone' && failure.reason === 'lease') applied();
+      },
+    );
   }
 
   private check(member: Endpoint): Promise<void> {

@@ -9,7 +9,7 @@ import type { GatewayReport } from '../../../contracts/report/etcd-report.js';
 import { invariant } from '../../../protocols/consensus/invariant.js';
 import type { Host } from '../../replica/contract/host.js';
 import { type CallFailure, isPermissionDenied } from '../client/call-failure.js';
-import type { EtcdClient, OpenStream } from '../client/etcd-client.js';
+import type { EtcdClient } from '../client/etcd-client.js';
 import { GATEWAYS_NAME, type KeyNames, type NameRange, namesAfter } from '../keys/key-names.js';
 import { gatewayLease } from '../keys/lease-ids.js';
 import type { PrefixLayout } from '../parts/prefix-layout.js';
@@ -33,8 +33,8 @@ const LEAVING_MS_MAX = 500;
 const ENTRIES_MAX = 1000;
 
 interface Dependencies {
-  readonly client: Pick<EtcdClient, 'call' | 'stream'>;
   readonly guard: Pick<ClockGuard, 'awaitsAnswers' | 'peers'>;
+  readonly client: Pick<EtcdClient, 'call' | 'keepAlive'>;
   readonly host: Pick<Host, 'nowMs' | 'randomBytes' | 'wallMs'>;
   readonly layout: Pick<PrefixLayout, 'collections' | 'isUsed'>;
   readonly names: KeyNames;
@@ -49,7 +49,6 @@ export class GatewayRegistry {
   private readonly own: GatewayReport;
   private listed: readonly GatewayReport[] | null = null;
   private reading: Promise<boolean | null> | null = null;
-  private renewal: OpenStream | null = null;
   private dueMs = Number.NEGATIVE_INFINITY;
   private isRenewing = false;
   private sharingDueMs = Number.NEGATIVE_INFINITY;
@@ -149,20 +148,8 @@ export class GatewayRegistry {
       if (isListed) await this.revoke(ANSWER_MS_MAX);
       return;
     }
-    if (this.mayHaveLease) this.keepAlive();
+    if (this.mayHaveLease) this.dependencies.client.keepAlive(this.entry.lease);
     this.isRefused = !isListed && (await this.enter())?.type === 'refused';
-  }
-
-  /** The stream stays open until the answer, because etcd's gRPC proxy drops the request of one that has ended. */
-  private keepAlive(): void {
-    const end = (): void => this.renewal?.cancel();
-    end();
-    this.renewal = this.dependencies.client.stream(
-      METHODS.leaseKeepAlive,
-      { id: this.entry.lease },
-      end,
-      end,
-    );
   }
 
   private async enter(): Promise<CallFailure | null> {

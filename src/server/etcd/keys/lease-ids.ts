@@ -19,6 +19,7 @@ const LOCK = 0x636en;
 const PLEDGE = 0x6370n;
 const GATEWAY = 0x6371n;
 const WIDE = 0x6372n;
+const UNUSED = 0x6373n;
 const WIDE_TIME_BITS = 36;
 export const WIDE_TAGS = 4096;
 const BODY_BITS = 48;
@@ -30,6 +31,9 @@ export const OPEN_TAGS = 48;
 const MARGIN_SECONDS = 2;
 /** The most that etcd accepts. */
 const TTL_SECONDS_MAX = 9_000_000_000;
+
+/** No lease ever has this id. */
+export const NO_LEASE: bigint = idOf(UNUSED, 0);
 
 /** The time to live of a lease whose keys expire in `leftMs`. */
 export function ttlSecondsFor(leftMs: number): number {

@@ -78,7 +78,13 @@ export class DraftWriter {
         ],
         failure: [{ range: { key } }],
       };
-      client.call(METHODS.transaction, transaction, options, done, failed);
+      client.call(
+        METHODS.transaction,
+        transaction,
+        { ...options, survivesLoss: true, isLarge: true },
+        done,
+        failed,
+      );
     });
     // An earlier attempt may have stored the chunk.
     if (!succeeded && answers[0]?.range?.keyValues[0]?.value !== count) throw DRAFT_LOST;

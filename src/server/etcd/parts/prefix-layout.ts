@@ -9,7 +9,13 @@ import type { EtcdStatus } from '../../../contracts/report/etcd-report.js';
 import { FORMATS } from '../../../contracts/versions/formats.js';
 import type { Host } from '../../replica/contract/host.js';
 import { DENIED, FULL } from '../client/call-failure.js';
-import { GATEWAYS_NAME, type KeyNames, type NameRange, namesAfter } from '../keys/key-names.js';
+import {
+  GATEWAYS_NAME,
+  type KeyNames,
+  type NameRange,
+  namesAfter,
+  RECEIPTS_NAME,
+} from '../keys/key-names.js';
 import { type RangePages, resultOf } from '../reads/range-pages.js';
 
 /** A version is only ever taken back by a restore of etcd, or by deleting the prefix. */
@@ -56,7 +62,7 @@ export class PrefixLayout {
     this.checkedMs = Number.NEGATIVE_INFINITY;
   }
 
-  /** Whether the prefix has any key besides the entries of gateways. It rejects with an `ErrorReply`. */
+  /** Whether the prefix has any key besides the entries and receipts of gateways. It rejects with an `ErrorReply`. */
   async isUsed(): Promise<boolean> {
     if (this.collections === 'parts') {
       if (await this.hasKeys({ key: this.key, rangeEnd: '' })) return true;
@@ -99,9 +105,11 @@ export class PrefixLayout {
     if (this.witness !== undefined && (await this.hasKeys({ key: this.witness, rangeEnd: '' }))) return true;
     const { all } = this.names;
     const entries = namesAfter(this.names.withPrefix(GATEWAYS_NAME));
+    const receipts = namesAfter(this.names.withPrefix(RECEIPTS_NAME));
     this.witness =
-      (await this.firstKey({ ...all, key: entries.rangeEnd })) ??
-      (await this.firstKey({ ...all, rangeEnd: entries.key }));
+      (await this.firstKey({ key: entries.rangeEnd, rangeEnd: receipts.key })) ??
+      (await this.firstKey({ ...all, rangeEnd: entries.key })) ??
+      (await this.firstKey({ ...all, key: receipts.rangeEnd }));
     return this.witness !== undefined;
   }
 

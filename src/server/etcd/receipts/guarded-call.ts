@@ -14,7 +14,7 @@ export interface GuardedRequest {
   readonly timeoutMs: number;
   /** Whether the caller cannot make it smaller, so that it had better lose its receipt than be refused for its size. */
   readonly isIndivisible: boolean;
-  /** Whether sending it may take a good part of its time, so that the barrier would overtake it again and again. */
+  /** See `CallRequest`. */
   readonly isLarge?: boolean;
   readonly done: (answer: TransactionAnswer) => void;
   readonly failed: (failure: CallFailure) => void;
@@ -23,8 +23,8 @@ export interface GuardedRequest {
 export type Receipt = Pick<KeyValue, 'key' | 'lease' | 'value'>;
 
 export class GuardedCall {
-  /** Why its answer will not come; null while it may. */
-  loss: string | null = null;
+  /** Why its answer will not come, and since when that is known; null while it may come. */
+  loss: { readonly text: string; readonly sinceMs: number } | null = null;
   /** Whether its receipt was found, and its answer is being read from the history. */
   isRecovering = false;
   private isWrapped = false;

@@ -22,10 +22,12 @@ import { type Barrier, type Receipts, WriteBarrier } from './write-barrier.js';
 const RETRY_MS = 20;
 /** An etcd that is full refuses barriers and receipts, but must still get the deletions that make room. Calls go without them for this long. */
 const FULL_MS = 1000;
+/** A user that was denied the barrier may be granted it later. */
+const DENIED_MS = 300_000;
 const STOPPED: CallFailure = { type: 'notDone', reason: 'barrier' };
 
 interface Dependencies {
-  readonly client: Pick<EtcdClient, 'call' | 'revision'>;
+  readonly client: Pick<EtcdClient, 'call' | 'keepAlive' | 'revision'>;
   readonly pages: Pick<RangePages, 'call' | 'readAll'>;
   readonly names: KeyNames;
   readonly host: Pick<Host, 'after' | 'log' | 'nowMs' | 'randomBytes' | 'timeouts'>;
@@ -43,6 +45,7 @@ export class GuardedCalls {
   private isDue = false;
   private isWriting = false;
   private unguardedUntilMs = Number.NEGATIVE_INFINITY;
+  private deniedMs = 0;
   private sent = 0;
 
   constructor(private readonly dependencies: Dependencies) {
@@ -50,9 +53,9 @@ export class GuardedCalls {
     this.barrier = new WriteBarrier(client, names, host, timeoutMs);
   }
 
-  /** When the present barrier was ready. Writes that had to wait for it get that time back. */
-  get preparedMs(): number {
-    return this.barrier.current?.createdMs ?? Number.NEGATIVE_INFINITY;
+  /** Writes that had to wait for the creation of the barrier count their time from here. */
+  get progressMs(): number {
+    return this.barrier.progressMs;
   }
 
   /** Returns whether no lost call can take effect any more. Otherwise it sees to that, and `wake` is called later. */
@@ -65,9 +68,14 @@ export class GuardedCalls {
   /** Returns whether a call may be sent now. Otherwise it sees to that, and `wake` is called later. */
   prepare(): boolean {
     if (!this.stopLostCalls()) return false;
-    if (this.barrier.isUsable || !this.isGuarding) return true;
+    const { barrier, dependencies, open } = this;
+    if (barrier.isShared && open.size === 0 && dependencies.host.nowMs() - this.deniedMs >= DENIED_MS) {
+      barrier.isShared = false;
+      this.unguardedUntilMs = Number.NEGATIVE_INFINITY;
+    }
+    if (barrier.condition !== null || !this.isGuarding) return true;
     // The receipts of all open calls belong to one barrier.
-    if (this.open.size === 0) void this.write(() => this.barrier.create());
+    if (open.size === 0) void this.write(() => barrier.create());
     return false;
   }
 
@@ -89,14 +97,16 @@ export class GuardedCalls {
 
   /** Call it regularly. */
   tick(): void {
-    const { host } = this.dependencies;
+    const { host, timeoutMs } = this.dependencies;
+    this.barrier.tick();
     for (const call of this.open) {
-      const { isRecovering, loss, receipt, request, sentMs } = call;
-      // A member drops a proposal without telling anyone, for example while its leader tries in vain to hand over.
-      if (!hasTimedOut(host, sentMs, request.timeoutMs / 2)) continue;
-      if (loss !== null && hasTimedOut(host, sentMs, request.timeoutMs))
-        this.end(call, { type: 'unknown', text: loss });
-      else if (receipt !== null && !isRecovering && !request.isLarge) this.demandBarrier();
+      const { loss, request, sentMs } = call;
+      // A flush may take much longer than other writes, but asking for its fate does not.
+      if (
+        loss !== null &&
+        (hasTimedOut(host, sentMs, request.timeoutMs) || hasTimedOut(host, loss.sinceMs, timeoutMs))
+      )
+        this.end(call, { type: 'unknown', text: loss.text });
     }
   }
 
@@ -119,7 +129,8 @@ export class GuardedCalls {
 
   private transmit(call: GuardedCall): void {
     const transaction = call.toTransaction();
-    const options = { timeoutMs: call.request.timeoutMs, survivesLoss: call.receipt !== null };
+    const { isLarge = false, timeoutMs } = call.request;
+    const options = { timeoutMs, isLarge, survivesLoss: call.receipt !== null };
     this.dependencies.client.call(
       METHODS.transaction,
       transaction,
@@ -139,7 +150,7 @@ export class GuardedCalls {
 
   private failed(call: GuardedCall, failure: CallFailure): void {
     if (failure.type === 'unknown') {
-      call.loss = failure.text;
+      call.loss = { text: failure.text, sinceMs: this.dependencies.host.nowMs() };
       if (!writesKeys(METHODS.transaction.path, call.request.transaction)) this.end(call, STOPPED);
       else if (!call.isRecovering) {
         this.demandBarrier();
@@ -155,8 +166,8 @@ export class GuardedCalls {
     }
   }
 
-  /** A barrier that is being written comes after all open calls, and is due again if it fails. */
   private demandBarrier(): void {
+    // A barrier that is being written will do: it comes after all open calls, and is due again if it fails.
     if (this.isWriting) return;
     this.isDue = true;
     this.stopLostCalls();
@@ -171,6 +182,7 @@ export class GuardedCalls {
     else if (isDenied) {
       host.log.warn({}, 'the etcd user may not write receipts, so the outcome of a lost write stays unknown');
       this.barrier.share();
+      this.deniedMs = host.nowMs();
     }
     this.isDue = failure !== null && this.barrier.condition !== null;
     if (failure?.type === 'refused' && failure.isFull) this.unguardedUntilMs = host.nowMs() + FULL_MS;
@@ -218,9 +230,9 @@ export class GuardedCalls {
   private judgeAgain(call: GuardedCall): void {
     if (!this.open.has(call)) return;
     call.isRecovering = false;
-    call.loss ??= 'its receipt could not be read';
+    call.loss ??= { text: 'its receipt could not be read', sinceMs: this.dependencies.host.nowMs() };
     if (call.receipt?.lease === this.barrier.current?.lease) this.demandBarrier();
-    else this.end(call, { type: 'unknown', text: call.loss });
+    else this.end(call, { type: 'unknown', text: call.loss.text });
   }
 
   /** etcd stores the write that reaches its quota, and refuses it all the same. */

@@ -23,9 +23,9 @@ import type { EtcdClient } from '../client/etcd-client.js';
 import { type KeyNames, namesAfter, RECEIPTS_NAME } from '../keys/key-names.js';
 import { gatewayLease } from '../keys/lease-ids.js';
 
-/** The lease is never renewed. After half of this time, the next write begins a new barrier. */
 const TTL_SECONDS = 600;
-const USED_MS_MAX = (1000 * TTL_SECONDS) / 2;
+/** The lease survives several renewals that fail. */
+const RENEWAL_MS = 120_000;
 /** A stop does not wait long for an etcd that is down. */
 const LEAVING_MS_MAX = 500;
 
@@ -37,7 +37,6 @@ export interface Barrier {
   readonly value: string;
   readonly lease: bigint;
   readonly createRevision: number;
-  readonly createdMs: number;
 }
 
 /** What the earlier calls have left; null if that has gone with the lease. */
@@ -46,23 +45,20 @@ export type Receipts = readonly KeyValue[] | null;
 export class WriteBarrier {
   /** Null until it is created, and once etcd has lost it. */
   current: Barrier | null = null;
+  isShared = false;
+  /** When the last step of its creation has succeeded. */
+  progressMs = Number.NEGATIVE_INFINITY;
   /** Each attempt has its own value, because one that got no answer may still be stored. */
   private attempts = 0;
-  isShared = false;
+  private renewedMs = 0;
 
   constructor(
-    private readonly client: Pick<EtcdClient, 'call' | 'revision'>,
+    private readonly client: Pick<EtcdClient, 'call' | 'keepAlive' | 'revision'>,
     private readonly names: KeyNames,
     private readonly host: Pick<Host, 'nowMs' | 'randomBytes'>,
     /** That of writes. With less, a slow etcd would never confirm the barrier, and get no writes at all. */
     private readonly timeoutMs: number,
   ) {}
-
-  get isUsable(): boolean {
-    return (
-      this.isShared || (this.current !== null && this.host.nowMs() - this.current.createdMs < USED_MS_MAX)
-    );
-  }
 
   /** The condition for a call that is sent now; null if there is no barrier. */
   get condition(): SentCompare | null {
@@ -76,18 +72,27 @@ export class WriteBarrier {
     this.current = null;
   }
 
-  /** Replaces the barrier and its receipts, so no call may be open. Resolves to null, or to why it has failed. */
+  /** Call it regularly. */
+  tick(): void {
+    if (this.current === null || this.host.nowMs() - this.renewedMs < RENEWAL_MS) return;
+    this.renewedMs = this.host.nowMs();
+    this.client.keepAlive(this.current.lease);
+  }
+
+  /** Resolves to null, or to why it has failed. */
   async create(): Promise<CallFailure | null> {
     const lease = gatewayLease(this.host);
     const grant = await this.call(METHODS.leaseGrant, { id: lease, ttlSeconds: TTL_SECONDS });
     if ('type' in grant) return grant;
+    this.renewedMs = this.host.nowMs();
     const folder = this.names.withPrefix(`${RECEIPTS_NAME}${lease.toString(16)}/`);
     const put = { key: `${folder}barrier`, value: this.newValue(), lease };
+    // After a failure, another grant is no progress.
+    if (this.attempts === 1) this.progressMs = this.host.nowMs();
     const answer = await this.call(METHODS.put, put);
     if (!('type' in answer)) {
-      void this.remove();
-      const createRevision = answer.header?.revision ?? 0;
-      this.current = { ...put, folder, createRevision, createdMs: this.host.nowMs() };
+      this.current = { ...put, folder, createRevision: answer.header?.revision ?? 0 };
+      this.progressMs = this.host.nowMs();
       return null;
     }
     void this.call(METHODS.leaseRevoke, { id: lease });

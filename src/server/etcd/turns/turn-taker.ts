@@ -38,7 +38,7 @@ const SHARE_MS = 25;
 const READ_MS = 10;
 /** With the feed, it does so only in case the feed hangs. */
 const READ_WITH_FEED_MS = 250;
-const CALL = { timeoutMs: 1000 };
+const CALL = { timeoutMs: 1000, survivesLoss: true };
 /** Writes race for this long after a claim has failed, and after etcd has refused one. */
 const FAILURE_PAUSE_MS = 200;
 const REFUSAL_PAUSE_MS = 10_000;

@@ -101,9 +101,9 @@ export class WriteBatch {
     }
   }
 
-  /** Whether sending it may take long. */
+  /** HTTP/2 lets a call send 64 KiB before it waits for the receiver, and the size is only an estimate. */
   get isLarge(): boolean {
-    return this.bytes > BYTES_MAX / 4;
+    return this.bytes > 32 * 1024;
   }
 
   get isEmpty(): boolean {

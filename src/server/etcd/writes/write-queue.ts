@@ -371,7 +371,7 @@ export class WriteQueue {
   private countedFrom({ place, startedMs: arrivedMs }: Write): number {
     const startedMs = Math.max(arrivedMs, place?.pipeline.progressMs ?? arrivedMs);
     const { guarded, large } = this.parts;
-    return Math.min(Math.max(startedMs, large.progressMs, guarded.preparedMs), startedMs + EXTENSION_MS_MAX);
+    return Math.min(Math.max(startedMs, large.progressMs, guarded.progressMs), startedMs + EXTENSION_MS_MAX);
   }
 
   /** Nothing was done for a write that still waits. */
