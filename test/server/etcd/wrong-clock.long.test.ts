@@ -67,6 +67,13 @@ test.each<[string, number[], number | null, boolean[]]>([
   }),
 );
 
+test('an etcd that is a minute ahead takes out no gateway that starts beside others', () =>
+  simulate(async (world) => {
+    setEtcd(world, 60_000);
+    for (const host of ['a', 'b']) addEarlierRelease(world, host);
+    await keepServing(world, [start(world)], 2000);
+  }));
+
 describe('a gateway that steps an hour ahead', () => {
   test('takes no lock and deletes nothing, says why, and serves as soon as its clock is right', () =>
     simulate(async (world) => {

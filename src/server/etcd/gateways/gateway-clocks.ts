@@ -22,6 +22,8 @@ const STEP_MS_MIN = 1000;
 const ANSWERS_MS = 5000;
 /** A clock may drift without a step. Usually the time of etcd shows that. */
 const UNWITNESSED_MS = 3_600_000;
+/** etcd works well with clocks that are somewhat wrong, so a smaller difference from it is no evidence against a gateway. */
+const PRESUMED_MS_MIN = 300_000;
 
 interface Peer {
   readonly address: string;
@@ -74,10 +76,11 @@ export class GatewayClocks {
 
   /**
    * The other gateways. Those of an earlier release, and those that have yet to answer this one's first question, are presumed to have the
-   * time of etcd. A newcomer has no vote until it is compared, and neither has a former process at `ownAddress`.
+   * time of etcd if that is very different. A newcomer has no vote until it is compared, and neither has a former process at `ownAddress`.
    */
   voters(ownAddress: string): readonly (Voter & { readonly isPresumed: boolean })[] {
-    const presumed = this.skew.etcd ?? ownOffset(this.host);
+    const [own, { etcd }] = [ownOffset(this.host), this.skew];
+    const presumed = etcd !== null && gapMs(etcd, own) > PRESUMED_MS_MIN ? etcd : own;
     return [...this.peers.values()]
       .filter(
         ({ address, isEarlier, offset, stamp }) =>
