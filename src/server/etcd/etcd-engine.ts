@@ -132,7 +132,7 @@ export class EtcdEngine implements EtcdNodeEngine {
     const { clock } = guard;
     this.open = new OpenWrites(clock, names);
     this.sweeper = new FieldSweeper(names, clock, (command, answer) => this.write(command, answer));
-    const cache = new KeyCache();
+    const cache = new KeyCache(host);
     const foreign = new ForeignLeases(client, host);
     const keyReader = (mayBeStale: boolean): KeyReader =>
       new KeyReader(client, foreign, cache, host, { timeoutMs, wake, mayBeStale });

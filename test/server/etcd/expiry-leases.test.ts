@@ -34,7 +34,7 @@ function start() {
       outcomes.push(refusal?.message ?? `${expiresAtMs} ${leases.find(expiresAtMs) !== undefined}`),
     );
   };
-  return { calls, clock, grant, outcomes };
+  return { calls, clock, grant, leases, outcomes };
 }
 
 it('creates a lease once for all keys that expire at the same time', () => {
@@ -70,4 +70,13 @@ it('creates only so many at once, and gives up those that have waited too long',
   expect(calls).toHaveLength(atOnce + 1);
   expect(outcomes).toHaveLength(200 - atOnce + 1);
   expect(outcomes.filter((outcome) => outcome.endsWith('true'))).toEqual(['1000 true', '2000 true']);
+});
+
+it('forgets the leases whose time has passed', () => {
+  const { calls, leases } = start();
+  for (let second = 0; second < 1000; second += 1) {
+    leases.grant(1000 * second + 5000, 1000 * second, () => undefined);
+    calls.at(-1)?.done();
+  }
+  expect([5000, 1_000_000].map((timeMs) => leases.find(timeMs))).toEqual([undefined, sharedLease(1_000_000)]);
 });

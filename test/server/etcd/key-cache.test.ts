@@ -11,6 +11,7 @@ import { SingleRecord } from '../../../src/server/store/keyspace/single-record.j
 const STRING = new SingleRecord('v'.repeat(10 * 2 ** 20), Encoding.Raw, null);
 const HEAD = { encoding: Encoding.List, packedBytes: PARTED_BYTES_MAX / 4 } as Head;
 const LARGE = new PartedRecord('large', '', HEAD, null).load({} as Collection);
+const CLOCK = { wallMs: () => 1000 };
 
 /** Each letter is the name of a key. */
 function put(cache: KeyCache, letters: string, record: SingleRecord): void {
@@ -25,7 +26,7 @@ test.each([
   ['strings', STRING],
   ['large collections', LARGE],
 ])('a cache that is full of %s evicts the oldest, and no more than it must', (_, record) => {
-  const cache = new KeyCache();
+  const cache = new KeyCache(CLOCK);
   put(cache, 'abca', record);
   expect(kept(cache)).toBe('abc');
   put(cache, 'd', record);
@@ -33,8 +34,17 @@ test.each([
 });
 
 test('strings do not evict a large collection', () => {
-  const cache = new KeyCache();
+  const cache = new KeyCache(CLOCK);
   put(cache, 'a', LARGE);
   put(cache, 'bcdef', STRING);
   expect(kept(cache)).toBe('adef');
+});
+
+test('deleted and expired keys leave a cache that is in use', () => {
+  const cache = new KeyCache(CLOCK);
+  cache.put('a', { record: null, modRevision: 0, lease: 0n });
+  put(cache, 'b', new SingleRecord('v', Encoding.Raw, 900));
+  put(cache, 'c', new SingleRecord('v', Encoding.Raw, 1100));
+  put(cache, 'd'.repeat(2000), new SingleRecord('v', Encoding.Raw, null));
+  expect(kept(cache)).toBe('cd');
 });

@@ -21,7 +21,7 @@ function callsToRead(names: readonly string[], mayBeStale: boolean): readonly un
   } as unknown as EtcdClient;
   const host = { after: () => ignore, nowMs: () => 0, wallMs: () => 0 };
   const options = { timeoutMs: 1000, mayBeStale, wake: ignore };
-  const reader = new KeyReader(client, new ForeignLeases(client, host), new KeyCache(), host, options);
+  const reader = new KeyReader(client, new ForeignLeases(client, host), new KeyCache(host), host, options);
   reader.read(names, ignore, ignore);
   reader.startDue();
   return calls;

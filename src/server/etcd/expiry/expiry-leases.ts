@@ -18,6 +18,8 @@ const SHORT_MS_MAX = 60_000;
 /** If all these ids are taken, the shared lease is used after all. Open leases of other prefixes may have three ids in four. */
 const ATTEMPTS_MAX = 32;
 const GRANTED_MAX = 50_000;
+/** Leases whose time has passed are forgotten after this many grants. */
+const SWEEP_GRANTS = 1000;
 /** etcd decides on each lease by itself. With more at once, other calls would wait too long behind them. */
 const CALLS_MAX = 64;
 
@@ -39,6 +41,7 @@ export class ExpiryLeases {
   /** Requested, but not sent yet. */
   private readonly waiting: Grant[] = [];
   private calls = 0;
+  private grants = 0;
 
   constructor(
     private readonly client: EtcdClient,
@@ -140,6 +143,10 @@ export class ExpiryLeases {
   private end({ expiresAtMs, leftMs }: Grant, lease: bigint | null, refusal: ErrorReply | null): void {
     const waiting = this.requested.get(expiresAtMs) ?? [];
     this.requested.delete(expiresAtMs);
+    this.grants += 1;
+    if (this.grants % SWEEP_GRANTS === 0)
+      for (const timeMs of this.granted.keys())
+        if (timeMs < expiresAtMs - leftMs - this.timeoutMs) this.granted.delete(timeMs);
     if (this.granted.size >= GRANTED_MAX) this.granted.clear();
     if (lease !== null)
       this.granted.set(expiresAtMs, new LeaseRotation(lease, expiresAtMs, expiresAtMs - leftMs));

@@ -3,7 +3,7 @@
  * carries out a write only if the guess is right. For a large collection, it also saves fetching the parts that it has.
  */
 
-import { isCollection } from '../../store/keyspace/key-record.js';
+import { isCollection, isDue } from '../../store/keyspace/key-record.js';
 import type { HeldKey } from './held-key.js';
 import type { NameRange } from './key-names.js';
 import { isForeign } from './lease-ids.js';
@@ -14,11 +14,16 @@ const BYTES_MAX = 32 * 1024 * 1024;
 export const PARTED_BYTES_MAX = 512 * 1024 * 1024;
 /** The approximate memory of an entry besides its name and value. */
 const ENTRY_BYTES = 200;
+/** Keys that are gone are dropped after this many puts, or after a quarter as many as the cache has keys. */
+const SWEEP_PUTS_MIN = 2000;
 
 export class KeyCache {
   private readonly whole = new RecentKeys(BYTES_MAX);
   /** Apart from the others, so that many small keys never displace a collection that takes long to load. */
   private readonly parted = new RecentKeys(PARTED_BYTES_MAX);
+  private putsUntilSweep = SWEEP_PUTS_MIN;
+
+  constructor(private readonly host: { wallMs(): number }) {}
 
   find(name: string): HeldKey | undefined {
     return this.whole.find(name) ?? this.parted.find(name);
@@ -27,6 +32,8 @@ export class KeyCache {
   put(name: string, held: HeldKey): void {
     const { lease, record } = held;
     this.remove(name);
+    this.putsUntilSweep -= 1;
+    if (this.putsUntilSweep === 0) this.sweep();
     // Another program may extend its lease at any moment.
     if (isForeign(lease)) return;
     const entryBytes = ENTRY_BYTES + name.length;
@@ -53,6 +60,17 @@ export class KeyCache {
       if (ranges.some(({ key, rangeEnd }) => name >= key && name < rangeEnd)) this.remove(name);
     }
   }
+
+  /** Sessions and jobs seldom use a name again, so deleted and expired keys would fill the cache. */
+  private sweep(): void {
+    const { whole } = this;
+    const nowMs = this.host.wallMs();
+    for (const name of whole.names) {
+      const record = whole.find(name)?.record;
+      if (!record || isDue(record.expiresAtMs, nowMs)) whole.remove(name);
+    }
+    this.putsUntilSweep = Math.max(SWEEP_PUTS_MIN, Math.ceil(whole.size / 4));
+  }
 }
 
 class RecentKeys {
@@ -61,6 +79,10 @@ class RecentKeys {
   private bytes = 0;
 
   constructor(private readonly bytesMax: number) {}
+
+  get size(): number {
+    return this.keys.size;
+  }
 
   get names(): Iterable<string> {
     return this.keys.keys();
