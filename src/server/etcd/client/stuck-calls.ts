@@ -11,7 +11,7 @@ const SUSPICIOUS_MS = 100;
 /** A proposal that has waited this long is followed by another. Time alone proves nothing, because etcd may be slow. */
 const FOLLOWED_MS = 1000;
 
-export interface WatchedCall {
+interface WatchedCall {
   readonly member: Endpoint;
   /** The term in which it was sent; 0 if that was unknown, or the call needs no leader. */
   readonly term: number;
@@ -39,9 +39,12 @@ export class StuckCalls {
   ) {}
 
   /** The returned function ends the watch, and returns false if the call has been abandoned. */
-  watch(watched: WatchedCall): () => boolean {
+  watch({ abandon, keepsOrder, member, term }: WatchedCall): () => boolean {
     const call = {
-      ...watched,
+      member,
+      term,
+      keepsOrder,
+      abandon,
       sentMs: this.host.nowMs(),
       isFollowed: false,
       overtakenMs: Number.POSITIVE_INFINITY,
