@@ -3,6 +3,7 @@ import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { BytesReply, type Reply, SharedPushReply } from '../../../src/base/resp/reply.js';
 import { newConfiguration } from '../../../src/protocols/consensus/configuration.js';
 import { EtcdEngine } from '../../../src/server/etcd/etcd-engine.js';
+import { ClockGuard } from '../../../src/server/etcd/gateways/clock-guard.js';
 import { RangePages } from '../../../src/server/etcd/reads/range-pages.js';
 import { ReplyQueue } from '../../../src/server/node/clients/replies/reply-queue.js';
 import type { RaftNodeEngine } from '../../../src/server/replica/contract/engine.js';
@@ -96,7 +97,10 @@ it('a gateway to etcd fails only the request', async () => {
   };
   const engine = new EtcdEngine(settings, { ...REAL_TIME, log });
   const listing = vi.spyOn(RangePages.prototype, 'list').mockImplementation(bug);
+  // This server answers nothing, so reads would wait for the comparison of the clocks.
+  const clocks = vi.spyOn(ClockGuard.prototype, 'mustWait').mockReturnValue(false);
   onTestFinished(() => {
+    clocks.mockRestore();
     listing.mockRestore();
     engine.close();
   });
