@@ -3,7 +3,7 @@
 import { ErrorReply } from '../../../base/resp/reply.js';
 import type { Host } from '../../replica/contract/host.js';
 import type { LocalScripts } from '../../store/commands/scripts/local-scripts.js';
-import { writtenByOthers } from '../error-replies.js';
+import { DRAFT_LOST, writtenByOthers } from '../error-replies.js';
 import { isDueBetween } from '../expiry/due-between.js';
 import type { ExpiryClock } from '../expiry/expiry-clock.js';
 import type { ExpiryLeases } from '../expiry/expiry-leases.js';
@@ -178,7 +178,9 @@ export class WritePreparation {
     write.drafts = drafts;
     write.attemptMs += this.parts.host.nowMs() - startedMs;
     release();
-    if (failure instanceof ErrorReply) write.answer(failure);
+    // A draft that a restore or a collector has taken is stored again.
+    const isRepeated = failure === DRAFT_LOST && write.draftings < DRAFTINGS_MAX;
+    if (failure instanceof ErrorReply && !isRepeated) write.answer(failure);
     else this.queue.resume([write]);
   }
 

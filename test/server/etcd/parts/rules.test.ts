@@ -60,7 +60,7 @@ describe('large collections', () => {
   test.each([
     ['its next chunk', /00000001/],
     ['its publication', /parts\/owners\/\w/],
-  ])('a writer whose draft was collected before %s never publishes the rest of it', (step, call) =>
+  ])('a writer whose draft was collected before %s stores all of it again', (_, call) =>
     simulate(async (world) => {
       const writer = smallGateway(world);
       const [held, reply] = [writer.hold(call), writer.ask(['RPUSH', 'l', ...LIST])];
@@ -69,8 +69,7 @@ describe('large collections', () => {
       await world.until(() => storedParts(world).length === 0);
       collector.kill();
       await send();
-      const expected = step === 'its publication' ? [60, LIST] : [expect.stringMatching(/^TRYAGAIN/), []];
-      expect([await reply, await smallGateway(world).ask('LRANGE l 0 -1')]).toEqual(expected);
+      expect([await reply, await smallGateway(world).ask('LRANGE l 0 -1')]).toEqual([60, LIST]);
     }),
   );
 
