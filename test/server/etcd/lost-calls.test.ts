@@ -312,6 +312,19 @@ describe('receipts', () => {
 });
 
 describe('an election', () => {
+  it('leaves no warning about a member that was the last to learn of its end', () =>
+    simulate(async (world) => {
+      const gateway = await openGateway(world);
+      const endMs = world.nowMs + 1500;
+      gateway.intercept = (call) =>
+        call.method === 'range' && world.nowMs < endMs + (call.member.id === 1n ? 100 : 0)
+          ? call.fail('etcdserver: no leader')
+          : call.send();
+      expect(await gateway.ask('GET a')).toBe('1');
+      await world.sleep(1500);
+      expect(gateway.engine.status().warnings).toEqual([]);
+    }));
+
   it.each([
     [4500, 1, /^1,2$/],
     [4500, 2, /^(CLUSTERDOWN|UNKNOWNOUTCOME).*,(CLUSTERDOWN|UNKNOWNOUTCOME)/],

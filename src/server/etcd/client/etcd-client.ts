@@ -327,6 +327,9 @@ export class EtcdClient {
         if (header && usedBytes) this.growthOf(member).note(header.revision, usedBytes);
         member.isLearner = isLearner ?? member.isLearner;
         if (!mayBeStale && provesHealth(method.path)) {
+          // The others have probably failed only for lack of a leader too, and must not be blamed until their backoffs end.
+          if (health.state === 'failing' && this.health.quorum === 'lost')
+            for (const other of this.endpoints.all) other.health.retryNow();
           health.served(epoch, this.host.nowMs());
           this.decidedHeader = header ?? null;
           member.term = header?.raftTerm ?? 0;

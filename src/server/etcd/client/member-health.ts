@@ -54,6 +54,11 @@ export class MemberHealth {
     if (this.state === 'healthy') this.state = 'unknown';
   }
 
+  /** Makes the next check due at once. */
+  retryNow(): void {
+    this.backoff.reset();
+  }
+
   /** Another server may answer now. A new connection does not clear a failure, but makes the next check due. */
   reconnected(): void {
     this.doubt();
