@@ -1,5 +1,6 @@
 /** A gateway whose clock the others contradict refuses commands, and harms no key. */
 import { describe, expect, test } from 'vitest';
+import { ExpiryClock } from '../../../src/server/etcd/expiry/expiry-clock.js';
 import { encodeEntry } from '../../../src/server/etcd/gateways/gateway-entry.js';
 import type { GatewayOptions, SimulatedGateway } from './sim/simulated-gateway.js';
 import { simulate, type World } from './sim/world.js';
@@ -75,6 +76,17 @@ test('an etcd that is a minute ahead takes out no gateway that starts beside oth
   }));
 
 describe('a gateway that steps an hour ahead', () => {
+  test('keeps counting from its former time while the new one is not trusted', () => {
+    const time = { nowMs: 0, wallMs: 1000 };
+    const host = { nowMs: () => time.nowMs, wallMs: () => time.wallMs };
+    const clock: ExpiryClock = new ExpiryClock({ call: () => {}, revision: 0 }, host, () =>
+      clock.trust(false),
+    );
+    clock.trust(true);
+    Object.assign(time, { nowMs: 5, wallMs: 1005 + HOUR_MS });
+    expect(clock.nowMs()).toBe(1005);
+  });
+
   test('takes no lock and deletes nothing, says why, and serves as soon as its clock is right', () =>
     simulate(async (world) => {
       const [right, , wrong] = await startAll(world, 0, 0, 0);
